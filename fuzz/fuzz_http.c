@@ -1,6 +1,7 @@
 /* Any bytes, sent to an HTTP server. Whatever they are, it answers or hangs up, and a good client
  * is served after it. */
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -44,6 +45,20 @@ static int connect_to(const struct http_server *server)
     return fd;
 }
 
+/* The system would keep the port of who hangs up first for a minute, and have none left for other
+ * servers within seconds. So the server's end is reset if that was the first, and ours is told not
+ * to wait. */
+static void hang_up(int fd)
+{
+    char next;
+    int never = -1;
+    struct linger reset = {.l_onoff = recv(fd, &next, 1, MSG_DONTWAIT | MSG_PEEK) == 0};
+    if (setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset)) != 0 ||
+        setsockopt(fd, IPPROTO_TCP, TCP_LINGER2, &never, sizeof(never)) != 0)
+        abort();
+    close(fd);
+}
+
 /* Sends it all, leaves the server time for as many questions as that can be, and hangs up. */
 static void knock(struct world *world, const char *bytes, size_t nbytes)
 {
@@ -56,7 +71,7 @@ static void knock(struct world *world, const char *bytes, size_t nbytes)
         while (recv(fd, answer, sizeof(answer), MSG_DONTWAIT) > 0) {
         }
     }
-    close(fd);
+    hang_up(fd);
 }
 
 /* A question that is answered with the page, after which the server hangs up. */
@@ -74,7 +89,7 @@ static void ask(struct world *world)
             break;
         length += n > 0 ? (size_t)n : 0;
     }
-    close(fd);
+    hang_up(fd);
     if (length < 12 || memcmp(answer + length - 12, "what is here", 12) != 0)
         abort();
 }
