@@ -27,10 +27,13 @@ endif()
 if(CDASK_SANITIZE)
     add_compile_options(-fsanitize=${CDASK_SANITIZE} -fno-sanitize-recover=all)
     add_link_options(-fsanitize=${CDASK_SANITIZE})
-    # Each unit test is linked by itself, 200 of them: with gold that takes half the time. It has no end of warnings for clang.
-    find_program(CDASK_GOLD ld.gold)
-    if(CDASK_GOLD AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
-        add_link_options(-fuse-ld=gold)
+    # Each unit test is linked by itself, 200 of them: mold does that in a sixth of the time. Builds have all cores busy, so it
+    # needs no threads and no process in the background.
+    include(CheckLinkerFlag)
+    set(mold -fuse-ld=mold -Wl,--no-threads,--no-fork)
+    check_linker_flag(C "${mold}" CDASK_HAS_MOLD)
+    if(CDASK_HAS_MOLD)
+        add_link_options(${mold})
     endif()
 endif()
 if(CDASK_SANITIZE MATCHES "address")

@@ -10,7 +10,7 @@ build="gcc libc6-dev make cmake ninja-build pkg-config libjemalloc-dev graphviz
 # links statically, as the install test does. libcairo2 draws PNG pictures. g++: other people's
 # libraries. locales: other people's numbers.
 fuzz="clang libclang-rt-dev"
-check="$fuzz ccache libcmocka-dev clang-format clang-tidy python3 python3-venv
+check="$fuzz ccache mold libcmocka-dev clang-format clang-tidy python3 python3-venv
        libunistring-dev libcairo2 iproute2 openssl g++ locales"
 bench="libtbb-dev"
 # A browser for the live page. Elsewhere it has other names, and the tests that want it are skipped.
