@@ -117,4 +117,8 @@ if(CDASK_BENCH)
 endif()
 if(CDASK_FUZZ)
     cdask_programs(fuzz fuzz cdask_api cdask_node -fsanitize=fuzzer)
+    # Fuzzers spend their time in parsers and kernels. What lies above those is compiled in half the time without optimisation.
+    foreach(layer local node frame plot diagnostics api)
+        target_compile_options(cdask_${layer} PRIVATE -O0)
+    endforeach()
 endif()
