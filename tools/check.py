@@ -421,6 +421,7 @@ def remember_compilations():
         os.environ.setdefault("CMAKE_C_COMPILER_LAUNCHER", "ccache")
         os.environ.setdefault("CCACHE_BASEDIR", str(ROOT))
         os.environ.setdefault("CCACHE_NOHASHDIR", "1")
+        os.environ.setdefault("CCACHE_DEPEND", "1")  # else it runs the preprocessor on each file that it does not know, too
 
 
 def main():
