@@ -19,7 +19,7 @@ demo:    ## install what is missing, build, make data, compute: one screen
 	@echo && $(CDASK) demo
 
 check:   ## install what the tests need, then build and run them all
-	@tools/bootstrap.sh check
+	@tools/bootstrap.sh check --no-python
 	@python3 tools/check.py
 
 bench:   ## measure, beside Dask, pandas, polars and duckdb

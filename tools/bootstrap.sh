@@ -1,6 +1,7 @@
 #!/bin/bash
-# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz
-# Prints nothing and touches nothing when all is there.
+# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz [--no-python]
+# Prints nothing and touches nothing when all is there. With --no-python only the system's packages
+# are installed: tools/check.py asks for Python's while it builds.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -22,7 +23,7 @@ build) packages=$build ;;
 check) packages="$build $check" ;;
 bench) packages="$build $check $bench" ;;
 fuzz)  packages="$build $fuzz" ;;
-*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz" >&2; exit 2 ;;
+*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz [--no-python]" >&2; exit 2 ;;
 esac
 
 # Those of $packages that dpkg does not have.
@@ -91,6 +92,7 @@ install_python() {
 }
 
 install_packages
+[ "${2:-}" != --no-python ] || exit 0
 case $step in
 check|bench)
     mkdir -p build

@@ -320,6 +320,14 @@ def check_wheel():
 
 # The run
 
+def prepare_python():
+    """Installs what tests need of Python, which keeps one core busy for a minute on a new machine. Returns what it has to say."""
+    ok, output = run(ROOT / "tools/bootstrap.sh", "check")
+    if not ok:
+        sys.exit(output)
+    return output
+
+
 # What needs no build fills the gaps that builds leave.
 SOURCES = [
     ("format", check_format),
@@ -403,8 +411,12 @@ def perform_all():
     """Builds, then tests: one lane begins with those that compute, so that the cores are busy while others wait. clang-tidy
     takes what is left, and its line comes last."""
     with ThreadPoolExecutor(1) as beside, ThreadPoolExecutor(LANES) as lanes:
+        prepared = beside.submit(prepare_python)
         running = {name: [beside.submit(timed, step)] for name, step in SOURCES}
         outcomes = [report(name, [partial(timed, step)]) for name, step in BUILDS]
+        print(prepared.result(), end="")
+        if has_module("dask"):
+            interpreters.start_parent(BUILD / "venv/bin/python")  # by this thread, as it ends with the one that starts it
         queues = []
         for tests in (tests_that_wait(), tests_that_compute()):
             running |= {name: [Future() for _ in parts] for name, parts in tests.items()}
@@ -433,8 +445,6 @@ def main():
     remember_compilations()
     # For many threads on few cores, and as in tests/black/conftest.py: libraries read these when they come.
     os.environ |= {"OPENBLAS_NUM_THREADS": "1", "DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL": "1h"}
-    if has_module("dask"):
-        interpreters.start_parent(BUILD / "venv/bin/python")
     outcomes = perform_all()
     interpreters.end_parent()
     skipped = [line for outcome in outcomes for line in outcome.skipped]
