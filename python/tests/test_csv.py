@@ -316,3 +316,21 @@ def test_types_by_place(tmp_path):
     for types in ({0: str, 1: float}, {0: str, "b": float, "3": "category"}):
         want = pd.read_csv(tmp_path / "a.csv", dtype=types)
         pd.testing.assert_frame_equal(dd.read_csv(tmp_path / "a.csv", dtype=types).compute(), want)
+
+
+@pytest.mark.parametrize("options", [
+    {"names": [1, 2, 3], "dtype": {1: str}}, {"names": [1, 2, 3], "dtype": {0: float, 3: "Int64"}},
+    {"names": [1, 2, 3], "na_values": {2: [1]}}, {"names": [0.5, 2.0, 1.0], "dtype": {0.5: str, 2: float}},
+    {"header": None, "dtype": {1: "Int64"}}], ids=str)
+def test_numbers_that_are_names(tmp_path: pathlib.Path, options: dict[str, Any]) -> None:
+    """They mean their columns, not positions. pandas' engine in C takes them for both."""
+    same(tmp_path / "a.csv", "01,1,1\n02,2,2\n", blocksizes=[None], engine="python", **options)
+
+
+@pytest.mark.parametrize("options", [
+    {"names": ["b", "c"], "usecols": [2, 1], "dtype": {1: str, 0: str}},
+    {"names": ["b", "c"], "usecols": [1, 2], "na_values": {1: [1]}},
+    {"usecols": [0, 1], "dtype": {"b": float, 1: str, 0: str}}], ids=str)
+def test_positions_beside_chosen_columns(tmp_path: pathlib.Path, options: dict[str, Any]) -> None:
+    """They count the fields of the file, whose rows may be longer than the names, and a name says more than they do."""
+    same(tmp_path / "a.csv", ("" if "names" in options else "a,b\n") + "01,1,1\n02,2,2\n", blocksizes=[None], **options)

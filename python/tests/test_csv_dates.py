@@ -210,3 +210,22 @@ def test_days_that_do_not_exist(tmp_path: Path) -> None:
         assert days.isna().compute().tolist() == [False, True]
     with pytest.raises(ParserError, match="none of the form"):
         read(tmp_path / "a.csv", ["2024-02-01", "2024-13-01"])
+
+
+@pytest.mark.parametrize("options", [
+    {"names": [1, 2, 3], "parse_dates": [1]}, {"header": None, "usecols": [1, 2], "parse_dates": [1]},
+    {"header": None, "usecols": [1, 2], "parse_dates": [0]}, {"names": [1, 2, 3], "index_col": 1, "parse_dates": [1]},
+    {"names": [1, 2, 3], "index_col": 1, "parse_dates": True},
+    {"header": None, "parse_dates": [0, 1], "date_format": {0: "%Y-%d-%m"}}], ids=str)
+def test_numbers_that_are_names(tmp_path: Path, options: dict[str, Any]) -> None:
+    """They mean their columns, not positions. pandas' engine in C takes them for both."""
+    path = tmp_path / "a.csv"
+    path.write_text("2024-01-02,2024-01-03,2024-01-04\n")
+    pd.testing.assert_frame_equal(dd.read_csv(path, **options).compute(), pd.read_csv(path, engine="python", **options))
+
+
+def test_years_as_names(tmp_path: Path) -> None:
+    """A name need not be a possible position."""
+    path = tmp_path / "a.csv"
+    path.write_text("2024-01-02,5\n")
+    assert dd.read_csv(path, names=[2020, 2021], parse_dates=[2020]).compute()[2020][0] == pd.Timestamp("2024-01-02")

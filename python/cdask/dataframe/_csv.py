@@ -14,6 +14,7 @@ from ._arguments import name_list
 from ._csv_dates import set_dates
 from ._csv_dialect import set_dialect, set_lines
 from ._csv_files import codec_name, compression_name, is_open_file, read_open_file
+from ._csv_keys import Keys
 from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
 from ._frames import DataFrame
@@ -92,19 +93,9 @@ class Header:
         types = column_types(str)
         options = _abi.dk_csv_options.from_buffer_copy(self.options)
         options.dtype, options.ndtype, options.infer_all = types, len(types), False
-        options.parse_dates, options.parse_dates_at = _abi.dk_names(), _abi.dk_numbers()
-        options.date_format_columns, options.date_formats, options.date_format = _abi.dk_names(), _abi.dk_names(), None
         options.include_path_column = None
-        options.on_bad_lines = _abi.DK_BAD_LINES_SKIP  # whoever chooses columns has none
+        options.on_bad_lines, options.index_col_off = _abi.DK_BAD_LINES_SKIP, True  # whoever chooses columns has no long rows
         return list(looked_at(self.urlpath, options).columns)
-
-    def by_name(self, given: Any) -> Any:
-        """`given`, where a dict may have the numbers of columns in place of their names."""
-        if self.options.no_header or not isinstance(given, Mapping) or not any(map(_labels.is_number, given)):
-            return given
-        names: list[Any] = self.names
-        made = {names[key] if _labels.is_number(key) and 0 <= key < len(names) else key: of for key, of in given.items()}
-        return defaultdict(given.default_factory, made) if isinstance(given, defaultdict) else made
 
 
 def count_of(part: pd.DataFrame) -> pd.Series:
@@ -167,7 +158,8 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         `names`, these are ignored, and "infer" means None. None: there is no such line. The columns are then called
         0, 1 and so on, unless `names` are given.
     names : list of str or int, optional
-        Column names.
+        Column names. In `dtype`, `na_values`, `parse_dates` and `date_format` a number that is a column's name means that
+        column, not a position.
     index_col : str, int or False, optional
         The column that becomes the index: its name, or its position among the columns that are read. The rows are not
         sorted; :meth:`DataFrame.set_index` does so and finds the divisions. Default: the index is 0, 1 and so on.
@@ -264,9 +256,6 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     set_header(options, header, names)
     set_rows(options, index_col, on_bad_lines)
     index = index_column(index_col)
-    if parse_dates is True and index is not None:
-        parse_dates = [index]
-    set_dates(options, parse_dates, date_format, dayfirst)
     options.sample, options.assume_missing, options.infer_all = sample, assume_missing, infer_all
     options.compression = compression_name(compression)
     options.encoding = codec_name(encoding)
@@ -284,16 +273,19 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         options.include_path_column = (b"path" if include_path_column is True
                                        else include_path_column.encode())
     header_of_files = Header(urlpath, options)
-    dtype = header_of_files.by_name(dtype)
-    for option, words_of in missing_words(header_of_files.by_name(na_values) if na_filter else None).items():
+    label = labels_by_name(options.no_header, names)
+    if callable(usecols):
+        usecols = [name for name in header_of_files.names if usecols(label(name))]
+    usecols = None if usecols is None else _labels.listed(usecols)
+    keys = Keys(options.no_header, None if names is None else list(names), usecols, lambda: header_of_files.names)
+    dtype = keys.of_fields(dtype)
+    for option, words_of in missing_words(keys.of_fields(na_values) if na_filter else None).items():
         setattr(options, option, words_of)
     if dtype is not None:
         types = column_types(dtype)
         options.dtype, options.ndtype = types, len(types)
-    label = labels_by_name(options.no_header, names)
-    if callable(usecols):
-        usecols = [name for name in header_of_files.names if usecols(label(name))]
     set_columns(options, usecols)
+    set_dates(options, keys.of_dates(parse_dates, index), keys.of_labels(date_format), dayfirst)
     with Told():
         data = opened(urlpath, options)
     if dtype is not None:
