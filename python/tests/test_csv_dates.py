@@ -229,3 +229,14 @@ def test_years_as_names(tmp_path: Path) -> None:
     path = tmp_path / "a.csv"
     path.write_text("2024-01-02,5\n")
     assert dd.read_csv(path, names=[2020, 2021], parse_dates=[2020]).compute()[2020][0] == pd.Timestamp("2024-01-02")
+
+
+@pytest.mark.parametrize("options", [
+    {}, {"index_col": "d"}, {"date_format": {"d": "%d.%m.%Y"}}, {"index_col": "n"}, {"parse_dates": False},
+    {"parse_dates": ["e"]}, {"usecols": ["e", "n"]}], ids=str)
+def test_format_of_the_index(tmp_path: Path, options: dict[str, Any]) -> None:
+    """Without parse_dates a format is that of the index, unless this has other values."""
+    path = tmp_path / "a.csv"
+    path.write_text("d,e,n\n,03.01.2020,1\n02.01.2020,04.01.2020,2\n")
+    options = {"index_col": 0, "date_format": "%d.%m.%Y", **options}
+    pd.testing.assert_frame_equal(dd.read_csv(path, **options).compute(), pd.read_csv(path, **options))

@@ -3,6 +3,7 @@ import bz2
 import gzip
 import io
 import lzma
+import os
 import re
 import warnings
 import zipfile
@@ -167,3 +168,15 @@ def test_columns_of_later_files(tmp_path: Path) -> None:
         dd.read_csv([paths[2], paths[1]])
     every = dd.concat([dd.read_csv(path) for path in paths]).compute()
     pd.testing.assert_frame_equal(every, pd.concat(map(pd.read_csv, paths)))
+
+
+@pytest.mark.parametrize("mode", ["r", "rb"])
+def test_open_pipe(mode: str) -> None:
+    """What can be read only once is read also with options that need a look at it first."""
+    text = b"d,n\n02.01.2020,1\n"
+    options: dict[str, Any] = {"index_col": 0, "date_format": "%d.%m.%Y", "dtype": {1: str}}
+    out, into = os.pipe()
+    os.write(into, text)
+    os.close(into)
+    with open(out, mode) as pipe:
+        pd.testing.assert_frame_equal(dd.read_csv(pipe, **options).compute(), pd.read_csv(io.BytesIO(text), **options))

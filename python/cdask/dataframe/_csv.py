@@ -11,9 +11,9 @@ import pandas as pd
 from .. import _abi, _arrow, _context, _labels
 from .._warnings import Told
 from ._arguments import name_list
-from ._csv_dates import set_dates
+from ._csv_dates import index_as_dates, set_dates
 from ._csv_dialect import set_dialect, set_lines
-from ._csv_files import codec_name, compression_name, is_open_file, read_open_file
+from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable
 from ._csv_keys import Keys
 from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
@@ -82,6 +82,15 @@ def looked_at(urlpath: Any, options: _abi.dk_csv_options) -> DataFrame:
     return data
 
 
+def as_texts(options: _abi.dk_csv_options) -> _abi.dk_csv_options:
+    """A copy of options without dates, by which the files' own columns are texts, so that no types have to be found."""
+    types = column_types(str)
+    made = _abi.dk_csv_options.from_buffer_copy(options)
+    made.dtype, made.ndtype, made.infer_all, made.include_path_column = types, len(types), False, None
+    made.on_bad_lines, made.index_col_off = _abi.DK_BAD_LINES_SKIP, True  # long rows are told of by who reads the data
+    return made
+
+
 class Header:
     """The names of the files' columns. The files are looked at when somebody asks for the first time, and no types are found."""
 
@@ -90,12 +99,7 @@ class Header:
 
     @functools.cached_property
     def names(self) -> list[str]:
-        types = column_types(str)
-        options = _abi.dk_csv_options.from_buffer_copy(self.options)
-        options.dtype, options.ndtype, options.infer_all = types, len(types), False
-        options.include_path_column = None
-        options.on_bad_lines, options.index_col_off = _abi.DK_BAD_LINES_SKIP, True  # whoever chooses columns has no long rows
-        return list(looked_at(self.urlpath, options).columns)
+        return list(looked_at(self.urlpath, as_texts(self.options)).columns)
 
 
 def count_of(part: pd.DataFrame) -> pd.Series:
@@ -215,7 +219,8 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         Whether to infer types from all rows instead of a sample.
     date_format : str or dict of column name to str, optional
         The form of the dates in strptime's directives, such as "%d.%m.%Y", or "ISO8601". By default it is found from
-        the sample, one form for all rows of a column.
+        the sample, one form for all rows of a column. Without `parse_dates` it is that of `index_col`, if the first value
+        there has this form.
     dayfirst : bool
         Whether 05/03/2024 is the fifth of March, if no row of the sample says otherwise. By default it is the third of
         May, and a warning says so.
@@ -248,6 +253,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         For values that are not supported. Errors that are found while computing name the file, line and column.
     """
     check_others(others)
+    urlpath = rereadable(urlpath)
     if len(decimal) != 1 or not decimal.isascii():
         raise ValueError(f"decimal={decimal!r}: expected one character, such as ','")
     options = _abi.dk_csv_options(true_values=name_list(words(true_values)),
@@ -285,7 +291,10 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         types = column_types(dtype)
         options.dtype, options.ndtype = types, len(types)
     set_columns(options, usecols)
-    set_dates(options, keys.of_dates(parse_dates, index), keys.of_labels(date_format), dayfirst)
+    date_format = keys.of_labels(date_format)
+    if parse_dates is None and date_format is not None and index is not None:
+        parse_dates = index_as_dates(looked_at(urlpath, as_texts(options)), index, date_format, dtype)
+    set_dates(options, keys.of_dates(parse_dates, index), date_format, dayfirst)
     with Told():
         data = opened(urlpath, options)
     if dtype is not None:

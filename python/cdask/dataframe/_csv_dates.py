@@ -2,8 +2,26 @@
 from collections.abc import Mapping
 from typing import Any
 
+import pandas as pd
+
 from .. import _abi, _arrow, _labels
 from ._arguments import name_list, number_list
+
+FIRST_ROWS = 1000  # in which a value of the index is sought
+
+
+def index_as_dates(texts: Any, index: Any, date_format: Any, dtype: Any) -> list[str]:
+    """What `parse_dates` is if only `date_format` is given: as in pandas the index, unless it has other values, such as ids.
+
+    `texts` is the lazy dataframe with all columns as texts, `index` the name or position of one.
+    """
+    names = list(texts.columns)
+    name = names[index] if not isinstance(index, str) and -len(names) <= index < len(names) else index
+    form = date_format.get(name) if isinstance(date_format, Mapping) else date_format
+    if name not in names or form in (None, "mixed") or (isinstance(dtype, Mapping) and name in dtype):
+        return []
+    first = texts[name].head(FIRST_ROWS, npartitions=-1).dropna().iloc[:1].str.strip()
+    return [name] if pd.to_datetime(first, format=form, errors="coerce").notna().any() else []
 
 
 def set_dates(options: _abi.dk_csv_options, parse_dates: Any, date_format: Any, dayfirst: bool) -> None:

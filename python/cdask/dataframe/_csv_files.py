@@ -1,6 +1,7 @@
 """read_csv's options that say what a file's bytes mean, and files that are open already."""
 import codecs
 import ctypes
+import io
 import os
 from collections.abc import Mapping
 from typing import Any
@@ -27,13 +28,36 @@ def is_open_file(source: Any) -> bool:
     return hasattr(source, "read")
 
 
+def can_go_back(source: Any) -> bool:
+    """Whether an open file can return to where it is. A pipe cannot, nor a text file of which next() has taken a line."""
+    try:
+        source.seek(source.tell())
+    except (AttributeError, OSError):
+        return False
+    return True
+
+
+def rereadable(source: Any) -> Any:
+    """`source`, or what is left in it if it is an open file that cannot go back: some options need a look first."""
+    if not is_open_file(source) or can_go_back(source):
+        return source
+    content = source.read()
+    copy: Any = io.StringIO(content, newline="") if isinstance(content, str) else io.BytesIO(content)
+    copy.name = name_of(source)
+    return copy
+
+
+def name_of(source: Any) -> str:
+    """What an open file is called in messages."""
+    name = getattr(source, "name", None)
+    return name if isinstance(name, str) else f"<{type(source).__name__}>"
+
+
 def read_open_file(source: Any, options: _abi.dk_csv_options) -> _abi.dk_frame:
     """Reads the rest of an open file now, as other processes could not. What it gives as text is decoded already."""
     content = source.read()
     if isinstance(content, str):
         content = content.encode("utf-8", "surrogatepass")
         options.encoding, options.compression = None, b"none"
-    name = getattr(source, "name", None)
-    name = name if isinstance(name, str) else f"<{type(source).__name__}>"
-    return _abi.dk_read_csv_bytes(_context.current(), os.fsencode(name), bytes(content), len(content),
+    return _abi.dk_read_csv_bytes(_context.current(), os.fsencode(name_of(source)), bytes(content), len(content),
                                   ctypes.byref(options))
