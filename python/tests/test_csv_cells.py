@@ -87,12 +87,25 @@ def test_categories(tmp_path: pathlib.Path, blocksize: int | None) -> None:
     assert list(got.cat.categories) == list(expected.cat.categories) and got.tolist()[3:] == expected.tolist()[3:]
 
 
-def test_given_categories(tmp_path: pathlib.Path) -> None:
-    """Those of the file are read, and a warning says so."""
-    path = write(tmp_path, "a\nred\ngreen\n")
-    with pytest.warns(UserWarning, match="set_categories"):
-        frame = dd.read_csv(path, dtype={"a": pd.CategoricalDtype(["red"])})
-    assert frame.a.compute().tolist() == ["red", "green"]
+@pytest.mark.filterwarnings("ignore:Constructing a Categorical")
+@pytest.mark.parametrize(("cells", "categories"), [
+    (["high", "odd", "low"], ["low", "mid", "high"]), (["2", "1", "01"], ["2", "01"]), (["01", "7", "2"], [2, 1]),
+    (["1.50", "1"], [1.5, 1]), (["true", "False"], [True, False]), (["b", "a"], None),
+    (["2024-01-02"], pd.to_datetime(["2024-01-03", "2024-01-02"])), (["1h"], pd.to_timedelta(["2h", "1h"]))])
+def test_given_categories(tmp_path: pathlib.Path, cells: list[str], categories: Any) -> None:
+    """The column has them in their order, and other values are missing."""
+    path = write(tmp_path, "a,b\n" + "".join(f"{cell},{cell}\n" for cell in [*cells, ""]))
+    of = pd.CategoricalDtype(categories, ordered=True)
+    for dtype in (of, {0: of, "b": str}, collections.defaultdict(lambda: of, a=str)):
+        pd.testing.assert_frame_equal(dd.read_csv(path, dtype=dtype).compute(), pd.read_csv(path, dtype=dtype))
+
+
+def test_rows_in_the_order_of_given_categories(tmp_path: pathlib.Path) -> None:
+    """All partitions have the same, and the column of paths keeps its own."""
+    path = write(tmp_path, "a\nlow\nhigh\nmid\nlow\n")
+    of = pd.CategoricalDtype(["low", "mid", "high"], ordered=True)
+    got = dd.read_csv(path, dtype=of, blocksize=6, include_path_column=True).sort_values("a").compute()
+    assert got.a.tolist() == ["low", "low", "mid", "high"] and set(got.path) == {path}
 
 
 def test_categories_of_numbers(tmp_path: pathlib.Path) -> None:

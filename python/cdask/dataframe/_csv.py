@@ -11,6 +11,7 @@ import pandas as pd
 from .. import _abi, _arrow, _context, _labels
 from .._warnings import Told
 from ._arguments import name_list
+from ._csv_categories import types_of_cells, with_given_categories
 from ._csv_dates import index_as_dates, set_dates
 from ._csv_dialect import set_dialect, set_lines
 from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable
@@ -199,7 +200,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     dtype : dtype or dict of column name to dtype, optional
         The type of all columns, or types of some. The default of a defaultdict is for all others, whose types are
         inferred otherwise. Integers and bools of any type may have missing values. A category of numbers is read as
-        these numbers.
+        these numbers, unless a CategoricalDtype lists them. Values that it does not list are missing.
     parse_dates : list of str or int, or bool
         Columns to read as timestamps: their names, or their positions among the columns that are read. True: the column
         of `index_col`.
@@ -288,7 +289,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     for option, words_of in missing_words(keys.of_fields(na_values) if na_filter else None).items():
         setattr(options, option, words_of)
     if dtype is not None:
-        types = column_types(dtype)
+        types = column_types(types_of_cells(dtype))
         options.dtype, options.ndtype = types, len(types)
     set_columns(options, usecols)
     date_format = keys.of_labels(date_format)
@@ -298,7 +299,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     with Told():
         data = opened(urlpath, options)
     if dtype is not None:
-        data = with_given_types(data, dtype)
+        data = with_given_categories(with_given_types(data, dtype), dtype)
     labels = list(map(label, data.columns))
     if any(map(_labels.is_number, labels)):
         data.columns = labels
