@@ -1,8 +1,10 @@
 """The library's advice in Python's words: C programs and the command line read the same messages."""
 import re
 
-_OPTION = re.compile(r"\b([Ss])et (sep|na_values|true_values|false_values|infer_all|dayfirst|skipinitialspace) to "
-                     r"(true|false|'.*?'(?=[\s.,;:]|$))")
+_OPTION = re.compile(r"\b([Ss])et (sep|infer_all|dayfirst|skipinitialspace) to (true|false|'.*?'(?=[\s.,;:]|$))")
+_WORDS = re.compile(r"\b([Ss])et ((?:na|true|false)_values) to (?=')")
+_CLOSING = re.compile(r"'(?=[\s.,;:]|$)")
+_COLUMN = re.compile(r"\bcolumn '(.*?)'(?=: | failed | is read )", re.DOTALL)
 _REFUSED = re.compile(r"^(column .*: dtype '.*' does not support operation '\w+')$")
 _PHRASES = {
     ", with blanks: write them, too":
@@ -17,13 +19,39 @@ _PHRASES = {
 }
 
 
+def _pass(begin: str, name: str, value: str) -> str:
+    return f"{'P' if begin == 'S' else 'p'}ass {name}={value}"
+
+
 def _passed(option: re.Match[str]) -> str:
     begin, name, value = option.groups()
     if value in ("true", "false"):
         value = value.capitalize()
-    elif name.endswith("_values"):
-        value = f"[{value}]"
-    return f"{'P' if begin == 'S' else 'p'}ass {name}={value}"
+    return _pass(begin, name, value)
+
+
+def _with_words(message: str) -> str:
+    """``message`` with the cells that it advises as words in lists. The library quotes cells as they are, with their own
+    quotes: where one ends is seen by its standing in the message before."""
+    done = ""
+    while found := _WORDS.search(message):
+        done, rest = done + message[:found.start()], message[found.end():]
+        ends = [closing.end() for closing in _CLOSING.finditer(rest, 1)]
+        if not ends:  # the message was cut
+            return done + message[found.start():]
+        end = max((end for end in ends if rest[:end] in done), default=ends[0])
+        done, message = done + _pass(found[1], found[2], repr([rest[1:end - 1]])), rest[end:]
+    return done + message
+
+
+def _with_column(message: str) -> str:
+    """``message`` with the name of the column that it is about as a literal, where it stands in code."""
+    found = _COLUMN.search(message)
+    if not found:
+        return message
+    for code in ("dtype={{{}:", "df[{}]"):
+        message = message.replace(code.format(f"'{found[1]}'"), code.format(repr(found[1])))
+    return message
 
 
 def in_python(message: str) -> str:
@@ -31,4 +59,4 @@ def in_python(message: str) -> str:
     for phrase, ours in _PHRASES.items():
         message = message.replace(phrase, ours)
     message = _REFUSED.sub(r"\1: it is not supported of non-numeric columns, which numeric_only=True leaves out", message)
-    return _OPTION.sub(_passed, message)
+    return _OPTION.sub(_passed, _with_words(_with_column(message)))

@@ -1,6 +1,12 @@
 """The library's advice reads as Python where Python shows it, and a task's own words stay as they are."""
+import ast
+import io
+import re
+
+import pandas as pd
 import pytest
 
+import cdask.dataframe as dd
 from cdask import _advice, delayed
 
 
@@ -26,3 +32,15 @@ def test_words_of_a_task() -> None:
 
     with pytest.raises(ValueError, match="^set sep to ';'$"):
         delayed(fail)().compute()
+
+
+@pytest.mark.parametrize("word", ["\\N", "it's", "rock 'n' roll", "a\\", "'", 'say "no"', "a\nb"])
+def test_cells_and_names_are_literals(word: str) -> None:
+    """What is advised can be pasted into a program, whatever the file has in it."""
+    for first, options in (("1", {"dtype": "Int64"}), ("true", {"dtype": bool}), ("2024-01-02", {"parse_dates": [0]})):
+        text = pd.DataFrame({word: [first, word]}).to_csv(index=False)
+        with pytest.raises(ValueError) as caught:
+            dd.read_csv(io.StringIO(text), **options).compute()
+        lists = re.findall(r"_values=(\[.*?\])", str(caught.value))
+        names = re.findall(r"""(?:dtype=\{|df\[)(['"].*?['"])[]:]""", str(caught.value))
+        assert {ast.literal_eval(one)[0] for one in lists} == set(map(ast.literal_eval, names)) == {word}
