@@ -240,3 +240,23 @@ def test_format_of_the_index(tmp_path: Path, options: dict[str, Any]) -> None:
     path.write_text("d,e,n\n,03.01.2020,1\n02.01.2020,04.01.2020,2\n")
     options = {"index_col": 0, "date_format": "%d.%m.%Y", **options}
     pd.testing.assert_frame_equal(dd.read_csv(path, **options).compute(), pd.read_csv(path, **options))
+
+
+@pytest.mark.parametrize("zone", ["Z", "+01"])
+@pytest.mark.parametrize("other", ["Total", "\\N", "2024-02-30"])
+def test_no_date_among_times_of_a_zone(tmp_path: Path, zone: str, other: str) -> None:
+    """It is an error as among other times, and the column does not become text."""
+    texts = [f"2024-01-31 09:00:00{zone}", other]
+    with pytest.raises(ParserError, match=r"a\.csv:3: column 'day'.*na_values"):
+        read(tmp_path / "a.csv", texts)
+    got = read(tmp_path / "a.csv", texts, na_values=[other])
+    pd.testing.assert_series_equal(got, pd.read_csv(tmp_path / "a.csv", parse_dates=["day"], na_values=[other]).day)
+
+
+def test_times_with_and_without_an_offset(tmp_path: Path) -> None:
+    """They are text, as in pandas, and a warning says what makes times of them."""
+    with pytest.raises(DataWarning, match="read as text") as caught:
+        read(tmp_path / "a.csv", ["2024-01-31 09:00+01:00", "2024-01-31 09:00"])
+    [advice] = re.findall(r"to_datetime\(.*\)", str(caught.value))
+    got = eval(advice, {"df": dd.read_csv(tmp_path / "a.csv"), "to_datetime": dd.to_datetime}).compute()
+    assert got.dt.hour.tolist() == [8, 9]

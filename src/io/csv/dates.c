@@ -94,11 +94,19 @@ static bool has_nanoseconds(struct csv_slice cell)
     return ndigits >= 7 && ndigits < cell.nbytes && cell.text[cell.nbytes - 1 - ndigits] == '.';
 }
 
+static bool is_date(const struct date_form *form, struct csv_slice cell)
+{
+    int64_t ns;
+    return timestamp_parse(cell.text, cell.nbytes, &ns) ||
+           date_read(form, cell.text, cell.nbytes, &ns) == DATE_READ;
+}
+
+/* A cell that is no date says nothing of zones: it is an error when it is read. */
 static void see_offset(struct date_guess *guess, struct csv_slice cell)
 {
     int ahead;
     if (!date_find_offset(cell.text, cell.nbytes, &ahead)) {
-        guess->lacks_offset = true;
+        guess->lacks_offset = guess->lacks_offset || is_date(&guess->form, cell);
         return;
     }
     guess->offset_varies |= guess->has_offset && ahead != guess->ahead;
@@ -149,7 +157,13 @@ static void choose_zone(const struct csv_source *source, struct csv_column *colu
     }
     column->type = DK_TEXT;
     column->origin = CSV_INFERRED;
-    if (!guess->lacks_offset)
+    if (guess->lacks_offset)
+        warnings_tell(source->warnings,
+                      "%s: column '%s' is read as text, because some of its times have an offset "
+                      "from UTC and others have none. If these are in UTC, to_datetime(df['%s'], "
+                      "format='mixed', utc=True) makes times of all.",
+                      source->files[0].path, column->name, column->name);
+    else
         warnings_tell(
             source->warnings,
             "%s: column '%s' is read as text, because its times are of several offsets from "
