@@ -260,3 +260,34 @@ def test_times_with_and_without_an_offset(tmp_path: Path) -> None:
     [advice] = re.findall(r"to_datetime\(.*\)", str(caught.value))
     got = eval(advice, {"df": dd.read_csv(tmp_path / "a.csv"), "to_datetime": dd.to_datetime}).compute()
     assert got.dt.hour.tolist() == [8, 9]
+
+
+@pytest.mark.parametrize(("text", "form"), [
+    ("2020-01-02T03:04:05Z", "%Y-%m-%dT%H:%M:%SZ"), ("2020-01-02T03:04:05.678Z", "%Y-%m-%dT%H:%M:%S.%fZ"),
+    ("2020-01-02T03:04:05.1234567Z", "%Y-%m-%dT%H:%M:%S.%fZ"), ("2020-01-02T03:04:05.1234567Z", None),
+    ("Thu, 02 Jan 2020 03:04:05 GMT", "%a, %d %b %Y %H:%M:%S GMT"), ("2020-01-02 03:04 UTC", "%Y-%m-%d %H:%M UTC"),
+    ("2020-01-02 03:04+00:00", "%Y-%m-%d %H:%M+00:00"), ("2020-01-02 03:04 UTC", "%Y-%m-%d %H:%M %Z"),
+    ("Thu Jan 02 03:04:05 UTC 2020", "%a %b %d %H:%M:%S %Z %Y"), ("+0100 2020-01-02 03:04", "%z %Y-%m-%d %H:%M"),
+    ("20240102", "%Y%d%m"), ("20010203", "%y%m%d%H")])
+def test_the_format_alone_says_what_a_text_means(tmp_path: Path, text: str, form: str | None) -> None:
+    """Times have a zone by %z and %Z wherever these stand, and not by letters that the format spells."""
+    got = read(tmp_path / "a.csv", [text], date_format=form)
+    pd.testing.assert_series_equal(got, pd.to_datetime(pd.Series([text], name="day"), format=form))
+
+
+def test_formats_and_given_zones(tmp_path: Path) -> None:
+    """Texts in UTC, or of any offset, are times of the zone that dtype gives, in other processes too."""
+    path = tmp_path / "a.csv"
+    for zone, form in (("Z", "Z"), ("+02:00", "%z")):
+        path.write_text(f"t\n2020-01-02 03:04{zone}\n")
+        frame = dd.read_csv(path, dtype={"t": "datetime64[us, Europe/Berlin]"}, date_format=f"%Y-%m-%d %H:%M{form}")
+        assert frame.compute(scheduler="processes").t[0] == pd.Timestamp(f"2020-01-02 03:04{zone}")
+
+
+def test_names_of_other_zones(tmp_path: Path) -> None:
+    """They are not read, and what the error advises gives the times."""
+    texts = ["2020-01-02 03:04 CET"]
+    with pytest.raises(ParserError, match="name of a zone.*write it into date_format.*tz_localize"):
+        read(tmp_path / "a.csv", texts, date_format="%Y-%m-%d %H:%M %Z")
+    got = read(tmp_path / "a.csv", texts, date_format="%Y-%m-%d %H:%M CET").dt.tz_localize("CET")
+    assert got[0] == pd.to_datetime(texts[0], format="%Y-%m-%d %H:%M %Z")

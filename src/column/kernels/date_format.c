@@ -16,7 +16,7 @@ struct fields {
     int weekday;      /* 0: Monday */
     int week;
     char week_rule; /* the directive that gave the week: U, W or V */
-    int ahead;      /* seconds */
+    struct date_told told;
     int64_t ns;
 };
 
@@ -122,6 +122,14 @@ dk_status date_format_check(const char *format, dk_error *err)
             DK_TRY(add_use(&uses, format, *++at, err));
     }
     return check_weeks(&uses, format, err);
+}
+
+bool date_format_has(const char *format, char directive)
+{
+    for (const char *at = strchr(format, '%'); at && at[1]; at = strchr(at + 2, '%'))
+        if (at[1] == directive)
+            return true;
+    return false;
 }
 
 /* Whether the format is that of such dates, perhaps with a time, which the form then has. */
@@ -232,6 +240,14 @@ static bool read_half(struct rest *rest, struct fields *fields)
     return (is_afternoon || take(rest, 'a')) && take(rest, 'm');
 }
 
+static bool read_zone(struct rest *rest, struct date_told *told)
+{
+    bool is_name = plain_is_letter(peek(rest));
+    told->has_offset = take_zone(rest, &told->ahead);
+    told->has_other_zone = is_name && !told->has_offset;
+    return told->has_offset;
+}
+
 static bool read_name(char directive, struct rest *rest, struct fields *fields)
 {
     if (directive == 'b' || directive == 'B')
@@ -259,7 +275,7 @@ static bool read_directive(char directive, struct rest *rest, struct fields *fie
         return read_half(rest, fields);
     case 'z':
     case 'Z':
-        return take_zone(rest, &fields->ahead);
+        return read_zone(rest, &fields->told);
     case 'c':
     case 'x':
     case 'X':
@@ -315,17 +331,26 @@ static bool find_day(const struct fields *fields, int64_t *days)
     return *days < days_from_civil(fields->year + 1, 1, 1);
 }
 
-enum date_result date_format_read(const char *format, const char *text, size_t nbytes,
-                                  int64_t *out_ns)
+enum date_result date_format_read_told(const char *format, const char *text, size_t nbytes,
+                                       int64_t *out_ns, struct date_told *told)
 {
     /* As for strptime, what is not said is the first of January 1900, midnight. */
     struct fields fields = {.year = 1900, .month = 1, .day = 1, .hour_of_half = -1};
     struct rest rest = {text, text + nbytes};
     int64_t days;
-    if (!read_format(format, &rest, &fields) || rest.at < rest.end || !find_day(&fields, &days))
+    bool is_read = read_format(format, &rest, &fields);
+    *told = fields.told;
+    if (!is_read || rest.at < rest.end || !find_day(&fields, &days))
         return DATE_NONE;
     if (fields.hour_of_half >= 0)
         fields.hour = fields.hour_of_half % 12 + fields.half;
-    int64_t seconds = fields.hour * 3600 + fields.minute * 60 + fields.second - fields.ahead;
+    int64_t seconds = fields.hour * 3600 + fields.minute * 60 + fields.second - told->ahead;
     return timestamp_from_days(days, seconds, fields.ns, out_ns) ? DATE_READ : DATE_OUTSIDE;
+}
+
+enum date_result date_format_read(const char *format, const char *text, size_t nbytes,
+                                  int64_t *out_ns)
+{
+    struct date_told told;
+    return date_format_read_told(format, text, nbytes, out_ns, &told);
 }

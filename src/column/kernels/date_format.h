@@ -16,8 +16,21 @@ dk_status date_format_check(const char *format, dk_error *err) DK_NODISCARD;
  * none. */
 void date_format_form(const char *format, struct date_form *out);
 
+/* What a text has told beside its time. */
+struct date_told {
+    bool has_offset;     /* by %z or %Z: a "Z" that stands in the format is a letter like others */
+    int ahead;           /* of UTC, in seconds */
+    bool has_other_zone; /* it is no date, as a name stands for %z or %Z that is not UTC's */
+};
+
+/* Whether the format has this directive, such as 'z'. */
+bool date_format_has(const char *format, char directive);
+
 /* date_read() for a format that date_format_check() has passed. */
 enum date_result date_format_read(const char *format, const char *text, size_t nbytes,
                                   int64_t *out_ns);
+/* The same, and what else the text has told. */
+enum date_result date_format_read_told(const char *format, const char *text, size_t nbytes,
+                                       int64_t *out_ns, struct date_told *told);
 
 #endif

@@ -52,32 +52,49 @@ static bool ends_in_clock(const char *format)
     return nbytes >= 8 && memcmp(format + nbytes - 8, "%H:%M:%S", 8) == 0;
 }
 
+/* Whether a date tells its offset from UTC if, and only if, the column has a zone: that of the
+ * zone, which a sample has shown, or any where the user gave the zone. */
+static bool fits_zone(const struct csv_converter *converter, bool has_offset, int ahead)
+{
+    int32_t zone = type_zone(converter->type);
+    if (has_offset != (zone != 0))
+        return false;
+    return !zone || converter->date_form.has_any_offset || zone_of_offset(ahead) == zone;
+}
+
 /* Reads a text whose date is not the one before, the quickest way first. */
-static bool read_date(struct csv_converter *converter, struct csv_slice slice, int64_t *out_ns)
+static bool read_by_form(struct csv_converter *converter, struct csv_slice slice, int64_t *out_ns)
+{
+    const struct date_form *form = &converter->date_form;
+    bool is_iso = form->order == DATE_YEAR_FIRST && !form->has_half;
+    uint8_t nclocks;
+    int ahead = 0;
+    if (!(is_iso && timestamp_parse_cached(&converter->cache, slice.text, slice.nbytes, out_ns)) &&
+        !date_read_numbers(&converter->numbers, form, slice.text, slice.nbytes, &nclocks, out_ns) &&
+        date_read(form, slice.text, slice.nbytes, out_ns) != DATE_READ)
+        return false;
+    bool has_offset = date_find_offset(slice.text, slice.nbytes, &ahead);
+    return fits_zone(converter, has_offset, ahead);
+}
+
+/* The same where a format is given, which alone says whether the text has an offset. */
+static bool read_by_format(struct csv_converter *converter, struct csv_slice slice, int64_t *out_ns)
 {
     const struct date_form *form = &converter->date_form;
     const char *format = converter->date_format;
-    bool is_iso = !format && form->order == DATE_YEAR_FIRST && !form->has_half;
+    struct date_told told;
     uint8_t nclocks;
-    if (is_iso && timestamp_parse_cached(&converter->cache, slice.text, slice.nbytes, out_ns))
-        return true;
-    if (date_read_numbers(&converter->numbers, form, slice.text, slice.nbytes, &nclocks, out_ns) &&
-        (!format || nclocks == form->nclocks))
-        return true;
-    if (format)
-        return date_format_read(format, slice.text, slice.nbytes, out_ns) == DATE_READ;
-    return date_read(form, slice.text, slice.nbytes, out_ns) == DATE_READ;
-}
-
-/* Whether a date tells its offset from UTC if, and only if, the column has a zone: that of the
- * zone, which a sample has shown, or any where the user gave the zone. */
-static bool fits_zone(const struct csv_converter *converter, struct csv_slice slice)
-{
-    int ahead = 0;
-    int32_t zone = type_zone(converter->type);
-    if (date_find_offset(slice.text, slice.nbytes, &ahead) != (zone != 0))
+    /* Formats that have no form of their own have that of YYYYMMDD. */
+    if ((form->separator || strcmp(format, "%Y%m%d") == 0) &&
+        date_read_numbers(&converter->numbers, form, slice.text, slice.nbytes, &nclocks, out_ns) &&
+        nclocks == form->nclocks)
+        return fits_zone(converter, false, 0);
+    if (date_format_read_told(format, slice.text, slice.nbytes, out_ns, &told) != DATE_READ)
         return false;
-    return !zone || converter->date_form.has_any_offset || zone_of_offset(ahead) == zone;
+    /* Where a zone is given, a "Z" that the format only spells is true all the same. */
+    if (!told.has_offset && type_zone(converter->type))
+        told.has_offset = date_find_offset(slice.text, slice.nbytes, &told.ahead) && !told.ahead;
+    return fits_zone(converter, told.has_offset, told.ahead);
 }
 
 /* Any other cell. `*ok` is false when it is no timestamp; missing ones are marked in `out`. */
@@ -95,7 +112,8 @@ static dk_status parse_timestamp(struct csv_converter *converter, const struct c
         return DK_OK;
     }
     slice = csv_slice_strip(slice);
-    *ok = read_date(converter, slice, &values[i]) && fits_zone(converter, slice) &&
+    *ok = (converter->date_format ? read_by_format(converter, slice, &values[i])
+                                  : read_by_form(converter, slice, &values[i])) &&
           (!type_unit(converter->type) || values[i] % type_unit_ns(converter->type) == 0);
     if (*ok && slice.nbytes == SECOND_NBYTES &&
         (!converter->date_format || ends_in_clock(converter->date_format)))

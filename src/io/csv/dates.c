@@ -70,28 +70,54 @@ static const char *given_format(const dk_csv_options *options, const char *name)
 void csv_dates_give_format(const dk_csv_options *options, struct csv_column *column)
 {
     const char *format = given_format(options, column->name);
+    bool has_any_offset = column->date_form.has_any_offset; /* which no format says */
     column->date_format = format && strcmp(format, ISO8601) != 0 ? format : NULL;
-    if (column->date_format)
-        date_format_form(format, &column->date_form);
+    if (!column->date_format)
+        return;
+    date_format_form(format, &column->date_form);
+    column->date_form.has_any_offset = has_any_offset;
+}
+
+static bool has_zone(const char *format)
+{
+    return date_format_has(format, 'z') || date_format_has(format, 'Z');
 }
 
 bool csv_dates_are_open(const dk_csv_options *options, const struct csv_column *column)
 {
     const char *format = given_format(options, column->name);
-    return type_base(column->type) == DK_TIMESTAMP &&
-           (!format || strcmp(format, ISO8601) == 0 || strstr(format, "%z"));
+    if (type_base(column->type) != DK_TIMESTAMP)
+        return false;
+    return !format || strcmp(format, ISO8601) == 0 || type_zone(column->type) || has_zone(format) ||
+           date_format_has(format, 'f');
 }
 
 /* ---- the sample ---- */
 
-/* Whether seven or more digits follow a point at the end. */
+/* Whether seven or more digits follow the last point. */
 static bool has_nanoseconds(struct csv_slice cell)
 {
-    size_t ndigits = 0;
-    while (ndigits < cell.nbytes && cell.text[cell.nbytes - 1 - ndigits] >= '0' &&
-           cell.text[cell.nbytes - 1 - ndigits] <= '9')
-        ndigits++;
-    return ndigits >= 7 && ndigits < cell.nbytes && cell.text[cell.nbytes - 1 - ndigits] == '.';
+    const char *point = memrchr(cell.text, '.', cell.nbytes);
+    if (!point)
+        return false;
+    const char *at = point + 1;
+    while (at < cell.text + cell.nbytes && *at >= '0' && *at <= '9')
+        at++;
+    return at - point > 7;
+}
+
+/* Whether the cell tells its offset from UTC. With a format only its directives do. */
+static bool find_offset(const struct csv_column *column, struct csv_slice cell, int *ahead)
+{
+    struct date_told told;
+    int64_t ns;
+    if (!column->date_format)
+        return date_find_offset(cell.text, cell.nbytes, ahead);
+    if (!has_zone(column->date_format) ||
+        date_format_read_told(column->date_format, cell.text, cell.nbytes, &ns, &told) != DATE_READ)
+        return false;
+    *ahead = told.ahead;
+    return true;
 }
 
 static bool is_date(const struct date_form *form, struct csv_slice cell)
@@ -102,11 +128,13 @@ static bool is_date(const struct date_form *form, struct csv_slice cell)
 }
 
 /* A cell that is no date says nothing of zones: it is an error when it is read. */
-static void see_offset(struct date_guess *guess, struct csv_slice cell)
+static void see_offset(const struct csv_column *column, struct date_guess *guess,
+                       struct csv_slice cell)
 {
     int ahead;
-    if (!date_find_offset(cell.text, cell.nbytes, &ahead)) {
-        guess->lacks_offset = guess->lacks_offset || is_date(&guess->form, cell);
+    if (!find_offset(column, cell, &ahead)) {
+        if (!column->date_format && !guess->lacks_offset)
+            guess->lacks_offset = is_date(&guess->form, cell);
         return;
     }
     guess->offset_varies |= guess->has_offset && ahead != guess->ahead;
@@ -114,8 +142,8 @@ static void see_offset(struct date_guess *guess, struct csv_slice cell)
     guess->ahead = ahead;
 }
 
-dk_status csv_dates_look(struct csv_converter *converter, const struct csv_cells *cells,
-                         struct date_guess *guess)
+dk_status csv_dates_look(const struct csv_column *column, struct csv_converter *converter,
+                         const struct csv_cells *cells, struct date_guess *guess)
 {
     for (size_t i = 0; i < cells->nrows; i++) {
         struct csv_slice slice;
@@ -123,10 +151,10 @@ dk_status csv_dates_look(struct csv_converter *converter, const struct csv_cells
         if (slice.nbytes == 0 || csv_words_is_missing(converter->words, slice.text, slice.nbytes))
             continue;
         slice = csv_slice_strip(slice);
-        if (!date_guess_is_final(guess))
+        if (!column->date_format && !date_guess_is_final(guess))
             date_guess_add(guess, slice.text, slice.nbytes);
         guess->has_nanoseconds |= has_nanoseconds(slice);
-        see_offset(guess, slice);
+        see_offset(column, guess, slice);
     }
     return DK_OK;
 }
@@ -245,6 +273,17 @@ static enum date_result read_cell(const struct csv_column *column, const struct 
     return date_read(form, cell.text, cell.nbytes, &ns);
 }
 
+/* Whether a format fails at the name of a zone, such as CET. */
+static bool has_other_zone(const struct csv_column *column, struct csv_slice cell)
+{
+    struct date_told told;
+    int64_t ns;
+    return column->date_format &&
+           date_format_read_told(column->date_format, cell.text, cell.nbytes, &ns, &told) ==
+               DATE_NONE &&
+           told.has_other_zone;
+}
+
 /* Whether the cell is a date once day and month change places, which the sample did not rule out.
  */
 static bool is_other_order(const struct csv_column *column, struct csv_slice cell)
@@ -285,11 +324,20 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "column '%s': '%.*s%s' has nanoseconds, and the type %s, found from a "
-                            "sample, has none: pass dtype={'%s': 'datetime64[ns]'}",
+                            "sample, has none: pass dtype={'%s': 'datetime64[ns%s]'}",
                             column->name, shown, text, more, dk_type_name(column->type),
-                            column->name);
+                            column->name, type_zone(column->type) ? ", UTC" : "");
+    if (has_other_zone(column, date))
+        return csv_error_at(
+            err, DK_EPARSE, source, file, offset,
+            "column '%s' failed to properly parse as dates: '%.*s%s' has the name of a zone, and "
+            "only UTC and GMT are read, as others may mean several offsets. If all rows have this "
+            "name, write it into date_format in place of the directive, and give the times their "
+            "zone by df['%s'].dt.tz_localize(...). Else take the column out of parse_dates to read "
+            "it as text",
+            column->name, shown, text, more, column->name);
     int ahead;
-    bool has_offset = date_find_offset(date.text, date.nbytes, &ahead);
+    bool has_offset = find_offset(column, date, &ahead);
     if ((has_offset || type_zone(column->type)) &&
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(
@@ -297,7 +345,9 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             "column '%s': '%.*s%s' %s, and the type %s%s. %s '%s' out of parse_dates "
             "to read it as text",
             column->name, shown, text, more,
-            has_offset ? "has an offset from UTC" : "has no offset from UTC",
+            has_offset            ? "has an offset from UTC"
+            : column->date_format ? "has no offset from UTC by a date_format without %z"
+                                  : "has no offset from UTC",
             dk_type_name(column->type),
             column->date_form.has_any_offset ? " was given" : " was found from a sample",
             has_offset && type_zone(column->type)

@@ -18,12 +18,12 @@ dk_status csv_dates_choose(struct csv_source *source, dk_error *err) DK_NODISCAR
 /* Gives a column the format that the options have for its dates, if any. */
 void csv_dates_give_format(const dk_csv_options *options, struct csv_column *column);
 
-/* Whether the column has dates whose form must be found. */
+/* Whether the column has dates whose form, zone or unit must be found. */
 bool csv_dates_are_open(const dk_csv_options *options, const struct csv_column *column);
 
 /* Looks at the cells of a sample. */
-dk_status csv_dates_look(struct csv_converter *converter, const struct csv_cells *cells,
-                         struct date_guess *guess) DK_NODISCARD;
+dk_status csv_dates_look(const struct csv_column *column, struct csv_converter *converter,
+                         const struct csv_cells *cells, struct date_guess *guess) DK_NODISCARD;
 
 /* Fixes the form, and warns of what the user may have meant otherwise. */
 void csv_dates_decide(const struct csv_source *source, struct csv_column *column,

@@ -118,7 +118,7 @@ static dk_status look_at_rows(struct inference *inference, struct csv_rows *rows
         struct csv_cells cells =
             csv_batch_cells(rows, &batch, inference->fields, i, NULL, batch.nrows, trimmed);
         if ((type_base(column->type) == DK_TIMESTAMP
-                 ? csv_dates_look(converter, &cells, &inference->dates[i])
+                 ? csv_dates_look(column, converter, &cells, &inference->dates[i])
                  : look_at_cells(converter, &cells, &inference->seen[i])) != DK_OK)
             return error_nomem(err);
     }
