@@ -291,3 +291,15 @@ def test_names_of_other_zones(tmp_path: Path) -> None:
         read(tmp_path / "a.csv", texts, date_format="%Y-%m-%d %H:%M %Z")
     got = read(tmp_path / "a.csv", texts, date_format="%Y-%m-%d %H:%M CET").dt.tz_localize("CET")
     assert got[0] == pd.to_datetime(texts[0], format="%Y-%m-%d %H:%M %Z")
+
+
+@pytest.mark.parametrize(("text", "form", "meant"), [
+    ("1/31/2024 9:30\u202fPM", "%m/%d/%Y %I:%M %p", "2024-01-31 21:30"),
+    ("1/31/2024\xa09:30\xa0AM", "%m/%d/%Y %I:%M %p", "2024-01-31 09:30"),
+    ("2024-01-31 24:00:00", "%Y-%m-%d %H:%M:%S", "2024-02-01"), ("31.12.2024 24:00", "%d.%m.%Y %H:%M", "2025-01-01"),
+    ("Wed Jan 31 10:00:00 2024", "%c", "2024-01-31 10:00"),
+    ("Wed Jan  3 10:00:00 2024 +0100", "%c %z", "2024-01-03 10:00+01:00")])
+def test_texts_of_other_systems(tmp_path: Path, text: str, form: str, meant: str) -> None:
+    """No-break spaces, the end of a day and C's ctime() are read, with a format and without."""
+    for date_format in (None, form):
+        assert read(tmp_path / "a.csv", [text, text], date_format=date_format).tolist() == 2 * [pd.Timestamp(meant)]

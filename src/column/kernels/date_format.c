@@ -177,9 +177,21 @@ static bool is_blank(char c)
 static bool take_all_blanks(struct rest *rest)
 {
     const char *start = rest->at;
-    while (is_blank(peek(rest)))
-        rest->at++;
+    do {
+        while (is_blank(peek(rest)))
+            rest->at++;
+    } while (take_no_break_space(rest));
     return rest->at > start;
+}
+
+/* The hour of 24:00, which ends a day in ISO 8601. */
+static bool take_last_hour(struct rest *rest, struct fields *fields)
+{
+    if (rest->end - rest->at < 5 || memcmp(rest->at, "24:00", 5) != 0)
+        return false;
+    rest->at += 2;
+    fields->hour = 24;
+    return true;
 }
 
 /* The longest number that is in range. */
@@ -261,6 +273,8 @@ static bool read_format(const char *format, struct rest *rest, struct fields *fi
 static bool read_directive(char directive, struct rest *rest, struct fields *fields)
 {
     const struct number *number = find_number(directive);
+    if (directive == 'H' && take_last_hour(rest, fields))
+        return true;
     if (number) {
         bool is_read = read_number(number, rest, fields);
         interpret(directive, fields);
@@ -341,6 +355,8 @@ enum date_result date_format_read_told(const char *format, const char *text, siz
     bool is_read = read_format(format, &rest, &fields);
     *told = fields.told;
     if (!is_read || rest.at < rest.end || !find_day(&fields, &days))
+        return DATE_NONE;
+    if (fields.hour == 24 && (fields.second || fields.ns))
         return DATE_NONE;
     if (fields.hour_of_half >= 0)
         fields.hour = fields.hour_of_half % 12 + fields.half;

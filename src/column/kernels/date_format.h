@@ -1,7 +1,8 @@
 /* Dates in a form that strptime's directives describe, read as pandas reads them.
  *
  * Source: pandas.to_datetime(format=...). Unlike there, a number never gives back a digit that it
- * could take: "112024" is no date of "%d%m%Y". */
+ * could take: "112024" is no date of "%d%m%Y". A blank also stands for no-break spaces, and 24:00
+ * is the end of a day. */
 #ifndef COLUMN_KERNELS_DATE_FORMAT_H
 #define COLUMN_KERNELS_DATE_FORMAT_H
 

@@ -4,7 +4,9 @@
 #define COLUMN_KERNELS_DATE_SCAN_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "base/plain.h"
 
@@ -31,6 +33,19 @@ static inline bool take(struct rest *rest, char c)
     bool is_next = rest->at < rest->end && plain_lower(*rest->at) == c;
     rest->at += is_next;
     return is_next;
+}
+
+/* Takes U+00A0 or U+202F, which stands before AM and PM since CLDR 42, if it comes next. */
+static inline bool take_no_break_space(struct rest *rest)
+{
+    ptrdiff_t left = rest->end - rest->at;
+    if (left >= 2 && memcmp(rest->at, "\xc2\xa0", 2) == 0)
+        rest->at += 2;
+    else if (left >= 3 && memcmp(rest->at, "\xe2\x80\xaf", 3) == 0)
+        rest->at += 3;
+    else
+        return false;
+    return true;
 }
 
 /* Takes up to `most` digits, at most 9, and gives their number; returns how many there were. */

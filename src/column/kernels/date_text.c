@@ -21,6 +21,7 @@ struct pieces {
     bool is_named;   /* one part is a name */
     uint8_t nclocks; /* numbers of the time, and 4 with a fraction */
     bool has_half;   /* AM or PM */
+    bool is_ctime;   /* the year stands behind the time */
     int hour;
     int64_t seconds; /* since midnight in UTC */
     int64_t ns;
@@ -29,8 +30,8 @@ struct pieces {
 static bool take_blanks(struct rest *rest)
 {
     const char *start = rest->at;
-    while (peek(rest) == ' ')
-        rest->at++;
+    while (take(rest, ' ') || take_no_break_space(rest)) {
+    }
     return rest->at != start;
 }
 
@@ -171,7 +172,8 @@ static bool take_clock(struct rest *rest, struct pieces *out)
         return false;
     out->nclocks = (uint8_t)(1 + has_minute + has_second + has_fraction);
     out->seconds = out->hour * 3600 + minute * 60 + second;
-    return out->hour < 24 && minute < 60 && second < 60;
+    bool ends_day = out->hour == 24 && has_minute && !minute && !second && !out->ns; /* ISO 8601 */
+    return (out->hour < 24 || ends_day) && minute < 60 && second < 60;
 }
 
 /* AM or PM, in any case and perhaps with points. */
@@ -210,12 +212,33 @@ static bool take_time(struct rest *rest, struct pieces *out)
     return true;
 }
 
+/* "Wed Jan 31 10:00:00 2024", as ctime() writes, and perhaps a zone behind it, as git does. */
+static bool cut_ctime(const char *text, size_t nbytes, struct pieces *out)
+{
+    struct rest rest = {text, text + nbytes};
+    struct part *parts = out->parts;
+    int ahead = 0;
+    *out = (struct pieces){.separator = ' ', .is_ctime = true};
+    skip_weekday(&rest);
+    if (!take_part(&rest, out, 0) || parts[0].ndigits || !take_blanks(&rest) ||
+        !take_part(&rest, out, 1) || !take_blanks(&rest) || !take_clock(&rest, out) ||
+        out->nclocks < 2 || !take_blanks(&rest) || !take_part(&rest, out, 2) ||
+        parts[2].ndigits != 4)
+        return false;
+    if (take_blanks(&rest) && !take_zone(&rest, &ahead))
+        return false;
+    out->seconds -= ahead;
+    return rest.at == rest.end;
+}
+
 static bool cut(const char *text, size_t nbytes, struct pieces *out)
 {
     struct rest rest = {text, text + nbytes};
     *out = (struct pieces){.nclocks = 0};
-    return take_date(&rest, out) && (rest.at == rest.end || take_time(&rest, out)) &&
-           rest.at == rest.end;
+    if (take_date(&rest, out) && (rest.at == rest.end || take_time(&rest, out)) &&
+        rest.at == rest.end)
+        return true;
+    return cut_ctime(text, nbytes, out);
 }
 
 /* ---- forms ---- */
@@ -234,6 +257,7 @@ static struct date_form form_of(const struct pieces *pieces)
     if (begins_with_year(pieces))
         return form;
     form.is_named = pieces->is_named;
+    form.is_ctime = pieces->is_ctime;
     form.is_short = parts[2].ndigits == 2;
     bool is_day = pieces->is_named ? parts[0].ndigits > 0 : parts[0].value > 12;
     form.order = is_day ? DATE_DAY_FIRST : DATE_MONTH_FIRST;
@@ -268,6 +292,10 @@ void date_form_text(const struct date_form *form, char out[DATE_FORM_TEXT_MAX])
         {"", " %H", " %H:%M", " %H:%M:%S", " %H:%M:%S.%f"},
         {"", " %I %p", " %I:%M %p", " %I:%M:%S %p", " %I:%M:%S.%f %p"}};
     const char *const *parts = DATES[form->order];
+    if (form->is_ctime) {
+        (void)snprintf(out, DATE_FORM_TEXT_MAX, "%%a %%b %%d%s %%Y", CLOCKS[0][form->nclocks]);
+        return;
+    }
     /* Years may also come first without separators; these are the usual ones. */
     const char *between = form->separator                  ? (char[]){form->separator, '\0'}
                           : form->order == DATE_YEAR_FIRST ? "-"

@@ -1,5 +1,6 @@
 /* Dates as people and spreadsheets write them: 31.01.2024 21:30, 1/31/2024 9:30 PM, 3 Mar 2024,
- * March 3, 2024, 2024-1-2 9:30, 20240102T093000, 2024-01-02 09:30:00+01.
+ * March 3, 2024, 2024-1-2 9:30, 20240102T093000, 2024-01-02 09:30:00+01,
+ * Wed Jan 31 10:00:00 2024. 24:00 is the end of a day.
  *
  * A text alone does not always say which number is the day. The form of a column says it, and is
  * found from many texts (date_guess_add()); every text of the column is then read in this form or
@@ -25,6 +26,7 @@ struct date_form {
     bool is_assumed;
     /* Of dates with a zone: texts may tell any offset from UTC, not only that of the zone. */
     bool has_any_offset;
+    bool is_ctime; /* for date_form_text(): the year stands behind the time */
 };
 
 /* False for bytes that are no form. */

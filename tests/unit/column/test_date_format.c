@@ -59,7 +59,8 @@ static void test_other_texts(void **state)
         {"%G-W%V-%u", "2024-W53-1"},
         {"%b %Y", "Foo 2024"},
         {"%d %m %Y", "3012024"},
-        {"%H:%M", "24:00"},
+        {"%H:%M", "24:01"},
+        {"%H:%M:%S", "24:00:01"},
         {"%Y %p", "2024 xm"},
     };
     (void)state;
