@@ -303,3 +303,15 @@ def test_texts_of_other_systems(tmp_path: Path, text: str, form: str, meant: str
     """No-break spaces, the end of a day and C's ctime() are read, with a format and without."""
     for date_format in (None, form):
         assert read(tmp_path / "a.csv", [text, text], date_format=date_format).tolist() == 2 * [pd.Timestamp(meant)]
+
+
+@pytest.mark.parametrize("text", ["01/2024", "202001021530", "202401", "02/Jan/2020:03:04:05 +0100", "2020Q1"])
+def test_no_form_is_found(tmp_path: Path, text: str) -> None:
+    """The error claims none, and names a format that reads the text where there is one."""
+    with pytest.raises(ParserError, match="no form of dates was found") as caught:
+        read(tmp_path / "a.csv", [text])
+    [form] = re.findall("date_format='(.*?)'", str(caught.value))
+    if "Q" in text:
+        assert form == "..." and "to_datetime()" in str(caught.value)
+    else:
+        assert read(tmp_path / "a.csv", [text], date_format=form)[0] == pd.to_datetime(text, format=form)

@@ -27,6 +27,8 @@ struct date_form {
     /* Of dates with a zone: texts may tell any offset from UTC, not only that of the zone. */
     bool has_any_offset;
     bool is_ctime; /* for date_form_text(): the year stands behind the time */
+    /* No text has shown a form, and none was given: that of ISO 8601 is only tried. */
+    bool is_unknown;
 };
 
 /* False for bytes that are no form. */

@@ -208,6 +208,7 @@ void csv_dates_decide(const struct csv_source *source, struct csv_column *column
         column->type = DK_TIMESTAMP;
     if (!column->date_format)
         *form = guess->form;
+    form->is_unknown = !guess->is_known && !given_format(&source->options, column->name);
     choose_zone(source, column, guess);
     if (column->date_format || column->type == DK_TEXT)
         return;
@@ -295,6 +296,47 @@ static bool is_other_order(const struct csv_column *column, struct csv_slice cel
     return read_cell(column, &other, cell) != DATE_NONE;
 }
 
+/* Formats that are usual, but not found from a sample: their texts may be other things, too. */
+static const char *const OTHER_FORMATS[] = {
+    "%m/%Y",
+    "%m.%Y",
+    "%m-%Y",
+    "%Y",
+    "%Y%m",
+    "%Y%m%d%H%M",
+    "%b-%y",
+    "%H:%M",
+    "%H:%M:%S",
+    "%d/%b/%Y:%H:%M:%S %z",
+    "%a %b %d %H:%M:%S %z %Y",
+};
+
+/* One of them that reads the cell; NULL: none does. */
+static const char *find_other_format(struct csv_slice cell)
+{
+    int64_t ns;
+    for (size_t i = 0; i < sizeof(OTHER_FORMATS) / sizeof(*OTHER_FORMATS); i++)
+        if (date_format_read(OTHER_FORMATS[i], cell.text, cell.nbytes, &ns) == DATE_READ)
+            return OTHER_FORMATS[i];
+    return NULL;
+}
+
+/* Neither the options nor the sample have told a form. */
+static dk_status fail_without_form(dk_error *err, const struct csv_source *source,
+                                   const struct csv_file *file, int64_t offset,
+                                   const struct csv_column *column, struct csv_slice cell)
+{
+    const char *format = find_other_format(cell);
+    return csv_error_at(
+        err, DK_EPARSE, source, file, offset,
+        "column '%s' failed to properly parse as dates: no form of dates was found for '%.*s%s'. "
+        "Give it in strptime's directives, %sdate_format='%s', or take the column out of "
+        "parse_dates to read it as text%s",
+        column->name, cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes, cell.text,
+        cell.nbytes > SHOWN_BYTES ? "..." : "", format ? "such as " : "", format ? format : "...",
+        format ? "" : ", of which to_datetime() reads further forms, such as quarters");
+}
+
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
                           const struct csv_column *column, struct csv_slice cell)
@@ -370,6 +412,8 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             "na_values to '%.*s%s' to read it as missing, or take the column out of parse_dates: "
             "to_datetime(df['%s'], errors='coerce') makes all such texts missing",
             column->name, shown, text, more, shown, text, more, column->name);
+    if (column->date_form.is_unknown)
+        return fail_without_form(err, source, file, offset, column, date);
     date_form_text(&column->date_form, form);
     if (is_other_order(column, date))
         return csv_error_at(
@@ -384,7 +428,7 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
         "form %s%s; pass %s, or take the column out of parse_dates to read it as text",
         column->name, shown, text, more, column->date_format ? column->date_format : form,
         column->date_format || column->date_form.order == DATE_YEAR_FIRST
-            ? "" /* which is also assumed if the sample has no dates */
+            ? "" /* which may be given as ISO8601 */
             : ", which a sample of the files has",
         column->date_format ? "another date_format" : "its form, date_format='...'");
 }
