@@ -334,3 +334,21 @@ def test_numbers_that_are_names(tmp_path: pathlib.Path, options: dict[str, Any])
 def test_positions_beside_chosen_columns(tmp_path: pathlib.Path, options: dict[str, Any]) -> None:
     """They count the fields of the file, whose rows may be longer than the names, and a name says more than they do."""
     same(tmp_path / "a.csv", ("" if "names" in options else "a,b\n") + "01,1,1\n02,2,2\n", blocksizes=[None], **options)
+
+
+def test_a_comma_in_the_header_of_another_separator(tmp_path: pathlib.Path) -> None:
+    """The separator that makes more columns of all rows is named, by a warning or by the error that comes of it."""
+    path = tmp_path / "a.csv"
+    header = "Datum;Name;Ort;Betrag (EUR, netto)\n"
+    path.write_text(header + "31.01.2024;A;X;1,50\n01.02.2024;B;Y;2\n")
+    with pytest.warns(DataWarning, match="there are 2 columns instead of 4; the file is separated by ';': pass sep=';'"):
+        dd.read_csv(path)
+    with pytest.raises(KeyError, match="pass sep=';'"):
+        dd.read_csv(path, usecols=["Ort"])
+    path.write_text(header + "31.01.2024;A, B;X;1,50\n")
+    with pytest.raises(ValueError, match="Expected 2 fields, saw 3.*pass sep=';'"), pytest.warns(DataWarning):
+        dd.read_csv(path)
+    for text in (header + "a;b;c;d,1\na;b,2\n", "a;b,c\n1;2,3\n", '"a;b;c",d\n"1;2;3",4\n', header):
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")
+            same(path, text, blocksizes=[None], dtype=str)

@@ -15,6 +15,7 @@
 struct choice {
     const struct csv_source *source;
     dk_names all;
+    struct csv_hint hint;
     struct name_map in_file;
     struct name_map usecols;
     struct name_map parse_dates;
@@ -124,14 +125,13 @@ static const char *advise_near(const dk_names *have, const char *name, char out[
 }
 
 /* Which option finds `name` in the file, going by the names that were found. */
-static const char *advise_name(const dk_csv_options *options, const dk_names *have,
-                               const char *name, char out[NEAR_NAME_NBYTES])
+static const char *advise_name(const struct choice *choice, const char *name,
+                               char out[NEAR_NAME_NBYTES])
 {
-    struct csv_hint hint = {0, 0};
-    if (have->count == 1)
-        hint = csv_hint_find(have->names[0]);
-    if (hint.separator)
-        return csv_hint_advice(hint, out);
+    const dk_csv_options *options = &choice->source->options;
+    const dk_names *have = &choice->all;
+    if (choice->hint.separator)
+        return csv_hint_advice(choice->hint, out);
     const char *near = advise_near(have, name, out);
     if (near)
         return near;
@@ -141,15 +141,15 @@ static const char *advise_name(const dk_csv_options *options, const dk_names *ha
     return "";
 }
 
-/* The name that an option gives is not among `have`; `message` has pandas' words. */
-static dk_status fail_missing(const struct csv_source *source, const dk_names *have,
-                              const char *name, const char *message, dk_error *err)
+/* The name that an option gives is not in the file; `message` has pandas' words. */
+static dk_status fail_missing(const struct choice *choice, const char *name, const char *message,
+                              dk_error *err)
 {
     char list[512];
     char advice[NEAR_NAME_NBYTES];
-    list_names(have, list, sizeof list);
+    list_names(&choice->all, list, sizeof list);
     return error_set(err, DK_ECOLUMN, "%s: '%s'; there are %s in %s%s", message, name, list,
-                     source->files[0].path, advise_name(&source->options, have, name, advice));
+                     choice->source->files[0].path, advise_name(choice, name, advice));
 }
 
 /* Each of `names` must be in a file, or among the columns that usecols names. */
@@ -157,10 +157,9 @@ static dk_status check_names(const struct choice *choice, const dk_names *names,
                              const char *message, dk_error *err)
 {
     const struct name_map *map = are_kept ? &choice->usecols : &choice->in_file;
-    const dk_names *have = are_kept ? &choice->source->options.usecols : &choice->all;
     for (size_t i = 0; i < names->count; i++)
         if (!name_map_get(map, names->names[i]))
-            return fail_missing(choice->source, have, names->names[i], message, err);
+            return fail_missing(choice, names->names[i], message, err);
     return DK_OK;
 }
 
@@ -191,8 +190,7 @@ static dk_status check_options(const struct choice *choice, dk_error *err)
     for (size_t i = 0; i < options->ndtype; i++) {
         const char *name = options->dtype[i].name;
         if (name && !name_map_get(&choice->in_file, name))
-            return fail_missing(choice->source, &choice->all, name,
-                                "Missing column provided to 'dtype'", err);
+            return fail_missing(choice, name, "Missing column provided to 'dtype'", err);
     }
     DK_TRY(check_names(choice, &options->na_columns, false,
                        "Missing column provided to 'na_values'", err));
@@ -209,7 +207,8 @@ dk_status csv_columns_choose(struct csv_source *source, struct arena *scratch,
                              const struct csv_names *names, dk_error *err)
 {
     const dk_csv_options *options = &source->options;
-    struct choice choice = {.source = source, .all = {names->names, names->count}};
+    struct choice choice = {
+        .source = source, .all = {names->names, names->count}, .hint = names->hint};
     if (names->count > CSV_COLUMNS_MAX) /* by names=: those of files are counted before */
         return error_set(err, DK_EINVAL, "there are names for %zu columns, and at most %d are read",
                          names->count, CSV_COLUMNS_MAX);

@@ -252,7 +252,7 @@ static dk_status find_names(struct csv_rows *rows, struct arena *arena, struct c
     struct csv_row row;
     size_t count;
     bool found = true;
-    out->count = 0;
+    *out = (struct csv_names){.count = 0};
     if (options->names.count ? options->header : !options->no_header)
         DK_TRY(read_header(rows, &row, &found, err));
     if (!found)
@@ -261,7 +261,10 @@ static dk_status find_names(struct csv_rows *rows, struct arena *arena, struct c
         return take_names(arena, options, out) == DK_OK ? DK_OK : error_nomem(err);
     if (!options->no_header) {
         DK_TRY(check_width(rows, row.nends, err));
-        return copy_names(arena, rows, &row, out, err);
+        DK_TRY(copy_names(arena, rows, &row, out, err));
+        out->hint = out->count == 1 ? csv_hint_find(out->names[0])
+                                    : csv_hint_find_better(&row, rows->separator);
+        return DK_OK;
     }
     DK_TRY(count_first(rows, &count, err));
     DK_TRY(check_width(rows, count, err));
@@ -282,8 +285,7 @@ dk_status csv_header_names(struct csv_rows *rows, struct arena *arena, struct cs
     rows->is_first = true;
     rows->shape.nnames = (int32_t)out->count;
     rows->shape.nfields = (int32_t)(nfields > out->count ? nfields : out->count);
-    if (out->count == 1 && options->names.count == 0)
-        rows->shape.hint = csv_hint_find(out->names[0]);
+    rows->shape.hint = out->hint;
     return DK_OK;
 }
 

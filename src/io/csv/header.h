@@ -10,6 +10,7 @@ struct csv_names {
     const char **names;
     const char **given;
     size_t count;
+    struct csv_hint hint; /* of a header */
 };
 
 /* The names of a file's fields: those of the options, those of the header, or their numbers.

@@ -7,6 +7,9 @@
 /* The names of columns are not sought further down. */
 #define TITLE_LINES_MAX 20
 
+/* So many rows at the beginning tell how a file is divided. */
+#define TELLING_ROWS 20
+
 /* The rows are divided as the header is, by what the hint says. Each of them may have one more at
  * its end, and one may go on in the next line, within quotes. */
 static bool is_other_separator(const struct csv_rows *rows, const struct csv_row *row)
@@ -25,18 +28,40 @@ static bool is_other_separator(const struct csv_rows *rows, const struct csv_row
     return count == hint->count || (has_end && count == hint->count + 1) || (nquotes % 2 && count);
 }
 
-void csv_one_column_tell(struct csv_rows *rows)
+/* Whether the next rows, of which there is one at least, are all divided by what the hint says.
+ * What cannot be read is reported by who reads it. */
+static bool are_other_separator(struct csv_rows *rows)
 {
     struct csv_row row;
     bool found = false;
+    /* A single name is sign enough for the first row to decide; if that is longer, it is an error.
+     */
+    if (rows->shape.nnames == 1)
+        return csv_rows_peek(rows, &row, &found, NULL) == DK_OK && found && row.nends == 1 &&
+               is_other_separator(rows, &row);
+    for (int i = 0; i < TELLING_ROWS; i++) {
+        if (csv_rows_header(rows, &row, &found, NULL) != DK_OK || !found)
+            return i > 0;
+        if (!is_other_separator(rows, &row))
+            return false;
+    }
+    return true;
+}
+
+void csv_other_separator_tell(struct csv_rows *rows)
+{
+    const struct csv_shape *shape = &rows->shape;
     char advice[CSV_ADVICE_NBYTES];
-    if (!rows->shape.hint.separator)
-        return; /* the next row may be of any size */
-    if (csv_rows_peek(rows, &row, &found, NULL) != DK_OK || !found || row.nends != 1 ||
-        !is_other_separator(rows, &row))
-        return; /* what cannot be read is reported by who reads it */
-    warnings_tell(rows->source->warnings, "%s: there is one column%s", rows->file->path,
-                  csv_hint_advice(rows->shape.hint, advice));
+    /* Without a hint no row is read, as it may be of any size. */
+    if (!shape->hint.separator || !are_other_separator(rows))
+        return;
+    (void)csv_hint_advice(shape->hint, advice);
+    if (shape->nnames == 1)
+        warnings_tell(rows->source->warnings, "%s: there is one column%s", rows->file->path,
+                      advice);
+    else
+        warnings_tell(rows->source->warnings, "%s: there are %d columns instead of %d%s",
+                      rows->file->path, shape->nnames, shape->hint.count + 1, advice);
 }
 
 bool csv_long_row_is_empty(const struct csv_rows *rows, const struct csv_row *row)
@@ -73,9 +98,10 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
     int64_t line;
     DK_TRY(csv_error_line(source, file, offset, &line, err));
     /* Titles rarely have several separators. The row may be the rest of a cell, and have none. */
-    if (rows->shape.hint.count > 1 || is_other_separator(rows, row))
-        return csv_error_at(err, DK_EPARSE, source, file, offset, "Expected 1 field, saw %lld%s",
-                            saw, csv_hint_advice(rows->shape.hint, advice));
+    if ((nnames == 1 && rows->shape.hint.count > 1) || is_other_separator(rows, row))
+        return csv_error_at(err, DK_EPARSE, source, file, offset, "Expected %d field%s, saw %lld%s",
+                            nnames, nnames == 1 ? "" : "s", saw,
+                            csv_hint_advice(rows->shape.hint, advice));
     if (csv_long_row_is_empty(rows, row))
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "the row ends with a separator, so that it has %lld fields and there "

@@ -10,9 +10,9 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
 /* Whether all that the row has beyond the names is empty: it ends with separators. */
 bool csv_long_row_is_empty(const struct csv_rows *rows, const struct csv_row *row);
 
-/* Warns if the file has one column, and its rows are divided as the header is, by another separator
- * than the one that was given. */
-void csv_one_column_tell(struct csv_rows *rows);
+/* Warns if another separator than the one that was given divides the header into more names, and
+ * the first rows into as many fields. These rows are used up. */
+void csv_other_separator_tell(struct csv_rows *rows);
 
 /* Warns of the rows that were left out because they are too long: of the first ones by their lines,
  * of the others by their number. What cannot be read again, or finds no memory, is only counted. */

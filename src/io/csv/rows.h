@@ -8,7 +8,7 @@
 #include "io/csv/input.h"
 #include "io/csv/structure.h"
 
-/* What stands in the only name of a header and could be the separator; 0: nothing. */
+/* What stands in the names of a header and could be the separator; 0: nothing. */
 struct csv_hint {
     char separator;
     int32_t count;

@@ -11,6 +11,10 @@ int32_t csv_separator_count(const char *text, size_t nbytes, char separator);
 /* The separator that stands most often in the only name of a header; none: 0. */
 struct csv_hint csv_hint_find(const char *name);
 
+/* The one that stands most often in a header of several names, if it makes more of them than the
+ * file's `separator` does; none: 0. */
+struct csv_hint csv_hint_find_better(const struct csv_row *header, char separator);
+
 #define CSV_ADVICE_NBYTES 80
 /* "; the file is separated by ';': set sep to ';'", or nothing if there is no hint. */
 const char *csv_hint_advice(struct csv_hint hint, char out[CSV_ADVICE_NBYTES]);

@@ -25,7 +25,7 @@ static dk_status read_names(struct csv_source *source, const struct csv_file *fi
     if (*found)
         status = csv_columns_choose(source, &arena, &names, err);
     if (*found && status == DK_OK)
-        csv_one_column_tell(&rows);
+        csv_other_separator_tell(&rows);
     arena_deinit(&arena);
     csv_rows_close(&rows);
     return status;
