@@ -315,3 +315,11 @@ def test_no_form_is_found(tmp_path: Path, text: str) -> None:
         assert form == "..." and "to_datetime()" in str(caught.value)
     else:
         assert read(tmp_path / "a.csv", [text], date_format=form)[0] == pd.to_datetime(text, format=form)
+
+
+def test_dates_that_usecols_leaves_out(tmp_path: Path) -> None:
+    """The error says so, and of another name which columns the file has."""
+    with pytest.raises(KeyError, match="'day'; it is in .*a.csv, but usecols leaves it out"):
+        read(tmp_path / "a.csv", ["2024-01-02"], usecols=["n"])
+    with pytest.raises(KeyError, match=r"'t'; there are 'day', 'n' in [^;]*$"):
+        dd.read_csv(tmp_path / "a.csv", usecols=["n"], parse_dates=["t"])

@@ -152,14 +152,29 @@ static dk_status fail_missing(const struct choice *choice, const char *name, con
                      choice->source->files[0].path, advise_name(choice, name, advice));
 }
 
-/* Each of `names` must be in a file, or among the columns that usecols names. */
-static dk_status check_names(const struct choice *choice, const dk_names *names, bool are_kept,
+/* Each of `names` must be in the file. */
+static dk_status check_names(const struct choice *choice, const dk_names *names,
                              const char *message, dk_error *err)
 {
-    const struct name_map *map = are_kept ? &choice->usecols : &choice->in_file;
     for (size_t i = 0; i < names->count; i++)
-        if (!name_map_get(map, names->names[i]))
+        if (!name_map_get(&choice->in_file, names->names[i]))
             return fail_missing(choice, names->names[i], message, err);
+    return DK_OK;
+}
+
+/* Columns of dates must also be among those that usecols names. */
+static dk_status check_dates(const struct choice *choice, dk_error *err)
+{
+    static const char MESSAGE[] = "Missing column provided to 'parse_dates'";
+    const dk_csv_options *options = &choice->source->options;
+    const dk_names *dates = &options->parse_dates;
+    DK_TRY(check_names(choice, dates, MESSAGE, err));
+    for (size_t i = 0; options->usecols.count && i < dates->count; i++)
+        if (!name_map_get(&choice->usecols, dates->names[i]))
+            return error_set(err, DK_ECOLUMN,
+                             "%s: '%s'; it is in %s, but usecols leaves it out: add it there, or "
+                             "take it out of parse_dates",
+                             MESSAGE, dates->names[i], choice->source->files[0].path);
     return DK_OK;
 }
 
@@ -183,17 +198,16 @@ static dk_status check_options(const struct choice *choice, dk_error *err)
     const dk_csv_options *options = &choice->source->options;
     const char *path_column = options->include_path_column;
     DK_TRY(choose_positions(choice, err));
-    DK_TRY(check_names(choice, &options->usecols, false,
+    DK_TRY(check_names(choice, &options->usecols,
                        "Usecols do not match columns, columns expected but not found", err));
-    DK_TRY(check_names(choice, &options->parse_dates, options->usecols.count > 0,
-                       "Missing column provided to 'parse_dates'", err));
+    DK_TRY(check_dates(choice, err));
     for (size_t i = 0; i < options->ndtype; i++) {
         const char *name = options->dtype[i].name;
         if (name && !name_map_get(&choice->in_file, name))
             return fail_missing(choice, name, "Missing column provided to 'dtype'", err);
     }
-    DK_TRY(check_names(choice, &options->na_columns, false,
-                       "Missing column provided to 'na_values'", err));
+    DK_TRY(
+        check_names(choice, &options->na_columns, "Missing column provided to 'na_values'", err));
     if (path_column && name_map_get(&choice->in_file, path_column))
         return error_set(
             err, DK_EINVAL,

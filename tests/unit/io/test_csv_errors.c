@@ -56,7 +56,7 @@ static void test_missing_columns(void **state)
     expect_error(*state, "a,b\n1,2\n", &dates, DK_ECOLUMN,
                  "Missing column provided to 'parse_dates': 'zz'");
     dk_csv_options left_out = {.usecols = DK_NAMES("b"), .parse_dates = DK_NAMES("a")};
-    expect_error(*state, "a,b\n1,2\n", &left_out, DK_ECOLUMN, "'parse_dates': 'a'; there are 'b'");
+    expect_error(*state, "a,b\n1,2\n", &left_out, DK_ECOLUMN, "but usecols leaves it out");
     dk_column_type type = {"zz", DK_INT8};
     dk_csv_options types = {.dtype = &type, .ndtype = 1};
     expect_error(*state, "a,b\n1,2\n", &types, DK_ECOLUMN,
