@@ -352,3 +352,18 @@ def test_a_comma_in_the_header_of_another_separator(tmp_path: pathlib.Path) -> N
         with warnings.catch_warnings():
             warnings.simplefilter("error")
             same(path, text, blocksizes=[None], dtype=str)
+
+
+@pytest.mark.parametrize("blocksize", [None, 1, 7])
+def test_only_the_first_row_is_too_long(tmp_path: pathlib.Path, blocksize: int | None) -> None:
+    """It is a bad line like others, where pandas shifts all columns. If all are too long, none is left out."""
+    path = tmp_path / "a.csv"
+    path.write_text("a,b\n1,2,9\n3,4\n\n6,7\n")
+    with pytest.raises(ValueError, match="Expected 2 fields in line 2, saw 3; on_bad_lines='skip'"):
+        dd.read_csv(path, blocksize=blocksize)
+    with pytest.warns(DataWarning, match="Skipping line 2: expected 2 fields, saw 3"):
+        got = dd.read_csv(path, blocksize=blocksize, on_bad_lines="warn").compute()
+    pd.testing.assert_frame_equal(got.reset_index(drop=True), pd.read_csv(path, skiprows=[1]))
+    path.write_text("a,b\n1,2,9\n3,4\n6,7,9\n")
+    with pytest.raises(ValueError, match="give all 3 names"):
+        dd.read_csv(path, blocksize=blocksize, on_bad_lines="skip")

@@ -177,8 +177,9 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         How many lines at the beginning of each file are left out; or their numbers from 0; or a function that is true for
         them. It is called now for each line of the longest file, which takes reading all files, and says the same of all.
     on_bad_lines : {"error", "skip", "warn"}
-        What happens to a row that has more fields than the first one. "skip" and "warn" leave it out; "warn" also names
+        What happens to a row that has more fields than there are names. "skip" and "warn" leave it out; "warn" also names
         its line in a warning when the data is computed, for the first ten of each partition, and counts the others.
+        The first row is only left out if most of the next 20 fit the names.
     skip_blank_lines : bool
         Whether blank lines are left out. Else they are rows of missing values.
     lineterminator : str, optional

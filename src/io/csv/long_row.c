@@ -74,6 +74,38 @@ bool csv_long_row_is_empty(const struct csv_rows *rows, const struct csv_row *ro
     return true;
 }
 
+/* How many more of the rows behind `offset` have `nfields` fields than another number. */
+static dk_status weigh_rows(struct csv_rows *rows, int64_t offset, size_t nfields, int *lead,
+                            dk_error *err)
+{
+    struct csv_row row;
+    int64_t start;
+    bool found = true;
+    DK_TRY(csv_rows_skip(rows, offset, &start, err));
+    for (int i = 0; i < TELLING_ROWS && found; i++) {
+        DK_TRY(csv_rows_header(rows, &row, &found, err));
+        if (found)
+            *lead += row.nends == nfields ? 1 : -1;
+    }
+    return DK_OK;
+}
+
+dk_status csv_long_row_is_odd(const struct csv_rows *rows, const struct csv_row *row,
+                              int64_t offset, bool *is_odd, dk_error *err)
+{
+    /* The file is opened again, so that chunks and blocks have no say in the answer. */
+    struct csv_rows behind;
+    int lead = 0;
+    *is_odd = !rows->is_first;
+    if (*is_odd || is_other_separator(rows, row))
+        return DK_OK;
+    DK_TRY(csv_rows_open(&behind, rows->memory, rows->source, rows->file, 0, err));
+    dk_status status = weigh_rows(&behind, offset, (size_t)rows->shape.nfields, &lead, NULL);
+    csv_rows_close(&behind);
+    *is_odd = lead > 0;
+    return status == DK_ENOMEM ? error_nomem(err) : DK_OK; /* others are told by who reads on */
+}
+
 /* Names of columns rarely have digits in them, and values often do. */
 static bool may_be_names(const struct csv_rows *rows, const struct csv_row *row)
 {
@@ -96,6 +128,7 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
     long long saw = (long long)row->nends;
     char advice[CSV_ADVICE_NBYTES];
     int64_t line;
+    bool is_odd;
     DK_TRY(csv_error_line(source, file, offset, &line, err));
     /* Titles rarely have several separators. The row may be the rest of a cell, and have none. */
     if ((nnames == 1 && rows->shape.hint.count > 1) || is_other_separator(rows, row))
@@ -112,7 +145,8 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
                             "Expected 1 fields in line %lld, saw %lld. If this line has the names "
                             "of the columns, and a title stands above it, pass skiprows=%lld",
                             (long long)line, saw, (long long)line - 1);
-    if (rows->is_first)
+    DK_TRY(csv_long_row_is_odd(rows, row, offset, &is_odd, err));
+    if (!is_odd)
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
             "the first row has %lld fields and there are names for %d (pandas would "

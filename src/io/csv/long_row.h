@@ -7,6 +7,12 @@
 /* Says which option reads a file whose row at `offset` is too long. */
 dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *row, int64_t offset,
                             dk_error *err);
+/* Sets `*is_odd` to whether the long row at `offset` is an exception. The first row is none, unless
+ * most of those behind it have as many fields as there are names: else it is the names that are
+ * wrong, and leaving rows out would lose the data.   Errors: DK_ENOMEM, and those of opening the
+ * file. */
+dk_status csv_long_row_is_odd(const struct csv_rows *rows, const struct csv_row *row,
+                              int64_t offset, bool *is_odd, dk_error *err) DK_NODISCARD;
 /* Whether all that the row has beyond the names is empty: it ends with separators. */
 bool csv_long_row_is_empty(const struct csv_rows *rows, const struct csv_row *row);
 

@@ -425,6 +425,25 @@ static void note_long(struct csv_rows *rows, size_t row, size_t nfields)
     left_out->count++;
 }
 
+/* Leaves out a row that is too long, if on_bad_lines says so and it is an exception. */
+static dk_status leave_out_long(struct csv_rows *rows, size_t row, bool follows_data,
+                                bool *is_left_out, dk_error *err)
+{
+    struct csv_row long_row = row_of(rows, row);
+    *is_left_out = false;
+    if (rows->source->options.on_bad_lines == DK_BAD_LINES_ERROR)
+        return DK_OK;
+    if (follows_data)
+        rows->is_first = false;
+    DK_TRY(csv_long_row_is_odd(rows, &long_row, rows->offset + row_start(rows, row), is_left_out,
+                               err));
+    if (*is_left_out) {
+        rows->is_first = false;
+        note_long(rows, row, long_row.nends);
+    }
+    return DK_OK;
+}
+
 /* Rows of a chunk where some are blank, short or too long. `*nrows` is how many of the structure's
  * rows were taken; it stops before a row that is too long unless that one is the first. */
 static dk_status gather(struct csv_rows *rows, const int32_t *fields, int32_t nwanted,
@@ -432,7 +451,6 @@ static dk_status gather(struct csv_rows *rows, const int32_t *fields, int32_t nw
 {
     size_t most = GATHERED_CELLS_MAX / ((size_t)nwanted + 1);
     size_t count = *nrows < most ? *nrows : most ? most : 1;
-    const dk_csv_options *options = &rows->source->options;
     size_t kept = 0;
     size_t taken = 0;
     if (reserve_gathered(rows, count * (2 * (size_t)nwanted + 1)) != DK_OK)
@@ -445,10 +463,10 @@ static dk_status gather(struct csv_rows *rows, const int32_t *fields, int32_t nw
             continue;
         size_t nfields = rows->structure.rows[row] - first;
         if (nfields > (size_t)rows->shape.nfields && !takes_long(rows, row)) {
-            if (options->on_bad_lines != DK_BAD_LINES_ERROR && !rows->is_first) {
-                note_long(rows, row, nfields);
+            bool is_left_out;
+            DK_TRY(leave_out_long(rows, row, kept > 0, &is_left_out, err));
+            if (is_left_out)
                 continue;
-            }
             if (kept > 0)
                 break;
             struct csv_row long_row = row_of(rows, row);

@@ -104,6 +104,13 @@ static void test_dialect(void **state)
     fail_everywhere(path, &options);
 }
 
+/* A first row that is too long makes the reader look at those behind it. */
+static void test_long_first_row(void **state)
+{
+    dk_csv_options options = {.on_bad_lines = DK_BAD_LINES_SKIP};
+    fail_everywhere(fixture_write(*state, "l.csv", "a,b\n1,2,3\n4,5\n"), &options);
+}
+
 static void count_text(void *self, const char *text)
 {
     *(int *)self += strstr(text, "Skipping") != NULL;
@@ -261,7 +268,7 @@ int main(void)
         fixture_test(test_dialect),         fixture_test(test_told_rows),
         fixture_test(test_marks_and_words), fixture_test(test_growth),
         fixture_test(test_errors),          fixture_test(test_compressed),
-        fixture_test(test_footprint),
+        fixture_test(test_footprint),       fixture_test(test_long_first_row),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
