@@ -5,6 +5,7 @@ import io
 import lzma
 import os
 import re
+import tarfile
 import warnings
 import zipfile
 from collections.abc import Callable
@@ -180,3 +181,15 @@ def test_open_pipe(mode: str) -> None:
     os.close(into)
     with open(out, mode) as pipe:
         pd.testing.assert_frame_equal(dd.read_csv(pipe, **options).compute(), pd.read_csv(io.BytesIO(text), **options))
+
+
+@pytest.mark.parametrize(("name", "mode", "form"), [
+    ("a.tar", "w", tarfile.PAX_FORMAT), ("a.csv.tar.gz", "w:gz", tarfile.GNU_FORMAT), ("a.tgz", "w:gz", tarfile.USTAR_FORMAT)])
+def test_tar_archives(tmp_path: Path, name: str, mode: Any, form: int) -> None:
+    """They are refused as what they are, whatever the options: their headers would become data."""
+    (tmp_path / "a.csv").write_text("a,b\n1,2\n")
+    with tarfile.open(tmp_path / name, mode, format=form) as archive:
+        archive.add(tmp_path / "a.csv", 99 * "a")
+    for options in ({}, {"names": ["a", "b"], "header": 0}, {"compression": "tar"}):
+        with pytest.raises(ValueError, match="a tar archive.*unpack it"):
+            dd.read_csv(tmp_path / name, **options)

@@ -116,6 +116,9 @@ dk_status csv_compression_check(const char *compression, dk_error *err)
     if (!compression || is_called(compression, "infer") || is_called(compression, "none") ||
         is_called(compression, "zip") || codec_by_name(compression))
         return DK_OK;
+    if (is_called(compression, "tar"))
+        return error_set(err, DK_EINVAL,
+                         "compression='tar': a tar archive is not read; " CSV_TAR_ADVICE);
     return error_set(
         err, DK_EINVAL,
         "compression='%s': expected 'infer', 'none', 'gzip', 'bz2', 'xz', 'zip', 'zstd' or "

@@ -36,11 +36,19 @@ static bool has_controls(const char *first, size_t nfirst)
     return false;
 }
 
+static bool is_tar(const char *first, size_t nfirst)
+{
+    return nfirst >= 262 && memcmp(first + 257, "ustar", 5) == 0;
+}
+
 dk_status csv_refuse_foreign(const char *path, const char *first, size_t nfirst, const char *wanted,
                              dk_error *err)
 {
     if (!has_controls(first, nfirst))
         return DK_OK;
+    if (is_tar(first, nfirst))
+        return error_set(err, DK_EPARSE, "%s: the file is a tar archive, not %s: " CSV_TAR_ADVICE,
+                         path, wanted);
     for (size_t i = 0; i < sizeof(FORMATS) / sizeof(*FORMATS); i++) {
         const struct format *format = &FORMATS[i];
         if (nfirst >= format->nmagic && memcmp(first, format->magic, format->nmagic) == 0)

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "io/csv/dialect.h"
-#include "io/csv/foreign.h"
 
 /* A file cut into blocks must still be the file that was cut. */
 static dk_status check_unchanged(const struct csv_file *file, const struct stat *now, dk_error *err)
@@ -106,7 +105,7 @@ static dk_status look_at_start(struct csv_input *input, char *first, size_t nbyt
 /* Decompressed bytes that are looked at are kept, as they cannot be read again. */
 static dk_status choose_stages(struct csv_input *input, const char *compression, dk_error *err)
 {
-    char first[CSV_FIRST_NBYTES];
+    char first[CSV_FOREIGN_NBYTES];
     size_t nfirst;
     DK_TRY(look_at_start(input, first, sizeof(first), &nfirst, err));
     DK_TRY(csv_decoder_open(input, compression, first, nfirst, &input->decoder, err));
@@ -116,7 +115,8 @@ static dk_status choose_stages(struct csv_input *input, const char *compression,
         input->nfirst = (uint32_t)nfirst;
     }
     DK_TRY(csv_refuse_foreign(input->file->path, first, nfirst, "text", err));
-    DK_TRY(csv_charset_settle(&input->charset, input->file->path, first, nfirst, err));
+    size_t ntelling = nfirst < CSV_FIRST_NBYTES ? nfirst : CSV_FIRST_NBYTES;
+    DK_TRY(csv_charset_settle(&input->charset, input->file->path, first, ntelling, err));
     if (!input->charset.converter)
         return DK_OK;
     return csv_transcoder_new(input->memory, &input->charset, &input->transcoder, err);

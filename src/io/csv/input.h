@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "io/csv/decode.h"
+#include "io/csv/foreign.h"
 #include "io/csv/plan.h"
 #include "io/csv/transcode.h"
 
@@ -17,8 +18,8 @@ struct csv_input {
     int64_t at;                  /* offset of the next byte in the file */
     int64_t nread;               /* file bytes read so far */
     struct csv_decoder *decoder; /* NULL: the file is plain */
-    char
-        first[CSV_FIRST_NBYTES]; /* decompressed bytes that were looked at, but not yet given out */
+    /* Decompressed bytes that were looked at, but not yet given out. */
+    char first[CSV_FOREIGN_NBYTES];
     uint32_t nfirst;
     struct csv_charset charset;        /* of the text that csv_input_read() gives */
     struct csv_transcoder *transcoder; /* NULL: the text is given out as it is */

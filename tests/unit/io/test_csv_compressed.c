@@ -199,7 +199,9 @@ static void test_option(void **state)
                      DK_EPARSE, expected);
     }
     expect_error(*state, "a\n1\n", &(dk_csv_options){.compression = "tar"}, DK_EINVAL,
-                 "compression='tar': expected 'infer'");
+                 "a tar archive is not read; unpack it");
+    expect_error(*state, "a\n1\n", &(dk_csv_options){.compression = "rar"}, DK_EINVAL,
+                 "compression='rar': expected 'infer'");
 }
 
 /* ---- zip ---- */
