@@ -7,6 +7,8 @@ _CLOSING = re.compile(r"'(?=[\s.,;:]|$)")
 _COLUMN = re.compile(r"\bcolumn '(.*?)'(?=: | failed | is read )", re.DOTALL)
 _REFUSED = re.compile(r"^(column .*: dtype '.*' does not support operation '\w+')$")
 _PHRASES = {
+    "save its data to a file first":
+        "save its data to a file first, or give it to read_csv() as open(path, 'rb'), which is read into memory",
     ", with blanks: write them, too":
         ", with blanks: write them, too, or take them off all names by df.rename(columns=str.strip)",
     "is not a valid Merge type: left, right, inner, outer, ": "is not a valid Merge type: left, right, inner, outer, cross, ",

@@ -193,3 +193,24 @@ def test_tar_archives(tmp_path: Path, name: str, mode: Any, form: int) -> None:
     for options in ({}, {"names": ["a", "b"], "header": 0}, {"compression": "tar"}):
         with pytest.raises(ValueError, match="a tar archive.*unpack it"):
             dd.read_csv(tmp_path / name, **options)
+
+
+@pytest.mark.parametrize("names", [["0.part", "1.part"], ["a.csv", "notes.txt"], ["a.txt"], ["2024/a.csv"]])
+def test_advice_for_a_folder(tmp_path: Path, names: list[str]) -> None:
+    """The pattern that is advised finds the data."""
+    for name in names:
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text("none\n" if name == "notes.txt" else "a\n1\n")
+    with pytest.raises(OSError, match="Is a directory") as caught:
+        dd.read_csv(f"{tmp_path}/")
+    [pattern] = re.findall("as in '(.*?)'", str(caught.value))
+    assert set(dd.read_csv(pattern).a.compute()) == {1}
+
+
+def test_advice_for_pipes_and_escapes(tmp_path: Path) -> None:
+    """What is not read says what is."""
+    os.mkfifo(tmp_path / "pipe")
+    with pytest.raises(OSError, match=r"save its data to a file first, or .*open\(path, 'rb'\)"):
+        dd.read_csv(tmp_path / "pipe")
+    with pytest.raises((LookupError, ValueError), match="'latin-1', which reads the same characters"):
+        dd.read_csv(io.BytesIO(b"a\n\xe9\n"), encoding="unicode_escape")

@@ -78,7 +78,14 @@ static dk_status find_repair(const char *name, enum csv_repair *out, dk_error *e
 
 static dk_status fail_name(const char *encoding, dk_error *err)
 {
-    return error_set(err, DK_EINVAL, "unknown encoding: %s", encoding);
+    /* Python's codecs for its own literals are passed to get past bytes that are no UTF-8. */
+    bool has_escapes = strstr(encoding, "escape") != NULL;
+    return error_set(
+        err, DK_EINVAL,
+        "unknown encoding: %s; pass the encoding that the file was saved in, such as "
+        "encoding='cp1252' (Windows) or 'latin-1'%s",
+        encoding,
+        has_escapes ? ", which reads the same characters but leaves backslashes as they are" : "");
 }
 
 /* In small letters and with '-' for '_' and blanks, as Python does not tell them apart. What iconv

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <pwd.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -118,6 +119,47 @@ const char *csv_path_from_root(struct arena *arena, const char *path, size_t *nh
 
 /* ---- files ---- */
 
+static bool are_files(const struct vector *paths)
+{
+    struct stat info;
+    for (size_t i = 0; i < paths->count; i++)
+        if (stat(((const char *const *)paths->data)[i], &info) < 0 || !S_ISREG(info.st_mode))
+            return false;
+    return true;
+}
+
+/* Errors: DK_ENOFILE (the pattern matches nothing, or not only files), and those of csv_glob(). */
+static dk_status try_pattern(struct arena *arena, const char *pattern)
+{
+    struct vector paths;
+    vector_init(&paths, arena->memory, sizeof(char *));
+    dk_status status = csv_glob(arena, pattern, &paths, NULL);
+    if (status == DK_OK && !are_files(&paths))
+        status = DK_ENOFILE;
+    vector_deinit(&paths);
+    return status;
+}
+
+/* Advises a pattern that finds files in the folder. */
+static dk_status refuse_folder(struct arena *arena, const char *path, dk_error *err)
+{
+    static const char *const PATTERNS[] = {"*.csv",   "*.csv.*", "*.tsv",   "*.part",
+                                           "*.json*", "*",       "*/*.csv", "*/*"};
+    char pattern[PATH_MAX + 16];
+    const char *slash = path[strlen(path) - 1] == '/' ? "" : "/";
+    for (size_t i = 0; i < sizeof(PATTERNS) / sizeof(*PATTERNS); i++) {
+        (void)snprintf(pattern, sizeof(pattern), "%s%s%s", path, slash, PATTERNS[i]);
+        dk_status status = try_pattern(arena, pattern);
+        if (status == DK_ENOMEM)
+            return error_nomem(err);
+        if (status == DK_OK)
+            return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s'",
+                             path, pattern);
+    }
+    return error_set(err, DK_EIO, "%s: Is a directory: name files, by their paths or a pattern",
+                     path);
+}
+
 static dk_status add_file(struct arena *arena, struct vector *files, const char *path,
                           dk_error *err)
 {
@@ -125,10 +167,12 @@ static dk_status add_file(struct arena *arena, struct vector *files, const char 
     if (stat(path, &info) < 0)
         return error_errno(err, errno, path);
     if (S_ISDIR(info.st_mode))
-        return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s/*.csv'",
-                         path, path);
+        return refuse_folder(arena, path, err);
     if (!S_ISREG(info.st_mode))
-        return error_set(err, DK_EIO, "%s: is not a regular file", path);
+        return error_set(err, DK_EIO,
+                         "%s: is not a regular file, and a pipe or device cannot be read several "
+                         "times: save its data to a file first",
+                         path);
     struct csv_file *file = vector_push(files);
     if (!file)
         return error_nomem(err);

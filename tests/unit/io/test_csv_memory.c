@@ -166,6 +166,27 @@ static void test_growth(void **state)
     fail_each_allocation(read_in_small_chunks);
 }
 
+/* The advice for a folder tries patterns. */
+static void test_folder(void **state)
+{
+    struct fixture *fixture = *state;
+    struct failing failing = {.left = -1};
+    dk_allocator allocator = {failing_resize, &failing};
+    struct memory *memory = memory_new(&allocator, 0);
+    const char *folder = fixture->folder;
+    dk_status status = DK_ENOMEM;
+    dk_error err = {0};
+    (void)fixture_write(fixture, "0.part", "a\n1\n");
+    for (int64_t n = 0; status == DK_ENOMEM; n++) {
+        struct csv_source *source;
+        failing.left = n;
+        status = csv_source_open(memory, NULL, &folder, 1, NULL, &source, &err);
+        assert_int_equal(memory_use(memory).current, 0);
+    }
+    assert_non_null(strstr(err.message, "/*.part'"));
+    memory_close(memory);
+}
+
 /* Errors are made from allocations too. */
 static void test_errors(void **state)
 {
@@ -269,6 +290,7 @@ int main(void)
         fixture_test(test_marks_and_words), fixture_test(test_growth),
         fixture_test(test_errors),          fixture_test(test_compressed),
         fixture_test(test_footprint),       fixture_test(test_long_first_row),
+        fixture_test(test_folder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
