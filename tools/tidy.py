@@ -8,6 +8,7 @@ remembered for the user, in ~/.cache/cdask, so that it holds for every checkout.
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -18,6 +19,7 @@ from layers import REMEMBERED, ROOT, includes
 
 CACHE = REMEMBERED / "tidy"
 COMMANDS = ROOT / "build" / "dev" / "compile_commands.json"
+LOT = 10  # files for one process
 
 
 @lru_cache(maxsize=None)
@@ -53,17 +55,26 @@ def fingerprint(file, command, version):
     return digest.hexdigest()
 
 
-def examine(file, command, version):
-    """Returns "" for a clean file, else what clang-tidy says."""
-    stamp = CACHE / fingerprint(file, command, version)
-    if stamp.exists():
-        return ""
-    result = subprocess.run(["nice", "-n", "19", "clang-tidy", "--quiet", "-p", COMMANDS.parent, file],
+def examine(lot):
+    """Returns {file: what clang-tidy says, "" if it is clean} of `lot`, which is {file: the stamp that it gets if it is}."""
+    result = subprocess.run(["nice", "-n", "19", "clang-tidy", "--quiet", "-p", COMMANDS.parent, *lot],
                             capture_output=True, text=True)
     if result.returncode == 0:
-        stamp.touch()
-        return ""
-    return result.stdout or result.stderr
+        for stamp in lot.values():
+            stamp.touch()
+        return dict.fromkeys(lot, "")
+    if len(lot) == 1:
+        return dict.fromkeys(lot, result.stdout or result.stderr)
+    return {file: examine({file: stamp})[file] for file, stamp in lot.items()}
+
+
+def deal_files(files):
+    """Lots for one process each, as to start it takes as long as to look at a small file. The analyzer knows the functions
+    of variable arguments only in the first file of a process, so files that call them are alone."""
+    alone = [file for file in files if any(re.search(rb"\bva_(start|copy)\b", named_bytes(path)) for path in reach(file))]
+    others = [file for file in files if file not in alone]
+    nlots = max(os.cpu_count(), len(others) // LOT)
+    return [others[i::nlots] for i in range(min(nlots, len(others)))] + [[file] for file in alone]
 
 
 def tidy(only=None):
@@ -72,9 +83,13 @@ def tidy(only=None):
     files = sorted(f for f in commands if f.exists() and (only is None or f in only))
     version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True).stdout
     CACHE.mkdir(parents=True, exist_ok=True)
+    stamps = {file: CACHE / fingerprint(file, commands[file], version) for file in files}
+    lots = deal_files([file for file in files if not stamps[file].exists()])
+    said = dict.fromkeys(files, "")
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        found = pool.map(lambda f: examine(f, commands[f], version), files)
-        return {str(f.relative_to(ROOT)): text for f, text in zip(files, found)}
+        for found in pool.map(examine, ({file: stamps[file] for file in lot} for lot in lots)):
+            said |= found
+    return {str(file.relative_to(ROOT)): text for file, text in said.items()}
 
 
 def main():
