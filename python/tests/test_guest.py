@@ -157,6 +157,29 @@ def test_programs_of_tasks(processes, kinds):
 
 # Forks
 
+def test_a_child_ends_as_ever():
+    """Whatever scheduler, worker and client have done in threads of the parent, exit() in a child waits for none of these."""
+    run("""
+import os, signal, sys
+from cdask.distributed import Client, LocalCluster
+
+def forked_exit():
+    child = os.fork()
+    if not child:
+        signal.alarm(60)
+        sys.exit(3)
+    return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+
+cluster = LocalCluster(n_workers=1, threads_per_worker=1, processes=False, dashboard_address=None)
+client = Client(cluster.scheduler_address.replace("127.0.0.1", "localhost"))  # a name is looked up in a thread
+assert list(client.run(abs, -1).values()) == [1]
+assert forked_exit() == 3
+client.close()
+cluster.close()
+assert forked_exit() == 3
+""")
+
+
 def test_client_in_a_child():
     """A forked child is told at once that the client is its parent's, can open one of its own, and ends nothing that is
     its parent's."""

@@ -11,7 +11,7 @@
 int thread_start(pthread_t *out, void *(*run)(void *self), void *self);
 
 /* Between the two the calling thread has all signals blocked, and so have for good the threads that
- * others start in it, such as those of libuv's pool. */
+ * others start in it. */
 void signals_hold(sigset_t *before);
 void signals_let_go(const sigset_t *before);
 

@@ -102,8 +102,6 @@ void comm_close(struct comm *comm)
     if (comm->is_closing)
         return;
     comm->is_closing = true;
-    if (comm->attempts && comm->attempts->is_looking_up)
-        uv_cancel((uv_req_t *)&comm->attempts->lookup);
     if (comm->has_tcp)
         close_handle((uv_handle_t *)&comm->tcp);
     close_handle((uv_handle_t *)&comm->turn);

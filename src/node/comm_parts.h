@@ -3,16 +3,16 @@
 #ifndef NODE_COMM_PARTS_H
 #define NODE_COMM_PARTS_H
 
+#include "node/aside.h"
 #include "node/comm.h"
 
 /* Whoever connected: the attempts at the addresses of the host. */
 struct attempts {
-    uv_getaddrinfo_t lookup;
-    bool is_looking_up;
+    struct aside lookup;
     uv_connect_t request;
     struct addrinfo *found;
     const struct addrinfo *at; /* the one in use */
-    int status;                /* what libuv said to the last attempt */
+    int status;                /* what libuv said to the look-up, or to the last attempt */
 };
 
 struct comm {

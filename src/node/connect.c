@@ -73,12 +73,33 @@ static void try_next(struct comm *comm)
         end_attempt(comm, status);
 }
 
-static void on_found(uv_getaddrinfo_t *request, int status, struct addrinfo *found)
+/* Without a callback libuv answers in the calling thread, which has to be that of `loop`. */
+static void find_addresses(struct comm *comm, uv_loop_t *loop)
 {
-    struct comm *comm = request->data;
-    comm->attempts->found = found;
-    comm->attempts->at = found;
-    comm->attempts->is_looking_up = false;
+    static const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    uv_getaddrinfo_t request;
+    struct attempts *attempts = comm->attempts;
+    attempts->status =
+        uv_getaddrinfo(loop, &request, NULL, comm->peer.host, comm->peer.port, &hints);
+    attempts->found = attempts->status == 0 ? request.addrinfo : NULL;
+}
+
+static void find_in_thread(void *self)
+{
+    struct comm *comm = self;
+    uv_loop_t loop;
+    comm->attempts->status = uv_loop_init(&loop);
+    if (comm->attempts->status < 0)
+        return;
+    find_addresses(comm, &loop);
+    uv_loop_close(&loop);
+}
+
+static void on_found(void *self)
+{
+    struct comm *comm = self;
+    int status = comm->attempts->status;
+    comm->attempts->at = comm->attempts->found;
     if (status < 0) {
         comm->is_unreachable = status != UV_EAI_MEMORY; /* containers get names as they start */
         comm_fail(comm, comm_status_of(status), "cannot find the host '%s': %s", comm->peer.host,
@@ -89,17 +110,24 @@ static void on_found(uv_getaddrinfo_t *request, int status, struct addrinfo *fou
     comm_leave(comm);
 }
 
-static int look_up(struct comm *comm)
+/* For these no name server is asked, so nothing waits. */
+static bool is_numeric(const char *host)
 {
-    static const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct in6_addr room;
+    return uv_inet_pton(AF_INET, host, &room) == 0 || uv_inet_pton(AF_INET6, host, &room) == 0;
+}
+
+static int begin_attempts(struct comm *comm, bool has_name)
+{
     struct attempts *attempts = memory_calloc(comm->memory, sizeof(*attempts));
     if (!attempts)
         return UV_ENOMEM;
-    attempts->lookup.data = attempts->request.data = comm;
-    attempts->is_looking_up = true;
+    attempts->request.data = comm;
     comm->attempts = attempts;
-    return uv_getaddrinfo(comm->loop, &attempts->lookup, on_found, comm->peer.host, comm->peer.port,
-                          &hints);
+    if (has_name)
+        return aside_start(&attempts->lookup, comm->loop, find_in_thread, on_found, comm);
+    find_addresses(comm, comm->loop);
+    return 0;
 }
 
 dk_status comm_connect(uv_loop_t *loop, struct memory *memory, const struct node_address *address,
@@ -112,7 +140,8 @@ dk_status comm_connect(uv_loop_t *loop, struct memory *memory, const struct node
     if (!comm)
         return error_nomem(err);
     comm->peer = *address;
-    int status = look_up(comm);
+    bool has_name = !is_numeric(address->host);
+    int status = begin_attempts(comm, has_name);
     if (status < 0) {
         comm_free(comm);
         return error_set(err, comm_status_of(status), "%s: cannot look for the host: %s",
@@ -121,5 +150,7 @@ dk_status comm_connect(uv_loop_t *loop, struct memory *memory, const struct node
     comm->nusers = 1;
     comm_begin(comm);
     *out = comm;
+    if (!has_name)
+        on_found(comm);
     return DK_OK;
 }

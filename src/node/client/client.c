@@ -162,10 +162,7 @@ static void join_loop(dk_client *client)
 
 static dk_status start(dk_client *client, const volatile int *cancel, dk_error *err)
 {
-    sigset_t before;
-    signals_hold(&before);
     dk_status status = client_connect(client, err);
-    signals_let_go(&before);
     if (status != DK_OK) {
         stop_loop(client);
         uv_run(&client->loop, UV_RUN_DEFAULT);

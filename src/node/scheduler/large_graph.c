@@ -1,3 +1,4 @@
+#include "node/aside.h"
 #include "node/scheduler/large_graph.h"
 
 #include "base/error.h"
@@ -15,10 +16,10 @@ struct large_graph {
     struct graph_reading reading;
     struct pickle_order order;
     struct graph_parts parts;
-    uv_work_t work;   /* that reads it */
-    uv_idle_t turns;  /* of the loop, each of which takes a part in */
-    dk_status status; /* of reading it */
-    uint32_t at;      /* the place from which on tasks are still to come */
+    struct aside aside; /* that reads it */
+    uv_idle_t turns;    /* of the loop, each of which takes a part in */
+    dk_status status;   /* of reading it */
+    uint32_t at;        /* the place from which on tasks are still to come */
     bool is_reading;
 };
 
@@ -195,9 +196,9 @@ static void on_turn(uv_idle_t *turns)
 
 /* ---- reading ---- */
 
-static void read_in_thread(uv_work_t *work)
+static void read_in_thread(void *self)
 {
-    struct large_graph *large = work->data;
+    struct large_graph *large = self;
     struct graph_reading *reading = &large->reading;
     const struct wire_value *keys = wire_find(&large->message->value, "keys");
     uint32_t nkeys = wire_is_list(keys) ? keys->count : 0;
@@ -210,12 +211,11 @@ static void read_in_thread(uv_work_t *work)
 
 /* Few tasks with much to say are taken in at once, and so are those that depend on each other in a
  * ring, of which the core knows what to say. */
-static void on_read(uv_work_t *work, int cancelled)
+static void on_read(void *self)
 {
-    struct large_graph *large = work->data;
+    struct large_graph *large = self;
     struct graph_reading *reading = &large->reading;
     large->is_reading = false;
-    (void)cancelled; /* nobody does */
     if (is_wanted(large) && large->status == DK_OK && large->order.nplaces) {
         uv_idle_start(&large->turns, on_turn);
         return;
@@ -243,7 +243,7 @@ static struct large_graph *new_graph(struct peer *peer, const struct wire_value 
         return NULL;
     }
     large->node = node;
-    large->work.data = large->turns.data = large;
+    large->turns.data = large;
     graph_reading_init(&large->reading, peer, &large->message->value);
     uv_idle_init(node->loop, &large->turns);
     node->nclosing++;
@@ -259,7 +259,7 @@ bool large_graph_take(struct peer *peer, const struct wire_value *message)
         return false;
     dk_status status = graph_reading_open(&large->reading);
     if (status == DK_OK &&
-        uv_queue_work(peer->node->loop, &large->work, read_in_thread, on_read) == 0) {
+        aside_start(&large->aside, peer->node->loop, read_in_thread, on_read, large) == 0) {
         large->is_reading = true;
         return true;
     }

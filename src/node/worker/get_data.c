@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "core/worker/decode.h"
+#include "node/aside.h"
 #include "node/worker/parcel.h"
 #include "wire/build.h"
 
@@ -18,7 +19,7 @@ struct shipment {
     struct request *request;
     bool may_share;
     struct arena arena;
-    uv_work_t work;
+    struct aside aside;
     struct parcel *parcels;
     size_t nparcels;
     int64_t nbytes;
@@ -115,16 +116,15 @@ static void pack(struct shipment *shipment)
             parcel_pack(&shipment->parcels[i], shipment->node, shipment->may_share, &shipment->err);
 }
 
-static void pack_in_thread(uv_work_t *work)
+static void pack_in_thread(void *self)
 {
-    pack(work->data);
+    pack(self);
 }
 
-static void on_packed(uv_work_t *work, int status)
+static void on_packed(void *self)
 {
-    struct shipment *shipment = work->data;
+    struct shipment *shipment = self;
     struct worker_node *node = shipment->node;
-    (void)status;
     send_off(shipment);
     worker_part_closed(node);
 }
@@ -143,9 +143,8 @@ static bool is_work(const struct shipment *shipment)
 static void pack_and_send(struct shipment *shipment)
 {
     struct worker_node *node = shipment->node;
-    shipment->work.data = shipment;
     if (shipment->status == DK_OK && is_work(shipment) &&
-        uv_queue_work(node->loop, &shipment->work, pack_in_thread, on_packed) == 0) {
+        aside_start(&shipment->aside, node->loop, pack_in_thread, on_packed, shipment) == 0) {
         node->nopen++;
         return;
     }

@@ -259,7 +259,7 @@ void worker_refuse_foreign(void *self, struct request *request);
 /* ---- run_aside.c ---- */
 
 /* Calls a function beside all tasks, and as they are called. `raised` may be NULL.
- * Thread: one of libuv's pool. */
+ * Thread: one of aside_start(). */
 dk_status worker_call_aside(struct worker_node *node, const struct function *function,
                             const dk_value *args, size_t nargs, struct raised *raised,
                             dk_value *result, dk_error *err) DK_NODISCARD;

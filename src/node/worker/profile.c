@@ -1,3 +1,4 @@
+#include "node/aside.h"
 #include "node/worker/profile.h"
 
 #include <math.h>
@@ -109,7 +110,7 @@ struct watched {
 
 /* A look at all that run, in a thread, as it may have to wait for the interpreter. */
 struct look {
-    uv_work_t work;
+    struct aside aside;
     struct profiler *profiler;
     struct request *request; /* somebody waits for it; NULL: it is for the profile */
     struct arena arena;
@@ -120,10 +121,10 @@ struct look {
     dk_status status;
 };
 
-static void look_in_thread(uv_work_t *work)
+static void look_in_thread(void *self)
 {
     dk_error err = {0};
-    struct look *look = work->data;
+    struct look *look = self;
     struct profiler *profiler = look->profiler;
     look->status = worker_call_aside(profiler->node, profiler->look, &look->threads, 1, NULL,
                                      &look->told, &err);
@@ -191,12 +192,10 @@ static void count_look(struct look *look)
 /* {key: [line, ...]}, as Dask shows frames; of a native task its function. */
 static void answer_look(struct look *look);
 
-static void on_looked(uv_work_t *work, int status)
+static void on_looked(void *self)
 {
-    struct look *look = work->data;
+    struct look *look = self;
     struct profiler *profiler = look->profiler;
-    if (status != 0)
-        look->status = DK_ECANCELED;
     if (look->request)
         answer_look(look);
     else
@@ -238,11 +237,10 @@ static bool begin_look(struct profiler *profiler, struct request *request)
         return false;
     look->profiler = profiler;
     look->request = request;
-    look->work.data = look;
     look->threads = look->told = dk_value_null();
     arena_init(&look->arena, node->memory);
     if (list_threads(look) &&
-        uv_queue_work(node->loop, &look->work, look_in_thread, on_looked) == 0) {
+        aside_start(&look->aside, node->loop, look_in_thread, on_looked, look) == 0) {
         node->nopen++;
         return true;
     }

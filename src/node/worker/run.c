@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/error.h"
+#include "node/aside.h"
 #include "node/worker/parts.h"
 #include "node/worker/preload.h"
 #include "payload/task.h"
@@ -14,7 +15,7 @@
 struct errand {
     struct worker_node *node;
     struct request *request;
-    uv_work_t work;
+    struct aside aside;
     struct vector bytes; /* of char: the task, or the object */
     char name[256];      /* of the object's file */
     dk_status (*run)(struct errand *errand);
@@ -63,9 +64,11 @@ static dk_status load(struct errand *errand)
     return status;
 }
 
-static void run_errand(uv_work_t *work)
+static void run_errand(void *self)
 {
-    struct errand *errand = work->data;
+    struct errand *errand = self;
+    /* Programs that a function starts get the signals that those of tasks get. */
+    pthread_sigmask(SIG_SETMASK, &errand->node->signals, NULL);
     errand->status = errand->run(errand);
 }
 
@@ -100,11 +103,10 @@ static dk_status answer_result(struct errand *errand)
     return DK_OK;
 }
 
-static void on_done(uv_work_t *work, int status)
+static void on_done(void *self)
 {
-    struct errand *errand = work->data;
+    struct errand *errand = self;
     struct worker_node *node = errand->node;
-    (void)status;
     if (errand->status == DK_OK)
         errand->status = answer_result(errand);
     if (errand->status != DK_OK)
@@ -121,7 +123,6 @@ static struct errand *errand_new(struct worker_node *node, struct request *reque
     if (!errand)
         return NULL;
     *errand = (struct errand){.node = node, .request = request, .run = run};
-    errand->work.data = errand;
     vector_init(&errand->bytes, node->memory, 1);
     if (!bytes || bytes->kind != WIRE_BIN)
         errand->status = error_set(&errand->err, DK_EINVAL, "the question has no '%s'", field);
@@ -134,10 +135,12 @@ static void begin(struct errand *errand)
 {
     struct worker_node *node = errand->node;
     if (errand->status == DK_OK &&
-        uv_queue_work(node->loop, &errand->work, run_errand, on_done) == 0) {
+        aside_start(&errand->aside, node->loop, run_errand, on_done, errand) == 0) {
         node->nopen++;
         return;
     }
+    if (errand->status == DK_OK)
+        errand->status = error_set(&errand->err, DK_EIO, "cannot start a thread for it");
     answer_failure(errand);
     free_errand(errand);
 }

@@ -4,6 +4,7 @@
  * Source: distributed.worker.run, Worker.plugin_add, Worker.plugin_remove. */
 #include "base/error.h"
 #include "graph/value.h"
+#include "node/aside.h"
 #include "node/worker/parts.h"
 #include "payload/value.h"
 #include "wire/build.h"
@@ -25,7 +26,7 @@ struct errand {
     struct request *request; /* NULL: nobody has asked, it is part of joining */
     const struct kind *kind;
     const struct function *function;
-    uv_work_t work;
+    struct aside aside;
     dk_value args[NPARTS_MAX];
     dk_value result;
     struct payload_value packed; /* the result */
@@ -47,8 +48,7 @@ static void free_errand(struct errand *errand)
     worker_part_closed(node);
 }
 
-/* The threads of libuv's pool are those of all loops in the process, and may have signals blocked
- * that tasks, and the processes which they start, are to get. */
+/* A thread aside has signals blocked that tasks, and the processes which they start, are to get. */
 dk_status worker_call_aside(struct worker_node *node, const struct function *function,
                             const dk_value *args, size_t nargs, struct raised *raised,
                             dk_value *result, dk_error *err)
@@ -74,9 +74,9 @@ static dk_status call(struct errand *errand)
                               &errand->err);
 }
 
-static void run_in_thread(uv_work_t *work)
+static void run_in_thread(void *self)
 {
-    struct errand *errand = work->data;
+    struct errand *errand = self;
     errand->status = call(errand);
 }
 
@@ -122,11 +122,9 @@ static void answer(struct errand *errand)
 
 static void join_further(struct worker_node *node, const dk_error *why);
 
-static void on_run(uv_work_t *work, int status)
+static void on_run(void *self)
 {
-    struct errand *errand = work->data;
-    if (status != 0)
-        errand->status = error_set(&errand->err, DK_ECANCELED, "it was not begun");
+    struct errand *errand = self;
     errand->err.status = errand->status;
     if (!errand->request)
         join_further(errand->node, errand->status == DK_OK ? NULL : &errand->err);
@@ -166,13 +164,13 @@ static bool begin(struct worker_node *node, struct request *request, const struc
     errand->request = request;
     errand->kind = kind;
     errand->function = registry_find(&node->options.context->registry, kind->function);
-    errand->work.data = errand;
     raised_init(&errand->raised, node->memory);
     node->nopen++;
     dk_status status = DK_OK;
     for (size_t i = 0; i < kind->nparts && status == DK_OK; i++)
         status = take_part(errand, parts[i], &errand->args[i]);
-    if (status == DK_OK && uv_queue_work(node->loop, &errand->work, run_in_thread, on_run) == 0)
+    if (status == DK_OK &&
+        aside_start(&errand->aside, node->loop, run_in_thread, on_run, errand) == 0)
         return true;
     free_unbegun(errand);
     return false;

@@ -4,6 +4,7 @@
  * Source: distributed.shuffle._worker_plugin. */
 #include "base/error.h"
 #include "graph/value.h"
+#include "node/aside.h"
 #include "node/worker/parts.h"
 
 /* Without arguments it begins to listen, if it does not yet, and returns where. With those of
@@ -15,7 +16,7 @@ struct passage {
     struct worker_node *node;
     struct request *request;
     const struct function *function;
-    uv_work_t work;
+    struct aside aside;
     char address[ADDRESS_TEXT_MAX];
     struct message answer;
     bool has_answer;
@@ -66,9 +67,9 @@ static void pass_on(struct passage *passage)
 
 /* ---- where to ---- */
 
-static void listen_in_thread(uv_work_t *work)
+static void listen_in_thread(void *self)
 {
-    struct passage *passage = work->data;
+    struct passage *passage = self;
     dk_value address = dk_value_null();
     size_t nbytes = 0;
     passage->status =
@@ -79,11 +80,11 @@ static void listen_in_thread(uv_work_t *work)
     dk_value_unref(address);
 }
 
-static void on_listening(uv_work_t *work, int status)
+static void on_listening(void *self)
 {
-    struct passage *passage = work->data;
+    struct passage *passage = self;
     struct worker_node *node = passage->node;
-    if (status != 0 || node->status == WORKER_CLOSING)
+    if (node->status == WORKER_CLOSING)
         passage->status = error_set(&passage->err, DK_ECANCELED, "the worker closes");
     passage->err.status = passage->status;
     if (passage->status != DK_OK) {
@@ -118,11 +119,10 @@ void worker_pass_shuffle(void *self, struct request *request)
         return;
     }
     *passage = (struct passage){.node = node, .request = request, .function = function};
-    passage->work.data = passage;
     node->nopen++;
     if (node->shuffles[0])
         pass_on(passage);
-    else if (uv_queue_work(node->loop, &passage->work, listen_in_thread, on_listening) != 0)
+    else if (aside_start(&passage->aside, node->loop, listen_in_thread, on_listening, passage) != 0)
         fail(passage, &(dk_error){.status = DK_ENOMEM, .message = "out of memory"});
 }
 

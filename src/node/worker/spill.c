@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/unused_memory.h"
+#include "node/aside.h"
 #include "node/process_memory.h"
 #include "node/worker/parts.h"
 #include "payload/value.h"
@@ -17,12 +18,12 @@
 #define MONITOR_MS 100
 #define IDLE_MS    2000
 #define STUCK_MS   10000
-#define SPILLS_MAX 4 /* at a time: as many threads as libuv has */
+#define SPILLS_MAX 4 /* at a time, each in a thread */
 
 /* ---- one result ---- */
 
 struct spill {
-    uv_work_t work;
+    struct aside aside;
     struct worker_node *node;
     uint32_t epoch;
     struct wkr_task_id task;
@@ -67,9 +68,9 @@ static dk_status pack_and_write(struct spill *spill)
     return status;
 }
 
-static void run_spill(uv_work_t *work)
+static void run_spill(void *self)
 {
-    struct spill *spill = work->data;
+    struct spill *spill = self;
     spill->status = pack_and_write(spill);
 }
 
@@ -90,11 +91,10 @@ static void take_spilled(struct spill *spill)
     spill->spilled = NULL;
 }
 
-static void end_spill(uv_work_t *work, int status)
+static void end_spill(void *self)
 {
-    struct spill *spill = work->data;
+    struct spill *spill = self;
     struct worker_node *node = spill->node;
-    (void)status;
     node->nspills--;
     node->spilling_nbytes -= spill->nbytes;
     if (spill->epoch == node->epoch && node->status != WORKER_CLOSING)
@@ -115,7 +115,6 @@ static bool begin_spill(struct worker_node *node, struct stored *stored)
     struct spill *spill = memory_calloc(node->memory, sizeof(*spill));
     if (!spill)
         return false;
-    spill->work.data = spill;
     spill->node = node;
     spill->epoch = node->epoch;
     spill->task = stored->task;
@@ -124,7 +123,7 @@ static bool begin_spill(struct worker_node *node, struct stored *stored)
     spill->nbytes = stored->content.nbytes;
     spill->value = dk_value_ref(stored->content.value);
     spill->box = wire_box_ref(stored->content.box);
-    if (uv_queue_work(node->loop, &spill->work, run_spill, end_spill) != 0) {
+    if (aside_start(&spill->aside, node->loop, run_spill, end_spill, spill) != 0) {
         dk_value_unref(spill->value);
         wire_box_unref(spill->box);
         memory_free(node->memory, spill, sizeof(*spill));
