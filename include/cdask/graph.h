@@ -230,7 +230,8 @@ typedef struct dk_get_options {
  * Thread: any, also several at once.   Blocks: until done.
  * Errors: DK_ECYCLE (`err` names a key in the cycle), DK_EKEY (a needed task was never defined),
  * DK_ECANCELED, DK_ENOMEM, and what task functions return. Under processes also DK_ECRASH (the
- * task's process died; `err` names the signal).
+ * task's process died, and `err` names the signal; or it would wait for ever for a thread, as in
+ * libraries whose threads were started before the fork).
  * Source: dask.get, dask.threaded.get, dask.multiprocessing.get. */
 typedef dk_status (*dk_get)(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
                             size_t nkeys, const dk_get_options *options, dk_value *results,

@@ -180,6 +180,52 @@ assert forked_exit() == 3
 """)
 
 
+def test_threads_that_a_fork_lacks():
+    """A task that needs the threads of polars is told that it has none; tasks that merely wait are left alone."""
+    pytest.importorskip("polars")
+    run("""
+import multiprocessing, signal, threading
+from concurrent.futures.process import BrokenProcessPool
+import pandas as pd, polars as pl
+import cdask, cdask.dataframe as dd
+
+def sums(part):
+    return pl.from_pandas(part).group_by("k").agg(pl.col("x").sum()).to_pandas()
+
+df = dd.from_pandas(pd.DataFrame({"k": [1, 1, 2, 2], "x": range(4)}), npartitions=2)
+assert df.map_partitions(sums, meta={"k": "int64", "x": "int64"}).compute(scheduler="processes").x.tolist() == [1, 5]
+try:
+    df.map_partitions(sums).compute(scheduler="processes")
+    raise AssertionError("it has ended")
+except BrokenProcessPool as problem:
+    assert all(word in str(problem) for word in ("sums", "forks", "'threads'", "meta="))
+
+LONG, shared = 0.9, multiprocessing.get_context("fork").Semaphore(0)  # three looks at the workers
+
+def for_a_thread():
+    done = threading.Event()
+    threading.Timer(LONG, done.set).start()
+    return done.wait()
+
+def for_a_signal():
+    done = threading.Event()
+    signal.signal(signal.SIGALRM, lambda *_: done.set())
+    signal.setitimer(signal.ITIMER_REAL, LONG)
+    return done.wait()
+
+def for_a_time():
+    threading.Event().wait(LONG)
+    shared.release()
+    return True
+
+def for_a_process():
+    return shared.acquire()
+
+waits = [cdask.delayed(wait)() for wait in (for_a_thread, for_a_signal, for_a_time, for_a_process)]
+assert cdask.compute(*waits, scheduler="processes", num_workers=4) == (True,) * 4
+""")
+
+
 def test_client_in_a_child():
     """A forked child is told at once that the client is its parent's, can open one of its own, and ends nothing that is
     its parent's."""

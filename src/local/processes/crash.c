@@ -1,5 +1,5 @@
-/* What happens when a child dies: one task is to blame at most, and nothing else is lost, because
- * the caller has every result that was reported and knows what was not. */
+/* What happens when a child dies or is stuck: one task is to blame at most, and nothing else is
+ * lost, because the caller has every result that was reported and knows what was not. */
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/time.h"
 #include "local/processes/processes.h"
+#include "local/processes/stuck.h"
 
 /* A machine that kills every process it is given will not do the work. */
 #define CRASHES_MAX 3
@@ -121,4 +122,36 @@ void process_died(struct pool *pool, struct process *process)
     reset(pool, process);
     if (!pool->is_stopped)
         replace(pool, process);
+}
+
+/* Another child would be forked from the same state and be stuck as well, so none is tried. */
+static void stop_for_stuck(struct pool *pool, const struct process *process)
+{
+    dk_error error = {0};
+    error_set(&error, DK_ECRASH,
+              "the worker process would wait for ever: the task waits for a thread that is not "
+              "there. Workers of the scheduler 'processes' are forks, which lack the threads that "
+              "a library (such as polars or OpenMP) has started in the program. Use the scheduler "
+              "'threads' or a cluster, or do not use that library before computing; in Python "
+              "pass meta=, as the function is otherwise called to find the types of its result");
+    uint32_t task = atomic_load(&pool->progress[process->number].task);
+    if (pool->run->observed)
+        tell_crash(pool, process, task, &error);
+    pool_stop(pool, task, DK_ECRASH, &error);
+}
+
+void pool_look_for_stuck(struct pool *pool)
+{
+    int64_t now_ns = time_now_ns();
+    if (!pool->looked_ns)
+        pool->looked_ns = now_ns; /* short computations are never looked at */
+    if (now_ns - pool->looked_ns < (int64_t)LOOK_EVERY_MS * 1000000)
+        return;
+    pool->looked_ns = now_ns;
+    for (int32_t i = 0; i < pool->nprocesses && !pool->is_stopped; i++) {
+        struct process *process = &pool->processes[i];
+        if (process->pid && atomic_load(&pool->progress[i].head) != TASK_NONE &&
+            stuck_look(process->pid, &process->seen))
+            stop_for_stuck(pool, process);
+    }
 }

@@ -183,7 +183,7 @@ static void wait_and_serve(struct pool *pool)
         pool->polled[2 * i + 1] =
             (struct pollfd){.fd = process->pid ? process->pidfd : -1, .events = POLLIN};
     }
-    int timeout_ms = pool->run->options->cancel ? CANCEL_WITHIN_MS : -1;
+    int timeout_ms = pool->run->options->cancel ? CANCEL_WITHIN_MS : LOOK_EVERY_MS;
     if (poll(pool->polled, 2 * (nfds_t)pool->nprocesses, timeout_ms) <= 0)
         return;
     for (int32_t i = 0; i < pool->nprocesses; i++) {
@@ -200,6 +200,7 @@ static void work(struct pool *pool)
         if (pool->is_stopped || !is_working(pool))
             break;
         wait_and_serve(pool);
+        pool_look_for_stuck(pool);
     }
 }
 

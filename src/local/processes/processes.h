@@ -25,6 +25,7 @@ struct process {
     size_t first_handed;  /* those before are reported */
     int64_t queued_ns;    /* estimated, of what is handed */
     struct vector drops;  /* of uint32_t: results it holds that nobody needs */
+    uint64_t seen;        /* by stuck_look() */
 };
 
 struct pool {
@@ -35,6 +36,7 @@ struct pool {
     struct pollfd *polled;     /* two a child: socket and pidfd */
     struct results results;
     struct placement placement;
+    int64_t looked_ns; /* when it was last asked whether children are stuck; 0: not yet */
     int32_t ncrashes;
     int32_t nprofiles_due; /* of children that have been told to finish */
     bool is_stopped;       /* an error: nothing more is handed out */
@@ -59,6 +61,11 @@ static inline size_t process_nhanded(const struct process *process)
 /* The process has gone while it should not: fails the task it was at, gives what it had not
  * reported back to the ready units, and starts another in its place. */
 void process_died(struct pool *pool, struct process *process);
+
+/* A child that can never wake up is an error, which ends the computation. Looks at them no more
+ * often than every LOOK_EVERY_MS, and has to be called about as often. */
+#define LOOK_EVERY_MS 250
+void pool_look_for_stuck(struct pool *pool);
 
 /* Records `error` and lets nothing more start. */
 void pool_stop(struct pool *pool, uint32_t id, dk_status status, const dk_error *error);
