@@ -57,7 +57,9 @@ typedef struct dk_options {
      * use if that is not set. */
     int32_t num_workers;
     const dk_fork_hooks *fork_hooks; /* copied; NULL: none */
-    const dk_warnings *warnings;     /* copied; NULL: nobody is told */
+    /* Copied. NULL: the next dk_print() or dk_plot() writes them to stderr. Without a function
+     * nobody is told. */
+    const dk_warnings *warnings;
     /* Bytes of data that are kept in memory; what does not fit is put on disk and used from there.
      * 0: $CDASK_MEMORY_BUDGET, or 60 % of the machine's or the container's memory if that is not
      * set. Negative: all data is kept in memory. */

@@ -420,6 +420,9 @@ DK_API dk_status dk_tail(dk_frame frame, int64_t n, int32_t npartitions,
  * computed, although only the first and the last rows of a long result are shown; dk_head()
  * computes just the first.
  *
+ * If the context has no dk_options.warnings, it also prints to stderr the warnings that have come
+ * since the last call: each text once, up to 2 KB of them, and how many more there were.
+ *
  * Blocks: until done.
  * Errors: as dk_compute(), DK_EIO (stdout takes no more). */
 DK_API dk_status dk_print(dk_frame frame);

@@ -37,7 +37,8 @@ DK_API dk_status dk_table_plot(const dk_table *table, const char *path,
                                const dk_plot_options *options, dk_error *err) DK_NODISCARD;
 
 /* Computes `frame` and draws the result, as dk_table_plot() does. If that fails, it prints why to
- * stderr, as dk_print() does. dk_compute() and dk_table_plot() give the error instead.
+ * stderr, as dk_print() does, and so it does warnings. dk_compute() and dk_table_plot() give the
+ * error instead.
  *
  * Blocks: until done.   Errors: as dk_compute() and dk_table_plot(). */
 DK_API dk_status dk_plot(dk_frame frame, const char *path, const dk_plot_options *options);

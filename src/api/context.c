@@ -93,8 +93,9 @@ dk_status dk_open_with(const dk_options *options, dk_context **out, dk_error *er
     dk->memory = memory;
     pthread_mutex_init(&dk->log_lock, NULL);
     registry_init(&dk->registry, memory);
-    if (options && options->warnings)
-        dk->warnings = *options->warnings;
+    pthread_mutex_init(&dk->untold.lock, NULL);
+    dk->warnings =
+        options && options->warnings ? *options->warnings : (dk_warnings){untold_keep, &dk->untold};
     dk_status status = fill(dk, options, err);
     if (status != DK_OK) {
         dk_close(dk);
@@ -122,6 +123,7 @@ void dk_close(dk_context *dk)
     expressions_free(dk->expressions);
     registry_deinit(&dk->registry);
     pthread_mutex_destroy(&dk->log_lock);
+    pthread_mutex_destroy(&dk->untold.lock);
     memory_free(memory, dk, sizeof(*dk));
     memory_close(memory);
 }

@@ -1,7 +1,7 @@
 /* A result as a picture, in one call. */
 #include <cdask/plot.h>
 
-#include <stdio.h>
+#include "api/remarks.h"
 
 dk_status dk_plot(dk_frame frame, const char *path, const dk_plot_options *options)
 {
@@ -13,7 +13,6 @@ dk_status dk_plot(dk_frame frame, const char *path, const dk_plot_options *optio
         status = dk_table_plot(table, path, options, &err);
         dk_table_unref(table);
     }
-    if (status != DK_OK)
-        fprintf(stderr, "cdask: %s\n", err.message);
+    remarks_print(frame.dk, status, &err);
     return status;
 }

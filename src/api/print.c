@@ -5,6 +5,7 @@
 
 #include <cdask/frame.h>
 
+#include "api/remarks.h"
 #include "base/error.h"
 #include "base/text.h"
 #include "column/kernels/elementwise.h"
@@ -115,7 +116,6 @@ dk_status dk_print(dk_frame frame)
     dk_status status = frame_check(frame, &err);
     if (status == DK_OK)
         status = print(frame, &err);
-    if (status != DK_OK)
-        fprintf(stderr, "cdask: %s\n", err.message);
+    remarks_print(frame.dk, status, &err);
     return status;
 }

@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/memory.h"
+#include "base/untold.h"
 #include "graph/registry.h"
 #include "graph/watcher.h"
 
@@ -51,7 +52,8 @@ struct dk_context {
     _Atomic(struct run_watcher *) watcher; /* of local schedulers; NULL: nobody watches */
     _Atomic int64_t csv_blocksize;         /* of files, where none is given; 0: nobody has asked */
     dk_fork_hooks fork_hooks;              /* all NULL: none */
-    dk_warnings warnings;                  /* all NULL: nobody is told */
+    dk_warnings warnings;                  /* without a function: nobody is told */
+    struct untold untold;                  /* gets them if the program has not asked for them */
     struct log_keeper *log_keepers;        /* of the workers that run here, */
     pthread_mutex_t log_lock;              /* of these, which a fork() may leave locked: */
     atomic_int log_pid;                    /* there are none in other processes */

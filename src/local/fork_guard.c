@@ -22,6 +22,7 @@ static void hold(void)
         if (dk->client_guard)
             dk->client_guard->hold(dk);
         memory_hold(dk->memory);
+        pthread_mutex_lock(&dk->untold.lock);
     }
     interrupt_lock();
 }
@@ -30,6 +31,7 @@ static void let_go_in(bool is_child)
 {
     interrupt_unlock();
     for (dk_context *dk = guarded; dk; dk = dk->next_guarded) {
+        pthread_mutex_unlock(&dk->untold.lock);
         memory_let_go(dk->memory);
         if (dk->client_guard)
             (is_child ? dk->client_guard->forsake : dk->client_guard->let_go)(dk);

@@ -95,6 +95,54 @@ static void test_errors(void **state)
     dk_close(dk);
 }
 
+/* A file of which the reader warns, as it seems to have another separator. */
+static dk_frame read_doubtful(dk_context *dk, const char *name)
+{
+    static const char rows[] = "a;b\n1;2\n";
+    return dk_read_csv_bytes(dk, name, rows, strlen(rows), NULL);
+}
+
+static void print_remarks(dk_frame frame, char *remarks, size_t capacity)
+{
+    char result[256];
+    struct capture out, err;
+    capture_begin(&out, stdout);
+    capture_begin(&err, stderr);
+    dk_status status = dk_print(frame);
+    capture_end(&err, remarks, capacity);
+    capture_end(&out, result, sizeof(result));
+    assert_int_equal(status, DK_OK);
+}
+
+/* Warnings that the program has not asked for are printed once, and only so many are kept. */
+static void test_warnings(void **state)
+{
+    (void)state;
+    char remarks[4096];
+    dk_context *dk = dk_open(NULL);
+    (void)read_doubtful(dk, "a.csv");
+    dk_frame df = read_doubtful(dk, "a.csv");
+    print_remarks(df, remarks, sizeof(remarks));
+    assert_ptr_equal(strstr(remarks, "cdask: warning: a.csv"), remarks);
+    assert_string_equal(strchr(remarks, '\n'), "\n");
+    print_remarks(df, remarks, sizeof(remarks));
+    assert_string_equal(remarks, "");
+
+    for (int i = 0; i < 100; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "%d.csv", i);
+        df = read_doubtful(dk, name);
+    }
+    print_remarks(df, remarks, sizeof(remarks));
+    assert_non_null(strstr(remarks, "more; dk_options.warnings gets all"));
+    dk_close(dk);
+
+    dk = dk_open(&(dk_options){.warnings = &(dk_warnings){0}});
+    print_remarks(read_doubtful(dk, "a.csv"), remarks, sizeof(remarks));
+    assert_string_equal(remarks, "");
+    dk_close(dk);
+}
+
 /* Output that gets lost is an error. */
 static void test_full_disk(void **state)
 {
@@ -124,9 +172,8 @@ static void test_full_disk(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_results),
-        cmocka_unit_test(test_delayed_calls),
-        cmocka_unit_test(test_errors),
+        cmocka_unit_test(test_results),   cmocka_unit_test(test_delayed_calls),
+        cmocka_unit_test(test_errors),    cmocka_unit_test(test_warnings),
         cmocka_unit_test(test_full_disk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
