@@ -3,18 +3,15 @@ import contextlib
 import contextvars
 import ctypes
 import operator
-import signal
 import threading
 from concurrent.futures import CancelledError
 
-from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _tasks, _values, config
+from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _signals, _tasks, _values, config
 from ._annotations import SubmitOptions
-from ._errors import call, check, tell_part
+from ._errors import check, tell_part
 from ._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
-INTERRUPTED_WITHIN = 0.02  # seconds
-OTHER_SIGNALS = [signal.SIGALRM, signal.SIGTERM, signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2, signal.SIGVTALRM, signal.SIGPROF]
 
 current_client = contextvars.ContextVar("current_client", default=None)  # of the ``with client`` block around the caller
 watchers = []  # active diagnostics, outermost first: each has _callbacks(), _telling() or _profile()
@@ -256,58 +253,15 @@ def perform(options, function, *arguments):
         with _forked.forking(options.is_processes):
             return function(*arguments)
 
+    def runs_callables():
+        """Those that are running in the pool cannot be stopped: they go on in the background, as in Dask."""
+        return options.is_threads and _tasks.any_registered()
+
     with options.observed():
-        if threading.current_thread() is not threading.main_thread():
+        if not _signals.is_main_thread():
             status = called()
-        elif options.is_threads and _tasks.any_registered() or not options.is_sync and _has_handlers():
-            status = _aside(options, called)
+        elif runs_callables() or not options.is_sync and _signals.has_handlers():
+            status = _signals.aside(called, options.cancel, lambda: not runs_callables())
         else:
-            status = _watched(options, called)
+            status = _signals.watched(called, options.cancel)
     options.fail(status)
-
-
-def _has_handlers():
-    """Whether the program handles signals besides Ctrl-C, such as those of timers."""
-    return any(callable(signal.getsignal(number)) for number in OTHER_SIGNALS)
-
-
-def _watched(options, called):
-    """Calls it in this thread. At Ctrl-C the library's handler is called first, then Python's."""
-    watch = _abi.dk_interrupt()
-    call(_abi.dk_interrupt_begin, ctypes.byref(options.cancel), ctypes.byref(watch))
-    try:
-        return called()
-    finally:
-        _abi.dk_interrupt_end(ctypes.byref(watch))
-
-
-def _aside(options, called):
-    """Calls it in another thread, because Python handles signals in this one only, and not while it is in the library. What a
-    handler raises ends the computation. Python callables that are running in the pool cannot be stopped: they go on in the
-    background, as in Dask, while the caller can go on."""
-    status, problems, running = [], [], threading.Lock()
-    variables, told = contextvars.copy_context(), Told.innermost()
-
-    def work():
-        try:
-            with Told.for_caller(told):
-                status.append(variables.run(called))
-        except Exception as problem:  # such as an argument of the wrong type
-            problems.append(problem)
-        finally:
-            running.release()
-
-    running.acquire()
-    try:
-        threading.Thread(target=work, daemon=True, name="cdask-compute").start()
-        # A signal that arrives just before a thread starts to wait does not wake it up.
-        while not running.acquire(timeout=INTERRUPTED_WITHIN):
-            pass
-    except BaseException:
-        options.cancel.value = 1
-        if not (options.is_threads and _tasks.any_registered()):
-            running.acquire()
-        raise
-    for problem in problems:
-        raise problem
-    return status[0]

@@ -1,12 +1,11 @@
-"""Calls of the library that wait for a cluster: with a limit, and so that Ctrl-C ends them."""
+"""Calls of the library that wait for a cluster: with a limit, and so that signals are handled meanwhile."""
 import ctypes
 import datetime
 import re
-import threading
 from concurrent.futures import CancelledError
 
-from . import _abi, _exceptions
-from ._errors import check, call
+from . import _abi, _exceptions, _signals
+from ._errors import check
 
 ANSWER = 0.25  # seconds that a living scheduler may take for an answer, however short the time is
 
@@ -31,14 +30,29 @@ def waited(function, timeout=None):
 def waited_with(function, options):
     """The same with options of another kind, which have a flag `cancel` as well."""
     cancel, error = ctypes.c_int(0), _abi.dk_error()
-    if threading.current_thread() is threading.main_thread():
+
+    def called():
+        return function(ctypes.byref(options), ctypes.byref(error))
+
+    if _signals.is_main_thread():
         options.cancel = ctypes.pointer(cancel)
-        status = _interruptible(function, cancel, options, error)
+        status = (_signals.aside if _signals.has_handlers() else _signals.watched)(called, cancel)
     else:
-        status = function(ctypes.byref(options), ctypes.byref(error))
+        status = called()
     if status == _abi.DK_ECANCELED and not cancel.value:
         raise CancelledError(error.message.decode(errors="replace"))
     check_own(status, error)
+
+
+def awaited(function, *arguments):
+    """As call(), of a function that waits and cannot be cancelled: after a signal whose handler raises, it goes on in the
+    background."""
+    error = _abi.dk_error()
+
+    def called():
+        return function(*arguments, ctypes.byref(error))
+
+    check(_signals.aside(called, ctypes.c_int(0), lambda: False) if _signals.is_main_thread() else called(), error)
 
 
 def sent(function, *arguments):
@@ -55,15 +69,6 @@ def check_own(status, error):
     if own is not None:
         raise own
     check(status, error)
-
-
-def _interruptible(function, cancel, options, error):
-    watch = _abi.dk_interrupt()
-    call(_abi.dk_interrupt_begin, ctypes.byref(cancel), ctypes.byref(watch))
-    try:
-        return function(ctypes.byref(options), ctypes.byref(error))
-    finally:
-        _abi.dk_interrupt_end(ctypes.byref(watch))
 
 
 def seconds(time_, default=None):

@@ -341,6 +341,33 @@ def test_scale():
         assert client.gather(data) == list(range(5))
 
 
+@pytest.mark.parametrize("number", [signal.SIGUSR1, signal.SIGWINCH])
+def test_signals_are_handled_while_waiting(number):
+    """What a handler raises ends the wait, and one that returns does not. Without them the waits would time out."""
+    class Handled(Exception):
+        pass
+
+    def handle(*_):
+        handled.append(True)
+        if len(handled) == 2:
+            raise Handled
+        threading.Timer(0.02, os.kill, (os.getpid(), number)).start()
+
+    before = signal.signal(number, handle)
+    try:
+        with LocalCluster(n_workers=0, dashboard_address=None) as cluster, Client(cluster) as client:
+            never = client.submit(abs, -1)
+            for waiting in (lambda: never.result(30), lambda: cdask.distributed.Queue(client=client).get(30)):
+                handled, began = [], time.monotonic()
+                with pytest.raises(Handled):
+                    threading.Timer(0.05, os.kill, (os.getpid(), number)).start()
+                    waiting()
+                assert time.monotonic() - began < 20
+            assert client.nthreads() == {}
+    finally:
+        signal.signal(number, before)
+
+
 def count_workers(client):
     return len(client.scheduler_info()["workers"])
 

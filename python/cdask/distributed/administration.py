@@ -7,8 +7,7 @@ import warnings
 
 from .. import _abi, _pickling
 from .._annotations import listed
-from .._errors import call
-from .._waiting import answered_within, seconds, waited
+from .._waiting import answered_within, awaited, seconds, waited
 from . import plugins, versions
 from .answers import key_of, lines_of, pairs_of, raised_in
 from .futures_of import futures_of
@@ -534,5 +533,5 @@ class Administration:
         """
         filename = os.fspath(filename)
         if filename.endswith(".so"):
-            return self._do(lambda: call(_abi.dk_client_upload_file, self._open(), os.fsencode(filename)))
+            return self._do(lambda: awaited(_abi.dk_client_upload_file, self._open(), os.fsencode(filename)))
         return self.register_plugin(plugins.UploadFile(filename, load), name=f"{filename}{uuid.uuid4()}")

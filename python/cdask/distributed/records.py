@@ -15,6 +15,7 @@ from typing import Any
 from .. import _abi, _values
 from .._annotations import listed
 from .._errors import call
+from .._waiting import awaited
 from .answers import key_of, pairs_of
 from .futures_of import futures_of
 
@@ -67,7 +68,7 @@ class Records:
         return tasks
 
     def _save_report(self, start: float, filename: str, code: str = "") -> str:
-        call(_abi.dk_client_save_report, self._open(), start, code.encode(), os.fsencode(filename))
+        awaited(_abi.dk_client_save_report, self._open(), start, code.encode(), os.fsencode(filename))
         return filename
 
     def story(self, *keys_or_stimuli: Any, on_error: str = "raise") -> Any:

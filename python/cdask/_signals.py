@@ -1,0 +1,69 @@
+"""Lets Python handle signals while the main thread waits for the library: it does so in that thread only, and not in C."""
+from __future__ import annotations
+
+import _signal  # type: ignore[import-not-found]  # signal.getsignal() takes 20 times as long, and is called for each signal
+import contextvars
+import ctypes
+import signal
+import threading
+from collections.abc import Callable
+
+from . import _abi
+from ._errors import call
+from ._warnings import Told
+
+HANDLED_WITHIN = 0.02  # seconds
+OTHERS = [int(number) for number in signal.valid_signals() if number != signal.SIGINT]
+
+
+def is_main_thread() -> bool:
+    return threading.current_thread() is threading.main_thread()
+
+
+def has_handlers() -> bool:
+    """Whether the program handles signals besides Ctrl-C, such as those of timers."""
+    return any(map(callable, map(_signal.getsignal, OTHERS)))
+
+
+def watched(called: Callable[[], int], cancel: ctypes.c_int) -> int:
+    """Calls it in this thread. At Ctrl-C the library's handler, which sets `cancel`, is called first, then Python's."""
+    watch = _abi.dk_interrupt()
+    call(_abi.dk_interrupt_begin, ctypes.byref(cancel), ctypes.byref(watch))
+    try:
+        return called()
+    finally:
+        _abi.dk_interrupt_end(ctypes.byref(watch))
+
+
+def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[], bool] = lambda: True) -> int:
+    """Calls it in another thread, while this one handles signals. What a handler raises sets `cancel`, and is raised here: when
+    the call has ended if it `ends_soon` then, else at once, while it goes on in the background."""
+    status: list[int] = []
+    problems: list[BaseException] = []
+    running = threading.Lock()
+    variables, told = contextvars.copy_context(), Told.innermost()
+
+    def work() -> None:
+        try:
+            with Told.for_caller(told):
+                status.append(variables.run(called))
+        except BaseException as problem:  # such as an argument of the wrong type
+            problems.append(problem)
+        finally:
+            running.release()
+
+    running.acquire()
+    thread = threading.Thread(target=work, daemon=True, name="cdask-compute")
+    try:
+        thread.start()
+        # A signal that arrives just before a thread starts to wait does not wake it up.
+        while not running.acquire(timeout=HANDLED_WITHIN):
+            pass
+    except BaseException:
+        cancel.value = 1
+        if thread.is_alive() and ends_soon():
+            thread.join()
+        raise
+    if problems:
+        raise problems.pop()
+    return status[0]
