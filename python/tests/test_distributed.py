@@ -341,6 +341,18 @@ def test_scale():
         assert client.gather(data) == list(range(5))
 
 
+def test_scale_by_cores_and_memory():
+    """The most that is asked for counts, and a part of a worker is a whole one."""
+    with LocalCluster(n_workers=0, threads_per_worker=2, processes=False, memory_limit=10**11, dashboard_address=None) as cluster:
+        for wishes, count in (({"memory": "150 GB"}, 2), ({"cores": 5, "memory": 1}, 3), ({"n": 1, "cores": 0, "memory": 0}, 1)):
+            cluster.scale(**wishes)
+            assert len(cluster.workers) == count
+        with pytest.raises(ValueError, match="byte unit"):
+            cluster.scale(memory="much")
+    with LocalCluster(n_workers=0, memory_limit=0, dashboard_address=None) as cluster, pytest.raises(ValueError, match="limit"):
+        cluster.scale(memory="1GB")
+
+
 @pytest.mark.parametrize("number", [signal.SIGUSR1, signal.SIGWINCH])
 def test_signals_are_handled_while_waiting(number):
     """What a handler raises ends the wait, and one that returns does not. Without them the waits would time out."""

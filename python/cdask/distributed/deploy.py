@@ -3,6 +3,7 @@ import asyncio
 import contextlib
 import ctypes
 import logging
+import math
 import os
 import re
 import threading
@@ -92,7 +93,8 @@ class LocalCluster:
                 protocol=None if protocol in ("tcp", "tcp://") else protocol)
         self.name, self.asynchronous, self._processes = name or f"cdask-{os.getpid()}", asynchronous, processes
         self.n_workers, self.threads_per_worker = _shared_out(n_workers, threads_per_worker)
-        _check_limit(memory_limit)
+        if memory_limit not in (None, "auto"):
+            _nbytes(memory_limit)
         check_encryption("tcp://")
         self._limit = 1 / max(self.n_workers, 1) if memory_limit in (None, "auto") else memory_limit
         self._host = host = host or ip or "127.0.0.1"
@@ -251,7 +253,7 @@ class LocalCluster:
                 logs.update((worker, _text_of(lines)) for worker, lines in told.items())
         return logs
 
-    def scale(self, n=0):
+    def scale(self, n=0, memory=None, cores=None):
         """Sets the number of workers.
 
         Follows :meth:`dask.distributed.LocalCluster.scale`. Surplus workers hand their results over before they end.
@@ -259,12 +261,25 @@ class LocalCluster:
         Parameters
         ----------
         n : int
+        memory : int or str, optional
+            At least so many that their memory limits add up to this: a number of bytes, or "8GB".
+        cores : int, optional
+            At least so many that they have this number of threads.
 
         Returns
         -------
         None
+
+        Raises
+        ------
+        ValueError
+            `memory` is no amount, or the workers have no memory limit.
         """
         with self._scaling:
+            if cores is not None:
+                n = max(n, math.ceil(cores / self.threads_per_worker))
+            if memory is not None and (nbytes := _nbytes(memory)):
+                n = max(n, math.ceil(nbytes / self._memory_of_a_worker()))
             present = []
             if self._groups:
                 with self._own_client() as client:
@@ -301,6 +316,18 @@ class LocalCluster:
             self._adaptive.stop()
         self._adaptive = adaptive
         return adaptive
+
+    def _memory_of_a_worker(self):
+        """Its limit in bytes, which may be a part of what the worker finds that the machine has: so one is asked, and started
+        if there is none.   Errors: ValueError, there is no limit."""
+        if not _nbytes(self._limit):
+            raise ValueError("scale(memory=...) needs workers with a memory limit: give the cluster a memory_limit, or scale by "
+                             "cores or by the number of workers")
+        with self._own_client() as client:
+            if not self._present(client):
+                self._start(1)
+            ours = self._present(client)
+            return next(told["memory_limit"] for told in client._identity()["workers"].values() if told["name"] in ours)
 
     def _present(self, client):
         """The names of our workers that the scheduler has. Others may have retired or killed some: those that are missing
@@ -472,11 +499,12 @@ def _check_count(name, count, least):
         raise ValueError(f"{name} must be at least {least}, got {count}")
 
 
-def _check_limit(limit):
-    """Errors: ValueError: `limit` is not an amount of memory."""
-    text = str(limit).strip()
-    if limit not in (None, "auto") and not re.fullmatch(r"\d*\.?\d+(e\d+)?\s*([kmgtp]i?)?b?", text, re.IGNORECASE):
-        raise ValueError(f"Could not interpret {limit!r} as a byte unit")
+def _nbytes(amount):
+    """What a number, "4GB" or "1.5 GiB" means.   Errors: ValueError: it is not an amount of memory."""
+    found = re.fullmatch(r"(\d*\.?\d+(?:e\d+)?)\s*(?:([kmgtp])(i?))?b?", str(amount).strip().lower())
+    if not found:
+        raise ValueError(f"Could not interpret {amount!r} as a byte unit")
+    return float(found[1]) * (1024 if found[3] else 1000) ** " kmgtp".index(found[2] or " ")
 
 
 def _shared_out(n_workers, threads):
