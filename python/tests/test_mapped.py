@@ -62,6 +62,18 @@ def test_overlap_with_a_described_result():
     pd.testing.assert_frame_equal(got.compute(), data.rolling(2).sum())
 
 
+def test_who_warns_of_found_types():
+    """apply() and map() do, unless they are told the types; map_partitions() does not."""
+    lazy = dd.from_pandas(TABLE, npartitions=2)
+    for method in (lazy.x.apply, lazy.x.map):
+        with pytest.warns(UserWarning, match="meta="):
+            method(lambda value: value + 1)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        lazy.x.apply(lambda value: value + 1, meta=("x", "float64"))
+        lazy.map_partitions(lambda part: part.x + 1)
+
+
 def test_types_of_some_partitions():
     """Where a partition does not fit what was found by calling the function, computing it says what to do. Nothing warns."""
     def halved(part):
