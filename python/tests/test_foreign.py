@@ -120,6 +120,28 @@ def test_what_would_be_misread(lazy, wrong):
         wrong(lazy)
 
 
+def test_missing_values_of_reductions(lazy):
+    """pandas computes them to tell."""
+    none, some = lazy[lazy.a > 9].b.mean(), lazy.b.mean()
+    assert [pd.isna(none), pd.notna(none), pd.isna(some), pd.notna(some)] == [True, False, False, True]
+    pd.testing.assert_series_equal(DATA.b.fillna(some).astype(float), DATA.b.fillna(3.5))
+
+
+@pytest.mark.parametrize("function", [lambda a: np.divmod(a, 2), lambda a: np.divmod(7, a), np.modf, np.frexp])
+def test_functions_with_two_results(lazy, function):
+    for got, want in zip(function(lazy.a), function(DATA.a), strict=True):
+        pd.testing.assert_series_equal(got.compute(), want)
+
+
+def test_where_pandas_asks_nobody(lazy):
+    """Its own methods take a lazy column by position, and its `+=` fails; computed ones go by label."""
+    turned = lazy.a.sort_values(ascending=False)
+    assert DATA.assign(z=turned).z.tolist() == [5, 2, 1] and DATA.assign(z=turned.compute()).z.tolist() == [1, 5, 2]
+    assert DATA.a.where(turned > 2, 0).tolist() == [1, 0, 0] and DATA.a.where(turned.compute() > 2, 0).tolist() == [0, 5, 0]
+    with pytest.raises(AttributeError, match="NotImplementedType"):
+        operator.iadd(DATA.a.copy(), turned)
+
+
 def test_builtins_are_not_disturbed(lazy):
     """A dataframe iterates over its columns, as in pandas, and a scalar over nothing."""
     assert list(lazy) == ["a", "b", "name"] and max(lazy) == "name"

@@ -48,7 +48,19 @@ class Foreign:
             raise TypeError(f"cannot apply numpy's {function.__name__} to a lazy object and an array{NO_ROWS}")
         from ._rowwise import rowwise
         lazies = [operand(one) if isinstance(one, (pd.DataFrame, pd.Series)) else one for one in inputs]
+        if function.nout > 1:
+            return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
         return rowwise(function, *lazies, **options)
+
+
+class Output:
+    """One of the results of a function that has several, such as np.divmod()."""
+
+    def __init__(self, function: np.ufunc, number: int) -> None:
+        self.function, self.number, self.__name__ = function, number, function.__name__
+
+    def __call__(self, *inputs: Any, **options: Any) -> Any:
+        return self.function(*inputs, **options)[self.number]
 
 
 CHOICES = (np.where, np.select)

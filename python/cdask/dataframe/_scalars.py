@@ -107,6 +107,13 @@ class Scalar(Collection):
         row = from_pandas(pd.Series([0], index=[index])).to_frame("0").assign(value=self)
         return row["value"].rename(None)
 
+    def __getitem__(self, key):
+        """A part of the value, as a delayed object. pandas takes what has this method for no plain number, and so computes it
+        in pd.isna() instead of calling it present."""
+        return delayed(operator.getitem)(self, key)
+
+    __iter__ = None  # else Python would iterate by __getitem__(), for ever
+
     def __float__(self):
         return float(self.compute())
 
