@@ -1,10 +1,11 @@
 """Values that the library does not know, and the ones that stand for them in its tables.
 
 Objects of Python, such as lists, dicts and what is of several types, are pickles there, decimals texts of digits in their
-order, and periods whole numbers. src/column/nullable.h says what the library does with such columns.
+order, and periods and times of day whole numbers. src/column/nullable.h says what the library does with such columns.
 """
 from __future__ import annotations
 
+import datetime
 import pickle
 from typing import Any
 
@@ -18,6 +19,8 @@ CARRIED = 0x4000
 KIND, DETAILS = 0xFFFF, 16  # of the number of a type: what it is, and where it tells more
 OBJECT, PERIOD = _abi.DK_TEXT | CARRIED, _abi.DK_INT64 | CARRIED
 OBJECTS = np.dtype(object, metadata={"cdask": "object"})
+TIME = PERIOD | 0x4000 << DETAILS  # microseconds since midnight
+TIMES = np.dtype(object, metadata={"cdask": "time"})  # of day, without a zone
 DIGITS = 6  # bits
 MOST_DIGITS = 38
 LEAST = np.uint64(1 << 63)
@@ -43,11 +46,15 @@ def kind_of(dtype: Any) -> int | None:
         return decimals(dtype.pyarrow_dtype.precision, dtype.pyarrow_dtype.scale, True)
     metadata: Any = dtype.metadata if isinstance(dtype, np.dtype) else None
     mark = metadata and metadata.get("cdask")
-    return OBJECT if mark == "object" else decimals(mark[0], mark[1], False) if isinstance(mark, tuple) else None
+    if isinstance(mark, tuple):
+        return decimals(mark[0], mark[1], False)
+    return OBJECT if mark == "object" else TIME if mark == "time" else None
 
 
 def dtype_of(kind: int) -> Any:
     """The opposite of kind_of(); None: it is another type."""
+    if kind == TIME:
+        return TIMES
     details = kind >> DETAILS
     if kind & KIND == PERIOD and 0 < details < len(FREQUENCIES):
         return pd.PeriodDtype(FREQUENCIES[details])
@@ -66,6 +73,15 @@ def is_carried(dtype: Any) -> bool:
 def is_objects(dtype: Any) -> bool:
     """Whether these are any objects, and no decimals or periods."""
     return kind_of(dtype) == OBJECT
+
+
+def is_times(dtype: Any) -> bool:
+    return kind_of(dtype) == TIME
+
+
+def is_time(value: Any) -> bool:
+    """Whether it is a time of day of which a number says all."""
+    return type(value) is datetime.time and value.tzinfo is None and not value.fold
 
 
 def is_decimal(dtype: Any) -> bool:
@@ -95,6 +111,8 @@ def type_of(column: pd.Series) -> Any:
             return OBJECTS
         return dtype_of(decimals(MOST_DIGITS, found.scale, False)) if pa.types.is_decimal128(found) and found.scale >= 0 \
             else OBJECTS
+    if inferred == "time" and all(map(is_time, column.dropna())):
+        return TIMES
     return OBJECTS if inferred in ("mixed", "mixed-integer", "bytes", "time", "complex", "interval", "period") else None
 
 
@@ -104,6 +122,8 @@ def type_of(column: pd.Series) -> Any:
 def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     """What stands for the values of a column.   Errors: TypeError, ValueError: there are others than those of the type."""
     kind = kind_of(dtype) or 0
+    if kind == TIME:
+        return microseconds(column)
     if kind & KIND == PERIOD:
         numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
@@ -121,6 +141,15 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     return pd.Series(ordered(values), column.index, dtype="str", name=column.name)
 
 
+def microseconds(times: pd.Series) -> pd.Series:
+    """Times of day as numbers.   Errors: TypeError, there are other values."""
+    if not all(map(is_time, times.dropna())):
+        raise TypeError(f"column {times.name!r} has other values among times of day without a zone: make texts of all by "
+                        "astype(str)")
+    numbers = pa.array(times.astype(object), pa.time64("us"), from_pandas=True).cast(pa.int64())
+    return pd.Series(pd.Int64Dtype().__from_arrow__(numbers), times.index, name=times.name)  # type: ignore[attr-defined]
+
+
 def ordered(values: pa.Array) -> list[str | None]:
     """Decimals as texts that are in their order: 32 digits of the whole number that they are without a point."""
     halves = np.frombuffer(values.buffers()[1] or b"", np.uint64)[2 * values.offset:2 * (values.offset + len(values))]
@@ -134,6 +163,9 @@ def ordered(values: pa.Array) -> list[str | None]:
 def restored(column: pd.Series, dtype: Any) -> pd.Series:
     """The opposite of encoded()."""
     kind, missing = kind_of(dtype) or 0, column.isna().to_numpy()
+    if kind == TIME:
+        times = pa.array(pd.array(column, dtype="Int64")).cast(pa.time64("us")).to_numpy(zero_copy_only=False)
+        return pd.Series(times, column.index, dtype=object, name=column.name)
     if kind & KIND == PERIOD:
         numbers = pd.array(column, dtype="Int64").fillna(np.iinfo(np.int64).min).to_numpy(np.int64)
         return pd.Series(pd.PeriodIndex.from_ordinals(numbers, freq=dtype.freq), column.index, name=column.name)
@@ -158,7 +190,7 @@ def in_arrow(column: pd.Series, dtype: Any) -> pa.Array:
     """What stands for the values of a column, as these are in Arrow."""
     values = restored(column, dtype)
     try:
-        made = pa.array(values, from_pandas=True)
+        made = pa.array(values, pa.time64("us") if is_times(dtype) else None, from_pandas=True)
     except pa.ArrowException as problem:
         raise TypeError(f"column {column.name!r} has values of several types, which Arrow does not have: {problem}") from None
     return made.combine_chunks() if isinstance(made, pa.ChunkedArray) else made

@@ -1,13 +1,17 @@
-"""Categories that are intervals, as those of pandas.cut(), or periods, as the words that stand for them in the library.
+"""Categories that are intervals, as those of pandas.cut(), periods or times of day, as the library's words for them.
 
 Each word has what is needed to make the value again, in the order of the values, and behind that how people read it:
 src/column/kernels/category.h describes such words.
 """
 from __future__ import annotations
 
+import datetime
+
 import numpy as np
 import pandas as pd
 import pyarrow as pa
+
+from . import _carried
 
 FOREIGN, MARK = "\x03~", "\x03"
 LEAST = np.uint64(1 << 63)  # the bit of the sign
@@ -43,6 +47,8 @@ def words_of(categories: pd.Index) -> list[str] | None:
         keys = [left + right for left, right in zip(ordered(categories.left), ordered(categories.right))]
     elif isinstance(categories, pd.PeriodIndex):
         head, keys = f"period|{categories.dtype}", ordered(pd.Index(categories.asi8))
+    elif categories.inferred_type == "time" and all(map(_carried.is_time, categories)):
+        head, keys = "time|object", [time.isoformat("microseconds") for time in categories]
     else:
         return None
     return [f"{FOREIGN}{head}|{key}{MARK}{shown}" for key, shown in zip(keys, map(str, categories))]
@@ -54,6 +60,8 @@ def categories_of(words: pd.Index) -> pd.Index:
         return words
     kind, dtype, _ = words[0][len(FOREIGN):].split("|", 2)
     keys = [word.split("|", 2)[2].partition(MARK)[0] for word in words]
+    if kind == "time":
+        return pd.Index([datetime.time.fromisoformat(key) for key in keys], dtype=object)
     if kind == "period":
         return pd.PeriodIndex.from_ordinals(restored(keys, "int64"), freq=pd.api.types.pandas_dtype(dtype).freq)
     left, right = (restored([key[start:start + DIGITS] for key in keys], dtype) for start in (0, DIGITS))

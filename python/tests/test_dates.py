@@ -1,4 +1,4 @@
-"""Columns of datetime.date from pandas, Arrow and Parquet files stay such in results."""
+"""Columns of datetime.date from pandas, Arrow and Parquet files stay such in results, and so do dt.date and dt.time."""
 from __future__ import annotations
 
 import datetime
@@ -57,6 +57,73 @@ def test_dates(seed: int) -> None:
             same(got, want)
         except Exception as problem:
             raise AssertionError(f"{expression}: {type(problem).__name__}: {problem}") from None
+
+
+MOMENTS = pd.DataFrame({"t": pd.to_datetime(["2024-01-31 09:30", "1960-05-01 23:59:59.000005", "2024-02-01 09:30", "2024-02-01"],
+                                            format="ISO8601"), "x": [1, 2, 3, 4]})
+OF_TIMES = """
+d
+d.c.astype(str)
+d.c.max()
+d.t.dt.time.min()
+d.t.dt.date.max()
+d.t.dt.date.min()
+d[d.t.dt.date == d.t.dt.date.max()]
+d[d.c == NINE]
+d[d.c > NINE]
+d[d.c < d.c.max()]
+d[d.c.between(NINE, NINE)]
+d[d.c.isin([NINE])]
+d.c.map(lambda time: time.hour)
+d.c.shift(1)
+d.c.nunique()
+d.c.rank()
+d.c.cummax()
+d.c.astype("category")
+d.sort_values("c", kind="stable")
+d.drop_duplicates("c")
+d.groupby("x").c.max()
+d.groupby(d.t.dt.time).x.sum()
+d.groupby("c").x.sum().reset_index()
+d.groupby("c").x.sum().map(float)
+d.groupby(["c", "t"]).x.sum().map(float)
+d.groupby("c").x.sum().loc[NINE:]
+d.merge(OTHERS, on="c")
+d.t.dt.tz_localize("UTC").dt.tz_convert("Asia/Tokyo").dt.time
+""".strip().splitlines()
+
+
+@pytest.mark.filterwarnings("ignore:You did not provide metadata")
+@pytest.mark.parametrize("expression", OF_TIMES)
+def test_times_of_day(expression: str) -> None:
+    """They are datetime.time wherever they go, and the first and the last day are datetime.date."""
+    nine = datetime.time(9, 30)
+    want, lazy = (eval(expression, {"d": rows.assign(c=rows.t.dt.time), "NINE": nine, "OTHERS": pd.DataFrame({"c": [nine]})})
+                  for rows in (MOMENTS, dd.from_pandas(MOMENTS, npartitions=3)))
+    if isinstance(want, (pd.DataFrame, pd.Series)):
+        same(lazy.compute(), want)
+    else:
+        assert lazy.compute() == want
+
+
+def test_times_of_day_go_out(tmp_path: Path) -> None:
+    """Files and Arrow get them as pandas gives them, also if one is missing."""
+    data = MOMENTS.assign(t=MOMENTS.t.shift(1))
+    lazy = dd.from_pandas(data, npartitions=4)
+    same(lazy.t.dt.time.compute(), data.t.dt.time)
+    same(lazy.t.dt.time.head(3, npartitions=-1), data.t.dt.time.head(3))
+    assert lazy.t.dt.time.dt.hour.max().compute() == 23
+    lazy, data = (rows.assign(c=rows.t.dt.time)[["x", "c"]] for rows in (lazy, data))
+    lazy.to_csv(tmp_path / "a.csv", single_file=True)
+    assert (tmp_path / "a.csv").read_text() == data.to_csv()
+    lazy.groupby("c").sum().to_csv(tmp_path / "a.csv", single_file=True)
+    assert (tmp_path / "a.csv").read_text() == data.groupby("c").sum().to_csv()
+    lazy.groupby("c").sum().to_parquet(tmp_path / "sums")
+    assert pd.read_parquet(tmp_path / "sums").index.tolist() == lazy.groupby("c").sum().to_arrow()["c"].to_pylist() == \
+        sorted(set(data.c[1:]))
+    lazy.to_parquet(tmp_path / "b")
+    times = [None, *data.c[1:]]
+    assert pd.read_parquet(tmp_path / "b").c.tolist() == lazy.to_arrow()["c"].to_pylist() == times
 
 
 def test_files(tmp_path: Path) -> None:

@@ -4,8 +4,8 @@
  * Nullable types are those of pandas whose missing values are <NA>, such as "Int64", "boolean" and
  * "string". A column has the values of the plain type, and all functions work on them.
  *
- * Carried types are days, objects of Python, decimals and periods. Whoever makes such a column
- * writes its values as timestamps, texts or numbers, and reads them again
+ * Carried types are days, times of day, objects of Python, decimals and periods. Whoever makes such
+ * a column writes its values as timestamps, texts or numbers, and reads them again
  * (python/cdask/_carried.py). The library filters, moves and joins them as these, but for days does
  * not calculate with them. Objects have no order, and are not told apart. */
 #ifndef COLUMN_NULLABLE_H
@@ -31,6 +31,8 @@ static inline unsigned type_details(dk_type type)
 
 /* Days, which pandas has as objects; tables have timestamps. */
 #define DATE_TYPE ((dk_type)(DK_TIMESTAMP | CARRIED))
+/* Times of day; tables have the microseconds since midnight. Periods have smaller details. */
+#define TIME_OF_DAY_TYPE ((dk_type)(DK_INT64 | CARRIED | 0x4000U << 16))
 /* Any objects; decimals are texts as well, with details. */
 #define OBJECT_TYPE ((dk_type)(DK_TEXT | CARRIED))
 

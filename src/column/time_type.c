@@ -52,6 +52,7 @@ const char *dk_type_name(dk_type type)
         return nullables[type_base(type)];
     if (type_is_carried(type))
         return type == DATE_TYPE            ? "date"
+               : type == TIME_OF_DAY_TYPE   ? "time"
                : type == OBJECT_TYPE        ? "object"
                : type_base(type) == DK_TEXT ? "decimal"
                                             : "period";

@@ -1,4 +1,7 @@
 /* A function of the program's own over every partition. */
+#include <string.h>
+
+#include "column/levels.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/build.h"
@@ -11,6 +14,21 @@ enum mapping {
     MAP_NUMBERED, /* the function is told the number of its partition */
     MAP_ROWS      /* it works row by row */
 };
+
+/* Whether `plain` names the levels that `marked` does, as a table has them. */
+static bool are_same_levels(const char *marked, const char *plain)
+{
+    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
+    int32_t count = levels_read(marked, ours);
+    if (count < 1 || levels_read(plain, theirs) != count)
+        return false;
+    for (int32_t i = 0; i < count; i++) {
+        if (type_plain(ours[i].type) != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
+            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
+            return false;
+    }
+    return true;
+}
 
 /* Lazy arguments get a number in `lazy`, whose first is the frame, and are kept as DK_KIND_TASK.
  * `kept` and `lazy` are scratch. Takes the arguments. */
@@ -39,11 +57,13 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
     dk_type index_type = dk_table_index_dtype(meta), old_type = frame.expression->rows->index_type;
     if (mapping == MAP_ROWS && type_plain(old_type) == index_type)
         index_type = old_type; /* the labels stay, and tables do not tell what they stand for */
+    const char *old_name = frame.expression->rows->index_name;
+    bool keeps_levels = mapping == MAP_ROWS && are_same_levels(old_name, meta->index_name);
     struct rowset wanted = {
         .kind = ROWS_MAP,
         .npartitions = frame.expression->rows->npartitions,
         .index_type = index_type,
-        .index_name = meta->index_name,
+        .index_name = keeps_levels ? old_name : meta->index_name,
         .is_beside = mapping == MAP_ROWS,
         .left = frame.expression->rows,
         .table = dk_table_ref(meta),

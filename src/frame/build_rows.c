@@ -319,7 +319,9 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
         wanted.type = wanted.a->type;
     if (type_is_nullable(wanted.a->type) && spec.agg != AGG_NUNIQUE && !rows->is_reduced)
         wanted.type = type_with_na(wanted.type);
-    if (wanted.a->type == DATE_TYPE && wanted.type == type_plain(DATE_TYPE) && !rows->is_reduced)
+    /* The mean of a column of days may lie within a day. */
+    if (wanted.a->type == DATE_TYPE && wanted.type == type_plain(DATE_TYPE) &&
+        (!rows->is_reduced || spec.agg == AGG_MIN || spec.agg == AGG_MAX))
         wanted.type = DATE_TYPE;
     if (spec.agg == AGG_QUANTILE && column_copy(x.dk->memory, &part, &wanted.literal, err) != DK_OK)
         return NULL;

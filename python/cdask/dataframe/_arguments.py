@@ -9,7 +9,7 @@ from typing import Any, SupportsIndex
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _context, _labels, _lifetime
+from .. import _abi, _carried, _context, _labels, _lifetime
 
 
 NO_ROWS = (": how many rows there are is not known before they are computed; use a pandas object with the same labels, or "
@@ -25,6 +25,8 @@ def literal(value):
         value = pd.Timestamp(value)
         made = _abi.dk_timestamp(_context.current(), value.as_unit("ns").value)
         return made if value.tzinfo is None else in_utc(_lifetime.Lazy(made))
+    if _carried.is_time(value):
+        return time_of_day(value)
     if isinstance(value, (datetime.timedelta, np.timedelta64)):
         return _abi.dk_duration(_context.current(), pd.Timedelta(value).as_unit("ns").value)
     if isinstance(value, np.generic) and type(value.item()) in LITERALS:
@@ -42,6 +44,12 @@ def in_utc(time):
     """A literal that is a time of UTC."""
     zone = operand("UTC")
     return _abi.dk_call(b"dt.tz_localize", (_abi.dk_frame * 2)(time._frame, zone._frame), 2)
+
+
+def time_of_day(time):
+    """A literal that is a datetime.time."""
+    number = operand(((time.hour * 60 + time.minute) * 60 + time.second) * 10**6 + time.microsecond)
+    return _abi.dk_astype(number._frame, _carried.TIME)
 
 
 def integer(context, value):

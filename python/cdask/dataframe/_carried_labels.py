@@ -9,11 +9,24 @@ import pandas as pd
 from .. import _abi, _arrow, _carried, _labels
 
 
+def are_numbers(dtype: Any) -> bool:
+    """Whether whole numbers stand for labels of this type."""
+    return isinstance(dtype, pd.PeriodDtype) or _carried.is_times(dtype)
+
+
+def type_of_level(level: pd.Index) -> Any:
+    """Its type, where times of day are told from other objects."""
+    is_times = level.dtype == object and level.inferred_type == "time" and all(map(_carried.is_time, level.dropna()))
+    return _carried.TIMES if is_times else level.dtype
+
+
 def type_of_labels(index: pd.Index) -> Any:
     """The type of such labels, or of several levels a list of all types; None: tables have them."""
     if index.nlevels > 1:
-        types = list(index.dtypes)
-        return types if any(isinstance(of, pd.PeriodDtype) for of in types) else None
+        types = [type_of_level(level) for level in index.levels]  # type: ignore[attr-defined]
+        return types if any(map(are_numbers, types)) else None
+    if _carried.is_times(type_of_level(index)):
+        return _carried.TIMES
     if not isinstance(index.dtype, pd.api.extensions.ExtensionDtype):
         return None
     is_one = isinstance(index.dtype, pd.PeriodDtype) or _arrow.kind_of(index.dtype) != _arrow.plain_kind_of(index.dtype)
@@ -23,14 +36,14 @@ def type_of_labels(index: pd.Index) -> Any:
 def plain_labels(labels: Iterable[Any], dtype: Any) -> pd.Series:
     """What stands for labels of an index of this type.   Errors: TypeError, ValueError: they are others."""
     column = labels if isinstance(labels, pd.Series) else pd.Series(list(labels))
-    return _carried.encoded(column.astype(dtype), dtype) if isinstance(dtype, pd.PeriodDtype) else column
+    return _carried.encoded(column.astype(dtype), dtype) if are_numbers(dtype) else column
 
 
 def with_plain_labels(data: Any, dtype: Any) -> Any:
     """A pandas object with what stands for its labels."""
     if isinstance(dtype, list):
         levels = [data.index.get_level_values(i) for i in range(len(dtype))]
-        plain = [plain_labels(level.to_series(), of).array if isinstance(of, pd.PeriodDtype) else level
+        plain = [plain_labels(level.to_series(), of).array if are_numbers(of) else level
                  for level, of in zip(levels, dtype)]
         return data.set_axis(pd.MultiIndex.from_arrays(plain, names=data.index.names))
     return data.set_axis(pd.Index(plain_labels(data.index.to_series(), dtype).array, name=data.index.name))
@@ -58,7 +71,7 @@ def with_types_of_levels(rows: Any, types: list[Any]) -> Any:
     if not hasattr(rows, "columns"):
         return with_types_of_levels(rows.to_frame("0"), types)["0"].rename(rows.name)
     levels = levels_of(rows)
-    kinds = [_arrow.kind_of(of if isinstance(of, pd.PeriodDtype) else level.dtype) for level, of in zip(levels, types)]
+    kinds = [_arrow.kind_of(of if are_numbers(of) else level.dtype) for level, of in zip(levels, types)]
     labels = made_of("row_key_with_missing", levels[0], levels[1:])
     name = _labels.levels_text([(kind, level.name) for kind, level in zip(kinds, levels)])
     return rows.set_index(labels._like(_abi.dk_rename(labels._frame, name.encode())), sort=False)

@@ -1,12 +1,12 @@
-"""Dates, and times of day, which are timestamps until they are computed."""
+"""What dt.date and dt.time give: a missing value is NaT there, as in pandas, and None in other columns of their types."""
 from __future__ import annotations
 
-import datetime
 from collections.abc import Callable
 from typing import Any, Self
 
 import pandas as pd
 
+from .. import _carried
 from ._frames import Series
 
 
@@ -37,7 +37,14 @@ def dates(column: pd.Series) -> pd.Series:
 
 
 def times(column: pd.Series) -> pd.Series:
-    return column.dt.time
+    """Of times, or of the numbers that stand for them."""
+    made = column if column.dtype == object else _carried.restored(column, _carried.TIMES)
+    return made.mask(column.isna(), pd.NaT)
+
+
+def on_first_day(column: pd.Series) -> pd.Series:
+    """Times of day as timestamps of 1970-01-01."""
+    return pd.to_datetime(_carried.microseconds(column), unit="us").dt.as_unit("us")
 
 
 class Dates(Converted):
@@ -52,19 +59,6 @@ class Times(Converted):
 
     __slots__ = ()
     _conversion, _received = staticmethod(times), staticmethod(times)
-
-
-def compared(name: str) -> Callable:
-    """A comparison, also with a time of day."""
-    def method(self: Any, other: Any) -> Any:
-        if isinstance(other, datetime.time):
-            other = pd.Timestamp(datetime.datetime.combine(datetime.date(1970, 1, 1), other))
-        return getattr(Series, name)(self, other)
-    return method
-
-
-for comparison in ("__eq__", "__ne__", "__lt__", "__le__", "__gt__", "__ge__"):
-    setattr(Times, comparison, compared(comparison))
 
 
 for kind in (Converted, Dates, Times):

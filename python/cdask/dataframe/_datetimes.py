@@ -205,10 +205,11 @@ class Datetimes:
 
     @property
     def time(self):
-        """The times of day. They are timestamps of one day, and computed to times."""
+        """The times of day, which are computed to datetime.time."""
         from ._dates import Times
         clocks = self._clocks()
-        return Times.of(clocks - clocks.dt.floor("1D") + pd.Timestamp(0))
+        microseconds = (clocks - clocks.dt.floor("1D")) // pd.Timedelta(1, "us")
+        return Times.of(microseconds._like(_abi.dk_astype(microseconds._frame, _carried.TIME)))
 
     @property
     def timetz(self):

@@ -322,11 +322,11 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         return rows if labels is None or build is _abi.dk_map_rows else with_type_of_labels(rows, labels)
 
     def _types_made(self, meta):
-        """The types that tables do not have, of what a function makes of these rows. New decimals may have any digits, so they
-        are objects."""
+        """The types that tables do not have, of what a function makes of these rows. New decimals may have any digits, and new
+        times of day a zone, so they are objects."""
         own = {_carried.kind_of(of) for of in self._types()}
-        return {name: _carried.OBJECTS if _carried.is_decimal(of) and _carried.kind_of(of) not in own else of
-                for name, of in types_of(meta).items()}
+        return {name: _carried.OBJECTS if (_carried.is_decimal(of) or _carried.is_times(of)) and _carried.kind_of(of) not in own
+                else of for name, of in types_of(meta).items()}
 
     def groupby(self, by=None, sort=True, dropna=True, group_keys=True, observed=None, *, level=None, as_index=True):
         """Groups the rows by one or several keys.
@@ -446,6 +446,10 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
         """Fields of timestamps, and rounding: see :class:`Datetimes`."""
         if isinstance(self.dtype, pd.PeriodDtype):
             return Accessor(self, "dt")
+        if _carried.is_times(self.dtype):
+            from ._dates import on_first_day
+            from ._rowwise import rowwise
+            return Datetimes(rowwise(on_first_day, self))
         if self.dtype == "category" and (values := self.cat._values()).dtype.kind in "mM":
             return values.dt
         return Datetimes(self.astype("datetime64[ns]") if _arrow.is_dates(self.dtype) else self)
@@ -481,7 +485,8 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
 
     def __dir__(self):
         known = {"str": self.dtype == "str" or str(self.dtype) == "string" or _carried.is_objects(self.dtype),
-                 "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _arrow.is_dates(self.dtype),
+                 "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _arrow.is_dates(self.dtype)
+                 or _carried.is_times(self.dtype),
                  "cat": self.dtype == "category"}
         return [name for name in super().__dir__() if known.get(name, True)]
 

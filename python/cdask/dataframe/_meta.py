@@ -1,5 +1,6 @@
 """Finds the names and types that a user's function returns, by calling it with made-up values."""
 import contextlib
+import datetime
 from decimal import Decimal
 
 import pandas as pd
@@ -17,6 +18,8 @@ def example(dtype, index=None):
     """Two made-up values of a type."""
     if _arrow.is_dates(dtype):
         return pd.Series(EXAMPLES["M"].date, index, dtype=object)
+    if _carried.is_times(dtype):
+        return pd.Series([datetime.time(1), datetime.time(2)], index, dtype=object)
     if isinstance(dtype, pd.PeriodDtype):
         return pd.Series(pd.period_range("2000-01-01", periods=2, freq=dtype.freq), index)
     if _carried.is_decimal(dtype):

@@ -77,6 +77,11 @@ def restoring(frame: Any) -> Restored | None:
     return Restored(columns, levels) if columns or levels else None
 
 
+def needs_pandas_to_write(rows: Any) -> bool:
+    """Whether the library only carries some columns or labels, and would write what stands for them."""
+    return any(map(_carried.is_carried, (*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame)))))
+
+
 def is_nullable(dtype: Any) -> bool:
     return isinstance(dtype, pd.api.extensions.ExtensionDtype) and _arrow.kind_of(dtype) & 0xff00 == NULLABLE
 

@@ -133,7 +133,9 @@ class PandasFile:
 
     def __init__(self, rows: Any, settings: dict[str, Any], metadata: list[str], types: dict[str, pa.DataType]) -> None:
         """`types` are those that columns shall have in the file, where they are not the usual ones."""
-        self.types = types
+        # A partition without a time of day would not tell their type.
+        times = {name: pa.time64("us") for name, of in zip(rows._names(), rows._types()) if _carried.is_times(of)}
+        self.types = times | types
         self.options = {"compression": settings["compression"].decode(), "row_group_size": settings["row_group_size"] or None}
         self.index = False if settings["no_index"] else None
         self.metadata = dict(zip(metadata[::2], metadata[1::2]))

@@ -16,8 +16,7 @@ from .. import _abi, _arrow, _errors, _labels
 from ._arguments import name_list, refuse
 from ._collections import Collection
 from ._file_systems import place_of
-from ._nullable import restoring
-from ._operators import carries
+from ._nullable import needs_pandas_to_write, restoring
 from ._parquet_elsewhere import write_elsewhere
 from ._parquet_objects import PandasFile, written_by_pandas
 from ._writing import tell_of_older
@@ -275,11 +274,11 @@ class ParquetWriting(Collection):
             raise ValueError("Cannot clear the contents of the current working directory!")
         made = folder.with_name(f".{folder.name}.{os.getpid()}.part") if overwrite else folder
         if keys:
-            is_plain = not types and not carries(frame) and restoring(frame._frame) is None
+            is_plain = not types and not needs_pandas_to_write(frame) and restoring(frame._frame) is None
             write = Divided(made, keys, options.first_number, names, {**settings, "metadata": metadata},
                             None if is_plain else PandasFile(frame, settings, metadata, types))
             written = frame.map_partitions(write, meta=write(None))
-        elif types or carries(frame) or any(map(_arrow.is_dates, frame._types())):
+        elif types or needs_pandas_to_write(frame) or any(map(_arrow.is_dates, frame._types())):
             written = written_by_pandas(frame, made, names, options.first_number, PandasFile(frame, settings, metadata, types))
         else:
             written = type(frame)(_abi.dk_to_parquet(frame._frame, os.fsencode(made), ctypes.byref(options)))

@@ -5,7 +5,7 @@ import operator
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _carried, _labels
+from .. import _abi, _arrow, _carried, _labels
 from .._absent import missing
 from ..delayed import delayed
 from ._arguments import operand
@@ -32,7 +32,13 @@ def first_row(table):
 
 def carried_value(dtype, column):
     """A value that the library has only carried."""
-    return typed(pd.Series(column), dtype).iloc[0]
+    column = pd.Series(column, dtype="datetime64[ns]" if _arrow.is_dates(dtype) else None)
+    return typed(column, dtype).iloc[0]
+
+
+def is_marked(dtype):
+    """Whether other values stand for those of this type in tables."""
+    return _carried.is_carried(dtype) or _arrow.is_dates(dtype)
 
 
 class Scalar(Collection):
@@ -42,7 +48,7 @@ class Scalar(Collection):
 
     @property
     def _received(self):
-        return functools.partial(carried_value, self.dtype) if _carried.is_carried(self.dtype) else first_value
+        return functools.partial(carried_value, self.dtype) if is_marked(self.dtype) else first_value
 
     def _finish_part(self, thing):
         return self._finish(first_value(thing))
@@ -56,7 +62,7 @@ class Scalar(Collection):
         return self._types()[0]
 
     def _finish(self, value):
-        if _carried.is_carried(self.dtype):
+        if is_marked(self.dtype):
             return carried_value(self.dtype, [value])
         if getattr(self, "_is_count", False):
             return int(value)

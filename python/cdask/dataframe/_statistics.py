@@ -15,6 +15,7 @@ from ..delayed import delayed
 from ._collections import Collection
 from ._meta import as_meta
 from ._mixed import Mixed
+from ._nullable import plain
 from ._quantiles import described, parts_of, quantile, quantile_row, quantiles
 from ._reductions import NUMBERS, is_of_rows, numbers_of, of_one_type, of_rows, reduced
 from ._scalars import Row
@@ -26,7 +27,7 @@ def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> A
     whole = rows.repartition(npartitions=1)
     example = function(rows._example(), *args, **kwargs)
     try:
-        _abi.dk_table_unref(_arrow.table(as_meta(example)))
+        _abi.dk_table_unref(_arrow.table(plain(as_meta(example), {})))
     except TypeError:
         made = delayed(function)(whole, *args, **kwargs)
         return Mixed(made, example) if isinstance(example, (pd.DataFrame, pd.Series)) else made

@@ -17,7 +17,7 @@ from ._arguments import name_list
 from ._collections import Collection
 from ._file_places import from_root
 from ._hdf import write_hdf
-from ._operators import carries
+from ._nullable import needs_pandas_to_write
 
 
 class Unfinished:
@@ -228,7 +228,8 @@ class Writing(Collection):
                  "storage_options": storage_options, **kwargs}
         options = {**({} if scheduler is None else {"scheduler": scheduler}), **(compute_kwargs or {})}
         paths = [filename] if single_file else paths_of(filename, count, name_function, "to_csv", "a" in mode)
-        filled = None if carries(rows) or _labels.shared(rows._names()) else csv_options({**given, "header": header}, paths)
+        by_pandas = needs_pandas_to_write(rows) or _labels.shared(rows._names())
+        filled = None if by_pandas else csv_options({**given, "header": header}, paths)
         settings = [{**given, "header": header if i == 0 or not first_only else False} for i in range(count)]
         if not single_file:
             return self._write("to_csv", paths, None if first_only else filled, settings, compute, options)
@@ -288,7 +289,7 @@ class Writing(Collection):
         given = {"orient": orient, "lines": orient == "records" if lines is None else lines, "compression": compression,
                  "storage_options": storage_options, **kwargs}
         paths = paths_of(url_path, rows.npartitions, name_function, "to_json")
-        is_known = hasattr(rows, "columns") and not carries(rows) and not _labels.shared(rows._names())
+        is_known = hasattr(rows, "columns") and not needs_pandas_to_write(rows) and not _labels.shared(rows._names())
         filled = json_options(given, paths) if is_known else None
         return self._write("to_json", paths, filled, [given] * rows.npartitions, compute, compute_kwargs or {})
 
@@ -316,7 +317,7 @@ class Writing(Collection):
         """
         rows: Any = self
         path = from_root(path)
-        if carries(rows):
+        if needs_pandas_to_write(rows):
             write_arrow(rows if hasattr(rows, "columns") else rows.to_frame(), path, compression, chunksize, stream, options)
             return
         filled = _abi.dk_file_options(format=b"arrows" if stream else b"arrow", compression=(compression or "none").encode(),

@@ -104,6 +104,10 @@ static dk_frame carry(dk_frame x, const struct col *key, const char *what, int64
 
 static dk_status type_to_cumulate(int32_t how, dk_type in, dk_type *out, dk_error *err)
 {
+    if (in == TIME_OF_DAY_TYPE && (how == CUM_MAX || how == CUM_MIN)) {
+        *out = in;
+        return DK_OK;
+    }
     if (type_is_foreign(in))
         return error_set(err, DK_ETYPE, "dtype '%s' does not support operation '%s'",
                          dk_type_name(in), cumulation_name((enum cumulation)how));
