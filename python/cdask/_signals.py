@@ -40,13 +40,14 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
     the call has ended if it `ends_soon` then, else at once, while it goes on in the background."""
     status: list[int] = []
     problems: list[BaseException] = []
-    running = threading.Lock()
+    running, has_left = threading.Lock(), False
     variables, told = contextvars.copy_context(), Told.innermost()
 
     def work() -> None:
         try:
-            with Told.for_caller(told):
-                status.append(variables.run(called))
+            if not has_left:  # while this thread started; the caller may then have freed the arguments
+                with Told.for_caller(told):
+                    status.append(variables.run(called))
         except BaseException as problem:  # such as an argument of the wrong type
             problems.append(problem)
         finally:
@@ -60,7 +61,7 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
         while not running.acquire(timeout=HANDLED_WITHIN):
             pass
     except BaseException:
-        cancel.value = 1
+        cancel.value, has_left = 1, True
         if thread.is_alive() and ends_soon():
             thread.join()
         raise
