@@ -1,7 +1,7 @@
-#include "node/aside.h"
 #include "node/scheduler/large_graph.h"
 
 #include "base/error.h"
+#include "node/aside.h"
 #include "node/scheduler/graph_parts.h"
 #include "node/scheduler/graph_reading.h"
 #include "wire/pickle_order.h"

@@ -1,4 +1,3 @@
-#include "node/aside.h"
 #include "node/worker/profile.h"
 
 #include <math.h>
@@ -7,6 +6,7 @@
 #include "base/error.h"
 #include "core/call_tree.h"
 #include "graph/value.h"
+#include "node/aside.h"
 #include "node/worker/parts.h"
 
 #define SLICE_S      1.0
