@@ -437,6 +437,7 @@ def remember_compilations():
 
 
 def main():
+    start = time.monotonic()
     # Shells let what they start in the background ignore SIGINT, and so would all that tests interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     # Counted are only reports of this run.
@@ -451,7 +452,7 @@ def main():
     if skipped:
         print(f"{len(skipped)} skipped: " + "; ".join(skipped))
     failed = sum(outcome.failed for outcome in outcomes)
-    print(f"{sum(os.times()[:4]):.0f} processor seconds")
+    print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{sum(outcome.passed for outcome in outcomes)} passed, {failed} failed")
     return bool(failed)
 
