@@ -117,6 +117,15 @@ def is_numbered(index):
             and index.name is None)
 
 
+def without_row_numbers(table, ncolumns):
+    """A pyarrow.Table without the index behind its columns, if that has no name and counts the rows from 0, perhaps anew in
+    each partition. Other libraries would take it for data, and results of one partition do not have it."""
+    if table.column_names[ncolumns:] != [UNNAMED] or table.column(ncolumns).type != pa.int64():
+        return table
+    labels = table.column(ncolumns).to_numpy()
+    return table.remove_column(ncolumns) if np.all((labels == 0) | (np.diff(labels, prepend=-1) == 1)) else table
+
+
 def batch_of(handle):
     """Converts a table to a pyarrow.RecordBatch, whose last column is the index."""
     schema, array = _abi.ArrowSchema(), _abi.ArrowArray()

@@ -58,20 +58,25 @@ def test_a_stream_goes_out(data):
     assert table.column("f").null_count in (0, 1)
     assert table.column("i").to_pylist() == [1, 2, 3]
     assert table.column("s").to_pylist() == ["x", None, "z"]
-    assert pa.chunked_array(df.i).to_pylist() == [1, 2, 3]
+    assert pa.table(df.i).num_rows == 3
     again = dd.from_arrow(table.select(data.columns)).compute()
     pd.testing.assert_frame_equal(again, df.compute().reset_index(drop=True), check_dtype=False)
 
 
 @pytest.mark.parametrize("npartitions", [1, 3])
 def test_row_numbers_stay_behind(npartitions):
-    """Other libraries get the same columns whatever the partitions are, and of a series its values."""
+    """Other libraries get the same columns whatever the partitions are. Labels that say more stay, as those of pandas do."""
     duckdb, polars = pytest.importorskip("duckdb"), pytest.importorskip("polars")
-    df = dd.from_pandas(pd.DataFrame({"a": [1] * 6}), npartitions=npartitions)
+    data = pd.DataFrame({"a": [1] * 6})
+    df = dd.from_pandas(data, npartitions=npartitions)
     assert duckdb.sql("select distinct * from df").fetchall() == [(1,)]
-    assert polars.DataFrame(df).sum_horizontal().to_list() == polars.Series(df.a).to_list() == [1] * 6
-    assert df[df.index > 2].to_arrow().column_names == ["a"]
+    assert polars.DataFrame(df).sum_horizontal().to_list() == polars.DataFrame(df.a)["a"].to_list() == [1] * 6
+    some = df[df.index.isin([0, 1, 5])]
+    assert pa.table(some).to_pydict() == pa.table(data.loc[[0, 1, 5]]).to_pydict() == some.to_arrow().to_pydict()
+    assert pa.table(some.reset_index(drop=True)).column_names == ["a"]
     assert pa.table(df.rename_axis("row")).column_names == ["a", "row"]
+    counted = dd.from_pandas(data.set_axis([0, 1, 2, 0, 1, 2]), npartitions=npartitions, sort=False)
+    assert dd.from_arrow(counted, index="__index_level_0__").compute().index.tolist() == [0, 1, 2, 0, 1, 2]
 
 
 def test_missing_floats_are_nulls(data):

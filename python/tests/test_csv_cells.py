@@ -100,6 +100,15 @@ def test_given_categories(tmp_path: pathlib.Path, cells: list[str], categories: 
         pd.testing.assert_frame_equal(dd.read_csv(path, dtype=dtype).compute(), pd.read_csv(path, dtype=dtype))
 
 
+@pytest.mark.filterwarnings("ignore:Constructing a Categorical")
+def test_no_such_value_among_given_categories(tmp_path: pathlib.Path) -> None:
+    """A word among numbers is an error that names it, where pandas makes it missing."""
+    path, of = write(tmp_path, "a\n1\nmany\n"), pd.CategoricalDtype([1, 2])
+    assert pd.read_csv(path, dtype=of).a.isna().tolist() == [False, True]
+    with pytest.raises(ValueError, match="many"):
+        dd.read_csv(path, dtype=of).compute()
+
+
 def test_rows_in_the_order_of_given_categories(tmp_path: pathlib.Path) -> None:
     """All partitions have the same, and the column of paths keeps its own."""
     path = write(tmp_path, "a\nlow\nhigh\nmid\nlow\n")

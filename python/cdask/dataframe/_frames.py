@@ -397,8 +397,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         Returns
         -------
         pyarrow.Table
-            The columns, followed by the index. One of whole numbers that has no name only numbers the rows, and is left out;
-            `rename_axis()` or `reset_index()` keep it.
+            The columns, followed by the index if there is one.
         """
         with Told():
             table = _compute.table(self._frame, **options)
@@ -408,9 +407,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
                 _abi.dk_table_unref(table)
 
     def __arrow_c_stream__(self, requested_schema=None):
-        """Computes the result for any Arrow library: a dataframe as :meth:`to_arrow` does, a series as its values."""
-        table = self.to_arrow()
-        return (table.column(0) if isinstance(self, Series) else table).__arrow_c_stream__(requested_schema)
+        """Computes the result for any Arrow library: what :meth:`to_arrow` gives, without an index that only counts the rows."""
+        return _arrow.without_row_numbers(self.to_arrow(), len(self._names())).__arrow_c_stream__(requested_schema)
 
 
 class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, DistinctValues, Rows):

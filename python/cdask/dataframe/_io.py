@@ -36,7 +36,8 @@ def from_arrow(data, npartitions=1, index=None):
     """
     if not hasattr(data, "__arrow_c_stream__"):
         raise TypeError(f"from_arrow: {type(data).__name__} has no __arrow_c_stream__()")
-    table = pa.table(data)
+    # The stream of a lazy object lacks an index that counts the rows, and `index` may name it.
+    table = data.to_arrow() if isinstance(data, (DataFrame, Series)) and index is not None else pa.table(data)
     types = {field.name: _arrow.DATES for field in table.schema if pa.types.is_date(field.type) and field.name != index}
     for i, field in enumerate(table.schema):
         if is_foreign(field.type) and field.name != index:

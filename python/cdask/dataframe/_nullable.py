@@ -120,13 +120,7 @@ def plain(thing: Any, types: dict[Any, Any]) -> Any:
 
 
 def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
-    """What was computed of lazy `rows`, with the values of Arrow's types, and without the numbers of its rows: whether a table
-    has these depends on the partitions."""
-    metadata = dict(table.schema.metadata or {})
-    is_unnamed = b"cdask.index" in metadata and table.column_names[-1] == _arrow.UNNAMED
-    if is_unnamed and kinds_of_levels(rows._frame) == [_abi.DK_INT64]:
-        del metadata[b"cdask.index"]
-        table = table.remove_column(table.num_columns - 1).replace_schema_metadata(metadata)
+    """What was computed of lazy `rows`, with the values of Arrow's types."""
     types = [*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame))]
     for i, of in enumerate(types[:table.num_columns]):
         if _carried.is_carried(of):
