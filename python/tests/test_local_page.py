@@ -31,7 +31,7 @@ def test_why_tasks_have_failed(scheduler):
         [when, key, worker, exception, traceback], *_ = told(page, "feed-extras", "extras", lambda data: data["errors"])["errors"]
     assert when > 1.7e9 and "refuse" in key and not worker
     assert exception == "ValueError: no <b>way</b>"
-    assert "in refuse" in traceback and "cdask/" not in traceback
+    assert "in refuse" in traceback and os.path.dirname(cdask.__file__) not in traceback
 
 
 @pytest.mark.parametrize("scheduler", ["threads", "processes"])
