@@ -109,6 +109,13 @@ def test_no_such_value_among_given_categories(tmp_path: pathlib.Path) -> None:
         dd.read_csv(path, dtype=of).compute()
 
 
+@pytest.mark.filterwarnings("ignore:Constructing a Categorical")
+def test_given_categories_of_several_types(tmp_path: pathlib.Path) -> None:
+    """The values are those of pandas, which finds only the texts."""
+    path, of = write(tmp_path, "a\nx\n1\n"), pd.CategoricalDtype([1, "x"])
+    pd.testing.assert_series_equal(dd.read_csv(path, dtype=of).a.compute().astype(str), pd.read_csv(path, dtype=of).a.astype(str))
+
+
 def test_rows_in_the_order_of_given_categories(tmp_path: pathlib.Path) -> None:
     """All partitions have the same, and the column of paths keeps its own."""
     path = write(tmp_path, "a\nlow\nhigh\nmid\nlow\n")

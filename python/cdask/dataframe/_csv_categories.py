@@ -38,6 +38,13 @@ def given_type(dtype: Any, name: str) -> Any:
     return dtype.get(name) if isinstance(dtype, Mapping) else dtype
 
 
+def of_one_type(of: Any) -> Any:
+    """Of categories of several types the texts: a column has one type, and pandas finds no others in such cells either."""
+    if not of.categories.inferred_type.startswith("mixed"):
+        return of
+    return pd.CategoricalDtype(pd.Index([one for one in of.categories if isinstance(one, str)], dtype="str"), of.ordered)
+
+
 def with_given_categories(data: Any, dtype: Any) -> Any:
     """`data`, which was read by types_of_cells(), with the categories of `dtype`."""
     listed = {}
@@ -46,7 +53,7 @@ def with_given_categories(data: Any, dtype: Any) -> Any:
         if not isinstance(of, pd.CategoricalDtype) or _arrow.plain_kind_of(found) != _arrow.plain_kind_of(type_of_cells(of)):
             continue  # also dates of parse_dates and paths, for which a type of all columns is not meant
         if is_listed(of):
-            listed[name] = of
+            listed[name] = of_one_type(of)
             if of.categories.dtype.kind == "m":
                 data[name] = to_timedelta(data[name])
         elif of.ordered:
