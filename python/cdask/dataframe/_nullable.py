@@ -77,9 +77,14 @@ def restoring(frame: Any) -> Restored | None:
     return Restored(columns, levels) if columns or levels else None
 
 
+def types_with_labels(rows: Any) -> list[Any]:
+    """The types of the columns of lazy `rows`, followed by those of the levels of their index."""
+    return [*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame))]
+
+
 def needs_pandas_to_write(rows: Any) -> bool:
     """Whether the library only carries some columns or labels, and would write what stands for them."""
-    return any(map(_carried.is_carried, (*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame)))))
+    return any(map(_carried.is_carried, types_with_labels(rows)))
 
 
 def is_nullable(dtype: Any) -> bool:
@@ -121,8 +126,7 @@ def plain(thing: Any, types: dict[Any, Any]) -> Any:
 
 def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
     """What was computed of lazy `rows`, with the values of Arrow's types."""
-    types = [*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame))]
-    for i, of in enumerate(types[:table.num_columns]):
+    for i, of in enumerate(types_with_labels(rows)[:table.num_columns]):
         if _carried.is_carried(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])
             table = table.set_column(i, table.column_names[i], _carried.in_arrow(column, of))
