@@ -27,7 +27,7 @@ endif()
 if(CDASK_SANITIZE)
     add_compile_options(-fsanitize=${CDASK_SANITIZE} -fno-sanitize-recover=all)
     add_link_options(-fsanitize=${CDASK_SANITIZE})
-    # Each unit test is linked by itself, 200 of them: mold does that in a sixth of the time. Builds have all cores busy, so it
+    # Each unit test is linked by itself, 200 of them: mold does that in a third of gold's time. Builds have all cores busy, so it
     # needs no threads and no process in the background.
     include(CheckLinkerFlag)
     set(mold -fuse-ld=mold -Wl,--no-threads,--no-fork)
