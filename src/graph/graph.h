@@ -55,7 +55,8 @@ static inline const struct task *graph_task(const dk_graph *graph, uint32_t id)
 
 static inline const dk_value *graph_args(const dk_graph *graph, const struct task *task)
 {
-    return &((const dk_value *)graph->args.data)[task->first_arg];
+    const dk_value *all = graph->args.data; /* NULL as long as no task has any */
+    return all ? all + task->first_arg : NULL;
 }
 
 /* What it asks of a cluster; NULL: nothing of its own. */
