@@ -71,6 +71,13 @@ find_python() {
     return 1
 }
 
+# install_into VENV WHAT...: by the pip of build/venv. Python compiles a module when it is first
+# imported, and most never are: pip would take as long for all of them as for the rest of its work.
+install_into() {
+    build/venv/bin/python -m pip --python "$1/bin/python" install -q --disable-pip-version-check \
+        --no-compile --retries 1 --timeout 30 "${@:2}" >>build/pip.log 2>&1
+}
+
 # install_python FILE VENV COST: FILE's requirements into VENV, unless this very FILE is in.
 # COST says what is lost when the packages cannot be had.
 install_python() {
@@ -81,10 +88,16 @@ install_python() {
         echo "bootstrap: no python3 >= 3.11 with venv: $cost"
         return
     fi
-    "$python" -m venv --clear "$venv"
     echo "bootstrap: installing $file into $venv"
-    if "$venv/bin/python" -m pip install -q --disable-pip-version-check \
-        --retries 1 --timeout 30 -r "$file" >build/pip.log 2>&1; then
+    if [ "$venv" = build/venv ]; then
+        "$python" -m venv --clear "$venv"
+        : >build/pip.log
+        # It reads the index in half the time of Debian's, which does the work if it cannot be had.
+        install_into "$venv" "$(grep '^pip==' "$file")" || true
+    else
+        "$python" -m venv --clear --without-pip "$venv"
+    fi
+    if install_into "$venv" -r "$file"; then
         touch "$stamp"
     else
         echo "bootstrap: packages of $file could not be installed (build/pip.log): $cost"
@@ -100,5 +113,9 @@ check|bench)
     ;;&
 check)
     install_python tests/requirements-2022.txt build/venv-2022 "tests with Dask 2022.12 are skipped"
+    ;;
+bench)
+    # So that no peer is timed while Python compiles it. Some packages have files that are no Python.
+    build/venv/bin/python -m compileall -qq -j 0 build/venv || true
     ;;
 esac
