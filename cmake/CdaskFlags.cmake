@@ -24,17 +24,19 @@ if(CDASK_WERROR)
     add_compile_options(-Werror)
 endif()
 
-if(CDASK_SANITIZE)
-    add_compile_options(-fsanitize=${CDASK_SANITIZE} -fno-sanitize-recover=all)
-    add_link_options(-fsanitize=${CDASK_SANITIZE})
+if(CDASK_SANITIZE OR CDASK_TESTS)
     # Each unit test is linked by itself, 200 of them: mold does that in a third of gold's time. Builds have all cores busy, so it
-    # needs no threads and no process in the background.
+    # needs no threads and no process in the background. What people install is linked as on their machines.
     include(CheckLinkerFlag)
     set(mold -fuse-ld=mold -Wl,--no-threads,--no-fork)
     check_linker_flag(C "${mold}" CDASK_HAS_MOLD)
     if(CDASK_HAS_MOLD)
-        add_link_options(${mold})
+        set(CDASK_QUICK_LINKER ${mold})
     endif()
+endif()
+if(CDASK_SANITIZE)
+    add_compile_options(-fsanitize=${CDASK_SANITIZE} -fno-sanitize-recover=all)
+    add_link_options(-fsanitize=${CDASK_SANITIZE} ${CDASK_QUICK_LINKER})
 endif()
 if(CDASK_SANITIZE MATCHES "address")
     add_compile_definitions(CDASK_SINGLE_BLOCKS) # src/base/arena.c

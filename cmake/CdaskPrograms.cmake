@@ -1,5 +1,5 @@
-# What is built to be run here, not installed: unit tests, examples, fuzzers, and the benchmarks of
-# bench/CMakeLists.txt.
+# What is built to be run here, not installed: unit tests, examples, the fuzzers of CdaskFuzzers.cmake,
+# and the benchmarks of bench/CMakeLists.txt.
 
 # tests/unit/LAYER/test_NAME.c is the ctest test_LAYER_NAME. It links LAYER and what lies below,
 # so the linker, too, keeps the layer rule.
@@ -12,6 +12,9 @@ function(cdask_unit_test source)
     add_executable(${test} ${source})
     target_include_directories(${test} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
     target_link_libraries(${test} PRIVATE PkgConfig::cmocka)
+    # The time goes into the library. A test's own code takes longer to optimise than to run.
+    target_compile_options(${test} PRIVATE -O0)
+    target_link_options(${test} PRIVATE ${CDASK_QUICK_LINKER})
     if(name MATCHES "_out_of_memory_" AND NOT CDASK_SANITIZE)
         # As an outside program, bound call by call: tools/out_of_memory.py watches that.
         target_link_libraries(${test} PRIVATE cdask_shared)
@@ -71,9 +74,11 @@ if(CDASK_TESTS)
     endforeach()
 endif()
 
-# cdask_programs(FOLDER PREFIX LIBRARY...): one executable PREFIX_NAME for each FOLDER/NAME.c.
+# cdask_programs(FOLDER PREFIX LIBRARY...): one executable PREFIX_NAME for each FOLDER/NAME.c. Sets CDASK_PROGRAMS to
+# their names.
 function(cdask_programs folder prefix)
     file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.c)
+    set(programs "")
     foreach(source IN LISTS sources)
         cmake_path(GET source STEM LAST_ONLY name)
         string(REGEX REPLACE "^${prefix}_" "" name ${name})
@@ -82,7 +87,9 @@ function(cdask_programs folder prefix)
         target_link_libraries(${program} PRIVATE ${ARGN})
         set_target_properties(${program} PROPERTIES
             RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/${folder})
+        list(APPEND programs ${program})
     endforeach()
+    set(CDASK_PROGRAMS ${programs} PARENT_SCOPE)
 endfunction()
 
 # The simulator of sim/: what it may include is what it links.
@@ -116,9 +123,5 @@ if(CDASK_BENCH)
     add_subdirectory(bench)
 endif()
 if(CDASK_FUZZ)
-    cdask_programs(fuzz fuzz cdask_api cdask_node -fsanitize=fuzzer)
-    # Fuzzers spend their time in parsers and kernels. What lies above those is compiled in half the time without optimisation.
-    foreach(layer local node frame plot diagnostics api)
-        target_compile_options(cdask_${layer} PRIVATE -O0)
-    endforeach()
+    include(cmake/CdaskFuzzers.cmake)
 endif()

@@ -5,6 +5,7 @@
 
 #include <cdask/cdask.h>
 
+#include "frame/expression.h"
 #include "frame/program.h"
 #include "io/csv.h"
 #include "graph/context.h"
@@ -50,6 +51,23 @@ static void read_task(dk_context *dk, struct wire_bytes bytes)
     payload_task_deinit(&second);
     for (int i = 0; i < 2; i++)
         vector_deinit(&packed[i]);
+}
+
+/* The bytes as the keys and arguments of a task: by chance few would begin with a name that is
+ * known. */
+static void read_arguments(dk_context *dk, struct wire_bytes bytes)
+{
+    static const char head[] = "\x94\xa5"
+                               "cdask"
+                               "\xa4"
+                               "task";
+    size_t nhead = sizeof(head) - 1;
+    char *task = malloc(nhead + bytes.nbytes);
+    check(task != NULL);
+    memcpy(task, head, nhead);
+    memcpy(task + nhead, bytes.data, bytes.nbytes);
+    read_task(dk, (struct wire_bytes){task, nhead + bytes.nbytes});
+    free(task);
 }
 
 static void read_program(dk_context *dk, struct wire_bytes bytes)
@@ -105,15 +123,40 @@ static void read_value(dk_context *dk, struct wire_bytes bytes)
         dk_value_unref(value);
 }
 
+/* Tasks are read, and none is run. */
+static dk_status never_called(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                              dk_error *err)
+{
+    (void)task;
+    (void)args;
+    (void)nargs;
+    (void)result;
+    (void)err;
+    abort();
+}
+
+/* As much of a context as reading takes, with one function. */
+static dk_context *open_context(void)
+{
+    static dk_context dk;
+    dk.memory = memory_new(NULL, 0);
+    check(dk.memory != NULL);
+    registry_init(&dk.registry, dk.memory);
+    check(registry_add(&dk.registry, "task", never_called, NULL, NULL) == DK_OK);
+    dk.expressions = expressions_new(dk.memory);
+    check(dk.expressions != NULL);
+    return &dk;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
 {
     static dk_context *dk;
     if (!dk)
-        dk = dk_open(NULL);
-    check(dk != NULL);
+        dk = open_context();
     int64_t before = memory_use(dk->memory).blocks;
     struct wire_bytes all = {(const char *)bytes, nbytes};
     read_task(dk, all);
+    read_arguments(dk, all);
     read_program(dk, all);
     read_pickle(dk->memory, all);
     read_value(dk, all);

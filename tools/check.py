@@ -122,7 +122,7 @@ BROKEN = set()  # presets that cannot be built
 def build(preset, *targets):
     """One outcome for configuring and building; goes on after the first error to show them all.
 
-    Without `targets` everything is built, as it is for the address sanitizer.
+    Without `targets` it builds those of the preset: the fuzzers, or everything.
     """
     ok, output = run("cmake", "--preset", preset, *OPTIONS.get(preset, []))
     if ok:
@@ -272,9 +272,7 @@ def has_module(name):
 def run_pytest(tests):
     if not has_module("pytest"):
         return Outcome(0, 0, skipped=[f"{path.relative_to(ROOT)} (no pytest in build/venv)" for path in tests])
-    # Hundreds of interpreters import the package: it is compiled once, whatever the environment says.
-    env = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
-    env |= {"CDASK_BUILD": str(BUILD / "release")}
+    env = os.environ | {"CDASK_BUILD": str(BUILD / "release")}
     with tempfile.NamedTemporaryFile(suffix=".xml", dir=RESULTS) as report:
         words = [str(BUILD / "venv/bin/python"), "-m", "pytest", "-q", "-p", "no:cacheprovider", "--junitxml", report.name,
                  f"--timeout={PYTEST_SECONDS}", *map(str, tests)]
@@ -343,7 +341,7 @@ BUILDS = [
     ("install", check_install),
     ("build address sanitizer", lambda: build("asan")),
     ("build thread sanitizer", lambda: build("tsan", "threads_tests")),
-    ("build fuzzers", lambda: build("fuzz", *(source.stem for source in files("fuzz/fuzz_*.c")))),
+    ("build fuzzers", lambda: build("fuzz")),
 ]
 
 
@@ -444,6 +442,8 @@ def main():
     shutil.rmtree(RESULTS, ignore_errors=True)
     RESULTS.mkdir(parents=True)
     remember_compilations()
+    # Hundreds of interpreters import the same modules: each is compiled once, whatever the environment says.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     # For many threads on few cores, and as in tests/black/conftest.py: libraries read these when they come.
     os.environ |= {"OPENBLAS_NUM_THREADS": "1", "DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL": "1h"}
     outcomes = perform_all()
