@@ -138,6 +138,7 @@ def import_all() -> None:
         dask.config.update(dask.config.config, dask.config.collect_env())  # which count more
     gc.collect()
     gc.freeze()  # or each process would look at all of it, and so have a copy
+    gc.set_threshold(20_000)  # by 700 objects, looking for cycles takes up to a twentieth of the tests' time
 
 
 def settings_in(env: Mapping[str, str]) -> dict[str, str]:

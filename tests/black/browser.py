@@ -1,8 +1,10 @@
 """A real browser, by the WebDriver protocol: chromium's driver, which Debian has as chromium-driver."""
 import base64
 import json
+import os
 import shutil
 import subprocess
+import tempfile
 import time
 import urllib.request
 
@@ -21,6 +23,7 @@ class Browser:
     def __init__(self, width=1280, height=800, scheme="light", timeout=60, traced=""):
         """`traced`: categories of what trace() tells."""
         self.timeout = timeout
+        self.folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)  # the browser leaves files behind
         self.url = next(filter(None, (self.start_driver() for _ in range(5))))
         options = {"args": [*OPTIONS, f"--window-size={width},{height}"], "binary": BROWSER}
         wanted = {"goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
@@ -34,7 +37,8 @@ class Browser:
 
     def start_driver(self):
         """Where it listens; None: it has ended, as when the port that it has chosen is taken on one of its addresses."""
-        self.driver = subprocess.Popen([DRIVER, "--port=0"], stdout=subprocess.PIPE, text=True)
+        self.driver = subprocess.Popen([DRIVER, "--port=0"], stdout=subprocess.PIPE, text=True,
+                                       env=os.environ | {"TMPDIR": self.folder.name})
         for line in self.driver.stdout:
             if "successfully on port " in line:
                 return "http://127.0.0.1:" + line.rsplit("on port ", 1)[1].strip().rstrip(".")
@@ -52,6 +56,7 @@ class Browser:
             self.driver.terminate()
             self.driver.wait(timeout=30)
             self.driver.stdout.close()
+            self.folder.cleanup()
 
     def ask(self, method, path, body=None):
         data = None if method != "POST" else json.dumps(body or {}).encode()
