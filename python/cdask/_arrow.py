@@ -5,6 +5,7 @@ Object columns of pandas must hold strings.
 """
 import ctypes
 import functools
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -23,11 +24,18 @@ def table(data):
     Errors: TypeError, which names the column whose type the library does not have.
     """
     is_series = isinstance(data, pd.Series)
-    batch, index = record_batch(data.to_frame("" if data.name is None else data.name)
-                                if is_series else data)
+    # To make a dataframe of a series would take twice as long as all the rest.
+    columns = [(label_of_series(data), data)] if is_series else list(data.items())
+    batch, index = record_batch(columns, data.index)
     if is_series:
         batch = batch.replace_schema_metadata({**(batch.schema.metadata or {}), "cdask.series": "1"})
     return import_batch(batch, index)
+
+
+def label_of_series(series: pd.Series) -> Any:
+    """Its name as the label of a column, where times of numpy are those of pandas."""
+    name = "" if series.name is None else series.name
+    return pd.Index([name])[0] if isinstance(name, (np.datetime64, np.timedelta64)) else name
 
 
 def import_batch(batch, index):
@@ -46,20 +54,20 @@ def import_batch(batch, index):
     return out
 
 
-def record_batch(frame):
-    """Converts a DataFrame to a pyarrow.RecordBatch. Returns it with the name of the column that holds the index, or
-    None."""
-    arrays = [array(column, f"column {name!r}") for name, column in frame.items()]
-    names = [_labels.text_of(label) for label in _labels.apart(frame.columns)]
-    if isinstance(frame.index, pd.MultiIndex):
-        levels = [frame.index.get_level_values(i) for i in range(frame.index.nlevels)]
+def record_batch(columns, index):
+    """Converts pairs of a label and a Series, and their index, to a pyarrow.RecordBatch. Returns it with the name of the column
+    that holds the index, or None."""
+    arrays = [array(column, f"column {name!r}") for name, column in columns]
+    names = [_labels.text_of(label) for label in _labels.apart(label for label, _ in columns)]
+    if isinstance(index, pd.MultiIndex):
+        levels = [index.get_level_values(i) for i in range(index.nlevels)]
         names += [UNNAMED_LEVEL.format(i) if level.name is None else index_text(level.name) for i, level in enumerate(levels)]
         arrays += [array(level.to_series(), f"level {i} of the index") for i, level in enumerate(levels)]
         return pa.RecordBatch.from_arrays(arrays, names=names, metadata={"cdask.levels": str(len(levels))}), None
-    if is_numbered(frame.index):
+    if is_numbered(index):
         return pa.RecordBatch.from_arrays(arrays, names=names), None
-    names.append(UNNAMED if frame.index.name is None else index_text(frame.index.name))
-    arrays.append(array(frame.index.to_series(), "the index"))
+    names.append(UNNAMED if index.name is None else index_text(index.name))
+    arrays.append(array(index.to_series(), "the index"))
     return pa.RecordBatch.from_arrays(arrays, names=names), names[-1]
 
 
