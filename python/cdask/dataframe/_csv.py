@@ -9,6 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _abi, _arrow, _context, _labels
+from .._sizes import parse_bytes
 from .._warnings import Told
 from ._arguments import name_list
 from ._csv_categories import types_of_cells, with_given_categories
@@ -21,22 +22,15 @@ from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
 from ._frames import DataFrame
 from ._nullable import with_given_types
 
-UNITS = {"": 1, "B": 1, "kB": 10**3, "KB": 10**3, "MB": 10**6, "GB": 10**9, "TB": 10**12,
-         "KiB": 2**10, "MiB": 2**20, "GiB": 2**30, "TiB": 2**40}
-
 
 def nbytes(size: int | str) -> int:
     """A size in bytes: "64MB" is 64000000.   Errors: ValueError."""
     if isinstance(size, int):
         return size
-    text = str(size).strip()
-    digits = text.rstrip("kKMGTiBb ")
-    unit = text[len(digits):].strip()
-    known = {name.lower(): factor for name, factor in UNITS.items()}
-    try:
-        return int(float(digits) * known[unit.lower()])
-    except (ValueError, KeyError):
-        raise ValueError(f"blocksize: cannot read {size!r} as a size like '64MB' or '16 MiB'") from None
+    found = parse_bytes(size)
+    if found is None:
+        raise ValueError(f"blocksize: cannot read {size!r} as a size like '64MB' or '16 MiB'")
+    return int(found)
 
 
 def column_types(dtype: Any) -> Any:

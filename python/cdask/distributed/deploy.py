@@ -5,7 +5,6 @@ import ctypes
 import logging
 import math
 import os
-import re
 import threading
 import time
 import urllib.parse
@@ -14,6 +13,7 @@ import weakref
 
 from .. import _abi, _context, _tasks
 from .._errors import call
+from .._sizes import parse_bytes
 from . import local_workers
 from .adaptive import Adaptive
 from .connection import check_encryption
@@ -501,10 +501,10 @@ def _check_count(name, count, least):
 
 def _nbytes(amount):
     """What a number, "4GB" or "1.5 GiB" means.   Errors: ValueError: it is not an amount of memory."""
-    found = re.fullmatch(r"(\d*\.?\d+(?:e\d+)?)\s*(?:([kmgtp])(i?))?b?", str(amount).strip().lower())
-    if not found:
+    found = parse_bytes(amount)
+    if found is None or found < 0:
         raise ValueError(f"Could not interpret {amount!r} as a byte unit")
-    return float(found[1]) * (1024 if found[3] else 1000) ** " kmgtp".index(found[2] or " ")
+    return found
 
 
 def _shared_out(n_workers, threads):
