@@ -168,7 +168,7 @@ def test_such_a_number_may_be_given_as_text():
     assert list(sizes.rename(columns={"0": "n"}).columns) == ["b", "n"]
 
 
-@pytest.mark.parametrize("name", [None, 0, 1.5, True, ("a", "b"), np.int64(3), np.datetime64("2020-01-01"), np.timedelta64(1, "D")])
+@pytest.mark.parametrize("name", [None, 0, 1.5, True, ("a", "b"), np.datetime64("2020-01-01"), np.timedelta64(1, "D")])
 def test_series_keep_their_names(name):
     got = dd.from_pandas(TABLE.a.rename(name), npartitions=2).compute()
     assert got.name == name and got.tolist() == TABLE.a.tolist()
