@@ -624,10 +624,11 @@ static dk_status work(dk_context *dk, struct trial *trial)
     return status == DK_EIO ? DK_ENOMEM : status;
 }
 
+/* The start comes first: it forks, which takes the longer the more memory the others have used. */
 static const struct scenario scenarios[] = {
-    {"futures", futures},     {"failures", failures},     {"graphs", graphs},
-    {"frames", frames},       {"persisted", persisted},   {"watched", watched},
-    {"questions", questions}, {"start", start},           {"work", work},
+    {"start", start},         {"futures", futures},       {"failures", failures},
+    {"graphs", graphs},       {"frames", frames},         {"persisted", persisted},
+    {"watched", watched},     {"questions", questions},   {"work", work},
     {"mapped", mapped},       {"asked", asked},           {"recorded", recorded},
     {"published", published}, {"everywhere", everywhere}, {"retired", retired},
     {"restart", restart},     {"in_parts", in_parts},
