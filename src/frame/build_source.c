@@ -291,6 +291,9 @@ dk_frame frame_of_table(dk_context *dk, const struct rowset *rows, const dk_tabl
 
 static dk_frame partitions_of(dk_context *dk, dk_table *table, int32_t npartitions)
 {
+    if (!table)
+        return frame_fail(dk, DK_EINVAL,
+                          "from_table: the table is NULL: check that making it did not fail");
     if (npartitions < 1) {
         return frame_fail(dk, DK_EINVAL, "from_table: npartitions must be at least 1, not %d",
                           npartitions);

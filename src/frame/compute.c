@@ -78,6 +78,11 @@ static dk_status tables_of(const dk_value *values, size_t nframes, dk_table **ou
     return DK_OK;
 }
 
+static dk_status check_out(const void *out, dk_error *err)
+{
+    return out ? DK_OK : error_set(err, DK_EINVAL, "`out` is NULL: pass where the result shall go");
+}
+
 static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct head head,
                                 const dk_compute_options *options, dk_table **out)
 {
@@ -85,6 +90,7 @@ static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct h
     if (!nframes)
         return error_set(err, DK_EINVAL, "nothing to compute");
     DK_TRY(frames_check(frames, nframes, err));
+    DK_TRY(check_out(out, err));
     struct memory *memory = frames[0].dk->memory;
     dk_value *values = memory_calloc(memory, nframes * sizeof(*values));
     if (!values)
@@ -190,6 +196,8 @@ dk_status dk_compute_values(const dk_frame *frames, size_t nframes,
                             const dk_compute_options *options, dk_value *out)
 {
     DK_TRY(frames_check(frames, nframes, options ? options->error : NULL));
+    if (nframes)
+        DK_TRY(check_out(out, options ? options->error : NULL));
     for (size_t i = 0; i < nframes; i++)
         frame_hold(frames[i]);
     dk_status status = compute_values(frames, nframes, options, out);
@@ -223,6 +231,7 @@ dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
     if (npartitions < 1)
         return error_set(err, DK_EINVAL, "head: cannot read %d partitions", npartitions);
     DK_TRY(frames_check(&frame, 1, err));
+    DK_TRY(check_out(out, err));
     dk_table *table = NULL;
     if (has_all_at_once(frame))
         npartitions = INT32_MAX;
@@ -269,6 +278,7 @@ dk_status dk_tail(dk_frame frame, int64_t n, int32_t npartitions, const dk_compu
     if (npartitions < 1)
         return error_set(err, DK_EINVAL, "tail: cannot read %d partitions", npartitions);
     DK_TRY(frames_check(&frame, 1, err));
+    DK_TRY(check_out(out, err));
     dk_table *table = NULL;
     bool is_whole = npartitions >= dk_frame_npartitions(frame);
     dk_frame last = is_whole ? frame : last_partitions(frame, npartitions);

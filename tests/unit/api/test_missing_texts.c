@@ -1,5 +1,5 @@
-/* A text that is NULL, such as an argument of main() that was not given, is an error like others.
- */
+/* A text or table that is NULL, such as an argument of main() that was not given, is an error like
+ * others. */
 #include "api_support.h"
 
 struct world {
@@ -83,13 +83,26 @@ static void test_words(void **state)
     refused(dk_resample(df, NULL, NULL), "resample: the rule");
 }
 
+/* A table that could not be made, and no place for one. */
+static void test_tables(void **state)
+{
+    struct world *world = *state;
+    dk_error err = {0};
+    dk_compute_options options = {.error = &err};
+    refused(dk_from_table(world->dk, NULL, 1), "from_table: the table is NULL");
+    assert_int_equal(dk_compute(world->df, &options, NULL), DK_EINVAL);
+    assert_non_null(strstr(err.message, "`out` is NULL"));
+    assert_int_equal(dk_compute_many(&world->df, 1, NULL, NULL), DK_EINVAL);
+    assert_int_equal(dk_compute_values(&world->df, 1, NULL, NULL), DK_EINVAL);
+    assert_int_equal(dk_head(world->df, 1, NULL, NULL), DK_EINVAL);
+    assert_int_equal(dk_tail(world->df, 1, 1, NULL, NULL), DK_EINVAL);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_paths),
-        cmocka_unit_test(test_files),
-        cmocka_unit_test(test_names),
-        cmocka_unit_test(test_words),
+        cmocka_unit_test(test_paths), cmocka_unit_test(test_files),  cmocka_unit_test(test_names),
+        cmocka_unit_test(test_words), cmocka_unit_test(test_tables),
     };
     return cmocka_run_group_tests(tests, world_open, world_close);
 }
