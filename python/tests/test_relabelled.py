@@ -75,13 +75,25 @@ def test_options_of_dask():
     assert dd.get_dummies(pd.DataFrame({"a": ["u", "v"]})).columns.tolist() == ["a_u", "a_v"]
 
 
-@pytest.mark.parametrize("name", ["sum", "min", "max", "mean", "prod", "any", "all"])
+@pytest.mark.parametrize("name", ["sum", "min", "max", "mean", "prod", "any", "all", "std", "var", "sem", "median"])
 def test_all_values(name):
     """With axis=None a dataframe is reduced to a single value."""
     data = NUMBERED[["x", "y"]].where(NUMBERED.x > 0)
     for npartitions in (1, 4):
         got = getattr(dd.from_pandas(data, npartitions=npartitions), name)(axis=None).compute()
         assert got == pytest.approx(getattr(data, name)(axis=None))
+
+
+def test_shape_of_all_values():
+    """Also where columns have several types, or are left out."""
+    data = pd.DataFrame({"f": [1.5, None, 4, 9], "i": [1, 2, 7, 2], "b": [True, False, True, True], "s": list("abcd")})
+    lazy = dd.from_pandas(data, npartitions=2)
+    values = data.drop(columns="s").astype(float)
+    assert lazy.skew(axis=None, bias=False, numeric_only=True).compute() == pytest.approx(values.skew(axis=None))
+    assert lazy.kurtosis(axis=None, bias=False, numeric_only=True).compute() == pytest.approx(values.kurt(axis=None))
+    assert lazy.sem(numeric_only=True).compute().tolist() == pytest.approx(values.sem().tolist())
+    with pytest.raises(TypeError):
+        lazy.std(axis=None)
 
 
 def test_keys_with_the_names_of_columns():

@@ -35,6 +35,17 @@ def numbers_of(rows: Any, numeric_only: bool | None) -> Any:
     return rows[[name for name, of in zip(rows._names(), rows._types()) if of.kind in NUMBERS]]
 
 
+def along(rows: Any, axis: Any, numeric_only: bool | None) -> Any:
+    """What is reduced: the columns that are wanted, or, of a dataframe with axis=None, one column of all their values."""
+    rows = numbers_of(rows, numeric_only)
+    if axis is not None or not hasattr(rows, "columns"):
+        return rows
+    from ._concat import concat
+    from ._rowwise import columns_of
+    columns = [column.astype("float64") if column.dtype.kind in NUMBERS else column for column in columns_of(rows)]
+    return concat(columns, ignore_index=True)
+
+
 def of_rows(name: str, rows: Any, **options: Any) -> Any:
     """A value of each row, or of each place in it, which pandas calculates."""
     from ._by_pandas import Method
@@ -200,7 +211,7 @@ def deviation(name: str) -> Callable:
         refuse(name, kwargs, **PASSED)
         if is_of_rows(self, axis):
             return of_rows(name, self, skipna=skipna, ddof=ddof, numeric_only=numeric_only)
-        rows = numbers_of(self, numeric_only)
+        rows = along(self, axis, numeric_only)
         made = reduced(rows, name)
         return complete(made if ddof == 1 else with_freedom(made, reduced(rows, "count"), ddof, name), rows, skipna)
     return method
@@ -217,11 +228,11 @@ def with_freedom(found: Any, count: Any, ddof: int, name: str) -> Any:
     return where(found * (factor if name == "var" else factor ** 0.5), count > ddof)
 
 
-def error_of_mean(self: Any, axis: Any = None, skipna: bool = True, ddof: int = 1, split_every: Any = False,
+def error_of_mean(self: Any, axis: Any = 0, skipna: bool = True, ddof: int = 1, split_every: Any = False,
                   numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
         return of_rows("sem", self, skipna=skipna, ddof=ddof, numeric_only=numeric_only)
-    rows = numbers_of(self, numeric_only)
+    rows = along(self, axis, numeric_only)
     return rows.std(skipna=skipna, ddof=ddof) / reduced(rows, "count") ** 0.5
 
 
@@ -307,7 +318,7 @@ def check_shape(name: str, rows: Any, nan_policy: str) -> None:
 def skewness(self: Any, axis: Any = 0, bias: bool = True, nan_policy: str = "propagate", numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
         return of_rows("skew", self, numeric_only=numeric_only)
-    rows = numbers_of(self, numeric_only)
+    rows = along(self, axis, numeric_only)
     check_shape("skew", rows, nan_policy)
     found = moment(rows, 3) / moment(rows, 2) ** 1.5
     if bias:
@@ -320,7 +331,7 @@ def kurtosis(self: Any, axis: Any = 0, fisher: bool = True, bias: bool = True, n
              numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
         return of_rows("kurt", self, numeric_only=numeric_only)
-    rows = numbers_of(self, numeric_only)
+    rows = along(self, axis, numeric_only)
     check_shape("kurtosis", rows, nan_policy)
     found = moment(rows, 4) / moment(rows, 2) ** 2
     if not bias:

@@ -17,7 +17,7 @@ from ._meta import as_meta
 from ._mixed import Mixed
 from ._nullable import plain
 from ._quantiles import described, parts_of, quantile, quantile_row, quantiles
-from ._reductions import NUMBERS, is_of_rows, numbers_of, of_one_type, of_rows, reduced
+from ._reductions import NUMBERS, along, is_of_rows, numbers_of, of_one_type, of_rows, reduced
 from ._scalars import Row
 
 
@@ -298,8 +298,8 @@ class FrameStatistics(Statistics):
 
         Parameters
         ----------
-        axis : {0, 1, "index", "columns"}
-            0: of each column, over all rows; 1: of each row.
+        axis : {0, 1, "index", "columns", None}
+            0: of each column, over all rows; 1: of each row; None: of all values.
         numeric_only : bool
             Whether columns that have no numbers are left out.
 
@@ -309,7 +309,7 @@ class FrameStatistics(Statistics):
         """
         if is_of_rows(self, axis):
             return of_rows("median", self, numeric_only=numeric_only)
-        return reduced(numbers_of(self, numeric_only), "median")
+        return reduced(along(self, axis, numeric_only), "median")
 
     def median_approximate(self, axis: Any = 0, method: str = "default", numeric_only: bool = False) -> Any:
         """As :meth:`median`, which is exact.
