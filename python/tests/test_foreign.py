@@ -142,6 +142,19 @@ def test_where_pandas_asks_nobody(lazy):
         operator.iadd(DATA.a.copy(), turned)
 
 
+def test_pandas_makes_its_objects_of_arrays(lazy):
+    """So labels and names are lost, and bools are places to `iloc`."""
+    turned = lazy.a.sort_values(ascending=False)
+    assert pd.DataFrame({"a": DATA.a, "z": turned}).z.tolist() == [5, 2, 1]
+    assert pd.DataFrame(lazy[["a", "b"]]).columns.tolist() == [0, 1]
+    assert DATA.iloc[lazy.a > 1].a.tolist() == [1, 5, 5] and DATA.loc[(lazy.a > 1).compute()].a.tolist() == [5, 2]
+
+
+@pytest.mark.parametrize("find", [np.argmax, np.argmin, lambda column: np.argmax(a=column, axis=0)])
+def test_numpy_finds_places_among_missing_values(lazy, find):
+    assert find(lazy.b) == find(DATA.b) != 1
+
+
 def test_builtins_are_not_disturbed(lazy):
     """A dataframe iterates over its columns, as in pandas, and a scalar over nothing."""
     assert list(lazy) == ["a", "b", "name"] and max(lazy) == "name"

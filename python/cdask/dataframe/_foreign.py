@@ -31,6 +31,8 @@ class Foreign:
 
     def __array_function__(self, function: Any, types: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
         """np.where() and np.select() give lazy columns, which can be assigned. Numpy's other functions take the values."""
+        if function in PLACES:
+            return function(*map(computed, args), **{name: computed(one) for name, one in kwargs.items()})
         made = chosen(function, args, kwargs) if function in CHOICES else None
         return function._implementation(*args, **kwargs) if made is None else made
 
@@ -64,6 +66,7 @@ class Output:
 
 
 CHOICES = (np.where, np.select)
+PLACES = (np.argmax, np.argmin)  # of a pandas object they skip missing values; of an array they would find the first one
 
 
 def picked(condition: Any, value: Any, other: Any) -> Any:
