@@ -56,9 +56,17 @@ def _with_column(message: str) -> str:
     return message
 
 
+def _with_other_columns(refused: re.Match[str]) -> str:
+    """The refusal of a column's type, with what to do."""
+    said = f"{refused[1]}: it is not supported of non-numeric columns, which numeric_only=True leaves out of a dataframe"
+    if "dtype 'str'" not in refused[1]:
+        return said
+    return f"{said}. If these are numbers, read them with decimal=, thousands= or na_values=, or convert them by dd.to_numeric()"
+
+
 def in_python(message: str) -> str:
     """``message`` with options and operations as somebody writes them who calls the library from Python."""
     for phrase, ours in _PHRASES.items():
         message = message.replace(phrase, ours)
-    message = _REFUSED.sub(r"\1: it is not supported of non-numeric columns, which numeric_only=True leaves out", message)
+    message = _REFUSED.sub(_with_other_columns, message)
     return _OPTION.sub(_passed, _with_words(_with_column(message)))

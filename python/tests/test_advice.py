@@ -22,7 +22,9 @@ def test_options(said: str, shown: str) -> None:
 def test_columns_to_leave_out() -> None:
     """Who aggregates all columns is told how to take the numbers only."""
     said = "column 'name': dtype 'str' does not support operation 'mean'"
-    assert _advice.in_python(said) == f"{said}: it is not supported of non-numeric columns, which numeric_only=True leaves out"
+    told = _advice.in_python(said)
+    assert told.startswith(f"{said}: it is not supported of non-numeric columns, which numeric_only=True leaves out of a data")
+    assert "decimal=" in told and "decimal=" not in _advice.in_python(said.replace("'str'", "'category'"))
     assert _advice.in_python(f"{said}: make numbers") == f"{said}: make numbers"
 
 
@@ -44,3 +46,15 @@ def test_cells_and_names_are_literals(word: str) -> None:
         lists = re.findall(r"_values=(\[.*?\])", str(caught.value))
         names = re.findall(r"""(?:dtype=\{|df\[)(['"].*?['"])[]:]""", str(caught.value))
         assert {ast.literal_eval(one)[0] for one in lists} == set(map(ast.literal_eval, names)) == {word}
+
+
+@pytest.mark.parametrize("of", ["float64", "int64"])
+def test_texts_with_commas(tmp_path, of):
+    """Who converts numbers that were read as texts is told how to read them as numbers."""
+    (tmp_path / "a.csv").write_text("a;b\n1.000,0;x,1\n")
+    df = dd.read_csv(tmp_path / "a.csv", sep=";")
+    with pytest.raises(ValueError, match="cannot convert '1.000,0' .* the options decimal and thousands"):
+        df.a.astype(of).compute()
+    with pytest.raises(ValueError, match=f"cannot convert 'x,1' to {of}(?!:)"):
+        df.b.astype(of).compute()
+    assert dd.read_csv(tmp_path / "a.csv", sep=";", decimal=",", thousands=".").a.astype(of).compute().tolist() == [1000]

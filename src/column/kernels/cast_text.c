@@ -99,6 +99,24 @@ static dk_status refuse(struct word word, dk_type to, const char *hint, dk_error
                      dk_type_name(to), hint);
 }
 
+/* What to do about a word that is no number, where it looks like one of another country. */
+static const char *hint_of_commas(struct word word)
+{
+    bool has_comma = false;
+    bool has_digit = false;
+    for (size_t i = 0; i < word.nbytes; i++) {
+        char one = word.bytes[i];
+        bool is_digit = one >= '0' && one <= '9';
+        if (!is_digit && !strchr(",.+- ", one))
+            return "";
+        has_comma |= one == ',';
+        has_digit |= is_digit;
+    }
+    return has_comma && has_digit ? ": read the file with the options decimal and thousands, which "
+                                    "say what a comma means"
+                                  : "";
+}
+
 static dk_status parse_integer(struct word word, dk_type type, void *to, dk_error *err)
 {
     bool negative;
@@ -106,7 +124,7 @@ static dk_status parse_integer(struct word word, dk_type type, void *to, dk_erro
     int nbits = 8 * (int)type_nbytes(type) - !type_is_unsigned(type);
     uint64_t largest = UINT64_MAX >> (64 - nbits);
     if (!number_parse_uint64(word.bytes, word.nbytes, &negative, &magnitude))
-        return refuse(word, type, "", err);
+        return refuse(word, type, hint_of_commas(word), err);
     if (negative && magnitude)
         largest = type_is_unsigned(type) ? 0 : largest + 1;
     if (magnitude > largest)
@@ -147,7 +165,7 @@ static dk_status parse_value(struct word word, dk_type type, void *to, bool *mis
     case DK_FLOAT32:
     case DK_FLOAT64:
         if (!number_parse_float64(word.bytes, word.nbytes, &number))
-            return refuse(word, type, "", err);
+            return refuse(word, type, hint_of_commas(word), err);
         convert_find(DK_FLOAT64, type)(&number, to, 1);
         return DK_OK;
     case DK_TIMESTAMP:
