@@ -44,18 +44,20 @@ def test_what_is_refused(tmp_path):
     with pytest.raises(ValueError, match="more than one"):
         lazy.to_csv(tmp_path / "*" / "*.csv")
     with pytest.raises(OSError):
-        lazy.to_csv(tmp_path / "nothing" / "*.csv")
+        lazy.to_csv(tmp_path / "nothing" / "there" / "*.csv")
 
 
 def test_missing_folders(tmp_path: Path) -> None:
     """A folder that is named for the files is made, but none above it, whose name may be mistyped."""
     df = dd.from_pandas(pd.DataFrame({"x": [1, 2]}), npartitions=2)
     for write, end in ((df.to_csv, "csv"), (df.to_json, "json")):
-        for path in ("no/such", f"no/such/x.{end}", f"no/x-*.{end}"):
+        for path in ("no/such", f"no/such/x.{end}", f"no/such/x-*.{end}"):
             with pytest.raises(OSError, match="Cannot save file into a non-existent directory: '.*/no"):
                 write(tmp_path / path)
         assert not (tmp_path / "no").exists()
         assert [os.path.relpath(path, tmp_path) for path in write(tmp_path / end)] == [f"{end}/0.part", f"{end}/1.part"]
+        write(tmp_path / f"{end}s/x-*.{end}")
+        assert sorted(os.listdir(tmp_path / f"{end}s")) == [f"x-0.{end}", f"x-1.{end}"]
 
 
 @pytest.mark.parametrize("single", [False, True])

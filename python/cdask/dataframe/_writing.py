@@ -69,11 +69,12 @@ def write_arrow(rows: Any, path: Any, compression: str | None, chunksize: int | 
         sink.write_table(table, chunksize or 131072)
 
 
-def check_folder(path: str) -> None:
-    """Whether the folder that a file or folder shall be in is there: its name may be mistyped.   Errors: OSError."""
+def make_folder(path: str) -> None:
+    """Makes the folder for the files of partitions, but none above it, whose name may be mistyped.   Errors: OSError."""
     above = os.path.dirname(os.path.abspath(path))
     if not os.path.isdir(above):
         raise OSError(f"Cannot save file into a non-existent directory: '{above}'")
+    os.makedirs(path or ".", exist_ok=True)
 
 
 def tell_of_older(paths: Sequence[str], there: Iterable[str], method: str, remedy: str) -> None:
@@ -103,14 +104,11 @@ def paths_of(filename: Any, count: int, name_function: Callable[[int], str] | No
     pattern = os.fspath(from_root(filename))
     is_here = "://" not in pattern
     if "*" not in pattern:
-        if is_here:
-            check_folder(pattern)
-            os.makedirs(pattern, exist_ok=True)
         pattern = f"{pattern.rstrip('/')}/*.part"
     if pattern.count("*") > 1:
         raise ValueError(f"{method}(): {pattern!r} has more than one *, which stands for the partition")
     if is_here and "*" in os.path.basename(pattern):
-        check_folder(pattern)
+        make_folder(os.path.dirname(pattern))
     paths = [pattern.replace("*", one) for one in names]
     if is_here and not is_added and "*" in pattern:
         there = glob.glob("*".join(map(glob.escape, pattern.split("*"))))
@@ -188,7 +186,7 @@ class Writing(Collection):
         ----------
         filename : str or list of str, optional
             A path with a `*`, which stands for the number of the partition; a folder; or a path for each partition. Default: no
-            file is written, and the result is the text, as of pandas.
+            file is written, and the result is the text, as of pandas. The folder of numbered files is made if need be.
         single_file : bool
             Whether all partitions are written to one file, one after the other.
         encoding : str
