@@ -323,3 +323,17 @@ def test_dates_that_usecols_leaves_out(tmp_path: Path) -> None:
         read(tmp_path / "a.csv", ["2024-01-02"], usecols=["n"])
     with pytest.raises(KeyError, match=r"'t'; there are 'day', 'n' in [^;]*$"):
         dd.read_csv(tmp_path / "a.csv", usecols=["n"], parse_dates=["t"])
+
+
+def as_advised(path: Path, message: object) -> Any:
+    """The file with the dtype that a message advises, and without parse_dates."""
+    [dtype] = re.findall(r"dtype=(\{.*?\})", str(message))
+    return dd.read_csv(path, dtype=eval(dtype))
+
+
+@pytest.mark.parametrize("texts", [["20240105", "00000000"], ["20240105", "99991231"], ["20240105", "020"], ["007"]], ids=str)
+def test_advice_to_read_text(tmp_path: Path, texts: list[str]) -> None:
+    """It gives the texts, also where they are digits."""
+    with pytest.raises(ParserError, match="read it as text") as caught:
+        read(tmp_path / "a.csv", texts)
+    assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == texts

@@ -8,6 +8,10 @@
 
 static const char ISO8601[] = "ISO8601"; /* pandas' name for the form that is read anyway */
 
+/* Advice, which takes the column's name. Without the type, digits become numbers: these lose their
+ * zeros, and to_datetime() takes them for nanoseconds. */
+#define AS_TEXT "take the column out of parse_dates and pass dtype={'%s': 'str'} to read it as text"
+
 /* ---- options ---- */
 
 static dk_status check_format(const char *format, dk_error *err)
@@ -330,10 +334,10 @@ static dk_status fail_without_form(dk_error *err, const struct csv_source *sourc
     return csv_error_at(
         err, DK_EPARSE, source, file, offset,
         "column '%s' failed to properly parse as dates: no form of dates was found for '%.*s%s'. "
-        "Give it in strptime's directives, %sdate_format='%s', or take the column out of "
-        "parse_dates to read it as text%s",
+        "Give it in strptime's directives, %sdate_format='%s', or " AS_TEXT "%s",
         column->name, cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes, cell.text,
         cell.nbytes > SHOWN_BYTES ? "..." : "", format ? "such as " : "", format ? format : "...",
+        column->name,
         format ? "" : ", of which to_datetime() reads further forms, such as quarters");
 }
 
@@ -351,17 +355,14 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             err, DK_EPARSE, source, file, offset,
             "column '%s' failed to properly parse as dates: '%.*s%s' is none. If it "
             "stands for a missing one, set na_values to '%.*s%s', and if its row is none of the "
-            "data, such as a total, leave that out behind it: df[df['%s'].notna()]. Else take the "
-            "column out of parse_dates to read it as text",
-            column->name, shown, text, more, shown, text, more, column->name);
+            "data, such as a total, leave that out behind it: df[df['%s'].notna()]. Else " AS_TEXT,
+            column->name, shown, text, more, shown, text, more, column->name, column->name);
     if (read_cell(column, &column->date_form, date) == DATE_OUTSIDE)
-        return csv_error_at(
-            err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%.*s%s' is outside of "
-            "1677-09-21 to 2262-04-11, the range of datetime64[ns]. Set "
-            "na_values to '%.*s%s' to read it as missing, or take the column out of "
-            "parse_dates to read it as text",
-            column->name, shown, text, more, shown, text, more);
+        return csv_error_at(err, DK_EPARSE, source, file, offset,
+                            "column '%s' failed to properly parse as dates: '%.*s%s' is outside of "
+                            "1677-09-21 to 2262-04-11, the range of datetime64[ns]. Set "
+                            "na_values to '%.*s%s' to read it as missing, or " AS_TEXT,
+                            column->name, shown, text, more, shown, text, more, column->name);
     if (has_nanoseconds(date) && type_unit(column->type) &&
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
@@ -375,26 +376,24 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             "column '%s' failed to properly parse as dates: '%.*s%s' has the name of a zone, and "
             "only UTC and GMT are read, as others may mean several offsets. If all rows have this "
             "name, write it into date_format in place of the directive, and give the times their "
-            "zone by df['%s'].dt.tz_localize(...). Else take the column out of parse_dates to read "
-            "it as text",
-            column->name, shown, text, more, column->name);
+            "zone by df['%s'].dt.tz_localize(...). Else " AS_TEXT,
+            column->name, shown, text, more, column->name, column->name);
     int ahead;
     bool has_offset = find_offset(column, date, &ahead);
     if ((has_offset || type_zone(column->type)) &&
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s': '%.*s%s' %s, and the type %s%s. %s '%s' out of parse_dates "
-            "to read it as text",
-            column->name, shown, text, more,
+            "column '%s': '%.*s%s' %s, and the type %s%s. %s " AS_TEXT, column->name, shown, text,
+            more,
             has_offset            ? "has an offset from UTC"
             : column->date_format ? "has no offset from UTC by a date_format without %z"
                                   : "has no offset from UTC",
             dk_type_name(column->type),
             column->date_form.has_any_offset ? " was given" : " was found from a sample",
             has_offset && type_zone(column->type)
-                ? "Pass dtype 'datetime64[us, UTC]' for it, or take"
-                : "Take",
+                ? "Pass dtype 'datetime64[us, UTC]' for it in place of parse_dates, or"
+                : "To keep such rows,",
             column->name);
     const struct number_dates *number = find_number_dates(date);
     if (number)
@@ -425,10 +424,10 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     return csv_error_at(
         err, DK_EPARSE, source, file, offset,
         "column '%s' failed to properly parse as dates: '%.*s%s' is none of the "
-        "form %s%s; pass %s, or take the column out of parse_dates to read it as text",
+        "form %s%s; pass %s, or " AS_TEXT,
         column->name, shown, text, more, column->date_format ? column->date_format : form,
         column->date_format || column->date_form.order == DATE_YEAR_FIRST
             ? "" /* which may be given as ISO8601 */
             : ", which a sample of the files has",
-        column->date_format ? "another date_format" : "its form, date_format='...'");
+        column->date_format ? "another date_format" : "its form, date_format='...'", column->name);
 }
