@@ -201,13 +201,11 @@ def test_astype(tmp_path: Path) -> None:
 
 
 def test_days_that_do_not_exist(tmp_path: Path) -> None:
-    """The message says so, and what it advises works."""
+    """The message says so, and the day can be read as missing."""
     for wrong, right in (("2024-02-30", "2024-02-01"), ("31.04.2024 10:00", "13.04.2024 10:00"), ("29 Feb 2023", "1 Feb 2023")):
-        with pytest.raises(ParserError, match=f"there is no day '{wrong}'. Pass na_values=.*errors='coerce'"):
+        with pytest.raises(ParserError, match=f"there is no day '{wrong}'. Pass na_values="):
             read(tmp_path / "a.csv", [right, wrong])
         assert read(tmp_path / "a.csv", [right, wrong], na_values=[wrong]).isna().tolist() == [False, True]
-        days = dd.to_datetime(dd.read_csv(tmp_path / "a.csv").day, errors="coerce")
-        assert days.isna().compute().tolist() == [False, True]
     with pytest.raises(ParserError, match="none of the form"):
         read(tmp_path / "a.csv", ["2024-02-01", "2024-13-01"])
 
@@ -337,3 +335,33 @@ def test_advice_to_read_text(tmp_path: Path, texts: list[str]) -> None:
     with pytest.raises(ParserError, match="read it as text") as caught:
         read(tmp_path / "a.csv", texts)
     assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == texts
+
+
+def converted_as_advised(path: Path, message: object) -> pd.Series:
+    """What the call of to_datetime() in a message makes of the file."""
+    [advice] = re.findall(r"to_datetime\(.*\)", str(message))
+    return eval(advice, {"df": as_advised(path, message), "to_datetime": dd.to_datetime}).compute()
+
+
+@pytest.mark.parametrize(("texts", "options"), [
+    (["05/01/2024", "17/01/2024", "30/02/2024"], {}), (["05/01/24", "31/04/24"], {"dayfirst": True}),
+    (["05.01.2024", "30.02.2024"], {"date_format": "%d.%m.%Y"}), ([" 05/01/2024", " 17/01/2024", " 30/02/2024"], {}),
+    (["05/01/2024", "17/01/2024 10:00", "06/01/2024 10:00:30", "30/02/2024"], {}),
+    (["1/5/2024 9:30 AM", "1/17/2024 9:30 PM", "2/30/2024 9:30 PM"], {}), (["1/5/2024", "1/17/2024 10:00", "2/30/2024"], {}),
+    (["05/01/2024 10:00+01:00", "30/02/2024 10:00+01:00"], {"dayfirst": True}), (["20240105", "20240230"], {}),
+    (["2024-01-05", "2024-01-06T10:00", "2024-02-30"], {}), (["2024/01/05 9:30 PM", "2024/02/30 9:30 PM"], {}),
+    (["2024-Jan-05", "2024-Feb-30"], {}), (["5 January 2024", "30 February 2024"], {})], ids=str)
+def test_all_days_that_do_not_exist(tmp_path: Path, texts: list[str], options: dict[str, Any]) -> None:
+    """The advice that makes them missing leaves the other rows what they are."""
+    path = tmp_path / "a.csv"
+    with pytest.raises(ParserError, match="there is no day") as caught:
+        read(path, texts, **options)
+    assert converted_as_advised(path, caught.value).tolist() == read(path, texts, na_values=texts[-1:], **options).tolist()
+
+
+def test_a_day_that_does_not_exist_tells_the_order(tmp_path: Path) -> None:
+    """Its number is no month."""
+    path = tmp_path / "a.csv"
+    path.write_text("day\n05/01/2024\n30/02/2024\n")
+    with pytest.warns(DataWarning), pytest.raises(ParserError, match="assumed: pass dayfirst=True"):
+        dd.read_csv(path, parse_dates=["day"]).compute()

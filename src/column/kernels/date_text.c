@@ -391,11 +391,33 @@ enum date_result date_read_alone(const char *text, size_t nbytes, int64_t *out_n
 
 /* ---- guessing ---- */
 
+/* The same for texts that differ in nothing but their numbers, and in AM and PM. */
+static uint64_t hash_signs(const char *text, size_t nbytes)
+{
+    uint64_t hash = 0;
+    for (size_t i = 0; i < nbytes; i++)
+        if (!is_digit(text[i]))
+            hash = hash * 257 + (plain_is_letter(text[i]) ? 'a' : (uint8_t)text[i]);
+    return hash;
+}
+
+static bool is_loose(const struct date_form *form, const char *text, size_t nbytes)
+{
+    char format[DATE_FORM_TEXT_MAX];
+    int64_t ns;
+    if (form->order == DATE_YEAR_FIRST || form->is_named)
+        return true;
+    date_form_text(form, format);
+    return date_format_read(format, text, nbytes, &ns) == DATE_NONE;
+}
+
 void date_guess_add(struct date_guess *guess, const char *text, size_t nbytes)
 {
     struct pieces pieces;
     struct date_form *known = &guess->form;
     int64_t ns;
+    if (guess->is_known && !known->is_loose)
+        known->is_loose = hash_signs(text, nbytes) != guess->signs;
     if (date_guess_is_final(guess) || !cut(text, nbytes, &pieces))
         return;
     struct date_form form = form_of(&pieces);
@@ -403,6 +425,8 @@ void date_guess_add(struct date_guess *guess, const char *text, size_t nbytes)
         return;
     if (!guess->is_known) {
         *guess = (struct date_guess){.form = form, .is_known = true};
+        known->is_loose = is_loose(&form, text, nbytes);
+        guess->signs = hash_signs(text, nbytes);
         guess->first = (uint8_t)pieces.parts[0].value;
         guess->last = (uint8_t)pieces.parts[2].value;
         return;

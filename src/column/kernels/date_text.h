@@ -29,6 +29,9 @@ struct date_form {
     bool is_ctime; /* for date_form_text(): the year stands behind the time */
     /* No text has shown a form, and none was given: that of ISO 8601 is only tried. */
     bool is_unknown;
+    /* Its text is no format for all that were seen: only some have seconds, or they have more than
+     * it says. Those that begin with the year or name the month are not examined, and count so. */
+    bool is_loose;
 };
 
 /* False for bytes that are no form. */
@@ -79,6 +82,7 @@ struct date_guess {
     uint8_t last;
     bool first_varies; /* another text has another one */
     bool last_varies;
+    uint64_t signs; /* a hash of what stands between the numbers of the first text */
     bool has_nanoseconds;
     /* Which offsets from UTC there were, in seconds; `lacks_offset`: a text had none. */
     bool has_offset;
@@ -87,7 +91,7 @@ struct date_guess {
     int ahead;
 };
 
-/* Whether no further text can change the form. */
+/* Whether no further text can change how texts are read. */
 static inline bool date_guess_is_final(const struct date_guess *guess)
 {
     const struct date_form *form = &guess->form;

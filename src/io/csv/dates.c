@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/plain.h"
 #include "column/kernels/date_format.h"
 #include "column/kernels/zone.h"
 #include "io/csv/error.h"
@@ -155,7 +156,7 @@ dk_status csv_dates_look(const struct csv_column *column, struct csv_converter *
         if (slice.nbytes == 0 || csv_words_is_missing(converter->words, slice.text, slice.nbytes))
             continue;
         slice = csv_slice_strip(slice);
-        if (!column->date_format && !date_guess_is_final(guess))
+        if (!column->date_format)
             date_guess_add(guess, slice.text, slice.nbytes);
         guess->has_nanoseconds |= has_nanoseconds(slice);
         see_offset(column, guess, slice);
@@ -297,7 +298,8 @@ static bool is_other_order(const struct csv_column *column, struct csv_slice cel
     if (!other.is_assumed || column->date_format)
         return false;
     other.order = other.order == DATE_DAY_FIRST ? DATE_MONTH_FIRST : DATE_DAY_FIRST;
-    return read_cell(column, &other, cell) != DATE_NONE;
+    return read_cell(column, &other, cell) != DATE_NONE ||
+           date_lacks_day(&other, cell.text, cell.nbytes);
 }
 
 /* Formats that are usual, but not found from a sample: their texts may be other things, too. */
@@ -339,6 +341,43 @@ static dk_status fail_without_form(dk_error *err, const struct csv_source *sourc
         cell.nbytes > SHOWN_BYTES ? "..." : "", format ? "such as " : "", format ? format : "...",
         column->name,
         format ? "" : ", of which to_datetime() reads further forms, such as quarters");
+}
+
+/* The format by which to_datetime() reads the column, of which `date` is a cell. Without one it
+ * guesses from the first row, and may take days for months. */
+static const char *format_for_pandas(const struct csv_column *column, struct csv_slice date,
+                                     char text[DATE_FORM_TEXT_MAX])
+{
+    const struct date_form *form = &column->date_form;
+    if (column->date_format)
+        return column->date_format;
+    if (form->order == DATE_YEAR_FIRST)
+        return form->has_half || plain_is_letter(date.text[5]) ? "mixed" : ISO8601;
+    date_form_text(form, text);
+    return form->is_loose ? "mixed" : text;
+}
+
+/* The cell has the column's form, and a day that its month has not. */
+static dk_status fail_without_day(dk_error *err, const struct csv_source *source,
+                                  const struct csv_file *file, int64_t offset,
+                                  const struct csv_column *column, struct csv_slice cell)
+{
+    int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
+    const char *more = cell.nbytes > SHOWN_BYTES ? "..." : "";
+    struct csv_slice date = csv_slice_strip(cell);
+    char form[DATE_FORM_TEXT_MAX];
+    const char *format = format_for_pandas(column, date, form);
+    bool needs_order = strcmp(format, "mixed") == 0 && column->date_form.order == DATE_DAY_FIRST;
+    return csv_error_at(
+        err, DK_EPARSE, source, file, offset,
+        "column '%s' failed to properly parse as dates: there is no day '%.*s%s'. Set "
+        "na_values to '%.*s%s' to read it as missing, or " AS_TEXT ": "
+        "to_datetime(df['%s']%s, format='%s'%s%s, errors='coerce') makes all texts missing that "
+        "are "
+        "no such dates",
+        column->name, shown, cell.text, more, shown, cell.text, more, column->name, column->name,
+        date.nbytes < cell.nbytes ? ".str.strip()" : "", format,
+        needs_order ? ", dayfirst=True" : "", column->date_form.has_any_offset ? ", utc=True" : "");
 }
 
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
@@ -405,12 +444,7 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             column->name, shown, text, more, number->what, number->before, column->name,
             number->behind);
     if (date_lacks_day(&column->date_form, date.text, date.nbytes))
-        return csv_error_at(
-            err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: there is no day '%.*s%s'. Set "
-            "na_values to '%.*s%s' to read it as missing, or take the column out of parse_dates: "
-            "to_datetime(df['%s'], errors='coerce') makes all such texts missing",
-            column->name, shown, text, more, shown, text, more, column->name);
+        return fail_without_day(err, source, file, offset, column, cell);
     if (column->date_form.is_unknown)
         return fail_without_form(err, source, file, offset, column, date);
     date_form_text(&column->date_form, form);
