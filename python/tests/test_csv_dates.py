@@ -140,15 +140,38 @@ def test_advice(tmp_path: Path, text: str, advice: str) -> None:
         same(read(tmp_path / "a.csv", ["2024-01-02", text], na_values=[text]), pd.Series(["2024-01-02", None]))
 
 
-@pytest.mark.parametrize("text", ["1704187800", "1704187800000", "1704187800000000", "45293.40046296296"])
-def test_numbers_as_dates(tmp_path: Path, text: str) -> None:
-    """Unix times and the days of spreadsheets are no dates, as in pandas; the advice makes dates of them."""
+@pytest.mark.parametrize(("text", "meant"), [
+    ("1704187800", "2024-01-02 09:30"), ("1704187800.123", "2024-01-02 09:30:00.123"), ("946684800", "2000-01-01"),
+    ("1704187800123", "2024-01-02 09:30:00.123"), ("1704187800000001", "2024-01-02 09:30:00.000001"),
+    ("1704187800000000001", "2024-01-02 09:30:00.000000001"), ("45296", "2024-01-05"),
+    ("45296.354166666664", "2024-01-05 08:30")])
+def test_numbers_as_dates(tmp_path: Path, text: str, meant: str) -> None:
+    """Unix times and the days of spreadsheets are no dates, as in pandas; the advice makes exactly these dates of them."""
     path = tmp_path / "a.csv"
     with pytest.raises(ParserError) as caught:
         read(path, [text])
     [advice] = re.findall(r"by (.*)$", str(caught.value))
-    got = eval(advice, {"df": dd.read_csv(path)}).compute()
-    assert got.dt.round("ms")[0] == pd.Timestamp("2024-01-02 09:30" if text[0] == "1" else "2024-01-02 09:36:40")
+    assert eval(advice, {"df": dd.read_csv(path)}).compute()[0] == pd.Timestamp(meant)
+
+
+@pytest.mark.parametrize(("text", "meant"), [
+    ("110224", "2024-02-11"), ("050124", "2024-01-05"), ("240105", "2024-01-05"), ("202401", "2024-01-01"),
+    ("2024036", "2024-02-05"), ("05012024", "2024-01-05"), ("24010510", "2024-01-05 10:00"),
+    ("2024010510", "2024-01-05 10:00"), ("202001021530", "2020-01-02 15:30"), ("05012024103000", "2024-01-05 10:30")])
+def test_digits_as_dates(tmp_path: Path, text: str, meant: str) -> None:
+    """The error names the formats that fit, and each gives the date that stands beside it."""
+    with pytest.raises(ParserError) as caught:
+        read(tmp_path / "a.csv", [text])
+    offers = {form: pd.Timestamp(day) for form, day in re.findall(r"date_format='(\S*)' for ([-\d :]+)", str(caught.value))}
+    assert pd.Timestamp(meant) in offers.values()
+    assert {form: read(tmp_path / "a.csv", [text], date_format=form)[0] for form in offers} == offers
+
+
+def test_digits_among_other_dates(tmp_path: Path) -> None:
+    """Nothing is advised for them that would spoil the other rows."""
+    for texts, form in ((["2024-01-05", "45296"], None), (["2024010510", "2024010599"], "%Y%m%d%H")):
+        with pytest.raises(ParserError, match="none of the form"):
+            read(tmp_path / "a.csv", texts, date_format=form)
 
 
 def test_parse_dates_is_checked(tmp_path: Path) -> None:
@@ -303,7 +326,7 @@ def test_texts_of_other_systems(tmp_path: Path, text: str, form: str, meant: str
         assert read(tmp_path / "a.csv", [text, text], date_format=date_format).tolist() == 2 * [pd.Timestamp(meant)]
 
 
-@pytest.mark.parametrize("text", ["01/2024", "202001021530", "202401", "02/Jan/2020:03:04:05 +0100", "2020Q1"])
+@pytest.mark.parametrize("text", ["01/2024", "02/Jan/2020:03:04:05 +0100", "2020Q1"])
 def test_no_form_is_found(tmp_path: Path, text: str) -> None:
     """The error claims none, and names a format that reads the text where there is one."""
     with pytest.raises(ParserError, match="no form of dates was found") as caught:

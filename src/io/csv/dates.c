@@ -1,9 +1,11 @@
 #include "io/csv/dates.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/plain.h"
 #include "column/kernels/date_format.h"
+#include "column/kernels/datetime.h"
 #include "column/kernels/zone.h"
 #include "io/csv/error.h"
 
@@ -241,17 +243,20 @@ static bool has_digit_above_zero(struct csv_slice cell)
 }
 
 /* Numbers in the place of dates: how many digits they have before the point in our time, and what
- * makes nanoseconds since 1970 of them. */
+ * makes them a count since 1970 of the finest unit that a double holds of them. */
 static const struct number_dates {
     size_t ndigits;
     const char *what;
     const char *before;
     const char *behind;
+    const char *unit;
 } NUMBER_DATES[] = {
-    {5, "days of a spreadsheet", "(", " - 25569) * 86400 * 10**9"},
-    {10, "seconds since 1970", "", " * 10**9"},
-    {13, "milliseconds since 1970", "", " * 10**6"},
-    {16, "microseconds since 1970", "", " * 10**3"},
+    {5, "days of a spreadsheet", "((", " - 25569) * 86400000).round()", "ms"},
+    {9, "seconds since 1970", "(", " * 10**6).round()", "us"},
+    {10, "seconds since 1970", "(", " * 10**6).round()", "us"},
+    {13, "milliseconds since 1970", "(", " * 10**3).round()", "us"},
+    {16, "microseconds since 1970", "", "", "us"},
+    {19, "nanoseconds since 1970", "", "", "ns"},
 };
 
 static const struct number_dates *find_number_dates(struct csv_slice cell)
@@ -268,6 +273,53 @@ static const struct number_dates *find_number_dates(struct csv_slice cell)
         if (NUMBER_DATES[i].ndigits == ndigits)
             return &NUMBER_DATES[i];
     return NULL;
+}
+
+/* Formats of dates that are nothing but so many digits. */
+static const struct digit_format {
+    size_t ndigits;
+    const char *format;
+} DIGIT_FORMATS[] = {
+    {4, "%Y"},
+    {6, "%Y%m"},
+    {6, "%y%m%d"},
+    {6, "%d%m%y"},
+    {6, "%m%d%y"},
+    {7, "%Y%j"},
+    {8, "%d%m%Y"},
+    {8, "%m%d%Y"},
+    {8, "%y%m%d%H"},
+    {10, "%Y%m%d%H"},
+    {10, "%y%m%d%H%M"},
+    {10, "%d%m%y%H%M"},
+    {12, "%Y%m%d%H%M"},
+    {12, "%y%m%d%H%M%S"},
+    {12, "%d%m%Y%H%M"},
+    {12, "%m%d%Y%H%M"},
+    {14, "%d%m%Y%H%M%S"},
+    {14, "%m%d%Y%H%M%S"},
+    {17, "%Y%m%d%H%M%S%f"},
+};
+
+#define OFFERS_NBYTES 320 /* four formats and their dates */
+
+/* Lists those that read the cell, each with what it makes of it. False: none does. */
+static bool offer_digit_formats(struct csv_slice cell, char out[OFFERS_NBYTES])
+{
+    size_t length = 0;
+    out[0] = '\0';
+    for (size_t i = 0; i < sizeof(DIGIT_FORMATS) / sizeof(*DIGIT_FORMATS); i++) {
+        const char *format = DIGIT_FORMATS[i].format;
+        char date[40];
+        int64_t ns;
+        if (DIGIT_FORMATS[i].ndigits != cell.nbytes || length >= OFFERS_NBYTES ||
+            date_format_read(format, cell.text, cell.nbytes, &ns) != DATE_READ)
+            continue;
+        (void)timestamp_format(ns, !date_format_has(format, 'H'), 0, date);
+        length += (size_t)snprintf(out + length, OFFERS_NBYTES - length,
+                                   "%sdate_format='%s' for %s", length ? ", " : "", format, date);
+    }
+    return length > 0;
 }
 
 static enum date_result read_cell(const struct csv_column *column, const struct date_form *form,
@@ -307,9 +359,6 @@ static const char *const OTHER_FORMATS[] = {
     "%m/%Y",
     "%m.%Y",
     "%m-%Y",
-    "%Y",
-    "%Y%m",
-    "%Y%m%d%H%M",
     "%b-%y",
     "%H:%M",
     "%H:%M:%S",
@@ -341,6 +390,45 @@ static dk_status fail_without_form(dk_error *err, const struct csv_source *sourc
         cell.nbytes > SHOWN_BYTES ? "..." : "", format ? "such as " : "", format ? format : "...",
         column->name,
         format ? "" : ", of which to_datetime() reads further forms, such as quarters");
+}
+
+/* Whether the cell is digits that may mean a date in another way than was tried, and the sample has
+ * no other rows that speak against it. */
+static bool may_be_digits(const struct csv_column *column, struct csv_slice cell)
+{
+    const struct date_form *form = &column->date_form;
+    char offers[OFFERS_NBYTES];
+    bool has_format = offer_digit_formats(cell, offers);
+    if (form->is_unknown || (column->date_format && form->separator))
+        return has_format || find_number_dates(cell);
+    /* 24010510 was taken for a day of the year 2401. */
+    return has_format && !column->date_format && !form->separator &&
+           read_cell(column, form, cell) == DATE_OUTSIDE;
+}
+
+/* Only the user knows what digits mean: all that they may are named. */
+static dk_status fail_with_digits(dk_error *err, const struct csv_source *source,
+                                  const struct csv_file *file, int64_t offset,
+                                  const struct csv_column *column, struct csv_slice cell)
+{
+    const struct number_dates *number = find_number_dates(cell);
+    int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
+    char offers[OFFERS_NBYTES];
+    bool has_format = offer_digit_formats(cell, offers);
+    if (!number)
+        return csv_error_at(err, DK_EPARSE, source, file, offset,
+                            "column '%s' failed to properly parse as dates: the digits '%.*s' do "
+                            "not tell their form. Pass the one that is meant: %s. Else " AS_TEXT,
+                            column->name, shown, cell.text, offers, column->name);
+    return csv_error_at(err, DK_EPARSE, source, file, offset,
+                        "column '%s' failed to properly parse as dates: '%.*s' is a number. "
+                        "%s%s%sIf the column has "
+                        "%s, take it out of parse_dates: they become dates by "
+                        "%sdf['%s']%s.astype('datetime64[%s]')",
+                        column->name, shown, cell.text,
+                        has_format ? "If its digits spell a date, pass their form: " : "", offers,
+                        has_format ? ". " : "", number->what, number->before, column->name,
+                        number->behind, number->unit);
 }
 
 /* The format by which to_datetime() reads the column, of which `date` is a cell. Without one it
@@ -396,6 +484,8 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             "stands for a missing one, set na_values to '%.*s%s', and if its row is none of the "
             "data, such as a total, leave that out behind it: df[df['%s'].notna()]. Else " AS_TEXT,
             column->name, shown, text, more, shown, text, more, column->name, column->name);
+    if (may_be_digits(column, date))
+        return fail_with_digits(err, source, file, offset, column, date);
     if (read_cell(column, &column->date_form, date) == DATE_OUTSIDE)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "column '%s' failed to properly parse as dates: '%.*s%s' is outside of "
@@ -434,15 +524,6 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                 ? "Pass dtype 'datetime64[us, UTC]' for it in place of parse_dates, or"
                 : "To keep such rows,",
             column->name);
-    const struct number_dates *number = find_number_dates(date);
-    if (number)
-        return csv_error_at(
-            err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%.*s%s' is a number. "
-            "Take the column out of parse_dates; if it has %s, they become dates by "
-            "(%sdf['%s']%s).astype('datetime64[ns]')",
-            column->name, shown, text, more, number->what, number->before, column->name,
-            number->behind);
     if (date_lacks_day(&column->date_form, date.text, date.nbytes))
         return fail_without_day(err, source, file, offset, column, cell);
     if (column->date_form.is_unknown)
