@@ -2,6 +2,7 @@
 import random
 import re
 import warnings
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -388,3 +389,10 @@ def test_a_day_that_does_not_exist_tells_the_order(tmp_path: Path) -> None:
     path.write_text("day\n05/01/2024\n30/02/2024\n")
     with pytest.warns(DataWarning), pytest.raises(ParserError, match="assumed: pass dayfirst=True"):
         dd.read_csv(path, parse_dates=["day"]).compute()
+
+
+@pytest.mark.parametrize("form", ["%Y-%W-%w", "%Y-%U-%w"])
+def test_first_weeks(tmp_path: Path, form: str) -> None:
+    """Week 0 has the first of January, whichever weekday that is. Against strptime: pandas makes that day of 30 December."""
+    texts = [f"{year}-{week:02}-{day}" for year in range(2017, 2029) for week in (0, 1) for day in range(7)]
+    assert read(tmp_path / "a.csv", texts, date_format=form).tolist() == [datetime.strptime(text, form) for text in texts]

@@ -322,12 +322,14 @@ static int64_t day_of_week(const struct fields *fields)
 {
     bool is_iso = fields->week_rule == 'V';
     bool from_sunday = fields->week_rule == 'U';
-    /* Week 1 has the fourth of January, or begins with the first Sunday or Monday. */
-    int64_t first = days_from_civil(fields->year, 1, is_iso ? 4 : 7);
+    /* Week 1 has the fourth of January, or begins with the first Sunday or Monday. Week 0 has
+     * the first of January, so it is week 1 in a year that begins with that day. */
+    int64_t first = days_from_civil(fields->year, 1, is_iso ? 4 : fields->week ? 7 : 1);
+    int weeks_later = fields->week ? fields->week - 1 : 0;
     int64_t since_monday = ((first + 3) % 7 + 7) % 7;
     int64_t since_start = from_sunday ? (since_monday + 1) % 7 : since_monday;
     int weekday = from_sunday ? (fields->weekday + 1) % 7 : fields->weekday;
-    return first - since_start + (fields->week - 1) * 7 + weekday;
+    return first - since_start + weeks_later * 7 + weekday;
 }
 
 static bool find_day(const struct fields *fields, int64_t *days)
