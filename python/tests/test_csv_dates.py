@@ -396,3 +396,54 @@ def test_first_weeks(tmp_path: Path, form: str) -> None:
     """Week 0 has the first of January, whichever weekday that is. Against strptime: pandas makes that day of 30 December."""
     texts = [f"{year}-{week:02}-{day}" for year in range(2017, 2029) for week in (0, 1) for day in range(7)]
     assert read(tmp_path / "a.csv", texts, date_format=form).tolist() == [datetime.strptime(text, form) for text in texts]
+
+
+def formats_advised(message: object) -> list[Any]:
+    """The values of date_format in a message."""
+    return [eval(form) for form in re.findall(r"date_format=('.*?'|\{.*?\})", str(message))]
+
+
+@pytest.mark.parametrize(("texts", "options", "meant"), [
+    (["1/5/2024 9:30 AM", "1/6/2024 10:00 PM"], {}, ["2024-01-06 22:00"]),
+    (["24-01-05", "24-02-17"], {}, ["2017-02-24", "2024-02-17"]),
+    (["12/01/05 10:00", "12/02/17 11:00"], {}, ["2017-12-02 11:00", "2012-02-17 11:00"]),
+    (["2024-01-05", "2024-01-06T10:00"], {"dayfirst": True}, ["2024-01-06 10:00"])], ids=str)
+def test_formats_of_warnings(tmp_path: Path, texts: list[str], options: dict[str, Any], meant: list[str]) -> None:
+    """Each reads all rows, and ends the warning."""
+    with pytest.raises(DataWarning) as caught:
+        read(tmp_path / "a.csv", texts, **options)
+    got = [read(tmp_path / "a.csv", texts, date_format=form, **options)[1] for form in formats_advised(caught.value)]
+    assert got == list(map(pd.Timestamp, meant))
+
+
+@pytest.mark.parametrize("texts", [
+    ["1/5/2024", "1/6/2024 10:00"], ["1/5/2024 9:00:30", "1/6/2024 10:00"], ["1/5/2024, 9:00", "1/6/2024, 10:00"]], ids=str)
+def test_warnings_where_no_format_fits(tmp_path: Path, texts: list[str]) -> None:
+    """They advise none."""
+    with pytest.raises(DataWarning, match="Pass dayfirst=True") as caught:
+        read(tmp_path / "a.csv", texts)
+    assert not formats_advised(caught.value)
+    assert read(tmp_path / "a.csv", texts, dayfirst=True)[1] == pd.Timestamp("2024-06-01 10:00")
+
+
+def test_short_years_first_with_some_times(tmp_path: Path) -> None:
+    """No format fits, and the warning says what does."""
+    with pytest.raises(DataWarning, match="the year seems to come first") as caught:
+        read(tmp_path / "a.csv", ["24-01-05", "24-02-17 10:00"])
+    same(converted_as_advised(tmp_path / "a.csv", caught.value), pd.Series(["2024-01-05", "2024-02-17 10:00"]))
+
+
+def test_format_for_one_of_two_columns(tmp_path: Path) -> None:
+    """The format that a message advises is not one for the other column."""
+    path = tmp_path / "a.csv"
+    path.write_text("a,b\n1/5/2024,17.01.2024\n")
+    with pytest.warns(DataWarning) as told:
+        dd.read_csv(path, parse_dates=["a", "b"])
+    [form] = formats_advised(told[0].message)
+    got = dd.read_csv(path, parse_dates=["a", "b"], date_format=form).compute()
+    assert got.iloc[0].tolist() == [pd.Timestamp("2024-01-05"), pd.Timestamp("2024-01-17")]
+    path.write_text("a,b\n2024005,17.01.2024\n")
+    with pytest.raises(ParserError) as caught:
+        dd.read_csv(path, parse_dates=["a", "b"]).compute()
+    [form] = formats_advised(caught.value)
+    pd.testing.assert_frame_equal(dd.read_csv(path, parse_dates=["a", "b"], date_format=form).compute(), got)

@@ -166,15 +166,57 @@ dk_status csv_dates_look(const struct csv_column *column, struct csv_converter *
     return DK_OK;
 }
 
+/* The advice to give the column a format, and not other columns of dates, which may have others. */
+#define OPTION_NBYTES 256
+static const char *format_option(const struct csv_source *source, const struct csv_column *column,
+                                 const char *format, char out[OPTION_NBYTES])
+{
+    bool is_alone = true;
+    for (int32_t i = 0; i < source->ncolumns; i++)
+        is_alone &= &source->columns[i] == column || source->columns[i].origin != CSV_DATE;
+    if (is_alone)
+        (void)snprintf(out, OPTION_NBYTES, "date_format='%s'", format);
+    else
+        (void)snprintf(out, OPTION_NBYTES, "date_format={'%s': '%s'}", column->name, format);
+    return out;
+}
+
+/* `remedy` stands behind the format that confirms the form, `other` alone if there is none. */
 static void warn(const struct csv_source *source, const struct csv_column *column, const char *why,
-                 const char *remedy)
+                 const char *remedy, const char *other)
+{
+    const char *path = source->files[0].path;
+    bool is_iso = column->date_form.order == DATE_YEAR_FIRST;
+    char form[DATE_FORM_TEXT_MAX];
+    char option[OPTION_NBYTES];
+    date_form_text(&column->date_form, form);
+    if (column->date_form.is_loose && !is_iso)
+        warnings_tell(source->warnings, "%s: column '%s': the dates are read as %.8s%s. %s.", path,
+                      column->name, form, why, other);
+    else
+        warnings_tell(source->warnings,
+                      "%s: column '%s': the dates are read as %s%s. Pass %s if this is right, %s.",
+                      path, column->name, form, why,
+                      format_option(source, column, is_iso ? ISO8601 : form, option), remedy);
+}
+
+/* Of 24-01-05 and the like. */
+static void warn_of_year(const struct csv_source *source, const struct csv_column *column)
 {
     char form[DATE_FORM_TEXT_MAX];
-    date_form_text(&column->date_form, form);
-    warnings_tell(
-        source->warnings,
-        "%s: column '%s': the dates are read as %s%s. Pass date_format='%s' if this is right, %s.",
-        source->files[0].path, column->name, form, why, form, remedy);
+    char option[OPTION_NBYTES];
+    char remedy[OPTION_NBYTES + 8];
+    char other[DK_ERROR_MESSAGE_MAX];
+    date_form_text(&column->date_form, form); /* "%d-%m-%y", and the time */
+    form[1] = 'y';
+    form[4] = 'm';
+    form[7] = 'd';
+    (void)snprintf(remedy, sizeof(remedy), "else %s", format_option(source, column, form, option));
+    (void)snprintf(other, sizeof(other),
+                   "If it does, " AS_TEXT ": to_datetime(df['%s'], format='mixed', yearfirst=True) "
+                   "makes dates of it",
+                   column->name, column->name);
+    warn(source, column, ", but the year seems to come first", remedy, other);
 }
 
 /* Times that all tell the same offset from UTC have its zone. Others have no type in common and are
@@ -221,13 +263,17 @@ void csv_dates_decide(const struct csv_source *source, struct csv_column *column
         return;
     if (form->is_assumed && dayfirst)
         form->order = DATE_DAY_FIRST;
+    if (form->order == DATE_YEAR_FIRST && given_format(&source->options, column->name))
+        return; /* as ISO8601 has said */
     if (date_guess_is_year_first(guess))
-        warn(source, column, ", but the year seems to come first", "else date_format='%y...'");
+        warn_of_year(source, column);
     else if (form->is_assumed && !dayfirst)
         warn(source, column, ": the sample does not tell day and month apart",
-             "or set dayfirst to true if the day comes first");
+             "or set dayfirst to true if the day comes first",
+             "Set dayfirst to true if the day comes first");
     else if (dayfirst && guess->is_known && !form->is_named && form->order != DATE_DAY_FIRST)
-        warn(source, column, ", although dayfirst=True was given", "or another one");
+        warn(source, column, ", although dayfirst=True was given", "or another one",
+             "Leave dayfirst out if this is right");
 }
 
 /* ---- errors ---- */
@@ -301,23 +347,26 @@ static const struct digit_format {
     {17, "%Y%m%d%H%M%S%f"},
 };
 
-#define OFFERS_NBYTES 320 /* four formats and their dates */
+#define OFFERS_NBYTES 512 /* four formats and their dates */
 
 /* Lists those that read the cell, each with what it makes of it. False: none does. */
-static bool offer_digit_formats(struct csv_slice cell, char out[OFFERS_NBYTES])
+static bool offer_digit_formats(const struct csv_source *source, const struct csv_column *column,
+                                struct csv_slice cell, char out[OFFERS_NBYTES])
 {
     size_t length = 0;
     out[0] = '\0';
     for (size_t i = 0; i < sizeof(DIGIT_FORMATS) / sizeof(*DIGIT_FORMATS); i++) {
         const char *format = DIGIT_FORMATS[i].format;
+        char option[OPTION_NBYTES];
         char date[40];
         int64_t ns;
         if (DIGIT_FORMATS[i].ndigits != cell.nbytes || length >= OFFERS_NBYTES ||
             date_format_read(format, cell.text, cell.nbytes, &ns) != DATE_READ)
             continue;
         (void)timestamp_format(ns, !date_format_has(format, 'H'), 0, date);
-        length += (size_t)snprintf(out + length, OFFERS_NBYTES - length,
-                                   "%sdate_format='%s' for %s", length ? ", " : "", format, date);
+        length += (size_t)snprintf(out + length, OFFERS_NBYTES - length, "%s%s for %s",
+                                   length ? ", " : "",
+                                   format_option(source, column, format, option), date);
     }
     return length > 0;
 }
@@ -394,11 +443,12 @@ static dk_status fail_without_form(dk_error *err, const struct csv_source *sourc
 
 /* Whether the cell is digits that may mean a date in another way than was tried, and the sample has
  * no other rows that speak against it. */
-static bool may_be_digits(const struct csv_column *column, struct csv_slice cell)
+static bool may_be_digits(const struct csv_source *source, const struct csv_column *column,
+                          struct csv_slice cell)
 {
     const struct date_form *form = &column->date_form;
     char offers[OFFERS_NBYTES];
-    bool has_format = offer_digit_formats(cell, offers);
+    bool has_format = offer_digit_formats(source, column, cell, offers);
     if (form->is_unknown || (column->date_format && form->separator))
         return has_format || find_number_dates(cell);
     /* 24010510 was taken for a day of the year 2401. */
@@ -414,7 +464,7 @@ static dk_status fail_with_digits(dk_error *err, const struct csv_source *source
     const struct number_dates *number = find_number_dates(cell);
     int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
     char offers[OFFERS_NBYTES];
-    bool has_format = offer_digit_formats(cell, offers);
+    bool has_format = offer_digit_formats(source, column, cell, offers);
     if (!number)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "column '%s' failed to properly parse as dates: the digits '%.*s' do "
@@ -484,7 +534,7 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
             "stands for a missing one, set na_values to '%.*s%s', and if its row is none of the "
             "data, such as a total, leave that out behind it: df[df['%s'].notna()]. Else " AS_TEXT,
             column->name, shown, text, more, shown, text, more, column->name, column->name);
-    if (may_be_digits(column, date))
+    if (may_be_digits(source, column, date))
         return fail_with_digits(err, source, file, offset, column, date);
     if (read_cell(column, &column->date_form, date) == DATE_OUTSIDE)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
