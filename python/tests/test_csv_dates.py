@@ -447,3 +447,17 @@ def test_format_for_one_of_two_columns(tmp_path: Path) -> None:
         dd.read_csv(path, parse_dates=["a", "b"]).compute()
     [form] = formats_advised(caught.value)
     pd.testing.assert_frame_equal(dd.read_csv(path, parse_dates=["a", "b"], date_format=form).compute(), got)
+
+
+@pytest.mark.parametrize(("pattern", "text", "meant"), [
+    ("YYYY-MM-DD", "2024-01-02", "2024-01-02"), ("dd/mm/yy hh:mm", "02/01/24 09:30", "2024-01-02 09:30"),
+    ("d MMM yyyy HH:mm:ss.SSS", "2 Jan 2024 09:30:01.500", "2024-01-02 09:30:01.5"), ("iso", "2024-01-02", "2024-01-02"),
+    (30 * "y-", "2024-01-02", "2024-01-02")])
+def test_formats_without_directives(tmp_path: Path, pattern: str, text: str, meant: str) -> None:
+    """The error says so, and gives the format that is meant, or says to leave it out. No column needs it: no error."""
+    path = tmp_path / "a.csv"
+    with pytest.raises(ParserError, match="no directives of strptime, which begin with %") as caught:
+        read(path, [text], date_format=pattern)
+    [form] = [None] if "leave date_format out" in str(caught.value) else formats_advised(caught.value)
+    assert read(path, [text], date_format=form)[0] == pd.Timestamp(meant)
+    assert dd.read_csv(path, date_format=pattern).day.compute()[0] == text

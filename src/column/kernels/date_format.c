@@ -167,6 +167,46 @@ void date_format_form(const char *format, struct date_form *out)
     }
 }
 
+/* What so many of a letter stand for behind the directive `last`; 0: for themselves. */
+static char directive_of(char letter, size_t count, char last)
+{
+    switch (plain_lower(letter)) {
+    case 'y':
+        return count > 2 ? 'Y' : 'y';
+    case 'm':
+        if (count > 2)
+            return count > 3 ? 'B' : 'b';
+        return last == 'H' ? 'M' : 'm';
+    case 'd':
+        return 'd';
+    case 'h':
+        return 'H';
+    case 's':
+        return last == 'S' ? 'f' : 'S';
+    default:
+        return '\0';
+    }
+}
+
+bool date_format_of_pattern(const char *pattern, char out[DATE_FORM_TEXT_MAX])
+{
+    size_t length = 0;
+    char last = '\0';
+    while (*pattern && length + 2 < DATE_FORM_TEXT_MAX) {
+        size_t count = strspn(pattern, (char[]){*pattern, '\0'});
+        char directive = directive_of(*pattern, count, last);
+        if (!directive) {
+            out[length++] = *pattern++;
+            continue;
+        }
+        out[length++] = '%';
+        out[length++] = last = directive;
+        pattern += count;
+    }
+    out[length] = '\0';
+    return last && !*pattern && date_format_check(out, NULL) == DK_OK;
+}
+
 /* ---- reading ---- */
 
 static bool is_blank(char c)

@@ -17,6 +17,10 @@ dk_status date_format_check(const char *format, dk_error *err) DK_NODISCARD;
  * none. */
 void date_format_form(const char *format, struct date_form *out);
 
+/* The format for a pattern of spreadsheets and other languages, such as "DD.MM.YYYY hh:mm".
+ * False: it has none. */
+bool date_format_of_pattern(const char *pattern, char out[DATE_FORM_TEXT_MAX]);
+
 /* What a text has told beside its time. */
 struct date_told {
     bool has_offset;     /* by %z or %Z: a "Z" that stands in the format is a letter like others */

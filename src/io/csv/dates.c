@@ -518,6 +518,27 @@ static dk_status fail_without_day(dk_error *err, const struct csv_source *source
         needs_order ? ", dayfirst=True" : "", column->date_form.has_any_offset ? ", utc=True" : "");
 }
 
+/* Such a format is no error before a column needs it: it may be given for none. */
+static dk_status fail_without_directives(dk_error *err, const struct csv_source *source,
+                                         const struct csv_file *file, int64_t offset,
+                                         const struct csv_column *column, struct csv_slice cell)
+{
+    char format[DATE_FORM_TEXT_MAX];
+    char option[OPTION_NBYTES];
+    int64_t ns;
+    bool fits = date_format_of_pattern(column->date_format, format) &&
+                date_format_read(format, cell.text, cell.nbytes, &ns) == DATE_READ;
+    return csv_error_at(
+        err, DK_EPARSE, source, file, offset,
+        "column '%s' failed to properly parse as dates: the format '%s' has no "
+        "directives of strptime, which begin with %%. %s%s",
+        column->name, column->date_format,
+        fits ? "Pass "
+             : "Write it with %Y for the year, %m for the month, %d for the day "
+               "and %H:%M:%S for the time, or leave date_format out to have the form found",
+        fits ? format_option(source, column, format, option) : "");
+}
+
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
                           const struct csv_column *column, struct csv_slice cell)
@@ -527,6 +548,8 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     const char *text = cell.text;
     struct csv_slice date = csv_slice_strip(cell);
     char form[DATE_FORM_TEXT_MAX];
+    if (column->date_format && !strchr(column->date_format, '%'))
+        return fail_without_directives(err, source, file, offset, column, date);
     if (!has_digit_above_zero(cell))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
