@@ -461,3 +461,12 @@ def test_formats_without_directives(tmp_path: Path, pattern: str, text: str, mea
     [form] = [None] if "leave date_format out" in str(caught.value) else formats_advised(caught.value)
     assert read(path, [text], date_format=form)[0] == pd.Timestamp(meant)
     assert dd.read_csv(path, date_format=pattern).day.compute()[0] == text
+
+
+@pytest.mark.parametrize(("offsets", "cause"), [(["+05:53"], r"no zone .* \+05:53"), (["+01:00", "+02:00"], "several offsets")])
+def test_offsets_without_a_zone(tmp_path: Path, offsets: list[str], cause: str) -> None:
+    """The warning says why they are text, and its advice gives the times."""
+    texts = [f"2024-01-31T10:00:00{offset}" for offset in offsets]
+    with pytest.raises(DataWarning, match=f"{cause}.*out of parse_dates") as caught:
+        read(tmp_path / "a.csv", texts)
+    assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == list(map(pd.Timestamp, texts))

@@ -219,6 +219,22 @@ static void warn_of_year(const struct csv_source *source, const struct csv_colum
     warn(source, column, ", but the year seems to come first", remedy, other);
 }
 
+/* parse_dates goes before dtype, so the column has to leave it. */
+static void warn_of_offsets(const struct csv_source *source, const struct csv_column *column,
+                            const struct date_guess *guess)
+{
+    char ahead[ZONE_OFFSET_MAX] = "";
+    if (!guess->offset_varies)
+        (void)zone_print_offset(guess->ahead * NS_PER_SECOND, ahead);
+    warnings_tell(source->warnings,
+                  "%s: column '%s' is read as text, because %s%s. Take it out of parse_dates and "
+                  "pass dtype={'%s': 'datetime64[us, UTC]'} to read them as times.",
+                  source->files[0].path, column->name,
+                  guess->offset_varies ? "its times are of several offsets from UTC"
+                                       : "there is no zone here for its times' offset from UTC, ",
+                  ahead, column->name);
+}
+
 /* Times that all tell the same offset from UTC have its zone. Others have no type in common and are
  * text, as in pandas, unless the user gave them a zone. */
 static void choose_zone(const struct csv_source *source, struct csv_column *column,
@@ -241,11 +257,7 @@ static void choose_zone(const struct csv_source *source, struct csv_column *colu
                       "format='mixed', utc=True) makes times of all.",
                       source->files[0].path, column->name, column->name);
     else
-        warnings_tell(
-            source->warnings,
-            "%s: column '%s' is read as text, because its times are of several offsets from "
-            "UTC. Pass dtype={'%s': 'datetime64[us, UTC]'} to read them as times.",
-            source->files[0].path, column->name, column->name);
+        warn_of_offsets(source, column, guess);
 }
 
 void csv_dates_decide(const struct csv_source *source, struct csv_column *column,
