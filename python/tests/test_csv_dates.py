@@ -470,3 +470,11 @@ def test_offsets_without_a_zone(tmp_path: Path, offsets: list[str], cause: str) 
     with pytest.raises(DataWarning, match=f"{cause}.*out of parse_dates") as caught:
         read(tmp_path / "a.csv", texts)
     assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == list(map(pd.Timestamp, texts))
+
+
+@pytest.mark.parametrize("form", ["2016-12-31 23:59:{}", "2016-12-31T23:59:{}.5Z", "31.12.2016 23:59:{}"])
+@pytest.mark.filterwarnings("ignore:Parsing dates in")
+def test_leap_seconds(tmp_path: Path, form: str) -> None:
+    """As in pandas they are the first second of the next minute, and the rows behind them keep their day."""
+    got = read(tmp_path / "a.csv", [form.format(second) for second in (59, 60, 58)])
+    pd.testing.assert_series_equal(got, pd.read_csv(tmp_path / "a.csv", parse_dates=["day"]).day)

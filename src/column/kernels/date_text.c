@@ -22,6 +22,7 @@ struct pieces {
     uint8_t nclocks; /* numbers of the time, and 4 with a fraction */
     bool has_half;   /* AM or PM */
     bool is_ctime;   /* the year stands behind the time */
+    bool is_leap;    /* the second is 60 */
     int hour;
     int64_t seconds; /* since midnight in UTC */
     int64_t ns;
@@ -173,7 +174,8 @@ static bool take_clock(struct rest *rest, struct pieces *out)
     out->nclocks = (uint8_t)(1 + has_minute + has_second + has_fraction);
     out->seconds = out->hour * 3600 + minute * 60 + second;
     bool ends_day = out->hour == 24 && has_minute && !minute && !second && !out->ns; /* ISO 8601 */
-    return (out->hour < 24 || ends_day) && minute < 60 && second < 60;
+    out->is_leap = second == 60;
+    return (out->hour < 24 || ends_day) && minute < 60 && second <= 60;
 }
 
 /* AM or PM, in any case and perhaps with points. */
@@ -383,7 +385,8 @@ enum date_result date_read_alone(const char *text, size_t nbytes, int64_t *out_n
     struct pieces pieces;
     if (timestamp_parse(text, nbytes, out_ns))
         return DATE_READ;
-    if (!cut(text, nbytes, &pieces) || (!begins_with_year(&pieces) && !pieces.is_named))
+    if (!cut(text, nbytes, &pieces) || pieces.is_leap ||
+        (!begins_with_year(&pieces) && !pieces.is_named))
         return DATE_NONE;
     struct date_form form = form_of(&pieces);
     return value_of(&form, &pieces, out_ns);

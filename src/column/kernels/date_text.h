@@ -54,12 +54,12 @@ enum date_result {
 };
 
 /* Reads the text, which has no blanks around it, to nanoseconds since 1970; a time zone is taken
- * off, which gives UTC. */
+ * off, which gives UTC. As for pandas, a leap second is the first of the next minute. */
 enum date_result date_read(const struct date_form *form, const char *text, size_t nbytes,
                            int64_t *out_ns);
 
 /* Reads a text that is alone: one that begins with the year or names the month. Others may mean two
- * days. */
+ * days. As for pandas, none has a leap second. */
 enum date_result date_read_alone(const char *text, size_t nbytes, int64_t *out_ns);
 
 /* Whether the text has this form, and names a day that its month has not, such as 2024-02-30. */
