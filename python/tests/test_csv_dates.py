@@ -478,3 +478,15 @@ def test_leap_seconds(tmp_path: Path, form: str) -> None:
     """As in pandas they are the first second of the next minute, and the rows behind them keep their day."""
     got = read(tmp_path / "a.csv", [form.format(second) for second in (59, 60, 58)])
     pd.testing.assert_series_equal(got, pd.read_csv(tmp_path / "a.csv", parse_dates=["day"]).day)
+
+
+@pytest.mark.parametrize("parse_dates", [[["date", "time"]], [(0, 1)], {"when": ["date", "time"]}], ids=str)
+def test_dates_in_several_columns(tmp_path: Path, parse_dates: Any) -> None:
+    """They are not joined, as in pandas 3, and the error says how to."""
+    path = tmp_path / "a.csv"
+    path.write_text("date,time\n020124,0830\n")
+    with pytest.raises(TypeError, match="dtype=str") as caught:
+        dd.read_csv(path, parse_dates=parse_dates)
+    [advice] = re.findall(r"dd\.to_datetime\(.*\)", str(caught.value))
+    got = eval(advice.replace("...", "'%d%m%y %H%M'"), {"dd": dd, "df": dd.read_csv(path, dtype=str)})
+    assert got.compute()[0] == pd.Timestamp("2024-01-02 08:30")

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from .. import _labels
+from ._csv_dates import single_columns
 
 
 def is_position(key: Any) -> bool:
@@ -77,7 +78,7 @@ class Keys:
         known = self.kept_numbers()
         if is_position(index):
             known.pop(operator.index(index), None)
-        return [known.get(key, key) for key in _labels.listed(parse_dates)]
+        return [known.get(key, key) for key in single_columns(parse_dates)]
 
 
 def like(given: Mapping[Any, Any], made: dict[Any, Any]) -> dict[Any, Any]:
