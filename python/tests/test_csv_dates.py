@@ -490,3 +490,12 @@ def test_dates_in_several_columns(tmp_path: Path, parse_dates: Any) -> None:
     [advice] = re.findall(r"dd\.to_datetime\(.*\)", str(caught.value))
     got = eval(advice.replace("...", "'%d%m%y %H%M'"), {"dd": dd, "df": dd.read_csv(path, dtype=str)})
     assert got.compute()[0] == pd.Timestamp("2024-01-02 08:30")
+
+
+def test_other_processes_give_the_same_advice(tmp_path: Path) -> None:
+    """They know that only some rows have times."""
+    path = tmp_path / "a.csv"
+    path.write_text("day\n17/01/2024\n05/01/2024 10:00\n30/02/2024\n")
+    with pytest.raises(ParserError, match="there is no day") as caught:
+        dd.read_csv(path, parse_dates=["day"]).compute(scheduler="processes")
+    same(converted_as_advised(path, caught.value), pd.Series(["2024-01-17", "2024-01-05 10:00", None]))

@@ -74,6 +74,7 @@ static void put_form(struct writer *out, const struct date_form *form)
     writer_u8(out, form->has_any_offset);
     writer_u8(out, form->is_ctime);
     writer_u8(out, form->is_unknown);
+    writer_u8(out, form->is_loose);
 }
 
 dk_status csv_source_put(const struct csv_source *source, struct writer *out, dk_error *err)
@@ -188,6 +189,7 @@ static struct date_form get_form(struct cursor *cursor)
     form.has_any_offset = cursor_u8(cursor) != 0;
     form.is_ctime = cursor_u8(cursor) != 0;
     form.is_unknown = cursor_u8(cursor) != 0;
+    form.is_loose = cursor_u8(cursor) != 0;
     return form;
 }
 
