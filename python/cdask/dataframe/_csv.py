@@ -163,7 +163,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         The column that becomes the index: its name, or its position among the columns that are read. The rows are not
         sorted; :meth:`DataFrame.set_index` does so and finds the divisions. Default: the index is 0, 1 and so on.
         False: the same, and if rows have more fields than there are names, as rows that end with a separator have, these
-        fields are left out.
+        fields are left out, with a warning if one is not empty.
     usecols : list of str, list of int, or callable, optional
         The columns to read: their names, their positions from 0, or a function that is true for their names. The result
         of an empty list has no columns, but rows.

@@ -52,8 +52,8 @@ dk_status csv_blocks_divide(struct csv_source *source, dk_error *err)
     source->blocks = arena_alloc(&source->arena, count * sizeof *source->blocks);
     source->lines = arena_alloc(&source->arena, count * sizeof *source->lines);
     source->starts = arena_alloc(&source->arena, count * sizeof *source->starts);
-    source->has_told = arena_calloc(&source->arena, sizeof(*source->has_told));
-    if (!source->blocks || !source->lines || !source->starts || !source->has_told)
+    source->told = arena_calloc(&source->arena, sizeof(*source->told));
+    if (!source->blocks || !source->lines || !source->starts || !source->told)
         return error_nomem(err);
     for (int32_t i = 0; i < source->nfiles; i++)
         divide_file(source, i);

@@ -327,7 +327,7 @@ static void tell_left_out(const struct csv_rows *rows, const struct csv_names *n
     size_t i = 0;
     while (i < names->count && is_column(source, names->names[i], &at))
         i++;
-    if (i < names->count && source->has_told && !atomic_exchange(source->has_told, true))
+    if (i < names->count && source->told && !atomic_exchange(&source->told->of_column, true))
         warnings_tell(source->warnings,
                       "%s: column '%s' is left out, as the first file, %s, does not have it: read "
                       "the files one by one, and put them together by concat()",

@@ -118,6 +118,11 @@ static bool may_be_names(const struct csv_rows *rows, const struct csv_row *row)
     return true;
 }
 
+static const char *advise_header(const dk_csv_options *options)
+{
+    return options->names.count ? "" : ", and header=0, which leaves the old ones out";
+}
+
 dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *row, int64_t offset,
                             dk_error *err)
 {
@@ -151,7 +156,7 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
             err, DK_EPARSE, source, file, offset,
             "the first row has %lld fields and there are names for %d (pandas would "
             "take the first column as the index): give all %lld names, names=[...]%s",
-            saw, nnames, saw, given->count ? "" : ", and header=0, which leaves the old ones out");
+            saw, nnames, saw, advise_header(&source->options));
     if (line <= TITLE_LINES_MAX && may_be_names(rows, row))
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "Error tokenizing data: Expected %d fields in line %lld, saw %lld. If "
@@ -162,6 +167,48 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
                         "Error tokenizing data: Expected %d fields in line %lld, saw %lld; "
                         "on_bad_lines='skip' leaves such lines out",
                         rows->shape.nfields, (long long)line, saw);
+}
+
+/* Whether the fields beyond the names have more in them than blanks and quotes. */
+static bool loses_data(const struct csv_rows *rows, const struct csv_row *row)
+{
+    for (size_t i = (size_t)rows->shape.nnames; i < row->nends; i++)
+        for (uint32_t at = row->ends[i - 1] + 1; at < row->ends[i]; at++)
+            if (row->bytes[at] != '\r' && row->bytes[at] != ' ' && row->bytes[at] != '"')
+                return true;
+    return false;
+}
+
+static dk_status tell_cut(const struct csv_rows *rows, int64_t offset, size_t nfields,
+                          dk_error *err)
+{
+    const struct csv_source *source = rows->source;
+    int64_t line;
+    DK_TRY(csv_error_line(source, rows->file, offset, &line, err));
+    if (!atomic_exchange(&source->told->of_field, true))
+        warnings_tell(source->warnings,
+                      "%s:%lld: data is lost with index_col=False, here and maybe in other rows: "
+                      "the row has %zu fields, there are names for %d, and the rest is not empty. "
+                      "To keep it, give all %d names, names=[...]%s; usecols leaves it out "
+                      "without a warning",
+                      rows->file->path, (long long)line, nfields, rows->shape.nnames,
+                      rows->shape.nfields, advise_header(&source->options));
+    return DK_OK;
+}
+
+dk_status csv_cut_rows_tell(const struct csv_rows *rows, const struct csv_batch *batch,
+                            dk_error *err)
+{
+    const struct csv_source *source = rows->source;
+    if (rows->shape.nfields == rows->shape.nnames || rows->takes_long || !source->warnings ||
+        atomic_load(&source->told->of_field))
+        return DK_OK;
+    for (size_t i = 0; i < batch->nrows; i++) {
+        struct csv_row row = csv_batch_row(rows, batch, i);
+        if (loses_data(rows, &row))
+            return tell_cut(rows, csv_batch_offset(rows, batch, i), row.nends, err);
+    }
+    return DK_OK;
 }
 
 void csv_long_rows_tell(const struct csv_rows *rows)

@@ -20,6 +20,11 @@ bool csv_long_row_is_empty(const struct csv_rows *rows, const struct csv_row *ro
  * the first rows into as many fields. These rows are used up. */
 void csv_other_separator_tell(struct csv_rows *rows);
 
+/* Warns, once for all files, if index_col=False leaves something of the batch out that is not
+ * empty. */
+dk_status csv_cut_rows_tell(const struct csv_rows *rows, const struct csv_batch *batch,
+                            dk_error *err) DK_NODISCARD;
+
 /* Warns of the rows that were left out because they are too long: of the first ones by their lines,
  * of the others by their number. What cannot be read again, or finds no memory, is only counted. */
 void csv_long_rows_tell(const struct csv_rows *rows);

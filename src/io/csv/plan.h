@@ -45,6 +45,12 @@ struct csv_column {
     const struct csv_words *words;
 };
 
+/* Warnings that are given once for all files. */
+struct csv_told {
+    atomic_bool of_column; /* that the first file lacks */
+    atomic_bool of_field;  /* that has no name, and is not empty */
+};
+
 /* Knobs for tests: small chunks, and the slower engines. */
 struct csv_tuning {
     uint32_t chunk_nbytes;
@@ -62,7 +68,7 @@ struct csv_source {
     /* Where the first row of each block starts; -1 while nobody has looked. Atomic and no lock, so
      * that a process forked meanwhile finds none taken. */
     _Atomic int64_t *starts;
-    atomic_bool *has_told; /* that a file has a column which the first one lacks */
+    struct csv_told *told;
     /* How many lines end before that row; -1 while nobody has counted. */
     _Atomic int64_t *lines;
     dk_csv_options options;     /* a deep copy, zeros replaced by the defaults */

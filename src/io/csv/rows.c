@@ -542,6 +542,11 @@ struct csv_cells csv_batch_cells(const struct csv_rows *rows, const struct csv_b
     return (struct csv_cells){rows->bytes, pairs, pairs + 1, 2, nrows};
 }
 
+struct csv_row csv_batch_row(const struct csv_rows *rows, const struct csv_batch *batch, size_t i)
+{
+    return row_of(rows, batch->kept ? batch->kept[i] : batch->first + i);
+}
+
 int64_t csv_batch_offset(const struct csv_rows *rows, const struct csv_batch *batch, size_t i)
 {
     return rows->offset + row_start(rows, batch->kept ? batch->kept[i] : batch->first + i);

@@ -121,6 +121,9 @@ struct csv_cells csv_batch_cells(const struct csv_rows *rows, const struct csv_b
 /* True when csv_batch_cells() writes to `pairs` even if all rows are chosen. */
 bool csv_batch_trims(const struct csv_rows *rows, const struct csv_batch *batch, int32_t field);
 
+/* Row i of the batch, with all its fields. */
+struct csv_row csv_batch_row(const struct csv_rows *rows, const struct csv_batch *batch, size_t i);
+
 /* Offset in the decoded file of row i of the batch. */
 int64_t csv_batch_offset(const struct csv_rows *rows, const struct csv_batch *batch, size_t i);
 

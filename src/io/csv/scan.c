@@ -235,6 +235,7 @@ dk_status csv_scan_next(struct csv_scan *scan, int64_t max_rows, int64_t *nrows,
     struct csv_batch *batch = &scan->batch;
     *nrows = 0;
     DK_TRY(csv_rows_next(&scan->rows, scan->fields, scan->ntargets, (size_t)max_rows, batch, err));
+    DK_TRY(csv_cut_rows_tell(&scan->rows, batch, err));
     if (batch->nrows == 0)
         csv_blocks_learn(scan->source, scan->block, scan->rows.next_start);
     *nrows = (int64_t)batch->nrows;

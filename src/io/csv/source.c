@@ -269,7 +269,7 @@ struct csv_source *csv_source_file(struct csv_source *source, int32_t number)
     part->warnings = source->warnings;
     part->first_file = source->first_file + number;
     part->starts = source->starts + file->first_block;
-    part->has_told = source->has_told;
+    part->told = source->told;
     part->lines = source->lines + file->first_block;
     part->options = source->options;
     part->words = source->words;
