@@ -1,4 +1,5 @@
 """read_csv's messages name the cause, and who follows them gets the right data."""
+import ast
 import re
 from pathlib import Path
 from typing import Any
@@ -35,3 +36,43 @@ def test_fields_without_names_are_not_lost_silently(tmp_path: Path, options: dic
     assert len(told) == 1
     assert table(dd.read_csv(path, index_col=False, names=["a", "b", "c"], header=0, **options))[-1] == [4, 1, 250]
     assert table(dd.read_csv(path, index_col=False, usecols=["a", "b"], **options))[-1] == [4, 1]
+
+
+def advised(message: str) -> dict[str, Any]:
+    """The options that a message says first to pass."""
+    found = re.search(r"(?:pass|with) (\w+=(?:'.*?'|\w+)(?: and (?:pass )?\w+=(?:'.*?'|\w+))*)", message)
+    assert found, message
+    return {name: ast.literal_eval(value) for name, value in re.findall(r"(\w+)=('.*?'|\w+)", found[1])}
+
+
+def follow(path: Path, **options: Any) -> tuple[dict[str, Any], list[list[Any]]]:
+    """What the error advises, and what is read with it."""
+    with pytest.raises(ValueError) as problem:
+        dd.read_csv(path, **options).compute()
+    advice = advised(str(problem.value))
+    return advice, table(dd.read_csv(path, **{**options, **advice}))
+
+
+@pytest.mark.parametrize(("text", "options", "advice", "last"), [
+    ("Report\nt;v\nx;1,5\ny;2,5\n", {}, {"sep": ";", "skiprows": 1}, ["y", "2,5"]),
+    ("Report\nt;v\n1,5;1,5\n", {}, {"sep": ";", "skiprows": 1}, ["1,5", "1,5"]),
+    ("Report, 2024\r\n\r\nt\tv\r\n1,5\t2,5\r\n", {}, {"sep": "\t", "skiprows": 2}, ["1,5", "2,5"]),
+    ("Report\nt;v\n" + "x;1\n" * 30 + "y;2,5\n", {}, {"sep": ";", "skiprows": 1}, ["y", "2,5"]),
+    ("Report\nof May\nt;v\nx;1,5\n", {"skiprows": 1, "escapechar": "\\"}, {"sep": ";", "skiprows": 2}, ["x", "1,5"]),
+    ("Report\nnorth, south, west\nt,v\n1,2\n", {}, {"skiprows": 2}, [1, 2]),
+    ("# logger 1\n# unit: C, %\nt,v\n1,2\n", {}, {"comment": "#"}, [1, 2]),
+    ("\ufeff# a; b; c\n\n# unit: C, %\nt,v\n1,2\n# pause\n3,4\n5,6\n", {}, {"comment": "#"}, [5, 6]),
+    ("# logger\n# unit: C, %\nt;v\nx;1,5\n", {}, {"sep": ";", "comment": "#"}, ["x", "1,5"]),
+    ("# logger\n# unit: C, %\nt,v\n1,no. #2\n", {}, {"skiprows": 2}, [1, "no. #2"])])
+def test_lines_above_the_header(tmp_path: Path, text: str, options: dict[str, Any], advice: dict[str, Any],
+                                last: list[Any]) -> None:
+    """The advice leads to the header, not to the first line with a comma."""
+    given, got = follow(write(tmp_path / "a.csv", text), **options)
+    assert (given, got[0], got[-1]) == (advice, ["t", "v"], last)
+
+
+def test_a_header_that_looks_like_a_comment(tmp_path: Path) -> None:
+    """comment='#' would lose it."""
+    assert follow(write(tmp_path / "a.csv", "# logger\n# unit: C, %\n#t,v\n1,2\n"))[1] == [["#t", "v"], [1, 2]]
+    with pytest.raises(ValueError, match="on_bad_lines='skip'"):
+        dd.read_csv(write(tmp_path / "a.csv", "#t,v\na,b\nc,d\ne,f\ng,h,i\n"))

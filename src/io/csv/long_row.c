@@ -2,6 +2,7 @@
 #include "io/csv/long_row.h"
 
 #include "io/csv/error.h"
+#include "io/csv/layout.h"
 #include "io/csv/separator.h"
 
 /* The names of columns are not sought further down. */
@@ -132,9 +133,16 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
     int32_t nnames = rows->shape.nnames;
     long long saw = (long long)row->nends;
     char advice[CSV_ADVICE_NBYTES];
+    char cause[CSV_LAYOUT_NBYTES] = "";
     int64_t line;
     bool is_odd;
     DK_TRY(csv_error_line(source, file, offset, &line, err));
+    if (!is_other_separator(rows, row) && !csv_long_row_is_empty(rows, row))
+        DK_TRY(csv_layout_advise_title(rows, cause, err));
+    if (cause[0])
+        return csv_error_at(err, DK_EPARSE, source, file, offset,
+                            "Expected %d fields in line %lld, saw %lld. %s", nnames,
+                            (long long)line, saw, cause);
     /* Titles rarely have several separators. The row may be the rest of a cell, and have none. */
     if ((nnames == 1 && rows->shape.hint.count > 1) || is_other_separator(rows, row))
         return csv_error_at(err, DK_EPARSE, source, file, offset, "Expected %d field%s, saw %lld%s",

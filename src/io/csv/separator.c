@@ -4,8 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-static const char USUAL[] = ",;\t|";
-
 int32_t csv_separator_count(const char *text, size_t nbytes, char separator)
 {
     int32_t count = 0;
@@ -31,14 +29,14 @@ static struct csv_hint find_most(const char *text, size_t nbytes, const char *se
 
 struct csv_hint csv_hint_find(const char *name)
 {
-    return find_most(name, strlen(name), USUAL);
+    return find_most(name, strlen(name), CSV_USUAL_SEPARATORS);
 }
 
 struct csv_hint csv_hint_find_better(const struct csv_row *header, char separator)
 {
     uint32_t begin = header->ends[-1] + 1;
-    struct csv_hint most =
-        find_most(header->bytes + begin, header->ends[header->nends - 1] - begin, USUAL);
+    struct csv_hint most = find_most(header->bytes + begin, header->ends[header->nends - 1] - begin,
+                                     CSV_USUAL_SEPARATORS);
     bool is_better = most.separator != separator && (size_t)most.count >= header->nends;
     return is_better ? most : (struct csv_hint){0, 0};
 }
@@ -58,7 +56,7 @@ const char *csv_hint_advice(struct csv_hint hint, char out[CSV_ADVICE_NBYTES])
 /* Blanks and colons stand in names, too. */
 static char choose(const char *header, size_t nbytes)
 {
-    struct csv_hint found = find_most(header, nbytes, USUAL);
+    struct csv_hint found = find_most(header, nbytes, CSV_USUAL_SEPARATORS);
     if (!found.separator)
         found = find_most(header, nbytes, " :");
     return found.separator ? found.separator : ',';

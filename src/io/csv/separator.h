@@ -5,6 +5,9 @@
 
 #include "io/csv/rows.h"
 
+/* The first ones are the likelier. */
+#define CSV_USUAL_SEPARATORS ",;\t|"
+
 /* How often it stands outside quotes. */
 int32_t csv_separator_count(const char *text, size_t nbytes, char separator);
 

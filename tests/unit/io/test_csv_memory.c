@@ -192,7 +192,7 @@ static void test_errors(void **state)
 {
     struct fixture *fixture = *state;
     static const char *const files[] = {"a,b\n1,2\n3,4,5\n", "a,b\n1,\"x\n", "a\n1\n1\nx\n",
-                                        "a\n1\n\"x\"\"\"\n", "a,b\n"};
+                                        "a\n1\n\"x\"\"\"\n", "a,b\n",        "title\na;b\n1;2,5\n"};
     struct failing failing = {.left = -1};
     dk_allocator allocator = {failing_resize, &failing};
     struct memory *memory = memory_new(&allocator, 0);

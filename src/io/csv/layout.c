@@ -1,0 +1,178 @@
+/* Other ways to read a file are tried on an excerpt. */
+#include "io/csv/layout.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "io/csv/excerpt.h"
+#include "io/csv/separator.h"
+
+/* The header is not sought further down. */
+#define TITLE_ROWS_MAX 100
+
+/* So many rows below a header tell whether it is one. */
+#define TELLING_ROWS 20
+
+#define OPTIONS_NBYTES 64
+
+/* A header, and how it is found. */
+struct layout {
+    char separator;
+    int64_t skiprows;
+    int64_t nabove;    /* rows that would be read, and are not blank */
+    int64_t nremarks;  /* those of them that begin with a # */
+    bool is_first_fit; /* the first of them has as many fields */
+    bool has_hash;     /* from the header on there is a # that begins no line */
+    struct csv_outline header;
+};
+
+/* Whether skiprows alone says where the header is. */
+static bool is_header_first(const dk_csv_options *options)
+{
+    return !options->names.count && !options->no_header && !options->header_row &&
+           !options->skiplines.count;
+}
+
+/* "sep=';' and skiprows=1": what has to change. */
+static void write_options(const dk_csv_options *options, const struct layout *layout,
+                          bool by_comment, char out[OPTIONS_NBYTES])
+{
+    const char shown[] = {layout->separator, '\0'};
+    bool has_sep = layout->separator != options->sep;
+    bool has_lines = layout->skiprows != options->skiprows;
+    int length = 0;
+    out[0] = '\0';
+    if (has_sep)
+        length = snprintf(out, OPTIONS_NBYTES, "sep='%s'%s", shown[0] == '\t' ? "\\t" : shown,
+                          has_lines ? " and " : "");
+    size_t room = OPTIONS_NBYTES - (size_t)length;
+    if (by_comment)
+        (void)snprintf(out + length, room, "comment='#'");
+    else if (has_lines)
+        (void)snprintf(out + length, room, "skiprows=%lld", (long long)layout->skiprows);
+}
+
+/* ---- titles ---- */
+
+static bool fits(const struct csv_outline *header, const struct csv_outline *row)
+{
+    return row->nfields == header->nfields ||
+           (row->nfields == header->nfields + 1 && row->ends_empty);
+}
+
+/* Whether the next row and most of those behind it are divided as `header` is. A line with a # is
+ * only a header directly above numbers; else it is a remark. */
+static bool is_header(const struct csv_outline *header, struct csv_excerpt rest,
+                      const struct csv_reading *reading)
+{
+    struct csv_outline row;
+    int count = 0, lead = 0;
+    while (header->nfields > 1 && count < TELLING_ROWS && csv_excerpt_next(&rest, reading, &row)) {
+        if (row.nfields == 0)
+            continue;
+        bool is_data = row.first != '#' && row.has_number;
+        if (count++ == 0 && (!fits(header, &row) || (header->first == '#' && !is_data)))
+            return false;
+        lead += fits(header, &row) ? 1 : -1;
+    }
+    return lead > 0;
+}
+
+static bool has_inner_hash(const char *at, const char *end)
+{
+    for (at++; at < end; at++)
+        if (*at == '#' && at[-1] != '\n' && at[-1] != '\r')
+            return true;
+    return false;
+}
+
+static bool find_header(const dk_csv_options *options, struct csv_excerpt rest, char separator,
+                        struct layout *out)
+{
+    struct csv_reading reading = csv_reading_of(options);
+    const char *begin = rest.at;
+    int32_t nfirst = 0;
+    reading.separator = separator;
+    *out = (struct layout){.separator = separator};
+    while (out->nabove < TITLE_ROWS_MAX && csv_excerpt_next(&rest, &reading, &out->header)) {
+        if (out->skiprows >= options->skiprows && out->header.nfields > 0) {
+            if (is_header(&out->header, rest, &reading)) {
+                out->is_first_fit = nfirst == out->header.nfields;
+                out->has_hash = out->header.first == '#' || has_inner_hash(begin, rest.end);
+                return true;
+            }
+            if (out->nabove++ == 0)
+                nfirst = out->header.nfields;
+            out->nremarks += out->header.first == '#';
+        }
+        out->skiprows++;
+        begin = rest.at;
+    }
+    return false;
+}
+
+/* The separator that explains most lines, as decimal commas divide rows but not their header; then
+ * the one that makes most columns. */
+static bool find_best(const dk_csv_options *options, const struct csv_excerpt *excerpt,
+                      struct layout *best)
+{
+    bool found = find_header(options, *excerpt, options->sep, best);
+    for (const char *one = CSV_USUAL_SEPARATORS; *one; one++) {
+        struct layout other;
+        if (!find_header(options, *excerpt, *one, &other))
+            continue;
+        if (!found || other.skiprows < best->skiprows ||
+            (other.skiprows == best->skiprows && other.header.nfields > best->header.nfields))
+            *best = other;
+        found = true;
+    }
+    return found;
+}
+
+/* Rows that grow longer further down have no title above them. */
+static bool is_title(const struct csv_rows *rows, const struct layout *layout)
+{
+    bool is_other = layout->separator != rows->source->options.sep;
+    if (layout->nabove == 0)
+        return false;
+    if (rows->shape.nnames == 1 && !rows->shape.hint.separator)
+        return true;
+    if (layout->header.has_number)
+        return false;
+    return is_other || rows->shape.nnames == 1 ||
+           (layout->nremarks == layout->nabove && !layout->is_first_fit);
+}
+
+static void write_title(const dk_csv_options *options, const struct layout *layout, char *out)
+{
+    char by_number[OPTIONS_NBYTES], by_comment[OPTIONS_NBYTES];
+    write_options(options, layout, false, by_number);
+    write_options(options, layout, true, by_comment);
+    /* A comment would cut values, too. */
+    if (layout->nremarks == layout->nabove && !layout->has_hash && !options->comment)
+        (void)snprintf(out, CSV_LAYOUT_NBYTES,
+                       "The lines above the names of the columns begin with '#': pass %s (or %s, "
+                       "if values have a '#' in them)",
+                       by_comment, by_number);
+    else
+        (void)snprintf(out, CSV_LAYOUT_NBYTES,
+                       "If line %lld has the names of the columns, and a title stands above it, "
+                       "pass %s",
+                       (long long)layout->skiprows + 1, by_number);
+}
+
+dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYOUT_NBYTES],
+                                  dk_error *err)
+{
+    const dk_csv_options *options = &rows->source->options;
+    struct csv_excerpt excerpt;
+    struct layout layout;
+    out[0] = '\0';
+    if (!is_header_first(options))
+        return DK_OK;
+    DK_TRY(csv_excerpt_open(&excerpt, rows, 0, 1, err));
+    if (find_best(options, &excerpt, &layout) && is_title(rows, &layout))
+        write_title(options, &layout, out);
+    csv_excerpt_close(&excerpt);
+    return DK_OK;
+}

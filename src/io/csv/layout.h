@@ -1,0 +1,15 @@
+/* Where the header of a file is and what divides its fields, if the options are wrong about it. */
+#ifndef IO_CSV_LAYOUT_H
+#define IO_CSV_LAYOUT_H
+
+#include "io/csv/rows.h"
+
+/* Room for the longest of these texts, which are empty if nothing is found. */
+#define CSV_LAYOUT_NBYTES 240
+
+/* If lines that are no part of the table stand above its header: says so, and what to pass.
+ * Errors: DK_ENOMEM. */
+dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYOUT_NBYTES],
+                                  dk_error *err) DK_NODISCARD;
+
+#endif
