@@ -76,3 +76,22 @@ def test_a_header_that_looks_like_a_comment(tmp_path: Path) -> None:
     assert follow(write(tmp_path / "a.csv", "# logger\n# unit: C, %\n#t,v\n1,2\n"))[1] == [["#t", "v"], [1, 2]]
     with pytest.raises(ValueError, match="on_bad_lines='skip'"):
         dd.read_csv(write(tmp_path / "a.csv", "#t,v\na,b\nc,d\ne,f\ng,h,i\n"))
+
+
+BLANKS, ESCAPES = {"skipinitialspace": True}, {"escapechar": "\\"}
+
+
+@pytest.mark.parametrize(("rows", "options", "advice", "value"), [
+    ('2, "Doe, Jane"\n', {}, BLANKS, "Doe, Jane"),
+    ('1, Ann\n1, Bob\n2, "Doe, Jane"\n', {"blocksize": 8, "sample": 1}, BLANKS, "Doe, Jane"),
+    ("1, Ann\r\n" * 9000 + "2, 'Doe, Jane'\r\n", {"quotechar": "'"}, BLANKS, "Doe, Jane"),
+    ('1,Ann\n2,"5\\" pipe, long"\n', {}, ESCAPES, '5" pipe, long'),
+    ('2,"pipe of 5\\""\n', {}, ESCAPES, 'pipe of 5"'),
+    ("2,Doe\\, Jane\n", {}, ESCAPES, "Doe, Jane"),
+    ('2, "5\\" pipe, long"\n', BLANKS, ESCAPES, '5" pipe, long'),
+    ('2, "5\\" pipe, long"\n', {}, BLANKS | ESCAPES, '5" pipe, long')], ids=range(8))
+def test_quotes_of_other_programs(tmp_path: Path, rows: str, options: dict[str, Any], advice: dict[str, Any],
+                                  value: str) -> None:
+    """More names would cut the value in two, and on_bad_lines='skip' would lose it."""
+    given, got = follow(write(tmp_path / "a.csv", "id,name\n" + rows), **options)
+    assert (given, got[0], got[-1]) == (advice, ["id", "name"], [2, value])

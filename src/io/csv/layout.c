@@ -176,3 +176,56 @@ dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYO
     csv_excerpt_close(&excerpt);
     return DK_OK;
 }
+
+/* ---- quotes ---- */
+
+/* The first that makes a row fit is advised. */
+static const struct quoting {
+    bool skips_blanks;
+    bool has_escapes;
+    const char *advice;
+} QUOTINGS[] = {
+    {true, false,
+     "A blank stands before a quote, which then opens no field: set skipinitialspace to true"},
+    {false, true,
+     "If a backslash makes text of the quote or separator behind it, pass escapechar='\\\\'"},
+    {true, true,
+     "A blank stands before a quote, and a backslash before another: pass escapechar='\\\\' and "
+     "set skipinitialspace to true"},
+};
+
+/* Of the first row that is not blank; 0: there is none. */
+static int32_t count_fields(struct csv_excerpt rest, const struct csv_reading *reading)
+{
+    struct csv_outline row = {0};
+    while (row.nfields == 0)
+        if (!csv_excerpt_next(&rest, reading, &row))
+            return 0;
+    return row.nfields;
+}
+
+static const char *find_quoting(const struct csv_rows *rows, const struct csv_excerpt *excerpt)
+{
+    const struct csv_reading given = csv_reading_of(&rows->source->options);
+    if (count_fields(*excerpt, &given) <= rows->shape.nfields)
+        return "";
+    for (size_t i = 0; i < sizeof(QUOTINGS) / sizeof(*QUOTINGS); i++) {
+        struct csv_reading reading = given;
+        reading.skips_blanks |= QUOTINGS[i].skips_blanks;
+        if (QUOTINGS[i].has_escapes && !given.escape)
+            reading.escape = '\\';
+        if (count_fields(*excerpt, &reading) <= rows->shape.nfields)
+            return QUOTINGS[i].advice;
+    }
+    return "";
+}
+
+dk_status csv_layout_advise_quotes(const struct csv_rows *rows, int64_t offset, int64_t line,
+                                   char out[CSV_LAYOUT_NBYTES], dk_error *err)
+{
+    struct csv_excerpt excerpt;
+    DK_TRY(csv_excerpt_open(&excerpt, rows, offset, line, err));
+    (void)snprintf(out, CSV_LAYOUT_NBYTES, "%s", find_quoting(rows, &excerpt));
+    csv_excerpt_close(&excerpt);
+    return DK_OK;
+}

@@ -124,6 +124,17 @@ static const char *advise_header(const dk_csv_options *options)
     return options->names.count ? "" : ", and header=0, which leaves the old ones out";
 }
 
+/* What the row alone does not show: other options are tried on the file's text. */
+static dk_status find_cause(const struct csv_rows *rows, const struct csv_row *row, int64_t offset,
+                            int64_t line, char out[CSV_LAYOUT_NBYTES], dk_error *err)
+{
+    out[0] = '\0';
+    if (is_other_separator(rows, row) || csv_long_row_is_empty(rows, row))
+        return DK_OK;
+    DK_TRY(csv_layout_advise_title(rows, out, err));
+    return out[0] ? DK_OK : csv_layout_advise_quotes(rows, offset, line, out, err);
+}
+
 dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *row, int64_t offset,
                             dk_error *err)
 {
@@ -133,12 +144,11 @@ dk_status csv_long_row_fail(const struct csv_rows *rows, const struct csv_row *r
     int32_t nnames = rows->shape.nnames;
     long long saw = (long long)row->nends;
     char advice[CSV_ADVICE_NBYTES];
-    char cause[CSV_LAYOUT_NBYTES] = "";
+    char cause[CSV_LAYOUT_NBYTES];
     int64_t line;
     bool is_odd;
     DK_TRY(csv_error_line(source, file, offset, &line, err));
-    if (!is_other_separator(rows, row) && !csv_long_row_is_empty(rows, row))
-        DK_TRY(csv_layout_advise_title(rows, cause, err));
+    DK_TRY(find_cause(rows, row, offset, line, cause, err));
     if (cause[0])
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "Expected %d fields in line %lld, saw %lld. %s", nnames,

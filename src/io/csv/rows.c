@@ -168,8 +168,13 @@ static dk_status fail_unterminated(const struct csv_rows *rows, dk_error *err)
     uint32_t quote =
         csv_structure_open_quote(rows->bytes, rows->begin, rows->filled, rows->separator,
                                  rows->source->options.return_is_text);
-    return csv_error_at(err, DK_EPARSE, rows->source, rows->file, rows->offset + quote,
-                        "EOF inside string: the quote opened here is never closed");
+    bool may_escape = !rows->source->options.escapechar &&
+                      memmem(rows->bytes + quote, rows->filled - quote, "\\\"", 2);
+    return csv_error_at(
+        err, DK_EPARSE, rows->source, rows->file, rows->offset + quote,
+        "EOF inside string: the quote opened here is never closed%s",
+        may_escape ? ". If a backslash makes text of the quote behind it, pass escapechar='\\\\'"
+                   : "");
 }
 
 /* Start of a row of the structure. */
