@@ -95,3 +95,36 @@ def test_quotes_of_other_programs(tmp_path: Path, rows: str, options: dict[str, 
     """More names would cut the value in two, and on_bad_lines='skip' would lose it."""
     given, got = follow(write(tmp_path / "a.csv", "id,name\n" + rows), **options)
     assert (given, got[0], got[-1]) == (advice, ["id", "name"], [2, value])
+
+
+def refusal(folder: Path, later: str, **options: Any) -> str:
+    """The error for a second file, where the first has the columns x and y."""
+    paths = [write(folder / "1.csv", "title\n" * options.get("skiprows", 0) + "x,y\n1,2\n"), write(folder / "2.csv", later)]
+    with pytest.raises(KeyError) as problem:
+        dd.read_csv(paths, **options).compute()
+    return str(problem.value.args[0])
+
+
+@pytest.mark.parametrize(("later", "options", "words"), [
+    ("x;y\n3;4\n", {}, "its header is 'x;y'. It has another separator:"),
+    ('"y"\t"x"\n4\t3\n', {}, "It has another separator:"),
+    ("Report\n\nx,y\n3,4\n", {}, "its header is 'Report'. A title stands"),
+    ("Report\nx|y\n3|4\n", {}, "another separator, and its names in another line"),
+    ("x,y\n3,4\n", {"skiprows": 1}, "its header is '3', '4'. Its title is shorter")])
+def test_a_later_file_is_written_otherwise(tmp_path: Path, later: str, options: dict[str, Any], words: str) -> None:
+    """concat() alone would put its values into other columns."""
+    message = refusal(tmp_path, later, **options)
+    assert words in message
+    parts = [dd.read_csv(tmp_path / "1.csv", **options), dd.read_csv(tmp_path / "2.csv", **advised(message))]
+    assert table(dd.concat(parts)) == [["x", "y"], [1, 2], [3, 4]]
+
+
+def test_a_later_file_spells_names_otherwise(tmp_path: Path) -> None:
+    """names=[...] goes by position, so it is not advised for another order."""
+    right = [["x", "y"], [1, 2], [3, 4]]
+    assert "'Y ' differs only in blanks or capitals: pass names=[...] and header=0" in refusal(tmp_path, "x,Y \n3,4\n")
+    assert table(dd.read_csv(tmp_path / "*.csv", names=["x", "y"], header=0)) == right
+    assert "rename() the columns" in refusal(tmp_path, "Y ,x\n4,3\n")
+    renamed = dd.read_csv(tmp_path / "2.csv").rename(columns={"Y ": "y"})
+    assert table(dd.concat([dd.read_csv(tmp_path / "1.csv"), renamed])) == right
+    assert "its header is 'x', 'z'. Read the files one by one" in refusal(tmp_path, "x,z\n3,y\n")

@@ -165,7 +165,7 @@ def test_columns_of_later_files(tmp_path: Path) -> None:
                                          r"files one by one, and put them together by concat\(\)") as told:
         assert lazy.a.sum().compute() == 72
     assert len(told) == 1
-    with pytest.raises(KeyError, match=r"1.csv: the file has no column 'late', which the first file, .*2.csv, has: read the"):
+    with pytest.raises(KeyError, match=r"1.csv: the file has no column 'late', which the first file, .*2.csv, has; .*concat"):
         dd.read_csv([paths[2], paths[1]])
     every = dd.concat([dd.read_csv(path) for path in paths]).compute()
     pd.testing.assert_frame_equal(every, pd.concat(map(pd.read_csv, paths)))

@@ -86,22 +86,6 @@ static dk_status add_column(struct csv_source *source, const struct choice *choi
     return DK_OK;
 }
 
-/* "'a', 'b', 'c'", as many names as fit. */
-static void list_names(const dk_names *names, char *out, size_t capacity)
-{
-    size_t used = 0;
-    out[0] = '\0';
-    for (size_t i = 0; i < names->count; i++) {
-        size_t room = capacity - used;
-        int n = snprintf(out + used, room, "%s'%s'", i ? ", " : "", names->names[i]);
-        if (n < 0 || (size_t)n >= room) {
-            out[used] = '\0';
-            return;
-        }
-        used += (size_t)n;
-    }
-}
-
 /* Whether the names are more likely a title: one alone, or with nothing behind some separators. */
 static bool are_title(const dk_names *have)
 {
@@ -147,7 +131,7 @@ static dk_status fail_missing(const struct choice *choice, const char *name, con
 {
     char list[512];
     char advice[NEAR_NAME_NBYTES];
-    list_names(&choice->all, list, sizeof list);
+    csv_names_list(&choice->all, list, sizeof list);
     return error_set(err, DK_ECOLUMN, "%s: '%s'; there are %s in %s%s", message, name, list,
                      choice->source->files[0].path, advise_name(choice, name, advice));
 }

@@ -161,3 +161,14 @@ bool csv_excerpt_next(struct csv_excerpt *rest, const struct csv_reading *readin
     (void)take(rest, '\n');
     return true;
 }
+
+bool csv_excerpt_has(struct csv_excerpt rest, const struct csv_reading *reading, const char *name)
+{
+    struct csv_slice wanted = csv_slice_strip((struct csv_slice){name, strlen(name)});
+    do {
+        struct csv_slice field = csv_slice_strip(take_field(&rest, reading));
+        if (field.nbytes == wanted.nbytes && memcmp(field.text, wanted.text, field.nbytes) == 0)
+            return true;
+    } while (take(&rest, reading->separator));
+    return false;
+}

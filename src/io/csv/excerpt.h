@@ -42,4 +42,7 @@ struct csv_outline {
 bool csv_excerpt_next(struct csv_excerpt *rest, const struct csv_reading *reading,
                       struct csv_outline *out);
 
+/* Whether a field of the next row is `name`, but for blanks at its ends. */
+bool csv_excerpt_has(struct csv_excerpt rest, const struct csv_reading *reading, const char *name);
+
 #endif

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/near_name.h"
 #include "io/csv/error.h"
+#include "io/csv/layout.h"
 #include "io/csv/name_map.h"
 #include "io/csv/options.h"
 #include "io/csv/separator.h"
@@ -334,6 +336,68 @@ static void tell_left_out(const struct csv_rows *rows, const struct csv_names *n
                       rows->file->path, names->names[i], path_of_first(source));
 }
 
+void csv_names_list(const dk_names *names, char *out, size_t capacity)
+{
+    size_t used = 0;
+    out[0] = '\0';
+    for (size_t i = 0; i < names->count; i++) {
+        const char *comma = i ? ", " : "";
+        size_t room = capacity - used - strlen(", ...");
+        int n = snprintf(out + used, room, "%s'%s'", comma, names->names[i]);
+        if (n < 0 || (size_t)n >= room) {
+            (void)snprintf(out + used, capacity - used, "%s...", comma);
+            return;
+        }
+        used += (size_t)n;
+    }
+}
+
+/* Whether each field has the name of the column in its place, but for blanks and capitals. */
+static bool are_in_order(const struct csv_source *source, const struct csv_names *names)
+{
+    size_t field = 0;
+    for (int32_t i = 0; i < source->ncolumns; i++) {
+        if (source->columns[i].origin == CSV_PATH)
+            continue;
+        if (field == names->count ||
+            !near_name_find(source->columns[i].name, &names->names[field++], 1))
+            return false;
+    }
+    return field == names->count && !csv_options_choose(&source->options);
+}
+
+/* Names that are given go by position, so they are only advised if the order is the same. */
+static void advise_near(const struct csv_source *source, const struct csv_names *names,
+                        const char *near, char out[CSV_LAYOUT_NBYTES])
+{
+    char remedy[120] =
+        "read the files one by one, rename() the columns, and put them together by concat()";
+    if (are_in_order(source, names))
+        (void)snprintf(remedy, sizeof(remedy),
+                       "pass names=[...] and header=%lld to call the columns of all files alike",
+                       (long long)source->options.header_row);
+    (void)snprintf(out, CSV_LAYOUT_NBYTES, "'%.60s' differs only in blanks or capitals: %s", near,
+                   remedy);
+}
+
+static dk_status fail_missing(const struct csv_rows *rows, const struct csv_names *names,
+                              const char *missing, dk_error *err)
+{
+    const char *near = near_name_find(missing, names->names, names->count);
+    char list[200], advice[CSV_LAYOUT_NBYTES];
+    if (near)
+        advise_near(rows->source, names, near, advice);
+    else
+        DK_TRY(csv_layout_advise_later(rows, missing, advice, err));
+    csv_names_list(&(dk_names){.names = names->names, .count = names->count}, list, sizeof(list));
+    return error_set(err, DK_ECOLUMN,
+                     "%s: the file has no column '%s', which the first file, %s, has; its header "
+                     "is %s. %s",
+                     rows->file->path, missing, path_of_first(rows->source), list,
+                     advice[0] ? advice
+                               : "Read the files one by one, and put them together by concat()");
+}
+
 static dk_status map_columns(const struct csv_rows *rows, const struct csv_names *names,
                              int32_t *fields, dk_error *err)
 {
@@ -346,10 +410,7 @@ static dk_status map_columns(const struct csv_rows *rows, const struct csv_names
             continue;
         fields[i] = find_field(names, column->name, &at);
         if (fields[i] < 0)
-            return error_set(err, DK_ECOLUMN,
-                             "%s: the file has no column '%s', which the first file, %s, has: "
-                             "read the files one by one, and put them together by concat()",
-                             rows->file->path, column->name, path_of_first(source));
+            return fail_missing(rows, names, column->name, err);
         nfound++;
     }
     if (nfound < names->count && !csv_options_choose(&source->options))

@@ -26,4 +26,7 @@ dk_status csv_header_names(struct csv_rows *rows, struct arena *arena, struct cs
  * has none of that name, are passed over.   Errors: DK_ECOLUMN (a column is not in this file). */
 dk_status csv_header_map(struct csv_rows *rows, int32_t *fields, dk_error *err) DK_NODISCARD;
 
+/* "'a', 'b', 'c'", or with "..." for those that do not fit. */
+void csv_names_list(const dk_names *names, char *out, size_t capacity);
+
 #endif

@@ -177,6 +177,70 @@ dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYO
     return DK_OK;
 }
 
+/* ---- later files ---- */
+
+/* So many names tell a header from a row that has one of them as a value. */
+#define TELLING_NAMES 8
+
+static bool has_names(const struct csv_source *source, const char *missing,
+                      const struct csv_excerpt *rest, const struct csv_reading *reading)
+{
+    for (int32_t i = 0; i < source->ncolumns && i < TELLING_NAMES; i++)
+        if (source->columns[i].origin != CSV_PATH &&
+            !csv_excerpt_has(*rest, reading, source->columns[i].name))
+            return false;
+    return csv_excerpt_has(*rest, reading, missing);
+}
+
+static bool find_names(const struct csv_source *source, const char *missing,
+                       struct csv_excerpt rest, char separator, struct layout *out)
+{
+    struct csv_reading reading = csv_reading_of(&source->options);
+    reading.separator = separator;
+    *out = (struct layout){.separator = separator};
+    while (!has_names(source, missing, &rest, &reading))
+        if (out->skiprows++ - source->options.skiprows > TITLE_ROWS_MAX ||
+            !csv_excerpt_next(&rest, &reading, &out->header))
+            return false;
+    return true;
+}
+
+static void write_later(const dk_csv_options *options, const struct layout *layout, char *out)
+{
+    char pass[OPTIONS_NBYTES];
+    const char *cause = "Its title is shorter, or it has none";
+    if (layout->skiprows > options->skiprows)
+        cause = "A title stands above its names";
+    if (layout->separator != options->sep)
+        cause = layout->skiprows == options->skiprows
+                    ? "It has another separator"
+                    : "It has another separator, and its names in another line";
+    write_options(options, layout, false, pass);
+    if (pass[0])
+        (void)snprintf(out, CSV_LAYOUT_NBYTES,
+                       "%s: read it by itself with %s, and put the files together by concat()",
+                       cause, pass);
+}
+
+dk_status csv_layout_advise_later(const struct csv_rows *rows, const char *missing,
+                                  char out[CSV_LAYOUT_NBYTES], dk_error *err)
+{
+    const struct csv_source *source = rows->source;
+    struct csv_excerpt excerpt;
+    struct layout layout;
+    out[0] = '\0';
+    if (!is_header_first(&source->options))
+        return DK_OK;
+    DK_TRY(csv_excerpt_open(&excerpt, rows, 0, 1, err));
+    bool found = find_names(source, missing, excerpt, source->options.sep, &layout);
+    for (const char *one = CSV_USUAL_SEPARATORS; *one && !found; one++)
+        found = find_names(source, missing, excerpt, *one, &layout);
+    if (found)
+        write_later(&source->options, &layout, out);
+    csv_excerpt_close(&excerpt);
+    return DK_OK;
+}
+
 /* ---- quotes ---- */
 
 /* The first that makes a row fit is advised. */

@@ -12,6 +12,11 @@
 dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYOUT_NBYTES],
                                   dk_error *err) DK_NODISCARD;
 
+/* If a later file has the columns of the first, `missing` among them, in another line or with
+ * another separator: says so, and how to read it.   Errors: DK_ENOMEM. */
+dk_status csv_layout_advise_later(const struct csv_rows *rows, const char *missing,
+                                  char out[CSV_LAYOUT_NBYTES], dk_error *err) DK_NODISCARD;
+
 /* If the row at `offset`, in `line`, is only too long because its quotes are written in another
  * way: says how, and what to pass.   Errors: DK_ENOMEM. */
 dk_status csv_layout_advise_quotes(const struct csv_rows *rows, int64_t offset, int64_t line,

@@ -160,6 +160,27 @@ static void test_told_rows(void **state)
     fail_each_allocation(read_and_warn);
 }
 
+/* The advice for a later file reads its beginning again. */
+static void test_later_file(void **state)
+{
+    struct failing failing = {.left = -1};
+    dk_allocator allocator = {failing_resize, &failing};
+    struct memory *memory = memory_new(&allocator, 0);
+    struct csv_source *source;
+    dk_status status = DK_ENOMEM;
+    dk_error err = {0};
+    char first[128];
+    (void)snprintf(first, sizeof first, "%s", fixture_write(*state, "1.csv", "x,y\n1,2\n"));
+    const char *paths[] = {first, fixture_write(*state, "2.csv", "x;y\n3;4\n")};
+    for (int64_t n = 0; status == DK_ENOMEM; n++) {
+        failing.left = n;
+        status = csv_source_open(memory, NULL, paths, 2, NULL, &source, &err);
+        assert_int_equal(memory_use(memory).current, 0);
+    }
+    assert_non_null(strstr(err.message, "sep=';'"));
+    memory_close(memory);
+}
+
 static void test_growth(void **state)
 {
     (void)state;
@@ -290,7 +311,7 @@ int main(void)
         fixture_test(test_marks_and_words), fixture_test(test_growth),
         fixture_test(test_errors),          fixture_test(test_compressed),
         fixture_test(test_footprint),       fixture_test(test_long_first_row),
-        fixture_test(test_folder),
+        fixture_test(test_folder),          fixture_test(test_later_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
