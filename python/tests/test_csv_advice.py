@@ -128,3 +128,12 @@ def test_a_later_file_spells_names_otherwise(tmp_path: Path) -> None:
     renamed = dd.read_csv(tmp_path / "2.csv").rename(columns={"Y ": "y"})
     assert table(dd.concat([dd.read_csv(tmp_path / "1.csv"), renamed])) == right
     assert "its header is 'x', 'z'. Read the files one by one" in refusal(tmp_path, "x,z\n3,y\n")
+
+
+@pytest.mark.parametrize("options", [{"dtype": "int64"}, {"dtype": "uint8"}, {"sample": 1}], ids=str)
+def test_numbers_beyond_int64(tmp_path: Path, options: dict[str, Any]) -> None:
+    """They are numbers of uint64, unless others are negative."""
+    path = write(tmp_path / "a.csv", f"a\n1\n{2**64 - 1}\n")
+    with pytest.raises(ValueError, match=r"dtype={'a': 'uint64'} \(or 'str', if there are negative"):
+        dd.read_csv(path, **options).compute()
+    assert table(dd.read_csv(path, dtype={"a": "uint64"})) == [["a"], [1], [2**64 - 1]]

@@ -137,9 +137,12 @@ dk_status csv_error_text(dk_error *err, const struct csv_source *source,
 /* At most this much of a cell is shown. */
 #define SHOWN_BYTES 64
 
-/* Doubles do not hold every integer: who follows this advice must not get other numbers. */
-static const char *warn_of_rounding(const struct csv_column *column, dk_type found)
+/* Neither doubles nor uint64 hold every integer: who follows this advice must get all numbers as
+ * they are. */
+static const char *warn_of_limits(const struct csv_column *column, dk_type found)
 {
+    if (found == DK_UINT64 && column->type != DK_UINT64)
+        return " (or 'str', if there are negative numbers, too)";
     bool may_round = found == DK_FLOAT64 && (column->type == DK_INT64 || column->type == DK_UINT64);
     return may_round ? " (or 'str': float64 rounds whole numbers beyond 2**53)" : "";
 }
@@ -151,7 +154,7 @@ dk_status csv_error_cell(dk_error *err, const struct csv_source *source,
 {
     int shown = nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)nbytes;
     const char *more = nbytes > SHOWN_BYTES ? "..." : "";
-    const char *warning = warn_of_rounding(column, found);
+    const char *warning = warn_of_limits(column, found);
     const char *type = dk_type_name(found);
     char hint[CSV_ADVICE_CELL_NBYTES];
     csv_advice_cell(&source->options, column, text, nbytes, hint);

@@ -71,6 +71,8 @@ dk_type csv_wider_type(dk_type expected, dk_type found)
 {
     if (expected == found)
         return found;
+    if (found == DK_UINT64 && type_is_number(expected) && !type_is_float(expected))
+        return DK_UINT64;
     if (expected == DK_UINT64 || found == DK_UINT64)
         return type_is_float(expected) || type_is_float(found) ? DK_FLOAT64 : DK_TEXT;
     if (type_is_number(expected) && type_is_number(found))

@@ -23,7 +23,7 @@ enum csv_seen {
 dk_status csv_see_cell(struct csv_converter *converter, struct csv_slice cell,
                        unsigned *seen) DK_NODISCARD;
 dk_type csv_seen_type(unsigned seen);
-/* The type that holds values of both. */
+/* The type that holds values of both; uint64 only holds those that are not negative. */
 dk_type csv_wider_type(dk_type expected, dk_type found);
 
 /* Sets the types of the source's columns that were not given, from samples of the first, the middle
