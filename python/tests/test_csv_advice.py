@@ -137,3 +137,12 @@ def test_numbers_beyond_int64(tmp_path: Path, options: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match=r"dtype={'a': 'uint64'} \(or 'str', if there are negative"):
         dd.read_csv(path, **options).compute()
     assert table(dd.read_csv(path, dtype={"a": "uint64"})) == [["a"], [1], [2**64 - 1]]
+
+
+def test_converters_get_the_text(tmp_path: Path) -> None:
+    """By the time of map_partitions leading zeros would be lost."""
+    path = write(tmp_path / "a.csv", "zip\n01067\n")
+    with pytest.raises(ValueError, match="dtype={name: str}.*map_partitions"):
+        dd.read_csv(path, converters={"zip": "D-{}".format})
+    texts = dd.read_csv(path, dtype={"zip": str})
+    assert table(texts.map_partitions(lambda part: part.map("D-{}".format))) == [["zip"], ["D-01067"]]
