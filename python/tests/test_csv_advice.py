@@ -146,3 +146,12 @@ def test_converters_get_the_text(tmp_path: Path) -> None:
         dd.read_csv(path, converters={"zip": "D-{}".format})
     texts = dd.read_csv(path, dtype={"zip": str})
     assert table(texts.map_partitions(lambda part: part.map("D-{}".format))) == [["zip"], ["D-01067"]]
+
+
+def test_a_wrong_byte_in_the_header(tmp_path: Path) -> None:
+    """The number of the field does not look like a name."""
+    path = tmp_path / "a.csv"
+    path.write_bytes("ä,b\n1,2\n".encode("cp1252"))
+    with pytest.raises(UnicodeDecodeError, match="a.csv:1: field 1 of the header: .* encoding='cp1252'"):
+        dd.read_csv(path)
+    assert table(dd.read_csv(path, encoding="cp1252")) == [["ä", "b"], [1, 2]]

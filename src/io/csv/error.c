@@ -123,15 +123,15 @@ dk_status csv_error_at(dk_error *err, dk_status status, const struct csv_source 
 
 dk_status csv_error_text(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,
-                         const struct csv_charset *charset, const char *column)
+                         const struct csv_charset *charset, const char *place)
 {
     const char *advice = source->options.encoding
                              ? "pass the encoding that the file was saved in, or "
                                "encoding_errors='replace' to read the rest"
                              : "pass the encoding that the file was saved in, such as "
                                "encoding='cp1252' (Windows) or 'latin-1'";
-    return csv_error_at(err, DK_EPARSE, source, file, offset,
-                        "column '%s': the text is not valid %s; %s", column, charset->name, advice);
+    return csv_error_at(err, DK_EPARSE, source, file, offset, "%s: the text is not valid %s; %s",
+                        place, charset->name, advice);
 }
 
 /* At most this much of a cell is shown. */

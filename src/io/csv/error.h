@@ -18,10 +18,10 @@ dk_status csv_error_at(dk_error *err, dk_status status, const struct csv_source 
                        const struct csv_file *file, int64_t offset, const char *format, ...)
     DK_PRINTF(6, 7);
 
-/* Bytes in a column that are no text of the file's charset. */
+/* Bytes that are no text of the file's charset; `place` is "column 'a'" or the like. */
 dk_status csv_error_text(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,
-                         const struct csv_charset *charset, const char *column);
+                         const struct csv_charset *charset, const char *place);
 
 /* A cell that is not of its column's type; `found` is the type it looks like. */
 dk_status csv_error_cell(dk_error *err, const struct csv_source *source,

@@ -69,15 +69,15 @@ static dk_status check_name(const struct header_line *line, size_t i, struct csv
 {
     const struct csv_rows *rows = line->rows;
     int64_t offset = rows->offset + (uint32_t)(line->row.ends[-1] + 1);
-    char column[32];
-    (void)snprintf(column, sizeof(column), "%zu", i + 1);
+    char place[64];
+    (void)snprintf(place, sizeof(place), "field %zu of the header", i + 1);
     if (!csv_text_is_valid(name.text, name.nbytes))
-        return csv_error_text(err, rows->source, rows->file, offset, &rows->input.charset, column);
+        return csv_error_text(err, rows->source, rows->file, offset, &rows->input.charset, place);
     if (memchr(name.text, 0, name.nbytes))
         return csv_error_at(err, DK_EPARSE, rows->source, rows->file, offset,
-                            "the name of column %s has a zero byte in it: pass names=[...] and "
+                            "the name of column %zu has a zero byte in it: pass names=[...] and "
                             "header=0 to give others",
-                            column);
+                            i + 1);
     return DK_OK;
 }
 

@@ -1,4 +1,6 @@
 /* Scanning one block: rows become typed columns, morsel by morsel. */
+#include <stdio.h>
+
 #include "io/csv/blocks.h"
 #include "io/csv/dates.h"
 #include "io/csv/error.h"
@@ -217,8 +219,11 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
     struct csv_cells cells;
     struct csv_slice text;
     unsigned seen = 0;
-    if (fault->kind == CSV_FAULT_UTF8)
-        return csv_error_text(err, source, file, offset, &scan->rows.input.charset, column->name);
+    if (fault->kind == CSV_FAULT_UTF8) {
+        char place[DK_ERROR_MESSAGE_MAX];
+        (void)snprintf(place, sizeof(place), "column '%s'", column->name);
+        return csv_error_text(err, source, file, offset, &scan->rows.input.charset, place);
+    }
     if (find_cells(scan, fault->target, rows, fault->row + 1, &cells) != DK_OK ||
         csv_cell_text(&target->converter, csv_cell_start(&cells, fault->row),
                       csv_cell_end(&cells, fault->row), &text) != DK_OK ||

@@ -137,7 +137,7 @@ static void test_no_text(void **state)
 {
     expect_error(*state, "a,b\n1,x\n2,\xe9\n", NULL, DK_EPARSE, "t.csv:3: column 'b': ");
     expect_error(*state, "a,b\n1,x\n2,\xe9\n", NULL, DK_EPARSE, "encoding='cp1252'");
-    expect_error(*state, "\na,\xe9\n1,x\n", NULL, DK_EPARSE, "t.csv:2: column '2': ");
+    expect_error(*state, "\na,\xe9\n1,x\n", NULL, DK_EPARSE, "t.csv:2: field 2 of the header: ");
     expect_error(*state, "a,b\n1,\x81\n", &(dk_csv_options){.encoding = "cp1252"}, DK_EPARSE,
                  "t.csv:2: column 'b': the text is not valid cp1252");
     expect_error(*state, "a,b\n1,\xff\xff\n", &(dk_csv_options){.encoding = "gbk"}, DK_EPARSE,
