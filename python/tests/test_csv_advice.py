@@ -155,3 +155,12 @@ def test_a_wrong_byte_in_the_header(tmp_path: Path) -> None:
     with pytest.raises(UnicodeDecodeError, match="a.csv:1: field 1 of the header: .* encoding='cp1252'"):
         dd.read_csv(path)
     assert table(dd.read_csv(path, encoding="cp1252")) == [["ä", "b"], [1, 2]]
+
+
+def test_a_path_that_is_no_text(tmp_path: Path) -> None:
+    """The column of paths has its bytes by their numbers."""
+    path = write(tmp_path / "\udce4.csv", "a\n1\n")
+    with pytest.warns(DataWarning, match=r"\\xe4.csv: the name of the file is not UTF-8, so column 'path' .* rename"):
+        assert table(dd.read_csv(path, include_path_column=True))[1] == [1, f"{tmp_path}/\\xe4.csv"]
+    renamed = path.rename(tmp_path / "ä.csv")
+    assert table(dd.read_csv(renamed, include_path_column=True))[1] == [1, str(renamed)]

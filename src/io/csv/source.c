@@ -42,17 +42,38 @@ static dk_status find_columns(struct csv_source *source, dk_error *err)
     return error_set(err, DK_EPARSE, "%s: No columns to parse from file", source->files[0].path);
 }
 
+/* Names of files are any bytes, and columns hold UTF-8. The first such name is told of. */
+static dk_status append_escaped(struct csv_source *source, const char *path, bool *has_told,
+                                struct vec *paths)
+{
+    static const struct csv_charset escaping = {.repair = CSV_REPAIR_BACKSLASH};
+    char *text = arena_calloc(&source->arena, strlen(path) * CSV_CHARSET_GROWTH + 1);
+    if (!text)
+        return DK_ENOMEM;
+    size_t nbytes = csv_charset_decode(&escaping, path, strlen(path), text);
+    if (!*has_told)
+        warnings_tell(source->warnings,
+                      "%s: the name of the file is not UTF-8, so column '%s' has such bytes as "
+                      "\\xNN: rename the file if it is to be opened by that column",
+                      text, source->options.include_path_column);
+    *has_told = true;
+    return vec_append_text(paths, text, nbytes);
+}
+
 /* The dictionary of the path column: every path, so that all blocks share it. */
 static dk_status make_paths(struct csv_source *source, dk_error *err)
 {
     struct vec paths;
+    bool has_told = false;
     dk_status status = DK_OK;
     if (!source->options.include_path_column)
         return DK_OK;
     vec_init(&paths, source->memory, DK_TEXT);
     for (int32_t i = 0; i < source->nfiles; i++) {
         const char *path = source->files[i].path;
-        DK_TRY_OUT(vec_append_text(&paths, path, strlen(path)));
+        DK_TRY_OUT(csv_text_is_valid(path, strlen(path))
+                       ? vec_append_text(&paths, path, strlen(path))
+                       : append_escaped(source, path, &has_told, &paths));
     }
     status = vec_freeze(&paths, &source->paths);
 out:

@@ -55,7 +55,7 @@ static void test_everything(void **state)
                               .na_values = DK_NAMES("--"),
                               .include_path_column = "path",
                               .blocksize = 60};
-    fail_everywhere(fixture_write(*state, "f.csv",
+    fail_everywhere(fixture_write(*state, "\xe4.csv",
                                   "t,a,b,c,d,a\n2015-01-02 03:04:05,1,1.5,\"x\"\"y\",text,True\n\n"
                                   ",2,,z,\"a\nb\",False\r\n2015-01-02 03:04:06,3,--,x\n"
                                   "2015-01-02 03:04:06,3,2,u,v,\n"),
