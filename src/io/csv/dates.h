@@ -5,6 +5,8 @@
 #include "io/csv/cells.h"
 #include "io/csv/plan.h"
 
+#define CSV_DATES_ISO8601 "ISO8601" /* pandas' name for the form that is read anyway */
+
 /* The checks of the options for dates.   Errors: DK_EINVAL, DK_ENOTSUP. */
 dk_status csv_dates_check(const dk_csv_options *options, dk_error *err) DK_NODISCARD;
 
@@ -29,9 +31,21 @@ dk_status csv_dates_look(const struct csv_column *column, struct csv_converter *
 void csv_dates_decide(const struct csv_source *source, struct csv_column *column,
                       const struct date_guess *guess);
 
-/* Stores why a cell is no date of its column, and what helps. */
-dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
-                          const struct csv_file *file, int64_t offset,
-                          const struct csv_column *column, struct csv_slice cell);
+/* Whether the cell tells its offset from UTC. With a format only its directives do. */
+bool csv_dates_find_offset(const struct csv_column *column, struct csv_slice cell, int *ahead);
+
+/* Whether seven or more digits follow the last point. */
+bool csv_dates_has_nanoseconds(struct csv_slice cell);
+
+/* Advice, which takes the column's name. Without the type, digits become numbers: these lose their
+ * zeros, and to_datetime() takes them for nanoseconds. */
+#define CSV_DATES_AS_TEXT                                                                          \
+    "take the column out of parse_dates and pass dtype={'%s': 'str'} to read it as text"
+
+#define CSV_DATES_OPTION_NBYTES 256
+/* The advice to give the column a format, and not other columns of dates, which may have others. */
+const char *csv_dates_format_option(const struct csv_source *source,
+                                    const struct csv_column *column, const char *format,
+                                    char out[CSV_DATES_OPTION_NBYTES]);
 
 #endif

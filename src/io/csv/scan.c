@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "io/csv/blocks.h"
-#include "io/csv/dates.h"
+#include "io/csv/date_errors.h"
 #include "io/csv/error.h"
 #include "io/csv/header.h"
 #include "io/csv/infer.h"
