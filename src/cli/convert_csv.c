@@ -83,7 +83,8 @@ static bool complain(const struct csv_option *option, const char *value, const c
 static bool parse_character(const struct csv_option *option, const char *value, char *out)
 {
     bool is_tab = strcmp(value, "\\t") == 0;
-    if (!is_tab && (!*value || value[1]))
+    bool is_backslash = strcmp(value, "\\\\") == 0; /* as messages and Python write it */
+    if (!is_tab && !is_backslash && (!*value || value[1]))
         return complain(option, value, "is not one character");
     *out = is_tab ? '\t' : *value;
     return true;

@@ -114,7 +114,8 @@ def test_csv_options(tmp_path: Path) -> None:
     ("a\nMüll\n".encode("cp1252"), [], ["--encoding", "cp1252"]), (b"a;b\n1;2\n", [], ["--sep", ";"]),
     (b"a,b\n1,2,\n3,4,\n", [], ["--no-index-col"]), (b"a,b\n1,2\n3,4,5\n", [], ["--on-bad-lines", "skip"]),
     (b"sep=;\na;b\n1;2\n", [], ["--sep", ";", "--skiprows", "1"]), (b"a\n1\nx\n", ["--dtype", "a=int64"], ["--na-values", "x"]),
-    (b"a\n1\n2.5\n", ["--dtype", "a=int64"], ["--dtype", "a=float64"])])
+    (b"a\n1\n2.5\n", ["--dtype", "a=int64"], ["--dtype", "a=float64"]),
+    (b'a,b\n1,x\n2,"5\\" pipe, long"\n', [], ["--escapechar", "\\\\"])])
 def test_advice(tmp_path: Path, content: bytes, options: list[str], advice: list[str]) -> None:
     """Messages name the options of the command, and these help."""
     (tmp_path / "a.csv").write_bytes(content)
