@@ -789,3 +789,13 @@ def test_a_worker_gives_memory_back(commands, tmp_path):
         while used() > 50 and time.monotonic() < end:
             time.sleep(0.1)
         assert used() <= 50
+
+
+def test_bad_lines_are_not_left_out_in_silence(client, tmp_path):
+    """Workers have nobody to warn, so read_csv() tells how to see the lines."""
+    (tmp_path / "a.csv").write_text("a,b\n1,2\n1,2,3\n4,5\n")
+    with pytest.warns(UserWarning, match="compute once with scheduler='threads'"):
+        rows = dd.read_csv(tmp_path / "a.csv", on_bad_lines="warn")
+    assert client.compute(rows).result().a.tolist() == [1, 4]
+    with pytest.warns(UserWarning, match="Skipping line 3"):
+        rows.compute(scheduler="threads")
