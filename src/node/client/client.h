@@ -33,6 +33,7 @@ struct result {
     struct failure *failure; /* of a failed one, and of a cancelled one if somebody has said why */
     dk_future *watched;      /* those that are watched, linked by next_watched */
     uint32_t type;           /* 1 + its number in the client's `types`; 0: unknown */
+    bool is_given_up;        /* cancelled by this client, and not begun anew */
 };
 
 struct dk_future {

@@ -38,6 +38,8 @@ static dk_status add_result(dk_client *client, struct wire_bytes key, bool begin
         *result = (struct result){0};
     else if (result->status == DK_FUTURE_CANCELLED && begins)
         result->status = DK_FUTURE_PENDING;
+    if (begins)
+        result->is_given_up = false;
     result_at(client, *id)->references++;
     return DK_OK;
 }
@@ -148,7 +150,8 @@ void futures_flush(dk_client *client)
 
 /* ---- messages ---- */
 
-/* `*out` is NULL when no future has the key, or it is none.   Errors: DK_ENOMEM. */
+/* `*out` is NULL when no future has the key, or it is none. So it is for one that was given up: the
+ * scheduler has sent this before it heard so, and does not take it back.   Errors: DK_ENOMEM. */
 static dk_status find_result(dk_client *client, const struct wire_value *key, struct result **out)
 {
     *out = NULL;
@@ -157,7 +160,7 @@ static dk_status find_result(dk_client *client, const struct wire_value *key, st
         return status == DK_ENOMEM ? status : DK_OK;
     uint32_t id =
         keys_find(&client->keys, (struct wire_bytes){client->scratch.data, client->scratch.count});
-    if (id != KEY_NONE)
+    if (id != KEY_NONE && !result_at(client, id)->is_given_up)
         *out = result_at(client, id);
     return DK_OK;
 }
@@ -382,6 +385,7 @@ static void take_for_cancelled(dk_future *future, const dk_cancel_options *optio
         failure_cancelled(client, bytes_of(options->reason), bytes_of(options->msg));
     pthread_mutex_lock(&client->lock);
     become_cancelled(client, future_result(future), why);
+    future_result(future)->is_given_up = true;
     client->ncancels++;
     pthread_cond_broadcast(&client->changed);
     failure_unref(client, why);

@@ -5,6 +5,10 @@
 
 #include "api_support.h"
 
+#include "node/client/client.h"
+#include "wire/build.h"
+#include "wire/unpack.h"
+
 struct fixture {
     struct days days;
     dk_context *dk;
@@ -274,6 +278,32 @@ static void test_cancelled(void **state)
     end(&fixture);
 }
 
+/* What the scheduler has sent before it heard of the cancellation may come after it. */
+static void test_cancelled_before_news(void **state)
+{
+    (void)state;
+    const char *news[] = {"key-in-memory", "task-erred", "lost-data", "task-retried"};
+    struct fixture fixture;
+    begin(&fixture);
+    dk_future *futures[64];
+    size_t count = futures_of(persist(days_read(fixture.dk, &fixture.days)), futures);
+    assert_int_equal(dk_future_cancel(futures[0], NULL, NULL), DK_OK);
+    struct arena arena;
+    struct wire_value key;
+    arena_init(&arena, fixture.client->memory);
+    assert_int_equal(wire_unpack(&arena, futures[0]->key, &key, NULL), DK_OK);
+    for (size_t i = 0; i < sizeof(news) / sizeof(*news); i++) {
+        struct wire_entry fields[] = {{wire_text("op"), wire_text(news[i])},
+                                      {wire_text("key"), key}};
+        struct wire_value message = wire_map(fields, 2);
+        assert_int_equal(futures_take(fixture.client, &message), DK_OK);
+        assert_int_equal(dk_future_state(futures[0]), DK_FUTURE_CANCELLED);
+    }
+    arena_deinit(&arena);
+    free_all(futures, count);
+    end(&fixture);
+}
+
 /* Also by one that is no default. */
 static void test_by_a_chosen_client(void **state)
 {
@@ -387,11 +417,17 @@ int main(void)
 {
     signal(SIGPIPE, SIG_IGN);
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_computed_once), cmocka_unit_test(test_found_again),
-        cmocka_unit_test(test_released),      cmocka_unit_test(test_after_the_client),
-        cmocka_unit_test(test_delayed),       cmocka_unit_test(test_failures_are_told),
-        cmocka_unit_test(test_cancelled),     cmocka_unit_test(test_by_a_chosen_client),
-        cmocka_unit_test(test_adopted),       cmocka_unit_test(test_no_description),
+        cmocka_unit_test(test_computed_once),
+        cmocka_unit_test(test_found_again),
+        cmocka_unit_test(test_released),
+        cmocka_unit_test(test_after_the_client),
+        cmocka_unit_test(test_delayed),
+        cmocka_unit_test(test_failures_are_told),
+        cmocka_unit_test(test_cancelled),
+        cmocka_unit_test(test_cancelled_before_news),
+        cmocka_unit_test(test_by_a_chosen_client),
+        cmocka_unit_test(test_adopted),
+        cmocka_unit_test(test_no_description),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
