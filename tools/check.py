@@ -4,12 +4,14 @@
 Counts tests: each function of a unit test, each pytest, each example, each file of a static check,
 and each public function that is seen to run out of memory. The last line is `N passed, N failed`.
 """
+import ctypes
 import hashlib
 import os
 import re
 import shlex
 import shutil
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -434,6 +436,15 @@ def remember_compilations():
         os.environ.setdefault("CCACHE_DEPEND", "1")  # else it runs the preprocessor on each file that it does not know, too
 
 
+def take_longer_turns():
+    """More processes want a core than there are, and each finds the caches filled by another when its turn comes: by default
+    after 1.4 ms on two cores. Turns of 8 ms are inherited by all that is started; Linux before 6.12 ignores the wish."""
+    sched_setattr = {"x86_64": 314, "aarch64": 274}.get(os.uname().machine)
+    if sched_setattr:
+        wish = struct.pack("IIQiIQQQ", 48, os.SCHED_OTHER, 0, os.nice(0), 0, 8_000_000, 0, 0)  # a struct sched_attr
+        ctypes.CDLL(None).syscall(sched_setattr, 0, wish, 0)
+
+
 def main():
     start = time.monotonic()
     # Shells let what they start in the background ignore SIGINT, and so would all that tests interrupt.
@@ -442,6 +453,7 @@ def main():
     shutil.rmtree(RESULTS, ignore_errors=True)
     RESULTS.mkdir(parents=True)
     remember_compilations()
+    take_longer_turns()
     # Hundreds of interpreters import the same modules: each is compiled once, whatever the environment says.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     # For many threads on few cores, and as in tests/black/conftest.py: libraries read these when they come.
