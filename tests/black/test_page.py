@@ -39,6 +39,13 @@ def browser():
         yield browser
 
 
+@pytest.fixture(autouse=True)
+def empty_console(browser):
+    """The page of the test before would go on to complain of a scheduler that has ended."""
+    browser.open("about:blank")
+    browser.complaints()
+
+
 def run_tasks(cluster, count, first=0):
     with Client(cluster.address) as client:
         client.gather([client.submit("test.fill", 1000 + first + i) for i in range(count)])
@@ -183,7 +190,6 @@ def colour_share(browser, selector):
 @pytest.mark.parametrize("scheme, width", [("light", 1280), ("dark", 390)])
 def test_graph_groups_and_profile(cluster, browser, scheme, width):
     """They follow what runs, on wide and narrow screens, and say what is pointed at."""
-    browser.complaints()  # of a scheduler that has ended before
     browser.resize(width, 800)
     browser.set_scheme(scheme)
     with Client(cluster.address) as client:
