@@ -88,6 +88,10 @@ class Browser:
             time.sleep(0.05)
         return result
 
+    def wait_until_drawn(self):
+        """Canvases show what has happened to them in the next frame."""
+        self.run("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+
     def point(self, x, y):
         self.tell("Input.dispatchMouseEvent", type="mouseMoved", x=x, y=y)
 

@@ -108,12 +108,13 @@ def test_spread(cluster, browser, tmp_path):
             assert time.monotonic() < end, tips
             browser.press("ArrowRight")
             tips.add(browser.run(TIP) or "")
-        before = colour_share(browser, ".task-stream canvas")
-        for _ in range(6):
-            browser.press("+")
-        until = time.monotonic() + 60
-        while colour_share(browser, ".task-stream canvas") == before:
-            assert time.monotonic() < until
+        # First all of them: the arrows may have left a task that reaches from the middle to the edge, alike at any zoom.
+        shares = []
+        for pressed in "a++++++":
+            browser.press(pressed)
+            browser.wait_until_drawn()
+            shares.append(colour_share(browser, ".task-stream canvas"))
+        assert shares[0] > 0 and len(set(shares)) > 1, shares
     assert browser.complaints() == []
 
 
@@ -334,10 +335,10 @@ def test_zoom_in_the_graph(cluster, browser):
             const box = canvas.getBoundingClientRect();
             const place = { clientX: box.left + box.width / 4, clientY: box.top + box.height / 2, bubbles: true };
             for (let i = 0; i < 20; i++) canvas.dispatchEvent(new WheelEvent('wheel', { ...place, deltaY: -100 }));""")
-        browser.until("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))")
+        browser.wait_until_drawn()
         assert colour_share(browser, "main canvas") > 1.5 * before
         browser.run("document.querySelector('.tools button:last-child').click()")
-        browser.until("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))")
+        browser.wait_until_drawn()
         assert abs(colour_share(browser, "main canvas") - before) < 0.01
     assert browser.complaints() == []
 
