@@ -9,8 +9,6 @@
 #include "io/csv/dates.h"
 #include "io/csv/error.h"
 
-#define SHOWN_BYTES 64 /* of a cell */
-
 static bool has_digit_above_zero(struct csv_slice cell)
 {
     for (size_t i = 0; i < cell.nbytes; i++)
@@ -162,13 +160,13 @@ static dk_status fail_without_form(dk_error *err, const struct csv_source *sourc
                                    const struct csv_column *column, struct csv_slice cell)
 {
     const char *format = find_other_format(cell);
+    char shown[CSV_SHOWN_NBYTES];
     return csv_error_at(
         err, DK_EPARSE, source, file, offset,
-        "column '%s' failed to properly parse as dates: no form of dates was found for '%.*s%s'. "
+        "column '%s' failed to properly parse as dates: no form of dates was found for '%s'. "
         "Give it in strptime's directives, %sdate_format='%s', or " CSV_DATES_AS_TEXT "%s",
-        column->name, cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes, cell.text,
-        cell.nbytes > SHOWN_BYTES ? "..." : "", format ? "such as " : "", format ? format : "...",
-        column->name,
+        column->name, csv_error_shown(cell.text, cell.nbytes, shown), format ? "such as " : "",
+        format ? format : "...", column->name,
         format ? "" : ", of which to_datetime() reads further forms, such as quarters");
 }
 
@@ -193,21 +191,22 @@ static dk_status fail_with_digits(dk_error *err, const struct csv_source *source
                                   const struct csv_column *column, struct csv_slice cell)
 {
     const struct number_dates *number = find_number_dates(cell);
-    int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
+    char shown[CSV_SHOWN_NBYTES];
+    (void)csv_error_shown(cell.text, cell.nbytes, shown);
     char offers[OFFERS_NBYTES];
     bool has_format = offer_digit_formats(source, column, cell, offers);
     if (!number)
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: the digits '%.*s' do "
+            "column '%s' failed to properly parse as dates: the digits '%s' do "
             "not tell their form. Pass the one that is meant: %s. Else " CSV_DATES_AS_TEXT,
-            column->name, shown, cell.text, offers, column->name);
+            column->name, shown, offers, column->name);
     return csv_error_at(err, DK_EPARSE, source, file, offset,
-                        "column '%s' failed to properly parse as dates: '%.*s' is a number. "
+                        "column '%s' failed to properly parse as dates: '%s' is a number. "
                         "%s%s%sIf the column has "
                         "%s, take it out of parse_dates: they become dates by "
                         "%sdf['%s']%s.astype('datetime64[%s]')",
-                        column->name, shown, cell.text,
+                        column->name, shown,
                         has_format ? "If its digits spell a date, pass their form: " : "", offers,
                         has_format ? ". " : "", number->what, number->before, column->name,
                         number->behind, number->unit);
@@ -232,20 +231,19 @@ static dk_status fail_without_day(dk_error *err, const struct csv_source *source
                                   const struct csv_file *file, int64_t offset,
                                   const struct csv_column *column, struct csv_slice cell)
 {
-    int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
-    const char *more = cell.nbytes > SHOWN_BYTES ? "..." : "";
+    char shown[CSV_SHOWN_NBYTES];
+    (void)csv_error_shown(cell.text, cell.nbytes, shown);
     struct csv_slice date = csv_slice_strip(cell);
     char form[DATE_FORM_TEXT_MAX];
     const char *format = format_for_pandas(column, date, form);
     bool needs_order = strcmp(format, "mixed") == 0 && column->date_form.order == DATE_DAY_FIRST;
     return csv_error_at(
         err, DK_EPARSE, source, file, offset,
-        "column '%s' failed to properly parse as dates: there is no day '%.*s%s'. Set "
-        "na_values to '%.*s%s' to read it as missing, or " CSV_DATES_AS_TEXT ": "
+        "column '%s' failed to properly parse as dates: there is no day '%s'. Set "
+        "na_values to '%s' to read it as missing, or " CSV_DATES_AS_TEXT ": "
         "to_datetime(df['%s']%s, format='%s'%s%s, errors='coerce') makes all texts missing that "
-        "are "
-        "no such dates",
-        column->name, shown, cell.text, more, shown, cell.text, more, column->name, column->name,
+        "are no such dates",
+        column->name, shown, shown, column->name, column->name,
         date.nbytes < cell.nbytes ? ".str.strip()" : "", format,
         needs_order ? ", dayfirst=True" : "", column->date_form.has_any_offset ? ", utc=True" : "");
 }
@@ -275,9 +273,8 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
                           const struct csv_column *column, struct csv_slice cell)
 {
-    int shown = cell.nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)cell.nbytes;
-    const char *more = cell.nbytes > SHOWN_BYTES ? "..." : "";
-    const char *text = cell.text;
+    char shown[CSV_SHOWN_NBYTES];
+    (void)csv_error_shown(cell.text, cell.nbytes, shown);
     struct csv_slice date = csv_slice_strip(cell);
     char form[DATE_FORM_TEXT_MAX];
     if (column->date_format && !strchr(column->date_format, '%'))
@@ -285,42 +282,41 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     if (!has_digit_above_zero(cell))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%.*s%s' is none. If it "
-            "stands for a missing one, set na_values to '%.*s%s', and if its row is none of the "
+            "column '%s' failed to properly parse as dates: '%s' is none. If it "
+            "stands for a missing one, set na_values to '%s', and if its row is none of the "
             "data, such as a total, leave that out behind it: df[df['%s'].notna()]. "
             "Else " CSV_DATES_AS_TEXT,
-            column->name, shown, text, more, shown, text, more, column->name, column->name);
+            column->name, shown, shown, column->name, column->name);
     if (may_be_digits(source, column, date))
         return fail_with_digits(err, source, file, offset, column, date);
     if (read_cell(column, &column->date_form, date) == DATE_OUTSIDE)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
-                            "column '%s' failed to properly parse as dates: '%.*s%s' is outside of "
+                            "column '%s' failed to properly parse as dates: '%s' is outside of "
                             "1677-09-21 to 2262-04-11, the range of datetime64[ns]. Set "
-                            "na_values to '%.*s%s' to read it as missing, or " CSV_DATES_AS_TEXT,
-                            column->name, shown, text, more, shown, text, more, column->name);
+                            "na_values to '%s' to read it as missing, or " CSV_DATES_AS_TEXT,
+                            column->name, shown, shown, column->name);
     if (csv_dates_has_nanoseconds(date) && type_unit(column->type) &&
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
-                            "column '%s': '%.*s%s' has nanoseconds, and the type %s, found from a "
+                            "column '%s': '%s' has nanoseconds, and the type %s, found from a "
                             "sample, has none: pass dtype={'%s': 'datetime64[ns%s]'}",
-                            column->name, shown, text, more, dk_type_name(column->type),
-                            column->name, type_zone(column->type) ? ", UTC" : "");
+                            column->name, shown, dk_type_name(column->type), column->name,
+                            type_zone(column->type) ? ", UTC" : "");
     if (has_other_zone(column, date))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%.*s%s' has the name of a zone, and "
+            "column '%s' failed to properly parse as dates: '%s' has the name of a zone, and "
             "only UTC and GMT are read, as others may mean several offsets. If all rows have this "
             "name, write it into date_format in place of the directive, and give the times their "
             "zone by df['%s'].dt.tz_localize(...). Else " CSV_DATES_AS_TEXT,
-            column->name, shown, text, more, column->name, column->name);
+            column->name, shown, column->name, column->name);
     int ahead;
     bool has_offset = csv_dates_find_offset(column, date, &ahead);
     if ((has_offset || type_zone(column->type)) &&
         read_cell(column, &column->date_form, date) == DATE_READ)
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s': '%.*s%s' %s, and the type %s%s. %s " CSV_DATES_AS_TEXT, column->name,
-            shown, text, more,
+            "column '%s': '%s' %s, and the type %s%s. %s " CSV_DATES_AS_TEXT, column->name, shown,
             has_offset            ? "has an offset from UTC"
             : column->date_format ? "has no offset from UTC by a date_format without %z"
                                   : "has no offset from UTC",
@@ -336,19 +332,18 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
         return fail_without_form(err, source, file, offset, column, date);
     date_form_text(&column->date_form, form);
     if (is_other_order(column, date))
-        return csv_error_at(
-            err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%.*s%s' is none of the "
-            "form %s, which was assumed: set dayfirst to %s",
-            column->name, shown, text, more, form,
-            column->date_form.order == DATE_DAY_FIRST ? "false" : "true");
-    return csv_error_at(
-        err, DK_EPARSE, source, file, offset,
-        "column '%s' failed to properly parse as dates: '%.*s%s' is none of the "
-        "form %s%s; pass %s, or " CSV_DATES_AS_TEXT,
-        column->name, shown, text, more, column->date_format ? column->date_format : form,
-        column->date_format || column->date_form.order == DATE_YEAR_FIRST
-            ? "" /* which may be given as CSV_DATES_ISO8601 */
-            : ", which a sample of the files has",
-        column->date_format ? "another date_format" : "its form, date_format='...'", column->name);
+        return csv_error_at(err, DK_EPARSE, source, file, offset,
+                            "column '%s' failed to properly parse as dates: '%s' is none of the "
+                            "form %s, which was assumed: set dayfirst to %s",
+                            column->name, shown, form,
+                            column->date_form.order == DATE_DAY_FIRST ? "false" : "true");
+    return csv_error_at(err, DK_EPARSE, source, file, offset,
+                        "column '%s' failed to properly parse as dates: '%s' is none of the "
+                        "form %s%s; pass %s, or " CSV_DATES_AS_TEXT,
+                        column->name, shown, column->date_format ? column->date_format : form,
+                        column->date_format || column->date_form.order == DATE_YEAR_FIRST
+                            ? "" /* which may be given as CSV_DATES_ISO8601 */
+                            : ", which a sample of the files has",
+                        column->date_format ? "another date_format" : "its form, date_format='...'",
+                        column->name);
 }

@@ -1,6 +1,8 @@
 /* Messages with file and line. */
 #include "io/csv/error.h"
 
+#include <stdio.h>
+
 #include "io/csv/advice.h"
 #include "io/csv/input.h"
 
@@ -134,8 +136,13 @@ dk_status csv_error_text(dk_error *err, const struct csv_source *source,
                         place, charset->name, advice);
 }
 
-/* At most this much of a cell is shown. */
-#define SHOWN_BYTES 64
+const char *csv_error_shown(const char *text, size_t nbytes, char out[CSV_SHOWN_NBYTES])
+{
+    size_t most = CSV_SHOWN_NBYTES - sizeof("...");
+    (void)snprintf(out, CSV_SHOWN_NBYTES, "%.*s%s", (int)(nbytes > most ? most : nbytes), text,
+                   nbytes > most ? "..." : "");
+    return out;
+}
 
 /* Neither doubles nor uint64 hold every integer: who follows this advice must get all numbers as
  * they are. */
@@ -152,24 +159,24 @@ dk_status csv_error_cell(dk_error *err, const struct csv_source *source,
                          const struct csv_column *column, const char *text, size_t nbytes,
                          dk_type found)
 {
-    int shown = nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)nbytes;
-    const char *more = nbytes > SHOWN_BYTES ? "..." : "";
+    char shown[CSV_SHOWN_NBYTES];
+    (void)csv_error_shown(text, nbytes, shown);
     const char *warning = warn_of_limits(column, found);
     const char *type = dk_type_name(found);
     char hint[CSV_ADVICE_CELL_NBYTES];
     csv_advice_cell(&source->options, column, text, nbytes, hint);
     if (column->origin == CSV_GIVEN)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
-                            "column '%s': cannot parse '%.*s%s' as %s, the type given for it; it "
+                            "column '%s': cannot parse '%s' as %s, the type given for it; it "
                             "looks like %s: pass dtype={'%s': '%s'}%s.%s",
-                            column->name, shown, text, more, dk_type_name(column->type), type,
-                            column->name, type, warning, hint);
+                            column->name, shown, dk_type_name(column->type), type, column->name,
+                            type, warning, hint);
     return csv_error_at(
         err, DK_EPARSE, source, file, offset,
-        "column '%s': cannot parse '%.*s%s' as %s.\n"
+        "column '%s': cannot parse '%s' as %s.\n"
         "Mismatched dtypes: column '%s', found %s, expected %s (inferred from a sample of the "
         "files).\nSpecify the type, dtype={'%s': '%s'}%s, or set infer_all to true to "
         "look at all rows.%s",
-        column->name, shown, text, more, dk_type_name(column->type), column->name, type,
+        column->name, shown, dk_type_name(column->type), column->name, type,
         dk_type_name(column->type), column->name, type, warning, hint);
 }

@@ -18,6 +18,10 @@ dk_status csv_error_at(dk_error *err, dk_status status, const struct csv_source 
                        const struct csv_file *file, int64_t offset, const char *format, ...)
     DK_PRINTF(6, 7);
 
+/* A cell as messages show it: a long one is cut, and ends with "...". */
+#define CSV_SHOWN_NBYTES (64 + sizeof("..."))
+const char *csv_error_shown(const char *text, size_t nbytes, char out[CSV_SHOWN_NBYTES]);
+
 /* Bytes that are no text of the file's charset; `place` is "column 'a'" or the like. */
 dk_status csv_error_text(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,

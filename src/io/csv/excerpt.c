@@ -11,7 +11,7 @@ static size_t pass_lines(const char *bytes, size_t nbytes, bool return_is_text, 
                          char *last)
 {
     size_t i = 0;
-    for (; i<nbytes && * nlines> 0; i++) {
+    for (; *nlines > 0 && i < nbytes; i++) {
         if (return_is_text)
             *nlines -= bytes[i] == '\n';
         else

@@ -183,15 +183,13 @@ dk_status json_scan_next(struct json_scan *scan, int64_t max_rows, int64_t *nrow
 
 /* ---- columns ---- */
 
-#define SHOWN_BYTES 64
-
 static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, dk_error *err)
 {
     const struct json_column *column = &scan->source->columns[scan->columns[place]];
     const struct json_value *value =
         &scan->values[(size_t)row * (size_t)scan->ncolumns + (size_t)place];
-    int shown = value->nbytes > SHOWN_BYTES ? SHOWN_BYTES : (int)value->nbytes;
-    const char *more = value->nbytes > SHOWN_BYTES ? "..." : "";
+    char shown[CSV_SHOWN_NBYTES];
+    (void)csv_error_shown(value->text, value->nbytes, shown);
     double number;
     if (column->type == DK_TEXT)
         return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
@@ -199,9 +197,9 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
                             "does not know",
                             column->name);
     return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
-                        "column '%s': cannot parse '%.*s%s' as %s; pass dtype={'%s': '%s'}",
-                        column->name, shown, value->text, more, dk_type_name(column->type),
-                        column->name, json_read_float(value, &number) ? "float64" : "str");
+                        "column '%s': cannot parse '%s' as %s; pass dtype={'%s': '%s'}",
+                        column->name, shown, dk_type_name(column->type), column->name,
+                        json_read_float(value, &number) ? "float64" : "str");
 }
 
 dk_status json_scan_load(struct json_scan *scan, int32_t first, int32_t ncolumns,
