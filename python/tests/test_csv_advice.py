@@ -164,3 +164,12 @@ def test_a_path_that_is_no_text(tmp_path: Path) -> None:
         assert table(dd.read_csv(path, include_path_column=True))[1] == [1, f"{tmp_path}/\\xe4.csv"]
     renamed = path.rename(tmp_path / "ä.csv")
     assert table(dd.read_csv(renamed, include_path_column=True))[1] == [1, str(renamed)]
+
+
+@pytest.mark.parametrize("read", [
+    lambda path: dd.read_csv(path, dtype={"a": "int64"}),
+    lambda path: dd.read_csv(path, parse_dates=["a"]),
+    lambda path: dd.read_csv(path).a.astype("int64")], ids=["dtype", "parse_dates", "astype"])
+def test_a_long_cell_is_cut_between_characters(tmp_path: Path, read: Any) -> None:
+    with pytest.raises(ValueError, match=r"'xé{31,39}(\.\.\.)?'"):
+        read(write(tmp_path / "a.csv", f"a\nx{'é' * 50}\n")).compute()

@@ -1,5 +1,6 @@
 #include "base/error.h"
 #include "base/plain.h"
+#include "base/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -32,9 +33,7 @@ const char *dk_status_name(dk_status status)
 /* A message that was cut off ends at a whole character and says so. */
 static void mark_cut(char message[DK_ERROR_MESSAGE_MAX])
 {
-    size_t end = DK_ERROR_MESSAGE_MAX - 4;
-    while (end > 0 && ((unsigned char)message[end] & 0xc0) == 0x80)
-        end--;
+    size_t end = text_cut_nbytes(message, DK_ERROR_MESSAGE_MAX, DK_ERROR_MESSAGE_MAX - 4);
     memcpy(message + end, "...", 4);
 }
 

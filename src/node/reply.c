@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/error.h"
+#include "base/utf8.h"
 
 /* An opcode of pickle with the length of the text behind it in one byte, or in four. */
 static char *put_short_text(char *at, const char *text)
@@ -42,12 +43,7 @@ static struct wire_bytes write_pickle(char *pickle, const char *kind, const char
 /* At most `max` bytes of it, and no part of a character. */
 static void cut(char *out, const char *text, size_t max)
 {
-    size_t length = strnlen(text, max + 1);
-    if (length > max) {
-        length = max;
-        while (length && ((unsigned char)text[length] & 0xc0) == 0x80)
-            length--;
-    }
+    size_t length = text_cut_nbytes(text, strnlen(text, max + 1), max);
     memcpy(out, text, length);
     out[length] = 0;
 }

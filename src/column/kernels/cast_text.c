@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/utf8.h"
 #include "column/kernels/cast.h"
 #include "column/kernels/convert.h"
 #include "column/kernels/date_text.h"
@@ -94,7 +95,7 @@ dk_status cast_to_text(const struct view *in, struct vec *out, dk_error *err)
 
 static dk_status refuse(struct word word, dk_type to, const char *hint, dk_error *err)
 {
-    int shown = word.nbytes < 80 ? (int)word.nbytes : 80;
+    int shown = (int)text_cut_nbytes(word.bytes, word.nbytes, 80);
     return error_set(err, DK_EPARSE, "cannot convert '%.*s' to %s%s", shown, word.bytes,
                      dk_type_name(to), hint);
 }

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "base/utf8.h"
 #include "io/csv/advice.h"
 #include "io/csv/input.h"
 
@@ -138,9 +139,8 @@ dk_status csv_error_text(dk_error *err, const struct csv_source *source,
 
 const char *csv_error_shown(const char *text, size_t nbytes, char out[CSV_SHOWN_NBYTES])
 {
-    size_t most = CSV_SHOWN_NBYTES - sizeof("...");
-    (void)snprintf(out, CSV_SHOWN_NBYTES, "%.*s%s", (int)(nbytes > most ? most : nbytes), text,
-                   nbytes > most ? "..." : "");
+    size_t kept = text_cut_nbytes(text, nbytes, CSV_SHOWN_NBYTES - sizeof("..."));
+    (void)snprintf(out, CSV_SHOWN_NBYTES, "%.*s%s", (int)kept, text, kept < nbytes ? "..." : "");
     return out;
 }
 
