@@ -38,6 +38,14 @@ def test_fields_without_names_are_not_lost_silently(tmp_path: Path, options: dic
     assert table(dd.read_csv(path, index_col=False, usecols=["a", "b"], **options))[-1] == [4, 1]
 
 
+@pytest.mark.parametrize("end", ["\n", "\r\n"])
+@pytest.mark.parametrize("last", ["3,4,5,", "3,4,,5"])
+def test_one_character_in_rows_of_one_length_is_not_lost(tmp_path: Path, end: str, last: str) -> None:
+    path = write(tmp_path / "a.csv", f"a,b\n1,2,,\n{last}\n".replace("\n", end))
+    with pytest.warns(DataWarning, match="a.csv:3: data is lost"):
+        assert table(dd.read_csv(path, index_col=False))[-1] == [3, 4]
+
+
 def advised(message: str) -> dict[str, Any]:
     """The options that a message says first to pass."""
     found = re.search(r"(?:pass|with) (\w+=(?:'.*?'|\w+)(?: and (?:pass )?\w+=(?:'.*?'|\w+))*)", message)

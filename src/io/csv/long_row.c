@@ -214,12 +214,30 @@ static dk_status tell_cut(const struct csv_rows *rows, int64_t offset, size_t nf
     return DK_OK;
 }
 
+/* Whether all rows have nothing but separators behind their named fields, as most such files do.
+ * Their positions show it, which takes a fraction of the time. */
+static bool are_bare(const struct csv_rows *rows, const struct csv_batch *batch)
+{
+    if (batch->kept || batch->nrows == 0)
+        return false;
+    size_t nfields = (size_t)rows->shape.nfields, nnames = (size_t)rows->shape.nnames;
+    const uint32_t *ends = csv_batch_row(rows, batch, 0).ends;
+    uint32_t others = 0;
+    for (size_t i = 0; i < batch->nrows; i++, ends += nfields) {
+        uint32_t end = ends[nfields - 1];
+        if (rows->structure.has_return)
+            end = csv_trim_return(rows->bytes, ends[nfields - 2], end);
+        others |= end - ends[nnames - 1] - (uint32_t)(nfields - nnames);
+    }
+    return others == 0;
+}
+
 dk_status csv_cut_rows_tell(const struct csv_rows *rows, const struct csv_batch *batch,
                             dk_error *err)
 {
     const struct csv_source *source = rows->source;
     if (rows->shape.nfields == rows->shape.nnames || rows->takes_long || !source->warnings ||
-        atomic_load(&source->told->of_field))
+        atomic_load(&source->told->of_field) || are_bare(rows, batch))
         return DK_OK;
     for (size_t i = 0; i < batch->nrows; i++) {
         struct csv_row row = csv_batch_row(rows, batch, i);
