@@ -174,12 +174,7 @@ static dk_status start_scheduler(dk_cluster *cluster, const dk_cluster_options *
         return error_set(err, DK_EIO, "cannot make an event loop for the scheduler");
     cluster->has_loop = true;
     DK_TRY(init_handles(cluster, err));
-    sigset_t before;
-    signals_hold(&before);
-    dk_status status =
-        scheduler_node_new(&cluster->loop, cluster->memory, &options, &cluster->node, err);
-    signals_let_go(&before);
-    DK_TRY(status);
+    DK_TRY(scheduler_node_new(&cluster->loop, cluster->memory, &options, &cluster->node, err));
     snprintf(cluster->address, sizeof(cluster->address), "%s",
              scheduler_node_address(cluster->node));
     if (scheduler_node_dashboard(cluster->node))
