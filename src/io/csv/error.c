@@ -9,15 +9,12 @@
 
 #define COUNT_NBYTES (64u * 1024)
 
-/* \n, and \r unless a \n follows it or it is text; `last` is the byte before. */
+/* `*last` is the byte before. */
 static int64_t count_lines(const char *bytes, size_t nbytes, bool return_is_text, char *last)
 {
     int64_t lines = 0;
     for (size_t i = 0; i < nbytes; i++) {
-        if (return_is_text)
-            lines += bytes[i] == '\n';
-        else
-            lines += bytes[i] == '\r' || (bytes[i] == '\n' && *last != '\r');
+        lines += csv_ends_line(bytes[i], *last, return_is_text);
         *last = bytes[i];
     }
     return lines;

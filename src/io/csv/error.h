@@ -4,6 +4,14 @@
 
 #include "io/csv/plan.h"
 
+/* Whether a byte counts as the end of a line: of \r\n the first does, unless \r is text. */
+static inline bool csv_ends_line(char byte, char before, bool return_is_text)
+{
+    if (return_is_text)
+        return byte == '\n';
+    return byte == '\r' || (byte == '\n' && before != '\r');
+}
+
 /* The 1-based lines of bytes of the (decoded) file, whose offsets ascend. Reads the file up to
  * there, from the last block on whose line is known. */
 dk_status csv_error_lines(const struct csv_source *source, const struct csv_file *file,

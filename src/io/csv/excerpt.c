@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "io/csv/error.h"
+
 #define EXCERPT_NBYTES ((size_t)64 * 1024)
 
 /* How many of the bytes belong to the next `*nlines` lines, which become fewer. `*last` is the byte
@@ -12,10 +14,7 @@ static size_t pass_lines(const char *bytes, size_t nbytes, bool return_is_text, 
 {
     size_t i = 0;
     for (; *nlines > 0 && i < nbytes; i++) {
-        if (return_is_text)
-            *nlines -= bytes[i] == '\n';
-        else
-            *nlines -= bytes[i] == '\r' || (bytes[i] == '\n' && *last != '\r');
+        *nlines -= csv_ends_line(bytes[i], *last, return_is_text);
         *last = bytes[i];
     }
     return i;
