@@ -79,6 +79,28 @@ def test_lines_above_the_header(tmp_path: Path, text: str, options: dict[str, An
     assert (given, got[0], got[-1]) == (advice, ["t", "v"], last)
 
 
+@pytest.mark.parametrize(("text", "options", "advice"), [
+    ("Report\nt;v\nx;1\ny;2\n", {}, {"sep": ";", "skiprows": 1}),
+    ("Report\r\n\r\nt\tv\r\nx\t1\r\ny\t2\r\n", {}, {"sep": "\t", "skiprows": 2}),
+    ("Report\nt,v\nx,1\ny,2\n", {"sep": ";"}, {"sep": ",", "skiprows": 1}),
+    ("Firm, Inc.\nReport\nt|v\ny|2\n", {"skiprows": 1}, {"sep": "|", "skiprows": 2}),
+    ("Report\nt;v\nx;1,5\ny;2\n", {"on_bad_lines": "skip"}, {"sep": ";", "skiprows": 1}),
+    ("# logger\nt;v\ny;2\n", {}, {"sep": ";", "comment": "#"})])
+def test_a_title_that_makes_no_row_too_long(tmp_path: Path, text: str, options: dict[str, Any], advice: dict[str, Any]) -> None:
+    """Nothing fails, as all is one column, so a warning has the advice."""
+    path = write(tmp_path / "a.csv", text)
+    with pytest.warns(DataWarning, match="there is one column") as told:
+        dd.read_csv(path, **options).compute()
+    assert [advised(str(one.message)) for one in told] == [advice]
+    got = table(dd.read_csv(path, **{**options, **advice}))
+    assert (got[0], got[-1]) == (["t", "v"], ["y", "2" if "1,5" in text else 2])
+
+
+@pytest.mark.parametrize("text", ["tags\nred;old\nblue;new\n", "sizes\n1;2\n3;4\n", 'note\n"a;b"\n"1;2"\n', "n\n1\n2\n"])
+def test_one_column_of_lists_has_no_title(tmp_path: Path, text: str) -> None:
+    assert len(table(dd.read_csv(write(tmp_path / "a.csv", text)))) == 3
+
+
 def test_a_header_that_looks_like_a_comment(tmp_path: Path) -> None:
     """comment='#' would lose it."""
     assert follow(write(tmp_path / "a.csv", "# logger\n# unit: C, %\n#t,v\n1,2\n"))[1] == [["#t", "v"], [1, 2]]

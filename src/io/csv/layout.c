@@ -22,6 +22,7 @@ struct layout {
     int64_t nabove;    /* rows that would be read, and are not blank */
     int64_t nremarks;  /* those of them that begin with a # */
     bool is_first_fit; /* the first of them has as many fields */
+    bool has_numbers;  /* in the row below the header */
     bool has_hash;     /* from the header on there is a # that begins no line */
     struct csv_outline header;
 };
@@ -50,6 +51,16 @@ static void write_options(const dk_csv_options *options, const struct layout *la
         (void)snprintf(out + length, room, "comment='#'");
     else if (has_lines)
         (void)snprintf(out + length, room, "skiprows=%lld", (long long)layout->skiprows);
+}
+
+/* The first that is not blank; it has no fields if there is none. */
+static struct csv_outline first_row(struct csv_excerpt rest, const struct csv_reading *reading)
+{
+    struct csv_outline row = {0};
+    while (row.nfields == 0)
+        if (!csv_excerpt_next(&rest, reading, &row))
+            break;
+    return row;
 }
 
 /* ---- titles ---- */
@@ -97,6 +108,7 @@ static bool find_header(const dk_csv_options *options, struct csv_excerpt rest, 
     while (out->nabove < TITLE_ROWS_MAX && csv_excerpt_next(&rest, &reading, &out->header)) {
         if (out->skiprows >= options->skiprows && out->header.nfields > 0) {
             if (is_header(&out->header, rest, &reading)) {
+                out->has_numbers = first_row(rest, &reading).has_number;
                 out->is_first_fit = nfirst == out->header.nfields;
                 out->has_hash = out->header.first == '#' || has_inner_hash(begin, rest.end);
                 return true;
@@ -173,6 +185,37 @@ dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYO
     DK_TRY(csv_excerpt_open(&excerpt, rows, 0, 1, err));
     if (find_best(options, &excerpt, &layout) && is_title(rows, &layout))
         write_title(options, &layout, out);
+    csv_excerpt_close(&excerpt);
+    return DK_OK;
+}
+
+/* Whether the options divide a row behind those that they skip. Reading it will be an error. */
+static bool has_long_row(const dk_csv_options *options, struct csv_excerpt rest)
+{
+    struct csv_reading reading = csv_reading_of(options);
+    struct csv_outline row;
+    for (int64_t i = 0; csv_excerpt_next(&rest, &reading, &row); i++)
+        if (i >= options->skiprows && row.nfields > 1)
+            return options->on_bad_lines == DK_BAD_LINES_ERROR;
+    return false;
+}
+
+dk_status csv_layout_tell_title(const struct csv_rows *rows, dk_error *err)
+{
+    const dk_csv_options *options = &rows->source->options;
+    struct csv_excerpt excerpt;
+    struct layout layout;
+    char advice[CSV_LAYOUT_NBYTES];
+    if (rows->shape.nnames != 1 || !is_header_first(options))
+        return DK_OK;
+    DK_TRY(csv_excerpt_open(&excerpt, rows, 0, 1, err));
+    /* One column may well have lists in it: only words above numbers are taken for a table. */
+    if (find_best(options, &excerpt, &layout) && layout.nabove > 0 && !layout.header.has_number &&
+        layout.has_numbers && !has_long_row(options, excerpt)) {
+        write_title(options, &layout, advice);
+        warnings_tell(rows->source->warnings, "%s: there is one column. %s", rows->file->path,
+                      advice);
+    }
     csv_excerpt_close(&excerpt);
     return DK_OK;
 }
@@ -258,27 +301,17 @@ static const struct quoting {
      "set skipinitialspace to true"},
 };
 
-/* Of the first row that is not blank; 0: there is none. */
-static int32_t count_fields(struct csv_excerpt rest, const struct csv_reading *reading)
-{
-    struct csv_outline row = {0};
-    while (row.nfields == 0)
-        if (!csv_excerpt_next(&rest, reading, &row))
-            return 0;
-    return row.nfields;
-}
-
 static const char *find_quoting(const struct csv_rows *rows, const struct csv_excerpt *excerpt)
 {
     const struct csv_reading given = csv_reading_of(&rows->source->options);
-    if (count_fields(*excerpt, &given) <= rows->shape.nfields)
+    if (first_row(*excerpt, &given).nfields <= rows->shape.nfields)
         return "";
     for (size_t i = 0; i < sizeof(QUOTINGS) / sizeof(*QUOTINGS); i++) {
         struct csv_reading reading = given;
         reading.skips_blanks |= QUOTINGS[i].skips_blanks;
         if (QUOTINGS[i].has_escapes && !given.escape)
             reading.escape = '\\';
-        if (count_fields(*excerpt, &reading) <= rows->shape.nfields)
+        if (first_row(*excerpt, &reading).nfields <= rows->shape.nfields)
             return QUOTINGS[i].advice;
     }
     return "";

@@ -12,6 +12,10 @@
 dk_status csv_layout_advise_title(const struct csv_rows *rows, char out[CSV_LAYOUT_NBYTES],
                                   dk_error *err) DK_NODISCARD;
 
+/* Warns if a title is taken for the name of the only column, and no error will say so, as another
+ * separator divides the table below it.   Errors: DK_ENOMEM. */
+dk_status csv_layout_tell_title(const struct csv_rows *rows, dk_error *err) DK_NODISCARD;
+
 /* If a later file has the columns of the first, `missing` among them, in another line or with
  * another separator: says so, and how to read it.   Errors: DK_ENOMEM. */
 dk_status csv_layout_advise_later(const struct csv_rows *rows, const char *missing,

@@ -5,6 +5,7 @@
 #include "io/csv/blocks.h"
 #include "io/csv/columns.h"
 #include "io/csv/infer.h"
+#include "io/csv/layout.h"
 #include "io/csv/long_row.h"
 #include "io/csv/separator.h"
 #include "io/csv/option_fields.h"
@@ -24,6 +25,8 @@ static dk_status read_names(struct csv_source *source, const struct csv_file *fi
     *found = status == DK_OK && names.count > 0;
     if (*found)
         status = csv_columns_choose(source, &arena, &names, err);
+    if (*found && status == DK_OK)
+        status = csv_layout_tell_title(&rows, err);
     if (*found && status == DK_OK)
         csv_other_separator_tell(&rows);
     arena_deinit(&arena);
