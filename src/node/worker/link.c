@@ -204,9 +204,13 @@ static void on_stream_closed(void *self, const dk_error *why)
         lose(node, why ? why->message : "it has closed the stream");
 }
 
+/* The scheduler is told first. Whoever hears of this worker may retire another at once, whose
+ * results only go to those that are known to run. */
 void worker_begin_work(struct worker_node *node)
 {
     worker_set_status(node, WORKER_RUNNING);
+    if (node->has_stream)
+        comm_flush(node->stream.comm);
     if (node->options.registered)
         node->options.registered(node->options.self);
 }
@@ -231,12 +235,12 @@ static void begin_stream(struct worker_node *node, const struct wire_value *repl
         (struct stream_events){.self = node, .received = on_message, .closed = on_stream_closed});
     if (wire_read_text(warning, &text) && text.nbytes && !is_about_packages(text))
         worker_log(node, "WARNING", "%.*s", (int)text.nbytes, text.data);
-    worker_log(node, "INFO", "        Registered to: %26s", node->options.scheduler.text);
-    worker_log(node, "INFO", "-------------------------------------------------");
     set_heartbeat(node, reply);
     uv_timer_start(&node->keep_alive, on_keep_alive, KEEP_ALIVE_MS, KEEP_ALIVE_MS);
     if (!worker_set_up_plugins(node, wire_find(reply, "worker-plugins")))
         worker_begin_work(node);
+    worker_log(node, "INFO", "        Registered to: %26s", node->options.scheduler.text);
+    worker_log(node, "INFO", "-------------------------------------------------");
 }
 
 /* ---- registration ---- */
