@@ -76,10 +76,10 @@ def test_tasks_appear(cluster, browser):
     run_tasks(cluster, 20)
     browser.until("return document.querySelector('.progress .count')?.textContent.includes('20 / 20')")
     end = time.monotonic() + 60
-    while not (place := place_of_a_task(browser)):
+    while not (tip := browser.run(TIP)):  # rectangles move as long as further ones arrive
         assert time.monotonic() < end
-    browser.point(*place)
-    tip = browser.until(TIP)
+        if place := place_of_a_task(browser):
+            browser.point(*place)
     assert "test.fill" in tip and "compute" in tip and "took" in tip and "thread" in tip
     browser.point(5, 5)
     browser.until("return document.getElementById('tip').hidden")
@@ -87,7 +87,11 @@ def test_tasks_appear(cluster, browser):
     browser.press("ArrowRight")
     first = browser.until(TIP)
     browser.press("ArrowRight")
-    assert "test.fill" in first and browser.until(TIP) != first
+    while (second := browser.until(TIP)) == first:  # the page may know of only one task of this thread
+        assert time.monotonic() < end
+        run_tasks(cluster, 20)
+        browser.press("ArrowRight")
+    assert "test.fill" in first and "test.fill" in second
     assert browser.complaints() == []
 
 
