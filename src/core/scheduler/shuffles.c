@@ -192,12 +192,20 @@ static void end_run(struct sched *sched, struct sched_shuffle *shuffle)
     shuffle->run_id = 0;
 }
 
+/* A worker has given it back, or is lost. What was sent stays done, so the run has to go on; if
+ * that worker took part, all runs again anyway. */
+static bool is_placed_again(const struct sched_task *barrier, enum sched_state target)
+{
+    return target == SCHED_RELEASED && sched_task_is(barrier, SCHED_PROCESSING) &&
+           !barrier->has_lost_dependencies && sched_task_is_needed(barrier);
+}
+
 void sched_shuffle_turns(struct sched *sched, struct sched_shuffle *shuffle,
                          enum sched_state target)
 {
     bool is_end = target == SCHED_RELEASED || target == SCHED_ERRED || target == SCHED_FORGOTTEN ||
                   (target == SCHED_WAITING && !sched_task_is(shuffle->barrier, SCHED_RELEASED));
-    if (shuffle->run_id && is_end)
+    if (shuffle->run_id && is_end && !is_placed_again(shuffle->barrier, target))
         end_run(sched, shuffle);
 }
 

@@ -89,6 +89,27 @@ static void test_run(void **state)
     end_story(&story);
 }
 
+/* Proves that a run goes on when a worker gives the barrier back, as ours do with tasks that have
+ * waited for a thread: what was sent is not sent again, so no other run would begin. */
+static void test_barrier_given_back(void **state)
+{
+    (void)state;
+    struct story story;
+    struct plan plan;
+    begin_shuffle(&story, &plan);
+    ask(&story, SCHED_JOIN_SHUFFLE, "w1", "t", 0);
+    finish(&story, "w1", "t");
+    finish(&story, "w2", "u");
+    expect_diary(&story, "w1: compute-task barrier t@w1 u@w2\n");
+    say_keys(&story, SCHED_RESCHEDULE, worker_id(&story, "w1"), "barrier");
+    expect_diary(&story, "w1: free-keys barrier\nw1: compute-task barrier t@w1 u@w2\n");
+    assert_int_equal(run_of(&story).id, 1);
+    say_keys(&story, SCHED_CLIENT_RELEASES, 0, "x,y");
+    assert_non_null(strstr(story.diary.data, "w1: shuffle-fail\n"));
+    assert_non_null(strstr(story.diary.data, "w2: shuffle-fail\n"));
+    end_story(&story);
+}
+
 /* Proves that all runs again when a worker is lost that has a part, and with another number. */
 static void test_lost_worker(void **state)
 {
@@ -131,6 +152,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_run),
+        cmocka_unit_test(test_barrier_given_back),
         cmocka_unit_test(test_lost_worker),
         cmocka_unit_test(test_inconsistent),
     };
