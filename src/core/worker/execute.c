@@ -1,4 +1,6 @@
 /* Which tasks run next.   Source: WorkerState._ensure_computing, _next_ready_task. */
+#include <string.h>
+
 #include "core/worker/state.h"
 
 static bool are_resources_free(const struct wkr *worker, const struct wkr_task *task)
@@ -52,8 +54,19 @@ uint32_t wkr_nruns_max(const struct wkr *worker)
     return worker->options.nthreads * (1 + (ahead < max ? (uint32_t)ahead : max));
 }
 
+/* What is given out ahead may be given back, and of the barrier of a P2P shuffle Dask's scheduler
+ * takes that for the end of the shuffle. A packed text has two bytes before it at most. */
+static bool may_be_ahead(const struct wkr *worker, const struct wkr_task *task)
+{
+    static const char barrier[] = "shuffle-barrier-";
+    struct wire_bytes key = keys_packed(&worker->keys, task->id.number);
+    size_t nbarrier = sizeof(barrier) - 1;
+    return !task->nneeds &&
+           (key.nbytes < nbarrier + 2 || !memmem(key.data, nbarrier + 2, barrier, nbarrier));
+}
+
 /* A thread that ends a short task finds the next without waiting for this core: tasks beyond the
- * number of threads are given out ahead, but for those that hold resources. */
+ * number of threads are given out ahead, but for barriers and those that hold resources. */
 dk_status wkr_execute_more(struct wkr_step_context *step)
 {
     struct wkr *worker = step->worker;
@@ -61,7 +74,8 @@ dk_status wkr_execute_more(struct wkr_step_context *step)
     dk_status status = DK_OK;
     while (status == DK_OK && worker->is_running && worker->nexecuting < nruns_max) {
         struct wkr_task *task = choose(worker);
-        if (!task || (task->nneeds && worker->nexecuting >= worker->options.nthreads))
+        if (!task ||
+            (worker->nexecuting >= worker->options.nthreads && !may_be_ahead(worker, task)))
             break;
         wkr_unqueue(worker, task);
         take_resources(worker, task);

@@ -103,6 +103,25 @@ static void test_not_ahead(void **state)
                         "> execute c\n");
 }
 
+/* Proves that neither is the barrier of a P2P shuffle, which must not come back. */
+static void test_barrier_not_ahead(void **state)
+{
+    (void)state;
+    struct wkr_options options = {.nthreads = 1, .ahead_max = 2};
+    trace_tell(options, "compute a prio=0,0,1\n"
+                        "> execute a\n"
+                        "compute b prio=0,0,2\n"
+                        "compute shuffle-barrier-7 prio=0,0,3\n"
+                        "done a 1 10\n"
+                        "> keep a\n"
+                        "> task-finished a run=1 nbytes=1\n"
+                        "> execute b\n"
+                        "done b 1 10\n"
+                        "> keep b\n"
+                        "> task-finished b run=1 nbytes=1\n"
+                        "> execute shuffle-barrier-7\n");
+}
+
 /* Proves that a task that its predecessor has made ready runs before others of less priority; and
  * that the predecessor's end is told as a copy when the scheduler has it from elsewhere. */
 static void test_depth_first(void **state)
@@ -303,6 +322,7 @@ int main(void)
         cmocka_unit_test(test_priorities),
         cmocka_unit_test(test_ahead),
         cmocka_unit_test(test_not_ahead),
+        cmocka_unit_test(test_barrier_not_ahead),
         cmocka_unit_test(test_depth_first),
         cmocka_unit_test(test_failure),
         cmocka_unit_test(test_reschedule),
