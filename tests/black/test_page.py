@@ -155,7 +155,11 @@ def test_every_page(cluster, browser):
         assert width > 300 and height > 20, page
     browser.open(cluster.url + "/workers")
     browser.until("return document.querySelector('td')?.textContent === '0'")
-    assert browser.run("const body = document.querySelector('.workers .body'); return body.scrollWidth <= body.clientWidth")
+    assert browser.run("""
+        const body = document.querySelector('.workers .body');
+        for (const cell of body.querySelectorAll('td.number'))  // as long as they may be, whatever the worker does just now
+          cell.textContent = cell.textContent.replace(/.* %/, '100 %').replace(/.*B/, '88.8 MiB');
+        return body.scrollWidth - body.clientWidth;""") <= 0
     browser.run("document.querySelector('th button').click()")
     browser.until("return document.querySelector('td').textContent === '1'")
     assert browser.complaints() == []
