@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(cdask VERSION 0.1.0 LANGUAGES C DESCRIPTION "Dask, natively: lazy dataframes and task graphs in C")
+project(cdask VERSION 0.2.0 LANGUAGES C DESCRIPTION "Dask, natively: lazy dataframes and task graphs in C")
 
 set(CDASK_SANITIZE "" CACHE STRING "Sanitizers to build with, as in -fsanitize=")
 option(CDASK_WERROR "Treat warnings as errors" OFF)

@@ -14,7 +14,7 @@ endforeach()
 
 add_library(cdask_shared SHARED ${objects})
 set_target_properties(cdask_shared PROPERTIES
-    OUTPUT_NAME cdask VERSION ${PROJECT_VERSION} SOVERSION 0 LINKER_LANGUAGE C)
+    OUTPUT_NAME cdask VERSION 1.${PROJECT_VERSION_MINOR}.${PROJECT_VERSION_PATCH} SOVERSION 1 LINKER_LANGUAGE C)
 target_link_libraries(cdask_shared PRIVATE ${libraries})
 if(NOT CDASK_SANITIZE)
     target_link_options(cdask_shared PRIVATE -Wl,-z,defs)

@@ -22,6 +22,7 @@ typedef struct dk_annotations {
     const char *const *resources; /* names of the worker resources that it needs */
     const double *amounts;        /* how much it needs of each one in `resources` */
     size_t nresources;            /* length of `resources` and of `amounts` */
+    uint64_t reserved[8];
 } dk_annotations;
 
 #ifdef __cplusplus

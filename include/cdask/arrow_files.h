@@ -18,6 +18,7 @@ typedef struct dk_arrow_options {
      * equal parts of larger ones that are not compressed. 0: min(64 MB, memory / cores / 10); -1:
      * one partition per file. */
     int64_t blocksize;
+    uint64_t reserved[16];
 } dk_arrow_options;
 
 #ifdef __cplusplus

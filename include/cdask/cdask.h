@@ -1,5 +1,8 @@
 /* cdask: Dask's dataframes, task graphs and clusters in C. Programs include this header only; the
- * headers below document their functions. */
+ * headers below document their functions.
+ *
+ * A member called `reserved` is room for the members of later releases, so that a structure keeps
+ * its size. It must be zero, as any initialiser leaves it. Structures without one never change. */
 #ifndef CDASK_CDASK_H
 #define CDASK_CDASK_H
 

@@ -70,6 +70,7 @@ typedef struct dk_options {
     /* Where a page shows live what the context's local schedulers run, as dk_serve_dashboard()
      * takes it. NULL: there is none. */
     const char *dashboard_address;
+    uint64_t reserved[16];
 } dk_options;
 
 /* Opens a context. `options` may be NULL.

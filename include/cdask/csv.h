@@ -133,6 +133,7 @@ typedef struct dk_csv_options {
     /* The type of columns of dates, such as dk_type_named("datetime64[us]"); 0: DK_TIMESTAMP. If
      * the sample has nanoseconds, such a column has them too. */
     dk_type date_type;
+    uint64_t reserved[16];
 } dk_csv_options;
 
 /* How dk_table_to_csv() writes a table. */
@@ -141,6 +142,7 @@ typedef struct dk_to_csv_options {
     bool no_header;     /* leave out the header line */
     bool no_index;      /* leave out the index column */
     const char *na_rep; /* text for missing values; NULL: "" */
+    uint64_t reserved[16];
 } dk_to_csv_options;
 
 #ifdef __cplusplus

@@ -50,6 +50,7 @@ typedef struct dk_progress_options {
     double dt_s;      /* seconds between redraws; 0: 0.1 */
     int32_t width;    /* of the bar, in characters; 0: 40; at most the terminal's width */
     bool force;       /* draw even if `fd` is not a terminal */
+    uint64_t reserved[16];
 } dk_progress_options;
 
 /* Makes a progress bar like "[####      ] | 40% Completed | 1.2 s". It is drawn on the file
@@ -78,6 +79,7 @@ typedef struct dk_profile_line {
     int64_t wait_ns; /* functions: time from being ready until being started */
     int64_t nrows;   /* kernels: rows processed */
     int64_t nbytes;  /* kernels: bytes processed; functions: bytes of their results */
+    uint64_t reserved[2];
 } dk_profile_line;
 
 typedef struct dk_profile_summary {
@@ -89,6 +91,7 @@ typedef struct dk_profile_summary {
     int32_t num_workers; /* workers of the last computation */
     int64_t ntasks;
     bool is_incomplete; /* some calls are missing: there was no memory to record them */
+    uint64_t reserved[8];
 } dk_profile_summary;
 
 /* Makes an empty profile. It contains the same under every scheduler: each worker keeps its own
@@ -120,6 +123,7 @@ typedef struct dk_task_record {
     int64_t start_ns; /* on the monotonic clock */
     int64_t end_ns;
     int64_t result_nbytes;
+    uint64_t reserved[2];
 } dk_task_record;
 
 /* Makes an empty recorder, which records every task.
@@ -157,6 +161,7 @@ typedef struct dk_resource_reading {
     int64_t rss_nbytes;    /* resident memory; what processes share counts in each of them */
     int64_t ledger_nbytes; /* in use on the context's ledger */
     int32_t nchildren;
+    uint64_t reserved[2];
 } dk_resource_reading;
 
 /* Starts a thread that takes readings: one immediately, then one every `dt_s` seconds (0: 1), and
@@ -239,6 +244,7 @@ typedef struct dk_report {
         int64_t put_on_disk;
     } begin;                    /* not for callers */
     int64_t put_on_disk_nbytes; /* data for which there was no room, see dk_options.memory_budget */
+    uint64_t reserved[8];
 } dk_report;
 
 /* Clears the report and starts to measure. */
@@ -269,6 +275,7 @@ typedef struct dk_draw_options {
     /* Draw every task. Otherwise, of more than 24 tasks, those that do the same are drawn as the
      * first, the last, and one box for the others. */
     bool all_tasks;
+    uint64_t reserved[16];
 } dk_draw_options;
 
 /* Like dk_graph_to_dot(), with options, which may be NULL.

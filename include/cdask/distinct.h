@@ -34,6 +34,7 @@ typedef struct dk_value_counts_options {
     bool no_sort;      /* in the order in which the values come first, not by how often they do */
     bool ascending;    /* the rarest value first */
     bool normalize;    /* which part of all rows has the value, instead of how many */
+    uint64_t reserved[16];
 } dk_value_counts_options;
 
 /* How often each value of a series is there: a series "count" (or "proportion") that is labelled

@@ -42,6 +42,7 @@ typedef struct dk_cluster_options {
      * its clients have been told. `why` is a text for people. May be NULL. */
     void (*lost)(void *self, const char *why);
     void *self; /* passed to `lost` */
+    uint64_t reserved[16];
 } dk_cluster_options;
 
 /* Starts a scheduler in a thread of this process, and workers in forked processes. The workers know
@@ -95,6 +96,7 @@ typedef struct dk_worker_options {
     /* Called for each line of the log, for example with ("INFO", "distributed.worker", text), in
      * the thread that called dk_worker_run(). `self` is NULL. NULL: there is no log. */
     void (*log)(void *self, const char *level, const char *name, const char *text);
+    uint64_t reserved[16];
 } dk_worker_options;
 
 /* Runs a worker until it leaves the cluster, in the calling thread and in threads of its own. It
@@ -155,6 +157,7 @@ typedef struct dk_client_options {
     /* A scheduler file, from which `address` was read. It is read again before each further attempt
      * to connect, as another scheduler may have written it since. NULL: none. */
     const char *scheduler_file;
+    uint64_t reserved[16];
 } dk_client_options;
 
 /* Connects to a scheduler. Until the client is closed, computations of `dk` that name no scheduler
@@ -194,6 +197,7 @@ typedef struct dk_wait_options {
     /* The call returns DK_ECANCELED soon after this is non-zero, see also <cdask/interrupt.h>.
      * NULL: never. */
     const volatile int *cancel;
+    uint64_t reserved[16];
 } dk_wait_options;
 
 /* Asks the scheduler to carry out any of its operations. `message` is a map: "op" is the name of
@@ -248,6 +252,7 @@ typedef struct dk_submit_options {
     bool as_named;
     /* What each task asks of the cluster, unless the task has an annotation of its own for that. */
     dk_annotations annotations;
+    uint64_t reserved[16];
 } dk_submit_options;
 
 /* Submits the task function(args...). The argument dk_value_task(i) stands for the result of
@@ -378,6 +383,7 @@ typedef struct dk_cancel_options {
     bool force;         /* even if other clients need the result */
     const char *reason; /* told to everybody who asks for the result; NULL: "user" */
     const char *msg;    /* more about the reason; NULL: nothing */
+    uint64_t reserved[16];
 } dk_cancel_options;
 /* Stops the task and all tasks that depend on it, and cancels their futures. `options` may be NULL.
  * Source: distributed.Future.cancel. */

@@ -34,6 +34,7 @@ typedef struct dk_file_options {
     /* dk_to_file(): called when the rows of `done` partitions are written, with `progress_self`. */
     void (*progress)(void *self, int32_t done, int32_t npartitions);
     void *progress_self;
+    uint64_t reserved[16];
 } dk_file_options;
 
 #ifdef __cplusplus

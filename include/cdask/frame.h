@@ -349,6 +349,7 @@ typedef struct dk_compute_options {
     dk_get get;
     dk_get_options run; /* workers, callbacks, profile, cancel */
     dk_error *error;    /* filled on failure; may be NULL */
+    uint64_t reserved[16];
 } dk_compute_options;
 
 /* Computes `frame` into one table; a scalar becomes a table of one row. `options` may be NULL.

@@ -185,6 +185,7 @@ typedef struct dk_task_event {
     /* Only in `posttask`: the result, borrowed. Null after a failure, and under the processes
      * scheduler, where results stay in their processes. */
     dk_value result;
+    uint64_t reserved[4];
 } dk_task_event;
 
 /* Functions that observe a computation, as Dask's Callback. Any of them may be NULL. They are
@@ -221,6 +222,7 @@ typedef struct dk_get_options {
     /* What dk_task_caller() returns to task functions, for example what the host language knows of
      * whoever has started the computation. */
     void *caller;
+    uint64_t reserved[16];
 } dk_get_options;
 
 /* Runs all tasks that `keys` need and returns the results of `keys`, in their order.

@@ -41,6 +41,7 @@ typedef struct dk_merge_options {
      * several partitions. For two large frames whose order does not matter. */
     bool exchange;
     int32_t npartitions; /* of what is exchanged; 0: as many as the frame that has more */
+    uint64_t reserved[16];
 } dk_merge_options;
 
 /* Joins two frames. Rows are in the order of the left frame, for "right" and "right_anti" of the
@@ -76,6 +77,7 @@ typedef struct dk_merge_asof_options {
     bool no_exact_matches; /* rows with the very same key are not taken */
     /* The most that keys may be apart: a length of time, "10min", or a number. NULL: any. */
     const char *tolerance;
+    uint64_t reserved[16];
 } dk_merge_asof_options;
 
 /* Joins each row of the left frame with one of the right frame, the nearest by time or number. Both
@@ -92,6 +94,7 @@ typedef struct dk_concat_options {
     bool side_by_side; /* pandas' axis=1: rows with the same label are one */
     bool inner;        /* only the columns, or labels, that all have */
     bool ignore_index; /* number the rows from 0; not for frames side by side */
+    uint64_t reserved[16];
 } dk_concat_options;
 
 /* Puts `count` frames, at least one, under one another: the partitions of each stay as they are,

@@ -20,6 +20,7 @@ typedef struct dk_json_options {
     int64_t sample;
     const char *compression; /* as in dk_csv_options */
     dk_type date_type;       /* of columns that are found to be dates; 0: DK_TIMESTAMP */
+    uint64_t reserved[16];
 } dk_json_options;
 
 #ifdef __cplusplus

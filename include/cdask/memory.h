@@ -31,6 +31,7 @@ typedef struct dk_memory_use {
     int64_t budget;
     int64_t on_disk;     /* on disk now, not counted in `current` */
     int64_t put_on_disk; /* the same in total, since the context was opened */
+    uint64_t reserved[8];
 } dk_memory_use;
 
 #ifdef __cplusplus

@@ -36,6 +36,7 @@ typedef struct dk_parquet_options {
      * it may have, one after another. Other files are not even asked what they have; none: all are.
      * Names that no folder has make no difference. */
     dk_names folders;
+    uint64_t reserved[16];
 } dk_parquet_options;
 
 /* How dk_to_parquet() and dk_table_to_parquet() write files. */
@@ -46,6 +47,7 @@ typedef struct dk_to_parquet_options {
     dk_names names;          /* of the files, one for each partition; none: "part.0.parquet" ... */
     int32_t first_number;    /* of these names */
     dk_names metadata;       /* written beside the columns: keys, each with its value behind it */
+    uint64_t reserved[16];
 } dk_to_parquet_options;
 
 #ifdef __cplusplus

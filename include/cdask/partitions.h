@@ -22,6 +22,7 @@ typedef struct dk_repartition_options {
     bool force;                 /* `divisions` may begin before and end behind those of the frame */
     /* For the computation that finds the sizes; its `error` is not used. */
     const dk_compute_options *compute;
+    uint64_t reserved[16];
 } dk_repartition_options;
 
 /* The same rows in other partitions. For `partition_size` the frame is computed once, now.

@@ -20,6 +20,7 @@ typedef struct dk_plot_options {
      * terminal's width, and 20. */
     int32_t width;
     int32_t height;
+    uint64_t reserved[16];
 } dk_plot_options;
 
 /* Draws a line for each column of `table` into the file `path`, which ends in .svg or .png, or in

@@ -54,6 +54,7 @@ typedef struct dk_window {
     int64_t min_periods;
     bool center;        /* the row itself is in the middle; not of a length of time */
     const char *closed; /* which ends belong to it: "right" (NULL), "left", "both" or "neither" */
+    uint64_t reserved[4];
 } dk_window;
 
 /* An aggregate of the window of each row: "sum", "mean", "min", "max", "count", "std" or "var".
@@ -87,6 +88,7 @@ typedef struct dk_resample_options {
     const char *origin;
     int64_t offset_ns; /* added to the origin */
     const char *on;    /* the column with the times; NULL: the index */
+    uint64_t reserved[16];
 } dk_resample_options;
 
 /* Groups the rows by the time that they belong to: `rule` is the length of the bins, for example

@@ -31,6 +31,7 @@ typedef struct dk_set_index_options {
     /* For the computation that finds the least and greatest label of each partition; its `error` is
      * not used. */
     const dk_compute_options *compute;
+    uint64_t reserved[16];
 } dk_set_index_options;
 
 /* Sorts the rows of `frame` by the series `labels`, which becomes the index. Equal labels keep
@@ -59,6 +60,7 @@ typedef struct dk_sort_options {
     bool missing_first;
     bool ignore_index;   /* number the sorted rows from 0 */
     int32_t npartitions; /* 0: as many as before */
+    uint64_t reserved[16];
 } dk_sort_options;
 
 /* Sorts the rows by the columns `by`, the first of which matters most; a series by its values, with

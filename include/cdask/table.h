@@ -127,6 +127,7 @@ typedef struct dk_print_options {
     /* How many rows are shown of such a table (display.min_rows); 0: 10. */
     int32_t min_rows;
     int32_t width; /* width of the terminal in characters; 0: 80; -1: never wrap */
+    uint64_t reserved[16];
 } dk_print_options;
 
 /* Prints `table` into a new string, exactly as pandas prints a Series or DataFrame.

@@ -150,6 +150,7 @@ typedef struct dk_object_type {
      * which workers pass on with the result (see dk_future_type()). `*out` is null before the call
      * and stays null if there is nothing to tell. NULL: there never is. */
     void (*describe)(dk_context *dk, void *object, dk_value *out);
+    uint64_t reserved[8];
 } dk_object_type;
 
 /* Makes a value of `object`. `type->free` frees the object with the last reference; `type` must

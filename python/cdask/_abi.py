@@ -83,7 +83,7 @@ class dk_allocator(Structure):
 
 class dk_memory_use(Structure):
     _fields_ = [("current", c_int64), ("peak", c_int64), ("limit", c_int64), ("blocks", c_int64),
-                ("budget", c_int64), ("on_disk", c_int64), ("put_on_disk", c_int64)]
+                ("budget", c_int64), ("on_disk", c_int64), ("put_on_disk", c_int64), ("reserved", c_uint64 * 8)]
 
 
 # context.h
@@ -107,7 +107,8 @@ class dk_options(Structure):
     _fields_ = [("allocator", POINTER(dk_allocator)), ("memory_limit", c_int64),
                 ("scheduler", c_char_p), ("num_workers", c_int32),
                 ("fork_hooks", POINTER(dk_fork_hooks)), ("warnings", POINTER(dk_warnings)),
-                ("memory_budget", c_int64), ("spill_folder", c_char_p), ("dashboard_address", c_char_p)]
+                ("memory_budget", c_int64), ("spill_folder", c_char_p), ("dashboard_address", c_char_p),
+                ("reserved", c_uint64 * 16)]
 
 
 context_p = POINTER(dk_context)
@@ -144,7 +145,7 @@ class dk_table(Structure):
 
 
 class dk_print_options(Structure):
-    _fields_ = [("max_rows", c_int32), ("min_rows", c_int32), ("width", c_int32)]
+    _fields_ = [("max_rows", c_int32), ("min_rows", c_int32), ("width", c_int32), ("reserved", c_uint64 * 16)]
 
 
 table_p = POINTER(dk_table)
@@ -218,18 +219,19 @@ class dk_csv_options(Structure):
                 ("escapechar", c_char), ("comment", c_char), ("skipinitialspace", c_bool),
                 ("skip_blank_lines_off", c_bool), ("skiplines", dk_numbers),
                 ("sep_pattern", c_char_p), ("sep_find", c_bool), ("return_is_text", c_bool),
-                ("date_type", dk_type)]
+                ("date_type", dk_type), ("reserved", c_uint64 * 16)]
 
 
 class dk_to_csv_options(Structure):
-    _fields_ = [("sep", c_char), ("no_header", c_bool), ("no_index", c_bool), ("na_rep", c_char_p)]
+    _fields_ = [("sep", c_char), ("no_header", c_bool), ("no_index", c_bool), ("na_rep", c_char_p),
+                ("reserved", c_uint64 * 16)]
 
 
 # json.h
 
 class dk_json_options(Structure):
     _fields_ = [("dtype", POINTER(dk_column_type)), ("ndtype", c_size_t), ("blocksize", c_int64),
-                ("sample", c_int64), ("compression", c_char_p), ("date_type", dk_type)]
+                ("sample", c_int64), ("compression", c_char_p), ("date_type", dk_type), ("reserved", c_uint64 * 16)]
 
 
 # files.h
@@ -238,13 +240,14 @@ class dk_file_options(Structure):
     _fields_ = [("format", c_char_p), ("compression", c_char_p), ("metadata", dk_names), ("no_index", c_bool),
                 ("group_rows", c_int64), ("sep", c_char), ("no_header", c_bool), ("na_rep", c_char_p),
                 ("double_precision", c_int32), ("force_ascii", c_bool), ("date_unit", c_char_p),
-                ("progress", CFUNCTYPE(None, c_void_p, c_int32, c_int32)), ("progress_self", c_void_p)]
+                ("progress", CFUNCTYPE(None, c_void_p, c_int32, c_int32)), ("progress_self", c_void_p),
+                ("reserved", c_uint64 * 16)]
 
 
 # arrow_files.h
 
 class dk_arrow_options(Structure):
-    _fields_ = [("index", c_char_p), ("index_off", c_bool), ("blocksize", c_int64)]
+    _fields_ = [("index", c_char_p), ("index_off", c_bool), ("blocksize", c_int64), ("reserved", c_uint64 * 16)]
 
 
 # parquet.h
@@ -252,12 +255,12 @@ class dk_arrow_options(Structure):
 class dk_parquet_options(Structure):
     _fields_ = [("columns", dk_names), ("index", c_char_p), ("index_off", c_bool), ("categories", dk_names),
                 ("blocksize", c_int64), ("row_groups", c_int32), ("extensions", dk_names), ("calculate_divisions", c_bool),
-                ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names)]
+                ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names), ("reserved", c_uint64 * 16)]
 
 
 class dk_to_parquet_options(Structure):
     _fields_ = [("compression", c_char_p), ("no_index", c_bool), ("row_group_size", c_int64), ("names", dk_names),
-                ("first_number", c_int32), ("metadata", dk_names)]
+                ("first_number", c_int32), ("metadata", dk_names), ("reserved", c_uint64 * 16)]
 
 
 # arrow.h
@@ -383,7 +386,7 @@ class dk_object_type(Structure):
                 ("pack_parts", CFUNCTYPE(dk_status, context_p, c_void_p, POINTER(dk_parts), error_p)),
                 ("unpack_parts", CFUNCTYPE(dk_status, context_p, POINTER(dk_part), c_size_t, POINTER(c_void_p),
                                            error_p)),
-                ("describe", CFUNCTYPE(None, context_p, c_void_p, value_p))]
+                ("describe", CFUNCTYPE(None, context_p, c_void_p, value_p)), ("reserved", c_uint64 * 8)]
 
 
 functions(
@@ -453,7 +456,8 @@ task_p, graph_p, task_id_p = POINTER(dk_task), POINTER(dk_graph), POINTER(dk_tas
 class dk_task_event(Structure):
     _fields_ = [("graph", graph_p), ("task", dk_task_id), ("function", c_char_p),
                 ("worker", c_int32), ("start_ns", c_int64), ("end_ns", c_int64),
-                ("status", dk_status), ("result_nbytes", c_int64), ("nusers", c_uint32), ("result", dk_value)]
+                ("status", dk_status), ("result_nbytes", c_int64), ("nusers", c_uint32), ("result", dk_value),
+                ("reserved", c_uint64 * 4)]
 
 
 class dk_callbacks(Structure):
@@ -471,18 +475,19 @@ class dk_client(Structure):
 class dk_annotations(Structure):
     _fields_ = [("priority", c_int64), ("retries", c_int32), ("workers", POINTER(c_char_p)),
                 ("nworkers", c_size_t), ("allow_other_workers", c_bool), ("resources", POINTER(c_char_p)),
-                ("amounts", POINTER(c_double)), ("nresources", c_size_t)]
+                ("amounts", POINTER(c_double)), ("nresources", c_size_t), ("reserved", c_uint64 * 8)]
 
 
 class dk_submit_options(Structure):
-    _fields_ = [("key", c_char_p), ("as_named", c_bool), ("annotations", dk_annotations)]
+    _fields_ = [("key", c_char_p), ("as_named", c_bool), ("annotations", dk_annotations), ("reserved", c_uint64 * 16)]
 
 
 class dk_get_options(Structure):
     _fields_ = [("num_workers", c_int32), ("callbacks", POINTER(dk_callbacks)),
                 ("ncallbacks", c_size_t), ("profile", POINTER(dk_profile)),
                 ("cancel", POINTER(c_int)), ("no_fuse", c_bool), ("raised", value_p),
-                ("client", POINTER(dk_client)), ("submit", POINTER(dk_submit_options)), ("caller", c_void_p)]
+                ("client", POINTER(dk_client)), ("submit", POINTER(dk_submit_options)), ("caller", c_void_p),
+                ("reserved", c_uint64 * 16)]
 
 
 dk_function = CFUNCTYPE(dk_status, task_p, value_p, c_size_t, value_p, error_p)
@@ -542,7 +547,7 @@ class dk_frame(Structure):
 
 class dk_compute_options(Structure):
     _fields_ = [("scheduler", c_char_p), ("get", dk_get), ("run", dk_get_options),
-                ("error", error_p)]
+                ("error", error_p), ("reserved", c_uint64 * 16)]
 
 
 frame_p, compute_options_p = POINTER(dk_frame), POINTER(dk_compute_options)
@@ -679,7 +684,7 @@ functions(
 
 class dk_repartition_options(Structure):
     _fields_ = [("npartitions", c_int32), ("divisions", table_p), ("freq", c_char_p), ("partition_size", c_char_p),
-                ("force", c_bool), ("compute", compute_options_p)]
+                ("force", c_bool), ("compute", compute_options_p), ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -698,11 +703,13 @@ functions(
 
 
 class dk_window(Structure):
-    _fields_ = [("rows", c_int64), ("time", c_char_p), ("min_periods", c_int64), ("center", c_bool), ("closed", c_char_p)]
+    _fields_ = [("rows", c_int64), ("time", c_char_p), ("min_periods", c_int64), ("center", c_bool), ("closed", c_char_p),
+                ("reserved", c_uint64 * 4)]
 
 
 class dk_resample_options(Structure):
-    _fields_ = [("closed", c_char_p), ("label", c_char_p), ("origin", c_char_p), ("offset_ns", c_int64), ("on", c_char_p)]
+    _fields_ = [("closed", c_char_p), ("label", c_char_p), ("origin", c_char_p), ("offset_ns", c_int64), ("on", c_char_p),
+                ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -739,12 +746,12 @@ functions(
 
 class dk_set_index_options(Structure):
     _fields_ = [("keep_column", c_bool), ("is_sorted", c_bool), ("no_sort", c_bool), ("npartitions", c_int32),
-                ("divisions", table_p), ("compute", compute_options_p)]
+                ("divisions", table_p), ("compute", compute_options_p), ("reserved", c_uint64 * 16)]
 
 
 class dk_sort_options(Structure):
     _fields_ = [("descending", POINTER(c_bool)), ("missing_first", c_bool), ("ignore_index", c_bool),
-                ("npartitions", c_int32)]
+                ("npartitions", c_int32), ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -765,17 +772,18 @@ functions(
 class dk_merge_options(Structure):
     _fields_ = [("how", c_char_p), ("on", dk_names), ("left_on", dk_names), ("right_on", dk_names), ("left_index", c_bool),
                 ("right_index", c_bool), ("left_suffix", c_char_p), ("right_suffix", c_char_p), ("indicator", c_char_p),
-                ("validate", c_char_p), ("exchange", c_bool), ("npartitions", c_int32)]
+                ("validate", c_char_p), ("exchange", c_bool), ("npartitions", c_int32), ("reserved", c_uint64 * 16)]
 
 
 class dk_merge_asof_options(Structure):
     _fields_ = [("on", c_char_p), ("left_on", c_char_p), ("right_on", c_char_p), ("left_index", c_bool), ("right_index", c_bool),
                 ("by", dk_names), ("left_by", dk_names), ("right_by", dk_names), ("left_suffix", c_char_p),
-                ("right_suffix", c_char_p), ("direction", c_char_p), ("no_exact_matches", c_bool), ("tolerance", c_char_p)]
+                ("right_suffix", c_char_p), ("direction", c_char_p), ("no_exact_matches", c_bool), ("tolerance", c_char_p),
+                ("reserved", c_uint64 * 16)]
 
 
 class dk_concat_options(Structure):
-    _fields_ = [("side_by_side", c_bool), ("inner", c_bool), ("ignore_index", c_bool)]
+    _fields_ = [("side_by_side", c_bool), ("inner", c_bool), ("ignore_index", c_bool), ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -792,7 +800,8 @@ dk_keep = c_int
 
 
 class dk_value_counts_options(Structure):
-    _fields_ = [("keep_missing", c_bool), ("no_sort", c_bool), ("ascending", c_bool), ("normalize", c_bool)]
+    _fields_ = [("keep_missing", c_bool), ("no_sort", c_bool), ("ascending", c_bool), ("normalize", c_bool),
+                ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -823,7 +832,7 @@ functions(
 
 class dk_plot_options(Structure):
     _fields_ = [("title", c_char_p), ("columns", dk_names), ("x", c_char_p), ("x_label", c_char_p), ("y_label", c_char_p),
-                ("width", c_int32), ("height", c_int32)]
+                ("width", c_int32), ("height", c_int32), ("reserved", c_uint64 * 16)]
 
 
 functions(
@@ -852,30 +861,31 @@ class dk_stacks(Structure):
 
 
 class dk_progress_options(Structure):
-    _fields_ = [("minimum_s", c_double), ("dt_s", c_double), ("width", c_int32), ("force", c_bool)]
+    _fields_ = [("minimum_s", c_double), ("dt_s", c_double), ("width", c_int32), ("force", c_bool),
+                ("reserved", c_uint64 * 16)]
 
 
 class dk_profile_line(Structure):
     _fields_ = [("name", c_char_p), ("is_kernel", c_bool), ("calls", c_int64),
                 ("total_ns", c_int64), ("self_ns", c_int64), ("wait_ns", c_int64),
-                ("nrows", c_int64), ("nbytes", c_int64)]
+                ("nrows", c_int64), ("nbytes", c_int64), ("reserved", c_uint64 * 2)]
 
 
 class dk_profile_summary(Structure):
     _fields_ = [("wall_s", c_double), ("user_s", c_double), ("system_s", c_double),
                 ("busy_s", c_double), ("utilisation", c_double), ("num_workers", c_int32),
-                ("ntasks", c_int64), ("is_incomplete", c_bool)]
+                ("ntasks", c_int64), ("is_incomplete", c_bool), ("reserved", c_uint64 * 8)]
 
 
 class dk_task_record(Structure):
     _fields_ = [("key", c_char_p), ("function", c_char_p), ("worker", c_int32),
                 ("status", dk_status), ("start_ns", c_int64), ("end_ns", c_int64),
-                ("result_nbytes", c_int64)]
+                ("result_nbytes", c_int64), ("reserved", c_uint64 * 2)]
 
 
 class dk_resource_reading(Structure):
     _fields_ = [("time_ns", c_int64), ("cpu_percent", c_double), ("rss_nbytes", c_int64),
-                ("ledger_nbytes", c_int64), ("nchildren", c_int32)]
+                ("ledger_nbytes", c_int64), ("nchildren", c_int32), ("reserved", c_uint64 * 2)]
 
 
 class report_begin(Structure):
@@ -887,11 +897,12 @@ class dk_report(Structure):
     _fields_ = [("wall_s", c_double), ("user_s", c_double), ("system_s", c_double),
                 ("ntasks", c_int64), ("read_nbytes", c_int64), ("peak_rss_nbytes", c_int64),
                 ("peak_ledger_nbytes", c_int64), ("begin", report_begin),
-                ("put_on_disk_nbytes", c_int64)]
+                ("put_on_disk_nbytes", c_int64), ("reserved", c_uint64 * 8)]
 
 
 class dk_draw_options(Structure):
-    _fields_ = [("color", c_char_p), ("direction", c_char_p), ("full_keys", c_bool), ("all_tasks", c_bool)]
+    _fields_ = [("color", c_char_p), ("direction", c_char_p), ("full_keys", c_bool), ("all_tasks", c_bool),
+                ("reserved", c_uint64 * 16)]
 
 
 DK_REPORT_TEXT_MAX = 256
@@ -957,7 +968,7 @@ class dk_cluster_options(Structure):
     _fields_ = [("nworkers", c_int32), ("nthreads", c_int32), ("memory_limit", c_int64),
                 ("no_workers", c_bool), ("host", c_char_p), ("port", c_int32),
                 ("dashboard_address", c_char_p), ("lost", CFUNCTYPE(None, c_void_p, c_char_p)),
-                ("self", c_void_p)]
+                ("self", c_void_p), ("reserved", c_uint64 * 16)]
 
 
 class dk_worker_options(Structure):
@@ -965,7 +976,7 @@ class dk_worker_options(Structure):
                 ("nthreads", c_int32), ("memory_limit", c_int64), ("local_directory", c_char_p),
                 ("death_timeout_s", c_double), ("tls_ca_file", c_char_p), ("tls_cert", c_char_p),
                 ("tls_key", c_char_p), ("stop_fd", c_int), ("no_shared_memory", c_bool),
-                ("log", CFUNCTYPE(None, c_void_p, c_char_p, c_char_p, c_char_p))]
+                ("log", CFUNCTYPE(None, c_void_p, c_char_p, c_char_p, c_char_p)), ("reserved", c_uint64 * 16)]
 
 
 class dk_future(Structure):
@@ -979,15 +990,16 @@ DK_DIRECT_AUTO, DK_DIRECT_YES, DK_DIRECT_NO = range(3)
 class dk_client_options(Structure):
     _fields_ = [("address", c_char_p), ("timeout_s", c_double), ("tls_ca_file", c_char_p),
                 ("tls_cert", c_char_p), ("tls_key", c_char_p), ("no_default", c_bool),
-                ("direct_to_workers", dk_direct), ("cancel", POINTER(c_int)), ("scheduler_file", c_char_p)]
+                ("direct_to_workers", dk_direct), ("cancel", POINTER(c_int)), ("scheduler_file", c_char_p),
+                ("reserved", c_uint64 * 16)]
 
 
 class dk_wait_options(Structure):
-    _fields_ = [("timeout_s", c_double), ("has_timeout", c_bool), ("cancel", POINTER(c_int))]
+    _fields_ = [("timeout_s", c_double), ("has_timeout", c_bool), ("cancel", POINTER(c_int)), ("reserved", c_uint64 * 16)]
 
 
 class dk_cancel_options(Structure):
-    _fields_ = [("force", c_bool), ("reason", c_char_p), ("msg", c_char_p)]
+    _fields_ = [("force", c_bool), ("reason", c_char_p), ("msg", c_char_p), ("reserved", c_uint64 * 16)]
 
 
 dk_future_status = c_int
