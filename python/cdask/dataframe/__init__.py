@@ -28,8 +28,10 @@ from ._pivot import crosstab, pivot, pivot_table
 from ._reshaping import cut, get_dummies, melt, qcut
 from ._scalars import Row, Scalar
 from ._writing import to_csv, to_hdf, to_json
-from . import extensions
+from . import _earlier_calls, extensions
 from .utils import assert_eq
+
+_earlier_calls.accept_earlier_calls()
 
 __getattr__ = _absent.module_getattr(__name__, _absent.DATAFRAMES, _pandas)
 __all__ = ["Aggregation", "DataFrame", "GroupBy", "Index", "Row", "Scalar", "Series", "assert_eq", "compute", "concat",

@@ -1,0 +1,94 @@
+"""Calls of release e2558cf that today's signatures refuse or would misread. docs/compatibility.md lists them.
+
+A call keeps today's meaning unless only e2558cf accepted it, or the type of a positional argument shows that it was written
+for e2558cf.
+"""
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable
+from types import NoneType
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from ._frames import DataFrame, Series
+from ._groupby import GroupBy
+
+# The values that e2558cf accepted for reductions. Each means the same as leaving the parameter out.
+ACCEPTED = {"axis": (None, 0, "index"), "skipna": (True,), "numeric_only": (False, None), "ddof": (1,),
+            "split_every": (None, False)}
+NOT_DDOF = (bool, np.bool_, NoneType)
+
+
+def is_accepted(**given: Any) -> bool:
+    return all(np.ndim(value) == 0 and value in ACCEPTED.get(name, ()) for name, value in given.items())
+
+
+# Each of these has a signature of e2558cf. It returns the keyword arguments of today's call, or None if e2558cf refused the call.
+
+
+def reduction(axis: Any = None, skipna: Any = True, numeric_only: Any = False, **others: Any) -> dict[str, Any] | None:
+    return {} if is_accepted(axis=axis, skipna=skipna, numeric_only=numeric_only, **others) else None
+
+
+def aggregate(numeric_only: Any = False, **others: Any) -> dict[str, Any] | None:
+    return others if is_accepted(numeric_only=numeric_only) else None
+
+
+def rename(name: Any) -> dict[str, Any] | None:
+    return {"index": name}
+
+
+class Earlier(NamedTuple):
+    """An argument of one of `types` at `position` marks a call as one of e2558cf."""
+
+    classes: tuple[type, ...]
+    methods: str
+    translate: Callable[..., dict[str, Any] | None]
+    position: int = 0
+    types: tuple[type, ...] = ()
+
+
+EARLIER = [
+    Earlier((DataFrame, Series), "sum min max mean count", reduction),
+    Earlier((DataFrame, Series), "std var", reduction, 2, NOT_DDOF),
+    Earlier((DataFrame,), "nunique", reduction),
+    Earlier((Series,), "nunique", reduction, 0, (int, str, NoneType)),
+    Earlier((Series,), "rename", rename),
+    Earlier((GroupBy,), "std var", aggregate, 0, NOT_DDOF),
+    Earlier((GroupBy,), "nunique", aggregate, 0, (NoneType,)),
+]
+
+
+def binds(signature: inspect.Signature, args: tuple, kwargs: dict[str, Any]) -> bool:
+    try:
+        signature.bind(*args, **kwargs)
+    except TypeError:
+        return False
+    return True
+
+
+def with_earlier_calls(method: Callable, earlier: Earlier) -> Callable:
+    """`method`, which also takes the calls of `earlier`. help() shows today's signature only."""
+    today, before = inspect.signature(method), inspect.signature(earlier.translate)
+
+    def is_earlier(args: tuple, kwargs: dict[str, Any]) -> bool:
+        is_marked = len(args) > earlier.position and type(args[earlier.position]) in earlier.types
+        is_of_today = kwargs.keys() <= today.parameters.keys() and binds(today, (None, *args), kwargs)
+        return (is_marked or not is_of_today) and binds(before, args, kwargs)
+
+    @functools.wraps(method)
+    def called(self: Any, *args: Any, **kwargs: Any) -> Any:
+        translated = earlier.translate(*args, **kwargs) if is_earlier(args, kwargs) else None
+        return method(self, *args, **kwargs) if translated is None else method(self, **translated)
+    called.earlier_signatures = [before]  # type: ignore[attr-defined]  # for tools/surface_python.py
+    return called
+
+
+def accept_earlier_calls() -> None:
+    for earlier in EARLIER:
+        for of in earlier.classes:
+            for name in earlier.methods.split():
+                setattr(of, name, with_earlier_calls(getattr(of, name), earlier))
