@@ -1,0 +1,225 @@
+/* The footer entry that records the names and types of the keys. */
+#include "column/dictionary.h"
+#include "column/kernels/category.h"
+#include "column/nullable.h"
+#include "io/json/line.h"
+#include "io/parquet/hive.h"
+
+#define VERSION "1"
+/* Every file repeats the list. A longer one is left out if sorting the folders gives its order. */
+#define CATEGORIES_LISTED_MAX 1000
+
+/* ---- writing ---- */
+
+static void put_string(struct text *out, const char *bytes, size_t nbytes)
+{
+    text_putc(out, '"');
+    for (size_t i = 0; i < nbytes; i++) {
+        if ((unsigned char)bytes[i] < 0x20 || bytes[i] == '"' || bytes[i] == '\\')
+            text_printf(out, "\\u%04x", (unsigned)bytes[i]);
+        else
+            text_putc(out, bytes[i]);
+    }
+    text_putc(out, '"');
+}
+
+static bool is_sorted(const struct view *dictionary)
+{
+    for (int64_t i = 1; i < dictionary->nrows; i++) {
+        if (word_compare(word_at(dictionary, i - 1), word_at(dictionary, i)) > 0)
+            return false;
+    }
+    return true;
+}
+
+static dk_status put_values(struct text *out, dk_type type, const struct view *values,
+                            dk_error *err)
+{
+    struct text string;
+    dk_status status = DK_OK;
+    text_init(&string, out->memory);
+    for (int64_t i = 0; i < values->nrows && status == DK_OK; i++) {
+        string.length = 0;
+        status = hive_format_value(&string, type, values, i, err);
+        text_puts(out, i ? ", " : "");
+        put_string(out, string.data, string.length);
+    }
+    text_deinit(&string);
+    return status;
+}
+
+static dk_status put_list(struct text *out, dk_type type, const struct view *dictionary,
+                          dk_error *err)
+{
+    struct column *values = NULL;
+    if (type == DK_TEXT)
+        return put_values(out, type, dictionary, err);
+    if (category_read(out->memory, dictionary, &values) != DK_OK)
+        return error_nomem(err);
+    dk_status status = put_values(out, values->view.type, &values->view, err);
+    column_unref(values);
+    return status;
+}
+
+static dk_status put_categories(struct text *out, const struct column *categories, dk_error *err)
+{
+    struct view dictionary = categories->view;
+    dk_type type = category_type(&dictionary);
+    bool is_listed = dictionary.nrows <= CATEGORIES_LISTED_MAX || categories->is_ordered ||
+                     !category_has_texts(&dictionary) ||
+                     !(categories->is_unsorted || is_sorted(&dictionary));
+    text_printf(out, ", \"ordered\": %s, \"categories_type\": \"",
+                categories->is_ordered ? "true" : "false");
+    hive_format_type(out, type);
+    text_puts(out, "\", \"categories\": [");
+    if (is_listed)
+        DK_TRY(put_list(out, type, &dictionary, err));
+    text_putc(out, ']');
+    return DK_OK;
+}
+
+dk_status hive_put_entry(struct text *out, const struct hive_key *keys, int32_t nkeys,
+                         dk_error *err)
+{
+    text_puts(out, "{\"version\": " VERSION ", \"keys\": [");
+    for (int32_t i = 0; i < nkeys; i++) {
+        text_printf(out, "%s{\"name\": ", i ? ", " : "");
+        put_string(out, keys[i].name, strlen(keys[i].name));
+        text_puts(out, ", \"type\": \"");
+        hive_format_type(out, keys[i].type);
+        text_putc(out, '"');
+        if (keys[i].type == DK_CATEGORY && keys[i].categories)
+            DK_TRY(put_categories(out, keys[i].categories, err));
+        text_putc(out, '}');
+    }
+    text_puts(out, "]}");
+    return out->failed ? error_nomem(err) : DK_OK;
+}
+
+/* ---- reading: DK_EPARSE means that the entry is damaged ---- */
+
+static struct json_line open_nested(struct json_value value)
+{
+    return (struct json_line){.at = value.text, .end = value.text + value.nbytes};
+}
+
+static struct json_value find_member(struct json_value object, const char *wanted)
+{
+    struct json_value name, value;
+    if (object.kind != JSON_NESTED)
+        return (struct json_value){.kind = JSON_NULL};
+    for (struct json_line line = open_nested(object); json_line_next(&line, &name, &value);) {
+        if (name.nbytes == strlen(wanted) && memcmp(name.text, wanted, name.nbytes) == 0)
+            return value;
+    }
+    return (struct json_value){.kind = JSON_NULL};
+}
+
+static dk_status read_string(struct arena *arena, struct json_value value, struct word *out)
+{
+    struct text string;
+    text_init(&string, arena->memory);
+    bool is_string = value.kind == JSON_TEXT && json_unescape(&value, &string);
+    out->nbytes = string.length;
+    out->bytes =
+        string.failed ? NULL : arena_text(arena, string.length ? string.data : "", string.length);
+    text_deinit(&string);
+    return !out->bytes ? DK_ENOMEM : is_string ? DK_OK : DK_EPARSE;
+}
+
+static dk_status read_type(struct arena *arena, struct json_value value, dk_type *out)
+{
+    struct word name;
+    DK_TRY(read_string(arena, value, &name));
+    *out = hive_parse_type(name.bytes);
+    return *out == DK_TYPE_COUNT ? DK_EPARSE : DK_OK;
+}
+
+static dk_status read_values(struct arena *arena, struct json_value list, dk_type type,
+                             struct vec *out)
+{
+    struct json_value value;
+    if (list.kind != JSON_NESTED)
+        return DK_EPARSE;
+    DK_TRY(vec_reset(out, 0));
+    for (struct json_line line = open_nested(list); json_list_next(&line, &value);) {
+        struct word string;
+        DK_TRY(read_string(arena, value, &string));
+        DK_TRY(hive_parse_value(string, type, out));
+    }
+    struct view values = vec_view(out);
+    return view_count_missing(&values) ? DK_EPARSE : DK_OK;
+}
+
+static dk_status make_dictionary(struct memory *memory, struct view values, struct column **out)
+{
+    struct vec words;
+    struct word_set distinct;
+    dk_status status = DK_OK;
+    vec_init(&words, memory, DK_TEXT);
+    word_set_init(&distinct, memory);
+    if (values.type != DK_TEXT) {
+        status = category_write(&values, &words);
+        values = vec_view(&words);
+    }
+    if (status == DK_OK)
+        status = word_set_add(&distinct, &values, NULL);
+    if (status == DK_OK)
+        status = vec_freeze(&distinct.words, out);
+    word_set_deinit(&distinct);
+    vec_deinit(&words);
+    return status;
+}
+
+static dk_status read_categories(struct arena *arena, struct json_value key, struct column **out)
+{
+    struct vec values;
+    dk_type type = DK_TEXT;
+    DK_TRY(read_type(arena, find_member(key, "categories_type"), &type));
+    if (type == DK_CATEGORY || type_is_foreign(type))
+        return DK_EPARSE;
+    vec_init(&values, arena->memory, type_plain(type));
+    dk_status status = read_values(arena, find_member(key, "categories"), type, &values);
+    struct view view = vec_view(&values);
+    view.type = type == DATE_TYPE ? type : view.type; /* dictionaries keep this mark */
+    if (status == DK_OK)
+        status = make_dictionary(arena->memory, view, out);
+    if (status == DK_OK)
+        (*out)->is_ordered = find_member(key, "ordered").kind == JSON_TRUE;
+    vec_deinit(&values);
+    return status;
+}
+
+static dk_status read_key(struct arena *arena, struct json_value key, struct hive_key *out)
+{
+    struct word name;
+    *out = (struct hive_key){0};
+    DK_TRY(read_string(arena, find_member(key, "name"), &name));
+    DK_TRY(read_type(arena, find_member(key, "type"), &out->type));
+    out->name = name.bytes;
+    if (out->type != DK_CATEGORY || find_member(key, "categories").kind == JSON_NULL)
+        return DK_OK;
+    return read_categories(arena, key, &out->categories);
+}
+
+dk_status hive_read_entry(struct arena *arena, struct word entry,
+                          struct hive_key keys[HIVE_KEYS_MAX], int32_t *nkeys)
+{
+    struct json_value whole = {entry.bytes, (uint32_t)entry.nbytes,
+                               entry.nbytes ? JSON_NESTED : JSON_NULL, false};
+    struct json_value version = find_member(whole, "version"), list = find_member(whole, "keys");
+    struct json_value key;
+    *nkeys = 0;
+    if (version.kind != JSON_NUMBER || list.kind != JSON_NESTED ||
+        !word_equal((struct word){version.text, version.nbytes},
+                    (struct word){VERSION, strlen(VERSION)}))
+        return DK_OK;
+    struct json_line line = open_nested(list);
+    while (*nkeys < HIVE_KEYS_MAX && json_list_next(&line, &key)) {
+        dk_status status = read_key(arena, key, &keys[*nkeys]);
+        if (status == DK_ENOMEM)
+            return status;
+        *nkeys += status == DK_OK;
+    }
+    return DK_OK;
+}
