@@ -311,6 +311,17 @@ static dk_status find_labels(struct parquet_source *source, struct found *found,
     return source->labels_name ? DK_OK : error_nomem(err);
 }
 
+const struct parquet_field *parquet_field_of(const struct parquet_footer *footer,
+                                             const struct parquet_column *column)
+{
+    const struct parquet_field *field = parquet_footer_find(footer, column->name, column->at);
+    const struct parquet_labels *index = &footer->labels;
+    if (field || !column->is_index || index->ncolumns != 1 || public_name(index->column) ||
+        public_name(column->name))
+        return field;
+    return parquet_footer_find(footer, index->column, column->at);
+}
+
 /* ---- all ---- */
 
 /* Those that were asked for, and the labels. */

@@ -230,3 +230,36 @@ dk_status parquet_choose_folders(struct parquet_source *source, dk_names folders
     arena_deinit(&scratch);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
+
+/* ---- rows ---- */
+
+/* Such a column has whole numbers only, which fit. */
+static int64_t read_number(struct word word)
+{
+    bool is_negative = word.nbytes && word.bytes[0] == '-';
+    int64_t number = 0;
+    for (size_t i = is_negative; i < word.nbytes; i++)
+        number = number * 10 + (word.bytes[i] - '0');
+    return is_negative ? -number : number;
+}
+
+dk_status parquet_load_key(const struct parquet_column *column, const struct parquet_file *file,
+                           int64_t nrows, struct vec *out)
+{
+    int32_t code = file->keys[column->key];
+    DK_TRY(vec_reset(out, nrows));
+    if (column->type == DK_CATEGORY && !out->dictionary)
+        out->dictionary = column_ref(column->words);
+    int64_t number = code >= 0 && column->type == DK_INT64
+                         ? read_number(word_at(&column->words->view, code))
+                         : 0;
+    for (int64_t i = 0; i < nrows; i++) {
+        if (column->type == DK_CATEGORY)
+            ((int32_t *)out->data)[i] = code < 0 ? 0 : code;
+        else
+            ((int64_t *)out->data)[i] = number;
+    }
+    for (int64_t i = 0; code < 0 && i < nrows; i++)
+        vec_set_null(out, i);
+    return DK_OK;
+}

@@ -23,6 +23,7 @@ struct parquet_column {
     int32_t at;           /* its place in the first file, where it probably is in others, too */
     int32_t key;          /* of a path: the first, the second ... */
     struct column *words; /* of a path: its values in all files, as texts */
+    bool is_index;        /* pandas stored its index in it, which other files may store otherwise */
     bool is_date;
     bool is_nullable; /* pandas had missing values as <NA> */
     struct loss loss; /* of reading it from any of the files */
@@ -38,7 +39,8 @@ struct parquet_file {
     int32_t npartitions;
     int64_t first_label; /* of its rows, if they are numbered, */
     int64_t label_step;
-    const int32_t *keys; /* of its path: the number of each value among the words; -1: missing */
+    bool has_range_index; /* in place of the index column of other files */
+    const int32_t *keys;  /* of its path: the number of each value among the words; -1: missing */
     _Atomic(struct parquet_footer *) footer;
 };
 
@@ -72,6 +74,17 @@ struct parquet_source {
     struct token token;
 };
 
+/* Where the values of a column are for the rows of one file. */
+static inline enum parquet_place parquet_place_of(const struct parquet_column *column,
+                                                  const struct parquet_file *file)
+{
+    return column->is_index && file->has_range_index ? PLACE_LABELS : column->place;
+}
+
+/* The field of a file that has the values of a column; NULL: none.   (columns.c) */
+const struct parquet_field *parquet_field_of(const struct parquet_footer *footer,
+                                             const struct parquet_column *column);
+
 /* An empty source with one reference; NULL: out of memory. */
 struct parquet_source *parquet_source_new(struct memory *memory) DK_NODISCARD;
 
@@ -100,6 +113,10 @@ dk_status parquet_find_keys(struct parquet_source *source, dk_error *err) DK_NOD
  * tell the columns. (keys.c) */
 dk_status parquet_choose_folders(struct parquet_source *source, dk_names folders,
                                  dk_error *err) DK_NODISCARD;
+/* Fills `out` with `nrows` times the value that a key has in a file. (keys.c)   Errors: DK_ENOMEM.
+ */
+dk_status parquet_load_key(const struct parquet_column *column, const struct parquet_file *file,
+                           int64_t nrows, struct vec *out) DK_NODISCARD;
 /* Finds the columns and which of them has the labels, from all footers. (columns.c)
  * Errors: DK_EPARSE (files do not fit each other), DK_ECOLUMN (of `options`). */
 dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings *warnings,
