@@ -5,7 +5,7 @@ static void BOUNDS_NAME(find, VALUE_T)(const struct view *rows, struct parquet_b
     VALUE_T least = 0, greatest = 0;
     int64_t i = 0;
 #ifdef IS_FLOAT
-    while (i < rows->nrows && isnan(values[i]))
+    while (i < rows->nrows && (isnan(values[i]) || view_is_null(rows, i)))
         i++;
 #else
     while (i < rows->nrows && view_is_null(rows, i))

@@ -1,4 +1,6 @@
 /* What a file says of itself at its end. */
+#include <stdio.h>
+
 #include "column/time_type.h"
 #include "io/parquet/pages.h"
 #include "io/parquet/write.h"
@@ -22,6 +24,10 @@ static void put_integer(struct thrift_out *out, dk_type type)
 
 static void put_timestamp(struct thrift_out *out, dk_type type)
 {
+    /* The converted types TIMESTAMP_MILLIS and TIMESTAMP_MICROS are required for timezone-naive
+     * timestamps, too. Nanoseconds have none. */
+    if (type_unit(type) != UNIT_NS)
+        thrift_put_int(out, 6, THRIFT_I32, type_unit(type) == UNIT_MS ? 9 : 10);
     thrift_begin(out, 10);
     thrift_begin(out, 8);
     thrift_put_bool(out, 1, type_zone(type) != 0);
@@ -69,14 +75,19 @@ static void put_schema(struct thrift_out *out, const struct parquet_out_column *
 
 /* ---- groups ---- */
 
-static void put_statistics(struct thrift_out *out, const struct parquet_out_chunk *chunk)
+static void put_statistics(struct thrift_out *out, const struct parquet_out_column *column,
+                           const struct parquet_out_chunk *chunk)
 {
     thrift_begin(out, 12);
     thrift_put_int(out, 3, THRIFT_I64, chunk->nmissing);
     if (chunk->bounds.are_known) {
         thrift_put_binary(out, 5, chunk->bounds.greatest, chunk->bounds.ngreatest);
         thrift_put_binary(out, 6, chunk->bounds.least, chunk->bounds.nleast);
+        thrift_put_bool(out, 7, true); /* both are exact: long strings get no bounds */
+        thrift_put_bool(out, 8, true);
     }
+    if (type_is_float(column->values->type))
+        thrift_put_int(out, 9, THRIFT_I64, 0); /* nan_count: NaN is written as null */
     thrift_end(out);
 }
 
@@ -101,7 +112,7 @@ static void put_chunk(struct thrift_out *out, const struct parquet_out_column *c
     thrift_put_int(out, 9, THRIFT_I64, chunk->begin);
     if (chunk->dictionary)
         thrift_put_int(out, 11, THRIFT_I64, chunk->dictionary);
-    put_statistics(out, chunk);
+    put_statistics(out, column, chunk);
     thrift_end(out);
     thrift_put_int(out, 4, THRIFT_I64, chunk->page_places.begin);
     thrift_put_int(out, 5, THRIFT_I32, chunk->page_places.nbytes);
@@ -146,7 +157,15 @@ static void put_texts(struct thrift_out *out, const char *key, const char *value
     thrift_end(out);
 }
 
-/* Without it nobody believes the bounds of texts. */
+/* parquet-mr ignores the statistics of strings unless created_by has all three parts. */
+static void put_created_by(struct thrift_out *out)
+{
+    char text[64];
+    snprintf(text, sizeof(text), "cdask version %s (build unknown)", dk_version());
+    thrift_put_text(out, 6, text);
+}
+
+/* Without column_orders the bounds have no defined meaning. */
 static void put_orders(struct thrift_out *out, int32_t ncolumns)
 {
     thrift_put_list(out, 7, THRIFT_STRUCT, (size_t)ncolumns);
@@ -171,7 +190,7 @@ void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
     parquet_describe(&pandas, nrows, nlevels, columns, ncolumns);
     parquet_describe_types(&arrow, &pandas, columns, ncolumns);
     bytes->failed |= pandas.failed || arrow.failed;
-    thrift_put_int(&out, 1, THRIFT_I32, 2);
+    thrift_put_int(&out, 1, THRIFT_I32, 1); /* the version that writers should always state */
     put_schema(&out, columns, ncolumns);
     thrift_put_int(&out, 3, THRIFT_I64, nrows);
     put_groups(&out, columns, ncolumns, codec, groups, ngroups, chunks);
@@ -180,7 +199,7 @@ void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
     put_pair(&out, "ARROW:schema", &arrow);
     for (size_t i = 0; i + 1 < metadata.count; i += 2)
         put_texts(&out, metadata.names[i], metadata.names[i + 1]);
-    thrift_put_text(&out, 6, "cdask");
+    put_created_by(&out);
     put_orders(&out, ncolumns);
     writer_u8(bytes, THRIFT_STOP);
     text_deinit(&pandas);

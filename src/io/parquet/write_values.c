@@ -199,6 +199,8 @@ static void put_codes(struct writer *out, const uint32_t *codes, int64_t nrows, 
     uint64_t word = 0;
     unsigned nbits = 0;
     writer_u8(out, (uint8_t)width);
+    if (!nthere) /* a run cannot be empty */
+        return;
     put_varint(out, ngroups << 1 | 1);
     char *to = make_room(out, ngroups * width);
     if (!to)
