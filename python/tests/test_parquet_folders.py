@@ -24,21 +24,27 @@ def spoil_end(path: Path) -> None:
 
 
 def test_metadata(tmp_path: Path) -> None:
-    """With _metadata files are not asked what they have, unless they are newer, or shall be asked."""
+    """A folder with _metadata reads as one without."""
     frame = make_folder(tmp_path, write_metadata_file=True)
     assert (tmp_path / "_common_metadata").exists()
-    pd.testing.assert_frame_equal(dd.read_parquet(tmp_path, calculate_divisions=True).compute(), frame)
-    for path in tmp_path.glob("*.parquet"):
-        spoil_end(path)
-    df = dd.read_parquet(f"{tmp_path}/", calculate_divisions=True)
-    assert df.divisions == (0, 100, 200, 300, 399) and df.npartitions == 4
-    pd.testing.assert_frame_equal(df.compute(scheduler="sync"), frame)
-    pd.testing.assert_frame_equal(df[df.a > 250].compute(), frame[frame.a > 250])
-    with pytest.raises(ValueError, match="part.0.parquet: is no Parquet file, or is damaged"):
-        dd.read_parquet(tmp_path, ignore_metadata_file=True)
-    os.utime(tmp_path / "part.2.parquet")
-    with pytest.raises(ValueError, match="part.2.parquet: is no Parquet file, or is damaged"):
-        dd.read_parquet(tmp_path)
+    for ignored in (False, True):
+        df = dd.read_parquet(f"{tmp_path}/", calculate_divisions=True, ignore_metadata_file=ignored)
+        assert df.divisions == (0, 100, 200, 300, 399) and df.npartitions == 4
+        pd.testing.assert_frame_equal(df.compute(scheduler="sync"), frame)
+        pd.testing.assert_frame_equal(df[df.a > 250].compute(), frame[frame.a > 250])
+
+
+@pytest.mark.parametrize("nrows", [3, 100, 150])
+def test_replaced_file(tmp_path: Path, nrows: int) -> None:
+    """A file that was replaced after _metadata was written gives its own values, rows and divisions, however old it looks."""
+    frame = make_folder(tmp_path / "data", write_metadata_file=True)
+    other = pd.DataFrame({"a": range(900, 900 + nrows), "t": "w"}, index=pd.RangeIndex(500, 500 + nrows, name="i"))
+    dd.from_pandas(other, npartitions=1).to_parquet(tmp_path / "other")
+    os.utime((tmp_path / "other/part.0.parquet").replace(tmp_path / "data/part.3.parquet"), (0, 0))
+    df = dd.read_parquet(tmp_path / "data", calculate_divisions=True)
+    assert df.divisions == (0, 100, 200, 500, 499 + nrows)
+    assert (len(df), df.a.max().compute(), len(df[df.a >= 900])) == (300 + nrows, 899 + nrows, nrows)
+    pd.testing.assert_frame_equal(df.compute(), pd.concat([frame[:300], other]))
 
 
 def test_outdated_metadata(tmp_path: Path) -> None:
@@ -51,7 +57,7 @@ def test_outdated_metadata(tmp_path: Path) -> None:
     pd.testing.assert_frame_equal(dd.read_parquet(tmp_path).compute(), pd.concat([frame[100:], more]))
     (tmp_path / "part.1.parquet").write_bytes((tmp_path / "part.4.parquet").read_bytes())  # longer than the one before
     os.utime(tmp_path / "part.1.parquet", (0, 0))
-    assert len(dd.read_parquet(tmp_path, ignore_metadata_file=True)) == 1000
+    assert len(dd.read_parquet(tmp_path)) == 1000
     (tmp_path / "_metadata").write_bytes(b"PAR1 nonsense PAR1")
     assert len(dd.read_parquet(tmp_path)) == 1000
 

@@ -45,12 +45,11 @@ static int compare_bound(const struct parquet_element *element, dk_type type,
 }
 
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
-                        const struct parquet_chunk *chunk, const struct source_condition *condition)
+                        struct parquet_bytes min, struct parquet_bytes max,
+                        const struct source_condition *condition)
 {
-    if (chunk->has_old_bounds && element->is_unsigned)
-        return true;
-    int least = compare_bound(element, type, chunk->least, condition->literal);
-    int greatest = compare_bound(element, type, chunk->greatest, condition->literal);
+    int least = compare_bound(element, type, min, condition->literal);
+    int greatest = compare_bound(element, type, max, condition->literal);
     if (condition->comparison != SOURCE_GREATER && least > 0)
         return false;
     return condition->comparison == SOURCE_LESS || greatest >= 0;

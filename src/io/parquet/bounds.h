@@ -9,9 +9,9 @@
 bool parquet_read_bound(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes bound, int64_t *out);
 
-/* False: no row of the chunk, whose values are of type `type`, fulfils the condition. */
+/* False: no value between these bounds, as one of type `type`, fulfils the condition. */
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
-                        const struct parquet_chunk *chunk,
+                        struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition);
 
 #endif

@@ -31,10 +31,13 @@ static dk_status add_group(struct ends *ends, const struct parquet_field *field,
                            const struct parquet_group *group, bool *is_known)
 {
     const struct parquet_chunk *chunk = &group->chunks[field->chunk];
-    *is_known = chunk->nmissing == 0 || field->element->repetition == PARQUET_REQUIRED;
+    const struct parquet_statistics *statistics = &chunk->statistics;
+    bool has_no_nulls =
+        statistics->null_count == 0 || field->element->repetition == PARQUET_REQUIRED;
+    *is_known = chunk->has_exact_bounds && has_no_nulls && !statistics->has_nans;
     if (*is_known)
-        DK_TRY(add_end(ends, field->element, chunk->least, is_known));
-    return *is_known ? add_end(ends, field->element, chunk->greatest, is_known) : DK_OK;
+        DK_TRY(add_end(ends, field->element, statistics->min, is_known));
+    return *is_known ? add_end(ends, field->element, statistics->max, is_known) : DK_OK;
 }
 
 /* Partitions have whole groups. One without rows begins where the next one does. */

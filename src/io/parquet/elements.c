@@ -4,6 +4,7 @@
 
 #include "base/utf8.h"
 #include "column/kernels/zone.h"
+#include "io/parquet/hive.h"
 
 /* The fewest bytes that these take, so that a count that lies claims no memory. */
 #define ELEMENT_NBYTES_MIN 3
@@ -96,8 +97,9 @@ static void take_logical(struct cursor *in, const struct thrift_field *type,
     while (thrift_next(in, &field)) {
         size_t id = (size_t)field.id;
         /* Types of later versions of the format mean what they say to who knows them. */
+        element->has_unknown_type = id >= sizeof(meanings);
         element->meaning =
-            id < sizeof(meanings) ? (enum parquet_meaning)meanings[id] : MEANS_ITSELF;
+            element->has_unknown_type ? MEANS_ITSELF : (enum parquet_meaning)meanings[id];
         if (thrift_struct(in, &field))
             take_parameters(in, element);
     }
@@ -210,6 +212,7 @@ static dk_status take_schema(struct parquet_footer *footer, struct cursor *in,
         arena_calloc(&footer->arena, count * sizeof(*footer->elements));
     if (!elements)
         return DK_ENOMEM;
+    in->overrun |= footer->elements != NULL; /* row groups have the chunks of the first schema */
     footer->elements = elements;
     for (size_t i = 0; i < count && !in->overrun; i++) {
         DK_TRY(take_element(footer, in, &elements[i]));
@@ -228,40 +231,45 @@ static struct parquet_bytes take_bytes(struct cursor *in, const struct thrift_fi
     return bytes;
 }
 
-/* Texts may be cut short, which their bounds then say. The old fields, 1 and 2, are in an order
- * that differs among writers, but for numbers with a sign. */
-void parquet_take_statistics(struct cursor *in, const struct thrift_field *statistics,
-                             struct parquet_chunk *chunk)
+static bool are_same_bytes(struct parquet_bytes a, struct parquet_bytes b)
 {
-    struct parquet_bytes old[2] = {{0}};
-    struct thrift_field field = {0};
-    if (!thrift_struct(in, statistics))
-        return;
-    while (thrift_next(in, &field)) {
-        switch (field.id) {
-        case 1:
-        case 2:
-            old[field.id - 1] = take_bytes(in, &field);
-            break;
-        case 3:
-            chunk->nmissing = thrift_int(in, &field);
-            break;
-        case 5:
-            chunk->greatest = take_bytes(in, &field);
-            break;
-        case 6:
-            chunk->least = take_bytes(in, &field);
-            break;
-        default:
-            thrift_skip(in, &field);
-        }
+    return a.data && b.data && a.nbytes == b.nbytes && memcmp(a.data, b.data, a.nbytes) == 0;
+}
+
+struct parquet_statistics parquet_take_statistics(struct cursor *in,
+                                                  const struct thrift_field *field)
+{
+    struct parquet_statistics out = {.null_count = -1};
+    struct parquet_bytes deprecated_min = {0}, deprecated_max = {0};
+    struct thrift_field member = {0};
+    if (!thrift_struct(in, field))
+        return out;
+    while (thrift_next(in, &member)) {
+        if (member.id == 1)
+            deprecated_max = take_bytes(in, &member);
+        else if (member.id == 2)
+            deprecated_min = take_bytes(in, &member);
+        else if (member.id == 3)
+            out.null_count = thrift_int(in, &member);
+        else if (member.id == 5)
+            out.max = take_bytes(in, &member);
+        else if (member.id == 6)
+            out.min = take_bytes(in, &member);
+        else if (member.id == 7 || member.id == 8)
+            ++*(thrift_bool(in, &member) ? &out.nflags_exact : &out.nflags_inexact);
+        else if (member.id == 9)
+            out.has_nans = thrift_int(in, &member) != 0;
+        else
+            thrift_skip(in, &member);
     }
-    chunk->has_old_bounds =
-        !chunk->greatest.data && !chunk->least.data && chunk->physical <= PARQUET_INT64;
-    if (chunk->has_old_bounds) {
-        chunk->greatest = old[0];
-        chunk->least = old[1];
+    out.in_current_fields = out.min.data || out.max.data;
+    if (!out.in_current_fields) {
+        out.min = deprecated_min;
+        out.max = deprecated_max;
     }
+    out.in_deprecated_fields =
+        are_same_bytes(out.min, deprecated_min) && are_same_bytes(out.max, deprecated_max);
+    return out;
 }
 
 static void take_column(struct cursor *in, struct parquet_chunk *chunk)
@@ -292,7 +300,7 @@ static void take_column(struct cursor *in, struct parquet_chunk *chunk)
             dictionary = thrift_int(in, &field);
             break;
         case 12:
-            parquet_take_statistics(in, &field, chunk);
+            chunk->statistics = parquet_take_statistics(in, &field);
             break;
         case 14:
             chunk->filter = thrift_int(in, &field);
@@ -301,6 +309,7 @@ static void take_column(struct cursor *in, struct parquet_chunk *chunk)
             thrift_skip(in, &field);
         }
     }
+    chunk->has_dictionary = dictionary > 0;
     if (dictionary > 0 && dictionary < chunk->begin)
         chunk->begin = dictionary;
 }
@@ -308,7 +317,7 @@ static void take_column(struct cursor *in, struct parquet_chunk *chunk)
 static void take_chunk(struct cursor *in, struct parquet_chunk *chunk)
 {
     struct thrift_field field = {0};
-    chunk->nmissing = -1;
+    chunk->statistics.null_count = -1;
     while (thrift_next(in, &field)) {
         if (field.id == 3 && thrift_struct(in, &field))
             take_column(in, chunk);
@@ -379,6 +388,7 @@ static dk_status take_groups(struct parquet_footer *footer, struct cursor *in,
     struct parquet_group *groups = arena_calloc(&footer->arena, count * sizeof(*groups));
     if (!groups)
         return DK_ENOMEM;
+    in->overrun |= count && !footer->elements;
     footer->groups = groups;
     for (size_t i = 0; i < count && !in->overrun; i++)
         DK_TRY(take_group(footer, in, &groups[i]));
@@ -388,7 +398,12 @@ static dk_status take_groups(struct parquet_footer *footer, struct cursor *in,
 
 /* ---- the rest ---- */
 
-static void take_pair(struct cursor *in, struct parquet_notes *notes)
+static bool is_key(struct parquet_bytes key, const char *name)
+{
+    return are_same_bytes(key, (struct parquet_bytes){name, strlen(name)});
+}
+
+static void take_pair(struct parquet_footer *footer, struct cursor *in, struct parquet_notes *notes)
 {
     struct thrift_field field = {0};
     struct parquet_bytes key = {0}, value = {0};
@@ -400,10 +415,37 @@ static void take_pair(struct cursor *in, struct parquet_notes *notes)
         else
             thrift_skip(in, &field);
     }
-    if (key.nbytes == 6 && memcmp(key.data, "pandas", 6) == 0)
+    if (is_key(key, "pandas"))
         notes->pandas = value;
-    else if (key.nbytes == 12 && memcmp(key.data, "ARROW:schema", 12) == 0)
+    else if (is_key(key, "ARROW:schema"))
         notes->arrow = value;
+    else if (is_key(key, HIVE_ENTRY_KEY))
+        footer->partitioning = value;
+}
+
+static enum parquet_order take_order(struct cursor *in)
+{
+    struct thrift_field field = {0};
+    enum parquet_order order = ORDER_UNKNOWN;
+    while (thrift_next(in, &field)) {
+        order = field.id == 1 ? ORDER_OF_TYPE : field.id == 2 ? ORDER_TOTAL : ORDER_UNKNOWN;
+        thrift_skip(in, &field);
+    }
+    return order;
+}
+
+/* There is one for each leaf of the schema. In a list of another length nobody knows whose. */
+static void take_orders(struct parquet_footer *footer, struct cursor *in,
+                        const struct thrift_field *field)
+{
+    size_t count = thrift_list(in, field, THRIFT_STRUCT, 1);
+    bool is_complete = count == (size_t)footer->nchunks;
+    for (int32_t i = 1; i < footer->nelements; i++) {
+        if (!footer->elements[i].nchildren)
+            footer->elements[i].order = is_complete ? take_order(in) : ORDER_UNKNOWN;
+    }
+    for (size_t i = 0; i < count && !is_complete; i++)
+        take_order(in);
 }
 
 dk_status parquet_elements_read(struct parquet_footer *footer, struct cursor *in,
@@ -422,7 +464,13 @@ dk_status parquet_elements_read(struct parquet_footer *footer, struct cursor *in
         case 5:
             npairs = thrift_list(in, &field, THRIFT_STRUCT, 1);
             for (size_t i = 0; i < npairs && !in->overrun; i++)
-                take_pair(in, notes);
+                take_pair(footer, in, notes);
+            break;
+        case 6:
+            notes->created_by = take_bytes(in, &field);
+            break;
+        case 7:
+            take_orders(footer, in, &field);
             break;
         default:
             thrift_skip(in, &field);

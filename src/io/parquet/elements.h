@@ -9,6 +9,7 @@
 struct parquet_notes {
     struct parquet_bytes pandas;
     struct parquet_bytes arrow;
+    struct parquet_bytes created_by;
 };
 
 /* Fills the footer but for its fields and labels. `in` is marked where something is wrong, and what
@@ -16,11 +17,9 @@ struct parquet_notes {
 dk_status parquet_elements_read(struct parquet_footer *footer, struct cursor *in,
                                 struct parquet_notes *notes) DK_NODISCARD;
 
-/* Takes what a chunk says of its values, whose physical type is known. Pages say it in the same
- * way.
- */
-void parquet_take_statistics(struct cursor *in, const struct thrift_field *statistics,
-                             struct parquet_chunk *chunk);
+/* Reads the statistics of a column chunk or a page as the file has them. */
+struct parquet_statistics parquet_take_statistics(struct cursor *in,
+                                                  const struct thrift_field *field);
 
 /* Finds the labels in that, and what it says of types that Parquet does not have. Text that makes
  * no sense is passed over. (pandas.c)   Errors: DK_ENOMEM. */

@@ -6,6 +6,7 @@
 
 #include "io/csv/foreign.h"
 #include "io/parquet/elements.h"
+#include "io/parquet/statistics_trust.h"
 
 /* What is read of the end at once: most footers fit into it. */
 #define FIRST_NBYTES 32 /* which tell what another file is */
@@ -86,6 +87,21 @@ const struct parquet_field *parquet_footer_find(const struct parquet_footer *foo
     return NULL;
 }
 
+/* Nothing reads the statistics of nested columns. */
+static void check_statistics(struct parquet_footer *footer, struct parquet_bytes created_by)
+{
+    footer->writer_faults = parquet_writer_faults(created_by);
+    for (int32_t i = 0; i < footer->ngroups; i++) {
+        const struct parquet_group *group = &footer->groups[i];
+        for (int32_t j = 0; j < footer->nfields; j++) {
+            const struct parquet_field *field = &footer->fields[j];
+            if (!field->is_nested)
+                parquet_trust_chunk(footer->writer_faults, field->element, group->nrows,
+                                    &group->chunks[field->chunk]);
+        }
+    }
+}
+
 /* ---- the file ---- */
 
 static dk_status no_parquet(const char *path, const char *why, dk_error *err)
@@ -154,6 +170,8 @@ static dk_status read_footer(struct parquet_footer *footer, int fd, int64_t nbyt
     if (status == DK_OK && !in.overrun)
         status = find_fields(footer, &in);
     if (status == DK_OK && !in.overrun)
+        check_statistics(footer, notes.created_by);
+    if (status == DK_OK && !in.overrun)
         status = parquet_arrow_read(footer, notes.arrow);
     if (status == DK_OK && !in.overrun)
         status = parquet_pandas_read(footer, notes.pandas);
@@ -179,7 +197,7 @@ dk_status parquet_footer_read(struct memory *memory, int fd, int64_t nbytes, con
 
 void parquet_footer_free(struct parquet_footer *footer)
 {
-    if (!footer || !footer->arena.memory)
+    if (!footer)
         return;
     struct memory *memory = footer->arena.memory;
     arena_deinit(&footer->arena);

@@ -36,12 +36,16 @@ enum parquet_meaning {
 
 enum parquet_repetition { PARQUET_REQUIRED, PARQUET_OPTIONAL, PARQUET_REPEATED };
 
+/* The column_orders entry of a column. */
+enum parquet_order { ORDER_ABSENT, ORDER_OF_TYPE, ORDER_TOTAL /* of IEEE 754 */, ORDER_UNKNOWN };
+
 /* A node of the schema. */
 struct parquet_element {
     const char *name;
     enum parquet_physical physical; /* of one without children */
     enum parquet_repetition repetition;
     enum parquet_meaning meaning;
+    enum parquet_order order;
     int32_t nchildren;
     int32_t length;
     int32_t width;
@@ -50,11 +54,12 @@ struct parquet_element {
     int64_t unit_ns; /* of times */
     int32_t zone;    /* of timestamps; 0: none */
     bool is_unsigned;
-    bool is_nullable; /* pandas had missing values as <NA> */
-    bool is_duration; /* which Parquet has as times of day, or as plain numbers */
-    bool is_period;   /* of pandas, which Parquet has as numbers */
-    bool is_category; /* pandas had it as one, */
-    bool is_ordered;  /* whose words are in an order that means something */
+    bool has_unknown_type; /* a logical type of a later version of the format */
+    bool is_nullable;      /* pandas had missing values as <NA> */
+    bool is_duration;      /* which Parquet has as times of day, or as plain numbers */
+    bool is_period;        /* of pandas, which Parquet has as numbers */
+    bool is_category;      /* pandas had it as one, */
+    bool is_ordered;       /* whose words are in an order that means something */
 };
 
 struct parquet_bytes {
@@ -67,6 +72,18 @@ struct parquet_place_in_file {
     int64_t nbytes;
 };
 
+/* Of a column chunk or a page. */
+struct parquet_statistics {
+    struct parquet_bytes min;
+    struct parquet_bytes max;
+    int64_t null_count;        /* -1: not known */
+    bool has_nans;             /* nan_count says so */
+    bool in_current_fields;    /* the bounds are those of min_value and max_value, */
+    bool in_deprecated_fields; /* those of min and max, or both */
+    uint8_t nflags_exact;      /* how many of is_min_value_exact and is_max_value_exact are true, */
+    uint8_t nflags_inexact;    /* and false */
+};
+
 /* The values of one column in one group of rows. */
 struct parquet_chunk {
     enum parquet_physical physical;
@@ -75,10 +92,9 @@ struct parquet_chunk {
     int64_t begin; /* in the file */
     int64_t nbytes;
     int64_t nbytes_expanded;
-    int64_t nmissing; /* -1: not known */
-    struct parquet_bytes least;
-    struct parquet_bytes greatest;
-    bool has_old_bounds;                      /* which are in the order of numbers with a sign */
+    struct parquet_statistics statistics; /* what parquet_trust_chunk() has left of them */
+    bool has_exact_bounds;                /* both are values that the chunk has */
+    bool has_dictionary;
     struct parquet_place_in_file page_places; /* where the pages are, and their rows */
     struct parquet_place_in_file page_bounds;
     int64_t filter; /* where the filter begins that knows which values are not there; 0: none */
@@ -89,7 +105,7 @@ struct parquet_group {
     int64_t nrows;
     int64_t first_row; /* in the file */
     int64_t nbytes;    /* of its values, before they were compressed */
-    const struct parquet_chunk *chunks;
+    struct parquet_chunk *chunks;
 };
 
 /* A column of the table, which is a child of the schema's root. */
@@ -121,14 +137,16 @@ struct parquet_footer {
     const struct parquet_field *fields;
     int32_t nfields;
     struct parquet_labels labels;
-    bool is_summary; /* the values are in other files */
+    struct parquet_bytes partitioning; /* the value of HIVE_ENTRY_KEY; no data: none */
+    uint32_t writer_faults;            /* see statistics_trust.h */
+    bool is_summary;                   /* the values are in other files */
 };
 
 /* Reads the footer of the file behind `fd`, which has `nbytes` bytes; `path` is for messages.
  * Errors: DK_EIO, DK_EPARSE, DK_ENOTSUP (encrypted), DK_ENOMEM. */
 dk_status parquet_footer_read(struct memory *memory, int fd, int64_t nbytes, const char *path,
                               struct parquet_footer **out, dk_error *err) DK_NODISCARD;
-/* NULL is ignored, and so is one without an arena of its own. */
+/* NULL is ignored. */
 void parquet_footer_free(struct parquet_footer *footer);
 
 /* The field called `name`; NULL: there is none. `place` is where it probably is. */

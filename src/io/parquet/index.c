@@ -4,6 +4,7 @@
 
 #include "column/kernels/words.h"
 #include "io/parquet/pages.h"
+#include "io/parquet/statistics_trust.h"
 #include "io/parquet/thrift.h"
 
 #define INDEX_NBYTES_MAX (64 << 20)
@@ -44,7 +45,7 @@ static dk_status take_places(struct parquet_index *index, struct cursor *in)
         }
         size_t count = thrift_list(in, &field, THRIFT_STRUCT, 4);
         for (size_t i = 0; i < count; i++) {
-            struct parquet_indexed_page page = {.first_row = take_first_row(in)};
+            struct parquet_indexed_page page = {.first_row = take_first_row(in), .null_count = -1};
             in->overrun |= i ? page.first_row < before : page.first_row != 0;
             before = page.first_row;
             DK_TRY(vector_append(&index->pages, &page, 1));
@@ -81,6 +82,16 @@ static void take_missing(struct parquet_index *index, struct cursor *in,
         pages_of(index)[i].is_missing = cursor_u8(in) == 1;
 }
 
+static void take_null_counts(struct parquet_index *index, struct cursor *in,
+                             const struct thrift_field *field)
+{
+    const struct thrift_field integer = element_of(THRIFT_I64);
+    size_t count = thrift_list(in, field, THRIFT_I64, 1);
+    in->overrun |= count != index->pages.count;
+    for (size_t i = 0; i < count && !in->overrun; i++)
+        pages_of(index)[i].null_count = thrift_int(in, &integer);
+}
+
 static void take_column(struct parquet_index *index, struct cursor *in)
 {
     struct thrift_field field = {0};
@@ -90,6 +101,8 @@ static void take_column(struct parquet_index *index, struct cursor *in)
             take_missing(index, in, &field);
         else if (field.id == 2 || field.id == 3)
             take_bounds(index, in, &field, field.id == 2);
+        else if (field.id == 5)
+            take_null_counts(index, in, &field);
         else
             thrift_skip(in, &field);
         found |= field.id <= 3 ? 1U << field.id : 0;
@@ -139,7 +152,15 @@ static dk_status keep_bytes(struct arena *arena, struct parquet_bytes *bytes)
 static dk_status keep_page(struct parquet_index *index, const struct parquet_page *page,
                            int64_t row)
 {
-    struct parquet_indexed_page known = {row, page->least, page->greatest, page->is_missing};
+    const struct parquet_statistics *statistics = &page->statistics;
+    struct parquet_indexed_page known = {.first_row = row,
+                                         .null_count = statistics->null_count,
+                                         .is_missing = statistics->null_count == page->nvalues &&
+                                                       !statistics->max.nbytes};
+    if (statistics->in_current_fields) {
+        known.least = statistics->min;
+        known.greatest = statistics->max;
+    }
     DK_TRY(keep_bytes(&index->arena, &known.least));
     DK_TRY(keep_bytes(&index->arena, &known.greatest));
     return vector_append(&index->pages, &known, 1);
@@ -155,8 +176,9 @@ static dk_status read_heads(struct parquet_index *index, struct parquet_pages *p
         dk_status status = parquet_pages_next(pages, &page, &error);
         if (status == DK_ENOMEM)
             return status;
-        bool is_known = status == DK_OK && (!page.is_data || row || page.is_missing ||
-                                            page.least.data || page.greatest.data);
+        bool is_known =
+            status == DK_OK && (!page.is_data || row || page.statistics.in_current_fields ||
+                                page.statistics.null_count == page.nvalues);
         if (!is_known) {
             index->pages.count = 0;
             return DK_OK;
@@ -167,25 +189,30 @@ static dk_status read_heads(struct parquet_index *index, struct parquet_pages *p
     return DK_OK;
 }
 
-static dk_status read_index(struct parquet_index *index, int fd, const struct parquet_chunk *chunk,
-                            int64_t nrows, int64_t last)
+static dk_status read_index(struct parquet_index *index, int fd,
+                            const struct parquet_footer *footer, int64_t nrows,
+                            const struct parquet_element *element,
+                            const struct parquet_chunk *chunk)
 {
     DK_TRY(read_written(index, fd, chunk, nrows));
+    parquet_trust_pages(footer->writer_faults, element, nrows, chunk, index);
     if (index->pages.count)
         return DK_OK;
     struct parquet_pages pages = {.memory = index->arena.memory, .fd = fd, .path = ""};
-    parquet_pages_begin(&pages, chunk, last);
+    parquet_pages_begin(&pages, chunk, footer->begin);
     dk_status status = read_heads(index, &pages, nrows);
     parquet_pages_deinit(&pages);
+    parquet_trust_pages(footer->writer_faults, element, nrows, chunk, index);
     return status;
 }
 
 dk_status parquet_index_read(struct parquet_index *index, struct memory *memory, int fd,
-                             const struct parquet_chunk *chunk, int64_t nrows, int64_t last)
+                             const struct parquet_footer *footer, const struct parquet_group *group,
+                             const struct parquet_element *element, int32_t place)
 {
     arena_init(&index->arena, memory);
     vector_init(&index->pages, memory, sizeof(struct parquet_indexed_page));
-    dk_status status = read_index(index, fd, chunk, nrows, last);
+    dk_status status = read_index(index, fd, footer, group->nrows, element, &group->chunks[place]);
     if (status != DK_OK)
         parquet_index_free(index);
     return status;

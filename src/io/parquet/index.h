@@ -12,7 +12,8 @@ struct parquet_indexed_page {
     int64_t first_row; /* of the group */
     struct parquet_bytes least;
     struct parquet_bytes greatest;
-    bool is_missing; /* all of its values are */
+    int64_t null_count; /* -1: not known */
+    bool is_missing;    /* all of its values are */
 };
 
 /* The pages of one column in one group. */
@@ -21,12 +22,12 @@ struct parquet_index {
     struct vector pages; /* of struct parquet_indexed_page, by row */
 };
 
-/* Reads it. If the file has no index, or one that makes no sense, what stands in front of the pages
- * tells the same, as far as it has bounds; values end at `last` in the file. There are no pages if
- * nothing is known of them.   Errors: DK_ENOMEM. Then there is nothing to free. */
+/* Reads the page index of column chunk `place` in a row group. If the file has none that can be
+ * believed, the statistics in the page headers are used. There are no pages if nothing is known of
+ * them.   Errors: DK_ENOMEM. Then there is nothing to free. */
 dk_status parquet_index_read(struct parquet_index *index, struct memory *memory, int fd,
-                             const struct parquet_chunk *chunk, int64_t nrows,
-                             int64_t last) DK_NODISCARD;
+                             const struct parquet_footer *footer, const struct parquet_group *group,
+                             const struct parquet_element *element, int32_t place) DK_NODISCARD;
 void parquet_index_free(struct parquet_index *index);
 /* The page that has a row. */
 const struct parquet_indexed_page *parquet_index_find(const struct parquet_index *index,

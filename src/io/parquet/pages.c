@@ -115,17 +115,6 @@ static dk_status find_bytes(struct parquet_pages *pages, int64_t offset, size_t 
 
 /* ---- what stands in front of a page ---- */
 
-/* Bounds of old writers are left out: they may be in another order. */
-static void take_bounds(struct cursor *in, const struct thrift_field *statistics,
-                        struct parquet_page *page)
-{
-    struct parquet_chunk values = {.physical = PARQUET_BYTES, .nmissing = -1};
-    parquet_take_statistics(in, statistics, &values);
-    page->is_missing = values.nmissing == page->nvalues;
-    page->least = values.least;
-    page->greatest = values.greatest;
-}
-
 static void take_data(struct cursor *in, const struct thrift_field *data, struct parquet_page *page)
 {
     struct thrift_field field = {0};
@@ -138,7 +127,7 @@ static void take_data(struct cursor *in, const struct thrift_field *data, struct
         else if (field.id == 3)
             page->level_encoding = thrift_size(in, &field);
         else if (field.id == 5)
-            take_bounds(in, &field, page);
+            page->statistics = parquet_take_statistics(in, &field);
         else
             thrift_skip(in, &field);
     }
@@ -176,7 +165,7 @@ static void take_second(struct cursor *in, const struct thrift_field *data,
         else if (field.id == 7)
             page->is_packed = thrift_bool(in, &field);
         else if (field.id == 8)
-            take_bounds(in, &field, page);
+            page->statistics = parquet_take_statistics(in, &field);
         else
             thrift_skip(in, &field);
     }
@@ -227,7 +216,7 @@ dk_status parquet_pages_next(struct parquet_pages *pages, struct parquet_page *o
         DK_TRY(find_bytes(pages, pages->at, nbytes,
                           is_small ? SMALL_CHUNK_NBYTES : HEAD_AHEAD_NBYTES, &bytes, err));
         struct cursor in = {bytes, bytes + nbytes, false};
-        *out = (struct parquet_page){.is_packed = true};
+        *out = (struct parquet_page){.is_packed = true, .statistics.null_count = -1};
         take_head(&in, out);
         if (!in.overrun) {
             out->offset = pages->at + (in.at - bytes);

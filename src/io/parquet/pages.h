@@ -25,11 +25,9 @@ struct parquet_page {
     bool is_data;   /* neither: it has no values */
     bool is_second; /* data, in version 2 */
     int32_t encoding;
-    int32_t nvalues;            /* missing ones as well */
-    bool is_missing;            /* all of them are */
-    struct parquet_bytes least; /* no data: not known; they stay until the next call */
-    struct parquet_bytes greatest;
-    int32_t nbytes_levels; /* version 2: in front of the values, never compressed, */
+    int32_t nvalues;                      /* missing ones as well */
+    struct parquet_statistics statistics; /* unchecked; the bounds stay until the next call */
+    int32_t nbytes_levels;                /* version 2: in front of the values, never compressed, */
     int32_t nbytes_others; /* of which so many are for nested columns, and come first */
     bool is_packed;
     int32_t level_encoding;

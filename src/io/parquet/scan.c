@@ -55,8 +55,8 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     const struct parquet_column *column = &scan->source->columns[scan->columns[i]];
     struct parquet_reader *reader = &scan->readers[i];
     const struct parquet_field *field = NULL;
-    if (column->place == PLACE_FILE) {
-        field = parquet_footer_find(scan->footer, column->name, column->at);
+    if (parquet_place_of(column, scan->file) == PLACE_FILE) {
+        field = parquet_field_of(scan->footer, column);
         if (field && (field->is_nested || field->element->meaning == MEANS_OTHER))
             return refuse_type(scan, column, field, err);
         if (field && !parquet_converts(field->element, column->type))
@@ -192,8 +192,11 @@ static bool may_fulfil(const struct parquet_scan *scan, const struct parquet_gro
 {
     for (int32_t i = 0; i < count; i++) {
         const struct parquet_reader *reader = &scan->readers[conditions[i].column];
-        if (reader->element && !parquet_may_fulfil(reader->element, reader->type,
-                                                   &group->chunks[reader->place], &conditions[i]))
+        if (!reader->element)
+            continue;
+        const struct parquet_statistics *statistics = &group->chunks[reader->place].statistics;
+        if (!parquet_may_fulfil(reader->element, reader->type, statistics->min, statistics->max,
+                                &conditions[i]))
             return false;
     }
     return true;
@@ -229,10 +232,10 @@ static const struct parquet_index *find_pages(struct parquet_scan *scan, int32_t
     scan->indexed = scan->group;
     struct parquet_index *pages = &scan->pages[column];
     if (!pages->arena.memory &&
-        parquet_index_read(pages, scan->source->memory, scan->fd, &group->chunks[reader->place],
-                           group->nrows, scan->footer->begin) != DK_OK)
+        parquet_index_read(pages, scan->source->memory, scan->fd, scan->footer, group,
+                           reader->element, reader->place) != DK_OK)
         return NULL; /* without memory all rows are read */
-    return pages->pages.count > 1 ? pages : NULL;
+    return pages->pages.count ? pages : NULL;
 }
 
 /* The next row that may fulfil all conditions, as far as the pages tell; at most the group's end.
@@ -247,9 +250,8 @@ static int64_t pass_pages(struct parquet_scan *scan, const struct parquet_group 
         if (!pages)
             continue;
         const struct parquet_indexed_page *page = parquet_index_find(pages, row);
-        struct parquet_chunk bounds = {.least = page->least, .greatest = page->greatest};
-        if (!page->is_missing &&
-            parquet_may_fulfil(reader->element, reader->type, &bounds, &conditions[i]))
+        if (!page->is_missing && parquet_may_fulfil(reader->element, reader->type, page->least,
+                                                    page->greatest, &conditions[i]))
             continue;
         row = parquet_index_end(pages, page, group->nrows);
         i = -1; /* all are asked again */
@@ -321,17 +323,13 @@ dk_status parquet_scan_next(struct source_scan *self, int64_t max_rows, int64_t 
     return DK_OK;
 }
 
-/* Whether bounds of a chunk are values that it has. What is old may have been compared in another
- * way, and of zeros nobody knows the sign. */
-static bool is_exact(const struct parquet_element *element, const struct parquet_chunk *chunk,
-                     dk_type type, const void *bound)
+/* A bound of zero does not say which sign the values have. */
+static bool is_float_zero(dk_type type, const void *bound)
 {
     double value = 1;
-    if (chunk->has_old_bounds && (element->is_unsigned || type_is_float(type)))
-        return false;
     if (type_is_float(type))
         convert_find(type, DK_FLOAT64)(bound, &value, 1);
-    return value < 0 || value > 0;
+    return value == 0;
 }
 
 /* Those of a whole group. */
@@ -345,14 +343,14 @@ bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *o
         return false;
     const struct parquet_group *group = find_next_group(scan);
     const struct parquet_chunk *chunk = &group->chunks[reader->place];
-    const struct parquet_bytes known[] = {chunk->least, chunk->greatest};
-    if (scan->row != group->first_row || group->first_row + group->nrows > scan->end ||
-        vec_reset(out, 2) != DK_OK)
+    const struct parquet_bytes known[] = {chunk->statistics.min, chunk->statistics.max};
+    if (!chunk->has_exact_bounds || scan->row != group->first_row ||
+        group->first_row + group->nrows > scan->end || vec_reset(out, 2) != DK_OK)
         return false;
     for (size_t i = 0; i < 2; i++) {
         int64_t bound = 0;
         if (!parquet_read_bound(reader->element, reader->type, known[i], &bound) ||
-            !is_exact(reader->element, chunk, reader->type, &bound))
+            is_float_zero(reader->type, &bound))
             return false;
         size_t width = type_nbytes(reader->type);
         memcpy((char *)out->data + i * width, &bound, width);
@@ -386,37 +384,6 @@ static dk_status load_labels(const struct parquet_scan *scan, const int32_t *row
 {
     DK_TRY(vec_reset(out, nrows));
     write_labels(scan, rows, nrows, out->data);
-    return DK_OK;
-}
-
-/* Such a column has whole numbers only, which fit. */
-static int64_t read_number(struct word word)
-{
-    bool is_negative = word.nbytes && word.bytes[0] == '-';
-    int64_t number = 0;
-    for (size_t i = is_negative; i < word.nbytes; i++)
-        number = number * 10 + (word.bytes[i] - '0');
-    return is_negative ? -number : number;
-}
-
-static dk_status load_key(const struct parquet_scan *scan, const struct parquet_column *column,
-                          int64_t nrows, struct vec *out)
-{
-    int32_t code = scan->file->keys[column->key];
-    DK_TRY(vec_reset(out, nrows));
-    if (column->type == DK_CATEGORY && !out->dictionary)
-        out->dictionary = column_ref(column->words);
-    int64_t number = code >= 0 && column->type == DK_INT64
-                         ? read_number(word_at(&column->words->view, code))
-                         : 0;
-    for (int64_t i = 0; i < nrows; i++) {
-        if (column->type == DK_CATEGORY)
-            ((int32_t *)out->data)[i] = code < 0 ? 0 : code;
-        else
-            ((int64_t *)out->data)[i] = number;
-    }
-    for (int64_t i = 0; code < 0 && i < nrows; i++)
-        vec_set_null(out, i);
     return DK_OK;
 }
 
@@ -493,7 +460,8 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
     const struct parquet_column *wanted = &scan->source->columns[scan->columns[column]];
-    if (wanted->place == PLACE_FILE) {
+    enum parquet_place place = parquet_place_of(wanted, scan->file);
+    if (place == PLACE_FILE) {
         struct parquet_reader *reader = &scan->readers[column];
         DK_TRY(take_lane(scan, lane, reader, err));
         DK_TRY(with_place(scan, reader,
@@ -501,8 +469,8 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
                           err));
         return tells_order(scan, column) ? check_order(scan, vec, err) : DK_OK;
     }
-    dk_status status = wanted->place == PLACE_LABELS ? load_labels(scan, rows, nrows, vec)
-                                                     : load_key(scan, wanted, nrows, vec);
+    dk_status status = place == PLACE_LABELS ? load_labels(scan, rows, nrows, vec)
+                                             : parquet_load_key(wanted, scan->file, nrows, vec);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
@@ -572,7 +540,8 @@ dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t 
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
     struct parquet_reader *reader = &scan->readers[column];
-    enum parquet_place place = scan->source->columns[scan->columns[column]].place;
+    enum parquet_place place =
+        parquet_place_of(&scan->source->columns[scan->columns[column]], scan->file);
     bool is_first = !vec->nrows;
     if (is_first && reserve_partition(scan, vec) != DK_OK)
         return error_nomem(err);

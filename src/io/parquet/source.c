@@ -24,7 +24,6 @@ static void free_parquet(struct source *self)
     struct parquet_source *source = (struct parquet_source *)self;
     for (int32_t i = 0; !source->whole && i < source->nfiles; i++)
         parquet_footer_free(atomic_load(&source->files[i].footer));
-    parquet_footer_free(source->summary);
     for (int32_t i = 0; source->keys && i < source->nkeys; i++)
         column_unref(source->keys[i].words);
     for (int32_t i = 0; !source->whole && i < source->ncolumns; i++)
@@ -87,8 +86,6 @@ dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings
         status = parquet_find_keys(source, err);
     if (status == DK_OK && options->folders.count)
         status = parquet_choose_folders(source, options->folders, err);
-    if (status == DK_OK && npaths == 1 && !options->ignore_metadata)
-        status = parquet_read_summary(source, paths[0], err);
     if (status == DK_OK)
         status = parquet_read_footers(source, err);
     if (status == DK_OK)

@@ -116,15 +116,13 @@ static const char summary[] =
     "a.parquet\x16\0\x1c\x15\4\x19\x15\0\x19\x18\1x\x15\0\x16\6\x16\x20\x16\x20\x26\x8\0\0\x16\x20"
     "\x16\6\0\0\x41\0\0\0PAR1";
 
-/* The folder's file _metadata is believed. */
+/* The columns are those of the file, whatever the folder's _metadata says. */
 static dk_status reading_a_summary(dk_context *dk, struct trial *trial)
 {
     const char *folder = summarised;
-    dk_frame frame = dk_read_parquet(dk, (dk_names){&folder, 1}, NULL);
     (void)trial;
-    DK_TRY(built(frame));
-    assert_int_equal(dk_frame_ncolumns(frame), 1);
-    return DK_OK;
+    return compute_checked(dk_read_parquet(dk, (dk_names){&folder, 1}, NULL), check_foreign,
+                           "count");
 }
 
 /* A column x with the numbers 1 to 4, in two pages that say at their beginning what they have. */
@@ -135,7 +133,7 @@ static const char pages[] = "PAR1\25\0\25 \25 ,\25\4\25\0\25\6\25\6\34\66\0(\10"
                             "\0\0\0\0\0\0\3\0\0\0\0\0\0\0\4\0\0\0\0\0\0\0\25\4"
                             "\31,H\1r\25\2\0\25\4%\0\30\1x\0\26\10\31\34\31\34&\10"
                             "\34\25\4\31\25\0\31\30\1x\25\0\26\10\26\344\1\26\344\1&\10\0\0"
-                            "\26\344\1\26\10\0\09\0\0\0PAR1";
+                            "\26\344\1\26\10\0\71\34\34\0\0\0>\0\0\0PAR1";
 
 static void check_last_page(const dk_table *table, const void *wanted)
 {

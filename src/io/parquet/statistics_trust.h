@@ -1,0 +1,24 @@
+/* Which statistics of a Parquet file can be believed. Footers and page indexes pass through here
+ * when they are read, and lose the rest: no other code sees a bound that is in doubt.
+ * Source: Statistics, ColumnOrder and ColumnIndex in parquet.thrift; files of the writers named in
+ * statistics_trust.c. */
+#ifndef IO_PARQUET_STATISTICS_TRUST_H
+#define IO_PARQUET_STATISTICS_TRUST_H
+
+#include "io/parquet/index.h"
+
+/* What a writer is known to get wrong, as a set of bits for the two functions below. */
+uint32_t parquet_writer_faults(struct parquet_bytes created_by);
+
+/* Removes the bounds and null count of a column chunk with `nrows` rows unless they can be
+ * believed, and sets `has_exact_bounds`. */
+void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *element,
+                         int64_t nrows, struct parquet_chunk *chunk);
+
+/* Does the same for the pages of that chunk. An index that
+ * contradicts itself, the schema or the chunk loses all pages. */
+void parquet_trust_pages(uint32_t writer_faults, const struct parquet_element *element,
+                         int64_t nrows, const struct parquet_chunk *chunk,
+                         struct parquet_index *index);
+
+#endif
