@@ -40,16 +40,19 @@ def sides(seed):
 
 
 def compare(got, want):
-    """Bools beside missing values are objects in pandas, where what is missing may be NaN or None. Of keys of two numeric types
-    pandas gives the one or the other, depending on which rows are there."""
+    """Bools beside missing values are objects in pandas, where what is missing may be NaN or None."""
     for name in want.columns:
         if want[name].dtype == object:
             got[name], want[name] = (one[name].astype(object).where(one[name].notna(), None) for one in (got, want))
-        elif name == "k" and want[name].dtype.kind in "iuf":
-            got[name], want[name] = got[name].astype(float), want[name].astype(float)
-    if want.index.dtype.kind in "iuf":
-        got.index, want.index = got.index.astype(float), want.index.astype(float)
     same(got, want)
+
+
+def with_common_key(joined, how, left_key, right_key):
+    """Where a key takes values of two numeric types, pandas gives it one or the other, depending on which rows are there. cdask
+    gives it the type that holds both."""
+    if left_key.dtype == right_key.dtype or how not in ("right", "right_anti", "outer"):
+        return joined
+    return joined.astype({"k": np.result_type(left_key.dtype, right_key.dtype)})
 
 
 def in_any_order(joined):
@@ -72,6 +75,8 @@ def test_merge_on_a_column(seed):
         right = right.rename(columns={"k": "key"})
     lazy = in_partitions(random, left).merge(in_partitions(random, right), how=how, indicator=indicator, **on)
     want = left.merge(right, how=how, indicator=indicator, **on)
+    if "on" in on:
+        want = with_common_key(want, how, left["k"], right["k"])
     if how.endswith("anti"):
         want = want.reset_index(drop=True)  # pandas numbers them as the rows of a left join
     if how == "outer":
@@ -88,7 +93,7 @@ def test_without_broadcast(seed):
     how = str(random.choice([how for how in HOWS if how != "outer"]))
     lazy = in_partitions(random, left).merge(in_partitions(random, right), on="k", how=how, broadcast=False, indicator=True)
     want = left.merge(right, on="k", how=how, indicator=True).sort_values("k", kind="stable", ignore_index=True)
-    compare(lazy.compute(scheduler=SCHEDULERS[seed % 2 if seed % 10 else 2]), want)
+    compare(lazy.compute(scheduler=SCHEDULERS[seed % 2 if seed % 10 else 2]), with_common_key(want, how, left["k"], right["k"]))
     if how == "inner" and len(left) and len(right):
         found = in_partitions(random, left).merge(in_partitions(random, right), on="k", how="leftsemi", broadcast=False).compute()
         same(found, left[left["k"].isin(want["k"])].sort_values("k", kind="stable", ignore_index=True))
@@ -111,6 +116,8 @@ def test_merge_on_several_columns(seed):
         on = {"on": on}
     got = in_partitions(random, left).merge(in_partitions(random, right), how=how, **on).compute(scheduler=SCHEDULERS[seed % 2])
     want = left.merge(right, how=how, **on)
+    if "on" in on:
+        want = with_common_key(want, how, left["k"], right["k"])
     if how == "outer" and (left["k"].dtype == "category" or left["k"].dtype.kind in "mM"):
         got, want = (in_any_order(one).reset_index(drop=True) for one in (got, want))
     compare(got, want)
@@ -131,7 +138,7 @@ def test_join_on_labels(seed):
         lazy = lazy.join(in_partitions(random, right), how=how, lsuffix="_l", rsuffix="_r")
     elif kind == 1:  # a column and labels
         lazy = in_partitions(random, left).merge(in_partitions(random, right), how=how, left_on="k", right_index=True)
-        want = left.merge(right, how=how, left_on="k", right_index=True)
+        want = with_common_key(left.merge(right, how=how, left_on="k", right_index=True), how, left["k"], right.index)
     else:
         lazy = in_partitions(random, right).merge(in_partitions(random, left), how=how, left_index=True, right_on="k")
         want = right.merge(left, how=how, left_index=True, right_on="k")
