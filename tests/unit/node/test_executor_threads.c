@@ -82,32 +82,6 @@ static void test_all_jobs_run(void **state)
     memory_close(memory);
 }
 
-/* Proves that jobs that have not begun when it closes are told as done without having run. */
-static void test_close(void **state)
-{
-    (void)state;
-    static struct counting jobs[NJOBS];
-    struct memory *memory = memory_new(NULL, 0);
-    uv_loop_t loop;
-    struct executor *executor;
-    bool is_closed = false;
-    assert_int_equal(uv_loop_init(&loop), 0);
-    assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
-    for (int i = 0; i < NJOBS; i++) {
-        jobs[i] = make(executor);
-        executor_submit(executor, &jobs[i].job);
-    }
-    executor_close(executor, on_closed, &is_closed);
-    uv_run(&loop, UV_RUN_DEFAULT);
-    assert_true(is_closed);
-    for (int i = 0; i < NJOBS; i++) {
-        assert_in_range(jobs[i].nruns, 0, 1);
-        assert_int_equal(jobs[i].ndones, 1);
-    }
-    assert_int_equal(uv_loop_close(&loop), 0);
-    memory_close(memory);
-}
-
 struct stubborn {
     struct counting counting;
     uv_sem_t has_begun;
@@ -123,6 +97,51 @@ static void hold(struct job *job)
     run(job);
 }
 
+/* Returns when a thread runs `stubborn`, which keeps it until `may_end` is posted. */
+static void occupy(struct executor *executor, struct stubborn *stubborn)
+{
+    stubborn->counting = make(executor);
+    stubborn->counting.job.run = hold;
+    assert_int_equal(uv_sem_init(&stubborn->has_begun, 0), 0);
+    assert_int_equal(uv_sem_init(&stubborn->may_end, 0), 0);
+    executor_submit(executor, &stubborn->counting.job);
+    uv_sem_wait(&stubborn->has_begun);
+}
+
+/* Proves that jobs that have not begun when it closes are told as done without having run, and
+ * that the one that runs is finished. */
+static void test_close(void **state)
+{
+    (void)state;
+    static struct counting jobs[NJOBS];
+    struct memory *memory = memory_new(NULL, 0);
+    uv_loop_t loop;
+    struct executor *executor;
+    bool is_closed = false;
+    assert_int_equal(uv_loop_init(&loop), 0);
+    assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
+    struct stubborn first;
+    occupy(executor, &first);
+    for (int i = 0; i < NJOBS; i++) {
+        jobs[i] = make(executor);
+        executor_submit(executor, &jobs[i].job);
+    }
+    executor_close(executor, on_closed, &is_closed);
+    uv_sem_post(&first.may_end);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    assert_true(is_closed);
+    assert_int_equal(first.counting.nruns, 1);
+    assert_int_equal(first.counting.ndones, 1);
+    for (int i = 0; i < NJOBS; i++) {
+        assert_int_equal(jobs[i].nruns, 0);
+        assert_int_equal(jobs[i].ndones, 1);
+    }
+    uv_sem_destroy(&first.has_begun);
+    uv_sem_destroy(&first.may_end);
+    assert_int_equal(uv_loop_close(&loop), 0);
+    memory_close(memory);
+}
+
 /* Proves that what waits behind a job that takes long is told as done without having run. */
 static void test_patience(void **state)
 {
@@ -133,13 +152,9 @@ static void test_patience(void **state)
     bool is_closed = false;
     assert_int_equal(uv_loop_init(&loop), 0);
     assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
-    struct stubborn first = {.counting = make(executor)};
+    struct stubborn first;
     struct counting second = make(executor), third = make(executor);
-    first.counting.job.run = hold;
-    assert_int_equal(uv_sem_init(&first.has_begun, 0), 0);
-    assert_int_equal(uv_sem_init(&first.may_end, 0), 0);
-    executor_submit(executor, &first.counting.job);
-    uv_sem_wait(&first.has_begun);
+    occupy(executor, &first);
     executor_submit(executor, &second.job);
     executor_submit(executor, &third.job);
     while (!second.ndones || !third.ndones) /* a timer that is late rings before the loop waits */
