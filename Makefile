@@ -2,6 +2,7 @@
 
 PREFIX ?= /usr/local
 DESTDIR ?=
+ONLY =
 FUZZ_SECONDS ?= 60
 CHAOS_SECONDS ?= 120
 SIM_RUNS ?= 100000
@@ -18,9 +19,18 @@ demo:    ## install what is missing, build, make data, compute: one screen
 	@$(CDASK) demo-data
 	@echo && $(CDASK) demo
 
-check:   ## install what the tests need, then build and run them all
+check:   ## install what the tests need, then build and run them all, or ONLY=tidy,examples
 	@tools/bootstrap.sh check --no-python
-	@python3 tools/check.py
+	@python3 tools/check.py "$(ONLY)"
+
+quick:   ## build, then the static checks and the tests that matter most
+	@tools/bootstrap.sh check --no-python
+	@python3 tools/check.py --quick
+
+baseline: ## record additions to the public surface in baseline/; refuses a break
+	@tools/bootstrap.sh check
+	@$(MAKE) --no-print-directory build
+	@build/venv/bin/python tools/surface.py --record
 
 bench:   ## measure, beside Dask, pandas, polars and duckdb
 	@tools/bootstrap.sh bench
@@ -67,4 +77,4 @@ clean:   ## remove what was built; the Python environment stays
 help:    ## this list
 	@sed -n 's/^\([a-z]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-.PHONY: build demo check bench fuzz chaos sim differential fmt install clean help
+.PHONY: build demo check quick baseline bench fuzz chaos sim differential fmt install clean help

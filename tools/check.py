@@ -3,6 +3,10 @@
 
 Counts tests: each function of a unit test, each pytest, each example, each file of a static check,
 and each public function that is seen to run out of memory. The last line is `N passed, N failed`.
+
+    tools/check.py                  # make check
+    tools/check.py tidy,examples    # make check ONLY=tidy,examples: the steps whose names contain one of these, and their builds
+    tools/check.py --quick          # make quick
 """
 import ctypes
 import hashlib
@@ -214,6 +218,14 @@ def check_exports():
     return count({"libcdask.so": wrong if ok else output})
 
 
+def check_surface():
+    """The public surface keeps all that baseline/ records. Each file there counts as a test."""
+    if not has_module("pandas"):
+        return Outcome(0, 0, skipped=["the public surface (no pandas in build/venv)"])
+    ok, output = run(BUILD / "venv/bin/python", ROOT / "tools/surface.py", env=os.environ | {"CDASK_BUILD": str(BUILD / "release")})
+    return Outcome(len(re.findall(r"^\S+: compatible", output, re.M)), output.count(": BROKEN\n") or int(not ok), output)
+
+
 def check_install():
     """An outside program finds what was installed, as a shared and as a static library."""
     consumer = ROOT / "tests/install/consumer.c"
@@ -357,6 +369,7 @@ def tests_that_compute():
         "fuzzers, seconds": [partial(run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")],
         "public functions out of memory": [lambda: count(out_of_memory.complaints(BUILD / "release"))],
         "examples": [run_examples],
+        "public surface": [check_surface],
         "wheel": [check_wheel],
     }
 
@@ -364,6 +377,43 @@ def tests_that_compute():
 def tests_that_wait():
     """The same of those that often wait, for clusters and for the clock."""
     return {label: [partial(run_pytest, tests) for tests in deal_tests(pattern)] for label, pattern in PYTESTS.items()}
+
+
+Steps = namedtuple("Steps", "sources builds waiting computing last")  # each {name: step}, or {name: its parts} for tests
+
+# The build that a step needs, if it is not the release.
+NEEDS = {"unit tests, address sanitizer": "build address sanitizer", "unit tests, thread sanitizer": "build thread sanitizer",
+         "fuzzers, seconds": "build fuzzers", "wheel": None}
+
+# The test files of `make quick`: the most used functions of each area, at little cost.
+QUICK = ["python/tests/test_" + name for name in """abi dataframe everyday csv parquet writing groupby joins sorting reductions
+         delayed local earlier_calls""".split()] + ["tests/black/test_cli", "tests/black/test_cluster"]
+
+
+def all_steps():
+    return Steps(dict(SOURCES), dict(BUILDS), tests_that_wait(), tests_that_compute(), {"tidy": check_tidy})
+
+
+def chosen_steps(words):
+    """The steps whose names contain one of `words`, and the builds that they need. A whole name chooses only its step."""
+    steps = all_steps()
+    names = [name for kind in steps for name in kind]
+    chosen = set()
+    for word in words:
+        found = [word] if word in names else [name for name in names if word.lower() in name.lower()]
+        if not found:
+            sys.exit(f"No step of the check is called {word!r}. The steps are:\n  " + "\n  ".join(names))
+        chosen.update(found)
+    chosen |= {NEEDS.get(name, "build release") for name in chosen
+               if name not in steps.sources | steps.last and not name.startswith("build ")}
+    return Steps(*({name: step for name, step in kind.items() if name in chosen} for kind in steps))
+
+
+def quick_steps():
+    """Builds only the library and the executable, with no sanitizer."""
+    return Steps(dict(SOURCES), {"build release": partial(build, "release", "cdask_shared", "cdask")},
+                 {"chosen tests": [partial(run_pytest, [ROOT / f"{name}.py"]) for name in QUICK]},
+                 {"public surface": [check_surface]}, {})
 
 
 # How many parts of tests run at a time: one computes, the others wait a lot, for each other, for the clock and for a busy
@@ -407,23 +457,23 @@ def work(first, then):
             done.set_result(timed(part))
 
 
-def perform_all():
+def perform(steps):
     """Builds, then tests: one lane begins with those that compute, so that the cores are busy while others wait. clang-tidy
     takes what is left, and its line comes last."""
     with ThreadPoolExecutor(1) as beside, ThreadPoolExecutor(LANES) as lanes:
         prepared = beside.submit(prepare_python)
-        running = {name: [beside.submit(timed, step)] for name, step in SOURCES}
-        outcomes = [report(name, [partial(timed, step)]) for name, step in BUILDS]
+        running = {name: [beside.submit(timed, step)] for name, step in steps.sources.items()}
+        outcomes = [report(name, [partial(timed, step)]) for name, step in steps.builds.items()]
         print(prepared.result(), end="")
-        if has_module("dask"):
+        if steps.waiting and has_module("dask"):
             interpreters.start_parent(BUILD / "venv/bin/python")  # by this thread, as it ends with the one that starts it
         queues = []
-        for tests in (tests_that_wait(), tests_that_compute()):
+        for tests in (steps.waiting, steps.computing):
             running |= {name: [Future() for _ in parts] for name, parts in tests.items()}
             queues.append(deque((done, part) for name, parts in tests.items() for done, part in zip(running[name], parts)))
         for lane in range(LANES):
             lanes.submit(work, *(queues if lane else reversed(queues)))
-        running["tidy"] = [beside.submit(timed, check_tidy)]
+        running |= {name: [beside.submit(timed, step)] for name, step in steps.last.items()}
         return outcomes + [report(name, [part.result for part in parts]) for name, parts in running.items()]
 
 
@@ -446,6 +496,8 @@ def take_longer_turns():
 
 
 def main():
+    words = [word.strip() for word in ",".join(sys.argv[1:]).split(",") if word.strip()]
+    steps = quick_steps() if words == ["--quick"] else chosen_steps(words) if words else all_steps()
     start = time.monotonic()
     # Shells let what they start in the background ignore SIGINT, and so would all that tests interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -458,7 +510,7 @@ def main():
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     # For many threads on few cores, and as in tests/black/conftest.py: libraries read these when they come.
     os.environ |= {"OPENBLAS_NUM_THREADS": "1", "DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL": "1h"}
-    outcomes = perform_all()
+    outcomes = perform(steps)
     interpreters.end_parent()
     skipped = [line for outcome in outcomes for line in outcome.skipped]
     if skipped:

@@ -1,0 +1,961 @@
+/* soname: libcdask.so.1 */
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define ARROW_C_DATA_INTERFACE
+#define ARROW_FLAG_DICTIONARY_ORDERED 1
+#define ARROW_FLAG_MAP_KEYS_SORTED 4
+#define ARROW_FLAG_NULLABLE 2
+#define DK_API
+#define DK_ERROR_KEY_MAX 128
+#define DK_ERROR_MESSAGE_MAX 1024
+#define DK_NAMES(...)
+#define DK_NODISCARD
+#define DK_NO_INDEX INT64_MIN
+#define DK_NUMBERS(...)
+#define DK_PRINTF(fmt,args)
+#define DK_REPORT_TEXT_MAX 256
+#define DK_STATUS_LIST(X)
+#define DK_TYPE_LIST(X)
+
+typedef struct dk_annotations {
+    int64_t priority;
+    int32_t retries;
+    const char *const *workers;
+    size_t nworkers;
+    bool allow_other_workers;
+    const char *const *resources;
+    const double *amounts;
+    size_t nresources;
+    uint64_t reserved[8];
+} dk_annotations;
+typedef enum dk_status {
+    DK_OK = 0,
+    DK_ENOMEM = -1,
+    DK_EINVAL = -2,
+    DK_EIO = -3,
+    DK_ENOFILE = -4,
+    DK_EPARSE = -5,
+    DK_ETYPE = -6,
+    DK_ECOLUMN = -7,
+    DK_EKEY = -8,
+    DK_ENOTSUP = -9,
+    DK_ECANCELED = -10,
+    DK_ETASK = -11,
+    DK_ECRASH = -12,
+    DK_ECYCLE = -13,
+    DK_EOVERFLOW = -14,
+    DK_EALIGN = -15,
+    DK_ETIMEDOUT = -16,
+} dk_status;
+typedef struct dk_error {
+    dk_status status;
+    int64_t line;
+    char key[128];
+    char message[1024];
+} dk_error;
+const char *dk_version(void);
+const char *dk_status_text(dk_status status);
+const char *dk_status_name(dk_status status);
+typedef struct dk_allocator {
+    void *(*resize)(void *self, void *ptr, size_t old_nbytes, size_t new_nbytes);
+    void *self;
+} dk_allocator;
+typedef struct dk_memory_use {
+    int64_t current;
+    int64_t peak;
+    int64_t limit;
+    int64_t blocks;
+    int64_t budget;
+    int64_t on_disk;
+    int64_t put_on_disk;
+    uint64_t reserved[8];
+} dk_memory_use;
+typedef struct dk_context dk_context;
+typedef struct dk_fork_hooks {
+    int (*lock)(void);
+    void (*before)(void);
+    void (*in_parent)(void);
+    void (*in_child)(void);
+    void (*unlock)(int locked);
+} dk_fork_hooks;
+typedef struct dk_warnings {
+    void (*warn)(void *self, const char *text);
+    void *self;
+} dk_warnings;
+typedef struct dk_options {
+    const dk_allocator *allocator;
+    int64_t memory_limit;
+    const char *scheduler;
+    int32_t num_workers;
+    const dk_fork_hooks *fork_hooks;
+    const dk_warnings *warnings;
+    int64_t memory_budget;
+    const char *spill_folder;
+    const char *dashboard_address;
+    uint64_t reserved[16];
+} dk_options;
+dk_status dk_open_with(const dk_options *options, dk_context **out, dk_error *err);
+dk_context *dk_open(const dk_options *options);
+void dk_close(dk_context *dk);
+dk_memory_use dk_context_memory(const dk_context *dk);
+dk_status dk_set_memory_budget(dk_context *dk, const char *budget, const char *folder, dk_error *err);
+int32_t dk_cpu_count(void);
+typedef enum dk_type {
+    DK_BOOL = 0,
+    DK_INT8 = 1,
+    DK_INT16 = 2,
+    DK_INT32 = 3,
+    DK_INT64 = 4,
+    DK_UINT64 = 5,
+    DK_FLOAT32 = 6,
+    DK_FLOAT64 = 7,
+    DK_TIMESTAMP = 8,
+    DK_DURATION = 9,
+    DK_TEXT = 10,
+    DK_CATEGORY = 11,
+    DK_UINT8 = 12,
+    DK_UINT16 = 13,
+    DK_UINT32 = 14,
+    DK_TYPE_COUNT = 15,
+} dk_type;
+typedef struct dk_table dk_table;
+const char *dk_type_name(dk_type type);
+dk_type dk_type_named(const char *name);
+dk_type dk_type_base(dk_type type);
+dk_table *dk_table_ref(dk_table *table);
+void dk_table_unref(dk_table *table);
+int64_t dk_table_nrows(const dk_table *table);
+int32_t dk_table_ncolumns(const dk_table *table);
+bool dk_table_is_series(const dk_table *table);
+int64_t dk_table_nbytes(const dk_table *table);
+const char *dk_table_column_name(const dk_table *table, int32_t i);
+dk_type dk_table_column_type(const dk_table *table, int32_t i);
+dk_type dk_table_column_dtype(const dk_table *table, int32_t i);
+int32_t dk_table_find_column(const dk_table *table, const char *name);
+const char *dk_table_index_name(const dk_table *table);
+dk_type dk_table_index_type(const dk_table *table);
+dk_type dk_table_index_dtype(const dk_table *table);
+int32_t dk_table_index_nlevels(const dk_table *table);
+dk_status dk_table_index_levels(dk_table *table, dk_table **out, dk_error *err);
+bool dk_table_is_missing(const dk_table *table, int32_t column, int64_t row);
+double dk_table_float(const dk_table *table, int32_t column, int64_t row);
+int64_t dk_table_int(const dk_table *table, int32_t column, int64_t row);
+const char *dk_table_text(const dk_table *table, int32_t column, int64_t row, size_t *nbytes);
+typedef struct dk_print_options {
+    int32_t max_rows;
+    int32_t min_rows;
+    int32_t width;
+    uint64_t reserved[16];
+} dk_print_options;
+dk_status dk_table_format(const dk_table *table, const dk_print_options *options, char **out, dk_error *err);
+void dk_text_free(char *text);
+typedef struct dk_array {
+    const char *name;
+    dk_type type;
+    const void *values;
+    const bool *missing;
+} dk_array;
+dk_status dk_table_from_arrays(dk_context *dk, const dk_array *arrays, int32_t narrays, int64_t nrows, dk_table **out, dk_error *err);
+const void *dk_table_values(const dk_table *table, int32_t column, dk_type type);
+struct ArrowSchema {
+    const char *format;
+    const char *name;
+    const char *metadata;
+    int64_t flags;
+    int64_t n_children;
+    struct ArrowSchema **children;
+    struct ArrowSchema *dictionary;
+    void (*release)(struct ArrowSchema *);
+    void *private_data;
+};
+struct ArrowArray {
+    int64_t length;
+    int64_t null_count;
+    int64_t offset;
+    int64_t n_buffers;
+    int64_t n_children;
+    const void **buffers;
+    struct ArrowArray **children;
+    struct ArrowArray *dictionary;
+    void (*release)(struct ArrowArray *);
+    void *private_data;
+};
+dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct ArrowArray *array, dk_error *err);
+dk_status dk_table_from_arrow(dk_context *dk, struct ArrowSchema *schema, struct ArrowArray *array, const char *index, dk_table **out, dk_error *err);
+dk_status dk_table_from_arrow_exact(dk_context *dk, struct ArrowSchema *schema, struct ArrowArray *array, const char *index, dk_table **out, dk_error *err);
+typedef struct dk_names {
+    const char *const *names;
+    size_t count;
+} dk_names;
+typedef struct dk_numbers {
+    const int64_t *numbers;
+    size_t count;
+} dk_numbers;
+typedef enum dk_bad_lines {
+    DK_BAD_LINES_ERROR = 0,
+    DK_BAD_LINES_SKIP = 1,
+    DK_BAD_LINES_WARN = 2,
+} dk_bad_lines;
+typedef struct dk_column_type {
+    const char *name;
+    dk_type type;
+} dk_column_type;
+typedef struct dk_csv_options {
+    dk_names parse_dates;
+    const dk_column_type *dtype;
+    size_t ndtype;
+    dk_names usecols;
+    dk_names names;
+    bool header;
+    dk_names na_values;
+    bool keep_default_na_off;
+    char sep;
+    int64_t blocksize;
+    const char *include_path_column;
+    bool infer_all;
+    int64_t sample;
+    bool assume_missing;
+    dk_numbers parse_dates_at;
+    int64_t skiprows;
+    int64_t header_row;
+    bool no_header;
+    bool index_col_off;
+    dk_bad_lines on_bad_lines;
+    dk_numbers usecols_at;
+    bool usecols_none;
+    bool dayfirst;
+    const char *date_format;
+    dk_names date_format_columns;
+    dk_names date_formats;
+    const char *encoding;
+    const char *encoding_errors;
+    const char *compression;
+    char decimal;
+    const char *thousands;
+    dk_names true_values;
+    dk_names false_values;
+    dk_names na_columns;
+    char quotechar;
+    bool quoting_off;
+    bool doublequote_off;
+    char escapechar;
+    char comment;
+    bool skipinitialspace;
+    bool skip_blank_lines_off;
+    dk_numbers skiplines;
+    const char *sep_pattern;
+    bool sep_find;
+    bool return_is_text;
+    dk_type date_type;
+    uint64_t reserved[16];
+} dk_csv_options;
+typedef struct dk_to_csv_options {
+    char sep;
+    bool no_header;
+    bool no_index;
+    const char *na_rep;
+    uint64_t reserved[16];
+} dk_to_csv_options;
+typedef struct dk_arrow_options {
+    const char *index;
+    bool index_off;
+    int64_t blocksize;
+    uint64_t reserved[16];
+} dk_arrow_options;
+int dk_main(dk_context *host, int argc, char **argv);
+typedef enum dk_kind {
+    DK_KIND_NULL = 0,
+    DK_KIND_BOOL = 1,
+    DK_KIND_INT = 2,
+    DK_KIND_FLOAT = 3,
+    DK_KIND_TEXT = 4,
+    DK_KIND_BYTES = 5,
+    DK_KIND_LIST = 6,
+    DK_KIND_MAP = 7,
+    DK_KIND_TABLE = 8,
+    DK_KIND_OBJECT = 9,
+    DK_KIND_TASK = 10,
+} dk_kind;
+typedef struct dk_value {
+    dk_kind kind;
+    union { bool boolean; int64_t integer; double real; struct dk_block *block; dk_table *table; uint32_t task; } as;
+} dk_value;
+static inline dk_value dk_value_null(void);
+static inline dk_value dk_value_bool(bool boolean);
+static inline dk_value dk_value_int(int64_t integer);
+static inline dk_value dk_value_float(double real);
+static inline dk_value dk_value_table(dk_table *table);
+dk_status dk_value_text(dk_context *dk, const char *text, size_t nbytes, dk_value *out);
+dk_status dk_value_bytes(dk_context *dk, const void *bytes, size_t nbytes, dk_value *out);
+dk_status dk_value_lent(dk_context *dk, dk_kind kind, const void *data, size_t nbytes, void (*release)(void *self), void *self, dk_value *out);
+dk_status dk_value_list(dk_context *dk, const dk_value *items, size_t count, dk_value *out);
+dk_status dk_value_map(dk_context *dk, const dk_value *items, size_t count, dk_value *out);
+typedef struct dk_part {
+    const void *data;
+    size_t nbytes;
+} dk_part;
+typedef struct dk_parts dk_parts;
+dk_status dk_parts_add(dk_parts *parts, const void *data, size_t nbytes, void (*release)(void *self), void *self);
+typedef struct dk_object_type {
+    const char *name;
+    void (*free)(void *object);
+    dk_status (*pack)(dk_context *dk, void *object, dk_value *bytes, dk_error *err);
+    dk_status (*unpack)(dk_context *dk, const void *bytes, size_t nbytes, void **object, dk_error *err);
+    int64_t (*nbytes)(void *object);
+    bool is_pickle;
+    dk_status (*pack_parts)(dk_context *dk, void *object, dk_parts *parts, dk_error *err);
+    dk_status (*unpack_parts)(dk_context *dk, const dk_part *parts, size_t nparts, void **object, dk_error *err);
+    void (*describe)(dk_context *dk, void *object, dk_value *out);
+    uint64_t reserved[8];
+} dk_object_type;
+dk_status dk_value_object(dk_context *dk, const dk_object_type *type, void *object, dk_value *out);
+dk_status dk_register_type(dk_context *dk, const dk_object_type *type, dk_error *err);
+dk_value dk_value_ref(dk_value value);
+void dk_value_unref(dk_value value);
+const char *dk_value_data(dk_value value, size_t *nbytes);
+const dk_value *dk_value_items(dk_value value, size_t *count);
+dk_value dk_value_find(dk_value map, const char *key);
+void *dk_value_as_object(dk_value value, const dk_object_type *type);
+int64_t dk_value_nbytes(dk_value value);
+const char *dk_kind_name(dk_kind kind);
+typedef struct dk_task dk_task;
+typedef dk_status (*dk_function)(dk_task *task, const dk_value *args, size_t nargs, dk_value *result, dk_error *err);
+dk_context *dk_task_context(const dk_task *task);
+void *dk_task_user(const dk_task *task);
+void *dk_task_caller(const dk_task *task);
+bool dk_task_is_cancelled(const dk_task *task);
+const char *dk_task_worker(const dk_task *task);
+const char *dk_task_worker_name(const dk_task *task);
+uint32_t dk_task_worker_nthreads(const dk_task *task);
+const char *dk_task_scheduler(const dk_task *task);
+const char *dk_task_folder(const dk_task *task);
+void dk_task_secede(const dk_task *task);
+void dk_task_rejoin(const dk_task *task);
+void dk_task_reschedule(dk_task *task);
+dk_status dk_task_raise(dk_task *task, const void *exception, size_t nexception, const void *traceback, size_t ntraceback);
+dk_status dk_task_trace(dk_task *task, const char *text);
+dk_status dk_register(dk_context *dk, const char *name, dk_function function, void *user, dk_error *err);
+typedef struct dk_key {
+    const char *name;
+    int64_t index;
+} dk_key;
+static inline dk_key dk_key_text(const char *name);
+static inline dk_key dk_key_at(const char *name, int64_t index);
+typedef struct dk_task_id {
+    uint32_t id;
+} dk_task_id;
+static inline dk_value dk_value_task(dk_task_id task);
+typedef struct dk_graph dk_graph;
+dk_status dk_graph_new(dk_context *dk, dk_graph **out);
+void dk_graph_free(dk_graph *graph);
+dk_status dk_graph_task(dk_graph *graph, dk_key key, dk_task_id *out);
+dk_status dk_graph_add(dk_graph *graph, dk_key key, const char *function, const dk_value *args, size_t nargs, dk_task_id *out, dk_error *err);
+dk_status dk_graph_annotate(dk_graph *graph, dk_task_id task, const dk_annotations *annotations);
+size_t dk_graph_ntasks(const dk_graph *graph);
+const char *dk_graph_function(const dk_graph *graph, dk_task_id task);
+size_t dk_graph_needed(const dk_graph *graph, dk_task_id task, dk_task_id *out, size_t max);
+void dk_graph_key_text(const dk_graph *graph, dk_task_id task, char out[128]);
+typedef struct dk_task_event {
+    const dk_graph *graph;
+    dk_task_id task;
+    const char *function;
+    int32_t worker;
+    int64_t start_ns;
+    int64_t end_ns;
+    dk_status status;
+    int64_t result_nbytes;
+    uint32_t nusers;
+    dk_value result;
+    uint64_t reserved[4];
+} dk_task_event;
+typedef struct dk_callbacks {
+    void (*start)(void *self, const dk_graph *graph, size_t ntasks);
+    void (*pretask)(void *self, const dk_task_event *event);
+    void (*posttask)(void *self, const dk_task_event *event);
+    void (*finish)(void *self, const dk_graph *graph, dk_status status);
+    void *self;
+} dk_callbacks;
+typedef struct dk_profile dk_profile;
+typedef struct dk_get_options {
+    int32_t num_workers;
+    const dk_callbacks *callbacks;
+    size_t ncallbacks;
+    struct dk_profile *profile;
+    const volatile int *cancel;
+    bool no_fuse;
+    dk_value *raised;
+    struct dk_client *client;
+    const struct dk_submit_options *submit;
+    void *caller;
+    uint64_t reserved[16];
+} dk_get_options;
+typedef dk_status (*dk_get)(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_status dk_get_sync(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_status dk_get_threads(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_status dk_get_processes(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_status dk_find_scheduler(const char *name, dk_get *out, dk_error *err);
+const char *dk_scheduler_name(dk_get get);
+dk_status dk_graph_order(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, dk_task_id *order, size_t *count, dk_error *err);
+dk_status dk_graph_to_dot(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, char **out, dk_error *err);
+dk_status dk_serve_dashboard(dk_context *dk, const char *address, dk_error *err);
+const char *dk_dashboard_link(const dk_context *dk);
+typedef struct dk_progress dk_progress;
+typedef struct dk_progress_options {
+    double minimum_s;
+    double dt_s;
+    int32_t width;
+    bool force;
+    uint64_t reserved[16];
+} dk_progress_options;
+dk_status dk_progress_new(dk_context *dk, int fd, const dk_progress_options *options, dk_progress **out, dk_error *err);
+void dk_progress_free(dk_progress *progress);
+dk_callbacks dk_progress_callbacks(dk_progress *progress);
+typedef struct dk_profile_line {
+    const char *name;
+    bool is_kernel;
+    int64_t calls;
+    int64_t total_ns;
+    int64_t self_ns;
+    int64_t wait_ns;
+    int64_t nrows;
+    int64_t nbytes;
+    uint64_t reserved[2];
+} dk_profile_line;
+typedef struct dk_profile_summary {
+    double wall_s;
+    double user_s;
+    double system_s;
+    double busy_s;
+    double utilisation;
+    int32_t num_workers;
+    int64_t ntasks;
+    bool is_incomplete;
+    uint64_t reserved[8];
+} dk_profile_summary;
+dk_status dk_profile_new(dk_context *dk, dk_profile **out);
+void dk_profile_free(dk_profile *profile);
+size_t dk_profile_lines(const dk_profile *profile, dk_profile_line *lines, size_t nlines);
+dk_profile_summary dk_profile_sum(const dk_profile *profile);
+dk_status dk_profile_text(const dk_profile *profile, char **out);
+typedef struct dk_recorder dk_recorder;
+typedef struct dk_task_record {
+    const char *key;
+    const char *function;
+    int32_t worker;
+    dk_status status;
+    int64_t start_ns;
+    int64_t end_ns;
+    int64_t result_nbytes;
+    uint64_t reserved[2];
+} dk_task_record;
+dk_status dk_recorder_new(dk_context *dk, dk_recorder **out);
+void dk_recorder_free(dk_recorder *recorder);
+dk_callbacks dk_recorder_callbacks(dk_recorder *recorder);
+size_t dk_recorder_count(const dk_recorder *recorder);
+dk_task_record dk_recorder_at(const dk_recorder *recorder, size_t i);
+int64_t dk_recorder_ndropped(const dk_recorder *recorder);
+dk_status dk_recorder_csv(const dk_recorder *recorder, char **out);
+dk_status dk_recorder_json(const dk_recorder *recorder, char **out);
+typedef struct dk_resources dk_resources;
+typedef struct dk_resource_reading {
+    int64_t time_ns;
+    double cpu_percent;
+    int64_t rss_nbytes;
+    int64_t ledger_nbytes;
+    int32_t nchildren;
+    uint64_t reserved[2];
+} dk_resource_reading;
+dk_status dk_resources_start(dk_context *dk, double dt_s, dk_resources **out, dk_error *err);
+void dk_resources_stop(dk_resources *resources);
+void dk_resources_free(dk_resources *resources);
+size_t dk_resources_count(const dk_resources *resources);
+dk_resource_reading dk_resources_at(const dk_resources *resources, size_t i);
+dk_status dk_resources_csv(const dk_resources *resources, char **out);
+typedef struct dk_stacks dk_stacks;
+dk_status dk_stacks_start(dk_context *dk, double dt_s, int32_t max_samples, dk_stacks **out, dk_error *err);
+void dk_stacks_stop(dk_stacks *stacks);
+void dk_stacks_free(dk_stacks *stacks);
+size_t dk_stacks_count(const dk_stacks *stacks);
+size_t dk_stacks_ndropped(const dk_stacks *stacks);
+dk_status dk_stacks_text(const dk_stacks *stacks, char **out);
+dk_status dk_stacks_folded(const dk_stacks *stacks, char **out);
+typedef struct dk_report {
+    double wall_s;
+    double user_s;
+    double system_s;
+    int64_t ntasks;
+    int64_t read_nbytes;
+    int64_t peak_rss_nbytes;
+    int64_t peak_ledger_nbytes;
+    struct { dk_context *context; int64_t wall_ns; int64_t user_ns; int64_t system_ns; int64_t read_nbytes; int64_t put_on_disk; } begin;
+    int64_t put_on_disk_nbytes;
+    uint64_t reserved[8];
+} dk_report;
+void dk_report_begin(dk_context *dk, dk_report *report);
+void dk_report_end(dk_report *report);
+dk_callbacks dk_report_callbacks(dk_report *report);
+void dk_report_text(const dk_report *report, char out[256]);
+typedef struct dk_draw_options {
+    const char *color;
+    const char *direction;
+    bool full_keys;
+    bool all_tasks;
+    uint64_t reserved[16];
+} dk_draw_options;
+dk_status dk_graph_draw(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_draw_options *options, char **out, dk_error *err);
+dk_status dk_draw_dot(const char *dot, const char *path, dk_error *err);
+dk_status dk_draw_timeline(const dk_recorder *recorder, const dk_resources *resources, const char *path, dk_error *err);
+typedef struct dk_file_options {
+    const char *format;
+    const char *compression;
+    dk_names metadata;
+    bool no_index;
+    int64_t group_rows;
+    char sep;
+    bool no_header;
+    const char *na_rep;
+    int32_t double_precision;
+    bool force_ascii;
+    const char *date_unit;
+    void (*progress)(void *self, int32_t done, int32_t npartitions);
+    void *progress_self;
+    uint64_t reserved[16];
+} dk_file_options;
+typedef struct dk_json_options {
+    const dk_column_type *dtype;
+    size_t ndtype;
+    int64_t blocksize;
+    int64_t sample;
+    const char *compression;
+    dk_type date_type;
+    uint64_t reserved[16];
+} dk_json_options;
+typedef struct dk_parquet_options {
+    dk_names columns;
+    const char *index;
+    bool index_off;
+    dk_names categories;
+    int64_t blocksize;
+    int32_t row_groups;
+    dk_names extensions;
+    bool calculate_divisions;
+    bool aggregate_files;
+    bool ignore_metadata;
+    dk_names folders;
+    uint64_t reserved[16];
+} dk_parquet_options;
+typedef struct dk_to_parquet_options {
+    const char *compression;
+    bool no_index;
+    int64_t row_group_size;
+    dk_names names;
+    int32_t first_number;
+    dk_names metadata;
+    uint64_t reserved[16];
+} dk_to_parquet_options;
+typedef struct dk_frame {
+    dk_context *dk;
+    const struct dk_expression *expression;
+} dk_frame;
+void dk_forget(dk_frame frame);
+dk_frame dk_read_csv(dk_context *dk, const char *path, const dk_csv_options *options);
+dk_frame dk_read_csv_list(dk_context *dk, dk_names paths, const dk_csv_options *options);
+dk_frame dk_read_csv_bytes(dk_context *dk, const char *name, const void *bytes, size_t nbytes, const dk_csv_options *options);
+dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_options *options);
+dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_options *options);
+dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *options);
+dk_frame dk_from_table(dk_context *dk, dk_table *table, int32_t npartitions);
+dk_frame dk_bool(dk_context *dk, bool value);
+dk_frame dk_int(dk_context *dk, int64_t value);
+dk_frame dk_uint(dk_context *dk, uint64_t value);
+dk_frame dk_float(dk_context *dk, double value);
+dk_frame dk_text(dk_context *dk, const char *value);
+dk_frame dk_timestamp(dk_context *dk, int64_t ns);
+dk_frame dk_duration(dk_context *dk, int64_t ns);
+dk_frame dk_col(dk_frame frame, const char *name);
+dk_frame dk_select(dk_frame frame, dk_names names);
+dk_frame dk_assign(dk_frame frame, const char *name, dk_frame series);
+dk_frame dk_to_frame(const dk_frame *series, dk_names names);
+dk_frame dk_rename(dk_frame series, const char *name);
+dk_frame dk_filter(dk_frame frame, dk_frame mask);
+dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs);
+const char *dk_function_parameters(const char *function);
+dk_frame dk_add(dk_frame a, dk_frame b);
+dk_frame dk_sub(dk_frame a, dk_frame b);
+dk_frame dk_mul(dk_frame a, dk_frame b);
+dk_frame dk_div(dk_frame a, dk_frame b);
+dk_frame dk_floordiv(dk_frame a, dk_frame b);
+dk_frame dk_mod(dk_frame a, dk_frame b);
+dk_frame dk_pow(dk_frame a, dk_frame b);
+dk_frame dk_eq(dk_frame a, dk_frame b);
+dk_frame dk_ne(dk_frame a, dk_frame b);
+dk_frame dk_lt(dk_frame a, dk_frame b);
+dk_frame dk_le(dk_frame a, dk_frame b);
+dk_frame dk_gt(dk_frame a, dk_frame b);
+dk_frame dk_ge(dk_frame a, dk_frame b);
+dk_frame dk_and(dk_frame a, dk_frame b);
+dk_frame dk_or(dk_frame a, dk_frame b);
+dk_frame dk_xor(dk_frame a, dk_frame b);
+dk_frame dk_neg(dk_frame x);
+dk_frame dk_abs(dk_frame x);
+dk_frame dk_not(dk_frame x);
+dk_frame dk_isna(dk_frame x);
+dk_frame dk_notna(dk_frame x);
+dk_frame dk_astype(dk_frame x, dk_type type);
+dk_frame dk_dt_round(dk_frame series, const char *freq);
+dk_frame dk_dt_floor(dk_frame series, const char *freq);
+dk_frame dk_dt_ceil(dk_frame series, const char *freq);
+dk_frame dk_dt(dk_frame series, const char *field);
+dk_frame dk_groupby(dk_frame frame, dk_frame key);
+dk_frame dk_groupby_column(dk_frame frame, const char *key);
+dk_frame dk_groupby_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing);
+dk_frame dk_sum(dk_frame x);
+dk_frame dk_min(dk_frame x);
+dk_frame dk_max(dk_frame x);
+dk_frame dk_mean(dk_frame x);
+dk_frame dk_count(dk_frame x);
+dk_frame dk_first(dk_frame x);
+dk_frame dk_last(dk_frame x);
+dk_frame dk_std(dk_frame x);
+dk_frame dk_var(dk_frame x);
+dk_frame dk_nunique(dk_frame x);
+dk_frame dk_prod(dk_frame x);
+dk_frame dk_median(dk_frame x);
+dk_frame dk_quantile(dk_frame x, double part);
+dk_frame dk_cov(dk_frame x, const char *a, const char *b);
+dk_frame dk_corr(dk_frame x, const char *a, const char *b);
+dk_frame dk_own_corr(dk_frame x, const char *a, const char *b, bool second);
+dk_frame dk_size(dk_frame x);
+dk_frame dk_aggregate(dk_frame x, const char *name);
+dk_frame dk_index(dk_frame frame);
+dk_frame dk_index_level(dk_frame frame, int32_t i);
+dk_frame dk_partitions(dk_frame frame, const int32_t *numbers, size_t count);
+dk_frame dk_repartition(dk_frame frame, int32_t npartitions);
+dk_frame dk_loc(dk_frame frame, dk_frame label);
+dk_frame dk_loc_range(dk_frame frame, dk_frame first, dk_frame last);
+dk_frame dk_loc_list(dk_frame frame, const dk_table *labels);
+dk_frame dk_delayed(dk_context *dk, const char *function, const dk_value *args, size_t nargs);
+dk_frame dk_delayed_annotated(dk_context *dk, const char *function, const dk_value *args, size_t nargs, const dk_annotations *annotations);
+dk_value dk_lazy(dk_frame frame);
+dk_frame dk_map_partitions(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
+dk_frame dk_map_numbered_partitions(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
+dk_frame dk_map_rows(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
+const dk_error *dk_frame_error(dk_frame frame);
+int32_t dk_frame_npartitions(dk_frame frame);
+dk_status dk_frame_divisions(dk_frame frame, dk_table **out, dk_error *err);
+int32_t dk_frame_ncolumns(dk_frame frame);
+const char *dk_frame_column_name(dk_frame frame, int32_t i);
+dk_type dk_frame_column_type(dk_frame frame, int32_t i);
+dk_type dk_frame_column_dtype(dk_frame frame, int32_t i);
+int32_t dk_frame_index_nlevels(dk_frame frame);
+const char *dk_frame_index_name(dk_frame frame);
+dk_type dk_frame_index_type(dk_frame frame);
+dk_type dk_frame_index_dtype(dk_frame frame);
+dk_status dk_frame_format(dk_frame frame, char **out, dk_error *err);
+dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_error *err);
+typedef struct dk_compute_options {
+    const char *scheduler;
+    dk_get get;
+    dk_get_options run;
+    dk_error *error;
+    uint64_t reserved[16];
+} dk_compute_options;
+dk_status dk_compute(dk_frame frame, const dk_compute_options *options, dk_table **out);
+dk_status dk_compute_many(const dk_frame *frames, size_t nframes, const dk_compute_options *options, dk_table **out);
+dk_status dk_compute_values(const dk_frame *frames, size_t nframes, const dk_compute_options *options, dk_value *out);
+dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_options *options, dk_frame *out);
+dk_status dk_frame_description(dk_frame frame, dk_value *out, dk_error *err);
+dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions, const dk_value *results, size_t nresults);
+dk_status dk_head(dk_frame frame, int64_t n, const dk_compute_options *options, dk_table **out);
+dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions, const dk_compute_options *options, dk_table **out);
+dk_status dk_tail(dk_frame frame, int64_t n, int32_t npartitions, const dk_compute_options *options, dk_table **out);
+dk_status dk_print(dk_frame frame);
+dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out, dk_task_id *keys, dk_error *err);
+dk_frame dk_to_parquet(dk_frame frame, const char *folder, const dk_to_parquet_options *options);
+dk_status dk_table_to_parquet(dk_table *table, const char *path, const dk_to_parquet_options *options, dk_error *err);
+dk_status dk_to_file(dk_frame frame, const char *path, const dk_file_options *options, const dk_compute_options *compute, int64_t *nrows, dk_error *err);
+dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *options);
+dk_status dk_table_to_file(dk_table *table, const char *path, const dk_file_options *options, dk_error *err);
+dk_status dk_table_to_csv(const dk_table *table, const char *path, const dk_to_csv_options *options, dk_error *err);
+dk_frame dk_cumsum(dk_frame x);
+dk_frame dk_cumprod(dk_frame x);
+dk_frame dk_cummax(dk_frame x);
+dk_frame dk_cummin(dk_frame x);
+dk_frame dk_ffill(dk_frame x, int64_t limit);
+dk_frame dk_bfill(dk_frame x, int64_t limit);
+dk_frame dk_shift(dk_frame x, int64_t periods);
+dk_frame dk_shift_labels(dk_frame x, int64_t periods, const char *freq);
+dk_frame dk_diff(dk_frame x, int64_t periods);
+dk_frame dk_pct_change(dk_frame x, int64_t periods);
+typedef struct dk_window {
+    int64_t rows;
+    const char *time;
+    int64_t min_periods;
+    bool center;
+    const char *closed;
+    uint64_t reserved[4];
+} dk_window;
+dk_frame dk_rolling(dk_frame x, const dk_window *window, const char *aggregate);
+dk_frame dk_rolling_by(dk_frame x, dk_frame times, const dk_window *window, const char *aggregate);
+dk_frame dk_neighbours(dk_frame x, int64_t amount, bool is_time);
+typedef struct dk_resample_options {
+    const char *closed;
+    const char *label;
+    const char *origin;
+    int64_t offset_ns;
+    const char *on;
+    uint64_t reserved[16];
+} dk_resample_options;
+dk_frame dk_resample(dk_frame frame, const char *rule, const dk_resample_options *options);
+typedef enum dk_keep {
+    DK_KEEP_FIRST = 0,
+    DK_KEEP_LAST = 1,
+    DK_KEEP_NONE = 2,
+    DK_KEEP_ALL = 3,
+} dk_keep;
+dk_frame dk_drop_duplicates(dk_frame frame, dk_names by, dk_keep keep, bool ignore_index);
+dk_frame dk_duplicated(dk_frame frame, dk_names by, dk_keep keep);
+typedef struct dk_value_counts_options {
+    bool keep_missing;
+    bool no_sort;
+    bool ascending;
+    bool normalize;
+    uint64_t reserved[16];
+} dk_value_counts_options;
+dk_frame dk_value_counts(dk_frame series, const dk_value_counts_options *options);
+dk_frame dk_mode(dk_frame series, bool keep_missing);
+dk_frame dk_nlargest(dk_frame frame, int64_t n, dk_names by, dk_keep keep);
+dk_frame dk_nsmallest(dk_frame frame, int64_t n, dk_names by, dk_keep keep);
+typedef struct dk_cluster dk_cluster;
+typedef struct dk_cluster_options {
+    int32_t nworkers;
+    int32_t nthreads;
+    int64_t memory_limit;
+    bool no_workers;
+    const char *host;
+    int32_t port;
+    const char *dashboard_address;
+    void (*lost)(void *self, const char *why);
+    void *self;
+    uint64_t reserved[16];
+} dk_cluster_options;
+dk_status dk_cluster_open(dk_context *dk, const dk_cluster_options *options, dk_cluster **out, dk_error *err);
+void dk_cluster_close(dk_cluster *cluster);
+const char *dk_cluster_address(const dk_cluster *cluster);
+const char *dk_cluster_dashboard(const dk_cluster *cluster);
+typedef struct dk_worker_options {
+    const char *address;
+    const char *name;
+    const char *host;
+    int32_t port;
+    int32_t nthreads;
+    int64_t memory_limit;
+    const char *local_directory;
+    double death_timeout_s;
+    const char *tls_ca_file;
+    const char *tls_cert;
+    const char *tls_key;
+    int stop_fd;
+    bool no_shared_memory;
+    void (*log)(void *self, const char *level, const char *name, const char *text);
+    uint64_t reserved[16];
+} dk_worker_options;
+dk_status dk_worker_run(dk_context *dk, const dk_worker_options *options, dk_error *err);
+void dk_worker_log(dk_context *dk, const char *level, const char *text);
+typedef struct dk_client dk_client;
+typedef enum dk_direct {
+    DK_DIRECT_AUTO = 0,
+    DK_DIRECT_YES = 1,
+    DK_DIRECT_NO = 2,
+} dk_direct;
+typedef struct dk_client_options {
+    const char *address;
+    double timeout_s;
+    const char *tls_ca_file;
+    const char *tls_cert;
+    const char *tls_key;
+    bool no_default;
+    dk_direct direct_to_workers;
+    const volatile int *cancel;
+    const char *scheduler_file;
+    uint64_t reserved[16];
+} dk_client_options;
+dk_status dk_client_open(dk_context *dk, const dk_client_options *options, dk_client **out, dk_error *err);
+void dk_client_disconnect(dk_client *client);
+void dk_client_close(dk_client *client);
+const char *dk_client_address(const dk_client *client);
+bool dk_client_is_connected(dk_client *client);
+const char *dk_client_id(const dk_client *client);
+typedef struct dk_wait_options {
+    double timeout_s;
+    bool has_timeout;
+    const volatile int *cancel;
+    uint64_t reserved[16];
+} dk_wait_options;
+dk_status dk_client_ask(dk_client *client, dk_value message, const dk_wait_options *options, dk_value *answer, dk_error *err);
+dk_status dk_client_say(dk_client *client, dk_value message, dk_error *err);
+dk_status dk_client_restart(dk_client *client, double timeout_s, bool wait_for_workers, const dk_wait_options *options, dk_error *err);
+typedef struct dk_future dk_future;
+typedef enum dk_future_status {
+    DK_FUTURE_PENDING = 0,
+    DK_FUTURE_FINISHED = 1,
+    DK_FUTURE_ERROR = 2,
+    DK_FUTURE_CANCELLED = 3,
+} dk_future_status;
+typedef struct dk_submit_options {
+    const char *key;
+    bool as_named;
+    dk_annotations annotations;
+    uint64_t reserved[16];
+} dk_submit_options;
+dk_status dk_client_submit(dk_client *client, const char *function, const dk_value *args, size_t nargs, dk_future *const *futures, size_t nfutures, const dk_submit_options *options, dk_future **out, dk_error *err);
+dk_status dk_client_map(dk_client *client, const char *function, const dk_value *args, size_t count, const dk_submit_options *options, dk_future **out, dk_error *err);
+dk_status dk_client_scatter(dk_client *client, dk_value value, bool broadcast, dk_future **out, dk_error *err);
+dk_status dk_client_gather(dk_client *client, dk_future *const *futures, size_t nfutures, dk_value *results, dk_error *err);
+dk_status dk_client_gather_with(dk_client *client, dk_future *const *futures, size_t nfutures, dk_direct direct, const dk_wait_options *options, dk_value *results, dk_error *err);
+dk_status dk_client_compute(dk_client *client, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_submit_options *options, const dk_wait_options *wait, dk_future **out, dk_error *err);
+dk_status dk_graph_futures(const dk_graph *graph, dk_future **out, size_t *count);
+dk_status dk_future_kept(const dk_future *future, dk_value *out);
+dk_status dk_client_future(dk_client *client, dk_value key, dk_future **out, dk_error *err);
+dk_client *dk_future_client(const dk_future *future);
+dk_future_status dk_future_state(const dk_future *future);
+dk_status dk_future_type(const dk_future *future, dk_value *out);
+dk_status dk_future_wait(dk_future *future, double timeout_s, dk_error *err);
+dk_status dk_client_wait(dk_client *client, dk_future *const *futures, size_t nfutures, const dk_wait_options *options, dk_error *err);
+dk_status dk_future_result(dk_future *future, dk_value *result, dk_error *err);
+const char *dk_future_key(const dk_future *future);
+dk_status dk_future_name(const dk_future *future, dk_value *out);
+bool dk_future_raised(const dk_future *future, dk_value *out);
+void dk_future_watch(dk_future *future, int64_t token);
+dk_status dk_client_next_done(dk_client *client, const dk_wait_options *options, int64_t *token, dk_error *err);
+void dk_client_end_watch(dk_client *client);
+dk_status dk_client_fire_and_forget(dk_client *client, dk_future *future, dk_error *err);
+typedef struct dk_cancel_options {
+    bool force;
+    const char *reason;
+    const char *msg;
+    uint64_t reserved[16];
+} dk_cancel_options;
+dk_status dk_future_cancel(dk_future *future, const dk_cancel_options *options, dk_error *err);
+dk_status dk_future_retry(dk_future *future, dk_error *err);
+void dk_future_free(dk_future *future);
+dk_status dk_client_scheduler_info(dk_client *client, dk_value *out, dk_error *err);
+dk_status dk_client_nthreads(dk_client *client, dk_value *out, dk_error *err);
+dk_status dk_client_who_has(dk_client *client, dk_future *const *futures, size_t nfutures, dk_value *out, dk_error *err);
+dk_status dk_client_has_what(dk_client *client, const char *const *workers, size_t nworkers, dk_value *out, dk_error *err);
+dk_status dk_client_scheduler_logs(dk_client *client, int64_t nlines, dk_value *out, dk_error *err);
+dk_status dk_client_worker_logs(dk_client *client, int64_t nlines, const char *const *workers, size_t nworkers, bool of_nannies, dk_value *out, dk_error *err);
+dk_status dk_client_task_stream(dk_client *client, double start_s, double stop_s, dk_value *out, dk_error *err);
+dk_status dk_client_save_report(dk_client *client, double start_s, const char *code, const char *path, dk_error *err);
+dk_status dk_client_story(dk_client *client, dk_future *const *futures, size_t nfutures, dk_value *out, dk_error *err);
+dk_status dk_client_why(dk_client *client, const char *key, dk_value *out, dk_error *err);
+dk_status dk_client_subscribe(dk_client *client, const char *topic, bool wants, dk_error *err);
+dk_status dk_client_next_event(dk_client *client, const dk_wait_options *options, dk_value *out, dk_error *err);
+dk_status dk_client_retire_workers(dk_client *client, const char *const *workers, size_t nworkers, dk_value *out, dk_error *err);
+dk_status dk_client_run(dk_client *client, const char *function, const dk_value *args, size_t nargs, const char *const *workers, size_t nworkers, dk_value *out, dk_error *err);
+dk_status cdask_preload(dk_context *dk);
+dk_status dk_client_upload_file(dk_client *client, const char *path, dk_error *err);
+dk_status dk_client_publish(dk_client *client, const char *name, dk_future *const *futures, size_t nfutures, bool replaces, dk_error *err);
+dk_status dk_client_unpublish(dk_client *client, const char *name, dk_error *err);
+dk_status dk_client_datasets(dk_client *client, dk_value *out, dk_error *err);
+dk_status dk_client_dataset(dk_client *client, const char *name, dk_future **out, size_t room, size_t *count, dk_error *err);
+dk_status dk_get_distributed(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_frame dk_cumcount(dk_frame groups, bool from_end);
+dk_frame dk_may_be_top(dk_frame groups, int64_t count);
+dk_frame dk_transform(dk_frame groups, dk_frame aggregates);
+dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted);
+dk_frame dk_return_rows(dk_frame made, dk_frame frame);
+typedef struct dk_interrupt {
+    int place;
+} dk_interrupt;
+dk_status dk_interrupt_begin(volatile int *cancel, dk_interrupt *watch, dk_error *err);
+void dk_interrupt_end(dk_interrupt *watch);
+typedef struct dk_merge_options {
+    const char *how;
+    dk_names on;
+    dk_names left_on;
+    dk_names right_on;
+    bool left_index;
+    bool right_index;
+    const char *left_suffix;
+    const char *right_suffix;
+    const char *indicator;
+    const char *validate;
+    bool exchange;
+    int32_t npartitions;
+    uint64_t reserved[16];
+} dk_merge_options;
+dk_frame dk_merge(dk_frame left, dk_frame right, const dk_merge_options *options);
+typedef struct dk_merge_asof_options {
+    const char *on;
+    const char *left_on;
+    const char *right_on;
+    bool left_index;
+    bool right_index;
+    dk_names by;
+    dk_names left_by;
+    dk_names right_by;
+    const char *left_suffix;
+    const char *right_suffix;
+    const char *direction;
+    bool no_exact_matches;
+    const char *tolerance;
+    uint64_t reserved[16];
+} dk_merge_asof_options;
+dk_frame dk_merge_asof(dk_frame left, dk_frame right, const dk_merge_asof_options *options);
+typedef struct dk_concat_options {
+    bool side_by_side;
+    bool inner;
+    bool ignore_index;
+    uint64_t reserved[16];
+} dk_concat_options;
+dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options *options);
+typedef struct dk_repartition_options {
+    int32_t npartitions;
+    const dk_table *divisions;
+    const char *freq;
+    const char *partition_size;
+    bool force;
+    const dk_compute_options *compute;
+    uint64_t reserved[16];
+} dk_repartition_options;
+dk_frame dk_repartition_by(dk_frame frame, const dk_repartition_options *options);
+dk_frame dk_with_divisions(dk_frame frame, dk_table *divisions);
+dk_frame dk_memory_usage(dk_frame frame, bool with_index);
+dk_frame dk_memory_usage_per_partition(dk_frame frame, bool with_index);
+dk_frame dk_sample(dk_frame frame, double from, double to, uint64_t seed);
+typedef struct dk_plot_options {
+    const char *title;
+    dk_names columns;
+    const char *x;
+    const char *x_label;
+    const char *y_label;
+    int32_t width;
+    int32_t height;
+    uint64_t reserved[16];
+} dk_plot_options;
+dk_status dk_table_plot(const dk_table *table, const char *path, const dk_plot_options *options, dk_error *err);
+dk_status dk_plot(dk_frame frame, const char *path, const dk_plot_options *options);
+typedef struct dk_set_index_options {
+    bool keep_column;
+    bool is_sorted;
+    bool no_sort;
+    int32_t npartitions;
+    dk_table *divisions;
+    const dk_compute_options *compute;
+    uint64_t reserved[16];
+} dk_set_index_options;
+dk_frame dk_set_index(dk_frame frame, dk_frame labels, const dk_set_index_options *options);
+dk_frame dk_set_index_column(dk_frame frame, const char *name, const dk_set_index_options *options);
+dk_frame dk_reset_index(dk_frame frame, bool drop);
+typedef struct dk_sort_options {
+    const bool *descending;
+    bool missing_first;
+    bool ignore_index;
+    int32_t npartitions;
+    uint64_t reserved[16];
+} dk_sort_options;
+dk_frame dk_sort_values(dk_frame frame, dk_names by, const dk_sort_options *options);
+dk_frame dk_sort_index(dk_frame frame, const dk_sort_options *options);
