@@ -222,7 +222,8 @@ def check_surface():
     """The public surface keeps all that baseline/ records. Each file there counts as a test."""
     if not has_module("pandas"):
         return Outcome(0, 0, skipped=["the public surface (no pandas in build/venv)"])
-    ok, output = run(BUILD / "venv/bin/python", ROOT / "tools/surface.py", env=os.environ | {"CDASK_BUILD": str(BUILD / "release")})
+    env = os.environ | {"CDASK_BUILD": str(BUILD / "release")}
+    ok, output = run(BUILD / "venv/bin/python", ROOT / "tools/surface.py", env=env)
     return Outcome(len(re.findall(r"^\S+: compatible", output, re.M)), output.count(": BROKEN\n") or int(not ok), output)
 
 
@@ -410,8 +411,9 @@ def chosen_steps(words):
 
 
 def quick_steps():
-    """Builds only the library and the executable, with no sanitizer."""
-    return Steps(dict(SOURCES), {"build release": partial(build, "release", "cdask_shared", "cdask")},
+    """Builds only the library, the executable and what tests of clusters start."""
+    targets = ("cdask_shared", "cdask", "test_tasks", "test_python")
+    return Steps(dict(SOURCES), {"build release": partial(build, "release", *targets)},
                  {"chosen tests": [partial(run_pytest, [ROOT / f"{name}.py"]) for name in QUICK]},
                  {"public surface": [check_surface]}, {})
 
