@@ -12,6 +12,8 @@ static const struct phrase {
     const char *python;
     const char *here;
 } PHRASES[] = {
+    {"read_csv()", "--from csv"},
+    {"read_json()", "--from json"},
     {"read_parquet()", "--from parquet"},
     {"read_feather()", "--from arrow"},
     {"set infer_all to true to look at all rows", "leave out --sample"},

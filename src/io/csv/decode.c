@@ -118,7 +118,7 @@ dk_status csv_compression_check(const char *compression, dk_error *err)
         return DK_OK;
     if (is_called(compression, "tar"))
         return error_set(err, DK_EINVAL,
-                         "compression='tar': a tar archive is not read; " CSV_TAR_ADVICE);
+                         "compression='tar': a tar archive is not read; " FOREIGN_TAR_ADVICE);
     return error_set(
         err, DK_EINVAL,
         "compression='%s': expected 'infer', 'none', 'gzip', 'bz2', 'xz', 'zip', 'zstd' or "

@@ -105,16 +105,17 @@ static dk_status look_at_start(struct csv_input *input, char *first, size_t nbyt
 /* Decompressed bytes that are looked at are kept, as they cannot be read again. */
 static dk_status choose_stages(struct csv_input *input, const char *compression, dk_error *err)
 {
-    char first[CSV_FOREIGN_NBYTES];
+    char first[FOREIGN_NBYTES];
     size_t nfirst;
     DK_TRY(look_at_start(input, first, sizeof(first), &nfirst, err));
     DK_TRY(csv_decoder_open(input, compression, first, nfirst, &input->decoder, err));
     if (input->decoder) {
         DK_TRY(csv_decoder_read(input->decoder, input, first, sizeof(first), &nfirst, err));
-        memcpy(input->first, first, nfirst);
         input->nfirst = (uint32_t)nfirst;
     }
-    DK_TRY(csv_refuse_foreign(input->file->path, first, nfirst, "text", err));
+    memcpy(input->first, first, nfirst);
+    input->nsniffed = (uint32_t)nfirst;
+    DK_TRY(csv_input_expect(input, EXPECT_TEXT, err));
     size_t ntelling = nfirst < CSV_FIRST_NBYTES ? nfirst : CSV_FIRST_NBYTES;
     DK_TRY(csv_charset_settle(&input->charset, input->file->path, first, ntelling, err));
     if (!input->charset.converter)

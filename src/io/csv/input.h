@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "io/csv/decode.h"
-#include "io/csv/foreign.h"
+#include "io/foreign.h"
 #include "io/csv/plan.h"
 #include "io/csv/transcode.h"
 
@@ -19,9 +19,10 @@ struct csv_input {
     int64_t nread;               /* file bytes read so far */
     struct csv_decoder *decoder; /* NULL: the file is plain */
     /* Decompressed bytes that were looked at, but not yet given out. */
-    char first[CSV_FOREIGN_NBYTES];
+    char first[FOREIGN_NBYTES];
     uint32_t nfirst;
-    struct csv_charset charset;        /* of the text that csv_input_read() gives */
+    uint32_t nsniffed;          /* how many it had when the file was opened, also for a plain one */
+    struct csv_charset charset; /* of the text that csv_input_read() gives */
     struct csv_transcoder *transcoder; /* NULL: the text is given out as it is */
     struct csv_dialect *dialect;       /* NULL: the same */
 };
@@ -34,6 +35,12 @@ dk_status csv_input_open(struct csv_input *input, struct memory *memory,
                          const struct csv_source *source, const struct csv_file *file,
                          int64_t offset, dk_error *err) DK_NODISCARD;
 void csv_input_close(struct csv_input *input);
+/* Refuses text of another format. Call it before the first read.   Errors: DK_EPARSE. */
+static inline dk_status csv_input_expect(const struct csv_input *input, enum expected_format format,
+                                         dk_error *err)
+{
+    return foreign_refuse(input->file->path, input->first, input->nsniffed, format, err);
+}
 /* True when the text can be read from another offset than 0, too. */
 static inline bool csv_input_is_plain(const struct csv_input *input)
 {

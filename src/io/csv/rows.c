@@ -60,6 +60,14 @@ static size_t chunk_size(const struct csv_rows *rows)
     return chunk > CHUNK_NBYTES_MIN ? chunk : CHUNK_NBYTES_MIN;
 }
 
+/* Whoever skips lines at the beginning may know that they are no CSV. */
+static enum expected_format expected_format_of(const dk_csv_options *options)
+{
+    if (options->skiprows || options->skiplines.count)
+        return EXPECT_TEXT;
+    return options->sep == ',' || options->sep == ';' ? EXPECT_CSV : EXPECT_TABLE;
+}
+
 dk_status csv_rows_open(struct csv_rows *rows, struct memory *memory,
                         const struct csv_source *source, const struct csv_file *file,
                         int64_t offset, dk_error *err)
@@ -75,12 +83,13 @@ dk_status csv_rows_open(struct csv_rows *rows, struct memory *memory,
     rows->takes_long = csv_options_choose(&source->options);
     DK_TRY(csv_input_open(&rows->input, memory, source, file, offset, err));
     size_t chunk = chunk_size(rows);
-    if (resize_bytes(rows, chunk) != DK_OK ||
-        resize_structure(rows, structure_nends(chunk)) != DK_OK) {
+    dk_status status = csv_input_expect(&rows->input, expected_format_of(&source->options), err);
+    if (status == DK_OK && (resize_bytes(rows, chunk) != DK_OK ||
+                            resize_structure(rows, structure_nends(chunk)) != DK_OK))
+        status = error_nomem(err);
+    if (status != DK_OK)
         csv_rows_close(rows);
-        return error_nomem(err);
-    }
-    return DK_OK;
+    return status;
 }
 
 void csv_rows_close(struct csv_rows *rows)

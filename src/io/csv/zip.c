@@ -5,7 +5,7 @@
 #include <string.h>
 #include <zlib.h>
 
-#include "io/csv/foreign.h"
+#include "io/foreign.h"
 #include "io/csv/input.h"
 
 #define END_NBYTES       22 /* of the record that ends the archive, but for its comment */
@@ -172,15 +172,26 @@ static bool is_file(const struct file_entry *entry)
     return nbytes && entry->name[nbytes - 1] != '/' && strncmp(entry->name, "__MACOSX/", 9) != 0;
 }
 
+/* Workbooks are zip archives, whose members come in any order. */
+static dk_status refuse_workbook(struct csv_input *input, struct directory directory, dk_error *err)
+{
+    struct file_entry entry;
+    for (uint64_t i = 0; i < directory.count; i++) {
+        DK_TRY(read_entry(input, &directory.offset, &entry, err));
+        DK_TRY(foreign_refuse_member(input->file->path, entry.name, err));
+    }
+    return DK_OK;
+}
+
 static dk_status find_file(struct csv_input *input, struct file_entry *out, dk_error *err)
 {
     struct directory directory = {0, 0};
     struct file_entry entry;
     bool found = false;
     DK_TRY(find_directory(input, &directory, err));
+    DK_TRY(refuse_workbook(input, directory, err));
     for (uint64_t i = 0; i < directory.count; i++) {
         DK_TRY(read_entry(input, &directory.offset, &entry, err));
-        DK_TRY(csv_refuse_spreadsheet(input->file->path, entry.name, err));
         if (!is_file(&entry))
             continue;
         if (found)

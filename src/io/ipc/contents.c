@@ -1,6 +1,6 @@
 #include "io/ipc/contents.h"
 
-#include "io/csv/foreign.h"
+#include "io/foreign.h"
 #include "io/parquet/footer.h"
 
 #define MARK         "ARROW1"
@@ -8,7 +8,6 @@
 #define HEAD_NBYTES  8  /* the mark at the beginning, and two zeros */
 #define END_NBYTES   10 /* the length of the footer, and the mark */
 #define BLOCK_NBYTES 24
-#define FIRST_NBYTES 32 /* which tell what another file is */
 
 /* The file while it is read. */
 struct reading {
@@ -19,6 +18,8 @@ struct reading {
     struct ipc_head head;
     dk_error *err;
 };
+
+#define TOO_SHORT "it is too short: " FOREIGN_TRUNCATED_ADVICE
 
 static dk_status no_arrow(const char *path, const char *why, dk_error *err)
 {
@@ -145,13 +146,15 @@ static dk_status read_footer(struct reading *reading, struct flat_in *out)
     char end[END_NBYTES];
     int32_t length;
     if (reading->nbytes < HEAD_NBYTES + END_NBYTES)
-        return no_arrow(reading->path, "it is too short", reading->err);
+        return no_arrow(reading->path, TOO_SHORT, reading->err);
     DK_TRY(parquet_read_at(reading->fd, reading->nbytes - END_NBYTES, end, END_NBYTES,
                            reading->path, reading->err));
     memcpy(&length, end, sizeof(length));
     if (memcmp(end + 4, MARK, MARK_NBYTES) != 0)
-        return no_arrow(reading->path, "it does not end with ARROW1: is it still being written?",
-                        reading->err);
+        return no_arrow(
+            reading->path,
+            "it is truncated, as it does not end with ARROW1: " FOREIGN_TRUNCATED_ADVICE,
+            reading->err);
     if (length < 4 || length > reading->nbytes - HEAD_NBYTES - END_NBYTES)
         return no_arrow(reading->path, "its footer would be longer than the file", reading->err);
     char *bytes = arena_alloc(&reading->contents->arena, (size_t)length);
@@ -244,23 +247,17 @@ static dk_status read_stream(struct reading *reading)
 
 /* ---- both ---- */
 
-/* Says of a file that does not begin as it should what it is, if that is known. */
-static dk_status refuse_begin(const struct reading *reading)
-{
-    char first[FIRST_NBYTES];
-    size_t nfirst = reading->nbytes < FIRST_NBYTES ? (size_t)reading->nbytes : FIRST_NBYTES;
-    DK_TRY(parquet_read_at(reading->fd, 0, first, nfirst, reading->path, reading->err));
-    DK_TRY(csv_refuse_foreign(reading->path, first, nfirst, "Arrow", reading->err));
-    return no_arrow(reading->path, "it begins with neither ARROW1 nor a message", reading->err);
-}
-
 static dk_status read_any(struct reading *reading)
 {
     char begin[HEAD_NBYTES] = {0};
     size_t nbegin = reading->nbytes < HEAD_NBYTES ? (size_t)reading->nbytes : HEAD_NBYTES;
-    if (nbegin < HEAD_NBYTES)
-        return no_arrow(reading->path, nbegin ? "it is too short" : "it is empty", reading->err);
     DK_TRY(parquet_read_at(reading->fd, 0, begin, nbegin, reading->path, reading->err));
+    if (memcmp(begin, MARK, MARK_NBYTES) != 0)
+        DK_TRY(foreign_refuse_file(reading->path, reading->fd, EXPECT_ARROW, reading->err));
+    if (nbegin < HEAD_NBYTES)
+        return no_arrow(reading->path,
+                        nbegin ? TOO_SHORT : "it is empty: " FOREIGN_TRUNCATED_ADVICE,
+                        reading->err);
     if (memcmp(begin, "FEA1", 4) == 0)
         return error_set(reading->err, DK_ENOTSUP,
                          "%s: is a Feather file of version 1, which is not supported: write it "
@@ -271,7 +268,7 @@ static dk_status read_any(struct reading *reading)
     else if (memcmp(begin, "\xff\xff\xff\xff", 4) == 0 || (!begin[3] && begin[4]))
         DK_TRY(read_stream(reading));
     else
-        return refuse_begin(reading);
+        return no_arrow(reading->path, "it begins with neither ARROW1 nor a message", reading->err);
     if (!reading->contents->schema.is_big_endian)
         return DK_OK;
     return error_set(reading->err, DK_ENOTSUP,

@@ -99,7 +99,9 @@ dk_status json_reader_open(struct json_reader *reader, const struct csv_source *
 {
     *reader = (struct json_reader){.memory = files->memory, .offset = offset};
     DK_TRY(csv_input_open(&reader->input, files->memory, files, file, offset, err));
-    dk_status status = resize(reader, CHUNK_NBYTES) == DK_OK ? DK_OK : error_nomem(err);
+    dk_status status = csv_input_expect(&reader->input, EXPECT_JSON, err);
+    if (status == DK_OK && resize(reader, CHUNK_NBYTES) != DK_OK)
+        status = error_nomem(err);
     if (status == DK_OK)
         status = skip_beginning(reader, err);
     if (status != DK_OK)

@@ -4,16 +4,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "io/csv/foreign.h"
+#include "io/foreign.h"
 #include "io/parquet/elements.h"
 #include "io/parquet/statistics_trust.h"
 
 /* What is read of the end at once: most footers fit into it. */
-#define FIRST_NBYTES 32 /* which tell what another file is */
-#define TAIL_NBYTES  65536
-#define MARK_NBYTES  4
-#define END_NBYTES   8 /* the length of the footer, and the mark */
-#define NESTED_MAX   64
+#define TAIL_NBYTES 65536
+#define MARK_NBYTES 4
+#define END_NBYTES  8 /* the length of the footer, and the mark */
+#define NESTED_MAX  64
 
 dk_status parquet_read_at(int fd, int64_t offset, void *to, size_t nbytes, const char *path,
                           dk_error *err)
@@ -109,15 +108,22 @@ static dk_status no_parquet(const char *path, const char *why, dk_error *err)
     return error_set(err, DK_EPARSE, "%s: is no Parquet file, or is damaged: %s", path, why);
 }
 
-/* Says of a file that does not end as it should what it is, if that is known. */
+/* Says of a file that does not end as it should what it is, as far as that is known. */
 static dk_status refuse_end(int fd, int64_t nbytes, const char *path, dk_error *err)
 {
-    char first[FIRST_NBYTES];
-    size_t nfirst = nbytes < FIRST_NBYTES ? (size_t)nbytes : FIRST_NBYTES;
-    DK_TRY(parquet_read_at(fd, 0, first, nfirst, path, err));
-    if (memcmp(first, "PAR1", MARK_NBYTES) != 0)
-        DK_TRY(csv_refuse_foreign(path, first, nfirst, "Parquet", err));
-    return no_parquet(path, "it does not end with PAR1", err);
+    char first[MARK_NBYTES];
+    dk_error foreign;
+    if (!nbytes)
+        return no_parquet(path, "it is empty: " FOREIGN_TRUNCATED_ADVICE, err);
+    if (foreign_refuse_file(path, fd, EXPECT_PARQUET, &foreign) != DK_OK)
+        return error_set(err, DK_EPARSE, "%s (it does not end with PAR1)", foreign.message);
+    if (nbytes < END_NBYTES + MARK_NBYTES)
+        return no_parquet(path, "it is too short: " FOREIGN_TRUNCATED_ADVICE, err);
+    DK_TRY(parquet_read_at(fd, 0, first, MARK_NBYTES, path, err));
+    if (memcmp(first, "PAR1", MARK_NBYTES) == 0)
+        return no_parquet(
+            path, "it is truncated, as it does not end with PAR1: " FOREIGN_TRUNCATED_ADVICE, err);
+    return no_parquet(path, "it does not end with PAR1, nor begin with it", err);
 }
 
 /* The length of the footer, which stands between it and the mark at the end of the file. */
@@ -142,7 +148,7 @@ static dk_status read_bytes(struct parquet_footer *footer, int fd, int64_t nbyte
     uint32_t length = 0;
     size_t ntail = nbytes < TAIL_NBYTES ? (size_t)nbytes : TAIL_NBYTES;
     if (nbytes < END_NBYTES + MARK_NBYTES)
-        return no_parquet(path, nbytes ? "it is too short" : "it is empty", err);
+        return refuse_end(fd, nbytes, path, err);
     char *tail = arena_alloc(&footer->arena, ntail);
     if (!tail)
         return error_nomem(err);
