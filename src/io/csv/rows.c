@@ -63,7 +63,7 @@ static size_t chunk_size(const struct csv_rows *rows)
 /* Whoever skips lines at the beginning may know that they are no CSV. */
 static enum expected_format expected_format_of(const dk_csv_options *options)
 {
-    if (options->skiprows || options->skiplines.count)
+    if (options->skiprows || options->skiplines.count || options->header_row)
         return EXPECT_TEXT;
     return options->sep == ',' || options->sep == ';' ? EXPECT_CSV : EXPECT_TABLE;
 }
