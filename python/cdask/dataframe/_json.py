@@ -49,15 +49,12 @@ def size_of_blocks(blocksize: int | str) -> int:
 def lines_between(path: str, start: int, end: int) -> bytes:
     """The lines that begin in a part of a file."""
     with open(path, "rb") as file:
-        def next_line(place: int) -> int:
-            """Where the first line begins that does not begin before `place`."""
-            file.seek(max(place - 1, 0))
-            if place:
-                file.readline()
-            return file.tell()
-        first, behind = next_line(start), next_line(end)
-        file.seek(first)
-        return file.read(behind - first)
+        if start:  # The end of a line that began before is looked for in this part only, however long the line is.
+            file.seek(start - 1)
+            if not file.readline(end - start).endswith(b"\n"):
+                return b""
+        lines = file.read(end - file.tell())
+        return lines if lines.endswith(b"\n") else lines + file.readline()
 
 
 def read_block(block: tuple[str, int, int], function: Callable[..., Any], options: dict[str, Any]) -> Any:

@@ -10,8 +10,6 @@
 #include "io/json/plan.h"
 
 #define DEFAULT_SAMPLE (1024 * 1024)
-/* Numbers in a column of dates are dates if they are later than this many units since 1970. */
-#define LEAST_TIME 31536000
 
 /* What the values of a column have shown so far. */
 struct seen {
@@ -24,7 +22,8 @@ struct seen {
     int ahead;     /* of UTC, in seconds, as the first date with an offset says */
     bool has_offset, lacks_offset, offset_varies;
     bool has_nested;
-    bool has_point; /* a number is written with a point or an exponent */
+    bool has_fraction; /* a number is not whole, or a date has more than six decimals */
+    bool has_point;    /* a number is written with a point or an exponent */
     bool has_negative;
     bool is_large; /* a whole number does not fit into int64 */
     bool is_huge;  /* nor into uint64 */
@@ -72,8 +71,9 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     int64_t whole;
     uint64_t large;
     seen->nnumbers++;
+    seen->has_fraction |= number != trunc(number);
     seen->has_negative |= number < 0;
-    seen->nlate += number > LEAST_TIME && !isinf(number);
+    seen->nlate += number > JSON_LEAST_TIME && number < (double)INT64_MAX;
     seen->greatest = number > seen->greatest && !isinf(number) ? number : seen->greatest;
     for (uint32_t i = 0; i < value->nbytes; i++)
         seen->has_point |= strchr(".eE", value->text[i]) != NULL;
@@ -83,10 +83,20 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     seen->is_huge |= !json_read_uint(value, &large);
 }
 
+static bool has_nanoseconds(const struct json_value *date)
+{
+    const char *end = date->text + date->nbytes, *point = memrchr(date->text, '.', date->nbytes);
+    int ndigits = 0;
+    while (point && ++point < end && *point >= '0' && *point <= '9')
+        ndigits++;
+    return ndigits > 6;
+}
+
 static void see_date(struct seen *seen, const struct json_value *value)
 {
     int ahead;
     seen->ntimes++;
+    seen->has_fraction |= has_nanoseconds(value);
     if (!date_find_offset(value->text, value->nbytes, &ahead)) {
         seen->lacks_offset = true;
         return;
@@ -143,7 +153,7 @@ static dk_status see_file(struct inference *inference, int32_t number, int64_t s
     const struct csv_file *file = &files->files[number];
     struct json_reader reader;
     struct json_line line;
-    DK_TRY(json_reader_open(&reader, files, file, 0, err));
+    DK_TRY(json_reader_open(&reader, files, file, 0, INT64_MAX, err));
     dk_status status = DK_OK;
     bool has_more = true;
     while (status == DK_OK && has_more && reader.offset + (int64_t)reader.at < sample) {
@@ -180,7 +190,7 @@ static bool is_name_of_dates(const char *name)
 static int64_t unit_of(double greatest)
 {
     int64_t unit_ns = 1000000000;
-    while (unit_ns > 1 && greatest * (double)unit_ns >= 9.2e18)
+    while (unit_ns > 1 && greatest * (double)unit_ns >= (double)INT64_MAX)
         unit_ns /= 1000;
     return unit_ns;
 }
@@ -214,8 +224,10 @@ static void choose_type(struct json_column *column, const struct seen *seen, dk_
         return;
     bool are_texts = seen->ntexts && seen->ntimes == seen->ntexts && seen->nnumbers == 0;
     bool are_numbers = !seen->ntexts && seen->nnumbers && seen->nlate == seen->nnumbers;
+    bool is_fine = seen->has_fraction || column->unit_ns == 1;
+    column->ahead = seen->ahead;
     if (are_texts || are_numbers)
-        column->type = type_of_dates(seen, date_type);
+        column->type = type_of_dates(seen, is_fine ? DK_TIMESTAMP : date_type);
 }
 
 static dk_status give_type(struct json_source *source, struct json_column *columns,
@@ -233,6 +245,7 @@ static dk_status give_type(struct json_source *source, struct json_column *colum
             continue;
         is_found = true;
         columns[i].type = given->type;
+        columns[i].is_given = true;
     }
     return is_found ? DK_OK
                     : error_set(err, DK_ECOLUMN, "dtype: there is no column '%s' in the sample",

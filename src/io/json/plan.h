@@ -11,6 +11,8 @@ struct json_column {
     const char *name;
     dk_type type;
     int64_t unit_ns; /* of timestamps that are numbers; 0: they are texts */
+    int32_t ahead;   /* of timestamps with a zone that was inferred: their UTC offset, in seconds */
+    bool is_given;   /* the type is the caller's, and not that of the sample */
 };
 
 struct json_source {
@@ -28,6 +30,7 @@ struct json_source {
 struct json_reader {
     struct memory *memory;
     struct csv_input input;
+    int64_t end;    /* lines that begin after this offset are not read */
     int64_t offset; /* of `bytes` in the decoded file */
     char *bytes;    /* with JSON_SLACK more behind `capacity` */
     size_t capacity;
@@ -39,9 +42,10 @@ struct json_reader {
 /* What csv_float_parse() may look at behind a number. */
 #define JSON_SLACK 8
 
-/* Opens the file at the first line that begins behind `offset`; 0: at the first. */
+/* Opens the file for the lines that begin after `offset` (0: from the first one), up to `end`. */
 dk_status json_reader_open(struct json_reader *reader, const struct csv_source *files,
-                           const struct csv_file *file, int64_t offset, dk_error *err) DK_NODISCARD;
+                           const struct csv_file *file, int64_t offset, int64_t end,
+                           dk_error *err) DK_NODISCARD;
 void json_reader_close(struct json_reader *reader);
 /* Moves what is left to the front, which ends the life of all lines, and reads on until there is a
  * whole line, unless the file ends. */
@@ -54,6 +58,9 @@ static inline int64_t json_reader_offset(const struct json_reader *reader, const
 {
     return reader->offset + (byte - reader->bytes);
 }
+
+/* Numbers are taken for dates if they are later than this many units since 1970. */
+#define JSON_LEAST_TIME 31536000
 
 /* The types that a column can have. */
 static inline bool json_has_type(dk_type type)

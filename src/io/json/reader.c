@@ -44,6 +44,11 @@ static dk_status read_more(struct json_reader *reader, dk_error *err)
     return DK_OK;
 }
 
+static bool is_past_end(const struct json_reader *reader)
+{
+    return reader->offset + (int64_t)reader->at > reader->end;
+}
+
 dk_status json_reader_fill(struct json_reader *reader, dk_error *err)
 {
     size_t left = reader->filled - reader->at;
@@ -51,6 +56,7 @@ dk_status json_reader_fill(struct json_reader *reader, dk_error *err)
     reader->offset += (int64_t)reader->at;
     reader->at = 0;
     reader->filled = left;
+    reader->at_end |= is_past_end(reader);
     while (!reader->at_end && !find_line_end(reader))
         DK_TRY(read_more(reader, err));
     return DK_OK;
@@ -65,7 +71,7 @@ static bool is_blank(const char *at, const char *end)
 
 bool json_reader_next(struct json_reader *reader, struct json_line *line)
 {
-    while (reader->at < reader->filled) {
+    while (reader->at < reader->filled && !is_past_end(reader)) {
         const char *begin = reader->bytes + reader->at;
         const char *end = find_line_end(reader);
         if (!end && !reader->at_end)
@@ -80,30 +86,39 @@ bool json_reader_next(struct json_reader *reader, struct json_line *line)
     return false;
 }
 
-/* The line at hand belongs to the block before; a byte order mark to none. */
-static dk_status skip_beginning(struct json_reader *reader, dk_error *err)
+static dk_status skip_byte_order_mark(struct json_reader *reader, dk_error *err)
 {
     DK_TRY(json_reader_fill(reader, err));
-    if (reader->offset == 0) {
-        bool has_mark = reader->filled >= 3 && memcmp(reader->bytes, "\xef\xbb\xbf", 3) == 0;
-        reader->at = has_mark ? 3 : 0;
-        return DK_OK;
+    bool has_mark = reader->filled >= 3 && memcmp(reader->bytes, "\xef\xbb\xbf", 3) == 0;
+    reader->at = has_mark ? 3 : 0;
+    return DK_OK;
+}
+
+/* The line at hand belongs to a block before. If it goes on beyond this one, the rest is not read:
+ * otherwise a long line would be read once for each block that it covers. */
+static dk_status skip_line(struct json_reader *reader, dk_error *err)
+{
+    const char *end = NULL;
+    while (!end && !reader->at_end && reader->offset + (int64_t)reader->filled <= reader->end) {
+        reader->offset += (int64_t)reader->filled;
+        reader->filled = 0;
+        DK_TRY(read_more(reader, err));
+        end = find_line_end(reader);
     }
-    const char *end = find_line_end(reader);
     reader->at = end ? (size_t)(end - reader->bytes) + 1 : reader->filled;
     return DK_OK;
 }
 
 dk_status json_reader_open(struct json_reader *reader, const struct csv_source *files,
-                           const struct csv_file *file, int64_t offset, dk_error *err)
+                           const struct csv_file *file, int64_t offset, int64_t end, dk_error *err)
 {
-    *reader = (struct json_reader){.memory = files->memory, .offset = offset};
+    *reader = (struct json_reader){.memory = files->memory, .offset = offset, .end = end};
     DK_TRY(csv_input_open(&reader->input, files->memory, files, file, offset, err));
     dk_status status = csv_input_expect(&reader->input, EXPECT_JSON, err);
     if (status == DK_OK && resize(reader, CHUNK_NBYTES) != DK_OK)
         status = error_nomem(err);
     if (status == DK_OK)
-        status = skip_beginning(reader, err);
+        status = offset ? skip_line(reader, err) : skip_byte_order_mark(reader, err);
     if (status != DK_OK)
         json_reader_close(reader);
     return status;

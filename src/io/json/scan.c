@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "base/warnings.h"
+#include "column/kernels/date_text.h"
+#include "column/kernels/zone.h"
 #include "io/csv/error.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.
@@ -14,7 +16,6 @@
 struct json_scan {
     const struct json_source *source; /* borrowed */
     const struct csv_file *file;
-    int64_t end; /* lines that begin behind it are the next partition's */
     int32_t ncolumns;
     const int32_t *columns;
     int32_t *places; /* of each column of the source among those asked for; -1: it is not */
@@ -51,8 +52,7 @@ static dk_status start(struct json_scan *scan, int32_t partition, const int32_t 
     for (int32_t i = 0; i < scan->ncolumns; i++)
         scan->places[columns[i]] = i;
     scan->file = &files->files[block->file];
-    scan->end = block->end;
-    return json_reader_open(&scan->reader, files, scan->file, block->begin, err);
+    return json_reader_open(&scan->reader, files, scan->file, block->begin, block->end, err);
 }
 
 dk_status json_scan_open(const struct json_source *source, int32_t partition,
@@ -170,11 +170,6 @@ dk_status json_scan_next(struct json_scan *scan, int64_t max_rows, int64_t *nrow
             DK_TRY(json_reader_fill(reader, err));
             continue;
         }
-        if (json_reader_offset(reader, line.at) > scan->end) {
-            reader->at = reader->filled;
-            reader->at_end = true;
-            return DK_OK;
-        }
         DK_TRY(take_row(scan, &line, *nrows, err));
         ++*nrows;
     }
@@ -183,6 +178,26 @@ dk_status json_scan_next(struct json_scan *scan, int64_t max_rows, int64_t *nrow
 
 /* ---- columns ---- */
 
+/* A type that would take the value, and those of the sample. */
+static const char *advise_type(const struct json_column *column, const struct json_value *value)
+{
+    double number;
+    int64_t ns;
+    int ahead;
+    bool is_number = json_read_float(value, &number);
+    if (type_base(column->type) != DK_TIMESTAMP || !json_read_time(value, column->unit_ns, &ns))
+        return is_number ? "float64" : "str";
+    int32_t zone = type_zone(column->type);
+    bool has_offset =
+        value->kind == JSON_TEXT && date_find_offset(value->text, value->nbytes, &ahead);
+    if (has_offset != (zone != 0))
+        return "str";
+    if (has_offset && !column->is_given && ahead != column->ahead)
+        zone = zone_of_offset(0);
+    enum time_unit unit = ns % type_unit_ns(column->type) ? UNIT_NS : type_unit(column->type);
+    return dk_type_name(time_type(DK_TIMESTAMP, unit, zone));
+}
+
 static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, dk_error *err)
 {
     const struct json_column *column = &scan->source->columns[scan->columns[place]];
@@ -190,7 +205,6 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
         &scan->values[(size_t)row * (size_t)scan->ncolumns + (size_t)place];
     char shown[CSV_SHOWN_NBYTES];
     (void)csv_error_shown(value->text, value->nbytes, shown);
-    double number;
     if (column->type == DK_TEXT)
         return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
                             "column '%s': the text is not valid UTF-8, or has an escape that JSON "
@@ -199,7 +213,7 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
     return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
                         "column '%s': cannot parse '%s' as %s; pass dtype={'%s': '%s'}",
                         column->name, shown, dk_type_name(column->type), column->name,
-                        json_read_float(value, &number) ? "float64" : "str");
+                        advise_type(column, value));
 }
 
 dk_status json_scan_load(struct json_scan *scan, int32_t first, int32_t ncolumns,

@@ -34,7 +34,7 @@ static void make_token(struct json_source *source)
     struct token token = token_mix(csv_source_token(source->files), token_of_text("json"));
     for (int32_t i = 0; i < source->ncolumns; i++) {
         const struct json_column *column = &source->columns[i];
-        const int64_t parts[2] = {column->type, column->unit_ns};
+        const int64_t parts[4] = {column->type, column->unit_ns, column->ahead, column->is_given};
         token = token_mix(token, token_of_text(column->name));
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
@@ -185,6 +185,8 @@ static dk_status write_source(const struct source *self, struct writer *out, dk_
         writer_text(out, source->columns[i].name);
         writer_u32(out, (uint32_t)source->columns[i].type);
         writer_i64(out, source->columns[i].unit_ns);
+        writer_u32(out, (uint32_t)source->columns[i].ahead);
+        writer_u8(out, source->columns[i].is_given);
     }
     return out->failed ? error_nomem(err) : DK_OK;
 }
@@ -195,7 +197,10 @@ static dk_status read_column(struct json_source *source, struct cursor *cursor,
     const char *name = cursor_text(cursor);
     column->type = (dk_type)cursor_u32(cursor);
     column->unit_ns = cursor_i64(cursor);
-    if (!name || cursor->overrun || !json_has_type(column->type) || column->unit_ns < 0)
+    column->ahead = (int32_t)cursor_u32(cursor);
+    column->is_given = cursor_u8(cursor) != 0;
+    if (!name || cursor->overrun || !json_has_type(column->type) || column->unit_ns < 0 ||
+        column->unit_ns > 1000000000)
         return error_set(err, DK_EPARSE, "a source of JSON lines is damaged");
     column->name = arena_strdup(&source->arena, name);
     return column->name ? DK_OK : error_nomem(err);

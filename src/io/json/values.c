@@ -99,13 +99,27 @@ bool json_read_float(const struct json_value *value, double *out)
     return csv_float_fast(begin, end, '.', out) || csv_float_parse(begin, end, out);
 }
 
+/* The whole units and the rest are scaled apart, which rounds as pandas.to_datetime does. */
+static bool scale_fraction(double units, int64_t unit_ns, int64_t *out_ns)
+{
+    double whole = trunc(units), scale = (double)unit_ns;
+    double fraction = rint((units - whole) * scale) / scale;
+    return fabs(whole) < (double)INT64_MAX &&
+           !__builtin_mul_overflow((int64_t)whole, unit_ns, out_ns) &&
+           !__builtin_add_overflow(*out_ns, (int64_t)(fraction * scale), out_ns);
+}
+
 bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *out_ns)
 {
     int64_t units;
+    double number;
     if (value->kind == JSON_TEXT && !value->has_escapes)
         return date_read_alone(value->text, value->nbytes, out_ns) == DATE_READ;
-    return value->kind == JSON_NUMBER && unit_ns && json_read_int(value, &units) &&
-           !__builtin_mul_overflow(units, unit_ns, out_ns);
+    if (value->kind != JSON_NUMBER || !unit_ns)
+        return false;
+    if (json_read_int(value, &units))
+        return !__builtin_mul_overflow(units, unit_ns, out_ns);
+    return json_read_float(value, &number) && scale_fraction(number, unit_ns, out_ns);
 }
 
 /* ---- columns ---- */
@@ -146,12 +160,21 @@ static dk_status convert_texts(const struct json_value *values, size_t stride, c
     return status;
 }
 
-/* Whether a date tells its offset from UTC, if the column has a zone. */
-static bool fits_zone(const struct json_column *column, const struct json_value *value)
+/* Whether a timestamp keeps its meaning in the column. A sample that had this value would not have
+ * given the column its type if the UTC offset is another one, or if the number is too small. A zone
+ * that the caller has given takes any offset. */
+static bool fits_column(const struct json_column *column, const struct json_value *value,
+                        int64_t ns)
 {
-    int ahead;
-    return !type_zone(column->type) || value->kind != JSON_TEXT ||
-           date_find_offset(value->text, value->nbytes, &ahead);
+    int ahead = 0;
+    if (ns % type_unit_ns(column->type))
+        return false;
+    if (value->kind != JSON_TEXT)
+        return column->is_given || ns > JSON_LEAST_TIME * column->unit_ns;
+    bool has_offset = date_find_offset(value->text, value->nbytes, &ahead);
+    if (type_zone(column->type))
+        return has_offset && (column->is_given || ahead == column->ahead);
+    return !has_offset || (column->is_given && !ahead);
 }
 
 static bool convert_value(const struct json_column *column, const struct json_value *value,
@@ -169,7 +192,7 @@ static bool convert_value(const struct json_column *column, const struct json_va
         return json_read_float(value, &((double *)data)[i]);
     default:
         return json_read_time(value, column->unit_ns, &((int64_t *)data)[i]) &&
-               fits_zone(column, value) && ((int64_t *)data)[i] % type_unit_ns(column->type) == 0;
+               fits_column(column, value, ((int64_t *)data)[i]);
     }
 }
 
