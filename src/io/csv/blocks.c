@@ -80,7 +80,9 @@ static dk_status find_start(struct csv_rows *rows, struct memory *memory,
     DK_TRY(csv_rows_open(rows, memory, source, file, start, err));
     while (known < block) {
         known++;
-        dk_status status = csv_rows_skip(rows, source->blocks[known].begin, &start, err);
+        /* The blocks inside a long row all have the same start, and read nothing to find it. */
+        int64_t begin = source->blocks[known].begin;
+        dk_status status = start > begin ? DK_OK : csv_rows_skip(rows, begin, &start, err);
         if (status != DK_OK) {
             csv_rows_close(rows);
             return status;
