@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/plain.h"
 #include "column/kernels/datetime.h"
 
 #define FOLDER       "/usr/share/zoneinfo" /* unless TZDIR names another one, as for the C library */
@@ -17,16 +18,34 @@
 
 /* ---- names ---- */
 
+/* "+01", "+0100" or "+01:00", as seconds. */
+static bool read_offset(const char *text, size_t nbytes, int *out)
+{
+    int hhmm = 0;
+    bool has_colon = nbytes == 6 && text[3] == ':';
+    if ((nbytes != 3 && nbytes != 5 && !has_colon) || (*text != '+' && *text != '-'))
+        return false;
+    for (size_t i = 1; i < nbytes; i += has_colon && i == 2 ? 2 : 1) {
+        if (text[i] < '0' || text[i] > '9')
+            return false;
+        hhmm = hhmm * 10 + (text[i] - '0');
+    }
+    hhmm *= nbytes == 3 ? 100 : 1;
+    *out = (*text == '-' ? -60 : 60) * (hhmm / 100 * 60 + hhmm % 100);
+    return hhmm % 100 < 60;
+}
+
 int32_t zone_called(const char *name, size_t nbytes)
 {
-    char offset[16];
-    if (nbytes == 1 && *name == 'Z')
-        return zone_find("UTC", 3);
-    if (!nbytes || (*name != '+' && *name != '-') || nbytes > sizeof(offset) - 3)
-        return zone_find(name, nbytes);
-    memcpy(offset, "UTC", 3);
-    memcpy(offset + 3, name, nbytes);
-    return zone_find(offset, nbytes + 3);
+    static const char library[] = "dateutil/"; /* how pandas names the zones of that library */
+    int ahead = 0;
+    if (nbytes > strlen(library) && memcmp(name, library, strlen(library)) == 0)
+        return zone_find(name + strlen(library), nbytes - strlen(library));
+    size_t nutc = nbytes >= 3 && plain_same_n(name, 3, "utc") ? 3 : 0;
+    if ((nbytes == 1 && *name == 'Z') || (nutc && nbytes == nutc) ||
+        read_offset(name + nutc, nbytes - nutc, &ahead))
+        return zone_of_offset(ahead);
+    return zone_find(name, nbytes);
 }
 
 const char *zone_arrow_name(int32_t number)
