@@ -146,7 +146,9 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
     writer_init(&out->notes, memory);
     writer_init(&out->bytes, memory);
     dk_status status = options->no_index ? table_relabel(rows, 0, NULL, NULL, &shown) : DK_OK;
-    if (status == DK_OK)
+    if (status == DK_OK && type->keeps_categories)
+        plain = dk_table_ref(shown ? shown : rows);
+    else if (status == DK_OK)
         status = category_plain_table(shown ? shown : rows, &plain);
     if (status == DK_OK)
         status = table_window(plain, 0, 0, &out->schema);

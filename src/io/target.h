@@ -40,6 +40,7 @@ struct target_type {
     const char *name;
     const char *endings[4]; /* of paths */
     bool is_text;           /* it can be compressed as a whole */
+    bool keeps_categories;  /* of any type; other formats get the values, unless they are strings */
     /* Fills `out`, but for the schema. */
     dk_status (*encode)(dk_table *rows, const dk_file_options *options, struct encoded *out,
                         dk_error *err);

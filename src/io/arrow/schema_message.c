@@ -16,7 +16,7 @@ static const struct {
     [DK_INT32] = {2, 2, {32, 1}},  [DK_INT64] = {2, 2, {64, 1}},  [DK_UINT8] = {2, 2, {8, 0}},
     [DK_UINT16] = {2, 2, {16, 0}}, [DK_UINT32] = {2, 2, {32, 0}}, [DK_UINT64] = {2, 2, {64, 0}},
     [DK_FLOAT32] = {3, 1, {1}},    [DK_FLOAT64] = {3, 1, {2}},    [DK_TIMESTAMP] = {10, 1, {0}},
-    [DK_DURATION] = {18, 1, {0}},  [DK_TEXT] = {5, 0, {0}},       [DK_CATEGORY] = {5, 0, {0}},
+    [DK_DURATION] = {18, 1, {0}},  [DK_TEXT] = {5, 0, {0}},
 };
 
 static uint32_t put_type(struct writer *out, dk_type type)
@@ -34,7 +34,7 @@ static uint32_t put_type(struct writer *out, dk_type type)
     return table;
 }
 
-/* Categories are texts with a dictionary, whose number is that of the column. */
+/* Categories have a dictionary, whose number is that of the column. */
 static uint32_t put_dictionary(struct writer *out, int32_t number, bool is_ordered)
 {
     static const uint8_t sizes[] = {8, 4, 4};
@@ -53,11 +53,11 @@ static uint32_t put_field(struct writer *out, const struct arrow_field *field, i
     uint32_t places[COUNT];
     uint32_t table = flat_table(out, sizes, COUNT, places);
     flat_set(out, places[IS_NULLABLE], 1);
-    bool is_text = field->type == DK_TEXT || field->type == DK_CATEGORY;
+    dk_type type = field->type == DK_CATEGORY ? field->values : field->type;
     flat_set(out, places[TYPE_NUMBER],
-             field->is_long && is_text ? TYPE_LARGE_UTF8 : types[type_base(field->type)].number);
+             field->is_long && type == DK_TEXT ? TYPE_LARGE_UTF8 : types[type_base(type)].number);
     flat_refer(out, places[NAME], flat_text(out, field->name));
-    flat_refer(out, places[TYPE], put_type(out, field->type));
+    flat_refer(out, places[TYPE], put_type(out, type));
     if (field->type == DK_CATEGORY)
         flat_refer(out, places[DICTIONARY], put_dictionary(out, number, field->is_ordered));
     flat_refer(out, places[CHILDREN], flat_list(out, 0));

@@ -5,6 +5,7 @@
 
 #include "column/bits.h"
 #include "column/dictionary.h"
+#include "column/kernels/category.h"
 #include "io/arrow/flat.h"
 #include "io/arrow/schema_message.h"
 #include "io/parquet/compress.h"
@@ -335,9 +336,10 @@ static void free_state(struct target *target)
     memory_free(target->memory, state, sizeof(*state));
 }
 
-static dk_status describe_columns(struct target *target, struct state *state, dk_error *err)
+static dk_status describe_columns(struct target *target, struct state *state, dk_table *like,
+                                  dk_error *err)
 {
-    DK_TRY(parquet_columns_open(&state->columns, target->schema, target->nullables, err));
+    DK_TRY(parquet_columns_open(&state->columns, like, target->nullables, err));
     size_t count = (size_t)state->columns.count;
     state->fields = memory_calloc(target->memory, count * sizeof(*state->fields));
     state->words = memory_calloc(target->memory, count * sizeof(*state->words));
@@ -347,18 +349,19 @@ static dk_status describe_columns(struct target *target, struct state *state, dk
     for (size_t i = 0; i < count; i++) {
         const struct view *view = &state->columns.views[i];
         word_set_init(&state->words[i], target->memory);
-        state->fields[i] =
-            (struct arrow_field){.name = state->columns.all[i].name,
-                                 .type = view->type,
-                                 .is_ordered = view->dictionary && view->dictionary->is_ordered,
-                                 .is_long = true};
+        state->fields[i] = (struct arrow_field){
+            .name = state->columns.all[i].name,
+            .type = view->type,
+            .values = view->dictionary ? category_type(&view->dictionary->view) : DK_TEXT,
+            .is_ordered = view->dictionary && view->dictionary->is_ordered,
+            .is_long = true};
     }
     parquet_describe(&state->pandas, 0, state->columns.nlevels, state->columns.all,
                      state->columns.count);
     return state->pandas.failed ? error_nomem(err) : DK_OK;
 }
 
-static dk_status write_schema(struct target *target, dk_error *err)
+static dk_status write_schema(struct target *target, dk_table *like, dk_error *err)
 {
     struct state *state = memory_calloc(target->memory, sizeof(*state));
     struct writer schema;
@@ -368,7 +371,7 @@ static dk_status write_schema(struct target *target, dk_error *err)
     text_init(&state->pandas, target->memory);
     vector_init(&state->dictionaries, target->memory, sizeof(struct block));
     vector_init(&state->batches, target->memory, sizeof(struct block));
-    DK_TRY(describe_columns(target, state, err));
+    DK_TRY(describe_columns(target, state, like, err));
     writer_init(&schema, target->memory);
     arrow_put_schema(&schema, state->fields, state->columns.count, state->pandas.data);
     dk_status status = schema.failed
@@ -380,11 +383,33 @@ static dk_status write_schema(struct target *target, dk_error *err)
 
 static dk_status begin_file(struct target *target, dk_error *err)
 {
-    DK_TRY(target_write(target, MARK, MARK_NBYTES, err));
-    return write_schema(target, err);
+    return target_write(target, MARK, MARK_NBYTES, err);
 }
 
 /* ---- words ---- */
+
+/* Puts the values that the words of a category stand for. */
+static dk_status put_dictionary_values(struct body *body, const struct view *words)
+{
+    static const char *const name = "";
+    struct ArrowSchema schema;
+    struct ArrowArray array;
+    struct column *values = NULL;
+    dk_table *table = NULL;
+    DK_TRY(category_read(body->memory, words, &values));
+    dk_status status =
+        table_new(body->memory, words->nrows, 1, &name, &values, NULL, NULL, false, &table);
+    if (status == DK_OK)
+        status = dk_table_to_arrow(table, &schema, &array, NULL);
+    if (status == DK_OK) {
+        put_column(body, &values->view, array.children[0]->buffers[1], NULL);
+        array.release(&array);
+        schema.release(&schema);
+    }
+    dk_table_unref(table);
+    column_unref(values);
+    return status;
+}
 
 /* Those from `first` on; behind others, which stand in the file already, they are added. */
 static dk_status write_words(struct target *target, int32_t column, int64_t first, dk_error *err)
@@ -396,7 +421,10 @@ static dk_status write_words(struct target *target, int32_t column, int64_t firs
     struct writer head;
     body_init(&body, target->memory, PARQUET_PLAIN);
     writer_init(&head, target->memory);
-    put_column(&body, &words, NULL, NULL);
+    if (category_has_texts(&words))
+        put_column(&body, &words, NULL, NULL);
+    else if (put_dictionary_values(&body, &words) != DK_OK)
+        body.bytes.failed = true;
     put_dictionary_message(&head, &body, words.nrows, column, state->is_begun[column]);
     struct block block = {target->nbytes, (int64_t)head.bytes.count,
                           (int64_t)body.bytes.bytes.count};
@@ -419,6 +447,13 @@ static dk_status number_words(struct target *target, int32_t column, const struc
 {
     struct state *state = target->state;
     int64_t before = state->words[column].words.nrows;
+    const struct arrow_field *field = &state->fields[column];
+    if (words->nrows && category_type(words) != field->values)
+        return error_set(err, DK_ETYPE,
+                         "%s: the categories of column '%s' are %s in one partition and %s in "
+                         "another: give it a dtype that lists them",
+                         target->path, field->name, dk_type_name(field->values),
+                         dk_type_name(category_type(words)));
     if (word_set_add(&state->words[column], words, numbers) != DK_OK)
         return error_nomem(err);
     if (state->is_begun[column] && before == state->words[column].words.nrows)
@@ -492,7 +527,7 @@ static dk_status write_batches(struct target *target, const struct encoded *rows
     return target_write(target, bytes + written, nbytes - written, err);
 }
 
-static dk_status put_rows(struct target *target, const struct encoded *rows, dk_error *err)
+static dk_status write_rows(struct target *target, const struct encoded *rows, dk_error *err)
 {
     struct parquet_columns columns;
     DK_TRY(parquet_columns_open(&columns, rows->schema, NULL, err));
@@ -511,11 +546,36 @@ static dk_status put_rows(struct target *target, const struct encoded *rows, dk_
     return status;
 }
 
+/* A category without any values has no type yet. */
+static bool has_empty_dictionary(const dk_table *table)
+{
+    for (int32_t i = 0; i <= table->ncolumns; i++) {
+        const struct column *column = i < table->ncolumns ? table->columns[i] : table->index;
+        if (column && column->view.type == DK_CATEGORY && !column->view.dictionary->view.nrows)
+            return true;
+    }
+    return false;
+}
+
+/* The schema waits for a partition that has rows, or knows the types of its categories. */
+static dk_status put_rows(struct target *target, const struct encoded *rows, dk_error *err)
+{
+    if (!target->state && !rows->nrows && has_empty_dictionary(rows->schema))
+        return DK_OK;
+    if (!target->state)
+        DK_TRY(write_schema(target, rows->schema, err));
+    return write_rows(target, rows, err);
+}
+
 /* ---- the end ---- */
 
 static dk_status end_stream(struct target *target, dk_error *err)
 {
     static const uint32_t end[] = {UINT32_MAX, 0};
+    if (!target->state) {
+        DK_TRY(write_schema(target, target->schema, err));
+        DK_TRY(write_rows(target, &(struct encoded){.schema = target->schema}, err));
+    }
     return target_write(target, end, sizeof(end), err);
 }
 
@@ -535,10 +595,10 @@ static uint32_t put_blocks(struct writer *out, const struct vector *blocks)
 static dk_status end_file(struct target *target, dk_error *err)
 {
     static const uint8_t sizes[] = {4, 4, 4, 4};
-    const struct state *state = target->state;
     uint32_t places[4];
     struct writer footer;
     DK_TRY(end_stream(target, err));
+    const struct state *state = target->state;
     writer_init(&footer, target->memory);
     writer_u32(&footer, 0); /* where the table is */
     flat_refer(&footer, 0, flat_table(&footer, sizes, 4, places));
@@ -572,6 +632,7 @@ static dk_status check_options(const dk_file_options *options, dk_error *err)
 const struct target_type arrow_target = {
     .name = "arrow",
     .endings = {".arrow", ".feather", ".ipc", ".ftr"},
+    .keeps_categories = true,
     .encode = encode_rows,
     .begin = begin_file,
     .put = put_rows,
@@ -583,8 +644,8 @@ const struct target_type arrow_target = {
 const struct target_type arrow_stream_target = {
     .name = "arrows",
     .endings = {".arrows"},
+    .keeps_categories = true,
     .encode = encode_rows,
-    .begin = write_schema,
     .put = put_rows,
     .end = end_stream,
     .check = check_options,

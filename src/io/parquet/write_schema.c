@@ -28,6 +28,7 @@ void parquet_describe_types(struct text *out, const struct text *pandas,
         const struct column *words = columns[i].values->dictionary;
         fields[i] = (struct arrow_field){.name = columns[i].name,
                                          .type = columns[i].values->type,
+                                         .values = DK_TEXT,
                                          .is_ordered = words && words->is_ordered};
     }
     if (fields && !pandas->failed)
