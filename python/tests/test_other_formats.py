@@ -3,12 +3,15 @@ import gzip
 import io
 import json
 import re
+import subprocess
 import zipfile
+from pathlib import Path
 
 import pandas as pd
 import pytest
 
 import cdask.dataframe as dd
+from cdask import _abi
 
 FRAME = pd.DataFrame({"a": range(9), "b": list("abcdefghi")})
 READERS = {"csv": dd.read_csv, "json": dd.read_json, "parquet": dd.read_parquet, "feather": dd.read_feather}
@@ -73,6 +76,18 @@ def test_incomplete_file(tmp_path, reader):
         (tmp_path / "a").write_bytes(content)
         with pytest.raises(ValueError, match=words):
             READERS[reader](tmp_path / "a")
+
+
+@pytest.mark.parametrize(("name", "content", "words"), [
+    ("a.xlsx", *FOREIGN["xlsx"]), ("a.ods", *FOREIGN["ods"]), ("a", *FOREIGN["html"]), ("a.parquet", *FOREIGN["pointer"]),
+    ("a.json", FOREIGN["list"][0], "a JSON list.*jq"), ("a.parquet", written("csv"), "--from csv"),
+    ("a.csv", written("json"), "--from json")], ids=range(7))
+def test_convert(tmp_path, name, content, words):
+    """cdask convert says the same, also of a file whose name tells no format."""
+    (tmp_path / name).write_bytes(content)
+    program = Path(_abi.PATH).parent.parent / "bin/cdask"
+    done = subprocess.run([program, "convert", name, "out.csv"], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and re.search(words, done.stderr)
 
 
 def test_compressed_page(tmp_path):

@@ -1,6 +1,7 @@
 #include "cli/convert.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@
 #include "cli/convert_words.h"
 #include "frame/build_source.h"
 #include "graph/context.h"
+#include "io/foreign.h"
 
 static const char usage[] =
     "Usage: cdask convert [OPTION]... IN... OUT\n"
@@ -345,6 +347,20 @@ static bool check_out(const struct command *command)
            complain("OUT:", command->out, "is there already (--force writes it again)");
 }
 
+/* Says what a file is that no --from would read. False: that is not known. */
+static bool explain_foreign(const char *path)
+{
+    dk_error err;
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0)
+        return false;
+    bool is_foreign = foreign_refuse_file(path, fd, EXPECT_ANY, &err) != DK_OK;
+    close(fd);
+    if (is_foreign)
+        convert_print_message(err.message);
+    return is_foreign;
+}
+
 int convert_command(dk_context *host, int argc, char **argv)
 {
     struct command command = {.begin_ns = time_now_ns()};
@@ -360,6 +376,8 @@ int convert_command(dk_context *host, int argc, char **argv)
         return 0;
     }
     enum format format = command.from ? command.from : find_format(command.in[0]);
+    if (!format && explain_foreign(command.in[0]))
+        return 1;
     if (!format) {
         complain("IN:", command.in[0], "does not say its format: name it by --from");
         return 2;

@@ -65,7 +65,7 @@ static const struct {
      {"a database of SQLite", "take its tables from pandas: from_pandas(pandas.read_sql(...))", 0,
       NULL}},
     {257, MAGIC("ustar"), {"a tar archive", FOREIGN_TAR_ADVICE, 0, NULL}},
-    {0, MAGIC("PK\3\4"), {"a zip archive", "unpack it", BY(EXPECT_ANY), "pass compression='zip'"}},
+    {0, MAGIC("PK\3\4"), {"a zip archive", "unpack it", BY_CSV | BY_JSON, NULL}},
     {0, MAGIC("\x1f\x8b"), COMPRESSED("gzip")},
     {0, MAGIC("\x28\xb5\x2f\xfd"), COMPRESSED("zstd")},
     {0, MAGIC("\3757zXZ\0"), COMPRESSED("xz")},
@@ -225,11 +225,8 @@ static const struct kind *find_text(struct span text, enum expected_format expec
 
 static const struct kind *find_kind(const char *first, size_t nfirst, enum expected_format expected)
 {
-    bool is_text_reader = expected <= EXPECT_JSON;
-    if (has_controls(first, nfirst))
-        return find_binary(first, nfirst);
-    const struct kind *binary = is_text_reader ? NULL : find_binary(first, nfirst);
-    return binary ? binary : find_text((struct span){first, first + nfirst}, expected);
+    return has_controls(first, nfirst) ? find_binary(first, nfirst)
+                                       : find_text((struct span){first, first + nfirst}, expected);
 }
 
 static dk_status refuse_kind(const char *path, const struct kind *kind,

@@ -19,6 +19,7 @@ struct reading {
     dk_error *err;
 };
 
+#define BAD_BEGIN "it begins with neither ARROW1 nor a message"
 #define TOO_SHORT "it is too short: " FOREIGN_TRUNCATED_ADVICE
 
 static dk_status no_arrow(const char *path, const char *why, dk_error *err)
@@ -250,10 +251,12 @@ static dk_status read_stream(struct reading *reading)
 static dk_status read_any(struct reading *reading)
 {
     char begin[HEAD_NBYTES] = {0};
+    dk_error foreign;
     size_t nbegin = reading->nbytes < HEAD_NBYTES ? (size_t)reading->nbytes : HEAD_NBYTES;
     DK_TRY(parquet_read_at(reading->fd, 0, begin, nbegin, reading->path, reading->err));
-    if (memcmp(begin, MARK, MARK_NBYTES) != 0)
-        DK_TRY(foreign_refuse_file(reading->path, reading->fd, EXPECT_ARROW, reading->err));
+    if (memcmp(begin, MARK, MARK_NBYTES) != 0 &&
+        foreign_refuse_file(reading->path, reading->fd, EXPECT_ARROW, &foreign) != DK_OK)
+        return error_set(reading->err, DK_EPARSE, "%s (" BAD_BEGIN ")", foreign.message);
     if (nbegin < HEAD_NBYTES)
         return no_arrow(reading->path,
                         nbegin ? TOO_SHORT : "it is empty: " FOREIGN_TRUNCATED_ADVICE,
@@ -268,7 +271,7 @@ static dk_status read_any(struct reading *reading)
     else if (memcmp(begin, "\xff\xff\xff\xff", 4) == 0 || (!begin[3] && begin[4]))
         DK_TRY(read_stream(reading));
     else
-        return no_arrow(reading->path, "it begins with neither ARROW1 nor a message", reading->err);
+        return no_arrow(reading->path, BAD_BEGIN, reading->err);
     if (!reading->contents->schema.is_big_endian)
         return DK_OK;
     return error_set(reading->err, DK_ENOTSUP,

@@ -125,6 +125,23 @@ static dk_status refusing(dk_context *dk, struct trial *trial)
     return refused(built(dk_to_files(dk_int(dk, 1), (dk_names){&other, 1}, NULL)), DK_EINVAL);
 }
 
+/* The dictionary of a category of numbers has numbers. */
+static dk_status writing_categories(dk_context *dk, struct trial *trial)
+{
+    char path[sizeof(trial->days.folder) + 16];
+    dk_compute_options sync = {.scheduler = "sync"};
+    dk_frame frame;
+    int64_t nrows = 0;
+    snprintf(path, sizeof path, "%s/a.arrow", trial->days.folder);
+    DK_TRY(foreign_frame(dk, "at", 2, &frame));
+    dk_status status =
+        dk_to_file(dk_astype(dk_col(frame, "count"), DK_CATEGORY), path, NULL, &sync, &nrows, NULL);
+    if (status == DK_OK)
+        assert_int_equal(nrows, FOREIGN_NROWS);
+    unlink(path);
+    return status;
+}
+
 static const struct scenario scenarios[] = {
     {"writing_csv", writing_csv},
     {"writing_json", writing_json},
@@ -132,6 +149,7 @@ static const struct scenario scenarios[] = {
     {"writing_arrow", writing_arrow},
     {"writing_arrows", writing_arrows},
     {"writing_one_file", writing_one_file},
+    {"writing_categories", writing_categories},
     {"writing_partitions", writing_partitions},
     {"uniting_types", uniting_types},
     {"refusing", refusing},
