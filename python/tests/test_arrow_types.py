@@ -32,7 +32,8 @@ DAYS = pd.to_datetime(["2020-01-03", "2020-01-01", "2020-01-02"])
 @pytest.mark.parametrize("ordered", [False, True])
 @pytest.mark.parametrize("categories", [
     pd.Index([30, 10, 20]), pd.Index([3, 1, 2], dtype="uint8"), pd.Index([2.5, -1.0, 0.5]), pd.Index([True, False]),
-    DAYS.as_unit("s"), DAYS.as_unit("ns"), pd.to_timedelta([3, 1, 2], unit="s"), pd.Index(["c", "a", "b"])], ids=lambda x: str(x.dtype))
+    DAYS.as_unit("s"), DAYS.as_unit("ns"), pd.to_timedelta([3, 1, 2], unit="s"),
+    pd.Index(["c", "a", "b"])], ids=lambda x: str(x.dtype))
 def test_written_categories(tmp_path, categories, ordered):
     """Categories of any type are dictionaries in the file, in their order and with those that no row has."""
     values = pd.Categorical.from_codes([1, 0, -1, 1], categories, ordered)

@@ -14,7 +14,8 @@ def bytes_read():
 
 
 @pytest.mark.parametrize(("read", "head", "line", "options"), [
-    (dd.read_json, "", '{"v": "%s"}\n', {}), (dd.read_json, "", '{"v": "%s"}\n', {"dtype": False}), (dd.read_csv, "v\n", "%s\n", {})])
+    (dd.read_json, "", '{"v": "%s"}\n', {}), (dd.read_json, "", '{"v": "%s"}\n', {"dtype": False}),
+    (dd.read_csv, "v\n", "%s\n", {})])
 def test_long_lines(tmp_path, read, head, line, options):
     path = tmp_path / "a.txt"
     path.write_text(head + "".join(line % ("x" * length) for length in LENGTHS))

@@ -5,13 +5,12 @@ import json
 import re
 import subprocess
 import zipfile
-from pathlib import Path
 
 import pandas as pd
 import pytest
+from tree import BUILD
 
 import cdask.dataframe as dd
-from cdask import _abi
 
 FRAME = pd.DataFrame({"a": range(9), "b": list("abcdefghi")})
 READERS = {"csv": dd.read_csv, "json": dd.read_json, "parquet": dd.read_parquet, "feather": dd.read_feather}
@@ -85,9 +84,17 @@ def test_incomplete_file(tmp_path, reader):
 def test_convert(tmp_path, name, content, words):
     """cdask convert says the same, also of a file whose name tells no format."""
     (tmp_path / name).write_bytes(content)
-    program = Path(_abi.PATH).parent.parent / "bin/cdask"
-    done = subprocess.run([program, "convert", name, "out.csv"], cwd=tmp_path, capture_output=True, text=True, check=False)
+    command = [BUILD / "bin/cdask", "convert", name, "out.csv"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 1 and re.search(words, done.stderr)
+
+
+def test_json_that_pandas_reads(tmp_path):
+    """With lines=False a page is named too, and a damaged list keeps the error of pandas."""
+    for content, words in ((PAGE, "an HTML page"), (b'[{"a": 1}, {"a": ]', "Expected object or value")):
+        (tmp_path / "a.json").write_bytes(content)
+        with pytest.raises(ValueError, match=words):
+            dd.read_json(tmp_path / "a.json", lines=False)
 
 
 def test_compressed_page(tmp_path):
@@ -105,4 +112,5 @@ def test_compressed_page(tmp_path):
 def test_csv_that_looks_foreign(tmp_path, text, options):
     """Brackets in a header, skipped lines and JSON that is read as plain lines are no reason to refuse a file."""
     (tmp_path / "a.csv").write_text(text)
-    pd.testing.assert_frame_equal(dd.read_csv(tmp_path / "a.csv", **options).compute(), pd.read_csv(tmp_path / "a.csv", **options))
+    expected = pd.read_csv(tmp_path / "a.csv", **options)
+    pd.testing.assert_frame_equal(dd.read_csv(tmp_path / "a.csv", **options).compute(), expected)

@@ -2,6 +2,7 @@
 import ctypes
 import io
 import os
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -23,10 +24,25 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
     "precise_float": (False, True), "date_unit": (None,), "typ": ("frame",)}
 
 
+def refuse_other_format(path: str) -> None:
+    """Raises the library's error for a local file that is no JSON at all, such as an HTML error page."""
+    try:
+        if os.path.isfile(path):
+            read_json(path, sample=1)
+    except ValueError as problem:
+        if re.search(r": the file is (?!a JSON )", str(problem)):
+            raise problem from None
+
+
 def read_whole(path: str, function: Callable[..., Any], column: str | None, converter: Callable[[str], str] | None,
                options: dict[str, Any]) -> Any:
     """The rows of a file, with its path in a column."""
-    rows = function(path, **options)
+    try:
+        rows = function(path, **options)
+    except ValueError:
+        if function is pd.read_json:
+            refuse_other_format(path)
+        raise
     if column is None:
         return rows
     if column in rows.columns:
