@@ -10,6 +10,7 @@ import pyarrow as pa
 import pytest
 from parquet_thrift import chunks, column_index, edited_footer, read_footer
 from pyarrow import parquet
+from tree import ROOT
 
 import cdask.dataframe as dd
 
@@ -63,6 +64,13 @@ def test_right_statistics_are_used(tmp_path, writer, names):
         beyond = greatest + ("z" if name == "string" else pd.Timedelta(days=1) if name == "when" else 1)
         assert len(df[df[name] > beyond]) == 0, name
     assert df.signed.max().compute() == table.signed.max()
+
+
+def test_documented_example(tmp_path, monkeypatch, capsys):
+    """The first program of docs/parquet.md runs."""
+    monkeypatch.chdir(tmp_path)
+    exec((ROOT / "docs/parquet.md").read_text().split("```python")[1].split("```")[0], {})
+    assert capsys.readouterr().out.split() == ["75.0", "999"]
 
 
 # ---- falsified metadata ----
