@@ -3,16 +3,16 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <fts.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#include "io/csv/glob.h"
 #include "io/csv/paths.h"
+#include "io/glob.h"
 
-/* ---- names ---- */
+/* ---- order ---- */
 
 /* Numbers in names are compared as numbers, so that part.10 comes behind part.2. */
 static int compare_names(const char *a, const char *b)
@@ -37,7 +37,7 @@ static int compare_names(const char *a, const char *b)
     return (unsigned char)*a - (unsigned char)*b;
 }
 
-static int compare_files(const void *a, const void *b)
+static int compare_naturally(const void *a, const void *b)
 {
     const char *left = ((const struct data_file *)a)->path;
     const char *right = ((const struct data_file *)b)->path;
@@ -45,55 +45,96 @@ static int compare_files(const void *a, const void *b)
     return order ? order : strcmp(left, right);
 }
 
-static bool ends_with(const char *name, const char *end)
+static int compare_bytes(const void *a, const void *b)
 {
-    size_t length = strlen(name), nend = strlen(end);
-    return length >= nend && strcmp(name + length - nend, end) == 0;
+    return strcmp(((const struct data_file *)a)->path, ((const struct data_file *)b)->path);
 }
 
-/* Names that begin so are not data, but say something of it, or are hidden. */
-static bool is_wanted(const char *name, dk_names endings)
+/* Sorts the files from `first` on. A pattern with several ** can reach a file in several ways. */
+static void sort_files(struct vector *found, size_t first, bool is_dataset)
 {
-    bool is_wanted = false;
-    for (size_t i = 0; i < endings.count; i++)
-        is_wanted |= ends_with(name, endings.names[i]);
-    return is_wanted && *name != '_' && *name != '.';
+    struct data_file *files = found->data;
+    size_t count = first + 1;
+    qsort(files + first, found->count - first, sizeof(*files),
+          is_dataset ? compare_naturally : compare_bytes);
+    for (size_t i = count; i < found->count; i++) {
+        if (strcmp(files[i].path, files[count - 1].path) != 0)
+            files[count++] = files[i];
+    }
+    found->count = count;
 }
 
 /* ---- finding ---- */
+
+struct listing {
+    struct arena *arena;
+    dk_names endings;
+    struct vector *files;
+    dk_error *err;
+};
 
 static int64_t mtime_of(const struct stat *info)
 {
     return (int64_t)info->st_mtim.tv_sec * 1000000000 + info->st_mtim.tv_nsec;
 }
 
-static dk_status add_file(struct arena *arena, struct vector *files, const char *path,
-                          const struct stat *info, dk_error *err)
+static dk_status add_file(const struct listing *listing, const char *path, const struct stat *info)
 {
-    struct data_file *file = vector_push(files);
-    if (!file)
-        return error_nomem(err);
-    file->nbytes = info->st_size;
-    file->mtime_ns = mtime_of(info);
+    if (!S_ISREG(info->st_mode))
+        return error_set(listing->err, DK_EIO,
+                         "%s: is not a regular file, and a pipe or device cannot be read several "
+                         "times: save its data to a file first",
+                         path);
     size_t nhere = 0;
-    file->path = csv_path_from_root(arena, path, &nhere);
-    if (!file->path)
-        return error_nomem(err);
-    file->named = file->path + nhere;
-    return DK_OK;
+    struct data_file file = {.path = csv_path_from_root(listing->arena, path, &nhere),
+                             .nbytes = info->st_size,
+                             .mtime_ns = mtime_of(info)};
+    if (!file.path)
+        return error_nomem(listing->err);
+    file.named = file.path + nhere;
+    return vector_append(listing->files, &file, 1) == DK_OK ? DK_OK : error_nomem(listing->err);
 }
 
-/* What the walk has come to. */
-static dk_status add_entry(struct arena *arena, struct vector *files, FTS *walk, FTSENT *entry,
-                           dk_names endings, dk_error *err)
+static bool are_files(const struct vector *paths)
 {
-    if (entry->fts_info == FTS_DNR || entry->fts_info == FTS_ERR)
-        return error_errno(err, entry->fts_errno, entry->fts_path);
-    if (entry->fts_info == FTS_D && entry->fts_level > 0 && strchr("._", *entry->fts_name))
-        fts_set(walk, entry, FTS_SKIP);
-    if (entry->fts_info != FTS_F || !is_wanted(entry->fts_name, endings))
-        return DK_OK;
-    return add_file(arena, files, entry->fts_path, entry->fts_statp, err);
+    struct stat info;
+    for (size_t i = 0; i < paths->count; i++)
+        if (stat(((const char *const *)paths->data)[i], &info) < 0 || !S_ISREG(info.st_mode))
+            return false;
+    return paths->count > 0;
+}
+
+/* Errors: DK_ENOFILE (the pattern matches nothing, or not only files), and those of glob_pattern().
+ */
+static dk_status try_pattern(struct arena *arena, const char *pattern)
+{
+    struct vector paths;
+    vector_init(&paths, arena->memory, sizeof(char *));
+    dk_status status = glob_pattern(arena, pattern, (dk_names){0}, &paths, NULL);
+    if (status == DK_OK && !are_files(&paths))
+        status = DK_ENOFILE;
+    vector_deinit(&paths);
+    return status;
+}
+
+/* Advises a pattern that finds files in the folder. */
+static dk_status refuse_folder(struct arena *arena, const char *path, dk_error *err)
+{
+    static const char *const PATTERNS[] = {"*.csv",   "*.csv.*", "*.tsv",   "*.part",
+                                           "*.json*", "*",       "*/*.csv", "*/*"};
+    char pattern[PATH_MAX + 16];
+    const char *slash = path[strlen(path) - 1] == '/' ? "" : "/";
+    for (size_t i = 0; i < sizeof(PATTERNS) / sizeof(*PATTERNS); i++) {
+        (void)snprintf(pattern, sizeof(pattern), "%s%s%s", path, slash, PATTERNS[i]);
+        dk_status status = try_pattern(arena, pattern);
+        if (status == DK_ENOMEM)
+            return error_nomem(err);
+        if (status == DK_OK)
+            return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s'",
+                             path, pattern);
+    }
+    return error_set(err, DK_EIO, "%s: Is a directory: name files, by their paths or a pattern",
+                     path);
 }
 
 static dk_status no_files(struct memory *memory, const char *path, dk_names endings, dk_error *err)
@@ -110,69 +151,56 @@ static dk_status no_files(struct memory *memory, const char *path, dk_names endi
     return status;
 }
 
-static dk_status add_folder(struct arena *arena, struct vector *files, const char *path,
-                            dk_names endings, dk_error *err)
+static dk_status add_path(const struct listing *listing, const char *path);
+
+/* Adds the matches of a pattern, or the files below a folder. */
+static dk_status add_matches(const struct listing *listing, const char *path, bool is_folder)
 {
-    char *copy = arena_strdup(arena, path);
-    char *roots[] = {copy, NULL};
-    size_t before = files->count;
-    if (!copy)
-        return error_nomem(err);
-    for (size_t length = strlen(copy); length > 1 && copy[length - 1] == '/'; length--)
-        copy[length - 1] = 0;
-    FTS *walk = fts_open(roots, FTS_LOGICAL | FTS_NOCHDIR, NULL);
-    if (!walk)
-        return error_errno(err, errno, path);
-    dk_status status = DK_OK;
-    for (FTSENT *entry; status == DK_OK && (entry = fts_read(walk));)
-        status = add_entry(arena, files, walk, entry, endings, err);
-    fts_close(walk);
-    if (status == DK_OK && files->count == before)
-        status = no_files(arena->memory, path, endings, err);
+    struct vector matches;
+    vector_init(&matches, listing->arena->memory, sizeof(char *));
+    dk_status status = (is_folder ? glob_folder : glob_pattern)(
+        listing->arena, path, listing->endings, &matches, listing->err);
+    for (size_t i = 0; i < matches.count && status == DK_OK; i++)
+        status = add_path(listing, ((const char *const *)matches.data)[i]);
+    if (status == DK_OK && !matches.count)
+        status = is_folder ? no_files(listing->arena->memory, path, listing->endings, listing->err)
+                           : error_set(listing->err, DK_ENOFILE, "%s resolved to no files", path);
+    vector_deinit(&matches);
     return status;
 }
 
-static dk_status add_path(struct arena *arena, struct vector *files, const char *path,
-                          dk_names endings, dk_error *err)
+static dk_status add_path(const struct listing *listing, const char *path)
 {
     struct stat info;
     if (stat(path, &info) < 0)
-        return error_errno(err, errno, path);
-    if (S_ISDIR(info.st_mode))
-        return add_folder(arena, files, path, endings, err);
-    if (!S_ISREG(info.st_mode))
-        return error_set(err, DK_EIO, "%s: is not a regular file", path);
-    return add_file(arena, files, path, &info, err);
+        return error_errno(listing->err, errno, path);
+    if (!S_ISDIR(info.st_mode))
+        return add_file(listing, path, &info);
+    return listing->endings.count ? add_matches(listing, path, true)
+                                  : refuse_folder(listing->arena, path, listing->err);
 }
 
-static dk_status add_name(struct arena *arena, struct vector *files, const char *name,
-                          dk_names endings, dk_error *err)
+/* A file whose name has the characters of a pattern is that file. */
+static dk_status add_name(const struct listing *listing, const char *name)
 {
-    struct vector paths;
-    const char *path = NULL;
-    DK_TRY(csv_path_find(arena, name, &path, err));
-    if (!csv_path_is_pattern(path))
-        return add_path(arena, files, path, endings, err);
-    vector_init(&paths, arena->memory, sizeof(char *));
-    dk_status status = csv_glob(arena, path, &paths, err);
-    for (size_t i = 0; i < paths.count && status == DK_OK; i++)
-        status = add_path(arena, files, ((const char *const *)paths.data)[i], endings, err);
-    vector_deinit(&paths);
-    return status;
+    struct stat info;
+    const char *path = name;
+    DK_TRY(csv_path_find(listing->arena, name, &path, listing->err));
+    bool is_pattern = strpbrk(path, "*?[") && lstat(path, &info) < 0;
+    return is_pattern ? add_matches(listing, path, false) : add_path(listing, path);
 }
 
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err)
 {
+    const struct listing listing = {arena, endings, found, err};
+    if (!npaths)
+        return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
     for (size_t i = 0; i < npaths; i++) {
         size_t before = found->count;
-        DK_TRY(add_name(arena, found, paths[i], endings, err));
-        if (found->count > before)
-            qsort((struct data_file *)found->data + before, found->count - before,
-                  sizeof(struct data_file), compare_files);
+        DK_TRY(add_name(&listing, paths[i]));
+        sort_files(found, before, endings.count > 0);
     }
-    if (!found->count)
-        return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
     return DK_OK;
 }
 
@@ -188,19 +216,4 @@ dk_status data_file_open(const struct data_file *file, int *fd, dk_error *err)
         return DK_OK;
     return error_set(err, DK_EIO, "%s: the file has changed since it was opened: open it again",
                      file->path);
-}
-
-bool data_file_find(struct data_file *file, int *fd)
-{
-    struct stat info;
-    *fd = open(file->path, O_RDONLY | O_CLOEXEC);
-    if (*fd < 0)
-        return false;
-    if (fstat(*fd, &info) < 0 || !S_ISREG(info.st_mode)) {
-        close(*fd);
-        return false;
-    }
-    file->nbytes = info.st_size;
-    file->mtime_ns = mtime_of(&info);
-    return true;
 }

@@ -2,18 +2,15 @@
 #include "io/csv/paths.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <limits.h>
 #include <pwd.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/plain.h"
 #include "base/text.h"
-#include "io/csv/glob.h"
+#include "io/files.h"
 
 /* ---- names ---- */
 
@@ -119,128 +116,33 @@ const char *csv_path_from_root(struct arena *arena, const char *path, size_t *nh
 
 /* ---- files ---- */
 
-static bool are_files(const struct vector *paths)
-{
-    struct stat info;
-    for (size_t i = 0; i < paths->count; i++)
-        if (stat(((const char *const *)paths->data)[i], &info) < 0 || !S_ISREG(info.st_mode))
-            return false;
-    return true;
-}
-
-/* Errors: DK_ENOFILE (the pattern matches nothing, or not only files), and those of csv_glob(). */
-static dk_status try_pattern(struct arena *arena, const char *pattern)
-{
-    struct vector paths;
-    vector_init(&paths, arena->memory, sizeof(char *));
-    dk_status status = csv_glob(arena, pattern, &paths, NULL);
-    if (status == DK_OK && !are_files(&paths))
-        status = DK_ENOFILE;
-    vector_deinit(&paths);
-    return status;
-}
-
-/* Advises a pattern that finds files in the folder. */
-static dk_status refuse_folder(struct arena *arena, const char *path, dk_error *err)
-{
-    static const char *const PATTERNS[] = {"*.csv",   "*.csv.*", "*.tsv",   "*.part",
-                                           "*.json*", "*",       "*/*.csv", "*/*"};
-    char pattern[PATH_MAX + 16];
-    const char *slash = path[strlen(path) - 1] == '/' ? "" : "/";
-    for (size_t i = 0; i < sizeof(PATTERNS) / sizeof(*PATTERNS); i++) {
-        (void)snprintf(pattern, sizeof(pattern), "%s%s%s", path, slash, PATTERNS[i]);
-        dk_status status = try_pattern(arena, pattern);
-        if (status == DK_ENOMEM)
-            return error_nomem(err);
-        if (status == DK_OK)
-            return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s'",
-                             path, pattern);
-    }
-    return error_set(err, DK_EIO, "%s: Is a directory: name files, by their paths or a pattern",
-                     path);
-}
-
-static dk_status add_file(struct arena *arena, struct vector *files, const char *path,
-                          dk_error *err)
-{
-    struct stat info;
-    if (stat(path, &info) < 0)
-        return error_errno(err, errno, path);
-    if (S_ISDIR(info.st_mode))
-        return refuse_folder(arena, path, err);
-    if (!S_ISREG(info.st_mode))
-        return error_set(err, DK_EIO,
-                         "%s: is not a regular file, and a pipe or device cannot be read several "
-                         "times: save its data to a file first",
-                         path);
-    struct csv_file *file = vector_push(files);
-    if (!file)
-        return error_nomem(err);
-    size_t nhere = 0;
-    file->path = csv_path_from_root(arena, path, &nhere);
-    if (!file->path)
-        return error_nomem(err);
-    file->nbytes = info.st_size;
-    file->mtime_ns = (int64_t)info.st_mtim.tv_sec * 1000000000 + info.st_mtim.tv_nsec;
-    return DK_OK;
-}
-
-bool csv_path_is_pattern(const char *path)
-{
-    struct stat info;
-    /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): paths are texts. */
-    return strpbrk(path, "*?[") && stat(path, &info) < 0;
-}
-
-static dk_status add_files(struct arena *arena, const char *name, struct vector *files,
-                           dk_error *err)
-{
-    struct vector paths;
-    const char *path = NULL;
-    DK_TRY(csv_path_find(arena, name, &path, err));
-    if (!csv_path_is_pattern(path))
-        return add_file(arena, files, path, err);
-    vector_init(&paths, arena->memory, sizeof(char *));
-    dk_status status = csv_glob(arena, path, &paths, err);
-    for (size_t i = 0; i < paths.count && status == DK_OK; i++)
-        status = add_file(arena, files, ((const char *const *)paths.data)[i], err);
-    vector_deinit(&paths);
-    return status;
-}
-
 /* Files without a byte have no names of columns either: they are left out, unless there is no
  * other. */
-static void leave_out_empty(struct vector *files)
+static dk_status keep_files(struct csv_source *source, const struct vector *found, dk_error *err)
 {
-    struct csv_file *all = files->data;
-    size_t kept = 0;
-    for (size_t i = 0; i < files->count; i++)
-        if (all[i].nbytes > 0)
-            all[kept++] = all[i];
-    files->count = kept ? kept : files->count;
+    const struct data_file *files = found->data;
+    bool has_bytes = false;
+    source->files = arena_calloc(&source->arena, found->count * sizeof(*source->files));
+    if (!source->files)
+        return error_nomem(err);
+    for (size_t i = 0; i < found->count; i++)
+        has_bytes |= files[i].nbytes > 0;
+    for (size_t i = 0; i < found->count; i++) {
+        if (files[i].nbytes > 0 || !has_bytes)
+            source->files[source->nfiles++] = (struct csv_file){
+                .path = files[i].path, .nbytes = files[i].nbytes, .mtime_ns = files[i].mtime_ns};
+    }
+    return DK_OK;
 }
 
 dk_status csv_paths_resolve(struct csv_source *source, const char *const *paths, size_t npaths,
                             dk_error *err)
 {
-    struct vector files;
-    dk_status status = DK_OK;
-    vector_init(&files, source->memory, sizeof *source->files);
-    for (size_t i = 0; i < npaths; i++)
-        DK_TRY_OUT(add_files(&source->arena, paths[i], &files, err));
-    if (files.count == 0) {
-        status = error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
-        goto out;
-    }
-    leave_out_empty(&files);
-    source->files = arena_alloc(&source->arena, files.count * sizeof *source->files);
-    if (!source->files) {
-        status = error_nomem(err);
-        goto out;
-    }
-    memcpy(source->files, files.data, files.count * sizeof *source->files);
-    source->nfiles = (int32_t)files.count;
-out:
-    vector_deinit(&files);
+    struct vector found;
+    vector_init(&found, source->memory, sizeof(struct data_file));
+    dk_status status = data_files_find(&source->arena, paths, npaths, (dk_names){0}, &found, err);
+    if (status == DK_OK)
+        status = keep_files(source, &found, err);
+    vector_deinit(&found);
     return status;
 }

@@ -11,12 +11,9 @@ dk_status csv_path_find(struct arena *arena, const char *name, const char **out,
 /* The same from the root on, in `arena`: the process may be in another folder when the file is
  * read. `*nhere` bytes of it are the folder that the process is in now.   NULL: out of memory. */
 const char *csv_path_from_root(struct arena *arena, const char *path, size_t *nhere) DK_NODISCARD;
-/* Whether it is a glob: a file whose name has the characters of a pattern is that file. */
-bool csv_path_is_pattern(const char *path);
 
-/* Fills source->files: each path in turn, the matches of a pattern (glob.h) sorted by their bytes.
- * A path may begin with file:// or ~. Empty files are left out if another is not empty. Errors:
- * DK_ENOFILE, DK_EIO, DK_ENOTSUP (another URL). */
+/* Fills source->files with those of data_files_find(). Empty files are left out if another is not
+ * empty. */
 dk_status csv_paths_resolve(struct csv_source *source, const char *const *paths, size_t npaths,
                             dk_error *err) DK_NODISCARD;
 

@@ -1,0 +1,27 @@
+/* The paths that a pattern matches, and the files below a folder. Internal to files.c.
+ * Source: fsspec's LocalFileSystem.glob, which Dask uses.
+ *
+ * Both functions append paths (const char *, which live in `arena`) to `found`, in any order. Links
+ * are followed, but not in circles. What may hold matches and cannot be opened is an error.
+ * Errors: DK_ENOFILE, DK_EIO, DK_ENOMEM. */
+#ifndef IO_GLOB_H
+#define IO_GLOB_H
+
+#include <cdask/csv.h>
+
+#include "base/arena.h"
+#include "base/error.h"
+#include "base/vector.h"
+
+/* Between slashes * stands for any characters, and ** alone for any folders, or none; neither
+ * matches a leading dot. With `endings` the files are a dataset: ** then enters the same folders as
+ * glob_folder(), and no wildcard at the end matches the likes of _SUCCESS. */
+dk_status glob_pattern(struct arena *arena, const char *pattern, dk_names endings,
+                       struct vector *found, dk_error *err) DK_NODISCARD;
+
+/* The files whose names end in one of `endings`, at any depth. Names that begin with . or _ are no
+ * data, except for Hive folders such as _day=1. */
+dk_status glob_folder(struct arena *arena, const char *folder, dk_names endings,
+                      struct vector *found, dk_error *err) DK_NODISCARD;
+
+#endif
