@@ -26,7 +26,7 @@ const struct col *beside_column(struct expressions *expressions, const struct ro
 {
     if (!column->rows || column->rows == rows)
         return column;
-    if (column->kind == COL_CARRIED)
+    if (column->kind == COL_CARRIED && column->type == column->a->type) /* else it has a mark */
         return beside_column(expressions, rows, column->a);
     struct col wanted = {.kind = COL_CARRIED, .type = column->type, .rows = rows, .a = column};
     return col_intern(expressions, &wanted);
