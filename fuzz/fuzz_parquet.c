@@ -1,7 +1,7 @@
 /* A Parquet file of our own, some bytes of which are others. Each three bytes of the input are a
  * place, from either end, and what stands there; the first one chooses how the file is written. An
  * input that begins as Parquet files do is one, such as other writers make. Any rows or any error
- * may come of it. */
+ * may come of it. The input also changes a footer entry for Hive keys, and is a folder's value. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +9,9 @@
 #include <unistd.h>
 
 #include "column/table.h"
+#include "column/nullable.h"
 #include "io/parquet.h"
+#include "io/parquet/hive.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -146,6 +148,36 @@ static void read_file(struct memory *memory, int fd)
     source_unref(source);
 }
 
+/* Each two bytes are a place in the entry and what stands there. */
+static void read_hive_keys(struct memory *memory, const uint8_t *bytes, size_t nbytes)
+{
+    char entry[] = "{\"version\":1,\"keys\":[{\"name\":\"a\",\"type\":\"decimal(9,2)\"},"
+                   "{\"name\":\"b\",\"type\":\"period[W-MON]\"},"
+                   "{\"name\":\"c\",\"type\":\"datetime64[s, UTC]\"},"
+                   "{\"name\":\"d\",\"type\":\"category\",\"categories_type\":\"date\","
+                   "\"categories\":[\"2024-01-31\"]}]}";
+    struct hive_key keys[HIVE_KEYS_MAX];
+    struct arena arena;
+    int32_t nkeys = 0;
+    for (size_t i = 0; i + 2 <= nbytes && i < 8; i += 2)
+        entry[bytes[i] % (sizeof(entry) - 1)] = (char)bytes[i + 1];
+    arena_init(&arena, memory);
+    size_t skipped = nbytes < 8 ? nbytes : 8;
+    struct word value =
+        hive_unescape(&arena, (struct word){(const char *)bytes + skipped, nbytes - skipped});
+    dk_status status =
+        hive_read_entry(&arena, (struct word){entry, sizeof(entry) - 1}, keys, &nkeys);
+    for (int32_t i = 0; i < nkeys; i++) {
+        struct vec vec;
+        vec_init(&vec, memory, type_plain(keys[i].type));
+        if (status != DK_ENOMEM && value.bytes && vec.type != DK_CATEGORY)
+            status = hive_parse_value(value, keys[i].type, &vec);
+        vec_deinit(&vec);
+        column_unref(keys[i].categories);
+    }
+    arena_deinit(&arena);
+}
+
 static bool is_file(const uint8_t *bytes, size_t nbytes)
 {
     return nbytes > 4 && memcmp(bytes, "PAR1", 4) == 0;
@@ -157,6 +189,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
     struct memory *memory = nbytes ? memory_new(NULL, 256 << 20) : NULL;
     if (!memory)
         return 0;
+    read_hive_keys(memory, bytes, nbytes);
     int fd = -1;
     if (is_file(bytes, nbytes)) {
         fd = make_file(bytes, nbytes);

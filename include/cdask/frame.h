@@ -67,10 +67,10 @@ DK_API dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_optio
 
 /* Reads Parquet files. `paths` are files, globs and folders, whose files are read in the order of
  * their names, in which numbers count as numbers. Only the footers are read now, which tell names,
- * types and partitions. Folders called `year=2024` are a column `year`. The index is what it was
- * when pandas or Dask wrote the files. Columns of lists, structs and maps are there, but computing
- * with them is an error. Errors (carried): DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN (columns,
- * index, categories), DK_EINVAL, DK_ENOTSUP. Source: dask.dataframe.read_parquet. */
+ * types and partitions. Hive folders such as `year=2024` are columns (docs/datasets.md). The index
+ * is what it was when pandas or Dask wrote the files. Columns of lists, structs and maps are there,
+ * but computing with them is an error. Errors (carried): DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN
+ * (columns, index, categories), DK_EINVAL, DK_ENOTSUP. Source: dask.dataframe.read_parquet. */
 DK_API dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_options *options);
 
 /* Reads Arrow files and streams, which Feather files are (version 2). `paths` are as those of
@@ -80,6 +80,27 @@ DK_API dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet
  * are there, but computing with them is an error. Errors (carried): DK_ENOFILE, DK_EIO, DK_EPARSE,
  * DK_ECOLUMN (index), DK_EINVAL, DK_ENOTSUP. Source: pandas read_feather. */
 DK_API dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *options);
+
+/* Calls `found` with the absolute path of each file that `paths` mean, in the order in which the
+ * readers take them. With `extensions` the rules are those of dk_read_parquet(), and without them
+ * those of dk_read_csv_list(), which takes no folders. docs/datasets.md has both.
+ * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP (a URL), DK_EINVAL, DK_ENOMEM. */
+DK_API dk_status dk_list_files(dk_context *dk, dk_names paths, dk_names extensions,
+                               void (*found)(void *self, const char *path), void *self,
+                               dk_error *err) DK_NODISCARD;
+
+/* The Hive keys that dk_read_parquet() would find: a table with a row for each file, its path as
+ * the index, and a column for each key. `types`, with room for DK_PARQUET_KEYS_MAX, gets the types
+ * that the keys have in a frame. Only a few files are opened. Ownership: `*out` is the caller's.
+ * Errors: those of dk_read_parquet(). */
+DK_API dk_status dk_parquet_keys(dk_context *dk, dk_names paths, const dk_parquet_options *options,
+                                 dk_table **out, dk_type *types, dk_error *err) DK_NODISCARD;
+
+/* The path of the file that a partition is read from, and the range of its rows there, for a frame
+ * as dk_read_parquet() or dk_read_arrow() gives it. The path lives as long as the frame. NULL: the
+ * frame is another one, or has no such partition. */
+DK_API const char *dk_frame_partition_file(dk_frame frame, int32_t partition, int64_t *first_row,
+                                           int64_t *nrows);
 
 /* A frame with the rows of `table`, cut into `npartitions` partitions of nearly equal size, or
  * fewer if there are fewer rows.

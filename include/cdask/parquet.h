@@ -29,15 +29,28 @@ typedef struct dk_parquet_options {
     /* Put neighbouring files into one partition: there are as many as all groups of rows would make
      * if they were in one file. */
     bool aggregate_files;
-    /* Ask each file what it has. Otherwise the file _metadata of a folder is asked about those that
-     * have not changed since. */
+    /* Has no effect: the footer of every file is read, and a _metadata file never is. */
     bool ignore_metadata;
     /* What to read of files in folders such as year=2024/: the name of such a folder, and a value
      * it may have, one after another. Other files are not even asked what they have; none: all are.
      * Names that no folder has make no difference. */
     dk_names folders;
-    uint64_t reserved[16];
+    /* The types of Hive keys: a key's name and the name of its type, one after another, such as
+     * "month", "int8". Besides those of dk_type_named() there are "time", "decimal(10, 2)" and
+     * "period[M]". Other keys have the type that cdask recorded in the files; if there is none,
+     * int64 where all values are integers without leading zeros, and category otherwise. */
+    dk_names key_types;
+    /* Keys of folders that have a value alone, as in 2024/01/: the names of the last folders above
+     * each file. */
+    dk_names key_folders;
+    bool keys_off; /* folders are no columns */
+    /* Read only these of the files, by the paths that dk_parquet_keys() gives; none: all. Keys have
+     * the same types as if all were read. */
+    dk_names files;
+    uint64_t reserved[9];
 } dk_parquet_options;
+
+#define DK_PARQUET_KEYS_MAX 64
 
 /* How dk_to_parquet() and dk_table_to_parquet() write files. */
 typedef struct dk_to_parquet_options {

@@ -255,7 +255,11 @@ class dk_arrow_options(Structure):
 class dk_parquet_options(Structure):
     _fields_ = [("columns", dk_names), ("index", c_char_p), ("index_off", c_bool), ("categories", dk_names),
                 ("blocksize", c_int64), ("row_groups", c_int32), ("extensions", dk_names), ("calculate_divisions", c_bool),
-                ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names), ("reserved", c_uint64 * 16)]
+                ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names), ("key_types", dk_names),
+                ("key_folders", dk_names), ("keys_off", c_bool), ("files", dk_names), ("reserved", c_uint64 * 9)]
+
+
+DK_PARQUET_KEYS_MAX = 64
 
 
 class dk_to_parquet_options(Structure):
@@ -565,6 +569,9 @@ functions(
     dk_read_json=(dk_frame, context_p, dk_names, POINTER(dk_json_options)),
     dk_read_parquet=(dk_frame, context_p, dk_names, POINTER(dk_parquet_options)),
     dk_read_arrow=(dk_frame, context_p, dk_names, POINTER(dk_arrow_options)),
+    dk_list_files=(dk_status, context_p, dk_names, dk_names, CFUNCTYPE(None, c_void_p, c_char_p), c_void_p, error_p),
+    dk_parquet_keys=(dk_status, context_p, dk_names, POINTER(dk_parquet_options), POINTER(table_p), POINTER(dk_type), error_p),
+    dk_frame_partition_file=(c_char_p, dk_frame, c_int32, POINTER(c_int64), POINTER(c_int64)),
     dk_from_table=(dk_frame, context_p, table_p, c_int32),
 )
 functions(

@@ -203,14 +203,29 @@ dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_options *opt
     return hand_out(status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err));
 }
 
-static dk_status check_parquet_options(const dk_parquet_options *options, dk_error *err)
+static dk_status check_pairs(dk_names pairs, const char *what, const char *second, dk_error *err)
 {
+    DK_TRY(check_texts(pairs, what, err));
+    if (pairs.count % 2)
+        return error_set(err, DK_EINVAL, "%s '%s' needs a %s", what, pairs.names[pairs.count - 1],
+                         second);
+    return DK_OK;
+}
+
+dk_status check_parquet_arguments(dk_names paths, const dk_parquet_options *options, dk_error *err)
+{
+    DK_TRY(check_texts(paths, "read_parquet: path", err));
+    if (!options)
+        return DK_OK;
     DK_TRY(check_texts(options->columns, "read_parquet: column", err));
     DK_TRY(check_texts(options->categories, "read_parquet: category", err));
-    DK_TRY(check_texts(options->folders, "read_parquet: folder", err));
-    if (options->folders.count % 2)
-        return error_set(err, DK_EINVAL, "read_parquet: the folder '%s' needs a value",
-                         options->folders.names[options->folders.count - 1]);
+    DK_TRY(check_pairs(options->folders, "read_parquet: the folder", "value", err));
+    DK_TRY(check_pairs(options->key_types, "read_parquet: the key", "type", err));
+    DK_TRY(check_texts(options->key_folders, "read_parquet: key folder", err));
+    DK_TRY(check_texts(options->files, "read_parquet: file", err));
+    if (options->key_folders.count > DK_PARQUET_KEYS_MAX)
+        return error_set(err, DK_EINVAL, "read_parquet: there can be %d keys at most",
+                         DK_PARQUET_KEYS_MAX);
     return check_texts(options->extensions, "read_parquet: extension", err);
 }
 
@@ -219,9 +234,7 @@ dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_option
     NEED_CONTEXT(dk);
     dk_error err = {0};
     struct source *source = NULL;
-    dk_status status = check_texts(paths, "read_parquet: path", &err);
-    if (status == DK_OK && options)
-        status = check_parquet_options(options, &err);
+    dk_status status = check_parquet_arguments(paths, options, &err);
     if (status == DK_OK)
         status = parquet_source_open(dk->memory, &dk->warnings, paths.names, paths.count, options,
                                      find_blocksize(dk, 0), &source, &err);

@@ -26,6 +26,11 @@ dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings
                               const dk_parquet_options *options, int64_t blocksize,
                               struct source **out, dk_error *err) DK_NODISCARD;
 
+/* dk_parquet_keys(). */
+dk_status parquet_keys_read(struct memory *memory, dk_names paths,
+                            const dk_parquet_options *options, dk_table **out, dk_type *types,
+                            dk_error *err) DK_NODISCARD;
+
 /* What is lost when a column is read. */
 struct loss parquet_source_loss(const struct source *self, int32_t column);
 

@@ -79,6 +79,9 @@ struct source_type {
     /* The file of a partition, from 0, and which of the file's partitions it is. Partitions of a
      * file are one after another. */
     int32_t (*file_of)(const struct source *self, int32_t partition, int32_t *nth);
+    /* The path of a partition's file, and the range of its rows there.   NULL: not known. */
+    const char *(*rows_of)(const struct source *self, int32_t partition, int64_t *first_row,
+                           int64_t *nrows);
     /* The path of the first file, for messages. */
     const char *(*path)(const struct source *self);
     /* The source of one file alone, with the columns of all.   NULL: out of memory. */

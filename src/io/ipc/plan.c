@@ -83,6 +83,9 @@ static dk_status find_files(struct ipc_plan *plan, const char *const *paths, siz
         plan->files[i].file = ((const struct data_file *)found.data)[i];
         plan->nfiles++;
         status = read_contents(plan, &plan->files[i], err);
+        if (status == DK_OK && contents_of(plan, (int32_t)i)->nrows &&
+            !contents_of(plan, plan->lead)->nrows)
+            plan->lead = (int32_t)i;
     }
     vector_deinit(&found);
     return status;
@@ -205,7 +208,8 @@ static dk_status find_type(const struct ipc_plan *plan, struct ipc_column *colum
     for (int32_t i = 0; i < plan->nfiles; i++) {
         const struct ipc_field *field =
             ipc_find_field(&contents_of(plan, i)->schema, column->name, column->at);
-        if (!field || field->type.layout == IPC_NOTHING)
+        if (!field || field->type.layout == IPC_NOTHING ||
+            (i != plan->lead && !contents_of(plan, i)->nrows))
             continue;
         dk_type type = ipc_type_of(field);
         dk_type both = is_known ? unite_types(column->type, type) : type;
@@ -242,11 +246,11 @@ static void mark_type(void *self, const char *name, bool is_period)
         column->is_nullable = true;
 }
 
-/* Those of the first file; others may have them in another order, or not at all, which makes
+/* Those of the lead file; others may have them in another order, or not at all, which makes
  * missing values. Behind them is room for the labels. */
 static dk_status find_columns(struct ipc_plan *plan, struct ipc_column **out, dk_error *err)
 {
-    const struct ipc_schema *schema = &contents_of(plan, 0)->schema;
+    const struct ipc_schema *schema = &contents_of(plan, plan->lead)->schema;
     size_t count = (size_t)schema->nfields + 1;
     struct ipc_column *columns = arena_calloc(&plan->arena, count * sizeof(*columns));
     struct name_map places;
@@ -293,7 +297,7 @@ static dk_status number_rows(struct ipc_plan *plan, bool is_new, struct ipc_colu
         bool is_known = !labels.column && count == (uint64_t)contents_of(plan, i)->nrows;
         file->first_label = is_known ? labels.first : 0;
         file->label_step = is_known ? labels.step : 1;
-        plan->labels_name = i || labels.column ? plan->labels_name : labels.name;
+        plan->labels_name = i != plan->lead || labels.column ? plan->labels_name : labels.name;
         is_simple &= file->npartitions == 1 && !file->first_label && file->label_step == 1;
     }
     if (is_simple && !plan->labels_name)
@@ -303,26 +307,73 @@ static dk_status number_rows(struct ipc_plan *plan, bool is_new, struct ipc_colu
     return DK_OK;
 }
 
+/* pandas stores a RangeIndex in its metadata and any other index as a column, so the files of one
+ * dataframe may differ. `out` gets the first index column; none: the lead file's range. */
+static dk_status find_index(struct ipc_plan *plan, struct ipc_labels *out, bool *is_later)
+{
+    const struct ipc_schema *lead = &contents_of(plan, plan->lead)->schema;
+    DK_TRY(ipc_labels_read(&plan->arena, lead->pandas, out));
+    for (int32_t i = plan->lead + 1; i < plan->nfiles && !out->column && lead->pandas; i++) {
+        struct ipc_labels other;
+        DK_TRY(ipc_labels_read(&plan->arena, contents_of(plan, i)->schema.pandas, &other));
+        *is_later =
+            other.column && contents_of(plan, i)->nrows && !ipc_find_field(lead, other.column, 0);
+        *out = *is_later ? other : *out;
+    }
+    return DK_OK;
+}
+
+/* Counts the index of the files that have a range in place of the index column. */
+static dk_status unite_ranges(struct ipc_plan *plan, struct ipc_column *index, dk_error *err)
+{
+    for (int32_t i = 0; i < plan->nfiles; i++) {
+        const struct ipc_contents *contents = contents_of(plan, i);
+        struct ipc_file *file = &plan->files[i];
+        struct ipc_labels range;
+        if (!contents->nrows || ipc_find_field(&contents->schema, index->name, index->at))
+            continue;
+        if (ipc_labels_read(&plan->arena, contents->schema.pandas, &range) != DK_OK)
+            return error_nomem(err);
+        if (range.column ||
+            range_count(range.first, range.stop, range.step) != (uint64_t)contents->nrows)
+            continue;
+        if (unite_types(index->type, DK_INT64) != DK_INT64)
+            return error_set(err, DK_EPARSE,
+                             "%s: the index is a range of integers, and %s in other files: pass "
+                             "index=False, or read them one by one",
+                             file->file.path, dk_type_name(index->type));
+        index->type = DK_INT64;
+        file->has_range_index = true;
+        file->first_label = range.first;
+        file->label_step = range.step;
+    }
+    return DK_OK;
+}
+
 static dk_status find_labels(struct ipc_plan *plan, const dk_arrow_options *options,
                              struct ipc_column *columns, dk_error *err)
 {
-    const struct ipc_schema *schema = &contents_of(plan, 0)->schema;
+    const struct ipc_schema *schema = &contents_of(plan, plan->lead)->schema;
     struct ipc_labels labels = {0};
-    if (!options->index && !options->index_off &&
-        ipc_labels_read(&plan->arena, schema->pandas, &labels) != DK_OK)
+    bool is_later = false;
+    if (!options->index && !options->index_off && find_index(plan, &labels, &is_later) != DK_OK)
         return error_nomem(err);
     const char *wanted = options->index ? options->index : labels.column;
     const struct ipc_field *field = wanted ? ipc_find_field(schema, wanted, 0) : NULL;
     if (options->index && !field)
         return error_set(err, DK_ECOLUMN, "%s: index: no column '%s'", plan->files[0].file.path,
                          options->index);
-    if (!field)
+    if (!field && !is_later)
         return number_rows(plan, options->index_off, &columns[plan->ncolumns]) == DK_OK
                    ? DK_OK
                    : error_nomem(err);
-    plan->labels = (int32_t)(field - schema->fields);
-    plan->labels_name = options->index ? field->name : public_name(labels.name);
-    return DK_OK;
+    plan->labels = field ? (int32_t)(field - schema->fields) : plan->ncolumns++;
+    plan->labels_name = field && options->index ? field->name : public_name(labels.name);
+    if (!field) {
+        columns[plan->labels] = (struct ipc_column){.name = wanted, .type = DK_INT64};
+        DK_TRY(find_type(plan, &columns[plan->labels], err));
+    }
+    return options->index ? DK_OK : unite_ranges(plan, &columns[plan->labels], err);
 }
 
 /* ---- all ---- */

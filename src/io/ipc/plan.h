@@ -25,6 +25,7 @@ struct ipc_file {
     int32_t npartitions;
     int64_t first_label; /* of its rows, if they are numbered, */
     int64_t label_step;
+    bool has_range_index; /* in place of the index column of other files */
     _Atomic(struct ipc_contents *) contents;
 };
 
@@ -40,6 +41,7 @@ struct ipc_plan {
     struct arena arena; /* of every array below */
     struct ipc_file *files;
     int32_t nfiles;
+    int32_t lead; /* the first file with rows, which decides the columns and the index */
     const struct ipc_partition *partitions;
     int32_t npartitions;
     const struct ipc_column *columns;

@@ -11,6 +11,7 @@
 struct shown {
     const struct ipc_column *column;
     const struct ipc_field *field; /* NULL: the file does not have it */
+    bool is_counted;               /* the index of a file that has it as a range */
     struct column *values;         /* of the part of the batch at hand; NULL: nobody has asked */
     struct arrow_words words;      /* of a category, */
     int32_t ndictionaries;         /* behind so many dictionaries; -1: not read */
@@ -42,7 +43,7 @@ static dk_status find_field(struct ipc_scan *scan, struct shown *shown, dk_error
     const struct ipc_column *column = shown->column;
     const char *path = scan->file->file.path;
     shown->ndictionaries = -1;
-    if (column->at < 0)
+    if (shown->is_counted || !scan->contents->nrows) /* whose types do not count */
         return DK_OK;
     const struct ipc_field *field =
         ipc_find_field(&scan->contents->schema, column->name, column->at);
@@ -91,6 +92,9 @@ static dk_status start(struct ipc_scan *scan, struct ipc_file *file,
         return error_nomem(err);
     for (int32_t i = 0; i < scan->ncolumns; i++) {
         scan->shown[i].column = &scan->plan->columns[columns[i]];
+        scan->shown[i].is_counted =
+            scan->shown[i].column->at < 0 ||
+            (columns[i] == scan->plan->labels && scan->file->has_range_index);
         DK_TRY(find_field(scan, &scan->shown[i], err));
     }
     return DK_OK;
@@ -246,7 +250,7 @@ static dk_status find_values(struct ipc_scan *scan, struct shown *shown, dk_erro
     const struct ipc_field *field = shown->field;
     if (shown->values)
         return DK_OK;
-    if (shown->column->at < 0)
+    if (shown->is_counted)
         return make_labels(scan, &shown->values) == DK_OK ? DK_OK : error_nomem(err);
     if (!field)
         return make_missing(scan, shown->column->type, &shown->values) == DK_OK ? DK_OK

@@ -125,6 +125,18 @@ static int32_t file_of_partition(const struct source *self, int32_t partition, i
     return file;
 }
 
+static const char *rows_of_partition(const struct source *self, int32_t partition,
+                                     int64_t *first_row, int64_t *nrows)
+{
+    const struct ipc_source *source = ipc_of(self);
+    const struct ipc_plan *plan = source->plan;
+    int32_t first = source->file < 0 ? 0 : plan->files[source->file].first_partition;
+    const struct ipc_partition *rows = &plan->partitions[first + partition];
+    *first_row = rows->begin;
+    *nrows = rows->end - rows->begin;
+    return plan->files[rows->file].file.path;
+}
+
 static const char *first_path(const struct source *self)
 {
     const struct ipc_source *source = ipc_of(self);
@@ -153,6 +165,7 @@ const struct source_type arrow_files = {
     .outer_type = outer_type,
     .labels = find_labels,
     .file_of = file_of_partition,
+    .rows_of = rows_of_partition,
     .path = first_path,
     .file = source_of_file,
     .put = ipc_source_put,

@@ -13,6 +13,7 @@ static void put_file(struct writer *out, const struct ipc_plan *plan, const stru
     writer_i64(out, file->file.mtime_ns);
     writer_i64(out, file->first_label);
     writer_i64(out, file->label_step);
+    writer_u8(out, file->has_range_index);
     writer_u32(out, (uint32_t)file->npartitions);
     for (int32_t i = 0; i < file->npartitions; i++) {
         writer_i64(out, plan->partitions[file->first_partition + i].begin);
@@ -88,6 +89,9 @@ static dk_status get_file(struct ipc_plan *plan, struct cursor *in, int32_t numb
     file->file.mtime_ns = cursor_i64(in);
     file->first_label = cursor_i64(in);
     file->label_step = cursor_i64(in);
+    file->has_range_index = cursor_u8(in) == 1;
+    in->overrun |=
+        file->has_range_index && (plan->labels < 0 || plan->columns[plan->labels].type != DK_INT64);
     size_t count = get_count(in, 16);
     file->first_partition = (int32_t)partitions->count;
     file->npartitions = (int32_t)count;

@@ -29,10 +29,23 @@ static const struct parquet_footer *footer_of(const struct parquet_source *sourc
     return atomic_load(&source->files[file].footer);
 }
 
+/* The first file with rows decides the columns and the index: writers guess the types of a file
+ * without rows. */
+static int32_t find_lead(const struct parquet_source *source)
+{
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        if (footer_of(source, i)->nrows)
+            return i;
+    }
+    return 0;
+}
+
 /* All columns there are, and their places by name, from 1. */
 struct found {
     struct vector columns; /* struct parquet_column */
     struct name_map places;
+    int32_t lead;    /* find_lead() */
+    int32_t indexed; /* the file whose pandas metadata name the index */
 };
 
 static struct parquet_column *column_at(const struct found *found, size_t i)
@@ -44,6 +57,14 @@ static struct parquet_column *find_column(const struct found *found, const char 
 {
     int64_t place = name_map_get(&found->places, name);
     return place ? column_at(found, (size_t)place - 1) : NULL;
+}
+
+/* pandas and Dask give an index without a name one in the file. */
+static const char *public_name(const char *name)
+{
+    bool is_made = name && (strcmp(name, "__null_dask_index__") == 0 ||
+                            strncmp(name, "__index_level_", 14) == 0);
+    return is_made ? NULL : name;
 }
 
 /* ---- types ---- */
@@ -110,7 +131,8 @@ static dk_status add_asked(const struct parquet_source *source, struct found *fo
 {
     for (size_t i = 0; i < asked.count; i++) {
         int64_t *is_known = name_map_add(names, asked.names[i]);
-        for (int32_t file = 1; file < source->nfiles && !*is_known; file++) {
+        for (int32_t next = 1; next < source->nfiles && !*is_known; next++) {
+            int32_t file = (found->lead + next) % source->nfiles;
             const struct parquet_footer *footer = footer_of(source, file);
             const struct parquet_field *field =
                 parquet_footer_find(footer, asked.names[i], (int32_t)i);
@@ -124,32 +146,97 @@ static dk_status add_asked(const struct parquet_source *source, struct found *fo
 }
 
 /* Says which column of a later file nobody will see. */
-static void tell_left_out(const struct parquet_source *source, const dk_warnings *warnings,
-                          int32_t file)
+static bool tell_left_out(const struct parquet_source *source, const dk_warnings *warnings,
+                          const struct found *found, int32_t file)
 {
-    const struct parquet_footer *footer = footer_of(source, file), *first = footer_of(source, 0);
+    const struct parquet_footer *footer = footer_of(source, file);
+    const struct parquet_footer *first = footer_of(source, found->lead);
     for (int32_t i = 0; i < footer->nfields; i++) {
         const char *name = footer->fields[i].element->name;
-        if (parquet_footer_find(first, name, i))
+        bool is_index = footer->labels.ncolumns == 1 && strcmp(name, footer->labels.column) == 0;
+        if (parquet_footer_find(first, name, i) ||
+            (is_index && (!public_name(name) || found->indexed != found->lead)))
             continue;
         warnings_tell(warnings,
                       "%s: column '%s' is left out, as the first file, %s, does not have it: name "
                       "it in `columns` to read it, with missing values where files lack it",
-                      source->files[file].path, name, source->files[0].path);
-        return;
+                      source->files[file].path, name, source->files[found->lead].path);
+        return true;
     }
+    return false;
 }
 
-/* The columns are those of the first file, and those that were asked for by name. Others may have
+/* pandas stores a RangeIndex in its metadata and any other index as a column, so the files of one
+ * dataframe may differ. The first that has the column names it. */
+static int32_t find_indexed(const struct parquet_source *source, int32_t lead)
+{
+    for (int32_t i = lead; footer_of(source, lead)->labels.are_counted && i < source->nfiles; i++) {
+        const struct parquet_footer *footer = footer_of(source, i);
+        if (footer->nrows && footer->labels.ncolumns == 1)
+            return parquet_footer_find(footer_of(source, lead), footer->labels.column, 0) ? lead
+                                                                                          : i;
+    }
+    return lead;
+}
+
+/* Adds the index column if the lead file lacks it, and marks it. */
+static dk_status add_index(const struct parquet_source *source, struct found *found,
+                           const struct name_map *names, dk_error *err)
+{
+    const struct parquet_footer *footer = footer_of(source, found->indexed);
+    const struct parquet_field *field =
+        footer->labels.ncolumns == 1 ? parquet_footer_find(footer, footer->labels.column, 0) : NULL;
+    if (!field)
+        return DK_OK;
+    size_t at =
+        found->indexed == found->lead ? (size_t)(field - footer->fields) : found->columns.count;
+    if (found->indexed != found->lead)
+        DK_TRY(add_column(found, footer, field, err));
+    *name_map_add(names, footer->labels.column) = 1;
+    column_at(found, at)->is_index = true;
+    return DK_OK;
+}
+
+/* Counts the index of a file that has a range in place of the index column. */
+static dk_status unite_range(struct parquet_source *source, struct parquet_column *column,
+                             int32_t number, dk_error *err)
+{
+    struct parquet_file *file = &source->files[number];
+    const struct parquet_labels *range = &footer_of(source, number)->labels;
+    if (!column->is_unknown && unite_types(column->type, DK_INT64) != DK_INT64)
+        return error_set(err, DK_EPARSE,
+                         "%s: the index is a range of integers, and %s in other files: pass "
+                         "index=False, or read them one by one",
+                         file->path, dk_type_name(column->type));
+    column->type = DK_INT64;
+    column->is_unknown = false;
+    file->has_range_index = true;
+    file->first_label = range->first;
+    file->label_step = range->step;
+    return DK_OK;
+}
+
+static dk_status unite_ranges(struct parquet_source *source, struct parquet_column *index,
+                              dk_error *err)
+{
+    for (int32_t i = 0; index->is_index && i < source->nfiles; i++) {
+        const struct parquet_footer *footer = footer_of(source, i);
+        if (footer->nrows && footer->labels.are_counted && !parquet_field_of(footer, index))
+            DK_TRY(unite_range(source, index, i, err));
+    }
+    return DK_OK;
+}
+
+/* The columns are those of the lead file, and those that were asked for by name. Others may have
  * them in another order, or not at all, which makes missing values. */
 static dk_status find_in_files(struct parquet_source *source, const dk_warnings *warnings,
                                struct found *found, struct arena *scratch, dk_names asked,
                                dk_error *err)
 {
-    const struct parquet_footer *first = footer_of(source, 0);
+    const struct parquet_footer *first = footer_of(source, found->lead);
     struct name_map names;
     if (name_map_init(&names, scratch,
-                      (size_t)first->nfields + (size_t)source->nkeys + asked.count) != DK_OK)
+                      (size_t)first->nfields + (size_t)source->nkeys + asked.count + 1) != DK_OK)
         return error_nomem(err);
     for (int32_t i = 0; i < source->nkeys; i++)
         *name_map_add(&names, source->keys[i].name) = 1;
@@ -157,23 +244,21 @@ static dk_status find_in_files(struct parquet_source *source, const dk_warnings 
         *name_map_add(&names, first->fields[i].element->name) = 1;
         DK_TRY(add_column(found, first, &first->fields[i], err));
     }
+    DK_TRY(add_index(source, found, &names, err));
     DK_TRY(add_asked(source, found, &names, asked, err));
     bool has_told = asked.count != 0;
-    for (int32_t file = 1; file < source->nfiles; file++) {
+    for (int32_t file = found->lead + 1; file < source->nfiles; file++) {
         const struct parquet_footer *footer = footer_of(source, file);
         int32_t nfound = 0;
         for (size_t i = 0; i < found->columns.count; i++) {
             struct parquet_column *column = column_at(found, i);
-            const struct parquet_field *field =
-                parquet_footer_find(footer, column->name, column->at);
+            const struct parquet_field *field = parquet_field_of(footer, column);
             nfound += field != NULL;
             if (field)
                 DK_TRY(unite(source, column, field, file, err));
         }
-        if (has_told || nfound == footer->nfields)
-            continue;
-        tell_left_out(source, warnings, file);
-        has_told = true;
+        if (!has_told && footer->nrows && nfound < footer->nfields)
+            has_told = tell_left_out(source, warnings, found, file);
     }
     return DK_OK;
 }
@@ -253,14 +338,6 @@ static bool is_among(dk_names names, const char *name)
 
 /* ---- labels ---- */
 
-/* pandas and Dask give an index without a name one in the file. */
-static const char *public_name(const char *name)
-{
-    bool is_made = name && (strcmp(name, "__null_dask_index__") == 0 ||
-                            strncmp(name, "__index_level_", 14) == 0);
-    return is_made ? NULL : name;
-}
-
 /* Rows of a file are numbered on through its partitions. Where each file is one, and begins with 0,
  * nobody has to do it. */
 static dk_status number_rows(struct parquet_source *source, struct found *found, bool is_new)
@@ -275,7 +352,7 @@ static dk_status number_rows(struct parquet_source *source, struct found *found,
         is_simple =
             is_simple && file->npartitions == 1 && !file->first_label && file->label_step == 1;
     }
-    source->labels_name = is_new ? NULL : footer_of(source, 0)->labels.name;
+    source->labels_name = is_new ? NULL : footer_of(source, found->lead)->labels.name;
     if (is_simple && !source->labels_name)
         return DK_OK;
     struct parquet_column column = {.name = "index", .type = DK_INT64, .place = PLACE_LABELS};
@@ -286,8 +363,8 @@ static dk_status number_rows(struct parquet_source *source, struct found *found,
 static dk_status find_labels(struct parquet_source *source, struct found *found,
                              const dk_parquet_options *options, dk_error *err)
 {
-    const struct parquet_labels *known = &footer_of(source, 0)->labels;
-    const struct parquet_column *column = NULL;
+    const struct parquet_labels *known = &footer_of(source, found->indexed)->labels;
+    struct parquet_column *column = NULL;
     if (options->index) {
         column = find_column(found, options->index);
         source->labels_name = options->index;
@@ -301,6 +378,8 @@ static dk_status find_labels(struct parquet_source *source, struct found *found,
         column = find_column(found, known->column);
         source->labels_name = public_name(known->name);
     }
+    if (column)
+        DK_TRY(unite_ranges(source, column, err));
     if (column)
         source->labels = (int32_t)(column - column_at(found, 0));
     else if (number_rows(source, found, options->index_off || known->ncolumns) != DK_OK)
@@ -316,6 +395,8 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
 {
     const struct parquet_field *field = parquet_footer_find(footer, column->name, column->at);
     const struct parquet_labels *index = &footer->labels;
+    if (!footer->nrows)
+        return NULL; /* its types do not count */
     if (field || !column->is_index || index->ncolumns != 1 || public_name(index->column) ||
         public_name(column->name))
         return field;
@@ -368,7 +449,9 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
 dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings *warnings,
                                const dk_parquet_options *options, dk_error *err)
 {
-    struct found found = {.places = {0}};
+    struct found found = {.lead = find_lead(source)};
+    found.indexed =
+        options->index_off || options->index ? found.lead : find_indexed(source, found.lead);
     struct arena scratch;
     arena_init(&scratch, source->memory);
     vector_init(&found.columns, source->memory, sizeof(struct parquet_column));

@@ -1,265 +1,356 @@
 /* Columns that files have by their folders: `year=2024/month=1/part.0.parquet`. */
 #include <string.h>
+#include <unistd.h>
 
 #include "column/dictionary.h"
-#include "column/kernels/words.h"
+#include "column/nullable.h"
+#include "column/table.h"
 #include "io/csv/name_map.h"
+#include "io/parquet/key_values.h"
 #include "io/parquet/plan.h"
 
-#define NKEYS_MAX 64
-/* What Hive writes for a missing value. */
-#define MISSING "__HIVE_DEFAULT_PARTITION__"
+_Static_assert(HIVE_KEYS_MAX == DK_PARQUET_KEYS_MAX, "callers make room for all keys");
 
-/* A part of a path, "name=value". */
-struct key {
-    const char *name;
-    size_t nname;
-    const char *value;
-    size_t nvalue;
+/* What one footer records. */
+struct probe {
+    struct hive_key keys[HIVE_KEYS_MAX];
+    int32_t nkeys;
 };
 
-/* Gives the next one of those that `*at` begins; false: there is none. The file's own name is none.
- */
-static bool next_key(const char **at, struct key *out)
+struct finding {
+    struct parquet_source *source;
+    const dk_parquet_options *options;
+    struct arena scratch;
+    struct word_set strings[HIVE_KEYS_MAX]; /* the distinct values of each key, unescaped */
+    int32_t *codes;                         /* for each file and key; -1: missing */
+    bool *are_wanted;                       /* for each file */
+    struct probe probes[KEY_PROBES];
+    dk_error *err;
+};
+
+static int32_t *code_at(const struct finding *finding, int32_t file, int32_t key)
 {
-    for (const char *part = *at, *slash; (slash = strchr(part, '/')); part = slash + 1) {
-        const char *equals = memchr(part, '=', (size_t)(slash - part));
-        if (!equals || equals == part)
-            continue;
-        *out =
-            (struct key){part, (size_t)(equals - part), equals + 1, (size_t)(slash - equals - 1)};
-        *at = slash + 1;
-        return true;
+    return &finding->codes[(size_t)file * (size_t)finding->source->nkeys + (size_t)key];
+}
+
+/* ---- folders ---- */
+
+/* The last folders of a path, for keys that have no name in them. Returns how many there are. */
+static int32_t split_values(const char *path, dk_names names, struct hive_folder *out)
+{
+    const char *end = strrchr(path, '/');
+    for (size_t i = names.count; i-- > 0;) {
+        const char *slash = end ? memrchr(path, '/', (size_t)(end - path)) : NULL;
+        if (!slash)
+            return 0;
+        out[i].name = (struct word){names.names[i], strlen(names.names[i])};
+        out[i].value = (struct word){slash + 1, (size_t)(end - slash - 1)};
+        end = slash;
     }
-    return false;
+    return (int32_t)names.count;
 }
 
-static int digit_of(char c)
+static int32_t split_path(const struct finding *finding, int32_t number,
+                          struct hive_folder out[HIVE_KEYS_MAX])
 {
-    return c >= '0' && c <= '9'                 ? c - '0'
-           : (c | 32) >= 'a' && (c | 32) <= 'f' ? (c | 32) - 'a' + 10
-                                                : -1;
+    const struct parquet_file *file = &finding->source->files[number];
+    int32_t count = 0;
+    if (finding->options->key_folders.count)
+        return split_values(file->path, finding->options->key_folders, out);
+    for (const char *at = file->named; count < HIVE_KEYS_MAX && hive_next_folder(&at, &out[count]);)
+        count++;
+    return count;
 }
 
-/* "a%20b" is "a b". */
-static dk_status put_decoded(struct vec *out, const char *text, size_t nbytes, struct arena *arena)
+/* NULL: out of memory. */
+static const char *name_of(const struct finding *finding, struct arena *arena, struct word name)
 {
-    char *decoded = arena_text(arena, text, nbytes);
-    size_t length = 0;
-    if (!decoded)
+    return finding->options->key_folders.count ? arena_text(arena, name.bytes, name.nbytes)
+                                               : hive_unescape(arena, name).bytes;
+}
+
+/* The keys are those of the first file. */
+static dk_status name_keys(struct finding *finding)
+{
+    struct parquet_source *source = finding->source;
+    struct hive_folder folders[HIVE_KEYS_MAX];
+    int32_t nkeys = finding->options->keys_off ? 0 : split_path(finding, 0, folders);
+    size_t ncodes = (size_t)source->nfiles * (size_t)nkeys;
+    source->keys = arena_calloc(&source->arena, (size_t)nkeys * sizeof(*source->keys));
+    finding->codes = arena_calloc(&source->arena, ncodes * sizeof(*finding->codes));
+    if (!source->keys || !finding->codes)
         return DK_ENOMEM;
-    for (size_t i = 0; i < nbytes; i++) {
-        int high = i + 2 < nbytes ? digit_of(text[i + 1]) : -1;
-        int low = high >= 0 ? digit_of(text[i + 2]) : -1;
-        bool is_escape = text[i] == '%' && low >= 0;
-        decoded[length++] = is_escape ? (char)(high * 16 + low) : text[i];
-        i += is_escape ? 2 : 0;
+    source->nkeys = nkeys;
+    for (int32_t i = 0; i < nkeys; i++) {
+        const char *name = name_of(finding, &source->arena, folders[i].name);
+        source->keys[i] = (struct parquet_column){.name = name, .place = PLACE_PATH, .key = i};
+        if (!name)
+            return DK_ENOMEM;
     }
-    return vec_append_text(out, decoded, length);
+    return DK_OK;
 }
 
-/* Finds the values of one key in all files. */
-static dk_status find_values(struct parquet_source *source, int32_t number, struct word_set *set,
-                             int32_t *codes)
+static dk_status add_value(struct finding *finding, int32_t file, int32_t key, struct word escaped)
 {
-    struct vec one;
-    dk_status status = DK_OK;
-    vec_init(&one, source->memory, DK_TEXT);
-    for (int32_t i = 0; i < source->nfiles && status == DK_OK; i++) {
-        const char *at = source->files[i].named;
-        struct key key = {0};
-        for (int32_t k = 0; k <= number; k++)
-            (void)next_key(&at, &key);
-        int32_t *code = &codes[(size_t)i * (size_t)source->nkeys + (size_t)number];
-        *code = -1;
-        if (key.nvalue == strlen(MISSING) && memcmp(key.value, MISSING, key.nvalue) == 0)
-            continue;
-        status = vec_reset(&one, 0);
-        if (status == DK_OK)
-            status = put_decoded(&one, key.value, key.nvalue, &source->arena);
-        struct view view = vec_view(&one);
-        if (status == DK_OK)
-            status = word_set_add(set, &view, code);
+    *code_at(finding, file, key) = -1;
+    if (hive_is_missing(escaped))
+        return DK_OK;
+    struct word value = hive_unescape(&finding->scratch, escaped);
+    const int64_t offsets[2] = {0, (int64_t)value.nbytes};
+    struct view one = {.type = DK_TEXT, .nrows = 1, .data = value.bytes, .offsets = offsets};
+    return value.bytes ? word_set_add(&finding->strings[key], &one, code_at(finding, file, key))
+                       : DK_ENOMEM;
+}
+
+static dk_status add_file(struct finding *finding, int32_t file, const struct hive_folder *folders,
+                          int32_t nfolders)
+{
+    struct parquet_source *source = finding->source;
+    for (int32_t i = 0; i < source->nkeys; i++) {
+        const char *name = i < nfolders ? name_of(finding, &finding->scratch, folders[i].name) : "";
+        if (!name)
+            return DK_ENOMEM;
+        if (i >= nfolders || strcmp(name, source->keys[i].name) != 0)
+            return error_set(finding->err, DK_EPARSE,
+                             "%s is in other folders than %s: read them one by one, "
+                             "and put them together by concat()",
+                             source->files[file].named, source->files[0].named);
+        DK_TRY(add_value(finding, file, i, folders[i].value));
     }
-    vec_deinit(&one);
+    source->files[file].keys = code_at(finding, file, 0);
+    return DK_OK;
+}
+
+static dk_status add_files(struct finding *finding, const dk_warnings *warnings)
+{
+    const struct parquet_source *source = finding->source;
+    for (int32_t i = 0; i < source->nfiles && !finding->options->keys_off; i++) {
+        struct hive_folder folders[HIVE_KEYS_MAX];
+        int32_t nfolders = split_path(finding, i, folders);
+        DK_TRY(add_file(finding, i, folders, nfolders));
+        if (nfolders <= source->nkeys || !warnings)
+            continue;
+        warnings_tell(
+            warnings,
+            "%s: the key '%.*s' is left out, as the first file, %s, is in no such folder: "
+            "read them separately to get it as a column",
+            source->files[i].named, (int)folders[source->nkeys].name.nbytes,
+            folders[source->nkeys].name.bytes, source->files[0].named);
+        warnings = NULL;
+    }
+    return DK_OK;
+}
+
+/* ---- files that are wanted ---- */
+
+/* Applies what the option `folders` says of one key. */
+static dk_status choose_by_key(struct finding *finding, int32_t key)
+{
+    dk_names folders = finding->options->folders;
+    struct view strings = vec_view(&finding->strings[key].words);
+    struct name_map wanted;
+    bool is_limited = false;
+    DK_TRY(name_map_init(&wanted, &finding->scratch, folders.count / 2));
+    for (size_t i = 0; i < folders.count; i += 2) {
+        if (strcmp(folders.names[i], finding->source->keys[key].name) != 0)
+            continue;
+        *name_map_add(&wanted, folders.names[i + 1]) = 1;
+        is_limited = true;
+    }
+    for (int32_t i = 0; is_limited && i < finding->source->nfiles; i++) {
+        int32_t code = *code_at(finding, i, key);
+        struct word word =
+            code < 0 ? (struct word){HIVE_MISSING, strlen(HIVE_MISSING)} : word_at(&strings, code);
+        const char *value = arena_text(&finding->scratch, word.bytes, word.nbytes);
+        if (!value)
+            return DK_ENOMEM;
+        finding->are_wanted[i] &= name_map_get(&wanted, value) != 0;
+    }
+    return DK_OK;
+}
+
+static dk_status choose_files(struct finding *finding)
+{
+    const struct parquet_source *source = finding->source;
+    const dk_parquet_options *options = finding->options;
+    struct name_map paths;
+    finding->are_wanted = arena_alloc(&finding->scratch, (size_t)source->nfiles);
+    if (!finding->are_wanted)
+        return DK_ENOMEM;
+    DK_TRY(name_map_of(&paths, &finding->scratch, &options->files));
+    for (int32_t i = 0; i < source->nfiles; i++)
+        finding->are_wanted[i] =
+            !options->files.count || name_map_get(&paths, source->files[i].path);
+    for (int32_t i = 0; i < source->nkeys && options->folders.count; i++)
+        DK_TRY(choose_by_key(finding, i));
+    return DK_OK;
+}
+
+/* If `folders` wants no file, the first one stays to tell the columns. */
+static dk_status drop_files(const struct finding *finding)
+{
+    struct parquet_source *source = finding->source;
+    int32_t count = 0;
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        if (finding->are_wanted[i])
+            source->files[count++] = source->files[i];
+    }
+    if (!count && finding->options->files.count && !finding->options->folders.count)
+        return error_set(finding->err, DK_ENOFILE, "%s: is not among the files that the paths give",
+                         finding->options->files.names[0]);
+    source->nfiles = count ? count : 1;
+    return DK_OK;
+}
+
+/* ---- types ---- */
+
+/* A file that cannot be read records nothing: that is an error only if its rows are wanted. */
+static dk_status probe_file(struct finding *finding, int32_t number, struct probe *out)
+{
+    struct parquet_source *source = finding->source;
+    const struct parquet_file *file = &source->files[number];
+    struct parquet_footer *footer = NULL;
+    int fd = -1;
+    dk_status status = parquet_file_open(file, &fd, NULL);
+    if (status == DK_OK)
+        status = parquet_footer_read(source->memory, fd, file->nbytes, file->path, &footer, NULL);
+    if (fd >= 0)
+        close(fd);
+    if (status != DK_OK)
+        return status == DK_ENOMEM ? status : DK_OK;
+    for (int32_t i = 0; i < source->nkeys; i++)
+        source->keys[i].is_in_files |= parquet_footer_find(footer, source->keys[i].name, 0) != NULL;
+    struct word entry = {footer->partitioning.data, footer->partitioning.nbytes};
+    status = hive_read_entry(&finding->scratch, entry, out->keys, &out->nkeys);
+    parquet_footer_free(footer);
     return status;
 }
 
-/* Whether all are whole numbers that fit into int64 by their length. */
-static bool are_numbers(const struct view *words)
+/* Asks the first, the last and the newest file, which is one of the latest append. The types must
+ * be known before a filter decides which files are opened, and must not depend on it. */
+static dk_status probe_files(struct finding *finding)
 {
-    for (int64_t i = 0; i < words->nrows; i++) {
-        const char *text = (const char *)words->data + words->offsets[i];
-        size_t nbytes = (size_t)(words->offsets[i + 1] - words->offsets[i]);
-        size_t sign = nbytes && *text == '-';
-        if (nbytes == sign || nbytes - sign > 18)
-            return false;
-        for (size_t j = sign; j < nbytes; j++) {
-            if (text[j] < '0' || text[j] > '9')
-                return false;
-        }
-    }
-    return words->nrows > 0;
+    const struct parquet_source *source = finding->source;
+    int32_t last = source->nfiles - 1, newest = 0;
+    for (int32_t i = 1; i <= last; i++)
+        newest = source->files[i].mtime_ns >= source->files[newest].mtime_ns ? i : newest;
+    DK_TRY(probe_file(finding, 0, &finding->probes[0]));
+    if (last > 0)
+        DK_TRY(probe_file(finding, last, &finding->probes[1]));
+    return newest > 0 && newest < last ? probe_file(finding, newest, &finding->probes[2]) : DK_OK;
 }
 
-static dk_status add_key(struct parquet_source *source, const struct key *key, int32_t number,
-                         int32_t *codes)
+static struct key_source describe_key(const struct finding *finding, int32_t key)
 {
-    struct word_set set;
-    struct column *words = NULL;
-    word_set_init(&set, source->memory);
-    dk_status status = find_values(source, number, &set, codes);
-    if (status == DK_OK)
-        status = vec_freeze(&set.words, &words);
-    word_set_deinit(&set);
+    const dk_parquet_options *options = finding->options;
+    const char *name = finding->source->keys[key].name;
+    struct key_source found = {.strings = vec_view(&finding->strings[key].words),
+                               .given = DK_TYPE_COUNT};
+    for (size_t i = 0; i < options->key_types.count; i += 2) {
+        if (strcmp(options->key_types.names[i], name) == 0)
+            found.given = hive_parse_type(options->key_types.names[i + 1]);
+    }
+    for (size_t i = 0; i < options->categories.count; i++)
+        found.wants_category |= strcmp(options->categories.names[i], name) == 0;
+    for (int32_t i = 0; i < KEY_PROBES; i++) {
+        const struct probe *probe = &finding->probes[i];
+        int32_t at = 0;
+        while (at < probe->nkeys && strcmp(probe->keys[at].name, name) != 0)
+            at++;
+        if (at < probe->nkeys)
+            found.recorded[found.nrecorded++] = &probe->keys[at];
+    }
+    return found;
+}
+
+static struct loss loss_of(dk_type type)
+{
+    const char *what = type == TIME_OF_DAY_TYPE     ? "times of day"
+                       : type_base(type) == DK_TEXT ? "decimals"
+                                                    : "periods";
+    return (struct loss){type_is_foreign(type) ? what : NULL, false};
+}
+
+/* Gives a key its type and values. Its codes then count the values, not the strings. */
+static dk_status read_key(struct finding *finding, int32_t key)
+{
+    struct parquet_column *column = &finding->source->keys[key];
+    struct key_source source = describe_key(finding, key);
+    struct key_values found = {
+        .rows = arena_calloc(&finding->scratch, (size_t)source.strings.nrows * sizeof(int32_t))};
+    dk_status status =
+        found.rows ? key_values_find(finding->source->memory, &source, &found) : DK_ENOMEM;
+    column->words = found.values;
+    if (status == DK_EPARSE) {
+        struct word string = word_at(&source.strings, found.unreadable);
+        return error_set(
+            finding->err, status,
+            "read_parquet: the key '%s' has the value '%.*s' in a folder name, which is "
+            "not of type %s: give the key another type",
+            column->name, (int)string.nbytes, string.bytes, dk_type_name(found.type));
+    }
     DK_TRY(status);
-    struct parquet_column *column = &source->keys[number];
-    *column = (struct parquet_column){
-        .type = are_numbers(&words->view) ? DK_INT64 : DK_CATEGORY,
-        .place = PLACE_PATH,
-        .key = number,
-        .words = words,
-        .name = arena_text(&source->arena, key->name, key->nname),
-    };
-    return column->name ? DK_OK : DK_ENOMEM;
-}
-
-static bool same_name(const struct key *a, const struct key *b)
-{
-    return a->name && b->name && a->nname == b->nname && memcmp(a->name, b->name, a->nname) == 0;
-}
-
-/* All files have to have the folders of the first. */
-static dk_status count_keys(struct parquet_source *source, struct key *keys, dk_error *err)
-{
-    const char *at = source->files[0].named;
-    while (source->nkeys < NKEYS_MAX && next_key(&at, &keys[source->nkeys]))
-        source->nkeys++;
-    for (int32_t i = 1; i < source->nfiles; i++) {
-        struct key key = {0};
-        bool is_same = true;
-        at = source->files[i].named;
-        for (int32_t k = 0; k < source->nkeys && is_same; k++)
-            is_same = next_key(&at, &key) && same_name(&key, &keys[k]);
-        if (!is_same)
-            return error_set(err, DK_EPARSE,
-                             "%s is in other folders than %s: read them one by one, "
-                             "and put them together by concat()",
-                             source->files[i].named, source->files[0].named);
+    column->type = type_plain(found.type);
+    column->key_type = found.type;
+    column->loss = loss_of(found.type);
+    for (int32_t i = 0; i < finding->source->nfiles; i++) {
+        int32_t *code = code_at(finding, i, key);
+        *code = *code < 0 ? -1 : found.rows[*code];
     }
     return DK_OK;
 }
 
-dk_status parquet_find_keys(struct parquet_source *source, dk_error *err)
+static dk_status check_given_types(const struct finding *finding)
 {
-    struct key keys[NKEYS_MAX] = {{0}};
-    DK_TRY(count_keys(source, keys, err));
-    size_t nkeys = (size_t)source->nkeys, count = (size_t)source->nfiles * nkeys;
-    int32_t *codes = arena_calloc(&source->arena, count * sizeof(*codes));
-    source->keys = arena_calloc(&source->arena, nkeys * sizeof(*source->keys));
-    if (!codes || !source->keys)
-        return error_nomem(err);
-    for (int32_t i = 0; i < source->nkeys; i++) {
-        if (add_key(source, &keys[i], i, codes) != DK_OK)
-            return error_nomem(err);
+    const struct parquet_source *source = finding->source;
+    dk_names types = finding->options->key_types;
+    for (size_t i = 0; i < types.count; i += 2) {
+        bool is_key = false;
+        for (int32_t key = 0; key < source->nkeys; key++)
+            is_key |= strcmp(source->keys[key].name, types.names[i]) == 0;
+        if (!is_key)
+            return error_set(
+                finding->err, DK_ECOLUMN,
+                "%s: a type is given for the key '%s', but the file is in no such folder",
+                source->files[0].named, types.names[i]);
+        if (hive_parse_type(types.names[i + 1]) == DK_TYPE_COUNT)
+            return error_set(finding->err, DK_EINVAL,
+                             "read_parquet: the key '%s' cannot have the type '%s': expected one "
+                             "such as int32, str, date or category",
+                             types.names[i], types.names[i + 1]);
     }
-    for (int32_t i = 0; i < source->nfiles; i++)
-        source->files[i].keys = codes + (size_t)i * (size_t)source->nkeys;
     return DK_OK;
 }
 
-/* ---- folders that are wanted ---- */
+/* ---- all ---- */
 
-/* Marks the words that `folders` names as values of a key; false: it says nothing of the key. */
-static dk_status mark_wanted(const struct parquet_column *key, dk_names folders,
-                             struct arena *scratch, bool *are_wanted, bool *is_limited)
+static dk_status find_keys(struct finding *finding, const dk_warnings *warnings)
 {
-    const struct view *words = &key->words->view;
-    struct name_map wanted;
-    *is_limited = false;
-    DK_TRY(name_map_init(&wanted, scratch, folders.count / 2));
-    for (size_t i = 0; i < folders.count; i += 2) {
-        if (strcmp(folders.names[i], key->name) != 0)
-            continue;
-        *name_map_add(&wanted, folders.names[i + 1]) = 1;
-        *is_limited = true;
-    }
-    for (int64_t i = 0; i < words->nrows; i++) {
-        struct word word = word_at(words, i);
-        const char *name = arena_text(scratch, word.bytes, word.nbytes);
-        if (!name)
-            return DK_ENOMEM;
-        are_wanted[i + 1] = name_map_get(&wanted, name) != 0;
-    }
-    are_wanted[0] = name_map_get(&wanted, MISSING) != 0;
-    return DK_OK;
+    DK_TRY(name_keys(finding));
+    DK_TRY(check_given_types(finding));
+    DK_TRY(add_files(finding, warnings));
+    DK_TRY(choose_files(finding));
+    if (finding->source->nkeys)
+        DK_TRY(probe_files(finding));
+    for (int32_t i = 0; i < finding->source->nkeys; i++)
+        DK_TRY(read_key(finding, i));
+    return drop_files(finding);
 }
 
-/* Drops the files whose value of a key is not wanted; `are_left` has one for each file. */
-static dk_status choose_by_key(const struct parquet_source *source, int32_t number,
-                               dk_names folders, struct arena *scratch, bool *are_left)
+dk_status parquet_find_keys(struct parquet_source *source, const dk_warnings *warnings,
+                            const dk_parquet_options *options, dk_error *err)
 {
-    const struct parquet_column *key = &source->keys[number];
-    bool is_limited = false;
-    bool *are_wanted = arena_calloc(scratch, (size_t)key->words->view.nrows + 1);
-    if (!are_wanted)
-        return DK_ENOMEM;
-    DK_TRY(mark_wanted(key, folders, scratch, are_wanted, &is_limited));
-    for (int32_t i = 0; is_limited && i < source->nfiles; i++)
-        are_left[i] = are_left[i] && are_wanted[source->files[i].keys[number] + 1];
-    return DK_OK;
-}
-
-dk_status parquet_choose_folders(struct parquet_source *source, dk_names folders, dk_error *err)
-{
-    struct arena scratch;
-    int32_t count = 0;
-    arena_init(&scratch, source->memory);
-    bool *are_left = arena_alloc(&scratch, (size_t)source->nfiles);
-    dk_status status = are_left ? DK_OK : DK_ENOMEM;
-    if (are_left)
-        memset(are_left, true, (size_t)source->nfiles);
-    for (int32_t i = 0; i < source->nkeys && status == DK_OK; i++)
-        status = choose_by_key(source, i, folders, &scratch, are_left);
-    for (int32_t i = 0; i < source->nfiles && status == DK_OK; i++) {
-        if (are_left[i])
-            source->files[count++] = source->files[i];
+    struct finding finding = {.source = source, .options = options, .err = err};
+    arena_init(&finding.scratch, source->memory);
+    for (int32_t i = 0; i < HIVE_KEYS_MAX; i++)
+        word_set_init(&finding.strings[i], source->memory);
+    dk_status status = find_keys(&finding, warnings);
+    for (int32_t i = 0; i < HIVE_KEYS_MAX; i++)
+        word_set_deinit(&finding.strings[i]);
+    for (int32_t i = 0; i < KEY_PROBES; i++) {
+        for (int32_t key = 0; key < finding.probes[i].nkeys; key++)
+            column_unref(finding.probes[i].keys[key].categories);
     }
-    if (status == DK_OK)
-        source->nfiles = count ? count : 1;
-    arena_deinit(&scratch);
-    return status == DK_OK ? DK_OK : error_nomem(err);
-}
-
-/* ---- rows ---- */
-
-/* Such a column has whole numbers only, which fit. */
-static int64_t read_number(struct word word)
-{
-    bool is_negative = word.nbytes && word.bytes[0] == '-';
-    int64_t number = 0;
-    for (size_t i = is_negative; i < word.nbytes; i++)
-        number = number * 10 + (word.bytes[i] - '0');
-    return is_negative ? -number : number;
-}
-
-dk_status parquet_load_key(const struct parquet_column *column, const struct parquet_file *file,
-                           int64_t nrows, struct vec *out)
-{
-    int32_t code = file->keys[column->key];
-    DK_TRY(vec_reset(out, nrows));
-    if (column->type == DK_CATEGORY && !out->dictionary)
-        out->dictionary = column_ref(column->words);
-    int64_t number = code >= 0 && column->type == DK_INT64
-                         ? read_number(word_at(&column->words->view, code))
-                         : 0;
-    for (int64_t i = 0; i < nrows; i++) {
-        if (column->type == DK_CATEGORY)
-            ((int32_t *)out->data)[i] = code < 0 ? 0 : code;
-        else
-            ((int64_t *)out->data)[i] = number;
-    }
-    for (int64_t i = 0; code < 0 && i < nrows; i++)
-        vec_set_null(out, i);
-    return DK_OK;
+    arena_deinit(&finding.scratch);
+    return status == DK_ENOMEM ? error_nomem(err) : status;
 }

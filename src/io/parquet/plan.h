@@ -22,7 +22,9 @@ struct parquet_column {
     enum parquet_place place;
     int32_t at;           /* its place in the first file, where it probably is in others, too */
     int32_t key;          /* of a path: the first, the second ... */
-    struct column *words; /* of a path: its values in all files, as texts */
+    struct column *words; /* of a path: its values in all files; of a category the dictionary */
+    dk_type key_type;     /* of a path: `type` with its marks */
+    bool is_in_files;     /* of a path: files have a column of this name, which counts more */
     bool is_index;        /* pandas stored its index in it, which other files may store otherwise */
     bool is_date;
     bool is_nullable; /* pandas had missing values as <NA> */
@@ -58,8 +60,7 @@ struct parquet_source {
     struct arena arena;           /* of every array below */
     struct parquet_file *files;
     int32_t nfiles;
-    struct parquet_footer *summary; /* of _metadata, whose parts files may have; NULL: none */
-    int32_t first_file;             /* its number in partitions */
+    int32_t first_file; /* its number in partitions */
     const struct parquet_partition *partitions;
     int32_t npartitions;
     const struct parquet_column *columns;
@@ -98,22 +99,20 @@ dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file, 
  * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP, DK_ENOMEM. */
 dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
                              const dk_parquet_options *options, dk_error *err) DK_NODISCARD;
-/* Finds footers of files in the _metadata of the folder `name`, if it has one.   (summary.c)
- * Errors: DK_ENOMEM. */
-dk_status parquet_read_summary(struct parquet_source *source, const char *name,
-                               dk_error *err) DK_NODISCARD;
-/* Reads all other footers.   (columns.c) */
+/* Reads all footers.   (columns.c) */
 dk_status parquet_read_footers(struct parquet_source *source, dk_error *err) DK_NODISCARD;
 /* Cuts the files into partitions; `blocksize` as for parquet_source_open(). (partitions.c) */
 dk_status parquet_find_partitions(struct parquet_source *source, const dk_parquet_options *options,
                                   int64_t blocksize, dk_error *err) DK_NODISCARD;
-/* Finds the columns of their paths. (keys.c)   Errors: DK_EPARSE, DK_ENOMEM. */
-dk_status parquet_find_keys(struct parquet_source *source, dk_error *err) DK_NODISCARD;
-/* Leaves out the files that are in other folders than those of dk_parquet_options; one stays, to
- * tell the columns. (keys.c) */
-dk_status parquet_choose_folders(struct parquet_source *source, dk_names folders,
-                                 dk_error *err) DK_NODISCARD;
-/* Fills `out` with `nrows` times the value that a key has in a file. (keys.c)   Errors: DK_ENOMEM.
+/* Finds the columns of their paths, and leaves out the files that the options do not want. (keys.c)
+ * Errors: DK_EPARSE, DK_ECOLUMN and DK_EINVAL (key_types), DK_ENOFILE (files), DK_ENOMEM. */
+dk_status parquet_find_keys(struct parquet_source *source, const dk_warnings *warnings,
+                            const dk_parquet_options *options, dk_error *err) DK_NODISCARD;
+/* The table of dk_parquet_keys(). (key_rows.c)   Errors: DK_ENOMEM. */
+dk_status parquet_list_keys(const struct parquet_source *source, dk_table **out,
+                            dk_type *types) DK_NODISCARD;
+/* Fills `out` with `nrows` times the value that a key has in a file. (key_rows.c)   Errors:
+ * DK_ENOMEM.
  */
 dk_status parquet_load_key(const struct parquet_column *column, const struct parquet_file *file,
                            int64_t nrows, struct vec *out) DK_NODISCARD;

@@ -35,6 +35,21 @@ static void free_parquet(struct source *self)
     memory_free(source->memory, source, sizeof(*source));
 }
 
+/* The same files give other keys with other options, or beside other files. */
+static struct token mix_key(struct token token, const struct parquet_column *key)
+{
+    const struct view *values = &key->words->view;
+    const int32_t parts[3] = {(int32_t)key->key_type, key->key, key->words->is_ordered};
+    token = token_mix(token, token_of(parts, sizeof(parts)));
+    if (!values->nrows)
+        return token;
+    size_t nrows = (size_t)values->nrows;
+    if (values->type != DK_TEXT)
+        return token_mix(token, token_of(values->data, nrows * type_nbytes(values->type)));
+    token = token_mix(token, token_of(values->offsets, (nrows + 1) * sizeof(int64_t)));
+    return token_mix(token, token_of(values->data, (size_t)values->offsets[nrows]));
+}
+
 static void make_token(struct parquet_source *source)
 {
     struct token token = token_of_text("parquet");
@@ -51,6 +66,7 @@ static void make_token(struct parquet_source *source)
         const struct parquet_column *column = &source->columns[i];
         const int32_t parts[2] = {(int32_t)column->type, (int32_t)column->place};
         token = token_mix(token, token_of_text(column->name));
+        token = column->place == PLACE_PATH ? mix_key(token, column) : token;
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     token = token_mix(token, token_of(&source->labels, sizeof(source->labels)));
@@ -71,21 +87,37 @@ static dk_status hand_over(struct parquet_source *source, dk_status status, stru
     return status;
 }
 
+static const dk_parquet_options defaults;
+
+dk_status parquet_keys_read(struct memory *memory, dk_names paths,
+                            const dk_parquet_options *options, dk_table **out, dk_type *types,
+                            dk_error *err)
+{
+    struct parquet_source *source = parquet_source_new(memory);
+    if (!source)
+        return error_nomem(err);
+    options = options ? options : &defaults;
+    dk_status status = parquet_find_files(source, paths.names, paths.count, options, err);
+    if (status == DK_OK)
+        status = parquet_find_keys(source, NULL, options, err);
+    if (status == DK_OK && parquet_list_keys(source, out, types) != DK_OK)
+        status = error_nomem(err);
+    source_unref(&source->source);
+    return status;
+}
+
 dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings,
                               const char *const *paths, size_t npaths,
                               const dk_parquet_options *options, int64_t blocksize,
                               struct source **out, dk_error *err)
 {
-    static const dk_parquet_options defaults;
     struct parquet_source *source = parquet_source_new(memory);
     if (!source)
         return error_nomem(err);
     options = options ? options : &defaults;
     dk_status status = parquet_find_files(source, paths, npaths, options, err);
     if (status == DK_OK)
-        status = parquet_find_keys(source, err);
-    if (status == DK_OK && options->folders.count)
-        status = parquet_choose_folders(source, options->folders, err);
+        status = parquet_find_keys(source, warnings, options, err);
     if (status == DK_OK)
         status = parquet_read_footers(source, err);
     if (status == DK_OK)
@@ -148,6 +180,8 @@ static dk_type describe_column(const struct source *self, int32_t column, const 
 static dk_type outer_type(const struct source *self, int32_t column)
 {
     const struct parquet_column *found = &parquet_of(self)->columns[column];
+    if (found->key_type != type_plain(found->key_type))
+        return found->key_type;
     if (found->is_date && found->type == type_plain(DATE_TYPE))
         return DATE_TYPE;
     return found->is_nullable ? type_with_na(found->type) : found->type;
@@ -172,6 +206,16 @@ static int32_t file_of_partition(const struct source *self, int32_t partition, i
     if (source->whole)
         *nth = partition;
     return file;
+}
+
+static const char *rows_of_partition(const struct source *self, int32_t partition,
+                                     int64_t *first_row, int64_t *nrows)
+{
+    const struct parquet_source *source = parquet_of(self);
+    const struct parquet_partition *rows = &source->partitions[partition];
+    *first_row = rows->begin;
+    *nrows = rows->end - rows->begin;
+    return source->files[rows->file - source->first_file].path;
 }
 
 static const char *first_path(const struct source *self)
@@ -217,6 +261,7 @@ const struct source_type parquet_files = {
     .outer_type = outer_type,
     .labels = find_labels,
     .file_of = file_of_partition,
+    .rows_of = rows_of_partition,
     .path = first_path,
     .file = source_of_file,
     .put = parquet_source_put,

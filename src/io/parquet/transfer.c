@@ -1,6 +1,7 @@
 /* Sources on their way to another process. The plan travels, and footers are read again there. */
 #include <string.h>
 
+#include "column/kernels/words.h"
 #include "io/parquet/plan.h"
 
 #define NPARTITIONS_MAX (1 << 24) /* of what is read */
@@ -17,6 +18,7 @@ static void put_file(struct writer *out, const struct parquet_source *source,
     writer_i64(out, file->mtime_ns);
     writer_i64(out, file->first_label);
     writer_i64(out, file->label_step);
+    writer_u8(out, file->has_range_index);
     for (int32_t i = 0; i < source->nkeys; i++)
         writer_u32(out, (uint32_t)file->keys[i]);
     writer_u32(out, (uint32_t)file->npartitions);
@@ -32,16 +34,19 @@ static void put_column(struct writer *out, const struct parquet_column *column)
     writer_u32(out, (uint32_t)column->type);
     writer_u8(out, (uint8_t)column->place);
     writer_u32(out, (uint32_t)column->at);
+    writer_u8(out, column->is_index);
     if (column->place != PLACE_PATH)
         return;
-    const struct view *words = &column->words->view;
+    const struct view *values = &column->words->view;
+    size_t width = type_nbytes(values->type);
     writer_u32(out, (uint32_t)column->key);
-    writer_u32(out, (uint32_t)words->nrows);
-    for (int64_t i = 0; i < words->nrows; i++) {
-        size_t nbytes = (size_t)(words->offsets[i + 1] - words->offsets[i]);
-        writer_u32(out, (uint32_t)nbytes);
-        writer_put(out, (const char *)words->data + words->offsets[i], nbytes);
-        writer_put(out, "", 1);
+    writer_u8(out, column->words->is_ordered);
+    writer_u32(out, (uint32_t)values->nrows);
+    for (int64_t i = 0; i < values->nrows; i++) {
+        struct word value =
+            width ? (struct word){view_slice(values, i, 1).data, width} : word_at(values, i);
+        writer_u32(out, (uint32_t)value.nbytes);
+        writer_put(out, value.bytes, value.nbytes);
     }
 }
 
@@ -80,21 +85,37 @@ static dk_status get_text(struct parquet_source *source, struct cursor *in, cons
     return text && !*out ? DK_ENOMEM : DK_OK;
 }
 
+static dk_status get_value(struct cursor *in, struct vec *out)
+{
+    size_t nbytes = cursor_u32(in);
+    const char *bytes = cursor_skip(in, nbytes);
+    int64_t value = 0;
+    if (bytes && out->type == DK_TEXT)
+        return vec_append_text(out, bytes, nbytes);
+    in->overrun |= !bytes || nbytes != type_nbytes(out->type);
+    if (!bytes || in->overrun)
+        return DK_OK;
+    memcpy(&value, bytes, nbytes);
+    in->overrun |= out->type == DK_BOOL && value > 1;
+    return vec_append_view(out, &(struct view){.type = out->type, .nrows = 1, .data = &value});
+}
+
 static dk_status get_words(struct parquet_source *source, struct cursor *in,
                            struct parquet_column *column)
 {
     struct vec words;
     column->key = (int32_t)cursor_u32(in);
     in->overrun |= column->key < 0 || column->key >= source->nkeys;
-    size_t count = get_count(in, 5);
-    vec_init(&words, source->memory, DK_TEXT);
+    bool is_ordered = cursor_u8(in) == 1;
+    size_t count = get_count(in, 4);
+    vec_init(&words, source->memory, column->type == DK_CATEGORY ? DK_TEXT : column->type);
     dk_status status = vec_reserve(&words, 1);
-    for (size_t i = 0; i < count && status == DK_OK; i++) {
-        const char *word = cursor_text(in);
-        status = word ? vec_append_text(&words, word, strlen(word)) : DK_OK;
-    }
+    for (size_t i = 0; i < count && status == DK_OK; i++)
+        status = get_value(in, &words);
     if (status == DK_OK)
         status = vec_freeze(&words, &column->words);
+    if (status == DK_OK)
+        column->words->is_ordered = is_ordered;
     vec_deinit(&words);
     return status;
 }
@@ -106,12 +127,12 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     column->type = (dk_type)cursor_u32(in);
     column->place = (enum parquet_place)cursor_u8(in);
     column->at = (int32_t)cursor_u32(in);
+    column->is_index = cursor_u8(in) == 1;
     if (!column->name || !type_is_valid(column->type) || column->place > PLACE_LABELS ||
         column->at < 0 || (column->place == PLACE_LABELS && column->type != DK_INT64))
         in->overrun = true;
     if (column->place != PLACE_PATH || in->overrun)
         return DK_OK;
-    in->overrun |= column->type != DK_INT64 && column->type != DK_CATEGORY;
     return get_words(source, in, column);
 }
 
@@ -133,13 +154,16 @@ static dk_status get_columns(struct parquet_source *source, struct cursor *in)
     return DK_OK;
 }
 
-/* Whether the file has a value for each of its folders, or none. */
-static bool are_keys_known(const struct parquet_source *source, const int32_t *keys)
+/* Whether the file has a value for each of its folders, or none, and counts rows in an int64. */
+static bool fits_columns(const struct parquet_source *source, const struct parquet_file *file)
 {
     for (int32_t i = 0; i < source->ncolumns; i++) {
         const struct parquet_column *column = &source->columns[i];
-        if (column->place == PLACE_PATH &&
-            (keys[column->key] < -1 || keys[column->key] >= column->words->view.nrows))
+        enum parquet_place place = parquet_place_of(column, file);
+        if (place == PLACE_LABELS && column->type != DK_INT64)
+            return false;
+        if (place == PLACE_PATH &&
+            (file->keys[column->key] < -1 || file->keys[column->key] >= column->words->view.nrows))
             return false;
     }
     return true;
@@ -173,10 +197,11 @@ static dk_status get_file(struct parquet_source *source, struct cursor *in, int3
     file->mtime_ns = cursor_i64(in);
     file->first_label = cursor_i64(in);
     file->label_step = cursor_i64(in);
+    file->has_range_index = cursor_u8(in) == 1;
     file->keys = keys;
     for (int32_t i = 0; i < source->nkeys; i++)
         keys[i] = (int32_t)cursor_u32(in);
-    in->overrun |= !file->path || file->nbytes < 0 || !are_keys_known(source, keys);
+    in->overrun |= !file->path || file->nbytes < 0 || !fits_columns(source, file);
     return get_partitions(in, number, file, partitions);
 }
 
