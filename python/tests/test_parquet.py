@@ -282,8 +282,7 @@ def test_other_writers(tmp_path: Path) -> None:
 
 
 def test_nested(tmp_path: Path) -> None:
-    """Columns of lists and structs are there, however groups of rows make partitions. Where these have several files, they are
-    refused by name."""
+    """Columns of lists and structs are there, however groups of rows make partitions."""
     table = pa.table({"a": [1, 2, 3], "list": [[1], [], [5, 6]], "struct": [{"x": 1}, None, {"x": 2}]})
     for i in range(2):
         pq.write_table(table, tmp_path / f"{i}.parquet", row_group_size=1)
@@ -294,9 +293,7 @@ def test_nested(tmp_path: Path) -> None:
         assert df.struct.compute().tolist() == [{"x": 1}, None, {"x": 2}] * 2
         assert df["list"].str.len().compute().tolist() == [1, 0, 2] * 2
     df = dd.read_parquet(tmp_path, aggregate_files=True, blocksize=None, split_row_groups=6)
-    for name in ("list", "struct"):
-        with pytest.raises(NotImplementedError, match=f"column '{name}' has lists, structs or maps"):
-            df[name].compute()
+    assert df.npartitions == 1 and df.struct.compute().tolist() == [{"x": 1}, None, {"x": 2}] * 2
 
 
 @pytest.mark.parametrize("kind", [pa.binary(), pa.large_binary(), pa.binary_view(), pa.binary(2)])

@@ -7,11 +7,12 @@ from typing import Any
 
 from .. import _abi, _context
 from ._arguments import name_list, refuse
-from ._arrow_objects import ENDINGS, foreign_fields, is_stream, schema_of, with_foreign
+from ._arrow_objects import ColumnReader, foreign_fields, is_stream, schemas_of
 from ._csv import nbytes
-from ._file_types import index_columns, name_noted, with_index_of, with_noted_types
+from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
 from ._frames import DataFrame
-from ._parquet_objects import files_of
+from ._listing import rows_of_partitions
+from ._second_reader import united_schema, with_foreign
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -60,22 +61,26 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     """
     refuse("read_feather", {"storage_options": storage_options, "dtype_backend": dtype_backend, "use_threads": use_threads},
            **ACCEPTED)
-    files = files_of(path, ENDINGS)
-    schema = schema_of(files)
-    labels = index_columns(schema, index)
-    levels = {one: name_noted(schema, one) for one in labels} if len(labels) > 1 else {}
-    wanted = None if columns is None else [name for name in columns if name not in levels]
-    fields = [one for one in foreign_fields(schema) if one.name not in labels and (wanted is None or one.name in wanted)]
-    size = 0 if blocksize == "default" else -1 if blocksize is None else nbytes(blocksize)
-    if fields and any(map(is_stream, files)):  # which are read from their beginning
-        size = -1
 
-    def read(paths: Any, index: str | bool | None) -> Any:
+    def read(index: str | bool | None, size: int) -> Any:
         options = _abi.dk_arrow_options(index=index.encode() if isinstance(index, str) else None, index_off=index is False,
                                         blocksize=size)
-        return DataFrame(_abi.dk_read_arrow(_context.current(), name_list(paths), ctypes.byref(options)))
+        return DataFrame(_abi.dk_read_arrow(_context.current(), name_list(path), ctypes.byref(options)))
 
-    df = read(path, index)
-    df = with_noted_types(with_foreign(df, read, files, fields) if fields else df, schema, labels)
+    size = 0 if blocksize == "default" else -1 if blocksize is None else nbytes(blocksize)
+    df = read(index, size)
+    partitions = rows_of_partitions(df)
+    files = list(dict.fromkeys(rows.path for rows in partitions if rows.nrows)) or [partitions[0].path]
+    schema = united_schema(schemas_of(files))
+    labels = index_columns(schema, index)
+    levels = levels_made_here(schema, labels, index)
+    wanted = None if columns is None else [name for name in columns if name not in levels]
+    fields = [one for one in foreign_fields(schema)
+              if one.name in levels or one.name not in labels and (wanted is None or one.name in wanted)]
+    if fields:
+        df = read(False if levels else index, -1 if any(map(is_stream, files)) else size)  # streams are read from their beginning
+        partitions = rows_of_partitions(df)
+        df = with_foreign(df, partitions, fields, ColumnReader({rows.path for rows in partitions}), "read-feather")
+    df = with_noted_types(df, schema, labels)
     df = with_index_of(df if wanted is None else df[[*wanted, *levels]], levels) if levels else df
     return df if wanted is None else df[wanted]

@@ -1,39 +1,26 @@
 """Files that pandas reads: each one, or each table in it, is a partition, or several."""
 from __future__ import annotations
 
-import glob
 import os
-import re
 from collections.abc import Callable
 from typing import Any
 
 import pandas as pd
 
 from .. import _tasks
-from ._file_places import from_root
+from ._file_systems import is_address
+from ._listing import list_files
 from ._mapped import from_map
 from ._meta import as_meta
 from ._typed import Typed
 
 
-def numbers_in(path: str) -> list[Any]:
-    """A key for sorting, in which numbers count as numbers."""
-    return [int(one) if one.isdigit() else one for one in re.split(r"(\d+)", path)]
-
-
 def files_of(paths: Any) -> list[str]:
-    """The files behind paths and patterns; the matches of a pattern are sorted.   Errors: FileNotFoundError."""
-    given = [paths] if isinstance(paths, (str, os.PathLike)) else list(paths)
-    found: list[str] = []
-    for path in (str(from_root(one)) for one in given):
-        is_pattern = any(sign in path for sign in "*?[") and not os.path.exists(path)
-        matches = sorted(glob.glob(path, recursive=True)) if is_pattern else [path]
-        if not matches:
-            raise FileNotFoundError(f"{path} resolved to no files")
-        found += matches
-    if not found:
-        raise FileNotFoundError("an empty list of paths resolved to no files")
-    return found
+    """The files behind paths and patterns, as read_csv finds them. Addresses stay as they are.   Errors: OSError."""
+    given = [os.fspath(one) for one in ([paths] if isinstance(paths, (str, os.PathLike)) else paths)]
+    if not any(map(is_address, given)):
+        return list_files(given)
+    return [file for path in given for file in ([path] if is_address(path) else list_files(path))]
 
 
 def read_files(reader: Callable, paths: Any, meta: Any = None, **options: Any) -> Any:

@@ -39,7 +39,8 @@ def of_object(call: str, system: Any) -> tuple[Any, str]:
         return None, ""
     if isinstance(system, AbstractFileSystem):
         return system, ""
-    raise TypeError(f"{call}(filesystem={system!r}): expected a file system of fsspec or pyarrow, or their names")
+    raise TypeError(f"{call}: filesystem is a {type(system).__name__}: expected a file system of fsspec or pyarrow, or their "
+                    "names")
 
 
 def is_address(path: str) -> bool:
@@ -59,9 +60,12 @@ def place_of(call: str, path: Any, filesystem: Any = None, storage_options: Any 
         try:
             from fsspec.core import url_to_fs
         except ImportError as error:
-            raise ImportError(f"{call}({paths[0]!r}): install fsspec to reach files of other machines, or copy them to this one: "
+            raise ImportError(f"{call}: install fsspec to reach files of other machines, or copy them to this one: "
                               "pip install fsspec") from error
         found = [url_to_fs(one, **(storage_options or {})) for one in paths]
+        if any(other != found[0][0] for other, _ in found):
+            raise ValueError(f"{call}: the paths are on different file systems: read them separately, and combine them with "
+                             "concat()")
         return [one for _, one in found], found[0][0]
     paths = [os.path.join(root, one.lstrip("/") if root else one) for one in paths]
     if system is not None:

@@ -82,13 +82,22 @@ def name_noted(schema: pa.Schema, column: str) -> str | None:
     return None if column.startswith("__index_level_") else column
 
 
+def levels_made_here(schema: pa.Schema, labels: list[str], index: Any) -> dict[str, str | None]:
+    """The index columns with their names, if the library cannot make the index: it has several levels, or decimals."""
+    if len(labels) < 2 and not any(field.name in labels and pa.types.is_decimal(field.type) for field in schema):
+        return {}
+    return {name: name_noted(schema, name) if index is None else name for name in labels}
+
+
 def with_index_of(rows: Any, levels: dict[str, str | None]) -> Any:
     """The rows in their order, with these columns as the levels of the index, which get these names."""
     keys = [rows[column].rename(name) for column, name in levels.items()]
     others = rows[[name for name in rows.columns if name not in levels]]
+    if len(keys) == 1:
+        return others.set_index(keys[0], sort=False)
     kinds = [_arrow.kind_of(key.dtype) for key in keys]
     if any(kind == _abi.DK_CATEGORY or kind != _arrow.plain_kind_of(key.dtype) or _carried.is_carried(key.dtype) or
-           _arrow.is_dates(key.dtype) for kind, key in zip(kinds, keys)):
+           _arrow.is_dates(key.dtype) for kind, key in zip(kinds, keys) if not _carried.is_decimal(key.dtype)):
         return with_levels(others, keys, drop=True, append=False)
     labels = made_of("row_key_with_missing", keys[0], keys[1:])
     name = _labels.levels_text(list(zip(kinds, levels.values())))

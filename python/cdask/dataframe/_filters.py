@@ -14,9 +14,13 @@ COMPARISONS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt,
     ">=": operator.ge}
 OTHERS = ("in", "not in", "is", "is not")
+# Stands for a condition on a Hive key once it is decided. Its value is a Series of the keys that pass.
+ONE_OF = "one of"
+
+Groups = list[list[tuple[str, str, Any]]]
 
 
-def groups_of(filters: Any) -> list[list[tuple[str, str, Any]]]:
+def groups_of(filters: Any) -> Groups:
     """Lists of conditions, of which one has to hold.   Errors: ValueError."""
     groups = [list(filters)] if isinstance(filters[0], tuple) else [list(group) for group in filters]
     for condition in (one for group in groups for one in group):
@@ -27,12 +31,14 @@ def groups_of(filters: Any) -> list[list[tuple[str, str, Any]]]:
                              f"{', '.join([*COMPARISONS, *OTHERS])}")
         if condition[1] in ("in", "not in") and not isinstance(condition[2], (list, set, tuple)):
             raise TypeError(f"filters: Value of 'in' filter must be a list, set or tuple, not that of {condition!r}")
+        if condition[1] in ("is", "is not") and not pd.isna(condition[2]):
+            raise ValueError(f"filters: {condition[1]!r} asks for missing values, not for {condition[2]!r}")
     return groups
 
 
-def columns_of(filters: Any) -> list[str]:
+def columns_of(groups: Groups) -> list[str]:
     """The names in the conditions, each once."""
-    return list(dict.fromkeys(name for group in groups_of(filters) for name, _, _ in group))
+    return list(dict.fromkeys(name for group in groups for name, _, _ in group))
 
 
 def number_in(value: Any) -> Any:
@@ -48,13 +54,13 @@ def is_number(value: Any) -> bool:
 
 
 def words_of(value: Any) -> list[Any]:
-    """A value as folders are called by it: a number in each way in which it may be written."""
+    """A value as categories may spell it: a number in each way in which it may be written."""
     return [str(value), str(float(value)), f"{value:.15g}"] if is_number(value) else [value]
 
 
 def comparable(column: Any, how: str, value: Any) -> tuple[Any, Any]:
     """The two as they are compared: by what categories say, which have no order themselves, and with numbers and dates where
-    one of them has these as text. The columns that are folders are categories or whole numbers."""
+    one of them has these as text."""
     one = next(iter(value), None) if how in ("in", "not in") else value
     if isinstance(column.dtype, pd.CategoricalDtype):
         if isinstance(one, (datetime.date, np.datetime64)):  # which datetime and Timestamp are, too
@@ -69,9 +75,10 @@ def comparable(column: Any, how: str, value: Any) -> tuple[Any, Any]:
 def condition_on(df: Any, name: str, how: str, value: Any) -> Any:
     """A mask, as the same comparison of the column makes it."""
     column = df[name] if name in df.columns else df.index.to_series()
+    if how == ONE_OF:
+        found = column.isin(list(value.dropna().unique()))
+        return found | column.isna() if value.isna().any() else found
     if how in ("is", "is not"):
-        if not pd.isna(value):
-            raise ValueError(f"filters: {how!r} asks for missing values, not for {value!r}")
         return column.isna() if how == "is" else column.notna()
     values = list(value) if how in ("in", "not in") else [value]
     if isinstance(column.dtype, pd.CategoricalDtype) and how not in ("<", "<=", ">", ">=") and any(map(is_number, values)):
@@ -83,7 +90,6 @@ def condition_on(df: Any, name: str, how: str, value: Any) -> Any:
     return COMPARISONS[how](column, value)
 
 
-def mask_of(df: Any, filters: Any) -> Any:
+def mask_of(df: Any, groups: Groups) -> Any:
     """The rows of a lazy dataframe that fulfil the conditions, as a mask."""
-    return reduce(operator.or_, (reduce(operator.and_, (condition_on(df, *one) for one in group))
-                                 for group in groups_of(filters)))
+    return reduce(operator.or_, (reduce(operator.and_, (condition_on(df, *one) for one in group)) for group in groups))

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -12,9 +11,10 @@ import pandas as pd
 
 from ..delayed import delayed
 from ._arguments import refuse
-from ._by_files import files_of, from_parts, numbers_in
+from ._by_files import from_parts
 from ._collections import Collection
 from ._file_places import from_root
+from ._listing import list_files
 from ._typed import typed
 from ._writing import Unfinished
 
@@ -51,19 +51,8 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     """
     refuse("read_orc", {"engine": engine, "storage_options": storage_options}, engine=("pyarrow", None),
            storage_options=(None, {}))
-    return from_parts(read_stripes, parts_of(orc_files(path), int(split_stripes or 0), bool(aggregate_files)), meta,
+    return from_parts(read_stripes, parts_of(list_files(path, [".orc"]), int(split_stripes or 0), bool(aggregate_files)), meta,
                       columns=None if columns is None else list(columns), index=index)
-
-
-def orc_files(paths: Any) -> list[str]:
-    """Errors: FileNotFoundError."""
-    given = [paths] if isinstance(paths, (str, os.PathLike)) else list(paths)
-    found: list[str] = []
-    for path in map(from_root, given):
-        found += sorted(map(str, Path(path).rglob("*.orc")), key=numbers_in) if os.path.isdir(path) else files_of(path)
-    if not found:
-        raise FileNotFoundError(f"{paths}: there are no files that end in .orc")
-    return found
 
 
 def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Stripes]]:

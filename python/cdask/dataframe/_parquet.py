@@ -2,11 +2,9 @@
 from __future__ import annotations
 
 import ctypes
-import os
-from collections.abc import Sequence
+import functools
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
-
-import pyarrow as pa
 
 from .. import _abi, _context
 from .._labels import listed
@@ -14,12 +12,15 @@ from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._csv import nbytes
 from ._file_systems import place_of
-from ._file_types import index_columns, is_foreign, name_noted, with_index_of, with_noted_types
-from ._filters import columns_of, mask_of
-from ._folders import Values, files_wanted, values_wanted
+from ._file_types import index_columns, is_foreign, levels_made_here, with_index_of, with_noted_types
+from ._filters import Groups, columns_of, groups_of, mask_of
 from ._frames import DataFrame, Series
-from ._parquet_elsewhere import read_elsewhere
-from ._parquet_objects import files_of, names_in, places_of, schema_of, with_foreign
+from ._key_filters import prune
+from ._listing import PARQUET_ENDINGS, rows_of_partitions
+from ._parquet_keys import key_options, keys_of
+from ._parquet_pyarrow import read_column, schemas_of
+from ._parquet_remote import Mirror
+from ._second_reader import united_schema, with_foreign
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -44,12 +45,62 @@ def nullable_type(dtype: Any) -> str | None:
     return {"bool": "boolean", "str": "string"}.get(name)
 
 
-def folders_of(path: Any, filters: Any) -> Values:
-    """The values of folders such as year=2024/ in which there may be rows that fulfil the conditions."""
-    files = files_of(path)
-    if not any("=" in os.path.dirname(file) for file in files):
-        return {}
-    return values_wanted(files, filters, names_in(files[0]))
+class Dataset:
+    """Files of this machine with the options to read them, without those that the filters on Hive keys rule out."""
+
+    def __init__(self, paths: Any, options: _abi.dk_parquet_options, groups: Groups) -> None:
+        self.paths, self.options = paths, options
+        files, keys = keys_of(paths, options)
+        wanted, self.groups = prune(keys, groups) if groups else (list(range(len(files))), [])
+        self.files, self.keys = [files[i] for i in wanted], keys.iloc[wanted]
+        if len(wanted) < len(files):
+            options.files = name_list(self.files)
+
+    def read(self, names: list[str] | None, schema: Any, labels: list[str]) -> Any:
+        """These columns (None: all), and the index. `labels` is the column that the library makes the index, if any."""
+        options = self.options
+        fields = [field for field in schema if is_foreign(field.type) and field.name not in labels
+                  and (names is None or field.name in names)]
+        if fields and not options.row_groups and options.blocksize != -1:
+            options.blocksize, options.row_groups = 0, 1  # pyarrow reads whole row groups
+        options.columns = name_list(names or ())
+        with Told():
+            rows = self.open(options)
+        if fields:
+            apart = self.open(options, aggregate=False) if options.aggregate_files else rows
+            made = with_foreign(apart, rows_of_partitions(apart), fields, read_column, "read-parquet")
+            rows = made if apart is rows else made.repartition(npartitions=rows.npartitions)
+        return with_noted_types(rows, schema, labels)
+
+    def open(self, options: _abi.dk_parquet_options, aggregate: bool = True) -> Any:
+        copy = _abi.dk_parquet_options.from_buffer_copy(options)
+        copy.aggregate_files &= aggregate
+        return DataFrame(_abi.dk_read_parquet(_context.current(), name_list(self.paths), ctypes.byref(copy)))
+
+
+def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence[str] | None, index: Any,
+             dtype_backend: Any) -> Any:
+    """The dataframe that the caller has asked for. `read` is the method of `dataset`, or stands for it."""
+    wanted = [columns] if isinstance(columns, str) else None if columns is None else list(columns)
+    asked = [*(wanted or ()), *columns_of(dataset.groups)]
+    schema = united_schema(schemas_of(dataset.files), [name for name in asked if name not in dataset.keys])
+    labels = index_columns(schema, index)
+    levels = {} if columns in labels else levels_made_here(schema, labels, index)
+    if levels:
+        dataset.options.index, dataset.options.index_off = None, True
+        wanted = wanted and [name for name in wanted if name not in levels]
+    labels = [] if levels or len(labels) > 1 else [name for name in labels if name not in (wanted or ())]
+    df = read(None if wanted is None else [*wanted, *levels], schema, labels)
+    if dataset.groups:
+        more = [name for name in columns_of(dataset.groups) if name not in df.columns and name != df.index.name]
+        df = read([*df.columns, *more], schema, labels) if more else df
+        df = df[mask_of(df, dataset.groups)]
+    if dtype_backend is not None:
+        df = df.astype({name: nullable_type(dtype) for name, dtype in df.dtypes.items() if nullable_type(dtype)})
+    df = with_index_of(df, levels) if levels else df
+    if isinstance(columns, str):
+        return df[columns]
+    return df if wanted is None or list(df.columns) == wanted else df[wanted]
 
 
 def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, filters: Any = None,
@@ -58,7 +109,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                  metadata_task_size: int | None = None, split_row_groups: bool | int | str = "infer",
                  blocksize: int | str | None = "default", aggregate_files: bool | str | None = None,
                  parquet_file_extension: str | Sequence[str] | None = (".parq", ".parquet", ".pq"),
-                 filesystem: Any = "fsspec", engine: str | None = None, arrow_to_pandas: Any = None) -> DataFrame | Series:
+                 filesystem: Any = "fsspec", engine: str | None = None, arrow_to_pandas: Any = None,
+                 dataset: Mapping[str, Any] | None = None) -> DataFrame | Series:
     """Reads Parquet files into a lazy dataframe. Only what the files say of themselves is read now.
 
     Follows :func:`pandas.read_parquet` and :func:`dask.dataframe.read_parquet`.
@@ -87,8 +139,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         Whether divisions are found by the least and greatest labels that the files tell. They stay unknown if the index is no
         column of the files, if labels are missing, or if partitions overlap. Rows have to be sorted in each partition, too.
     ignore_metadata_file : bool
-        Whether each file is asked what it has. Otherwise the file _metadata of a folder is asked about those that have not
-        changed since it was written.
+        Makes no difference: the footer of every file is read, because a _metadata file may be stale.
     metadata_task_size
         Makes no difference: this takes no tasks.
     split_row_groups : bool, int, "infer" or "adaptive"
@@ -100,11 +151,15 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     parquet_file_extension : str or list of str, optional
         How the names of files in a folder end.
     filesystem : "fsspec", "arrow" or a file system of these, optional
-        Where the paths are. What is not on this machine is read by pandas, through fsspec: each file is a partition then, and
-        the options for categories, divisions and partitions make no difference.
+        Where the paths are. Remote files give the same values and types as local ones. Each is one partition, whose task
+        downloads the columns that are asked for.
     engine : str, optional
         The library reads the files itself.
     arrow_to_pandas : None
+    dataset : dict, optional
+        ``{"partitioning": {"flavor": "hive", "schema": pyarrow.schema([("month", pyarrow.int8())])}}`` gives the types of the
+        keys in Hive folders such as month=01/. The partitioning may also be one of :func:`pyarrow.dataset.partitioning`, a list
+        of names for folders that have only values (2024/01/), or None: folders are no columns.
 
     Returns
     -------
@@ -132,50 +187,19 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         index = index if len(index) > 1 else index[0] if index else False
     if index is not None and index is not False and not all(isinstance(name, str) for name in listed(index)):
         raise TypeError(f"read_parquet(index={index!r}): expected the name of a column, a list of such, False for none, or None")
-    schema = schema_of(path) if system is None else pa.schema([])
-    labels = index_columns(schema, index)
-    levels = {name: name_noted(schema, name) if index is None else name for name in labels}
-    if len(labels) < 2 or columns in labels:
-        levels = {}
-    options = _abi.dk_parquet_options(**partitioning(split_row_groups, blocksize),
+    given = PARQUET_ENDINGS if parquet_file_extension in ((), [], (".parq", ".parquet", ".pq")) else parquet_file_extension or ""
+    endings = [given] if isinstance(given, str) else list(given)
+    options = _abi.dk_parquet_options(**partitioning(split_row_groups, blocksize), **key_options(dataset),
+                                      index=index.encode() if isinstance(index, str) else None,
                                       index_off=index is False or isinstance(index, (list, tuple)),
-                                      categories=name_list(list(categories or ())),
-                                      calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files),
-                                      ignore_metadata=bool(ignore_metadata_file))
-    if isinstance(index, str):
-        options.index = index.encode()
-    if parquet_file_extension != (".parq", ".parquet", ".pq"):  # which the library looks for by itself
-        options.extensions = name_list([""] if parquet_file_extension is None else parquet_file_extension)
-    wanted = [columns] if isinstance(columns, str) else None if columns is None else list(columns)
-    folders = folders_of(path, filters) if filters and system is None else {}
-    options.folders = name_list([word for name, values in folders.items() for value in sorted(values) for word in (name, value)])
-
-    if levels and wanted is not None:
-        wanted = [name for name in wanted if name not in levels]
-    foreign = [field for field in schema if is_foreign(field.type) and field.name not in labels]
-
-    def read(names: list[str] | None) -> Any:
-        if system is not None:
-            endings = [parquet_file_extension] if isinstance(parquet_file_extension, str) else parquet_file_extension or [""]
-            return read_elsewhere(system, path, names, filters, False if levels else index, endings)
-        fields = [field for field in foreign if names is None or field.name in names]
-        if fields and not options.row_groups and options.blocksize != -1:
-            options.blocksize, options.row_groups = 0, 1
-        options.columns = name_list(names or ())
-        with Told():
-            rows = DataFrame(_abi.dk_read_parquet(_context.current(), name_list(path), ctypes.byref(options)))
-        if fields:
-            rows = with_foreign(rows, places_of(files_wanted(files_of(path), folders), options.row_groups), fields)
-        return with_noted_types(rows, schema, labels)
-
-    df = read(None if wanted is None else [*wanted, *levels])
-    if filters:
-        more = [name for name in columns_of(filters) if name not in df.columns and name != df.index.name]
-        df = read([*df.columns, *more]) if more else df
-        df = df[mask_of(df, filters)]
-    if dtype_backend is not None:
-        df = df.astype({name: nullable_type(dtype) for name, dtype in df.dtypes.items() if nullable_type(dtype)})
-    df = with_index_of(df, levels) if levels else df
-    if isinstance(columns, str):
-        return df[columns]
-    return df if wanted is None or list(df.columns) == wanted else df[wanted]
+                                      categories=name_list(list(categories or ())), extensions=name_list(endings),
+                                      calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files))
+    groups = groups_of(filters) if filters else []
+    if system is None:
+        files = Dataset(path, options, groups)
+        return selected(files, files.read, columns, index, dtype_backend)
+    mirror = Mirror(system, path, endings)
+    with mirror.made():
+        files = Dataset(mirror.paths, options, groups)
+        mirror.fetch_footers(files.files)
+        return selected(files, functools.partial(mirror.read, files), columns, index, dtype_backend)

@@ -1,131 +1,21 @@
-"""Columns of Parquet files that the library does not read: lists, structs, maps, decimals and bytes.
-
-pyarrow reads them, when somebody wants them, for the rows of each partition, which has whole groups of rows of a file then.
-"""
+"""Writes Parquet files whose columns have types that the library does not write."""
 from __future__ import annotations
 
-import glob
 import os
-import re
 from pathlib import Path
 from typing import Any
 
-import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _carried, _tasks
-from ._file_types import type_made, with_intervals
-from ._meta import example
-
-Place = tuple[str, list[int]]  # a file, and the numbers of groups of rows
-
-
-def in_order(path: str) -> tuple[list[tuple[int, int]], bytes]:
-    """What sorts names as the library does: by their bytes, and numbers in them by their value."""
-    name = os.fsencode(path)
-    return [(ord("0"), int(part)) if part.isdigit() else (part[0], 0) for part in re.findall(rb"[0-9]+|[^0-9]", name)], name
-
-
-def files_in(folder: str) -> list[str]:
-    """The files in a folder and those in it that are not hidden."""
-    found: list[str] = []
-    for here, folders, names in os.walk(folder.rstrip("/") or "/", followlinks=True):
-        folders[:] = [name for name in folders if not name.startswith(("_", "."))]
-        found += [os.path.join(here, name) for name in names if not name.startswith(("_", "."))]
-    return found
+from .. import _carried
+from ._file_types import with_intervals
 
 
 def parquet_of_pyarrow() -> Any:
     """Its module for these files, which takes a while to import."""
     import pyarrow.parquet
     return pyarrow.parquet
-
-
-def files_of(path: Any, endings: tuple[str, ...] = (".parq", ".parquet", ".pq")) -> list[str]:
-    """The files that somebody names, in the library's order; none, if these are no plain ones of this machine."""
-    found: list[str] = []
-    for named in [path] if isinstance(path, (str, os.PathLike)) else path:
-        one = os.fspath(named)
-        for place in glob.glob(one) if any(sign in one for sign in "*?[") else [one]:
-            inside = files_in(place) if os.path.isdir(place) else [place]
-            if os.path.isdir(place) and not all(name.endswith(endings) for name in inside):
-                return []
-            found += inside
-    return [os.path.abspath(one) for one in sorted(found, key=in_order)]
-
-
-def names_in(file: str) -> list[str]:
-    """The columns that a file has itself; none, if it is damaged, which the library says if it has to read it."""
-    try:
-        return parquet_of_pyarrow().read_schema(file).names
-    except (OSError, pa.ArrowException):
-        return []
-
-
-FILES_ASKED = 100
-
-
-def schema_of(path: Any) -> pa.Schema:
-    """The columns as Arrow has them, by the first file, and where that has no value by those behind it; none, if nobody knows."""
-    found: dict[str, pa.Field] = {}
-    notes = None
-    try:
-        for file in files_of(path)[:FILES_ASKED]:
-            schema = parquet_of_pyarrow().read_schema(file)
-            notes = notes or schema.metadata
-            found = {field.name: field for field in schema} if not found else {
-                name: schema.field(name) if pa.types.is_null(field.type) and name in schema.names else field
-                for name, field in found.items()}
-            if not any(pa.types.is_null(field.type) for field in found.values()):
-                break
-    except (OSError, pa.ArrowException):  # the library says what is wrong
-        return pa.schema([])
-    return pa.schema(list(found.values()), notes)
-
-
-def places_of(files: list[str], ngroups: int) -> list[Place]:
-    """What each partition has: so many groups of rows of a file; 0: all."""
-    places: list[Place] = []
-    for file in files:
-        count = parquet_of_pyarrow().read_metadata(file).num_row_groups
-        step = ngroups or count or 1
-        places += [(file, list(range(i, min(i + step, count)))) for i in range(0, count or 1, step)]
-    return places
-
-
-class Reading:
-    """Reads a column for a partition, whose number it is told."""
-
-    def __init__(self, places: list[Place], name: str) -> None:
-        self.places, self.name, self.__name__ = places, name, "read-parquet"
-
-    def __call__(self, part: pd.Series, numbers: pd.Series) -> pd.Series:
-        path, groups = self.places[int(numbers.iloc[0])]
-        with parquet_of_pyarrow().ParquetFile(path) as file:
-            column = file.read_row_groups(groups, columns=[self.name]).column(self.name)
-        if len(column) != len(part):
-            raise ValueError(f"{path}: the file has changed since it was opened")
-        return column.to_pandas().set_axis(part.index).rename(self.name)
-
-
-def with_foreign(rows: Any, places: list[Place], fields: list[pa.Field]) -> Any:
-    """`rows`, whose partitions have these places of the files, with these columns as pandas has them."""
-    from ._io import from_pandas
-    plain = [name for name in rows._names() if name not in {field.name for field in fields}]
-    if len(places) != rows.npartitions:
-        return rows
-    labels = rows[plain[0]] if plain else rows.index.to_series()
-    numbers = from_pandas(pd.Series(np.arange(len(places))), npartitions=len(places))
-    columns, index = {}, rows._example().index[:1]
-    for field in fields:
-        of = type_made(field.type)
-        like = pd.Series([["a"]] if _carried.is_objects(of) else example(of), name=field.name)
-        like = like.set_axis(index.repeat(len(like)))
-        read = Reading(places, field.name)
-        call = _tasks.Call(read, (_tasks.Slot(0), _tasks.Slot(1)), {}, True)
-        columns[field.name] = labels._mapped(call, _tasks.register(read), like, _abi.dk_map_rows, [numbers], {None: of})
-    return rows._assigned(columns)
 
 
 class PandasFile:

@@ -1,0 +1,46 @@
+"""What pyarrow reads of Parquet files for _second_reader.py: schemas, and the columns that the library leaves to it."""
+from __future__ import annotations
+
+import bisect
+import itertools
+from collections.abc import Iterator
+from typing import Any
+
+import pyarrow as pa
+
+from ._listing import Rows
+
+
+def open_parquet(file: Any) -> Any:
+    """A pyarrow.parquet.ParquetFile."""
+    from pyarrow import parquet  # which takes a while
+    return parquet.ParquetFile(file)
+
+
+def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
+    """The schemas of the files that have rows; if none has, that of the first. It ends at a file that pyarrow cannot read, of
+    which the library says what is wrong."""
+    empty, has_rows = [], False
+    try:
+        for path in files:
+            with open(path, "rb") as opened, open_parquet(opened) as file:
+                schema, nrows = file.schema_arrow, file.metadata.num_rows
+            if nrows:
+                has_rows = True
+                yield schema
+            else:
+                empty.append(schema)
+    except (OSError, pa.ArrowException):
+        return
+    yield from () if has_rows else empty[:1]
+
+
+def read_column(rows: Rows, name: str) -> pa.ChunkedArray | None:
+    """Reads the row groups that have these rows."""
+    with open(rows.path, "rb") as opened, open_parquet(opened) as file:
+        if name not in file.schema_arrow.names:
+            return None
+        starts = [0, *itertools.accumulate(file.metadata.row_group(i).num_rows for i in range(file.num_row_groups))]
+        begin, end = bisect.bisect_right(starts, rows.first) - 1, bisect.bisect_left(starts, rows.first + rows.nrows)
+        column = file.read_row_groups(range(begin, min(end, file.num_row_groups)), columns=[name]).column(name)
+    return column.slice(rows.first - starts[begin], rows.nrows)

@@ -1,0 +1,163 @@
+"""Hive folders: the types of keys by cdask's footer entry, by the caller and by inference, and filters on keys."""
+import datetime
+import json
+from decimal import Decimal
+from urllib.parse import quote
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pyarrow.dataset as ds
+import pyarrow.parquet as pq
+import pytest
+
+import cdask.dataframe as dd
+
+MISSING = "__HIVE_DEFAULT_PARTITION__"
+
+
+def write(root, folders, recorded=None, name="part.0.parquet", first=0):
+    """A file in each folder, whose one row has the folder's number. `recorded` is what the footer entry says of the key "k"."""
+    entry = recorded and {"cdask.partitioning": json.dumps({"version": 1, "keys": [{"name": "k", **recorded}]})}
+    for number, folder in enumerate(folders, first):
+        (root / folder).mkdir(parents=True, exist_ok=True)
+        pq.write_table(pa.table({"n": [number]}, metadata=entry), root / folder / name)
+
+
+def read(root, **options):
+    return dd.read_parquet(root, **options).compute().sort_values("n").reset_index(drop=True)
+
+
+def numbers(root, *filters):
+    return read(root, filters=list(filters)).n.tolist()
+
+
+def periods(freq):
+    return pd.Series([pd.Period("1961-02-03 04:05:06.007008009", freq), pd.Period("2024-12-31", freq), None])
+
+
+KEYS = {
+    "str": pd.Series(["007", "7", None, "a/b=c%20é", ""], dtype="str"), "string": pd.Series(["1", "2", None], dtype="string"),
+    "int32": pd.Series([-5, 7], dtype="int32"), "uint64": pd.Series([2**64 - 1, 2**64 - 2], dtype="uint64"),
+    "Int64": pd.Series([2**60 + 1, 2**60, None], dtype="Int64"), "bool": pd.Series([True, False]),
+    "boolean": pd.Series([True, False, None], dtype="boolean"), "float64": pd.Series([0.1, -1e-7, np.inf, None]),
+    "float32": pd.Series([0.1, 2], dtype="float32"),
+    "date": pd.Series([datetime.date(2024, 2, 29), datetime.date(1960, 1, 1), None]),
+    "datetime64[ms]": pd.Series(["2024-01-01", "1960-01-01 10:00:00.25", None], dtype="datetime64[ms]"),
+    "datetime64[us, Europe/Berlin]": pd.Series(pd.date_range("2024-10-27 00:30", periods=2, freq="h", tz="UTC", unit="us"))
+    .dt.tz_convert("Europe/Berlin"),
+    "timedelta64[us]": pd.Series(["-90min", "3 days", None], dtype="timedelta64[us]"),
+    "time": pd.Series([datetime.time(9, 30), datetime.time(0, 0, 0, 5), None]),
+    "decimal(38, 2)": pd.Series([Decimal("-0.10"), Decimal("12345678901234567.89"), None]),
+    **{f"period[{freq}]": periods(freq) for freq in ("M", "D", "min", "ms", "ns", "Y-JUN", "Q-MAR", "W-SUN", "W-WED")}}
+
+
+@pytest.mark.parametrize("kind", KEYS)
+def test_recorded_types(tmp_path, kind):
+    keys = KEYS[kind]
+    write(tmp_path, ["k=" + (MISSING if pd.isna(key) else quote(str(key), safe=" :")) for key in keys], {"type": kind})
+    pd.testing.assert_series_equal(read(tmp_path).k, keys.rename("k"))
+    for literal in (keys[0], str(keys[0])):
+        assert numbers(tmp_path, ("k", "==", literal)) == [0]
+        assert dd.read_parquet(tmp_path, filters=[("k", "in", [literal])]).npartitions == 1
+    assert numbers(tmp_path, [("k", "==", keys[0])], [("n", "==", 1)]) == [0, 1]
+    assert numbers(tmp_path, ("k", "in", [])) == []
+    for how, mask in (("!=", keys != keys[0]), (">", keys.dropna() > keys[1])):
+        assert numbers(tmp_path, ("k", how, keys[int(how == ">")])) == list(mask.index[mask.fillna(False)])
+
+
+@pytest.mark.parametrize("kind, categories", [("str", ["small", "medium", "large"]), ("int64", [30, 2, 100])])
+def test_recorded_categories(tmp_path, kind, categories):
+    recorded = {"type": "category", "ordered": True, "categories_type": kind, "categories": list(map(str, categories))}
+    write(tmp_path, [f"k={categories[2]}", f"k={categories[0]}", f"k={MISSING}"], recorded)
+    want = pd.Series([categories[2], categories[0], None], dtype=pd.CategoricalDtype(categories, ordered=True), name="k")
+    for scheduler in ("sync", "processes"):
+        found = dd.read_parquet(tmp_path).compute(scheduler=scheduler).sort_values("n").reset_index(drop=True)
+        pd.testing.assert_series_equal(found.k, want)
+    assert numbers(tmp_path, ("k", ">", categories[1])) == [0]
+    assert numbers(tmp_path, [("k", "<", categories[1])], [("n", "==", 2)]) == [1, 2]
+    assert read(tmp_path, filters=[("k", "==", categories[0])]).k.dtype == want.dtype
+
+
+@pytest.mark.parametrize("values, dtype", [(["1", "-20", "0"], "int64"), (["01", "10"], "category"), (["-0", "1"], "category"),
+                                           (["+1", "1"], "category"), (["1", "1" * 19], "category")])
+def test_inferred_types(tmp_path, values, dtype):
+    write(tmp_path, [f"k={value}" for value in values])
+    found = read(tmp_path).k
+    assert found.dtype == dtype and found.astype(str).tolist() == values
+
+
+def test_mixed_origin(tmp_path):
+    """The entry of appended files counts for the older ones, unless their folders do not fit it."""
+    write(tmp_path, ["k=1", "k=2.0", "k=9"])
+    write(tmp_path, ["k=2"], {"type": "int16"}, "part.1.parquet", first=3)
+    pd.testing.assert_series_equal(read(tmp_path).k, pd.Series([1, 2, 9, 2], dtype="int16", name="k"))
+    assert read(tmp_path, filters=[("k", "==", 1)]).k.dtype == "int16"
+    write(tmp_path, ["k=09"], {"type": "int16"}, first=4)
+    assert read(tmp_path).k.tolist() == ["1", "2.0", "9", "2", "09"]
+
+
+@pytest.mark.parametrize("entry", ['{"version": 2, "keys": [{"name": "k", "type": "str"}]}', "[", '{"version": 1, "keys": [3]}',
+                                   '{"version": 1, "keys": [{"name": "k", "type": "nonsense"}]}'])
+def test_other_entries_are_ignored(tmp_path, entry):
+    (tmp_path / "k=1").mkdir()
+    pq.write_table(pa.table({"n": [0]}, metadata={"cdask.partitioning": entry}), tmp_path / "k=1/a.parquet")
+    assert read(tmp_path).k.dtype == "int64"
+
+
+def test_names(tmp_path):
+    write(tmp_path, ["_day=1/km%2Fh=%5F_HIVE_DEFAULT_PARTITION__/.x=2", "_temporary/_day=1/km%2Fh=b/.x=2"])
+    for path in (tmp_path, f"{tmp_path}/**/*.parquet", f"{tmp_path}/*"):
+        assert read(path).to_dict("list") == {"n": [0], "_day": [1], "km/h": [MISSING], ".x": [2]}
+
+
+SCHEMA = pa.schema([("month", pa.int8()), ("day", pa.date32()), ("code", pa.string())])
+
+
+@pytest.mark.parametrize("folder, partitioning", [
+    *(("month=01/day=2024-01-31/code=7", one) for one in (
+        {"flavor": "hive", "schema": SCHEMA}, ds.partitioning(SCHEMA, flavor="hive"),
+        ds.HivePartitioning.discover(schema=SCHEMA))),
+    *(("01/2024-01-31/7", one) for one in ({"schema": SCHEMA}, ds.partitioning(SCHEMA), SCHEMA))],
+    ids=lambda one: type(one).__name__)
+def test_given_types(tmp_path, folder, partitioning):
+    write(tmp_path, [folder])
+    found = read(tmp_path, dataset={"partitioning": partitioning}, filters=[("month", "==", 1)])
+    assert found.iloc[0].tolist() == [0, 1, datetime.date(2024, 1, 31), "7"] and found.month.dtype == "int8"
+
+
+def test_other_partitionings(tmp_path):
+    write(tmp_path, ["k=1/5"])
+    for partitioning, columns in (("hive", ["k"]), (ds.partitioning(flavor="hive"), ["k"]), (None, []), (["a"], ["a"]),
+                                  ({"field_names": ["a"]}, ["a"]), (ds.partitioning(field_names=["a"]), ["a"])):
+        assert list(read(tmp_path, dataset={"partitioning": partitioning})) == ["n", *columns]
+    with pytest.raises(ValueError, match="the key 'k' has the value '1' in a folder name, which is not of type date"):
+        read(tmp_path, dataset={"partitioning": {"flavor": "hive", "schema": pa.schema([("k", pa.date32())])}})
+    with pytest.raises(KeyError, match="the key 'month', but the file is in no such folder"):
+        read(tmp_path, dataset={"partitioning": {"flavor": "hive", "schema": SCHEMA}})
+    with pytest.raises(NotImplementedError, match="null_fallback"):
+        read(tmp_path, dataset={"partitioning": {"flavor": "hive", "null_fallback": "none"}})
+
+
+@pytest.mark.parametrize("values, condition, want", [
+    (["True", "false"], ("==", True), [0]), (["True", "false"], ("!=", True), [1]), (["True", "false"], ("in", [np.False_]), [1]),
+    (["01", "02", "10"], ("==", 1), [0]), (["01", "02", "10"], (">=", 2), [1, 2]), (["01", "x"], ("not in", [1]), [1]),
+    (["2024-01-31", "2024-02-01"], ("==", datetime.date(2024, 2, 1)), [1]), (["1", "20"], ("<", "3"), [0]),
+    (["2024-01-31", "2024-02-01"], ("in", [pd.Timestamp("2024-01-31")]), [0]), (["1", MISSING], ("in", [None]), [1]),
+    (["a", "b"], ("==", 1), None), (["a", "b"], ("==", True), None), (["1", "2"], ("==", "a"), None),
+    (["01", "x"], (">", 0), None), (["20240131"], ("==", datetime.date(2024, 1, 31)), None),
+    (["2024-01-31 00:00:00+01:00"], ("==", pd.Timestamp("2024-01-31")), None)])
+def test_filters_without_recorded_types(tmp_path, values, condition, want):
+    write(tmp_path, [f"k={value}" for value in values])
+    if want is not None:
+        assert numbers(tmp_path, ("k", *condition)) == want
+        assert numbers(tmp_path, [("k", *condition)], [("n", "<", 0)]) == want
+        return
+    with pytest.raises(TypeError, match="the key 'k' has values such as .* which cannot be compared"):
+        numbers(tmp_path, ("k", *condition))
+
+
+def test_key_that_the_first_file_lacks(tmp_path):
+    write(tmp_path, ["a", "b/k=1"])
+    with pytest.warns(UserWarning, match="the key 'k' is left out"):
+        dd.read_parquet(tmp_path)
