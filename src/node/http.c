@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -480,12 +481,24 @@ static struct MHD_Daemon *start_daemon(struct http_server *server, int fd)
         MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SILENCE_S, MHD_OPTION_END);
 }
 
+/* Whether MHD_start_daemon() closes the socket when it fails depends on the cause and the version:
+ * 0.9.75 does after a bad certificate and does not after a failed epoll_create(), 1.0 does after
+ * both. Another thread may have the number by now, so the inode tells whose it is. */
+static void close_unless_closed(int fd, const struct stat *given)
+{
+    struct stat now;
+    if (fstat(fd, &now) == 0 && now.st_dev == given->st_dev && now.st_ino == given->st_ino)
+        close(fd);
+}
+
 /* *Takes* `fd`. */
 static dk_status start(struct http_server *server, int fd, dk_error *err)
 {
+    struct stat given = {0};
+    (void)fstat(fd, &given);
     server->daemon = start_daemon(server, fd);
     if (!server->daemon) {
-        close(fd);
+        close_unless_closed(fd, &given);
         if (server->cert.length)
             return error_set(err, DK_EINVAL, "%s: cannot serve HTTPS with this certificate and key",
                              server->options.tls->cert_file);
