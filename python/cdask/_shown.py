@@ -2,12 +2,14 @@
 from __future__ import annotations
 
 import html
+import re
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     import pandas as pd
 
 SHOWN = 5  # labels of partitions
+FORBIDDEN = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")  # in HTML and XML
 
 
 class Text(str):
@@ -22,9 +24,19 @@ class Text(str):
         return page_of(self)
 
 
+def well_formed(markup: str) -> str:
+    """`markup` with U+FFFD for control characters, and for the surrogates that stand for invalid UTF-8."""
+    return FORBIDDEN.sub("\ufffd", markup)
+
+
+def escaped(text: str) -> str:
+    """Any string as HTML."""
+    return well_formed(html.escape(text))
+
+
 def page_of(text: str) -> str:
     """Text of a terminal for notebooks."""
-    return f"<pre>{html.escape(text)}</pre>"
+    return f"<pre>{escaped(text)}</pre>"
 
 
 def structure_of(lazy: Any) -> pd.DataFrame:
@@ -52,4 +64,4 @@ def text_of(lazy: Any) -> str:
 def frame_page_of(lazy: Any) -> str:
     """The same for notebooks. pandas escapes names and labels."""
     kind = "DataFrame" if hasattr(lazy, "columns") else "Series"
-    return f"<div><strong>Dask {kind} Structure:</strong></div>\n{structure_of(lazy).to_html(notebook=True)}"
+    return f"<div><strong>Dask {kind} Structure:</strong></div>\n{well_formed(structure_of(lazy).to_html(notebook=True))}"

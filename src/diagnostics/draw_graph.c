@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "diagnostics/draw_selection.h"
 #include "plot/palette.h"
+#include "plot/xml.h"
 #include "graph/graph.h"
 #include "graph/order.h"
 
@@ -31,12 +32,13 @@ struct drawing {
     bool all_tasks;
 };
 
+/* Graphviz reads entities in labels, and copies all other bytes into its SVG. */
 static void put_label(struct text *text, const char *label, size_t nbytes)
 {
-    for (size_t i = 0; i < nbytes; i++) {
+    for (size_t i = 0; i < nbytes;) {
         if (label[i] == '"' || label[i] == '\\')
             text_putc(text, '\\');
-        text_putc(text, label[i] == '\n' ? ' ' : label[i]);
+        i += xml_put_character(text, label + i, nbytes - i);
     }
 }
 

@@ -1,14 +1,35 @@
 #include "plot/xml.h"
 
-/* XML has no place for control characters at all. */
+#include <string.h>
+
+#define REPLACEMENT "\xef\xbf\xbd"
+
+/* U+FFFE and U+FFFF are valid UTF-8, but XML excludes them. */
+static bool is_noncharacter(const char *bytes, size_t length)
+{
+    return length == 3 && memcmp(bytes, REPLACEMENT, 3) > 0;
+}
+
+size_t xml_put_character(struct text *text, const char *bytes, size_t nbytes)
+{
+    size_t length = text_utf8_nbytes(bytes, nbytes);
+    if (!length || is_noncharacter(bytes, length))
+        text_puts(text, REPLACEMENT);
+    else if ((unsigned char)*bytes < 0x20)
+        text_putc(text, ' ');
+    else if (*bytes == '&')
+        text_puts(text, "&amp;");
+    else
+        text_append(text, bytes, length);
+    return length ? length : 1;
+}
+
 void xml_put(struct text *text, const char *string)
 {
-    for (; *string; string++) {
-        if (*string == '<')
-            text_puts(text, "&lt;");
-        else if (*string == '&')
-            text_puts(text, "&amp;");
-        else
-            text_putc(text, (unsigned char)*string < 0x20 ? ' ' : *string);
+    for (const char *end = string + strlen(string); string < end;) {
+        const char *entity = *string == '<' ? "&lt;" : *string == '>' ? "&gt;" : NULL;
+        if (entity)
+            text_puts(text, entity);
+        string += entity ? 1 : xml_put_character(text, string, (size_t)(end - string));
     }
 }

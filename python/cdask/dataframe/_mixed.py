@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from .._shown import structure_of
+from .._shown import structure_of, well_formed
 from ..delayed import Delayed
 
 
@@ -35,4 +35,4 @@ class Mixed(Delayed):
 
     def _repr_html_(self) -> str:
         title = f"<div><strong>Dask {type(self._like).__name__} Structure:</strong></div>"
-        return f"{title}\n{structure_of(self).to_html(notebook=True)}"
+        return f"{title}\n{well_formed(structure_of(self).to_html(notebook=True))}"

@@ -2,7 +2,6 @@
 import asyncio
 import contextlib
 import ctypes
-import html
 import logging
 import pickle
 import threading
@@ -11,6 +10,7 @@ import time
 from .. import _abi, _context, _pickled_exceptions, _values
 from .._errors import call
 from .._lifetime import Lazy
+from .._shown import escaped
 from .._values import typename
 from .._waiting import seconds
 from .cancelled import FutureCancelledError
@@ -374,9 +374,9 @@ class Future:
         return f"<Future: {self.status}, {f'type: {typename(kind)}, ' if kind else ''}key: {self.key}>"
 
     def _repr_html_(self):
-        status, kind, key = self.status, self.type, html.escape(str(self.key))
-        shown = f"<font color='gray'>type:</font> {html.escape(typename(kind))}, " if kind else ""
-        name = html.escape(str(self.key[0] if isinstance(self.key, tuple) else self.key).rsplit("-", 1)[0])
+        status, kind, key = self.status, self.type, escaped(str(self.key))
+        shown = f"<font color='gray'>type:</font> {escaped(typename(kind))}, " if kind else ""
+        name = escaped(str(self.key[0] if isinstance(self.key, tuple) else self.key).rsplit("-", 1)[0])
         color = "red" if status == "error" else "black"
         return (f"<b>Future: {name}</b> <font color='gray'>status:</font> <font color='{color}'>{status}</font>, {shown}"
                 f"<font color='gray'>key:</font> {key}")

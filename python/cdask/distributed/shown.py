@@ -1,8 +1,8 @@
 """What notebooks show for clients and clusters."""
-import html
 import os
 
 from cdask import config
+from cdask._shown import escaped
 
 UNITS = [("PiB", 2**50), ("TiB", 2**40), ("GiB", 2**30), ("MiB", 2**20), ("kiB", 2**10)]
 
@@ -35,8 +35,8 @@ def page_of(title, rows, summary, link):
     address, nworkers, nthreads, memory = summary
     rows = [*rows, ("Scheduler", address), ("Workers", nworkers), ("Total threads", nthreads)]
     rows += [("Total memory", bytes_text(memory))] if memory else []
-    lines = "".join(f"<tr><td><b>{name}:</b></td><td>{html.escape(str(text))}</td></tr>" for name, text in rows)
+    lines = "".join(f"<tr><td><b>{name}:</b></td><td>{escaped(str(text))}</td></tr>" for name, text in rows)
     if link:
-        link = html.escape(link)
+        link = escaped(link)
         lines += f"<tr><td><b>Dashboard:</b></td><td><a href='{link}' target='_blank'>{link}</a></td></tr>"
     return f"<h3>{title}</h3><table>{lines}</table>"
