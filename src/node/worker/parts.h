@@ -127,7 +127,7 @@ struct worker_node {
     struct spill_folder spill_folder;
     struct spill_counts spill_counts;
     int64_t stuck_since_ms;  /* full, without anything that could change it; 0: it is not */
-    bool refuses;            /* it has been so for too long: tasks fail instead of waiting */
+    atomic_bool refuses;     /* it has been so for too long: tasks fail instead of waiting */
     char spill_failure[512]; /* why the last result could not be written */
 
     /* Memory of tasks: room.c */

@@ -198,14 +198,15 @@ dk_status worker_check_limit(const struct worker_node *node, dk_error *err)
 }
 
 /* What Python holds is not in the ledger, but its tasks are long enough for a look at the process.
- */
+ * A worker that refuses tasks looks, too: a native task may have leaked memory of its own. */
 bool worker_has_room(const struct worker_node *node, int64_t nbytes)
 {
     double limit = node->marks.pause * (double)node->options.memory_limit, more = (double)nbytes;
     if (limit <= 0)
         return true;
+    bool asks_system = node->has_python || node->refuses;
     return (double)memory_use(node->memory).current + more <= limit &&
-           !(node->has_python && (double)worker_process_nbytes(node) + more > limit);
+           !(asks_system && (double)worker_process_nbytes(node) + more > limit);
 }
 
 bool worker_is_full(const struct worker_node *node)
@@ -224,9 +225,9 @@ static bool should_spill(const struct worker_node *node)
 {
     double limit = (double)node->options.memory_limit;
     int64_t left = node->store.memory_nbytes - node->spilling_nbytes;
-    if ((double)left > node->marks.target * limit)
+    if ((double)left > node->marks.target * limit || node->stuck_since_ms)
         return true;
-    /* Results can be at fault only for their own share. */
+    /* Until the worker is stuck, results can be at fault only for their own share. */
     bool is_much =
         (double)(worker_used_nbytes(node) - node->spilling_nbytes) > node->marks.spill * limit;
     return (is_much || worker_lacks_room(node, node->spilling_nbytes)) &&
@@ -242,12 +243,11 @@ dk_status worker_refuse_full(const struct worker_node *node, dk_error *err)
                      *node->spill_failure ? node->spill_failure : "nothing of it can be spilled");
 }
 
-/* Nothing runs, and nothing more can be written. */
+/* Nothing that is under way will free memory: no task runs, and no result is being spilled. */
 static bool is_stuck(const struct worker_node *node)
 {
     bool is_paused = node->status == WORKER_PAUSED && !node->is_away;
-    return (is_paused || worker_is_full(node)) && !node->nspills &&
-           !executor_njobs(node->executor) && !oldest(node);
+    return (is_paused || worker_is_full(node)) && !node->nspills && !executor_njobs(node->executor);
 }
 
 /* What is full for good lets tasks fail, rather than wait for ever. */

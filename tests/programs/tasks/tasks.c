@@ -121,6 +121,22 @@ static dk_status hoard(dk_task *task, const dk_value *args, size_t nargs, dk_val
     return status;
 }
 
+/* Takes args[0] bytes that the ledger does not know of, and keeps them for good. */
+static dk_status leak(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                      dk_error *err)
+{
+    static volatile char *leaked;
+    size_t nbytes = (size_t)args[0].as.integer;
+    (void)task, (void)nargs;
+    leaked = malloc(nbytes);
+    if (!leaked)
+        return fail(err, DK_ENOMEM, "leak");
+    for (size_t i = 0; i < nbytes; i += 4096)
+        leaked[i] = 'x';
+    *result = dk_value_null();
+    return DK_OK;
+}
+
 /* Fails with the text. */
 static dk_status refuse(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err)
@@ -137,7 +153,7 @@ dk_status cdask_preload(dk_context *dk)
         dk_function function;
     } functions[] = {{"test.add", add},       {"test.collect", collect}, {"test.fill", fill},
                      {"test.length", length}, {"test.pid", pid},         {"test.wait", wait_for},
-                     {"test.refuse", refuse}, {"test.hoard", hoard}};
+                     {"test.refuse", refuse}, {"test.hoard", hoard},     {"test.leak", leak}};
     for (size_t i = 0; i < sizeof(functions) / sizeof(*functions); i++) {
         dk_status status = dk_register(dk, functions[i].name, functions[i].function, NULL, NULL);
         if (status != DK_OK)
