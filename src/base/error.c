@@ -1,5 +1,6 @@
 #include "base/error.h"
 #include "base/plain.h"
+#include "base/redact.h"
 #include "base/utf8.h"
 
 #include <errno.h>
@@ -42,7 +43,7 @@ dk_status error_setv(dk_error *err, dk_status status, const char *format, va_lis
     if (!err)
         return status;
     err->status = status;
-    int length = plain_vprintf(err->message, DK_ERROR_MESSAGE_MAX, format, args);
+    int length = redact_vprintf(err->message, DK_ERROR_MESSAGE_MAX, format, args);
     if (length >= DK_ERROR_MESSAGE_MAX)
         mark_cut(err->message);
     return status;

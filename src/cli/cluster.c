@@ -11,6 +11,7 @@
 #include <cdask/distributed.h>
 
 #include "node/worker/preload.h"
+#include "base/error.h"
 #include "base/quantity.h"
 
 static const char usage[] =
@@ -119,7 +120,9 @@ static bool read_command(int argc, char **argv, struct command *command)
         }
     if (optind == argc)
         return true;
-    fprintf(stderr, "cdask cluster: what is '%s'? Options begin with --.\n", argv[optind]);
+    dk_error err;
+    error_set(&err, DK_EINVAL, "what is '%s'? Options begin with --.", argv[optind]);
+    fprintf(stderr, "cdask cluster: %s\n", err.message);
     return false;
 }
 

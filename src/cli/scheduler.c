@@ -405,7 +405,9 @@ static bool take_words(struct command *command, int argc, char **argv)
             return false;
     if (optind == argc)
         return true;
-    fprintf(stderr, "cdask scheduler: what is '%s'? Options begin with --.\n", argv[optind]);
+    dk_error err;
+    error_set(&err, DK_EINVAL, "what is '%s'? Options begin with --.", argv[optind]);
+    fprintf(stderr, "cdask scheduler: %s\n", err.message);
     return false;
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/redact.h"
 #include "graph/context.h"
 
 dk_context *dk_task_context(const dk_task *task)
@@ -99,8 +100,12 @@ dk_status dk_task_trace(dk_task *task, const char *text)
 {
     if (!task->raised)
         return DK_OK;
-    task->raised->trace.count = 0;
-    return vector_append(&task->raised->trace, text, strlen(text));
+    struct vector *trace = &task->raised->trace;
+    trace->count = 0;
+    DK_TRY(vector_append(trace, text, strlen(text)));
+    if (trace->count)
+        trace->count = redact_urls(trace->data, trace->count);
+    return DK_OK;
 }
 
 void raised_init(struct raised *raised, struct memory *memory)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/redact.h"
 
 static const char *const prefixes[] = {[NODE_TCP] = "tcp://", [NODE_TLS] = "tls://"};
 
@@ -87,6 +88,7 @@ static void write_text(struct node_address *address)
 static dk_status parse(const char *text, bool may_be_any, struct node_address *out, dk_error *err)
 {
     const char *rest = NULL;
+    DK_TRY(redact_check_address(text, err));
     DK_TRY(parse_protocol(text, &rest, &out->protocol, err));
     const char *colon = strrchr(rest, ':');
     /* The colons in brackets are the host's. */
@@ -111,6 +113,7 @@ dk_status node_place_parse(const char *text, struct node_address *out, dk_error 
 dk_status node_address_make(enum node_protocol protocol, const char *host, uint16_t port,
                             struct node_address *out, dk_error *err)
 {
+    DK_TRY(redact_check_address(host, err));
     if (strlen(host) > ADDRESS_HOST_MAX)
         return error_set(err, DK_EINVAL, "'%s' is too long for a host", host);
     out->protocol = protocol;

@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 
 #include "base/error.h"
+#include "base/redact.h"
 #include "core/prometheus.h"
 
 static bool parse_port(const char *text, uint16_t *out)
@@ -20,6 +21,7 @@ static bool parse_port(const char *text, uint16_t *out)
 dk_status dashboard_place_parse(const char *text, struct dashboard_place *out, dk_error *err)
 {
     struct node_address address;
+    DK_TRY(redact_check_address(text, err));
     out->host[0] = '\0';
     if (parse_port(*text == ':' ? text + 1 : text, &out->port))
         return DK_OK;

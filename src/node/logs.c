@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/redact.h"
 #include "wire/build.h"
 #include "wire/json.h"
 
@@ -111,6 +112,7 @@ static void add(struct logs *logs, const char *level, const char *name, const ch
     line->nbytes = sizeof(struct line) + nhead + ntext;
     memcpy(line->text, head, nhead);
     write_clean(line->text + nhead, ntext, text, has_lines);
+    line->text[redact_urls(line->text, strlen(line->text))] = '\0';
     keep(logs, line);
 }
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/error.h"
-#include "base/plain.h"
+#include "base/redact.h"
 
 /* The worker's memory is looked at this often. */
 #define MONITOR_MS 100
@@ -17,7 +17,7 @@ void nanny_say(struct nanny *nanny, const char *level, const char *format, ...)
     char text[512];
     va_list args;
     va_start(args, format);
-    plain_vprintf(text, sizeof(text), format, args);
+    redact_vprintf(text, sizeof(text), format, args);
     va_end(args);
     logs_add(&nanny->logs, level, "distributed.nanny", text);
     nanny->options.log(nanny->options.self, level, "distributed.nanny", text);

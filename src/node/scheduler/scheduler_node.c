@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "base/error.h"
-#include "base/plain.h"
+#include "base/redact.h"
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/live_parts.h"
 #include "node/scheduler/parts.h"
@@ -33,7 +33,7 @@ void scheduler_log(struct scheduler_node *node, const char *level, const char *f
     char text[1024];
     va_list args;
     va_start(args, format);
-    plain_vprintf(text, sizeof(text), format, args);
+    redact_vprintf(text, sizeof(text), format, args);
     va_end(args);
     logs_add(&node->logs, level, "distributed.scheduler", text);
     if (node->options.log)

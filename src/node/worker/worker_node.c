@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/plain.h"
+#include "base/redact.h"
 #include "node/worker/parts.h"
 #include "node/worker/profile.h"
 #include "payload/task.h"
@@ -25,7 +26,7 @@ void worker_log(struct worker_node *node, const char *level, const char *format,
     char text[1024];
     va_list args;
     va_start(args, format);
-    plain_vprintf(text, sizeof(text), format, args);
+    redact_vprintf(text, sizeof(text), format, args);
     va_end(args);
     logs_add(&node->logs, level, "distributed.worker", text);
     if (node->options.log)
