@@ -275,8 +275,10 @@ void sched_tell_erred(struct sched *sched, struct sched_task *task,
     put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
     put(&draft, "exception", sched_outbox_box(sched->out, task->failure->exception));
     put(&draft, "traceback", sched_outbox_box(sched->out, task->failure->traceback));
-    if (client->is_native)
+    if (client->is_native) {
         put(&draft, "exception_text", sched_outbox_box(sched->out, task->failure->text));
+        put(&draft, "traceback_text", sched_outbox_box(sched->out, task->failure->traceback_text));
+    }
     tell_client(&draft, client);
 }
 

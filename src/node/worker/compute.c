@@ -312,7 +312,8 @@ static void free_run(struct run *run)
     memory_free(memory, run, sizeof(*run));
 }
 
-struct wire_box *worker_error(struct worker_node *node, const dk_error *why)
+static struct wire_box *error_with_trace(struct worker_node *node, const dk_error *why,
+                                         struct wire_bytes trace)
 {
     struct vector pickle;
     struct wire_box *box = NULL;
@@ -321,22 +322,27 @@ struct wire_box *worker_error(struct worker_node *node, const dk_error *why)
     if (pickle_exception(&pickle, "builtins", error_reply_kind(why->status),
                          (struct wire_bytes){text, strlen(text)}) == DK_OK)
         box = wkr_error_new(node->memory, (struct wire_bytes){pickle.data, pickle.count},
-                            (struct wire_bytes){0}, (struct wire_bytes){0}, text);
+                            (struct wire_bytes){0}, trace, text);
     vector_deinit(&pickle);
     return box;
+}
+
+struct wire_box *worker_error(struct worker_node *node, const dk_error *why)
+{
+    return error_with_trace(node, why, (struct wire_bytes){0});
 }
 
 /* What the task has raised, if its language has exceptions. */
 static struct wire_box *find_error(struct run *run)
 {
     const struct vector *exception = &run->raised.exception, *traceback = &run->raised.traceback;
-    const struct vector *trace = &run->raised.trace;
+    struct wire_bytes trace = {run->raised.trace.data, run->raised.trace.count};
     run->err.status = run->status;
     if (!exception->count)
-        return worker_error(run->node, &run->err);
+        return error_with_trace(run->node, &run->err, trace);
     return wkr_error_new(run->node->memory, (struct wire_bytes){exception->data, exception->count},
-                         (struct wire_bytes){traceback->data, traceback->count},
-                         (struct wire_bytes){trace->data, trace->count}, run->err.message);
+                         (struct wire_bytes){traceback->data, traceback->count}, trace,
+                         run->err.message);
 }
 
 /* It is to be placed again. */
