@@ -15,6 +15,7 @@ import traceback
 
 from . import _abi, _forked
 from ._pickled_exceptions import Frames, alone, portable, summary
+from ._redact import redacted, without_secrets
 
 # {number: exception}, oldest first. If several tasks fail at once, only the exception of one is taken. The others are
 # dropped at some time to make room.
@@ -37,6 +38,7 @@ class RemoteTraceback(Exception):
 def put(problem, error, task=None):
     """Stores an exception and reports it to the library: fills `error` and returns the status. The live page shows where
     `task` has raised it."""
+    problem = without_secrets(problem)
     number = f"#{os.getpid()}.{next(_counter)}"
     _keep(number, problem)
     if _forked.is_forked():
@@ -54,7 +56,7 @@ def _pickled(problem):
 def send(task, problem, error, pickled=_pickled):
     """Passes an exception to those who wait for a task of a cluster. Fills `error` and returns the status."""
     exception = traceback_ = b""
-    problem = _harmless(problem)
+    problem = without_secrets(_harmless(problem))
     with contextlib.suppress(Exception):  # the text is still passed on
         exception, traceback_ = pickled(problem)
     _abi.dk_task_raise(task, exception, len(exception), traceback_, len(traceback_))
@@ -64,7 +66,7 @@ def send(task, problem, error, pickled=_pickled):
 
 def _tell_trace(task, problem):
     with contextlib.suppress(Exception):
-        _abi.dk_task_trace(task, _trace(problem).encode(errors="replace").replace(b"\0", b""))
+        _abi.dk_task_trace(task, redacted(_trace(problem)).encode(errors="replace").replace(b"\0", b""))
 
 
 def _trace(problem: BaseException) -> str:

@@ -6,6 +6,7 @@ import traceback
 import types
 
 from ._pickling import pickled, summary
+from ._redact import without_secrets
 
 
 def portable(problem):
@@ -110,7 +111,7 @@ def received(raised):
         if type(problem) is ValueError:
             from . import _file_errors  # pandas takes a while
             problem = _file_errors.damaged(str(problem), ValueError)
-    return problem.with_traceback(received_traceback(raised))
+    return without_secrets(problem.with_traceback(received_traceback(raised)))
 
 
 def readable(text):

@@ -1,7 +1,6 @@
 """Reads CSV files under the names of pandas' and Dask's options."""
 import ctypes
 import functools
-import warnings
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -10,7 +9,7 @@ import pandas as pd
 
 from .. import _abi, _arrow, _context, _labels
 from .._sizes import parse_bytes
-from .._warnings import Told
+from .._warnings import Told, advise
 from ._arguments import name_list
 from ._csv_categories import types_of_cells, with_given_categories
 from ._csv_dates import index_as_dates, set_dates
@@ -40,8 +39,8 @@ def column_types(dtype: Any) -> Any:
     if isinstance(dtype, defaultdict) and dtype.default_factory:
         pairs.append((None, dtype.default_factory()))
     if any(isinstance(of, pd.CategoricalDtype) and of.categories is not None for _, of in pairs):
-        warnings.warn("dtype: the categories are those that the files have, in their order, not those given; "
-                      "set them after computing: .cat.set_categories(...)", stacklevel=3)
+        advise("dtype: the categories are those that the files have, in their order, not those given; "
+               "set them after computing: .cat.set_categories(...)")
     return (_abi.dk_column_type * len(pairs))(
         *(_abi.dk_column_type(name, _arrow.plain_kind_of(of)) for name, of in pairs))
 

@@ -67,7 +67,8 @@ class Security:
 def check_encryption(address, is_required=False):
     """Refuses an address without TLS where encryption is required, here or by the configuration."""
     if not address.startswith("tls://") and (is_required or config.get("distributed.comm.require-encryption", False)):
-        raise RuntimeError(f"encryption required by Dask configuration, refusing communication from/to {address!r}")
+        shown = f"***@{address.rpartition('@')[2]}" if "@" in address else address
+        raise RuntimeError(f"encryption required by Dask configuration, refusing communication from/to {shown!r}")
 
 
 def address_in(path, timeout):

@@ -5,6 +5,7 @@ import inspect
 import time
 from typing import Any
 
+from .._redact import redacted
 from .opened import default_client
 
 
@@ -85,7 +86,7 @@ class performance_report:
         return self
 
     def _end(self, code: str) -> None:
-        self._client._save_report(self._start, self.filename, code)
+        self._client._save_report(self._start, self.filename, redacted(code))
 
     def __enter__(self) -> performance_report:
         return self._begin()
