@@ -8,6 +8,7 @@
 #include "frame/file.h"
 #include "frame/pass.h"
 #include "frame/rows/operator.h"
+#include "graph/graph.h"
 #include "graph/value.h"
 
 /* Partials are merged this many at a time. */
@@ -217,6 +218,28 @@ static dk_status add_map(struct emission *emission, const struct pass *pass,
                         out);
 }
 
+/* The pass that was emitted over the same mapped rows and has the most partitions, or NULL. A later
+ * pass takes its tables, because a user's function may be slow or have side effects. */
+static const struct pass *find_earlier_map(const struct lowering *lowering, const struct pass *pass)
+{
+    const struct pass *found = NULL;
+    for (size_t i = 0; i < lowering->passes.count; i++) {
+        const struct pass *other = lowering_pass(lowering, (int32_t)i);
+        if (other->emitted && other->source == pass->source &&
+            (!found || other->npartitions > found->npartitions))
+            found = other;
+    }
+    return found;
+}
+
+/* The task that gives a pass over mapped rows its table: see add_partition() for the arguments. */
+static dk_task_id mapped_table_of(const dk_graph *graph, const struct pass *pass, int32_t partition)
+{
+    const struct task *task =
+        graph_task(graph, ((const dk_task_id *)pass->tasks.data)[partition].id);
+    return (dk_task_id){graph_args(graph, task)[2].as.task};
+}
+
 /* The columns that are carried to what was made of a partition row by row. */
 static dk_status push_carried(struct emission *emission, const struct pass *pass, int32_t partition,
                               struct vector *args)
@@ -326,6 +349,7 @@ static dk_status add_partitions(struct emission *emission, struct pass *pass, dk
 {
     bool is_align = pass->source->kind == ROWS_ALIGN;
     bool is_map = pass->source->kind == ROWS_MAP;
+    const struct pass *earlier = is_map ? find_earlier_map(emission->lowering, pass) : NULL;
     struct map_labels labels = {0};
     const dk_task_id *regrouped = NULL;
     dk_task_id gives = {0};
@@ -336,7 +360,9 @@ static dk_status add_partitions(struct emission *emission, struct pass *pass, dk
     if (is_map)
         DK_TRY(label_map(emission, pass, &labels));
     for (int32_t i = 0; i < pass->npartitions; i++) {
-        if (is_map)
+        if (earlier && i < earlier->npartitions)
+            gives = mapped_table_of(emission->graph, earlier, i);
+        else if (is_map)
             DK_TRY(add_map(emission, pass, &labels, i, args, &gives));
         const dk_task_id *table = is_align || is_map ? &gives : NULL;
         if (regrouped)
