@@ -3,7 +3,7 @@ import ctypes
 import os
 
 from . import _abi, _compute, _errors, _shown
-from ._lifetime import Lazy
+from ._dask_protocol import is_dask_collection, run_in_dask
 from .delayed import collect, is_collection
 from ._tasks import filled
 
@@ -16,7 +16,8 @@ def compute(*args, traverse=True, **options):
     Parameters
     ----------
     *args : any
-        Lazy objects, also inside lists, tuples, sets and dicts. Anything else is returned as it is.
+        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections are passed on to Dask. Anything else
+        is returned as it is.
     traverse : bool
         Whether to look into lists, tuples, sets and dicts.
     **options
@@ -41,7 +42,7 @@ def compute(*args, traverse=True, **options):
     KeyboardInterrupt
         After Ctrl-C.
     """
-    return replaced(args, traverse, lambda lazies: _compute.compute(lazies, **options))
+    return replaced(args, traverse, "compute", options)
 
 
 def persist(*args, traverse=True, **options):
@@ -53,7 +54,8 @@ def persist(*args, traverse=True, **options):
     Parameters
     ----------
     *args : any
-        Lazy objects, also inside lists, tuples, sets and dicts. Anything else is returned as it is.
+        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections are passed on to Dask. Anything else
+        is returned as it is.
     traverse : bool
         Whether to look into lists, tuples, sets and dicts.
     **options
@@ -71,14 +73,21 @@ def persist(*args, traverse=True, **options):
         As :func:`cdask.compute`. On a cluster, the exception of a task is raised when something is computed from its
         result.
     """
-    return replaced(args, traverse, lambda lazies: _compute.persist(lazies, **options))
+    return replaced(args, traverse, "persist", options)
 
 
-def replaced(args, traverse, function):
-    """`args`, with lazy objects replaced by the results of `function`, which is called with a list of all of them."""
+def is_any_collection(thing):
+    return is_collection(thing) or is_dask_collection(thing)
+
+
+def replaced(args, traverse, verb, options):
+    """`args`, with lazy objects replaced by the results of "compute" or "persist". Each package runs its own."""
     lazies = []
-    shapes = [collect(arg, lazies, is_collection) if traverse or isinstance(arg, Lazy) else arg for arg in args]
-    results = function(lazies) if lazies else []
+    shapes = [collect(arg, lazies, is_any_collection) if traverse or is_any_collection(arg) else arg for arg in args]
+    own, dasks = [one for one in lazies if is_collection(one)], [one for one in lazies if not is_collection(one)]
+    of_own = iter(getattr(_compute, verb)(own, **options) if own else ())
+    of_dasks = iter(run_in_dask(verb, dasks, options) if dasks else ())
+    results = [next(of_own if is_collection(one) else of_dasks) for one in lazies]
     return tuple(filled(shape, results) for shape in shapes)
 
 

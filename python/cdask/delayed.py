@@ -6,6 +6,7 @@ import operator
 
 from . import _abi, _compute, _context, _tasks, _values
 from ._annotations import annotations_of_call
+from ._dask_protocol import ComputeInDask, DaskCollection, is_dask_collection
 from ._lifetime import Lazy
 from ._tasks import Apply, Call, Slot
 
@@ -63,8 +64,13 @@ def is_collection(thing):
 
 
 def is_lazy(thing):
-    """Whether `thing` is lazy. Futures count, because as arguments they stand for their results."""
-    return hasattr(type(thing), "_as_lazy")
+    """Whether `thing` is lazy. Futures and Dask's collections count, because as arguments they stand for their results."""
+    return hasattr(type(thing), "_as_lazy") or is_dask_collection(thing)
+
+
+def as_lazy(thing):
+    """The lazy object of cdask that stands for `thing` among the arguments of a call."""
+    return make(ComputeInDask(thing), ()) if is_dask_collection(thing) else thing._as_lazy()
 
 
 PLAIN = {int, float, str, bytes, bool, type(None)}
@@ -112,7 +118,7 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     else:
         args = tuple(_slot(arg, lazies) for arg in args)
         kwargs = {key: _slot(arg, lazies) for key, arg in (kwargs or {}).items()}
-    lazies = [one._as_lazy() for one in lazies]
+    lazies = [as_lazy(one) for one in lazies]
     handle = _context.current()
     values = (_abi.dk_value * (len(lazies) + 1))()
     received = {i: one._received for i, one in enumerate(lazies) if one._received is not None}
@@ -134,7 +140,7 @@ def _slot(arg, lazies):
     return Slot(len(lazies) - 1)
 
 
-class Delayed(Lazy):
+class Delayed(DaskCollection, Lazy):
     """The result of a call that has not been run yet.
 
     Operators, attributes, items and method calls give further Delayed objects. A Delayed has no truth value, and can be
@@ -213,7 +219,7 @@ class Delayed(Lazy):
     def __getattr__(self, name):
         if name.startswith("_"):
             raise AttributeError(f"Attribute {name} not found")
-        return DelayedAttribute(self, name)
+        return (GraphAttribute if name == "dask" else DelayedAttribute)(self, name)
 
     def __getitem__(self, key):
         return make(operator.getitem, (self, key))
@@ -299,6 +305,15 @@ class DelayedAttribute(Delayed):
     def __call__(self, *args, **kwargs):
         return make(_call_method, (self._owner, self._attribute, args, kwargs),
                     name=self._attribute)
+
+
+class GraphAttribute(DelayedAttribute):
+    """The attribute `dask`. Dask takes it for the graph of any object that has one, and calls its copy()."""
+
+    __slots__ = ()
+
+    def copy(self):
+        return self._owner.__dask_graph__()
 
 
 def _call_method(owner, method, args, kwargs):

@@ -38,6 +38,7 @@ class Source:
 
     def __init__(self, rows: Any) -> None:
         self.rows, self.is_ready, self.lock = rows, is_near(rows), threading.Lock()
+        self.token = rows.__dask_tokenize__()
 
     def partition(self, number: int) -> Any:
         with self.lock:
@@ -51,7 +52,7 @@ class Part:
 
     def __init__(self, source: Source, number: int) -> None:
         self.source, self.number = source, number
-        self.token = source.rows.__dask_tokenize__(), number
+        self.token = source.token, number
 
     def computed(self) -> Any:
         return self.source.partition(self.number)

@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._dask_protocol import DaskCollection
 from ._arguments import NO_ROWS, operand
 
 OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "truediv", "floor_divide": "floordiv",
@@ -20,7 +21,7 @@ OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "true
 MIRRORED = {"eq": "eq", "ne": "ne", "lt": "gt", "le": "ge", "gt": "lt", "ge": "le"}
 
 
-class Foreign:
+class Foreign(DaskCollection):
     """A base class of collections, with what other libraries look for."""
 
     __slots__ = ()

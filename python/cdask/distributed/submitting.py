@@ -10,7 +10,7 @@ from .._annotations import SubmitOptions
 from .._errors import call
 from .._lifetime import Lazy
 from .._waiting import sent, waited
-from ..delayed import DelayedFunction, collect
+from ..delayed import DelayedFunction, collect, delayed
 from .executor import ClientExecutor
 from .futures import Future
 from .futures_of import futures_of
@@ -223,6 +223,7 @@ class Submitting:
         Parameters
         ----------
         collections : DataFrame, Series, Scalar, Delayed, or a list of them
+            A collection of Dask's is computed by Dask in one task.
         sync : bool
             Whether to wait and return the results instead of futures.
         optimize_graph : bool
@@ -236,7 +237,7 @@ class Submitting:
         actors : bool, optional
             As for :meth:`submit`.
         traverse : bool
-            Ignored; accepted for compatibility with Dask.
+            Whether a list, tuple, set or dict among the collections that holds lazy objects becomes a future, too.
 
         Returns
         -------
@@ -244,7 +245,7 @@ class Submitting:
             With `sync` the results. Arguments that are not lazy are returned as they are.
         """
         many = isinstance(collections, (list, tuple, set, frozenset))
-        things = list(collections) if many else [collections]
+        things = [_as_collection(thing, traverse) for thing in (collections if many else [collections])]
         _refuse_actors(actors)
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers, as_named=False)
         futures = self._begun_of(things, options)
@@ -402,6 +403,14 @@ def _check_task_key(key):
 def _eager(func):
     """The function that a delayed one wraps: tasks return results, not lazy objects."""
     return func.__wrapped__ if isinstance(func, DelayedFunction) else func
+
+
+def _as_collection(thing, traverse):
+    """A Delayed for a collection of Dask's, or for a container of lazy objects; anything else as it is."""
+    found = []
+    if traverse or _collections.is_any_collection(thing):
+        collect(thing, found, _collections.is_any_collection)
+    return delayed(thing) if found and not isinstance(thing, Lazy) else thing
 
 
 def _is_remote(thing):
