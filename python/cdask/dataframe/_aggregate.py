@@ -8,9 +8,11 @@ import numpy as np
 import pandas as pd
 
 from ._collections import Collection
+from ._meta import as_described, is_scalar_meta
 from ._reductions import one_row, reduced
 from ._scalars import Scalar
 from ._statistics import NamedRow, with_all_rows
+from ._user_meta import is_narrow, mapped, mapping_of, unpickled
 
 
 def name_of(func: Any) -> str:
@@ -147,8 +149,9 @@ class Aggregating(Collection):
             Default: `chunk`.
         combine
             Ignored: all results are joined at once.
-        meta
-            Ignored: the functions are called with made-up values.
+        meta : DataFrame, Series, scalar, dtype, tuple, dict or list, optional
+            Describes the result of `aggregate`, as in :meth:`map_partitions`. Default: the functions are called with made-up
+            values.
         token, split_every
             Ignored.
         chunk_kwargs, aggregate_kwargs : dict, optional
@@ -163,11 +166,29 @@ class Aggregating(Collection):
         Scalar, Series or DataFrame
         """
         rows: Any = self
-        parts = rows.map_partitions(as_rows, chunk, {**kwargs, **(chunk_kwargs or {})}).repartition(npartitions=1)
+        chunk_options = {**kwargs, **(chunk_kwargs or {})}
         options = {**kwargs, **(aggregate_kwargs or (chunk_kwargs or {} if aggregate is None else {}))}
         last = aggregate or chunk
+        if meta is not None:
+            return reduced_with_meta(pickled_chunks(rows, chunk, chunk_options), last, options, meta)
+        parts = rows.map_partitions(as_rows, chunk, chunk_options).repartition(npartitions=1)
         made = parts.map_partitions(last, **options)
         return reduced(made, "first") if np.ndim(last(parts._example(), **options)) == 0 else made
+
+
+def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
+    """The results of `chunk` in one partition. `meta` does not describe them, so they travel as pickles."""
+    return mapping_of(rows, as_rows, chunk, options).untyped()["result"].repartition(npartitions=1)
+
+
+def reduced_with_meta(chunks: Any, aggregate: Callable, options: dict[str, Any], meta: Any) -> Any:
+    described, is_scalar = as_described(meta), is_scalar_meta(meta)
+    made = mapped(mapping_of(chunks, aggregated, aggregate, options), described, not is_scalar or is_narrow(described))
+    return reduced(made, "first") if is_scalar else made
+
+
+def aggregated(chunks: pd.Series, aggregate: Callable, options: dict[str, Any]) -> Any:
+    return aggregate(unpickled(chunks), **options)
 
 
 def as_rows(part: Any, function: Callable, options: dict[str, Any]) -> Any:

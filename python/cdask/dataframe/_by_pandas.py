@@ -17,7 +17,7 @@ from .. import _labels
 from ._all_rows import LOOKED_UP, check_lists, instead
 from ._categories import as_values
 from ._collections import Collection
-from ._meta import as_meta, tell_guess
+from ._meta import as_described, tell_guess
 
 ROWS = ("apply at_time between_time clip combine combine_first droplevel dropna fillna isin map mask reorder_levels replace "
         "round swaplevel where")
@@ -90,22 +90,22 @@ def define_methods(of: type, names: str, follows: str, accessor: str | None = No
             if native is not None:
                 return native
             is_given = accessor is None and name in ("map", "apply") and callable([*args, *kwargs.values(), None][0])
-            is_guess = is_given and meta is None
+            is_guess, is_declared = is_given and meta is None, meta is not None
             if accessor is None and name in ("map", "apply", "where", "mask"):
                 rows, meta = prepared(name, rows, meta, args, kwargs)
             if meta is None and name == "map":
                 meta = meta_of_map(rows, *args, **kwargs)
             elif meta is None and name == "isin":
                 meta = rows._example().notna()
-            elif isinstance(meta, (str, type)):
-                meta = pd.Series(dtype=meta, name=rows.name)
             elif meta is not None:
-                meta = as_meta(meta)
-            called = function
+                meta = as_described(meta, rows.name if rows.ndim == 1 else None)
+            called: Any = function
             if accessor is None and name in ("where", "mask") and has_other_rows(rows, (*args, *kwargs.values())):
                 called = Method(None, name, needs_all=True)  # pandas matches the labels, and says what missing ones mean
             whole = integers_of(rows) if is_given else []
-            made = rowwise(WithIntegers(called, whole) if whole else called, rows, *args, meta=meta, **kwargs)
+            called = WithIntegers(called, whole) if whole else copy.copy(called)
+            called.runs_user_code = is_declared
+            made = rowwise(called, rows, *args, meta=meta, **kwargs)
             if is_guess:
                 tell_guess(name, made)
             return made

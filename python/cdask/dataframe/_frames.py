@@ -7,10 +7,10 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _absent, _arrow, _carried, _compute, _errors, _labels, _shown, _tasks, _values, _words
+from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _shown, _tasks, _values, _words
 from .._collections import compute
 from .._warnings import Told
-from ..delayed import Delayed, collect
+from ..delayed import collect
 from . import _outputs
 from ._aggregate import Aggregating
 from ._aligned import Aligning
@@ -30,9 +30,9 @@ from ._joins import Joining
 from ._level_words import with_order
 from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
-from ._mapped import Overlapping
+from ._mapped import Overlapping, is_delayed
 from ._meta import (
-    as_meta, example, example_index, inferred_meta, partition_info, types_behind_object, with_labels)
+    as_described, as_meta, example, example_index, has_index, inferred_meta, partition_info, types_behind_object)
 from ._numbered import is_for_rows, is_mask, placed
 from ._nullable import Plain, arrow_of, is_arrow_date, plain, restoring, types_of, with_types
 from ._outputs import define_outputs
@@ -53,6 +53,7 @@ from ._time_keys import bins_of, is_time_grouper
 from ._time_series import TimeSeries, with_method
 from ._transformed import Transformed
 from ._typed import Typed
+from ._user_meta import Mapping, is_users, mapped_partitions
 from ._writing import Writing
 
 
@@ -60,10 +61,10 @@ def with_results(thing):
     """`thing`, with the results of delayed objects in their place."""
     lazies = []
     collected = collect(thing, lazies)
-    if not any(isinstance(one, Delayed) for one in lazies):
+    if not any(map(is_delayed, lazies)):
         return thing
-    results = iter(compute(*(one for one in lazies if isinstance(one, Delayed))))
-    return _tasks.filled(collected, [next(results) if isinstance(one, Delayed) else one for one in lazies])
+    results = iter(compute(*filter(is_delayed, lazies)))
+    return _tasks.filled(collected, [next(results) if is_delayed(one) else one for one in lazies])
 
 
 def only_column(frame, name):
@@ -258,10 +259,12 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             Further arguments of `func`. Of a lazy dataframe or column, which has as many partitions, it gets the partition
             with the same number; one that has a single partition goes with all of them. Of the result of a reduction it gets
             the value. Delayed objects are computed now.
-        meta : DataFrame, Series, scalar, tuple, dict or list, optional
+        meta : DataFrame, Series, scalar, dtype, tuple, dict or list, optional
             An example of what `func` returns, which may be empty. Default: `func` is called with two rows of made-up
             values of the right types. Names and types will do: ("x", "float64") is a Series, {"x": "float64"} a DataFrame.
-            Unless the rows are numbered, `func` is called without any then, to see which labels it gives them.
+            With `meta`, `func` gets each real partition once and nothing else. If `meta` leaves a type open (`object`, float32,
+            or the index, unless that of the input has integers), the first operation on the result other than compute()
+            computes the first partition and keeps it.
         enforce_metadata, transform_divisions, clear_divisions, align_dataframes
             Ignored: the types are always those of `meta`, and the divisions are not known afterwards.
         **kwargs
@@ -284,22 +287,24 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         if counts == {1, max(counts)}:  # what has one partition goes with each of the others
             lazies = [whole(one, max(counts)) if isinstance(one, Rows) and one.npartitions == 1 else one for one in lazies]
         given = lazies[1 + is_told:]
-        if meta is None:
-            meta, found = inferred_meta(lazies, func, args, kwargs), {}
-            if is_array(meta) and lazies == [self] and package("array"):
-                return array_of(self, functools.partial(func, **kwargs), *args)
-        else:
-            meta = with_labels(meta, lazies, func, args, kwargs)
-            found = types_behind_object(meta, lazies, _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True))
+        is_given = meta is not None
+        meta = meta if is_given else inferred_meta(lazies, func, args, kwargs)
+        if is_array(meta) and not has_index(meta) and len(lazies) == 1 and package("array"):
+            return array_of(self, functools.partial(func, **kwargs), *args, meta=meta[:0] if is_given else None)
+        found = {}
+        if is_given and not is_users(func):
+            found = types_behind_object(as_described(meta), lazies, _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True))
         received = {0: restoring(self._frame)} | {i: one._received for i, one in enumerate(lazies) if i and one is not None}
         received = {i: convert for i, convert in received.items() if convert}
         if is_told:
             received[1] = functools.partial(partition_info, self.divisions)
             kwargs = {**kwargs, "partition_info": _tasks.Slot(1)}
         call = _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True, received or None)
-        meta = as_meta(meta)
-        call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
         build = _abi.dk_map_numbered_partitions if is_told else _abi.dk_map_partitions
+        if is_given and is_users(func):
+            return mapped_partitions(Mapping(lazies[0], call, _tasks.register(func), build, given), meta)
+        meta = as_described(meta) if is_given else as_meta(meta)
+        call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
         return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found)
 
     def _mapped(self, call, name, meta, build=_abi.dk_map_partitions, given=(), types=None, behind_object=None):
@@ -375,9 +380,6 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
     def _repr_html_(self):
         return _shown.frame_page_of(self)
 
-    def __dask_tokenize__(self):
-        return _errors.text(_abi.dk_frame_format, self._frame)
-
     @property
     def plot(self):
         """Draws the values, which are computed then: see :class:`Plots`."""
@@ -432,6 +434,8 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
     def dtype(self):
         """The type of the values, as a pandas dtype."""
         return self._types()[0]
+
+    dtypes = dtype
 
     @property
     def cat(self):

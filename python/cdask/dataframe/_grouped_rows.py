@@ -13,9 +13,10 @@ from ._categories import is_ordered
 from ._frames import DataFrame, Series
 from ._group_labels import are_plain
 from ._level_words import remember
-from ._meta import as_meta, first_rows, tell_guess_of_groups, without_words
+from ._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
 from ._rowwise import columns_of, or_of_real_rows, side_by_side
 from ._typed import nullable, typed, types_of, with_columns
+from ._user_meta import mapped, mapping_of
 
 ONE_A_GROUP = {
     "value_counts": "How often each value occurs", "any": "Whether any value is true",
@@ -35,7 +36,7 @@ pandas computes it, when the rows of each group are in one partition.
 Parameters
 ----------
 *args, **options
-    As in pandas. `meta` is an example of the result, for functions that cannot work with made-up values.
+    As in pandas. `meta` describes the result of a function, which then gets each real group once and no made-up rows.
 
 Returns
 -------
@@ -49,6 +50,7 @@ class Called:
 
     def __init__(self, *calls: tuple[str, tuple, dict[str, Any]]) -> None:
         self.calls, self.__name__ = calls, calls[-1][0]
+        self.runs_user_code = any(map(callable, (*calls[0][1], calls[0][2].get("func"))))
 
     def __call__(self, thing: Any) -> Any:
         for name, args, options in self.calls:
@@ -69,6 +71,7 @@ class ByGroup:
                    if groups._options.get(name) is not None}
         self.method = function.calls[0][0]
         self.empty: Any = None
+        self.is_declared = False  # `empty` is what the user's meta says, which the results may correct
 
     def __call__(self, partition: pd.DataFrame) -> Any:
         if self.empty is not None and not len(partition):
@@ -93,6 +96,8 @@ class ByGroup:
             return self.empty  # no row has a key
         made = self.function(grouped)
         if self.method == "apply" and isinstance(self.empty, pd.Series) and isinstance(made, pd.DataFrame) and len(made) == 1:
+            if self.index_names == [None] and made.columns.isin(index).all():  # pandas has put the name of the Series there
+                made = made.rename_axis(columns=[None] * made.columns.nlevels)
             return under_each_other(made, self.by.get("group_keys", True), self.empty.name)
         if self.method in SOME_ROWS:
             return pd.Series(index.isin(made.index), partition.index)
@@ -103,7 +108,7 @@ class ByGroup:
     def in_rows(self, made: Any, partition: pd.DataFrame) -> Any:
         """Values of the rows, with the labels and types that are expected."""
         made = made.to_frame("0") if isinstance(made, pd.Series) else made
-        if self.empty is not None and any(made.dtypes != self.empty.dtypes):
+        if self.empty is not None and not self.is_declared and any(made.dtypes != self.empty.dtypes):
             made = with_columns(made, {name: nullable(made[name], of) for name, of in self.empty.dtypes.items()})
         return made.set_axis(partition.index)
 
@@ -165,58 +170,73 @@ def of_two_groups(example: pd.DataFrame) -> pd.DataFrame:
     return example.assign(**{"0": words.astype("category" if example["0"].dtype == "category" else example["0"].dtype)})
 
 
-def example_of(call: ByGroup, example: pd.DataFrame, meta: Any, groups: Any) -> Any:
-    """What `call` gives. If its function cannot work with made-up values, `meta` says it, with a row for each group, or the first
-    real rows do."""
+def example_of(call: ByGroup, example: pd.DataFrame, groups: Any) -> Any:
+    """What `call` gives for made-up rows, or for the first real ones if its function cannot work with those."""
     try:
         made = call(example)
         labels = list(example[str(len(groups._keys))])
         if call.method == "apply" and isinstance(made, pd.DataFrame) and list(made.columns) == labels:
             made = call(of_two_groups(example))  # it gives a value for each row
-        is_asked = meta is None and any(map(callable, call.function.calls[0][1]))
-        made = or_of_real_rows(made, call, together(groups)[0]) if is_asked else made
+        return or_of_real_rows(made, call, together(groups)[0]) if call.function.runs_user_code else made
     except Exception:
-        if meta is None:
-            return call(*first_rows([together(groups)[0]], 100))
-        call.function, function = Called(("size", (), {})), call.function
-        made = as_meta(meta).iloc[:0].reindex(call(example).index[:0])
-        call.function = function
-    is_named = isinstance(made, pd.Series) and meta is not None
-    return made.rename(as_meta(meta).name) if is_named else made
+        return call(*first_rows([together(groups)[0]], 100))
 
 
-def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any = None) -> Any:
-    """What pandas makes of the groups of each partition."""
+def declared_example(call: ByGroup, rows: DataFrame, groups: Any, meta: Any) -> Any:
+    """What `call` gives according to `meta`, without rows. The index of apply() is a guess: one row for each group."""
+    described, example = as_described(meta).iloc[:0], example_of_schema(rows)
+    if call.method in SOME_ROWS:
+        return described.set_axis(example.index[:0])
+    if call.method in ONE_A_ROW:
+        columns = [described] * len(call.names) if described.ndim == 1 else [column for _, column in described.items()]
+        names = ["0"] if call.is_series else call.names if described.ndim == 1 else described.columns
+        return pd.concat(columns, axis=1).set_axis(names, axis=1).set_axis(example.index[:0])
+    sizes = ByGroup(groups, Called(("size", (), {})), call.nlevels)(example)
+    return described.set_axis(without_words(sizes).index)
+
+
+def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any, finish: Callable[[Any], Any]) -> Any:
+    """finish() of what pandas makes of the groups of each partition."""
     # Equal counts are as they come in all groups, and the order of categories or of first rows is not that of the keys.
     is_whole = is_sorted and (function.calls[0][0] == "value_counts" or not are_plain(groups))
     rows, nlevels = gathered(groups, is_sorted, is_whole)
     call = ByGroup(groups, function, nlevels)
-    made = example_of(call, with_orders(rows._example(), groups, nlevels), meta, groups)
+    if meta is not None and function.runs_user_code:
+        call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
+        is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
+        return mapped(mapping_of(rows, call), call.empty, not is_settled, keeps_all=True, finish=finish)
+    made = example_of(call, with_orders(rows._example(), groups, nlevels), groups)
     call.empty = without_words(made)
-    return rows.map_partitions(call, meta=made)
+    return finish(rows.map_partitions(call, meta=made))
 
 
 def reduced(groups: Any, method: str, args: tuple, options: dict[str, Any], *then: tuple[str, tuple, dict[str, Any]]) -> Any:
     """The result for methods with values for each group; `then` are methods of what the first one gives."""
     options, meta = without_dasks(options)
     groups, function = groups._for_functions(), Called((method, args, options), *then)
-    made = groups._of_functions(by_group(groups, function, True, meta), function)
     keys = [*groups._keys, *(columns_of(groups._own()) if method == "value_counts" and groups._is_series else [])]
-    return remember(made, keys) if method in ("value_counts", "agg", "apply") and hasattr(made, "_names") else made
+
+    def finish(rows: Any) -> Any:
+        made = groups._of_functions(rows, function)
+        return remember(made, keys) if method in ("value_counts", "agg", "apply") and hasattr(made, "_names") else made
+    return by_group(groups, function, True, meta, finish)
 
 
 def changed(groups: Any, method: str, args: tuple, options: dict[str, Any]) -> Any:
     """A result with the same rows, which go back to where they were."""
-    options, _ = without_dasks(options)
-    made = by_group(groups, Called((method, args, options)), False)
-    returned = type(made)(_abi.dk_return_rows(made._frame, groups._rows._frame))
-    return returned["0"].rename(groups._rows.name) if groups._is_series else returned
+    options, meta = without_dasks(options)
+
+    def finish(made: Any) -> Any:
+        returned = type(made)(_abi.dk_return_rows(made._frame, groups._rows._frame))
+        return returned["0"].rename(groups._rows.name) if groups._is_series else returned
+    return by_group(groups, Called((method, args, options)), False, meta, finish)
 
 
 def chosen(groups: Any, method: str, args: tuple, options: dict[str, Any]) -> Any:
     """Some of the rows, in their order."""
-    made = by_group(groups, Called((method, args, options)), False)
-    return groups._rows[Series(_abi.dk_return_rows(made._frame, groups._rows._frame))]
+    def finish(is_chosen: Any) -> Any:
+        return groups._rows[Series(_abi.dk_return_rows(is_chosen._frame, groups._rows._frame))]
+    return by_group(groups, Called((method, args, without_dasks(options)[0])), False, bool, finish)
 
 
 def define_row_methods(of: type) -> None:

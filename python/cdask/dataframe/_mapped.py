@@ -10,11 +10,13 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _tasks
+from .._dask_protocol import is_dask_collection
 from ..delayed import Delayed, collect, delayed
 from ._carried_labels import plain_labels
 from ._collections import Collection
-from ._meta import as_meta
+from ._meta import as_described, example_index, has_index
 from ._typed import Typed
+from ._user_meta import Mapping, is_narrow, is_users, mapped
 
 
 class Made:
@@ -22,6 +24,7 @@ class Made:
 
     def __init__(self, func: Callable, items: list[tuple], args: tuple, kwargs: dict[str, Any], label: str | None) -> None:
         self.func, self.items, self.given, self.__name__ = func, items, (args, kwargs), label or _tasks.name_of(func)
+        self.runs_user_code = func is result_of or is_users(func)
 
     def __call__(self, numbers: pd.Series) -> Any:
         args, kwargs = self.given
@@ -81,8 +84,12 @@ def divided(rows: Any, divisions: Any) -> Any:
         _abi.dk_table_unref(table)
 
 
+def is_delayed(thing: Any) -> bool:
+    return isinstance(thing, Delayed) or is_dask_collection(thing)
+
+
 def result_of(thing: Any) -> Any:
-    return thing.compute(scheduler="sync") if isinstance(thing, Delayed) else thing
+    return thing.compute(scheduler="sync") if is_delayed(thing) else thing
 
 
 def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str = "from-delayed",
@@ -108,7 +115,7 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
     -------
     DataFrame or Series
     """
-    return from_map(result_of, [dfs] if isinstance(dfs, Delayed) else list(dfs), meta=meta, divisions=divisions, label=prefix)
+    return from_map(result_of, [dfs] if is_delayed(dfs) else list(dfs), meta=meta, divisions=divisions, label=prefix)
 
 
 class Overlapping(Collection):
@@ -160,11 +167,14 @@ class Overlapping(Collection):
         args, kwargs = collect(args, lazies, has_rows), collect(kwargs, lazies, has_rows)
         others = [in_partitions_of(rows, one) for one in lazies[1:]]
         call = Overlapped(func, args, kwargs)
+        if meta is not None:
+            mapping = overlapping(call, rows, before, after, _abi.dk_map_partitions, others=others)
+            described = as_described(meta)
+            if not has_index(meta):  # the index is that of the rows
+                described = described.iloc[:0].reindex(example_index(rows._frame)[:0])
+            return mapped(mapping, described, not has_index(meta) and is_narrow(described))
         examples = [part for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
-        example = call(*examples) if meta is None else as_meta(meta)
-        if isinstance(meta, (dict, list, tuple)):  # names and types of columns: the labels are those of the rows
-            example = example.reindex(rows._example().index[:0])
-        return with_neighbours(call, rows, before, after, example, _abi.dk_map_partitions, others=others)
+        return with_neighbours(call, rows, before, after, call(*examples), _abi.dk_map_partitions, others=others)
 
 
 def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
@@ -231,13 +241,19 @@ def with_neighbours(function: Callable, rows: Any, before: Any, after: Any, meta
     """function(partition, rows before it, rows behind it) of every partition. `build` is dk_map_rows if the result has the
     same rows. `around`: the rows with the labels that tell what is before and behind; None: their own. Behind these come the same
     three of each of the `others`."""
-    slots = tuple(map(_tasks.Slot, range(3 + 3 * len(others))))
-    call = _tasks.Call(Typed(_tasks.Call(function, slots, {}, True), meta), slots, {}, True)
+    mapping = overlapping(function, rows, before, after, build, around, others)
+    return mapping.run_by(Typed(mapping.call, meta), meta)
+
+
+def overlapping(function: Callable, rows: Any, before: Any, after: Any, build: Any, around: Any = None,
+                others: Sequence[Any] = ()) -> Mapping:
+    """The calls that with_neighbours() makes."""
+    call = _tasks.Call(function, tuple(map(_tasks.Slot, range(3 + 3 * len(others)))), {}, True)
     widths = ((before, 1), (after, -1))
     given = [neighbours(rows if around is None else around, width, sign) for width, sign in widths]
     for other in others:
         given += [other, *(neighbours(other, width, sign) for width, sign in widths)]
-    return rows._mapped(call, _tasks.register(function), meta, build, given)
+    return Mapping(rows, call, _tasks.register(function), build, given)
 
 
 class Overlapped:

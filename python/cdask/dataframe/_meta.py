@@ -1,17 +1,21 @@
 """Finds the names and types that a user's function returns, by calling it with made-up values."""
 import contextlib
 import datetime
+from collections.abc import Hashable, ItemsView, Iterator, Mapping
 from decimal import Decimal
 
+import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _carried, _labels, _lifetime, _tasks
+from .._dask_protocol import is_dask_collection
 from .._warnings import advise
 from ._nullable import types_of
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
             "M": pd.to_datetime(["2000-01-01", "2000-01-02"]),
             "m": pd.to_timedelta(["1D", "2D"])}
+WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"): "m8[ns]", np.dtype("U"): "str"}
 
 
 def example(dtype, index=None):
@@ -134,38 +138,67 @@ def types_behind_object(meta, lazies, call):
     return {}
 
 
+def example_of_schema(lazy):
+    """Made-up rows with the types of a lazy object. Unlike `_example()` it computes nothing for columns of objects."""
+    if not hasattr(lazy, "partitions"):
+        return lazy._example()
+    index = example_index(lazy._frame)
+    columns = [pd.Series([["a"], ["b"]], index) if _carried.is_objects(of) else example(of, index) for of in lazy._types()]
+    if lazy.ndim == 1:
+        return columns[0].rename(lazy.name)
+    return pd.DataFrame({i: column.array for i, column in enumerate(columns)}, index).set_axis(lazy.columns, axis=1)
+
+
+def dtype_named(meta):
+    """The dtype that `meta` is or names; None: it is something else, such as an example value."""
+    if not isinstance(meta, (str, type, np.dtype, pd.api.extensions.ExtensionDtype)):
+        return None
+    try:
+        return pd.api.types.pandas_dtype(meta)
+    except TypeError:
+        return np.dtype(object) if isinstance(meta, type) else None
+
+
+def empty_column(dtype, name=None):
+    """A Series without rows. Types that tables lack give way to the next wider one."""
+    dtype = WIDER.get(dtype_named(dtype), dtype) if isinstance(dtype, Hashable) else dtype
+    return pd.Series(dtype=object if dtype_named(dtype) == object else dtype, name=name)
+
+
+def is_pair(thing):
+    return isinstance(thing, tuple) and len(thing) == 2
+
+
+def has_index(meta):
+    """Whether `meta` is an example with an index, and not just names and dtypes."""
+    return isinstance(meta, (pd.DataFrame, pd.Series, pd.Index)) or hasattr(type(meta), "npartitions")
+
+
+def is_scalar_meta(meta):
+    """Whether `meta` describes a single value, by its dtype or by an example."""
+    return dtype_named(meta) is not None or pd.api.types.is_scalar(meta)
+
+
 def as_meta(meta):
-    """A pandas object with the names and types of `meta`."""
+    """A pandas object with the names and types of an example, or of a description in one of the forms of as_described()."""
     if isinstance(meta, _lifetime.Lazy):
-        meta = meta._example()
+        meta = example_of_schema(meta)
+    elif is_dask_collection(meta):
+        meta = meta._meta
     if isinstance(meta, pd.Index):
         return meta.to_series()
     if isinstance(meta, (pd.DataFrame, pd.Series)):
         return meta
-    if isinstance(meta, list) and all(isinstance(one, tuple) and len(one) == 2 for one in meta):
+    if isinstance(meta, (list, tuple)) and all(map(is_pair, meta)):
         meta = dict(meta)
-    if isinstance(meta, dict):
-        return pd.DataFrame({name: pd.Series(dtype=of) for name, of in meta.items()})
-    if isinstance(meta, list) and meta and all(isinstance(one, tuple) and len(one) == 2 for one in meta):
-        return as_meta(dict(meta))
-    if isinstance(meta, tuple) and len(meta) == 2:
-        return pd.Series(dtype=meta[1], name=meta[0])
-    return pd.Series([meta])
+    if isinstance(meta, Mapping):
+        return pd.DataFrame({name: empty_column(of) for name, of in meta.items()})
+    return empty_column(meta[1], meta[0]) if is_pair(meta) else pd.Series([meta])
 
 
-def with_labels(meta, lazies, func, args, kwargs):
-    """`meta`, which may have names and types of columns only. Then the labels are those that `func` gives for no rows, or if it
-    cannot tell, those of the rows that it gets. Scalars are numbered, and so is what is made of numbered rows."""
-    made = as_meta(meta)
-    if not isinstance(meta, (tuple, dict, list)):
-        return made
-    given = [one if one is None else one._example() for one in lazies]
-    index = given[0].index[:0]
-    if index.nlevels == 1 and index.dtype == "int64":
-        return made
-    try:
-        found = _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True).run(
-            [one.iloc[:0] if hasattr(one, "iloc") else one for one in given])
-    except Exception:
-        return made.reindex(index)
-    return made.reindex(found.index[:0]) if isinstance(found, (pd.DataFrame, pd.Series)) else made
+def as_described(meta, name=None):
+    """The same of the argument `meta=`: (name, dtype), a dict or iterable of such pairs, a dtype, or an example. A Series that is
+    described by a dtype alone is called `name`."""
+    if dtype_named(meta) is not None:
+        return empty_column(meta, name)
+    return as_meta(list(meta) if isinstance(meta, (Iterator, ItemsView)) else meta)

@@ -17,10 +17,11 @@ from ._all_rows import whole
 from ._arguments import label_list
 from ._collections import Collection
 from ._frames import DataFrame, Rows
-from ._meta import first_rows, is_near, types_behind_object
+from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._nullable import restoring
 from ._scalars import Row
 from ._typed import Typed
+from ._user_meta import Mapping, is_narrow, mapped
 
 
 def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> Any:
@@ -39,14 +40,20 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     elif len(lazies) > 1:
         lazies = with_rows_of_first(lazies)
         call, rows = _tasks.Call(Apart(call, lazies), (_tasks.Slot(0),), {}, True), beside(lazies)
+    received = {0: restoring(rows._frame)} | {i: lazy._received for i, lazy in enumerate(given, 1)}
+    received = {i: convert for i, convert in received.items() if convert}
+    build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions
+    if meta is not None and getattr(function, "runs_user_code", False):
+        call.received = received
+        meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
+        mapping = Mapping(rows, call, _tasks.register(function), build, given)
+        return mapped(mapping, meta, is_narrow(meta), finish=first._of_values)
     example = rows._example()
     behind_object = {} if meta is None else types_behind_object(meta, [rows, *given], call)
     meta = (made_of_examples(call, example, [rows, *given]) if meta is None
             else meta.iloc[:len(example)].set_axis(example.index[:len(meta)]))
-    received = {0: restoring(rows._frame)} | {i: lazy._received for i, lazy in enumerate(given, 1)}
-    call.received = {i: convert for i, convert in received.items() if convert}
+    call.received = received
     call = _tasks.Call(Typed(call, meta), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
-    build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions
     made = rows._mapped(call, _tasks.register(function), meta, build, given, getattr(function, "made_types", None), behind_object)
     return first._of_values(made) if isinstance(first, Rows) else made
 

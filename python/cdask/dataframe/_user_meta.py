@@ -1,0 +1,190 @@
+"""Maps a user's function that comes with `meta`. The function gets each real partition once, and no other rows.
+
+An expression needs exact types, but `meta` may leave some open: `object` means strings or any objects, float32 is often written
+for float64, and names and dtypes alone say nothing of the index. Then the result is pending (_pending.py). compute() runs the
+function everywhere and takes the types from the results. Any other operation computes the first partition for them, and keeps it.
+"""
+from __future__ import annotations
+
+import binascii
+import dataclasses
+import pickle
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .. import _abi, _tasks
+from ._fitting import Fitted, as_rows, fitted, is_numeric, numpy_dtype
+from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
+from ._pending import Plan, pending
+from ._typed import nullable
+
+LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
+
+
+def is_users(function: Any) -> bool:
+    """Whether `function` may have side effects. Those of this package and of pandas may be called with made-up rows."""
+    own = str(getattr(function, "__module__", "")).partition(".")[0] in ("cdask", "pandas")
+    return bool(vars(function).get("runs_user_code", not own)) if hasattr(function, "__dict__") else not own
+
+
+def columns_of(rows: Any) -> list[pd.Series]:
+    return [rows] if isinstance(rows, pd.Series) else [column for _, column in rows.items()]
+
+
+def is_unknown(column: pd.Series) -> bool:
+    return column.dtype == object and bool(column.isna().all())
+
+
+def is_narrow(meta: Any) -> bool:
+    return any(column.dtype == np.float32 for column in columns_of(meta))
+
+
+def pickled(result: Any) -> str:
+    return binascii.b2a_base64(pickle.dumps(result, 5)).decode()
+
+
+def unpickled(cells: pd.Series) -> Any:
+    """The results in `cells`, under each other."""
+    results = [pickle.loads(binascii.a2b_base64(cell)) for cell in cells]
+    results = [one for one in results if len(one)] or results[:1]  # without rows, dtypes are often arbitrary
+    return pd.concat(results) if len(results) > 1 else results[0]
+
+
+def sample_of(result: Any) -> Any:
+    """A few rows that show the types: the first value of each column, and of an object column the first of each class."""
+    positions = {0} if len(result) else set()
+    for column in columns_of(result):
+        valid = np.flatnonzero(column.notna())
+        is_first = ~column.iloc[valid].map(type).duplicated().to_numpy() if column.dtype == object else slice(1)
+        positions.update(valid[is_first])
+    return result.iloc[sorted(positions)]
+
+
+class Pickled:
+    """Runs a call. Its result, whatever its types, becomes one row of strings: the pickles of a sample and of all of it."""
+
+    def __init__(self, call: _tasks.Call) -> None:
+        self.call = call
+
+    def __call__(self, *parts: Any) -> pd.DataFrame:
+        result = as_rows(self.call.run(list(parts)))
+        return pd.DataFrame({"sample": [pickled(sample_of(result))], "result": [pickled(result)]}, dtype="str")
+
+
+def second_argument(_: Any, result: Any) -> Any:
+    return result
+
+
+@dataclasses.dataclass
+class Mapping:
+    """The arguments of Rows._mapped(), except for `meta`."""
+
+    rows: Any
+    call: _tasks.Call
+    name: bytes
+    build: Any = _abi.dk_map_partitions
+    given: Sequence[Any] = ()
+
+    def run_by(self, runner: Callable, meta: Any) -> Any:
+        count = 1 + len(self.given) + (self.build is _abi.dk_map_numbered_partitions)
+        call = _tasks.Call(runner, tuple(map(_tasks.Slot, range(count))), {}, True)
+        return self.rows._mapped(call, self.name, meta, self.build, self.given)
+
+    def typed(self, meta: Any) -> Any:
+        return self.run_by(Fitted(self.call, meta), meta)
+
+    def untyped(self) -> Any:
+        """The pickled result of each partition."""
+        build = _abi.dk_map_partitions if self.build is _abi.dk_map_rows else self.build
+        return dataclasses.replace(self, build=build).run_by(Pickled(self.call), as_described({"sample": str, "result": str}))
+
+
+def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
+    """function(partition, *args) for each partition."""
+    call = _tasks.Call(function, (_tasks.Slot(0), *args), {}, True, {0: rows._received} if rows._received else None)
+    return Mapping(rows, call, _tasks.register(function))
+
+
+def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool = False,
+           finish: Callable[[Any], Any] = lambda rows: rows) -> Any:
+    """finish() of the mapped rows. `is_open`: `meta` does not settle the types, even without object columns. `keeps_all`: one
+    partition costs about as much as all, as after a shuffle, so all are computed if one is needed."""
+    if not is_open and not any(map(is_unknown, columns_of(meta))):
+        return finish(mapping.typed(meta))
+
+    def resolve_for(options: dict[str, Any]) -> Any:
+        return finish(from_all_results(mapping, meta, options))
+
+    def resolve() -> Any:
+        made = from_all_results(mapping, meta, {}) if keeps_all else from_first_results(mapping, meta)
+        return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
+
+    return pending(Plan(finish(mapping.typed(meta)), resolve, resolve_for))
+
+
+def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
+    """The result of a function of whole partitions. Where `meta` has no index, an input with an integer index is taken to give
+    another such index, and scalars are numbered."""
+    described = as_described(meta)
+    if has_index(meta):
+        return mapped(mapping, described)
+    index = example_index(mapping.rows._frame)[:0]
+    if index.nlevels == 1 and index.dtype == "int64":
+        return mapped(mapping, described, is_narrow(described))
+    return mapped(mapping, described if is_scalar_meta(meta) else described.reindex(index), is_open=True)
+
+
+def from_all_results(mapping: Mapping, meta: Any, options: dict[str, Any]) -> Any:
+    kept = mapping.untyped().persist(**options)
+    return mapping_of(kept["result"], unpickled).typed(completed(meta, unpickled(kept["sample"].compute(**options))))
+
+
+def from_first_results(mapping: Mapping, meta: Any) -> Any:
+    from ._concat import concat
+    from ._io import from_pandas
+    untyped, kept = mapping.untyped(), []
+    for i in range(min(untyped.npartitions, LOOKED_AT_MAX)):
+        kept.append(untyped.partitions[i].compute())
+        sample = unpickled(pd.concat(kept)["sample"])
+        if len(sample) and not any(map(is_unknown, columns_of(sample))):
+            break
+    meta = completed(meta, sample)
+    parts = [mapping_of(from_pandas(one["result"], npartitions=1), unpickled).typed(meta) for one in kept]
+    if len(kept) < untyped.npartitions:
+        parts.append(mapping.typed(meta).partitions[len(kept):])
+    return concat(parts) if len(parts) > 1 else parts[0]
+
+
+def beside(rows: Any, made: Any, name: bytes) -> Any:
+    """`made`, which has a row for each of `rows`, as columns that can be assigned to them."""
+    received = {1: made._received} if made._received else None
+    call = _tasks.Call(second_argument, (_tasks.Slot(0), _tasks.Slot(1)), {}, True, received)
+    return Mapping(rows, call, name, _abi.dk_map_rows, [made]).typed(example_of_schema(made))
+
+
+def completed(meta: Any, real: Any) -> Any:
+    """An example with the names of `meta`, and with the index and the dtypes of the `real` results."""
+    if real.ndim != meta.ndim or meta.ndim == 2 and not real.columns.equals(meta.columns):
+        return real if len(real) else meta
+    columns = [as_declared(*pair) for pair in zip(columns_of(real), columns_of(meta), strict=True)]
+    if meta.ndim == 1:
+        return columns[0].rename(meta.name)
+    return pd.concat(columns, axis=1, ignore_index=True).set_axis(meta.columns, axis=1) if columns else real
+
+
+def as_declared(real: pd.Series, declared: pd.Series) -> pd.Series:
+    """`real` with the declared dtype, unless that is narrower or of another kind."""
+    dtype = declared.dtype
+    if real.empty:
+        return declared.iloc[:0].set_axis(real.index)
+    if real.isna().all():
+        return real.astype(object) if is_unknown(declared) else nullable(real, dtype)
+    if isinstance(dtype, pd.CategoricalDtype) or is_numeric(dtype) and real.dtype == object:
+        return fitted(real, dtype)
+    if not (is_numeric(dtype) and is_numeric(real.dtype)):
+        return real
+    wider = np.result_type(numpy_dtype(dtype), numpy_dtype(real.dtype))
+    return real.astype(dtype) if wider == numpy_dtype(dtype) and (dtype.kind == "f" or real.notna().all()) else real
