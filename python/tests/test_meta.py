@@ -41,7 +41,7 @@ CALLS = {
     "partitions": (lambda df, f, **m: df.map_partitions(f, **m) if m else pd.concat(map(f, parts(df))), [
         (lambda part: part.n * 2, ("n", "int64")), (lambda part: part, {"k": object, "n": int}),
         (lambda part: part.k, ("k", object)), (lambda part: part.n.map(lambda n: [n]), ("n", object)),
-        (lambda part: part.n / 7, ("n", "float32"))]),
+        (lambda part: part.n / 7, ("n", "float32")), (lambda part: part.n, pd.Series(name="n", dtype=int))]),
     "overlap": (lambda df, f, **m: df.map_overlap(f, 0, 0, **m) if m else f(df), [
         (lambda part: part.n * 2, ("n", "int64")), (lambda part: part, {"k": object, "n": int})]),
     "values": (lambda df, f, **m: df.n.apply(f, **m), [

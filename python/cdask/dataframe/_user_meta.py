@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _tasks
+from .. import _abi, _arrow, _tasks
 from ._fitting import Fitted, as_rows, fitted, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
 from ._pending import Plan, pending
@@ -129,12 +129,12 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     """The result of a function of whole partitions. Where `meta` has no index, an input with an integer index is taken to give
     another such index, and scalars are numbered."""
     described = as_described(meta)
-    if has_index(meta):
+    if has_index(meta) and not _arrow.is_numbered(described.index):  # which pandas puts there by default
         return mapped(mapping, described)
     index = example_index(mapping.rows._frame)[:0]
     if index.nlevels == 1 and index.dtype == "int64":
-        return mapped(mapping, described, is_narrow(described))
-    return mapped(mapping, described if is_scalar_meta(meta) else described.reindex(index), is_open=True)
+        return mapped(mapping, described, not has_index(meta) and is_narrow(described))
+    return mapped(mapping, described if is_scalar_meta(meta) else described.iloc[:0].reindex(index), is_open=True)
 
 
 def from_all_results(mapping: Mapping, meta: Any, options: dict[str, Any]) -> Any:
