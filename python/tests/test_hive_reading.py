@@ -161,3 +161,22 @@ def test_key_that_the_first_file_lacks(tmp_path):
     write(tmp_path, ["a", "b/k=1"])
     with pytest.warns(UserWarning, match="the key 'k' is left out"):
         dd.read_parquet(tmp_path)
+
+
+@pytest.mark.parametrize("name", ["a.parquet", "part.0.parquet"])
+def test_file_without_rows_outside_the_folders(tmp_path, name):
+    write(tmp_path, ["k=1"])
+    pq.write_table(pa.table({"n": [0], "k": ["a"]})[:0], tmp_path / name)
+    assert read(tmp_path).to_dict("list") == {"n": [0], "k": [1]}
+
+
+def test_keys_as_index_and_as_categories(tmp_path):
+    write(tmp_path, ["k=b", "k=a"], {"type": "str"})
+    df = dd.read_parquet(tmp_path, index="k", filters=[[("k", "==", "b")], [("n", "<", 0)]])
+    assert df.compute().n.to_dict() == {"b": 0}
+    assert read(tmp_path, categories=["k"]).k.cat.categories.tolist() == ["a", "b"]
+
+
+def test_column_of_the_files_counts_more_than_a_folder(tmp_path):
+    write(tmp_path, ["n=5", "n=6"])
+    assert numbers(tmp_path, ("n", "==", 1)) == [1]

@@ -33,6 +33,21 @@ static int32_t *code_at(const struct finding *finding, int32_t file, int32_t key
     return &finding->codes[(size_t)file * (size_t)finding->source->nkeys + (size_t)key];
 }
 
+/* A footer of the caller's; NULL if the file cannot be read, which is an error only if its rows are
+ * wanted. */
+static dk_status try_footer(const struct parquet_source *source, int32_t number,
+                            struct parquet_footer **out)
+{
+    const struct parquet_file *file = &source->files[number];
+    int fd = -1;
+    dk_status status = parquet_file_open(file, &fd, NULL);
+    if (status == DK_OK)
+        status = parquet_footer_read(source->memory, fd, file->nbytes, file->path, out, NULL);
+    if (fd >= 0)
+        close(fd);
+    return status == DK_ENOMEM ? status : DK_OK;
+}
+
 /* ---- folders ---- */
 
 /* The last folders of a path, for keys that have no name in them. Returns how many there are. */
@@ -60,6 +75,29 @@ static int32_t split_path(const struct finding *finding, int32_t number,
     for (const char *at = file->named; count < HIVE_KEYS_MAX && hive_next_folder(&at, &out[count]);)
         count++;
     return count;
+}
+
+/* A result without rows has no keys to make folders of. Its file does not count once others have
+ * been appended. */
+static dk_status drop_empty_outside(struct finding *finding)
+{
+    struct parquet_source *source = finding->source;
+    struct hive_folder folders[HIVE_KEYS_MAX];
+    int32_t most = 0, count = 0;
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        int32_t nfolders = split_path(finding, i, folders);
+        most = nfolders > most ? nfolders : most;
+    }
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        struct parquet_footer *footer = NULL;
+        if (split_path(finding, i, folders) < most)
+            DK_TRY(try_footer(source, i, &footer));
+        if (!footer || footer->nrows)
+            source->files[count++] = source->files[i];
+        parquet_footer_free(footer);
+    }
+    source->nfiles = count;
+    return DK_OK;
 }
 
 /* NULL: out of memory. */
@@ -204,24 +242,17 @@ static dk_status drop_files(const struct finding *finding)
 
 /* ---- types ---- */
 
-/* A file that cannot be read records nothing: that is an error only if its rows are wanted. */
 static dk_status probe_file(struct finding *finding, int32_t number, struct probe *out)
 {
     struct parquet_source *source = finding->source;
-    const struct parquet_file *file = &source->files[number];
     struct parquet_footer *footer = NULL;
-    int fd = -1;
-    dk_status status = parquet_file_open(file, &fd, NULL);
-    if (status == DK_OK)
-        status = parquet_footer_read(source->memory, fd, file->nbytes, file->path, &footer, NULL);
-    if (fd >= 0)
-        close(fd);
-    if (status != DK_OK)
-        return status == DK_ENOMEM ? status : DK_OK;
+    DK_TRY(try_footer(source, number, &footer));
+    if (!footer)
+        return DK_OK;
     for (int32_t i = 0; i < source->nkeys; i++)
         source->keys[i].is_in_files |= parquet_footer_find(footer, source->keys[i].name, 0) != NULL;
     struct word entry = {footer->partitioning.data, footer->partitioning.nbytes};
-    status = hive_read_entry(&finding->scratch, entry, out->keys, &out->nkeys);
+    dk_status status = hive_read_entry(&finding->scratch, entry, out->keys, &out->nkeys);
     parquet_footer_free(footer);
     return status;
 }
@@ -326,6 +357,7 @@ static dk_status check_given_types(const struct finding *finding)
 
 static dk_status find_keys(struct finding *finding, const dk_warnings *warnings)
 {
+    DK_TRY(drop_empty_outside(finding));
     DK_TRY(name_keys(finding));
     DK_TRY(check_given_types(finding));
     DK_TRY(add_files(finding, warnings));
