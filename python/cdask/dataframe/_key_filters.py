@@ -107,6 +107,12 @@ def holds_in_files(key: pd.Series, how: str, value: Any) -> np.ndarray:
     return holds[np.asarray(codes)]
 
 
+def for_rows(condition: tuple[str, str, Any], passing: pd.Series) -> tuple[str, str, Any]:
+    """A condition on a key as one on rows, from the keys that fulfil it. Integers need no list of them."""
+    is_plain = pd.api.types.is_signed_integer_dtype(passing.dtype) and type(condition[2]) is int and abs(condition[2]) < 2**63
+    return condition if is_plain else (condition[0], ONE_OF, passing)
+
+
 def prune(keys: pd.DataFrame, groups: Groups) -> tuple[list[int], Groups]:
     """The numbers of the files that may have rows that pass (at least one, for the columns), and the conditions that remain for
     their rows."""
@@ -115,7 +121,7 @@ def prune(keys: pd.DataFrame, groups: Groups) -> tuple[list[int], Groups]:
     for group in holds:
         is_wanted |= np.logical_and.reduce([np.ones(len(keys), bool), *(one for one in group if one is not None)])
     wanted = np.flatnonzero(is_wanted).tolist() or [0]
-    left = [[condition if one is None else (condition[0], ONE_OF, keys[condition[0]].iloc[wanted][one[wanted]])
+    left = [[condition if one is None else for_rows(condition, keys[condition[0]].iloc[wanted][one[wanted]])
              for condition, one in zip(group, found) if one is None or not one[wanted].all()]
             for group, found in zip(groups, holds)]
     return wanted, left if all(left) else []
