@@ -15,7 +15,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
-#define NCOLUMNS 4
+#define NCOLUMNS 6
 #define NROWS    40
 #define FILE_MAX 16384
 #define ROWS_MAX 100000 /* a damaged file may say that it has any number */
@@ -47,8 +47,9 @@ static dk_status make_column(struct memory *memory, dk_type type, struct column 
 
 static dk_status write_seed(struct memory *memory, uint8_t choice, const char *path)
 {
-    static const char *const names[NCOLUMNS] = {"i", "t", "b", "s"};
-    static const dk_type types[NCOLUMNS] = {DK_INT64, DK_TIMESTAMP, DK_BOOL, DK_TEXT};
+    static const char *const names[NCOLUMNS] = {"i", "t", "b", "s", "f", "u"};
+    static const dk_type types[NCOLUMNS] = {DK_INT64, DK_TIMESTAMP, DK_BOOL,
+                                            DK_TEXT,  DK_FLOAT64,   DK_UINT64};
     static const char *const codecs[] = {"none", "snappy", "gzip", "zstd", "lz4"};
     struct column *columns[NCOLUMNS] = {NULL};
     dk_table *table = NULL;
