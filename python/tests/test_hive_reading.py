@@ -56,7 +56,11 @@ KEYS = {
 def test_recorded_types(tmp_path, kind):
     keys = KEYS[kind]
     write(tmp_path, ["k=" + (MISSING if pd.isna(key) else quote(str(key), safe=" :")) for key in keys], {"type": kind})
-    pd.testing.assert_series_equal(read(tmp_path).k, keys.rename("k"))
+    found = read(tmp_path).k
+    if kind in ("str", "string"):
+        assert found.dtype == "category"
+        found, keys = found.astype("str"), keys.astype("str")
+    pd.testing.assert_series_equal(found, keys.rename("k"))
     for literal in (keys[0], str(keys[0])):
         assert numbers(tmp_path, ("k", "==", literal)) == [0]
         assert dd.read_parquet(tmp_path, filters=[("k", "in", [literal])]).npartitions == 1
@@ -170,11 +174,13 @@ def test_file_without_rows_outside_the_folders(tmp_path, name):
     assert read(tmp_path).to_dict("list") == {"n": [0], "k": [1]}
 
 
-def test_keys_as_index_and_as_categories(tmp_path):
+def test_string_keys(tmp_path):
     write(tmp_path, ["k=b", "k=a"], {"type": "str"})
     df = dd.read_parquet(tmp_path, index="k", filters=[[("k", "==", "b")], [("n", "<", 0)]])
     assert df.compute().n.to_dict() == {"b": 0}
-    assert read(tmp_path, categories=["k"]).k.cat.categories.tolist() == ["a", "b"]
+    as_strings = {"partitioning": {"flavor": "hive", "schema": pa.schema([("k", pa.string())])}}
+    pd.testing.assert_series_equal(read(tmp_path, dataset=as_strings).k, pd.Series(["b", "a"], name="k"))
+    assert read(tmp_path, dataset=as_strings, categories=["k"]).k.cat.categories.tolist() == ["a", "b"]
 
 
 def test_column_of_the_files_counts_more_than_a_folder(tmp_path):

@@ -208,9 +208,11 @@ static dk_status read_as(struct memory *memory, const struct key_source *source,
                          bool is_recorded, struct key_values *out)
 {
     bool is_string = type_plain(type) == DK_TEXT && !type_is_carried(type);
-    out->type = is_string && source->wants_category ? DK_CATEGORY : type;
-    return out->type == DK_CATEGORY ? read_categories(memory, source, is_recorded, out)
-                                    : read_plain(memory, &source->strings, out);
+    bool stays_string = source->given != DK_TYPE_COUNT && !source->wants_category;
+    out->type = is_string && !stays_string ? DK_CATEGORY : type;
+    return out->type == DK_CATEGORY
+               ? read_categories(memory, source, is_recorded && !is_string, out)
+               : read_plain(memory, &source->strings, out);
 }
 
 dk_status key_values_find(struct memory *memory, const struct key_source *source,

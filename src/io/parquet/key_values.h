@@ -23,7 +23,8 @@ struct key_values {
 };
 
 /* The type is the given one; else the recorded one if all strings fit it; else int64 if all are
- * integers as str() writes them; else a category.   Errors: DK_EPARSE, DK_ENOMEM. */
+ * integers as str() writes them; else a category. Recorded strings are a category, too, as in Dask
+ * and pandas.   Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status key_values_find(struct memory *memory, const struct key_source *source,
                           struct key_values *out) DK_NODISCARD;
 

@@ -63,7 +63,9 @@ static dk_status reading_one_file(dk_context *dk, struct trial *trial)
     char path[128];
     int64_t first = -1, nrows = -1;
     path_of(path, folders[0][1], "/a.parquet");
-    dk_parquet_options options = {.columns = DK_NAMES("size", "shop"), .files = DK_NAMES(path)};
+    dk_parquet_options options = {.columns = DK_NAMES("size", "shop"),
+                                  .key_types = DK_NAMES("shop", "str"),
+                                  .files = DK_NAMES(path)};
     dk_frame frame = dk_read_parquet(dk, (dk_names){roots, 1}, &options);
     (void)trial;
     DK_TRY(built(frame));
