@@ -4,11 +4,27 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "column/level_categories.h"
 #include "column/nullable.h"
 
 #define MARK 1
 
 /* ---- names ---- */
+
+/* Returns where the categories end; NULL: they are malformed. */
+static const char *read_categories(const char *at, struct level *out)
+{
+    size_t nbytes = 0;
+    out->categories = (struct word){"", 0};
+    if (*at != '[')
+        return at;
+    for (at++; *at >= '0' && *at <= '9' && nbytes < 1u << 28; at++)
+        nbytes = 10 * nbytes + (size_t)(*at - '0');
+    if (out->type != DK_CATEGORY || *at++ != ']' || strnlen(at, nbytes) < nbytes)
+        return NULL;
+    out->categories = (struct word){at, nbytes};
+    return at + nbytes;
+}
 
 static const char *read_level(const char *at, struct level *out)
 {
@@ -20,6 +36,9 @@ static const char *read_level(const char *at, struct level *out)
             more = 10 * more + (unsigned)(*at - '0');
     out->type = (dk_type)(type | more << 8);
     if (type > 0xff || !type_is_valid(type_plain(out->type)) || (more && *at++ != '+'))
+        return NULL;
+    at = read_categories(at, out);
+    if (!at)
         return NULL;
     for (; *at >= '0' && *at <= '9' && nbytes < 1u << 24; at++, is_named = true)
         nbytes = 10 * nbytes + (size_t)(*at - '0');
@@ -53,11 +72,28 @@ void levels_write(struct text *text, const struct level *levels, int32_t nlevels
         text_putc(text, (char)('a' + type_base(levels[i].type)));
         if (type_base(levels[i].type) != levels[i].type) /* its unit and zone */
             text_printf(text, "+%u+", (unsigned)levels[i].type >> 8);
+        if (levels[i].categories.nbytes) {
+            text_printf(text, "[%zu]", levels[i].categories.nbytes);
+            text_append(text, levels[i].categories.bytes, levels[i].categories.nbytes);
+        }
         if (levels[i].name)
             text_printf(text, "%zu", levels[i].nbytes);
         text_putc(text, ':');
         text_append(text, levels[i].name ? levels[i].name : "", levels[i].nbytes);
     }
+}
+
+bool levels_are_comparable(const char *left_name, const char *right_name)
+{
+    struct level left[ROW_KEY_MAX], right[ROW_KEY_MAX];
+    int32_t nlevels = levels_read(left_name, left);
+    if (levels_read(right_name, right) != nlevels)
+        return false;
+    for (int32_t i = 0; i < nlevels; i++) {
+        if (type_is_float(type_plain(left[i].type)) != type_is_float(type_plain(right[i].type)))
+            return false;
+    }
+    return true;
 }
 
 const char *levels_shown(const char *name, char room[LEVELS_SHOWN_MAX])
@@ -84,7 +120,17 @@ dk_status levels_columns(const dk_table *table, const struct level *levels, int3
         types[i] = type_plain(levels[i].type);
     if (!table->index || table->index->view.type != DK_TEXT)
         return error_set(err, DK_EPARSE, "the index has no levels");
-    return row_key_unpack(table->memory, &table->index->view, types, nlevels, out, err);
+    DK_TRY(row_key_unpack(table->memory, &table->index->view, types, nlevels, out, err));
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < nlevels && status == DK_OK; i++) {
+        if (levels[i].categories.nbytes)
+            status = level_categories_apply(table->memory, levels[i].categories, &out[i], err);
+    }
+    for (int32_t i = 0; i < nlevels && status != DK_OK; i++) {
+        column_unref(out[i]);
+        out[i] = NULL;
+    }
+    return status;
 }
 
 /* The names and columns of a table that is being made. */
@@ -157,20 +203,38 @@ dk_status levels_spread(const dk_table *table, const char *unnamed, bool first, 
     return status;
 }
 
+/* Writes the name of an index whose levels are the last `nlevels` columns. */
+static dk_status name_index(const dk_table *table, int32_t nlevels, struct text *name)
+{
+    struct level levels[ROW_KEY_MAX] = {0};
+    struct text categories[ROW_KEY_MAX];
+    dk_status status = DK_OK;
+    for (int32_t i = 0, at = table->ncolumns - nlevels; i < nlevels; i++, at++) {
+        const char *called = table->names[at];
+        text_init(&categories[i], table->memory);
+        level_categories_write(&categories[i], table->columns[at]->dictionary);
+        status = status == DK_OK ? text_status(&categories[i]) : status;
+        levels[i] = (struct level){table->columns[at]->view.type,
+                                   called,
+                                   called ? strlen(called) : 0,
+                                   {categories[i].data, categories[i].length}};
+    }
+    if (status == DK_OK)
+        levels_write(name, levels, nlevels);
+    for (int32_t i = 0; i < nlevels; i++)
+        text_deinit(&categories[i]);
+    return status == DK_OK ? text_status(name) : status;
+}
+
 static dk_status gather(const dk_table *table, int32_t nlevels, struct text *name, struct vec *keys,
                         dk_table **out)
 {
-    struct level levels[ROW_KEY_MAX];
     const struct view *views[ROW_KEY_MAX];
     struct column *index = NULL;
     int32_t n = table->ncolumns - nlevels;
-    for (int32_t i = 0; i < nlevels; i++) {
-        const char *called = table->names[n + i];
+    for (int32_t i = 0; i < nlevels; i++)
         views[i] = &table->columns[n + i]->view;
-        levels[i] = (struct level){views[i]->type, called, called ? strlen(called) : 0};
-    }
-    levels_write(name, levels, nlevels);
-    DK_TRY(text_status(name));
+    DK_TRY(name_index(table, nlevels, name));
     DK_TRY(row_key_pack(views, nlevels, true, keys, NULL));
     DK_TRY(vec_freeze(keys, &index));
     dk_status status = table_new(table->memory, table->nrows, n, (const char *const *)table->names,

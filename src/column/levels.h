@@ -4,24 +4,31 @@
  * joined and sent as any other. Its name tells the levels: byte 1, then for each one the letter of
  * its type
  * ('a' + dk_type), the length of its name or nothing if it has none, a colon, and the name. Users
- * never see it: what prints, exports or takes the index apart reads it with this. */
+ * never see it: what prints, exports or takes the index apart reads it with this. After the letter
+ * of a categorical level may come its categories (level_categories.h): their length in square
+ * brackets, then their encoding. */
 #ifndef COLUMN_LEVELS_H
 #define COLUMN_LEVELS_H
 
 #include "base/text.h"
 #include "column/kernels/row_key.h"
+#include "column/kernels/words.h"
 #include "column/table.h"
 
 struct level {
     dk_type type;
     const char *name; /* not terminated; NULL: none */
     size_t nbytes;
+    struct word categories; /* encoded; empty: the sorted values of the rows */
 };
 
 /* Reads the levels that an index name tells, at most ROW_KEY_MAX, into `out`, which may be NULL.
  * Returns how many there are; 0: it is the name of an index of one level, or NULL. */
 int32_t levels_read(const char *index_name, struct level *out);
 void levels_write(struct text *text, const struct level *levels, int32_t nlevels);
+/* Whether the row keys of two indexes can be compared: both have one level, or as many levels, with
+ * floats in the same ones. */
+bool levels_are_comparable(const char *left_name, const char *right_name);
 
 /* A name that is a number, as those of columns without names are in pandas: this byte, then its
  * digits. "0" is another name. */

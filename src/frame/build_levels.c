@@ -17,7 +17,8 @@ static dk_frame name_key(dk_frame key, const dk_frame *keys, size_t nkeys)
     for (size_t i = 0; i < nkeys; i++) {
         const char *called = keys[i].expression->names[0];
         dk_type type = keys[i].expression->columns[0]->type;
-        levels[i] = (struct level){type, called, called ? strlen(called) : 0};
+        levels[i] =
+            (struct level){.type = type, .name = called, .nbytes = called ? strlen(called) : 0};
     }
     text_init(&name, key.dk->memory);
     levels_write(&name, levels, (int32_t)nkeys);
@@ -76,19 +77,25 @@ static dk_frame name_series(dk_frame series, const struct level *level)
 static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_t nlevels,
                              int32_t i)
 {
-    struct text types;
+    struct text types, categories;
     text_init(&types, labels.dk->memory);
+    text_init(&categories, labels.dk->memory);
+    text_append(&categories, levels[i].categories.bytes, levels[i].categories.nbytes);
     for (int32_t k = 0; k < nlevels; k++)
         text_printf(&types, "%s%s", k ? ";" : "", dk_type_name(type_plain(levels[k].type)));
     dk_frame series = frame_nomem(labels.dk);
-    if (text_status(&types) == DK_OK) {
-        dk_frame inputs[] = {labels, int_literal(labels.dk, i),
-                             text_literal(labels.dk, types.data)};
-        series = call_function("row_key_part", inputs, 3);
+    if (text_status(&types) == DK_OK && text_status(&categories) == DK_OK) {
+        dk_frame inputs[4] = {labels, int_literal(labels.dk, i),
+                              text_literal(labels.dk, types.data)};
+        size_t ninputs = 3;
+        if (categories.length)
+            inputs[ninputs++] = text_literal(labels.dk, categories.data);
+        series = call_function("row_key_part", inputs, ninputs);
     }
     if (type_plain(levels[i].type) != levels[i].type && !series.expression->error)
         series = as_type(series, levels[i].type);
     text_deinit(&types);
+    text_deinit(&categories);
     return series.expression->error ? series : name_series(series, &levels[i]);
 }
 

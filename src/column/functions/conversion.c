@@ -6,7 +6,9 @@
 #include "base/error.h"
 #include "column/kernels/cast.h"
 #include "column/kernels/row_key.h"
+#include "column/kernels/unite.h"
 #include "column/kernels/words.h"
+#include "column/level_categories.h"
 #include "column/nullable.h"
 
 static dk_type type_wanted(const struct function_input *input)
@@ -34,6 +36,30 @@ static dk_status cast_kernel(const struct column_function *function,
 {
     (void)function, (void)ninputs;
     return cast_apply(inputs[0], out, err);
+}
+
+static dk_status exact_float_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_FLOAT64;
+    if (type_is_integer(use->inputs[0].type))
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "exact_float needs integers, not %s",
+                     dk_type_name(use->inputs[0].type));
+}
+
+static dk_status exact_float_kernel(const struct column_function *function,
+                                    const struct view *const *inputs, int32_t ninputs,
+                                    struct vec *out, dk_error *err)
+{
+    const struct view *in = inputs[0];
+    for (int64_t i = 0; type_nbytes(in->type) == 8 && i < in->nrows; i++) {
+        if (unite_rounds(in->type, in->data, i) && view_is_valid(in, i))
+            return error_set(err, DK_EOVERFLOW,
+                             "an integer would be rounded, because uint64 and signed integers in "
+                             "one column become float64: convert both to int64, uint64 or str by "
+                             "astype() first");
+    }
+    return cast_kernel(function, inputs, ninputs, out, err);
 }
 
 static dk_status words_rule(struct function_use *use, dk_error *err)
@@ -96,6 +122,10 @@ static dk_status row_key_part_rule(struct function_use *use, dk_error *err)
             err, DK_EINVAL,
             "row_key_part takes a row key, the number of a part, and the types of all");
     use->type = types[number];
+    if (use->ninputs > 3 &&
+        (use->type != DK_CATEGORY || !has_value(&inputs[3]) || inputs[3].type != DK_TEXT))
+        return error_set(err, DK_EINVAL,
+                         "row_key_part takes categories as a string, for a categorical part only");
     return DK_OK;
 }
 
@@ -108,16 +138,19 @@ static dk_status row_key_part_kernel(const struct column_function *function,
     struct function_input names = {.type = DK_TEXT, .value = inputs[2]};
     int32_t ntypes = read_types(&names, types);
     int64_t number = *(const int64_t *)inputs[1]->data;
-    (void)function, (void)ninputs;
+    (void)function;
     DK_TRY(row_key_unpack(out->memory, inputs[0], types, ntypes, parts, err));
-    if (parts[number]->dictionary)
+    dk_status status = DK_OK;
+    if (ninputs > 3)
+        status = level_categories_apply(out->memory, word_at(inputs[3], 0), &parts[number], err);
+    else if (parts[number]->dictionary)
         parts[number]->dictionary->is_unsorted = true; /* other rows have other words */
-    dk_status status = vec_reset(out, 0);
-    if (status == DK_OK)
-        status = vec_append_view(out, &parts[number]->view);
+    if (status == DK_OK &&
+        (vec_reset(out, 0) != DK_OK || vec_append_view(out, &parts[number]->view) != DK_OK))
+        status = error_nomem(err);
     for (int32_t i = 0; i < ntypes; i++)
         column_unref(parts[i]);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    return status;
 }
 
 #define ROW_KEY(called, keeps_missing, says)                                                       \
@@ -134,6 +167,12 @@ const struct column_function conversion_functions[] = {
      .most = 2,
      .rule = cast_rule,
      .kernel = cast_kernel},
+    {.name = "exact_float",
+     .help = "The integers as float64; an integer that would be rounded is an error.",
+     .least = 1,
+     .most = 1,
+     .rule = exact_float_rule,
+     .kernel = exact_float_kernel},
     {.name = "words",
      .help = "The texts by which the values of a category are told apart and sorted.",
      .least = 1,
@@ -145,9 +184,9 @@ const struct column_function conversion_functions[] = {
             "One text that is in the order of all, missing ones last."),
     {.name = "row_key_part",
      .help = "One of the columns that row_key made a text of.",
-     .parameters = "number types",
+     .parameters = "number types categories",
      .least = 3,
-     .most = 3,
+     .most = 4,
      .rule = row_key_part_rule,
      .kernel = row_key_part_kernel},
     {0},

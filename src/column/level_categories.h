@@ -1,0 +1,21 @@
+/* The categories of a level of an index (levels.h), encoded as a string.
+ *
+ * Row keys hold the values of a categorical level, but not the order of its categories. So the name
+ * of the index holds them: '<' if they are ordered, else '=', then for each category its length, a
+ * colon and its bytes. python/cdask/dataframe/_level_words.py has the same encoding. */
+#ifndef COLUMN_LEVEL_CATEGORIES_H
+#define COLUMN_LEVEL_CATEGORIES_H
+
+#include "base/text.h"
+#include "column/kernels/words.h"
+
+/* Appends the encoding of `dictionary`, which may be NULL. Appends nothing for unordered categories
+ * that are sorted, as the values of the rows give the same order. */
+void level_categories_write(struct text *text, const struct column *dictionary);
+
+/* Replaces `*column`, a category, by one with the `encoded` categories. Values that are not among
+ * them are added. Errors: DK_ENOMEM, DK_EPARSE (malformed encoding); `*column` is unchanged. */
+dk_status level_categories_apply(struct memory *memory, struct word encoded, struct column **column,
+                                 dk_error *err) DK_NODISCARD;
+
+#endif
