@@ -229,6 +229,12 @@ def plain_kind_of(dtype):
     return kind & 0xff if kind & 0xff00 == 0x8000 else kind
 
 
+# Arrow-backed types have the three-valued logic of these nullable types, which stand for them.
+NULLABLE_OF_ARROW = {
+    **{pa.from_numpy_dtype(name.lower()): name
+       for name in "Int8 Int16 Int32 Int64 UInt8 UInt16 UInt32 UInt64 Float32 Float64".split()},
+    pa.bool_(): "boolean", pa.string(): "string", pa.large_string(): "string"}
+
 # Types of numpy that the library has not, and those that hold all their values.
 INSTEAD = {"float16": "float32"}
 
@@ -249,9 +255,11 @@ def kind_of(dtype):
         return _abi.DK_TEXT if dtype.na_value is not pd.NA else _abi.dk_type_named(b"string")
     if isinstance(dtype, pd.core.dtypes.dtypes.BaseMaskedDtype):  # Int64, Float64, boolean
         return _abi.dk_type_named(str(dtype).encode())
+    if isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in NULLABLE_OF_ARROW:
+        return kind_of(NULLABLE_OF_ARROW[dtype.pyarrow_dtype])
     if isinstance(dtype, pd.DatetimeTZDtype):
         dtype = pd.DatetimeTZDtype(dtype.unit, _zones.named(dtype.tz))
-    dtype = getattr(dtype, "numpy_dtype", dtype)  # of int64[pyarrow]
+    dtype = getattr(dtype, "numpy_dtype", dtype)  # of timestamp[us][pyarrow]
     if dtype.kind in "OU":
         return _abi.DK_TEXT
     kind = _abi.dk_type_named(str(dtype).encode())

@@ -9,6 +9,14 @@ static bool is_one_of(const char *name, const char *const *names)
     return *names != NULL;
 }
 
+/* Whether the call has `na`, the result for missing strings. */
+static bool has_na_argument(const struct column_function *function, const struct col *const *inputs,
+                            int32_t ninputs)
+{
+    static const char *const searches[] = {"str.contains", "str.startswith", "str.endswith", NULL};
+    return is_one_of(function->name, searches) && ninputs > 2 && inputs[2]->type == DK_BOOL;
+}
+
 dk_type nullable_result(const struct column_function *function, const struct col *const *inputs,
                         int32_t ninputs, dk_type found)
 {
@@ -17,6 +25,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
         "isna", "notna", "astype", "row_key", "row_key_with_missing", "row_key_part", NULL};
     /* Only the first input has values that the result may have. */
     static const char *const choices[] = {"where", "mask", "clip", "fillna", NULL};
+    static const char *const replacing[] = {"where", "mask", "fillna", NULL};
     if (is_one_of(function->name, others))
         return found;
     if (is_one_of(function->name, choices) && type_is_carried(inputs[0]->type))
@@ -27,14 +36,24 @@ dk_type nullable_result(const struct column_function *function, const struct col
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
     for (int32_t i = 0; i < count; i++)
         is_nullable |= type_is_nullable(inputs[i]->type);
+    /* The <NA> of other numbers stay <NA>. */
+    if (is_one_of(function->name, replacing) && type_is_number(found))
+        is_nullable |= type_is_nullable(inputs[ninputs - 1]->type) &&
+                       type_is_number(type_plain(inputs[ninputs - 1]->type));
     return is_nullable ? type_with_na(found) : found;
 }
 
-const char *nullable_mend(const struct column_function *function, dk_type result)
+const char *nullable_mend(const struct column_function *function, const struct col *const *inputs,
+                          int32_t ninputs, dk_type result)
 {
     static const char *const whole[] = {"astype", "isin",       "where",      "mask",        "clip",
                                         "fillna", "missing_of", "missing_or", "missing_and", NULL};
-    if (result != type_with_na(DK_BOOL) || is_one_of(function->name, whole))
+    if (result != type_with_na(DK_BOOL) || has_na_argument(function, inputs, ninputs))
+        return NULL;
+    /* As a plain bool NaN is true. */
+    if (strcmp(function->name, "astype") == 0 && type_is_float(type_plain(inputs[0]->type)))
+        return "missing_of";
+    if (is_one_of(function->name, whole))
         return NULL;
     if (strcmp(function->name, "and") == 0)
         return "missing_and";

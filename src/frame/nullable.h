@@ -11,7 +11,8 @@ dk_type nullable_result(const struct column_function *function, const struct col
 
 /* The function that puts <NA> into what a call has made, from the result and the inputs; NULL: it
  * is right as it is. Kernels take a missing value for false. */
-const char *nullable_mend(const struct column_function *function, dk_type result);
+const char *nullable_mend(const struct column_function *function, const struct col *const *inputs,
+                          int32_t ninputs, dk_type result);
 
 /* Whether the function can be called with values that are not the library's own, if some are.
  * Errors: DK_ETYPE. */

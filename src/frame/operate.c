@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "column/kernels/align.h"
+#include "column/levels.h"
 #include "frame/beside.h"
 #include "frame/nullable.h"
 #include "frame/rows/operator.h"
@@ -46,6 +47,16 @@ static bool has_divisions(const struct rowset *rows)
            knows_divisions(source->source);
 }
 
+dk_status check_levels(const struct rowset *left, const struct rowset *right, dk_error *err)
+{
+    if (levels_are_comparable(left->index_name, right->index_name))
+        return DK_OK;
+    return error_set(
+        err, DK_EALIGN,
+        "cannot combine indexes whose levels differ in number or type: make columns of "
+        "the levels by reset_index() first");
+}
+
 static dk_status align(dk_context *dk, struct meeting *meeting, const struct rowset *right,
                        dk_error *err)
 {
@@ -57,6 +68,7 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
         .left = left,
         .right = right,
     };
+    DK_TRY(check_levels(left, right, err));
     DK_TRY(align_type(type_plain(left->index_type), type_plain(right->index_type),
                       &wanted.index_type, err));
     if (left->index_type == right->index_type && left->index_type == DATE_TYPE)
@@ -211,7 +223,8 @@ static bool has_nothing_to_fill(const struct function_use *use, const struct mee
 static dk_status mend(dk_context *dk, const struct meeting *meeting, const struct col **result,
                       dk_error *err)
 {
-    const char *name = nullable_mend(meeting->function, (*result)->type);
+    const char *name =
+        nullable_mend(meeting->function, meeting->inputs, meeting->count, (*result)->type);
     const struct column_function *function = NULL;
     const struct col *inputs[FUNCTION_INPUTS_MAX] = {*result};
     int32_t count = 1;
@@ -220,6 +233,8 @@ static dk_status mend(dk_context *dk, const struct meeting *meeting, const struc
     for (int32_t i = 0; i < meeting->count && count < FUNCTION_INPUTS_MAX; i++)
         if (meeting->inputs[i]->kind != COL_LITERAL)
             inputs[count++] = meeting->inputs[i];
+    if (count == 1)
+        return DK_OK;
     DK_TRY(function_get(name, &function, err));
     struct col wanted = **result;
     wanted.node = (struct node){0};

@@ -17,4 +17,9 @@ dk_status column_call(dk_context *dk, const struct column_function *function,
 dk_status column_mark(dk_context *dk, const struct col *column, dk_type type,
                       const struct col **out, dk_error *err) DK_NODISCARD;
 
+/* Refuses to match the indexes of two rowsets whose levels do not correspond.
+ * Errors: DK_EALIGN. */
+dk_status check_levels(const struct rowset *left, const struct rowset *right,
+                       dk_error *err) DK_NODISCARD;
+
 #endif

@@ -38,7 +38,7 @@ def call(name: str, method: Callable, rows: Any, args: tuple, kwargs: dict[str, 
         if wanted == ["*values"]:
             if isinstance(given["values"], pd.Series) and hasattr(rows, "columns"):
                 return None  # it is matched by label, and no list
-            return made_of(name, rows, members(given["values"]))
+            return made_of(name, rows, members(given["values"], rows._types()))
         count = max((wanted.index(key) + 1 for key in given), default=0)
         return made_of(name, rows, [operand(given.get(key, float("nan"))) for key in wanted[:count]])
     except (TypeError, ValueError, OverflowError, NotImplementedError):
@@ -48,10 +48,12 @@ def call(name: str, method: Callable, rows: Any, args: tuple, kwargs: dict[str, 
 MOST = 1000  # members of a list; for more, pandas' hash tables are worth their start
 
 
-def members(values: Any) -> list[Any]:
+def members(values: Any, types: list[Any]) -> list[Any]:
     """The members of a list as operands.   Errors: TypeError: this list needs pandas."""
     if not isinstance(values, (list, tuple, set, frozenset, np.ndarray, pd.Series, pd.Index)) or not 0 < len(values) <= MOST:
         raise TypeError("no list, or one for pandas")
+    if any(of in ("Float32", "Float64") for of in map(str, types)) and any(map(pd.isna, values)):
+        raise TypeError("NaN does not match <NA>")
     has_texts = any(isinstance(value, str) for value in values)
     return [operand(float("nan") if value is None and has_texts else value) for value in values]
 

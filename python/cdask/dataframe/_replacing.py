@@ -7,6 +7,7 @@ import pandas as pd
 
 from .. import _lifetime
 
+MASKS = ("bool", "boolean")
 HOW = ("loc[...] = ...: rows are chosen by a lazy condition, as in df.loc[df.x > 1, 'x'] = 0, or are all of them, ':'; "
        "df.index compared with a label makes a condition of it")
 
@@ -16,9 +17,10 @@ def condition_of(rows: Any, key: Any) -> Any:
     key = key(rows) if callable(key) and not isinstance(key, _lifetime.Lazy) else key
     if isinstance(key, slice) and key == slice(None):
         return None
-    if not isinstance(key, _lifetime.Lazy) or not hasattr(key, "npartitions") or getattr(key, "dtype", None) != "bool":
+    if not isinstance(key, _lifetime.Lazy) or not hasattr(key, "npartitions") or str(getattr(key, "dtype", None)) not in MASKS:
         raise NotImplementedError(HOW)
-    return key
+    mask: Any = key
+    return mask if mask.dtype == "bool" else mask.fillna(False).astype("bool")
 
 
 def check_type(column: Any, value: Any) -> None:

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "column/nullable.h"
+#include "io/pandas_dtype.h"
 #include "io/json/line.h"
 
 static bool is_text(const struct json_value *value, const char *wanted)
@@ -132,8 +132,7 @@ static dk_status read_type(struct arena *arena, const struct json_value *column,
     }
     bool is_period =
         type.kind == JSON_TEXT && type.nbytes > 7 && memcmp(type.text, "period[", 7) == 0;
-    if (type.kind != JSON_TEXT ||
-        (!is_period && !type_is_nullable(type_named(type.text, type.nbytes))))
+    if (type.kind != JSON_TEXT || (!is_period && !pandas_dtype_has_na(type.text, type.nbytes)))
         return DK_OK;
     DK_TRY(keep_text(arena, &field, &text));
     if (text)

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "column/kernels/zone.h"
-#include "column/nullable.h"
+#include "io/pandas_dtype.h"
 #include "io/json/line.h"
 #include "io/parquet/elements.h"
 #include "io/ranges.h"
@@ -157,7 +157,7 @@ static void describe(struct parquet_element *element, const struct described *co
     element->is_period = is_plain && begins_with(&column->numpy_type, "period[");
     if (column->numpy_type.kind == JSON_TEXT)
         element->is_nullable =
-            type_is_nullable(type_named(column->numpy_type.text, column->numpy_type.nbytes));
+            pandas_dtype_has_na(column->numpy_type.text, column->numpy_type.nbytes);
     if (element->zone) { /* Parquet only says that times are of UTC */
         struct json_value name = find_in(&column->metadata, "timezone");
         int32_t zone = name.kind == JSON_TEXT ? zone_called(name.text, name.nbytes) : 0;
