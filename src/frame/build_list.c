@@ -38,7 +38,8 @@ static dk_status append(struct vec *vec, const struct view *value)
         return vec_append_view(vec, value);
     if (vec->type == DK_TEXT)
         return vec_append_null(vec);
-    double number = (double)*(const int64_t *)value->data;
+    double number = value->type == DK_UINT64 ? (double)*(const uint64_t *)value->data
+                                             : (double)*(const int64_t *)value->data;
     struct view wider = {.type = DK_FLOAT64, .nrows = 1, .data = &number};
     return vec_append_view(vec, &wider);
 }

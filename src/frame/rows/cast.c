@@ -1,5 +1,6 @@
 #include "frame/rows/cast.h"
 
+#include "column/nullable.h"
 #include "frame/build.h"
 #include "frame/operate.h"
 
@@ -16,6 +17,26 @@ dk_status cast_column(dk_context *dk, const struct col *column, dk_type type,
     const struct col *inputs[] = {column, name->columns[0]};
     DK_TRY(function_get("astype", &function, err));
     return column_call(dk, function, inputs, 2, out, err);
+}
+
+bool types_differ_in_sign(dk_type a, dk_type b)
+{
+    a = type_is_nullable(a) ? type_plain(a) : a;
+    b = type_is_nullable(b) ? type_plain(b) : b;
+    return type_is_integer(a) && type_is_integer(b) && (a == DK_UINT64 || b == DK_UINT64) &&
+           type_is_unsigned(a) != type_is_unsigned(b);
+}
+
+dk_status cast_column_exactly(dk_context *dk, const struct col *column, dk_type type,
+                              const struct col **out, dk_error *err)
+{
+    const struct column_function *function = NULL;
+    const struct col *exact = column;
+    if (type_is_integer(type_plain(column->type)) && type_plain(type) == DK_FLOAT64) {
+        DK_TRY(function_get("exact_float", &function, err));
+        DK_TRY(column_call(dk, function, &column, 1, &exact, err));
+    }
+    return cast_column(dk, exact, type, out, err);
 }
 
 dk_status compared_column(dk_context *dk, const struct col *column, const struct col **out,

@@ -8,6 +8,13 @@
 dk_status cast_column(dk_context *dk, const struct col *column, dk_type type,
                       const struct col **out, dk_error *err) DK_NODISCARD;
 
+/* Whether one type is uint64 and the other a signed integer, so that no type holds both. */
+bool types_differ_in_sign(dk_type a, dk_type b);
+/* As cast_column(), but an integer that becomes a float must not be rounded: that is DK_EOVERFLOW
+ * when the column is computed. */
+dk_status cast_column_exactly(dk_context *dk, const struct col *column, dk_type type,
+                              const struct col **out, dk_error *err) DK_NODISCARD;
+
 /* What keys are compared by where others have dictionaries of their own: of a category its words, a
  * text. Other columns stay as they are.   Errors: DK_ENOMEM. */
 dk_status compared_column(dk_context *dk, const struct col *column, const struct col **out,

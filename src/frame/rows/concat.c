@@ -7,9 +7,11 @@
 #include "base/arena.h"
 #include "column/kernels/binary.h"
 #include "column/kernels/ordering.h"
+#include "column/levels.h"
 #include "column/table.h"
 #include "frame/beside.h"
 #include "frame/build.h"
+#include "frame/operate.h"
 #include "frame/rows/cast.h"
 #include "frame/rows/merge.h"
 #include "frame/rows/number.h"
@@ -167,6 +169,9 @@ static dk_status find_types(struct concat *concat, dk_error *err)
         }
     }
     concat->index_type = concat->options->ignore_index ? DK_INT64 : DK_TYPE_COUNT;
+    for (int32_t k = 1; k < concat->count && !concat->options->ignore_index; k++)
+        DK_TRY(check_levels(concat->frames[0].expression->rows, concat->frames[k].expression->rows,
+                            err));
     for (int32_t k = 0; k < concat->count && !concat->options->ignore_index; k++)
         DK_TRY(add_type(&concat->index_type, concat->frames[k].expression->rows->index_type,
                         "the index", "", err));
@@ -211,6 +216,29 @@ static const struct regroup *joined_before(const struct dk_expression *frame)
     return regroup;
 }
 
+/* Whether uint64 and signed integers come together in a column; -1: in the index. */
+static bool mixes_signs(const struct concat *concat, int32_t column, dk_type own)
+{
+    for (int32_t i = 0; i < concat->count; i++) {
+        const struct dk_expression *frame = concat->frames[i].expression;
+        int32_t at = column < 0 ? 0 : find_in(concat, i, column);
+        if (at >= 0 && types_differ_in_sign(own, column < 0 ? frame->rows->index_type
+                                                            : frame->columns[at]->type))
+            return true;
+    }
+    return false;
+}
+
+/* `values` in the type of a column of the result; -1: of its index. */
+static dk_status cast_to_result(const struct concat *concat, int32_t column,
+                                const struct col *values, const struct col **out, dk_error *err)
+{
+    dk_type type = column < 0 ? concat->index_type : concat->types[column];
+    if (values->type != type && mixes_signs(concat, column, values->type))
+        return cast_column_exactly(concat->dk, values, type, out, err);
+    return cast_column(concat->dk, values, type, out, err);
+}
+
 /* `part` is what the rows of a frame are made of: the frame itself, or one of those it joined. */
 static dk_status fill_column(const struct concat *concat, int32_t frame,
                              const struct dk_expression *part, int32_t column,
@@ -221,7 +249,7 @@ static dk_status fill_column(const struct concat *concat, int32_t frame,
     if (at >= 0 && part != expression)
         at = expression->columns[at]->number;
     if (at >= 0)
-        return cast_column(concat->dk, part->columns[at], concat->types[column], out, err);
+        return cast_to_result(concat, column, part->columns[at], out, err);
     *out = missing_column(concat->dk, part->rows, concat->types[column]);
     return *out ? DK_OK : error_nomem(err);
 }
@@ -244,7 +272,7 @@ static dk_status make_input(struct concat *concat, int32_t frame, const struct d
         const struct col *labels = index_column(concat->dk->expressions, rows);
         if (!labels)
             return error_nomem(err);
-        DK_TRY(cast_column(concat->dk, labels, concat->index_type, &columns[count++], err));
+        DK_TRY(cast_to_result(concat, -1, labels, &columns[count++], err));
     }
     for (int32_t i = 0; i < concat->ncolumns; i++)
         DK_TRY(fill_column(concat, frame, part, i, &columns[count++], err));
@@ -260,12 +288,27 @@ static dk_status make_input(struct concat *concat, int32_t frame, const struct d
 
 /* ---- the result ---- */
 
+/* Whether two indexes have the same name, or levels that differ in their categories at most. */
+static bool are_named_alike(const char *name, const char *other)
+{
+    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
+    int32_t nlevels = levels_read(name, ours);
+    if (!nlevels || levels_read(other, theirs) != nlevels)
+        return other && strcmp(name, other) == 0;
+    for (int32_t i = 0; i < nlevels; i++) {
+        if (ours[i].type != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
+            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
+            return false;
+    }
+    return true;
+}
+
 static const char *name_of_index(const struct concat *concat)
 {
     const char *name = concat->frames[0].expression->rows->index_name;
     for (int32_t i = 1; name && i < concat->count; i++) {
         const char *other = concat->frames[i].expression->rows->index_name;
-        if (!other || strcmp(name, other) != 0)
+        if (!are_named_alike(name, other))
             return NULL;
     }
     return concat->options->ignore_index ? NULL : name;
@@ -434,12 +477,18 @@ static dk_frame as_frame(struct concat *concat, int32_t number)
     return frame_new(frame.dk, SHAPE_FRAME, expression->rows, 1, &name, expression->columns);
 }
 
-static dk_frame concat_columns(const struct concat *concat)
+/* Frames are joined as a balanced tree, so that the depth of the expression grows with the
+ * logarithm of their number. */
+static dk_frame concat_columns(const struct concat *concat, int32_t first, int32_t count)
 {
-    dk_frame all = concat->frames[0];
-    for (int32_t i = 1; i < concat->count && !all.expression->error; i++)
-        all = add_columns(all, concat->frames[i], concat->options);
-    return all;
+    if (count == 1)
+        return concat->frames[first];
+    int32_t half = (count + 1) / 2;
+    dk_frame left = concat_columns(concat, first, half);
+    if (left.expression->error)
+        return left;
+    dk_frame right = concat_columns(concat, first + half, count - half);
+    return right.expression->error ? right : add_columns(left, right, concat->options);
 }
 
 /* ---- building ---- */
@@ -472,7 +521,8 @@ static dk_frame concat_all(struct concat *concat, const dk_frame *frames)
         }
         concat->frames = made;
     }
-    return concat->options->side_by_side ? concat_columns(concat) : concat_rows(concat);
+    return concat->options->side_by_side ? concat_columns(concat, 0, concat->count)
+                                         : concat_rows(concat);
 }
 
 dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options *options)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "frame/build.h"
+#include "frame/rows/cast.h"
 #include "frame/unset.h"
 
 /* ---- options ---- */
@@ -84,9 +85,10 @@ static enum join_labels choose_labels(const struct merge *merge, const dk_merge_
     }
     rows->index_name = is_right(merge) ? right->index_name : left->index_name;
     rows->index_type = merge->compared[0]->type;
-    if (merge->how == HOW_OUTER || left->index_type != right->index_type)
+    if (merge->how == HOW_OUTER || (left->index_type != right->index_type &&
+                                    !types_differ_in_sign(left->index_type, right->index_type)))
         return LABELS_KEY;
-    rows->index_type = left->index_type;
+    rows->index_type = is_right(merge) ? right->index_type : left->index_type;
     return is_right(merge) ? LABELS_RIGHT : LABELS_LEFT;
 }
 

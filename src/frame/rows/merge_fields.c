@@ -4,6 +4,7 @@
 #include "column/nullable.h"
 #include "column/levels.h"
 #include "frame/build.h"
+#include "frame/rows/cast.h"
 #include "frame/rows/merge.h"
 
 static bool is_named(const struct merge_field *field, const char *name)
@@ -118,6 +119,8 @@ static void share_key(const struct merge *merge, int32_t number, struct merge_fi
     field->places[1] = has_right ? behind[1] : NOT_OF_INPUT;
     dk_type other = merge->keys[number].values[1]->type;
     field->type = merge->keys[number].values[0]->type;
+    if (!has_left && types_differ_in_sign(field->type, other))
+        field->type = other;
     /* Texts and floats have missing values of their own. */
     if (merge->how == HOW_OUTER && type_is_nullable(other) &&
         (type_is_integer(field->type) || field->type == DK_BOOL))

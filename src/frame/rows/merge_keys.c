@@ -34,6 +34,28 @@ static bool compared_type(dk_type left, dk_type right, dk_type *out)
     return type_is_integer(left) && type_is_integer(right);
 }
 
+/* Signed and unsigned keys are compared as row keys, which hold every integer. Only an outer join
+ * that has the keys of both sides in one column needs a common type for them. */
+static dk_status compare_integers(struct merge *merge, struct merge_key *key, dk_type common,
+                                  dk_error *err)
+{
+    const struct column_function *function = NULL;
+    bool is_index = key->numbers[0] < 0 && key->numbers[1] < 0;
+    bool is_united = merge->how == HOW_OUTER && (key->is_shared || is_index);
+    DK_TRY(function_get("row_key_with_missing", &function, err));
+    for (int side = 0; side < 2; side++) {
+        if (!is_united) {
+            DK_TRY(
+                column_call(merge->dk, function, &key->values[side], 1, &key->compared[side], err));
+            continue;
+        }
+        DK_TRY(
+            cast_column_exactly(merge->dk, key->values[side], common, &key->compared[side], err));
+        key->values[side] = key->compared[side];
+    }
+    return DK_OK;
+}
+
 static dk_status type_keys(struct merge *merge, dk_error *err)
 {
     for (int32_t i = 0; i < merge->nkeys; i++) {
@@ -45,6 +67,10 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
                 "You are trying to merge on %s and %s columns for key '%s': convert one "
                 "of them with astype()",
                 dk_type_name(types[0]), dk_type_name(types[1]), key->name ? key->name : "");
+        if (types_differ_in_sign(types[0], types[1])) {
+            DK_TRY(compare_integers(merge, key, type, err));
+            continue;
+        }
         for (int side = 0; side < 2; side++) {
             const struct col *values = key->values[side];
             if (types[0] == types[1])
@@ -215,8 +241,11 @@ static dk_status add_levels(struct merge *merge, const dk_merge_options *options
 dk_status merge_find_keys(struct merge *merge, const dk_merge_options *options, dk_error *err)
 {
     DK_TRY(check_options(options, err));
-    if (options->left_index && options->right_index)
+    if (options->left_index && options->right_index) {
+        DK_TRY(
+            check_levels(merge->sides[0].expression->rows, merge->sides[1].expression->rows, err));
         return merge_add_key(merge, NULL, NULL, err);
+    }
     for (size_t i = 0; i < options->on.count; i++)
         DK_TRY(merge_add_key(merge, options->on.names[i], options->on.names[i], err));
     if (options->left_index || options->right_index)
