@@ -23,7 +23,8 @@ class Aligning(Collection):
 
     __slots__ = ()
 
-    def align(self, other: Any, join: str = "outer", axis: Any = None, fill_value: Any = None) -> tuple[Any, Any]:
+    def align(self, other: Any, join: str = "outer", axis: Any = None, fill_value: Any = None, level: Any = None
+              ) -> tuple[Any, Any]:
         """Gives both the same labels and columns. If they have other rows, all rows of both are brought together for it.
 
         Follows :meth:`pandas.DataFrame.align`.
@@ -37,12 +38,17 @@ class Aligning(Collection):
             Whether only rows, or only columns, are matched.
         fill_value : scalar, optional
             What comes in. Default: missing values.
+        level : int or str, optional
+            The level of a MultiIndex that the other index is matched with. Default: the level of the same name.
 
         Returns
         -------
         (DataFrame or Series, DataFrame or Series)
         """
+        from ._level_alignment import aligned
         from ._rowwise import rowwise_or_aligned
-        options = {"join": join, "axis": axis, "fill_value": fill_value}
-        left, right = (rowwise_or_aligned(Side(number, options), self, other) for number in (0, 1))
+        options = {"join": join, "axis": axis, "fill_value": fill_value, "level": level}
+        is_as_operators = join == "outer" and fill_value is None and axis not in (1, "columns")
+        sides = aligned(self, other, level) if is_as_operators else (self, other)
+        left, right = (rowwise_or_aligned(Side(number, options), *sides) for number in (0, 1))
         return left, right

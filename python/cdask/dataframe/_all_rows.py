@@ -17,6 +17,7 @@ from .. import _abi
 from .._lifetime import Lazy
 from ._arguments import NO_ROWS
 from ._by_column import by_column
+from ._categories import dtype_of, is_ordered
 from ._collections import Collection
 from ._query import queried
 
@@ -111,7 +112,25 @@ def without_missing(rows: Any, *, axis: Any = 0, ignore_index: bool = False, **k
     return rows.dropna(**kwargs).reset_index(drop=True) if ignore_index else None
 
 
-INSTEAD: dict[str, Callable] = {"where": chosen_by("where"), "mask": chosen_by("mask"), "Series.apply": applied,
+def among_integers(column: Any, values: Any = None, **kwargs: Any) -> Any:
+    """isin() of integers in a list that mixes long ones with floats or with other signs, of which pandas makes floats."""
+    from ._integers import exact_members, numpy_dtype
+    if column.dtype.kind not in "iu" or kwargs or not isinstance(values, (list, tuple, set, frozenset)):
+        return None
+    members = exact_members(values, column.dtype)
+    return None if members is None else column.isin(np.array(members, numpy_dtype(column.dtype)))
+
+
+def renamed_categories(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:
+    """map() of ordered categories keeps their order if it gives each another value, as in pandas."""
+    if not isinstance(func, (dict, pd.Series)) or not is_ordered(column) or any(map(pd.isna, func.keys())):
+        return None
+    values = dtype_of(column).categories.map(func)
+    return column.cat.rename_categories(values) if values.is_unique and not values.hasnans else None
+
+
+INSTEAD: dict[str, Callable] = {"Series.isin": among_integers, "Series.map": renamed_categories,
+                                "where": chosen_by("where"), "mask": chosen_by("mask"), "Series.apply": applied,
                                 "DataFrame.apply": by_column,
                                 "combine": functools.partial(combined, "combine"),
                                 "combine_first": functools.partial(combined, "combine_first"), "dropna": without_missing,

@@ -15,13 +15,13 @@ if TYPE_CHECKING:
     from ._scalars import Scalar
 
 
-def dtype_of(column: Any, has_to_know: bool = False) -> pd.CategoricalDtype:
-    """The type of a column of categories, with those that its first row knows. Nothing else is computed, unless they have to be
-    known and the first partition has no rows."""
+def dtype_of(column: Any) -> pd.CategoricalDtype:
+    """The type of a column of categories, with those that its first row knows. Other partitions are computed only if the first
+    one is empty."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")  # that there is no row
         found = column.head(1).dtype
-        if has_to_know and not len(found.categories) and column.npartitions > 1:
+        if not len(found.categories) and column.npartitions > 1:
             found = column.head(1, npartitions=-1).dtype
     return found
 
@@ -33,9 +33,25 @@ def is_ordered(column: Any) -> bool:
     return dtype_of(column).ordered  # type: ignore[no-any-return]
 
 
+def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) -> Any:
+    """Made-up rows of lazy `rows`, with the real categories of its columns: only these tell whether there is an order."""
+    def real(values: pd.Series, column: Any) -> pd.Series:
+        dtype = dtype_of(column) if isinstance(values.dtype, pd.CategoricalDtype) else None
+        if dtype is None or not len(dtype.categories) or only_ordered and not dtype.ordered:
+            return values
+        return pd.Series(pd.Categorical.from_codes([0] * len(values), dtype=dtype), values.index, name=values.name)
+
+    if isinstance(example, pd.Series):
+        return real(example, rows)
+    made = example.copy()
+    for i, name in enumerate(rows._names()):
+        made.isetitem(i, real(example.iloc[:, i], rows[name]))
+    return made
+
+
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
-    categories = dtype_of(column, has_to_know=True).categories
+    categories = dtype_of(column).categories
     of = _arrow.DATES if categories.inferred_type == "date" else categories.dtype
     return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else "str")
 
@@ -65,17 +81,28 @@ def with_column(rows: Any, name: Any, column: Any) -> Any:
 def compared(name: str, left: Series, right: Any) -> Series:
     """The comparison `name` of ordered categories with a category or others."""
     from ._rowwise import rowwise
-    return rowwise(getattr(operator, name), left, right, meta=pd.Series(dtype=bool, name=left.name))
+    meta = pd.Series(dtype=bool, name=left.name)
+    return rowwise(compared_categories, left, right, getattr(operator, name), meta=meta)
+
+
+def compared_categories(left: pd.Series, right: Any, operation: Any) -> pd.Series:
+    """An empty partition may lack its categories."""
+    return operation(left, right) if len(left) else left.notna()
 
 
 def extreme(name: str, column: Series) -> Scalar:
     """The least or greatest category, "min" or "max"."""
     from .. import _abi
-    from ._rowwise import rowwise
     from ._scalars import Scalar
-    ranks = rowwise(ranks_of, column, meta=pd.Series(dtype=float, name=column.name))
+    ranks = as_ranks(column)
     found = as_values(column)[ranks == getattr(ranks, name)()].rename(column.name)
     return Scalar(_abi.dk_first(found._frame))
+
+
+def as_ranks(column: Any) -> Any:
+    """Ordered categories as numbers in the same order."""
+    from ._rowwise import rowwise
+    return rowwise(ranks_of, column, meta=pd.Series(dtype=float, name=column.name))
 
 
 def ranks_of(column: pd.Series) -> pd.Series:

@@ -11,6 +11,7 @@ import pandas as pd
 from .. import _abi, _labels
 from ._arguments import operand, refuse
 from ._categories import as_values_unless_equal
+from ._integers import with_exact_columns, with_exact_indexes
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
@@ -65,11 +66,54 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     if side_by_side and ignore_index:
         raise NotImplementedError("concat(axis=1, ignore_index=True): columns have names: set `columns` afterwards")
     lazy = [operand(one) for one in given]
-    lazy = with_own_names(lazy) if side_by_side else with_equal_categories(lazy)
+    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(lazy))
+    if not side_by_side and not ignore_index and have_other_levels(lazy):
+        return by_levels_as_columns(lazy, join)
+    lazy = lazy if ignore_index else with_exact_indexes(lazy)
     frames = (_abi.dk_frame * len(lazy))(*(one._frame for one in lazy))
     made = _abi.dk_concat(frames, len(lazy), ctypes.byref(_abi.dk_concat_options(side_by_side, join == "inner", ignore_index)))
     are_columns = not side_by_side and all(isinstance(one, Series) for one in lazy)
+    if side_by_side and join == "outer":
+        from ._level_alignment import with_categories_of
+        return with_categories_of(DataFrame(made), lazy)
     return Series(made) if are_columns else DataFrame(made)
+
+
+def have_other_levels(frames: list[Any]) -> bool:
+    """Whether all have a MultiIndex of as many levels, but with other names or types."""
+    from ._group_keys import levels_of
+    counts = {_abi.dk_frame_index_nlevels(one._frame) for one in frames}
+    if counts == {1} or len(counts) > 1:
+        return False
+    return len({tuple((level.name, str(level.dtype)) for level in levels_of(one)) for one in frames}) > 1
+
+
+def by_levels_as_columns(frames: list[Any], join: str) -> Any:
+    """concat() of such frames. A level keeps its name if all have the same."""
+    from ._group_keys import levels_of
+    if not any(hasattr(one, "columns") for one in frames):
+        made = by_levels_as_columns([one.to_frame("0") for one in frames], join)["0"]
+        return made.rename(common_name(frames))
+    levels = [levels_of(one) for one in frames]
+    keys = [f"\x7fkey{i}" for i in range(len(levels[0]))]
+    made = concat([(one if hasattr(one, "columns") else one.to_frame())._assigned(dict(zip(keys, own)))
+                   for one, own in zip(frames, levels)], join=join, ignore_index=True)
+    return made.set_index(keys).rename_axis([common_name(level) for level in zip(*levels)])
+
+
+def common_name(columns: Iterable[Any]) -> Any:
+    names = {column.name for column in columns}
+    return names.pop() if len(names) == 1 else None
+
+
+def with_exact_integers(rows: list[Any]) -> list[Any]:
+    """What is put under one another, with one type where uint64 meets signed integers that float64 would round."""
+    if all(not hasattr(one, "columns") for one in rows):
+        return with_exact_columns(rows, None)
+    if all(hasattr(one, "columns") for one in rows):
+        for name in {name for one in rows for name, of in zip(one._names(), one._types()) if str(of).lower() == "uint64"}:
+            rows = with_exact_columns(rows, name)
+    return rows
 
 
 def with_own_names(frames: list[Any]) -> list[Any]:

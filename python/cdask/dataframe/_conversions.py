@@ -10,12 +10,16 @@ import pandas as pd
 
 from .. import _abi
 from ..delayed import delayed
+from ._categories import as_values
 from ._collections import Collection
 from ._dask_collections import is_dask_array
 from ._frames import DataFrame, Series
+from ._integers import parsed, parsed_type
 from ._meta import is_near
+from ._nullable import is_nullable
 from ._rowwise import rowwise
 from ._scalars import Scalar
+from ._typed import type_with_na
 
 
 def to_datetime(arg: Any, **kwargs: Any) -> Series:
@@ -101,7 +105,9 @@ def to_timedelta(arg: Series, **kwargs: Any) -> Series:
 
 
 def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, meta: Any = None, **kwargs: Any) -> Any:
-    """Converts texts to float64. Numbers stay as they are.
+    """Converts strings to numbers: to integers if all are integers, else to float64. Numbers stay as they are.
+
+    Without `meta`, the column is parsed once now to find the type, unless its first rows have fractions.
 
     Follows :func:`dask.dataframe.to_numeric`.
 
@@ -135,7 +141,15 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         return delayed(pd.to_numeric)(arg, **kwargs)
     if isinstance(arg, Series) and arg.dtype.kind in "biuf" and downcast is None:
         return arg
-    return converted(pd.to_numeric, arg, "float64" if meta is None else getattr(meta, "dtype", meta), kwargs)
+    if isinstance(arg, Series) and arg.dtype == "category":
+        return to_numeric(as_values(arg), meta=meta, **kwargs)
+    if meta is not None or not isinstance(arg, Series) or arg.dtype.kind not in "iuO" or downcast == "float":
+        return converted(pd.to_numeric, arg, "float64" if meta is None else getattr(meta, "dtype", meta), kwargs)
+    strings = arg.astype("str") if arg.dtype.kind in "iu" else arg
+    dtype: Any = parsed_type(strings, downcast)
+    if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
+        dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
+    return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
 
 
 MISSING = """Whether each value is {what}.

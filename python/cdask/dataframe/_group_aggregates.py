@@ -24,8 +24,8 @@ def is_plain(func: Any) -> bool:
 
 def is_native(groups: Any, column: Any, func: str) -> bool:
     """Whether the library can aggregate this column, or only carries its values."""
-    own = groups._own()
-    of = own.dtype if column is None else own[column].dtype if column in own._names() else None
+    rows = groups._rows
+    of = rows.dtype if column is None else rows[column].dtype if column in rows._names() else None
     if isinstance(of, pd.CategoricalDtype) and func in ("min", "max"):  # whose order the library does not know
         return False
     return not _carried.is_carried(of) or func in ("count", "size", "first", "last", "min", "max", "nunique")
@@ -137,6 +137,9 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         return reduced(groups, "agg", (func, *args), named)
     parts = parts_of(groups, func, named)
     if not all(is_plain(one) and is_native(groups, column, one) for _, column, one in parts) or not parts:
+        own = groups._own()._names()
+        keys = [column for _, column, _ in parts if column is not None and column not in own]
+        groups = groups[[*own, *dict.fromkeys(keys)]] if keys else groups  # pandas gets the keys only if they are named
         return reduced(groups, "agg", () if func is None else (func,), named)
     found = of_columns(groups._plain(), parts)
     made = side_by_side([found[one, column] for _, column, one in parts], [label for label, _, _ in parts])

@@ -59,7 +59,7 @@ def numbered(groups: Any, ascending: bool) -> Series:
 
 
 def numbers_of_groups(keys: pd.DataFrame, options: dict[str, Any], ascending: bool) -> pd.Series:
-    return keys.groupby(list(keys.columns), **options).ngroup(ascending)
+    return keys.groupby(list(keys.columns), **options).ngroup(ascending).astype("Int64")  # rows without a key have none
 
 
 class GroupFunctions:
@@ -128,14 +128,14 @@ class GroupFunctions:
         """
         func = plain(func)
         options, meta = without_dasks(options)
-        if func in NATIVE and func != "size":
+        if func in NATIVE and func != "size" and not (func in ("min", "max") and any(map(is_ordered, columns_of(self)))):
             aggregates = getattr(self._plain(), func)(*args, **options)
             return self._beside(_abi.dk_transform(self._frame, aggregates._frame))
         if isinstance(func, str) and func in ONE_A_ROW:
             return getattr(self, func)(*args, **options)
         if callable(func) and meta is None:
             tell_guess_of_groups("transform")
-        return changed(self, "transform", (func, *args), options)
+        return changed(self, "transform", (func, *args), {**options, "meta": meta})
 
     def rank(self: Any, *args: Any, **options: Any) -> Any:
         """The rank of each value in its group, which pandas finds.

@@ -22,15 +22,20 @@ def levels_of(rows: Any) -> list[Series]:
 
 def level_called(rows: Any, level: Any) -> Series:
     """A level by its name or number.   Errors: KeyError, IndexError."""
+    return levels_of(rows)[level_position(rows, level)]
+
+
+def level_position(rows: Any, level: Any) -> int:
+    """The position of that level.   Errors: KeyError, IndexError."""
     levels = levels_of(rows)
-    for one in levels:
+    for i, one in enumerate(levels):
         if one.name == level and level is not None:
-            return one
+            return i
     if not isinstance(level, int):
         raise KeyError(f"Level {level} not found")
     if not -len(levels) <= level < len(levels):
         raise IndexError(f"Too many levels: Index has only {len(levels)} level{'s' if len(levels) > 1 else ''}, not {level + 1}")
-    return levels[level]
+    return level % len(levels)
 
 
 def is_column(key: Series, rows: Any) -> bool:

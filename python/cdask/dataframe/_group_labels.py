@@ -8,6 +8,7 @@ import pandas as pd
 
 from .. import _abi
 from ._frames import DataFrame, Series
+from ._group_keys import levels_of
 from ._level_words import remember
 from ._rowwise import columns_of, rowwise, side_by_side
 from ._typed import type_with_na
@@ -27,6 +28,16 @@ def are_sorted(groups: Any) -> bool:
 def are_plain(groups: Any) -> bool:
     """Whether the sorted keys are the labels."""
     return are_sorted(groups) and not any(map(has_categories, groups._keys or ()))
+
+
+def with_keys_as_columns(made: Any) -> Any:
+    """reset_index() of lazy or computed aggregates. A key is left out if an aggregate has its name, as in pandas."""
+    names = list(made.index.names) if isinstance(made, pd.DataFrame) else [level.name for level in levels_of(made)]
+    made = made.to_frame() if isinstance(made, Series) and made.name is not None else made
+    taken = [name for name in names if name is not None and name in getattr(made, "columns", ())]
+    if len(taken) == len(names):
+        return made.reset_index(drop=True)
+    return (made.droplevel(taken) if taken else made).reset_index()
 
 
 class Labelled:
@@ -62,7 +73,7 @@ class Labelled:
         if not self.is_observed:
             data = self.with_all(data[~data.index.duplicated()])  # of made-up rows some may be equal
         if not self.as_index:
-            return data.reset_index()
+            return with_keys_as_columns(data)
         return data.iloc[:, 0] if self.is_series else data
 
     def with_all(self, data: pd.DataFrame) -> pd.DataFrame:

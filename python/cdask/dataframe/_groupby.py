@@ -19,7 +19,7 @@ from ._group_aggregates import aggregated, define_aggregates, in_partitions
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_keys import is_column
-from ._group_labels import OF_NOTHING, are_plain, labelled
+from ._group_labels import OF_NOTHING, are_plain, labelled, with_keys_as_columns
 from ._grouped_rows import define_row_methods, reduced
 from ._quantiles import by_group, parts_of
 from ._rowwise import columns_of, side_by_side
@@ -146,7 +146,7 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
             return self._of_numbers().quantile(q, interpolation)
         if np.ndim(q) == 0 and interpolation == "linear":
             return self._made(_abi.dk_quantile(self._frame, q), "quantile")
-        if interpolation != "linear" or not self._options.get("as_index", True) or not len(q):
+        if interpolation != "linear" or not self._options.get("as_index", True) or not len(q) or not are_plain(self):
             return reduced(self, "quantile", (q,), {"interpolation": interpolation})
         own, parts = self._own(), parts_of(q)
         names = own._names()
@@ -172,7 +172,7 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
             return made
         if not are_plain(self):
             return labelled(self, made, of_nothing or [])
-        return made if self._options.get("as_index", True) else made.reset_index()
+        return made if self._options.get("as_index", True) else with_keys_as_columns(made)
 
     def _for_functions(self) -> GroupBy:
         """The same groups by keys, which pandas' functions are called with."""
@@ -180,7 +180,7 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
 
     def _of_functions(self, made: Any, function: Any) -> Any:
         """What `function` made of the groups, as the user wants it."""
-        return made if self._options.get("as_index", True) else made.reset_index()
+        return made if self._options.get("as_index", True) else with_keys_as_columns(made)
 
     def _plain(self) -> GroupBy:
         """The same groups, whose aggregates are only sorted by the words of their keys, for results that are made of them."""

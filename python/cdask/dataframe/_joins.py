@@ -13,14 +13,16 @@ from pandas.errors import MergeError
 from .. import _abi, _labels
 from .._context import settle_memory
 from ._arguments import label_list, operand, refuse
-from ._categories import as_values, as_values_unless_equal
+from ._categories import as_values, as_values_unless_equal, is_ordered
 from ._collections import Collection
+from ._integers import with_exact_columns, with_exact_indexes
 from ._sorting import SHUFFLES
 
 if TYPE_CHECKING:
     from ._frames import DataFrame
 
 Keys = str | Sequence[str] | None
+MOST_JOINS = 64  # one after the other
 
 
 class Joining(Collection):
@@ -115,20 +117,33 @@ class Joining(Collection):
                 indicator=indicator, broadcast=broadcast, validate=validate)
             common = [name for name in same if name in levels[0] and name in levels[1]]
             return joined.set_index(common, sort=False) if common else joined
+        if left_index and right_index and shared_levels(self, other):
+            return joined_on_levels(self, other, how, {"suffixes": suffixes, "indicator": indicator, "npartitions": npartitions,
+                                                       "broadcast": broadcast, "validate": validate})
         options = _abi.dk_merge_options(
             how=how.encode(), on=keys("on", on), left_on=keys("left_on", left_on), right_on=keys("right_on", right_on),
             left_index=left_index, right_index=right_index, left_suffix=left_suffix, right_suffix=right_suffix,
             indicator=None if name is None else name.encode(), validate=None if validate is None else validate.encode(),
             exchange=broadcast is False, npartitions=npartitions or 0)
         ours: Any = self
-        for name, theirs in shared_keys(ours, other, on, left_on, right_on, left_index or right_index):
+        shared = shared_keys(ours, other, on, left_on, right_on, left_index or right_index)
+        for name, theirs in shared:
             ours, other = as_values_unless_equal([ours, other], [name, theirs])
+            if how == "outer" and name == theirs:
+                ours, other = with_exact_columns([ours, other], name)
+        if how == "outer" and left_index and right_index:
+            ours, other = with_exact_indexes([ours, other])
         ours, other = with_values_beside_labels(ours, other, left_on, right_on, left_index, right_index)
         settle_memory()  # whether a side is large depends on it
         try:
             made = self._like(_abi.dk_merge(ours._frame, other._frame, ctypes.byref(options)))
         except ValueError as error:
             raise MergeError(str(error)) from None
+        if how == "outer" and left_index and right_index:
+            from ._level_alignment import with_categories_of
+            made = with_categories_of(made, [ours, other])
+        elif how == "outer" and not left_index and not right_index and any(is_ordered(ours[name]) for name, _ in shared):
+            made = in_order(made, _labels.listed(on or left_on) or [name for name, _ in shared], suffixes[0], how)
         return made if npartitions in (None, made.npartitions) else made.repartition(npartitions=npartitions)
 
     def join(self, other: Any, on: Keys = None, how: str = "left", lsuffix: str = "", rsuffix: str = "",
@@ -163,7 +178,7 @@ class Joining(Collection):
         """
         if isinstance(other, (list, tuple)):
             joined: Any = self
-            for one in other:
+            for one in in_few_frames(other, how):
                 joined = joined.join(one, on=on, how=how, npartitions=npartitions)
             return joined
         return self.merge(other, how=how, left_on=on, left_index=on is None, right_index=True, suffixes=(lsuffix, rsuffix),
@@ -195,12 +210,43 @@ def merge(left: Any, right: Any, how: str = "inner", on: Keys = None, left_on: K
     return joined
 
 
+def in_few_frames(frames: Sequence[Any], how: str) -> Sequence[Any]:
+    """A long list for join(), joined in pairs first: one join after the other would nest the expression too deeply."""
+    while len(frames) > MOST_JOINS and how in ("left", "inner", "outer"):
+        pairs = [frames[i:i + 2] for i in range(0, len(frames), 2)]
+        frames = [side("other", first).join(rest, how="inner" if how == "inner" else "outer") for first, *rest in pairs]
+    return frames
+
+
 def levels_among(rows: Any, keys: Sequence[Any]) -> list[Any]:
     """Which of `keys` are no columns, but levels of the index."""
     from ._group_keys import levels_of
     columns = rows._names()
     names = [level.name for level in levels_of(rows)]
     return [name for name in names if name is not None and name in keys and name not in columns]
+
+
+def shared_levels(left: Any, right: Any) -> list[Any]:
+    """The names of the levels on which two indexes are joined; none if they are compared as a whole."""
+    from ._level_alignment import level_names
+    if _abi.dk_frame_index_nlevels(left._frame) == _abi.dk_frame_index_nlevels(right._frame) == 1:
+        return []
+    ours, theirs = level_names(left), level_names(right)
+    return [] if ours == theirs or None in (*ours, *theirs) else [name for name in ours if name in theirs]
+
+
+def joined_on_levels(left: Any, right: Any, how: str, options: dict[str, Any]) -> Any:
+    """A join of indexes on the levels that they share. The result has the levels of both. As in pandas, an index of one level
+    adds no rows to a MultiIndex."""
+    from ._level_alignment import level_names
+    ours, theirs = level_names(left), level_names(right)
+    if len(theirs) == 1:
+        how = {"outer": "left", "right": "inner"}.get(how, how)
+    if len(ours) == 1:
+        how = {"outer": "right", "left": "inner"}.get(how, how)
+    names = [*theirs, *ours] if len(ours) == 1 or how == "right" else [*ours, *theirs]
+    joined = left.reset_index().merge(right.reset_index(), how, shared_levels(left, right), **options)
+    return joined.set_index(list(dict.fromkeys(names)), sort=False)
 
 
 def in_order(joined: Any, names: list[Any], suffix: str | None, how: str) -> Any:

@@ -24,9 +24,17 @@ class Operators:
 RANK = {"DataFrame": 4, "Series": 3, "Index": 2, "Row": 1, "Scalar": 0}
 
 
+def all_missing(lazy):
+    """What pd.NA is as an operand: the same rows and types, without values."""
+    from ._native import made_of
+    return made_of("where", lazy, [operand(False), operand(float("nan"))])
+
+
 def beside(lazy, value):
     """The operand that `value` is beside `lazy`. If that has columns, a pandas Series or an array has a value for each of
     them."""
+    if value is pd.NA:
+        return all_missing(lazy)
     has_columns = type(lazy).__name__ in ("DataFrame", "Row")
     if type(value).__name__ == "Array" and hasattr(type(value), "beside"):  # Dask's class has the same name
         value = value.beside(lazy)
@@ -46,7 +54,8 @@ def beside(lazy, value):
     return Row(_abi.dk_first(columns._frame))
 
 
-COMPARISONS = ("eq", "ne", "lt", "le", "gt", "ge")
+ORDERINGS = ("lt", "le", "gt", "ge")
+COMPARISONS = ("eq", "ne", *ORDERINGS)
 DECIDING = {"or": True, "and": False}  # what one side has to be, so that the other one may be missing
 
 
@@ -98,7 +107,8 @@ other : DataFrame, Series, Scalar, or scalar, also of pandas
     pandas Series are names of columns.
 axis : {{0, 1, "index", "columns"}}
     Of a dataframe and a series: 0 combines the series with each column.
-level : None
+level : int or str, optional
+    The level of a MultiIndex that the other operand's index is matched with. Default: the level of the same name.
 fill_value : scalar, optional
     Stands for a value that is missing on one side.
 
@@ -114,11 +124,19 @@ TypeError
 """
 
 
-def matched(name, self, other, axis=None, level=None, fill_value=None):
+def by_levels(self, other, axis=None, level=None):
+    """Both operands, aligned if their indexes have levels or categories."""
+    if isinstance(other, pd.DataFrame) or isinstance(other, pd.Series) and (type(self).__name__ == "Series" or axis in (0, "index")):
+        other = operand(other)
+    if not isinstance(other, Operators):
+        return self, other
+    from ._level_alignment import aligned
+    return aligned(self, other, level)
+
+
+def matched(name, self, other, axis=None, fill_value=None):
     """The result of an operator whose parameters make a difference, as pandas finds it; None: they make none.
-    Errors: NotImplementedError, ValueError."""
-    if level is not None:
-        raise NotImplementedError(f"{name}(level={level!r}): level must be None")
+    Errors: ValueError."""
     if axis not in (None, 0, 1, "index", "columns") or axis in (1, "columns") and type(self).__name__ in ("Series", "Index"):
         raise ValueError(f"No axis named {axis} for object type {type(self).__name__}")
     is_column = isinstance(other, pd.Series) or type(other).__name__ in ("Series", "Index")
@@ -202,6 +220,7 @@ def define_operators():
     def forward(function, name):
         def method(self, other):
             try:
+                self, other = by_levels(self, other)
                 right = beside(self, other)
             except TypeError:
                 if isinstance(other, (pd.DataFrame, pd.Series)):  # which has left it to us
@@ -214,6 +233,7 @@ def define_operators():
     def backward(function, name):
         def method(self, other):
             try:
+                self, other = by_levels(self, other)
                 left = beside(self, other)
             except TypeError:
                 if isinstance(other, (pd.DataFrame, pd.Series)):  # which has left it to us
@@ -225,7 +245,8 @@ def define_operators():
 
     def named(function, name, symbol):
         def method(self, other, axis=None, level=None, fill_value=None):
-            made = matched(name, self, other, axis, level, fill_value)
+            self, other = by_levels(self, other, axis, level)
+            made = matched(name, self, other, axis, fill_value)
             if made is not None:
                 return made
             if isinstance(other, (pd.Interval, pd.Period)) and name in COMPARISONS:  # of categories
@@ -234,7 +255,10 @@ def define_operators():
             try:
                 return result_of(self, right, function(self._frame, right._frame))
             except TypeError:
-                if name not in ("lt", "le", "gt", "ge") or not is_ordered(self):
+                if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
+                    return self._assigned({column: getattr(self[column], name)(other[column] if hasattr(other, "columns") else other)
+                                           for column in self._names()})
+                if name not in ORDERINGS or not is_ordered(self):
                     raise
                 return compared(name, self, other)
         method.__name__ = name
@@ -243,7 +267,8 @@ def define_operators():
 
     def named_backward(function, name, symbol):
         def method(self, other, axis=None, level=None, fill_value=None):
-            made = matched(f"r{name}", self, other, axis, level, fill_value)
+            self, other = by_levels(self, other, axis, level)
+            made = matched(f"r{name}", self, other, axis, fill_value)
             if made is not None:
                 return made
             left = beside(self, other)

@@ -13,11 +13,11 @@ import pandas as pd
 from .. import _labels
 from ._collections import Collection
 from ._group_keys import key_of, level_called, levels_of
-from ._level_words import in_order, with_order
+from ._level_words import categories_of_levels, with_known_categories
 from ._meta import example
 from ._reshaping import values_of
 from ._rowwise import side_by_side
-from ._typed import nullable
+from ._typed import nullable, type_with_na
 
 if TYPE_CHECKING:
     from ._frames import DataFrame, Series
@@ -31,14 +31,12 @@ def named(values: pd.Index) -> list[Any]:
 class Unstacked:
     """pandas' unstack() of all rows at once, with columns that are known before."""
 
-    def __init__(self, level: int, values: pd.Index, dtype: Any, fill_value: Any = None,
-                 words: dict[int, pd.CategoricalDtype] | None = None) -> None:
-        """`words`: the categories of other levels, in their order."""
+    def __init__(self, level: int, values: pd.Index, dtype: Any, fill_value: Any = None) -> None:
         self.level, self.values, self.dtype, self.fill_value, self.__name__ = level, values, dtype, fill_value, "unstack"
-        self.words = words or {}
 
     def __call__(self, rows: pd.Series) -> pd.DataFrame:
-        rows = with_order(rows, self.words) if self.words else rows
+        if self.dtype.kind in "iu" and self.fill_value is None:
+            rows = rows.astype(type_with_na(self.dtype))  # as floats, long integers would be rounded
         made = rows.unstack(self.level, self.fill_value).reindex(columns=self.values, fill_value=self.fill_value)
         columns = {i: nullable(made.iloc[:, i], self.dtype) for i in range(len(self.values))}
         return pd.DataFrame(columns, made.index).set_axis(named(self.values), axis=1)
@@ -60,13 +58,16 @@ def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = T
         raise NotImplementedError("unstack(sort=False): the columns are sorted here")
     chosen = level_called(series, level)
     at = level % len(levels) if isinstance(level, int) else [one.name for one in levels].index(chosen.name)
-    values, words = values_of(chosen), (getattr(series, "_words", None) or {}).get(at)
-    if words is not None:
-        words = in_order(pd.CategoricalDtype(values), words)
-        values = pd.Index([value for value in words.categories if value in values], dtype=values.dtype)
-    others = {i: known for i, known in (getattr(series, "_words", None) or {}).items() if i != at}
-    function = Unstacked(at, values, series.dtype, fill_value, others)
+    known = categories_of_levels(series._frame)
+    words, values = None, None
+    if at in known:  # categories without rows get no column
+        used = chosen.drop_duplicates().compute()
+        words, values = used.dtype, used.cat.remove_unused_categories().cat.categories
+    function = Unstacked(at, values_of(chosen) if values is None else values, series.dtype, fill_value)
     meta = function.example([one for i, one in enumerate(levels) if i != at])
+    if known:
+        meta = meta.set_axis(with_known_categories(series._example().index, series._frame).droplevel(at))
+    values = function.values
     made = series.repartition(npartitions=1).map_partitions(function, meta=meta)._with_name_of_columns(chosen.name)
     made._axis_type = values.dtype if words is None and isinstance(values.dtype, pd.PeriodDtype) else words
     return made  # type: ignore[no-any-return]
@@ -140,9 +141,7 @@ def pivot_table(df: DataFrame, index: Any = None, columns: Any = None, values: A
         from ._pivot_any import pivoted
         return pivoted(df, rows, across, values, aggfunc, fill_value, {"observed": observed, **options})
     made = df.groupby([*rows, *across], observed=observed)[values].agg(aggfunc)
-    made, words = made.dropna(), getattr(made, "_words", None)
-    made._words = words
-    made = unstack(made, -1, fill_value)
+    made = unstack(made[made.notna()], -1, fill_value)
     return made.rename_axis(None) if has_no_name else made
 
 

@@ -11,7 +11,7 @@ import pandas as pd
 
 from .. import _abi, _advice, _carried
 from ._arguments import operand, refuse
-from ._categories import extreme, is_ordered
+from ._categories import as_ranks, as_values, extreme, is_ordered
 from ._documents import documented
 
 NUMBERS = "biuf"  # kinds of columns that numeric_only=True means
@@ -162,9 +162,12 @@ def reduction(name: str) -> Callable:
                 from ._by_pandas import Method
                 from ._statistics import with_all_rows
                 return reduced(with_all_rows(Method(None, name), rows, skipna=skipna), "first")
-            if name not in ("min", "max") or not is_ordered(self):
+            from ._rowwise import columns_of
+            if name not in ("min", "max") or not any(map(is_ordered, columns_of(rows))):
                 raise
-            return extreme(name, self)
+            if hasattr(rows, "columns"):
+                return one_row({column: getattr(rows[column], name)(skipna=skipna) for column in rows._names()})
+            return complete(extreme(name, rows), rows, skipna)
     return method
 
 
@@ -269,12 +272,25 @@ def verdict(name: str) -> Callable:
             return of_all(self, name, skipna=skipna)
         if is_of_rows(self, axis):
             return of_rows(name, self, skipna=skipna)
+        from ._nullable import is_nullable
         from ._rowwise import columns_of, side_by_side
+        if not skipna and any(is_nullable(of) and of.kind in NUMBERS for of in self._types()):
+            if hasattr(self, "columns"):
+                return one_row({column: getattr(self[column], name)(skipna=False) for column in self._names()})
+            return three_valued(name, self)
         columns = [judged(column, name == "any", skipna) for column in columns_of(self)]
         rows = side_by_side(columns, self._names()) if hasattr(self, "columns") else columns[0]
         found = reduced(rows, "sum")
         return found > 0 if name == "any" else found == 0
     return method
+
+
+def three_valued(name: str, column: Any) -> Any:
+    """any() or all() of a nullable column: <NA> if the result depends on the missing values."""
+    from ._native import made_of
+    found = getattr(column, name)()
+    is_known = (found if name == "any" else ~found) | ~column.isna().any()
+    return where(made_of("astype", found, [operand("boolean")]), is_known)
 
 
 def judged(column: Any, wanted: bool, skipna: bool) -> Any:
@@ -296,7 +312,9 @@ def place(name: str) -> Callable:
             raise NotImplementedError(f"{name}(): a label of several levels is no single value here: nlargest(1) and nsmallest(1) "
                                       "give the row, or compute() first")
         labels = rows.index.to_series()
-        found = [where(labels, column == reduced(column, name.removeprefix("idx"))) for column in columns_of(rows)]
+        labels = as_values(labels) if labels.dtype == "category" else labels
+        columns = [as_ranks(column) if is_ordered(column) else column for column in columns_of(rows)]
+        found = [where(labels, column == reduced(column, name.removeprefix("idx"))) for column in columns]
         made = side_by_side(found, rows._names()) if hasattr(rows, "columns") else found[0].rename(rows.name)
         return complete(reduced(made, "first"), rows, skipna)
     return method

@@ -9,6 +9,7 @@ import pandas as pd
 
 from .. import _carried, _labels
 from ._collections import Collection
+from ._integers import exact_type
 from ._typed import with_columns
 
 if TYPE_CHECKING:
@@ -57,6 +58,8 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
     names = [name for name in frame._names() if name not in kept] if value_vars is None else names
     options = {"id_vars": kept, "var_name": var_name, "value_name": value_name}
     frame._example().melt(value_vars=names, **options)  # says what is wrong with the names
+    exact = exact_type([frame[name] for name in names]) if names else None
+    frame = frame if exact is None else frame.astype(dict.fromkeys(names, exact))
     made = frame.map_partitions(melted, names, options)
     return made.sort_values(ORDER, npartitions=frame.npartitions, ignore_index=True).drop(columns=ORDER)
 

@@ -50,6 +50,14 @@ class Scalar(Collection):
     def _received(self):
         return functools.partial(carried_value, self.dtype) if is_marked(self.dtype) else first_value
 
+    def compute(self, **options):
+        if self.dtype.kind == "u" and self.dtype.itemsize == 8:  # the library's single values are signed, its tables need not be
+            value = self.to_series().compute(**options).iloc[0]
+            return self._finish(None if pd.isna(value) else value)
+        return super().compute(**options)
+
+    compute.__doc__ = Collection.compute.__doc__
+
     def _finish_part(self, thing):
         return self._finish(first_value(thing))
 
@@ -66,6 +74,8 @@ class Scalar(Collection):
             return carried_value(self.dtype, [value])
         if getattr(self, "_is_count", False):
             return int(value)
+        if value is None and self.dtype == "boolean":
+            return pd.NA
         if value is None:
             return pd.NaT if self.dtype.kind in "mM" else None if self.dtype == "str" else float("nan")
         if self.dtype.kind == "M":

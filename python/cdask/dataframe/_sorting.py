@@ -12,7 +12,7 @@ import pandas as pd
 from .. import _abi, _arrow, _compute, _labels
 from ._arguments import label_list, refuse
 from ._collections import Collection
-from ._level_words import as_columns
+from ._level_words import categories_of_levels, remember
 
 SHUFFLES = ("disk", "p2p", "tasks", None)  # Dask's ways of moving rows; here there is one
 KINDS = ("heapsort", "mergesort", "quicksort", "stable", None)
@@ -27,8 +27,11 @@ def with_levels(rows: Any, others: list[Any], drop: bool, append: bool) -> Any:
     if missing:
         raise KeyError(f"None of {missing} are in the columns")
     called = [one._names()[0] if isinstance(one, Collection) else name for one, name in zip(others, names)]
+    from ._group_keys import levels_of
     from ._rowwise import rowwise
-    return rowwise(levelled, rows._assigned(keys), names, called, drop, append)
+    given = rows._assigned(keys)
+    columns = [given[name].rename(label) for name, label in zip(names, called)]
+    return remember(rowwise(levelled, given, names, called, drop, append), [*(levels_of(rows) if append else []), *columns])
 
 
 def levelled(part: pd.DataFrame, names: list[Any], called: list[Any], drop: bool, append: bool) -> pd.DataFrame:
@@ -45,6 +48,20 @@ def sorted_by_key(rows: Any, names: list[Any], key: Callable, options: dict[str,
         return sorted_by_key(rows.to_frame("0"), ["0"], key, options)["0"].rename(rows.name)
     keys = {f"\x7fkey{i}": key(rows[name]) for i, name in enumerate(names)}
     return rows._assigned(keys).sort_values(list(keys), **options)[rows._names()]
+
+
+def sorted_by_levels(rows: Any, level: Any, ascending: Any, sort_remaining: bool, options: dict[str, Any]) -> Any:
+    """sort_index() by the levels as columns, so that categories are in their order.   Errors: KeyError, IndexError."""
+    from ._group_keys import level_position, levels_of
+    if not hasattr(rows, "columns"):
+        return sorted_by_levels(rows.to_frame("0"), level, ascending, sort_remaining, options)["0"].rename(rows.name)
+    levels = levels_of(rows)
+    named = [] if level is None else level if isinstance(level, (list, tuple)) else [level]
+    chosen = [level_position(rows, one) for one in named]
+    if level is None or sort_remaining and not isinstance(ascending, Sequence):
+        chosen += [i for i in range(len(levels)) if i not in chosen]
+    keys = {f"\x7fkey{i}": levels[i] for i in chosen}
+    return rows._assigned(keys).sort_values(list(keys), ascending=ascending, **options)[rows._names()]
 
 
 def check_unique(labels: Any) -> None:
@@ -131,7 +148,7 @@ class Sorting(Collection):
             raise TypeError("sort_values() of a series takes no `by`" if names else "sort_values(): `by` names no column")
         return names
 
-    def sort_index(self, *, axis: Any = 0, level: None = None, ascending: bool = True, inplace: bool = False,
+    def sort_index(self, *, axis: Any = 0, level: Any = None, ascending: Any = True, inplace: bool = False,
                    kind: str | None = "stable", na_position: str = "last", sort_remaining: bool = True,
                    ignore_index: bool = False, key: None = None) -> Any:
         """Sorts the rows by their labels. Rows with equal labels keep their order.
@@ -140,18 +157,20 @@ class Sorting(Collection):
 
         Parameters
         ----------
-        axis, level
-            Only the default values are accepted.
-        ascending : bool
-            Whether the least label comes first.
+        axis
+            Only the default value is accepted.
+        level : int, str or list of these, optional
+            The levels to sort by. Default: all.
+        ascending : bool or list of bool
+            Whether the least label comes first, for all levels or for each.
         inplace : bool
             Whether this object changes, instead of a new one being made. It is given by name.
         kind
             Ignored: sorting is always stable.
         na_position : {"last", "first"}
             Where rows without a label are put.
-        sort_remaining
-            Ignored: there is one level.
+        sort_remaining : bool
+            Whether rows that are equal in `level` are sorted by the other levels.
         ignore_index : bool
             Whether the sorted rows are numbered from 0.
         key : None
@@ -161,8 +180,11 @@ class Sorting(Collection):
         The same class
             The divisions are not known: ``df.set_index(df.index)`` sorts, too, and finds them.
         """
-        refuse("sort_index", {"axis": axis, "level": level, "inplace": inplace, "kind": kind, "key": key},
-               axis=(0, "index"), level=(None,), inplace=(False,), kind=KINDS, key=(None,))
+        refuse("sort_index", {"axis": axis, "inplace": inplace, "kind": kind, "key": key},
+               axis=(0, "index"), inplace=(False,), kind=KINDS, key=(None,))
+        if level is not None or isinstance(ascending, Sequence) or categories_of_levels(self._frame):
+            return sorted_by_levels(self, level, ascending, sort_remaining,
+                                    {"na_position": na_position, "ignore_index": ignore_index})
         options = sort_options(ascending, na_position, ignore_index, None, 1)
         return self._like(_abi.dk_sort_index(self._frame, options))
 
@@ -208,8 +230,6 @@ class Sorting(Collection):
         if drop:
             return self._like(_abi.dk_reset_index(self._frame, True))
         made = DataFrame(_abi.dk_reset_index(rows._frame, False))
-        if getattr(self, "_words", None):
-            made = as_columns(made, self._words)  # type: ignore[attr-defined]
         if names is None:
             return made
         called, rest = [names] if isinstance(names, str) else list(names), self._names()

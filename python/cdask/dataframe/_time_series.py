@@ -70,8 +70,15 @@ def filled(rows: Any, moved: Any, periods: int, value: Any) -> Any:
         return moved.mask(is_outside, value)
     high = rows // HALF
     low = rows - high * HALF
-    high, low = (half.shift(periods).mask(is_outside, 0).astype("int64") for half in (high, low))
+    wide = "uint64" if rows.dtype.kind == "u" else "int64"
+    high, low = (half.shift(periods).mask(is_outside, 0).astype(wide) for half in (high, low))
     return (high * HALF + low).mask(is_outside, value).astype(str(rows.dtype)).rename(rows.name)
+
+
+def unsigned_diff(column: Any, periods: int) -> Any:
+    """Differences of uint64 as floats. They are subtracted first, as floats have fewer digits."""
+    before = column.shift(periods, fill_value=0)
+    return (column - before).astype("float64").where(column >= before, -(before - column).astype("float64"))
 
 
 class Moved:
@@ -218,7 +225,11 @@ class TimeSeries(Collection):
         if is_of_rows(self, axis):
             return of_rows("diff", self, periods=periods)
         refuse("diff", {"axis": axis}, axis=AXES)
-        return self._like(_abi.dk_diff(self._frame, number_of_rows("diff", periods)))
+        made = self._like(_abi.dk_diff(self._frame, number_of_rows("diff", periods)))
+        if hasattr(self, "columns"):
+            return made._assigned({name: self[name].diff(periods)  # type: ignore[index]
+                                   for name, of in zip(self._names(), self._types()) if of == "uint64"})
+        return unsigned_diff(self, periods).where(made.notna()) if self._types() == ["uint64"] else made
 
     def pct_change(self, periods: int = 1, fill_method: None = None, freq: None = None, axis: Any = 0) -> Any:
         """The change since the value some rows before, as a fraction of that.

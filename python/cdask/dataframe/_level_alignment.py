@@ -1,0 +1,140 @@
+"""Aligns two operands whose indexes share only some levels, or have categories, whose order the library's alignment loses."""
+from __future__ import annotations
+
+from typing import Any
+
+import pandas as pd
+
+from .. import _abi
+from ._arguments import label_list, operand
+from ._categories import as_values, dtype_of
+from ._columns import with_labels
+from ._frames import Rows
+from ._group_keys import level_called, levels_of
+from ._level_words import categories_of_levels, with_known_categories
+from ._native import made_of
+from ._rowwise import columns_of, is_beside, labelled, side_by_side
+from ._typed import type_with_na
+
+KEY = "\x7fkey"
+
+
+def is_plain_index(rows: Any) -> bool:
+    return _abi.dk_frame_index_nlevels(rows._frame) == 1 and _abi.dk_frame_index_type(rows._frame) != _abi.DK_CATEGORY
+
+
+def level_names(rows: Any) -> list[Any]:
+    return [level.name for level in levels_of(rows)]
+
+
+def has_categorical_index(rows: Any) -> bool:
+    return bool(_abi.dk_frame_index_type(rows._frame) == _abi.DK_CATEGORY)
+
+
+def needs_pandas(left: Any, right: Any) -> bool:
+    """Whether comparing row keys would match other rows than pandas does, or sort them differently."""
+    ours, theirs = levels_of(left), levels_of(right)
+    if len(ours) == len(theirs) == 1:
+        return has_categorical_index(left) and has_categorical_index(right)
+    if len(ours) != len(theirs) or categories_of_levels(left._frame) or categories_of_levels(right._frame):
+        return True
+    return any(one.name != other.name or one.dtype.kind != other.dtype.kind for one, other in zip(ours, theirs, strict=True))
+
+
+def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
+    """Both operands with the same rows, or unchanged if the operator aligns them itself. `level` is the level of a MultiIndex
+    that the other index stands for; default: that of the same name.   Errors: ValueError, KeyError, IndexError."""
+    if not isinstance(left, Rows) or not isinstance(right, Rows) or is_plain_index(left) and is_plain_index(right):
+        return left, right
+    if not left._names() or not right._names() or is_beside(left, right):
+        return left, right
+    counts = [_abi.dk_frame_index_nlevels(side._frame) for side in (left, right)]
+    ours, theirs = numbered(left, "left"), numbered(right, "right")
+    if min(counts) == 1 < max(counts):
+        both = broadcast(ours, theirs, level) if counts[1] == 1 else broadcast(theirs, ours, level)
+    elif level is not None and min(counts) > 1:
+        raise TypeError("Join on level between two MultiIndex objects is ambiguous")
+    elif needs_pandas(left, right):
+        both = joined_by_pandas(ours, theirs)
+    else:
+        return left, right
+    return named_like(both[ours._names()], left), named_like(both[theirs._names()], right)
+
+
+def numbered(rows: Any, side: str) -> Any:
+    """A dataframe whose columns have names that the other side has not."""
+    columns = columns_of(rows)
+    return side_by_side(columns, [f"{side} {i}" for i in range(len(columns))])
+
+
+def named_like(frame: Any, rows: Any) -> Any:
+    """The opposite of numbered()."""
+    if not hasattr(rows, "columns"):
+        return frame[frame._names()[0]].rename(rows.name)
+    made = labelled(columns_of(frame), rows._names())
+    return rows._like(_abi.dk_select(made._frame, label_list(rows._names())))
+
+
+def shared_level(multi: Any, single: Any) -> Any:
+    """The level of `multi` that is called as the index of `single`.   Errors: ValueError."""
+    name = single.index.name
+    if name is None or name not in level_names(multi):
+        raise ValueError(f"cannot join with no overlapping index names: {name!r} is none of the levels {level_names(multi)}; "
+                         "name the index after a level by rename_axis(), or pass level=")
+    return level_called(multi, name)
+
+
+def broadcast(multi: Any, single: Any, level: Any) -> Any:
+    """Each row of `multi` with the row of `single` that one of its levels names."""
+    key = shared_level(multi, single) if level is None else level_called(multi, level)
+    return multi._assigned({KEY: key}).merge(single, how="left", left_on=KEY, right_index=True, validate="many_to_one")
+
+
+def lookup_keys(rows: Any, column: Any) -> tuple[Any, Any]:
+    """What each of `rows` looks up in the index of `column`, and `column` with an index of one level for that.
+    Errors: ValueError, the indexes share no level."""
+    ours = levels_of(rows)
+    if len(ours) == 1:
+        return rows.index.to_series(), column
+    column = operand(column)
+    theirs = levels_of(column)
+    if len(theirs) == 1:
+        key = shared_level(rows, column)
+        return as_values(key) if key.dtype == "category" else key, column
+    if level_names(rows) != level_names(column):
+        ours = [level_called(rows, level.name) for level in theirs]
+    keys, index = (made_of("row_key_with_missing", levels[0], levels[1:]) for levels in (ours, theirs))
+    return keys, column.to_frame("0").set_index(index, sort=False)["0"].rename(column.name)
+
+
+def outer_join(left: pd.DataFrame, right: pd.DataFrame) -> pd.DataFrame:
+    """The columns of both, aligned by pandas. Integers stay integers where rows are missing."""
+    sides = [side.astype({name: type_with_na(of) for name, of in side.dtypes.items()}) for side in (left, right)]
+    ours, theirs = sides[0].align(sides[1], axis=0)
+    both = pd.concat([ours.reset_index(drop=True), theirs.reset_index(drop=True)], axis=1)
+    is_categorical = isinstance(left.index, pd.CategoricalIndex)  # pandas gives that up if the categories differ
+    return both.set_axis(ours.index.astype("category") if is_categorical else ours.index)
+
+
+def joined_by_pandas(left: Any, right: Any) -> Any:
+    """As the library's alignment, this has all rows in one partition."""
+    examples = [side._example().iloc[:1] for side in (left, right)]
+    examples = [one.set_axis(with_known_categories(one.index, side._frame))
+                for one, side in zip(examples, (left, right), strict=True)]
+    meta = pd.concat([one.reset_index(drop=True) for one in examples], axis=1).set_axis(outer_join(*examples).index[:1])
+    return left.repartition(npartitions=1).map_partitions(outer_join, right.repartition(npartitions=1), meta=meta)
+
+
+def with_categories_of(joined: Any, sides: list[Any]) -> Any:
+    """An outer join of indexes, which the library sorts by their strings, with the order of the categories that the `sides`
+    have."""
+    if any(dtype.ordered for dtype in categories_of_levels(joined._frame).values()):
+        return joined if all(is_beside(sides[0].index.get_level_values(0), one.index.get_level_values(0))
+                             for one in sides) else joined.sort_index()
+    if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
+        return joined
+    first, *others = (dtype_of(side.index.to_series()) for side in sides)
+    made = with_labels(joined, lambda labels: labels.astype("category"))
+    if any(other != first for other in others) or not first.ordered:
+        return made
+    return with_labels(made, lambda labels: labels.astype(first)).sort_index()
