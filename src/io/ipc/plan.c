@@ -356,11 +356,12 @@ static dk_status find_labels(struct ipc_plan *plan, const dk_arrow_options *opti
     const struct ipc_schema *schema = &contents_of(plan, plan->lead)->schema;
     struct ipc_labels labels = {0};
     bool is_later = false;
-    if (!options->index && !options->index_off && find_index(plan, &labels, &is_later) != DK_OK)
+    if (!options->index_off && find_index(plan, &labels, &is_later) != DK_OK)
         return error_nomem(err);
     const char *wanted = options->index ? options->index : labels.column;
     const struct ipc_field *field = wanted ? ipc_find_field(schema, wanted, 0) : NULL;
-    if (options->index && !field)
+    bool is_noted = labels.column && strcmp(wanted, labels.column) == 0;
+    if (options->index && !field && !(is_noted && is_later))
         return error_set(err, DK_ECOLUMN, "%s: index: no column '%s'", plan->files[0].file.path,
                          options->index);
     if (!field && !is_later)
@@ -373,7 +374,7 @@ static dk_status find_labels(struct ipc_plan *plan, const dk_arrow_options *opti
         columns[plan->labels] = (struct ipc_column){.name = wanted, .type = DK_INT64};
         DK_TRY(find_type(plan, &columns[plan->labels], err));
     }
-    return options->index ? DK_OK : unite_ranges(plan, &columns[plan->labels], err);
+    return is_noted ? unite_ranges(plan, &columns[plan->labels], err) : DK_OK;
 }
 
 /* ---- all ---- */

@@ -450,8 +450,10 @@ dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings 
                                const dk_parquet_options *options, dk_error *err)
 {
     struct found found = {.lead = find_lead(source)};
-    found.indexed =
-        options->index_off || options->index ? found.lead : find_indexed(source, found.lead);
+    found.indexed = find_indexed(source, found.lead);
+    const char *noted = footer_of(source, found.indexed)->labels.column;
+    if (options->index ? !noted || strcmp(options->index, noted) != 0 : options->index_off)
+        found.indexed = found.lead;
     struct arena scratch;
     arena_init(&scratch, source->memory);
     vector_init(&found.columns, source->memory, sizeof(struct parquet_column));
