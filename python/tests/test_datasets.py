@@ -1,6 +1,7 @@
 """Which files a path means, and that neither its spelling nor files without rows change values or types."""
 import os
 from decimal import Decimal
+from pathlib import Path
 
 import pandas as pd
 import pyarrow as pa
@@ -87,6 +88,8 @@ def test_decimals_that_differ_between_files(tmp_path):
     pq.write_table(pa.table({"n": [2], "a": [PRICE], "b": [PRICE], "c": [PRICE]}), tmp_path / "1.parquet")
     found = dd.read_parquet(tmp_path, columns=["a", "b", "c"]).compute()
     assert found.to_dict("list") == {"a": [Decimal("1.5"), PRICE], "b": [None, PRICE], "c": [7, PRICE]}
+    pq.write_table(pa.table({"c": [7]}), tmp_path / "0.parquet")
+    assert dd.read_parquet(tmp_path, columns="c").compute().tolist() == [7, PRICE]
 
 
 @pytest.mark.parametrize("ending", FORMATS)
@@ -100,6 +103,7 @@ def test_index_as_column_and_as_range(tmp_path, ending, name, order):
         put(write, pa.Table.from_pandas(part), tmp_path / f"{i}.{ending}")
     want, df = pd.concat(parts), read(tmp_path)
     pd.testing.assert_frame_equal(df.compute(), want)
+    pd.testing.assert_frame_equal(read(tmp_path, index=name).compute(), want)
     pd.testing.assert_frame_equal(df[df.index > 10].compute(), want[want.index > 10])
     strings = pd.DataFrame({"v": [1]}, pd.Index(["x"], name=name))
     put(write, pa.Table.from_pandas(strings), tmp_path / f"{order.index(0)}.{ending}")
@@ -151,3 +155,10 @@ def test_periods_beside_lists_survive_a_mapped_filter(tmp_path):
     want.to_parquet(tmp_path / "a.parquet")
     df = dd.read_parquet(tmp_path)
     pd.testing.assert_series_equal(df[df.n.map(lambda n: n > 1, meta=("n", bool))].month.compute(), want.month[1:])
+
+
+def test_example_of_the_docs(tmp_path, monkeypatch, capsys):
+    page = (Path(__file__).parents[2] / "docs/datasets.md").read_text()
+    monkeypatch.chdir(tmp_path)
+    exec(page.split("```python")[1].split("```")[0], {})  # noqa: S102 - it is our own text
+    assert [line.split()[1:] for line in capsys.readouterr().out.splitlines()[1:]] == [["10", "007"], ["30", "007"]]

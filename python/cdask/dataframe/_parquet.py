@@ -6,6 +6,8 @@ import functools
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+import pyarrow as pa
+
 from .. import _abi, _context
 from .._labels import listed
 from .._warnings import Told
@@ -56,26 +58,29 @@ class Dataset:
         if len(wanted) < len(files):
             options.files = name_list(self.files)
 
-    def read(self, names: list[str] | None, schema: Any, labels: list[str]) -> Any:
+    def read(self, names: list[str] | None, schema: pa.Schema, labels: list[str]) -> Any:
         """These columns (None: all), and the index. `labels` is the column that the library makes the index, if any."""
-        options = self.options
-        fields = [field for field in schema if is_foreign(field.type) and field.name not in labels
-                  and (names is None or field.name in names)]
-        if fields and not options.row_groups and options.blocksize != -1:
-            options.blocksize, options.row_groups = 0, 1  # pyarrow reads whole row groups
-        options.columns = name_list(names or ())
+        self.options.columns = name_list(names or ())
         with Told():
-            rows = self.open(options)
-        if fields:
-            apart = self.open(options, aggregate=False) if options.aggregate_files else rows
-            made = with_foreign(apart, rows_of_partitions(apart), fields, read_column, "read-parquet")
-            rows = made if apart is rows else made.repartition(npartitions=rows.npartitions)
-        return with_noted_types(rows, schema, labels)
+            rows = self.open(self.options.aggregate_files)
+        types = dict(zip(rows._names(), rows._types()))
+        if any(pa.types.is_integer(field.type) and str(types.get(field.name)).lower() == "float64" for field in schema):
+            schema = united_schema(schemas_of(self.files), schema.names, asks_all=True)  # later files may have decimals
+        fields = [field for field in schema if is_foreign(field.type) and field.name in types]
+        return with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
 
-    def open(self, options: _abi.dk_parquet_options, aggregate: bool = True) -> Any:
-        copy = _abi.dk_parquet_options.from_buffer_copy(options)
-        copy.aggregate_files &= aggregate
-        return DataFrame(_abi.dk_read_parquet(_context.current(), name_list(self.paths), ctypes.byref(copy)))
+    def with_fields(self, fields: list[pa.Field]) -> Any:
+        """The dataframe with the columns that pyarrow has to read, which reads whole row groups."""
+        if not self.options.row_groups and self.options.blocksize != -1:
+            self.options.blocksize, self.options.row_groups = 0, 1
+        rows = self.open(False)
+        rows = with_foreign(rows, rows_of_partitions(rows), fields, read_column, "read-parquet")
+        return rows.repartition(npartitions=self.open(True).npartitions) if self.options.aggregate_files else rows
+
+    def open(self, aggregates: bool) -> Any:
+        options = _abi.dk_parquet_options.from_buffer_copy(self.options)
+        options.aggregate_files = aggregates
+        return DataFrame(_abi.dk_read_parquet(_context.current(), name_list(self.paths), ctypes.byref(options)))
 
 
 def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence[str] | None, index: Any,

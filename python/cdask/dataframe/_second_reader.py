@@ -29,9 +29,9 @@ def widened(field: pa.Field, other: pa.Field) -> pa.Field:
     return other if pa.types.is_null(field.type) else field
 
 
-def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = ()) -> pa.Schema:
-    """The columns of the first file, and those in `asked` that only later ones have. `schemas` is consumed only as long as
-    another file could change the result."""
+def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = (), asks_all: bool = False) -> pa.Schema:
+    """The columns of the first file, and those in `asked` that only later ones have. Without `asks_all`, `schemas` is
+    consumed only while a column is missing, has no type or has decimals."""
     fields: dict[str, pa.Field] = {}
     notes = None
     for number, schema in enumerate(schemas):
@@ -40,7 +40,7 @@ def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = ()) -> pa
             if field.name in fields or number == 0 or field.name in asked:
                 fields[field.name] = widened(fields.get(field.name, field), field)
         is_open = any(pa.types.is_null(one.type) or pa.types.is_decimal(one.type) for one in fields.values())
-        if not is_open and all(name in fields for name in asked):
+        if not asks_all and not is_open and all(name in fields for name in asked):
             break
     return pa.schema(list(fields.values()), notes)
 
