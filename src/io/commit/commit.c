@@ -1,0 +1,272 @@
+#include "io/commit/commit.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/vector.h"
+#include "io/commit/journal.h"
+#include "io/commit/swap.h"
+
+/* Appending copies the old bytes, so that one rename publishes the new ones. Past this size, and
+ * past that of the new bytes, it extends the file in place: else a series of appends would cost
+ * the square of their number. */
+#define APPEND_COPY_NBYTES ((int64_t)16 << 20)
+/* Beyond this many files one call syncs the whole file system. */
+#define SYNC_EACH_MAX 100
+
+struct planning {
+    const struct staging *staging;
+    bool clears;
+    struct arena arena;
+    struct vector steps; /* of struct commit_step */
+};
+
+/* ---- planning ---- */
+
+static int add_step(struct planning *planning, struct commit_step step, const char *path)
+{
+    const char *relative = fs_below(planning->staging->folder.text, path);
+    step.path = arena_strdup(&planning->arena, relative ? relative : path);
+    return step.path && vector_append(&planning->steps, &step, 1) == DK_OK ? 0 : ENOMEM;
+}
+
+static int hide_entry(void *self, const struct fs_entry *entry)
+{
+    if (entry->info.kind != FS_FOLDER)
+        return add_step(self, (struct commit_step){.kind = STEP_HIDE}, entry->path);
+    return *entry->relative && staging_is_own_name(fs_name(entry->path)) ? FS_SKIP : 0;
+}
+
+/* Stages the old bytes with the new ones behind them. */
+static int join_files(struct planning *planning, const char *old, const char **staged)
+{
+    struct fs_path joined;
+    struct fs_file file;
+    (void)fs_remove(fs_format(&joined, "%s.joined", *staged));
+    int error = fs_create(&file, joined.text);
+    if (error)
+        return error;
+    if (!(error = fs_write_file(&file, old)))
+        error = fs_write_file(&file, *staged);
+    if ((error = fs_close(&file, joined.text, error)))
+        return error;
+    *staged = arena_strdup(&planning->arena, joined.text);
+    return *staged ? 0 : ENOMEM;
+}
+
+static int plan_existing(struct planning *planning, const struct commit_file *file,
+                         const char *path, struct commit_step *step)
+{
+    int64_t old_nbytes = fs_stat(path).nbytes, nbytes = fs_stat(file->staged).nbytes;
+    int error = file->action == COMMIT_CREATE ? EEXIST : fs_may_write(path);
+    if (!error && file->action == COMMIT_APPEND) {
+        if (old_nbytes > APPEND_COPY_NBYTES && old_nbytes > nbytes) {
+            step->kind = STEP_EXTEND;
+            step->old_nbytes = old_nbytes;
+            return 0;
+        }
+        error = join_files(planning, path, &step->staged);
+    }
+    return error ? error : add_step(planning, (struct commit_step){.kind = STEP_HIDE}, path);
+}
+
+/* `path` gets the file's path without links. */
+static int plan_file(struct planning *planning, const struct commit_file *file,
+                     struct fs_path *path)
+{
+    struct commit_step step = {.kind = STEP_ADD, .staged = file->staged};
+    struct fs_path named;
+    enum fs_kind kind = FS_NONE;
+    fs_join(path, planning->staging->folder.text, file->path);
+    if (file->action == COMMIT_REMOVE)
+        return planning->clears || fs_stat(path->text).kind == FS_NONE
+                   ? 0
+                   : add_step(planning, (struct commit_step){.kind = STEP_HIDE}, path->text);
+    named = *path;
+    int error = planning->clears ? 0 : fs_resolve(named.text, path, &kind);
+    if (!error && kind != FS_NONE)
+        error = kind == FS_FILE     ? plan_existing(planning, file, path->text, &step)
+                : kind == FS_FOLDER ? EISDIR
+                                    : EEXIST;
+    if (error)
+        return error;
+    if (step.kind == STEP_ADD && fs_stat(path->text).kind == FS_FILE)
+        fs_copy_access(path->text, step.staged);
+    step.nbytes = step.old_nbytes + fs_stat(step.staged).nbytes;
+    return add_step(planning, step, path->text);
+}
+
+static int compare_steps(const void *a, const void *b)
+{
+    const struct commit_step *left = a, *right = b;
+    int order = strcmp(left->path, right->path);
+    return order ? order : (int)left->kind - (int)right->kind;
+}
+
+static dk_status sort_steps(struct planning *planning, dk_error *err)
+{
+    struct commit_step *all = planning->steps.data;
+    if (planning->steps.count)
+        qsort(all, planning->steps.count, sizeof(*all), compare_steps);
+    for (size_t i = 1; i < planning->steps.count; i++) {
+        if (compare_steps(&all[i - 1], &all[i]) == 0)
+            return error_set(err, DK_EINVAL,
+                             "%s: two partitions would be written to this file: give each a path "
+                             "of its own",
+                             all[i].path);
+    }
+    return DK_OK;
+}
+
+static dk_status plan(struct planning *planning, const struct commit *commit, dk_error *err)
+{
+    const char *folder = planning->staging->folder.text;
+    struct fs_path path;
+    int error = commit->clears ? fs_walk(folder, hide_entry, planning) : 0;
+    if (error)
+        return error_errno(err, error, folder);
+    for (size_t i = 0; i < commit->count; i++) {
+        const struct commit_file *file = &commit->files[i];
+        if (file->staged && fs_stat(file->staged).kind != FS_FILE)
+            return error_set(err, DK_EIO,
+                             "%s: a task has written this file, but the commit cannot find it: all "
+                             "workers have to share the folder's file system",
+                             fs_join(&path, folder, file->path));
+        if ((error = plan_file(planning, file, &path)))
+            return error_errno(err, error, path.text);
+    }
+    return sort_steps(planning, err);
+}
+
+/* ---- receipts ---- */
+
+/* A commit is all or nothing, so one of its files tells whether it has happened. */
+struct receipt {
+    int64_t value;
+    int64_t nbytes;
+    int64_t mtime_ns; /* 0: any */
+    struct fs_path path;
+};
+
+static int write_receipt(const struct staging *staging, const struct commit_steps *steps,
+                         int64_t value)
+{
+    struct fs_path path;
+    struct fs_file file;
+    size_t i = steps->count;
+    while (i > 0 && steps->all[i - 1].kind == STEP_HIDE)
+        i--;
+    if (!i || value <= 0)
+        return 0;
+    const struct commit_step *witness = &steps->all[i - 1];
+    struct receipt receipt = {.value = value, .nbytes = witness->nbytes};
+    receipt.mtime_ns = witness->kind == STEP_ADD ? fs_stat(witness->staged).mtime_ns : 0;
+    fs_format(&receipt.path, "%s", witness->path);
+    (void)fs_remove(fs_join(&path, staging->run.text, "receipt"));
+    int error = fs_create(&file, path.text);
+    return error ? error : fs_close(&file, path.text, fs_write(&file, &receipt, sizeof(receipt)));
+}
+
+int64_t commit_receipt(const struct staging *staging)
+{
+    struct fs_path path;
+    struct receipt receipt;
+    if (fs_read(fs_join(&path, staging->run.text, "receipt"), 0, &receipt, sizeof(receipt)) != 0)
+        return 0;
+    receipt.path.text[PATH_MAX] = 0;
+    struct fs_info info = fs_stat(fs_join(&path, staging->folder.text, receipt.path.text));
+    bool is_there = info.kind == FS_FILE && info.nbytes == receipt.nbytes &&
+                    (!receipt.mtime_ns || info.mtime_ns == receipt.mtime_ns);
+    return is_there ? receipt.value : 0;
+}
+
+/* ---- publishing ---- */
+
+static int sync_staged(const struct staging *staging, const struct commit_steps *steps)
+{
+    int error = 0, nsynced = 0;
+    for (size_t i = 0; i < steps->count && !error; i++) {
+        if (steps->all[i].kind == STEP_ADD && ++nsynced > SYNC_EACH_MAX)
+            return fs_sync_all(staging->run.text);
+        if (steps->all[i].kind == STEP_ADD)
+            error = fs_sync(steps->all[i].staged);
+    }
+    return error;
+}
+
+/* Whether one file is added or replaced in a folder that exists, which a rename does atomically. */
+static bool is_one_rename(const struct commit_steps *steps, const char *folder)
+{
+    const struct commit_step *all = steps->all;
+    bool is_one = steps->count == 1 || (steps->count == 2 && !strcmp(all[0].path, all[1].path));
+    return is_one && all[steps->count - 1].kind == STEP_ADD && fs_stat(folder).kind == FS_FOLDER;
+}
+
+static dk_status rename_one(const struct commit_steps *steps, const char *folder, dk_error *err)
+{
+    const struct commit_step *step = &steps->all[steps->count - 1];
+    struct fs_path path;
+    int error = steps_publish(steps->id, step->staged, fs_join(&path, folder, step->path),
+                              steps->count > 1);
+    if (error == EBUSY)
+        return error_set(err, DK_EIO,
+                         "%s: the file is a mount point, and cannot be replaced safely: mount its "
+                         "folder instead",
+                         path.text);
+    if (!error)
+        error = steps_sync_names(folder, path.text);
+    if (!error && steps->clears)
+        steps_finish(steps, folder);
+    return error ? error_errno(err, error, path.text) : DK_OK;
+}
+
+static dk_status apply(const struct staging *staging, const struct commit_steps *steps,
+                       struct memory *memory, dk_error *err)
+{
+    const char *folder = staging->folder.text;
+    struct fs_path journal;
+    if (!steps->count && !steps->clears)
+        return DK_OK;
+    if (is_one_rename(steps, folder))
+        return rename_one(steps, folder, err);
+    dk_status status = swap_commit(staging, steps, memory, err);
+    if (status != DK_ENOTSUP)
+        return status;
+    int error = fs_make_parents(fs_join(&journal, folder, JOURNAL_NAME));
+    return error ? error_errno(err, error, folder) : journal_commit(staging, steps, memory, err);
+}
+
+dk_status commit_publish(const struct staging *staging, const struct commit *commit,
+                         struct memory *memory, dk_error *err)
+{
+    struct planning planning = {.staging = staging, .clears = commit->clears};
+    struct fs_path run;
+    DK_TRY(staging_file(staging, "", &run, err));
+    arena_init(&planning.arena, memory);
+    vector_init(&planning.steps, memory, sizeof(struct commit_step));
+    dk_status status = plan(&planning, commit, err);
+    struct commit_steps steps = {staging->id, planning.steps.data, planning.steps.count,
+                                 commit->clears};
+    if (status == DK_OK) {
+        int error = sync_staged(staging, &steps);
+        if (!error)
+            error = write_receipt(staging, &steps, commit->receipt);
+        status = error ? error_errno(err, error, staging->target.text)
+                       : apply(staging, &steps, memory, err);
+    }
+    vector_deinit(&planning.steps);
+    arena_deinit(&planning.arena);
+    return status;
+}
+
+dk_status commit_one(struct staging *staging, enum commit_action action, const char *staged,
+                     struct memory *memory, dk_error *err)
+{
+    const struct commit_file file = {action, staging->target.text, staged};
+    DK_TRY(staging_lock(staging, err));
+    dk_status status =
+        commit_publish(staging, &(struct commit){.files = &file, .count = 1}, memory, err);
+    staging_unlock(staging);
+    return status;
+}

@@ -1,0 +1,248 @@
+#include "io/commit/staging.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <sys/random.h>
+
+#include "base/hash.h"
+#include "base/time.h"
+#include "io/commit/journal.h"
+
+#define OWNER_SUFFIX    ".owner"
+#define UNOWNED_SECONDS (24 * 3600)
+/* The last run of another process may remove the area between two of our steps. */
+#define ATTEMPTS 100
+
+void staging_new_id(char out[STAGING_ID_SIZE])
+{
+    uint64_t bits = 0;
+    if (getrandom(&bits, sizeof(bits), 0) != sizeof(bits))
+        bits = hash_u64((uint64_t)time_now_ns() ^ (uint64_t)gettid() << 40);
+    (void)snprintf(out, STAGING_ID_SIZE, "%016llx", (unsigned long long)bits);
+}
+
+bool staging_is_id(const char *id)
+{
+    return id && strlen(id) == STAGING_ID_SIZE - 1 && !id[strspn(id, "0123456789abcdef")];
+}
+
+bool staging_is_own_name(const char *name)
+{
+    return strncmp(name, STAGING_PREFIX, strlen(STAGING_PREFIX)) == 0;
+}
+
+/* ---- places ---- */
+
+/* Whether files can be made in the parent of `folder`, and be renamed into `folder`. */
+static bool has_usable_parent(const char *folder)
+{
+    struct fs_path parent;
+    struct fs_info own = fs_stat(folder), above = fs_stat(fs_parent(&parent, folder));
+    return folder[1] && !own.is_mount_point && own.device == above.device &&
+           fs_may_write(parent.text) == 0;
+}
+
+/* The folder that has the area. A Hive folder is part of a dataset that others may be reading, so
+ * the area goes beside that. */
+static void find_home(const struct staging *staging, bool is_folder, struct fs_path *home)
+{
+    bool is_in_dataset = is_folder;
+    *home = staging->folder;
+    while (fs_stat(home->text).kind == FS_NONE ||
+           (is_in_dataset && has_usable_parent(home->text))) {
+        is_in_dataset = is_in_dataset && strchr(fs_name(home->text), '=');
+        fs_parent(home, home->text);
+    }
+}
+
+dk_status staging_find(struct staging *staging, const char *path, bool is_folder, const char *id,
+                       dk_error *err)
+{
+    struct fs_path home, area;
+    staging->lock = staging->owner = -1;
+    if (!staging_is_id(id))
+        return error_set(err, DK_EINVAL, "%s: the id of a write has 16 hexadecimal digits", path);
+    int error = fs_resolve(path, &staging->target, &staging->kind);
+    if (!error && staging->kind != FS_NONE && is_folder != (staging->kind == FS_FOLDER))
+        error = is_folder ? ENOTDIR : EISDIR;
+    if (error)
+        return error_errno(err, error, path);
+    memcpy(staging->id, id, STAGING_ID_SIZE);
+    staging->folder = staging->target;
+    if (!is_folder)
+        fs_parent(&staging->folder, staging->target.text);
+    find_home(staging, is_folder, &home);
+    staging->is_beside = fs_below(home.text, staging->folder.text) != NULL;
+    /* Relative, as containers mount one volume at different places. */
+    const char *name = fs_below(home.text, staging->target.text);
+    uint64_t hash = hash_u64((name ? hash_bytes(name, strlen(name)) : 0) + geteuid());
+    fs_join(&staging->run, home.text,
+            fs_format(&area, STAGING_PREFIX "%016llx/%s", (unsigned long long)hash, id));
+    return DK_OK;
+}
+
+static const char *in_area(const struct staging *staging, const char *name, struct fs_path *out)
+{
+    struct fs_path area;
+    return fs_join(out, fs_parent(&area, staging->run.text), name);
+}
+
+static const char *owner_of(const char *run, struct fs_path *out)
+{
+    return fs_format(out, "%s" OWNER_SUFFIX, run);
+}
+
+static int make_area(const struct staging *staging)
+{
+    struct fs_path area, home;
+    int error = fs_make_folder(in_area(staging, "", &area), true);
+    if (error != EEXIST)
+        return error;
+    /* In a folder like /tmp anybody may have taken the name. */
+    struct fs_info info = fs_stat(area.text);
+    bool is_safe = info.is_ours || !fs_stat(fs_parent(&home, area.text)).is_sticky;
+    return info.kind == FS_NONE || (info.kind == FS_FOLDER && is_safe) ? 0 : EPERM;
+}
+
+static int make_run(const struct staging *staging)
+{
+    int error = ENOENT;
+    if (fs_stat(staging->run.text).kind == FS_FOLDER)
+        return make_area(staging);
+    for (int i = 0; i < ATTEMPTS && error == ENOENT; i++) {
+        if (!(error = make_area(staging)))
+            error = fs_make_folder(staging->run.text, false);
+    }
+    if (!error && staging->is_beside) /* files inherit its group and ACL, as in the folder itself */
+        fs_copy_access(staging->folder.text, staging->run.text);
+    return error == EEXIST ? 0 : error;
+}
+
+dk_status staging_file(const struct staging *staging, const char *name, struct fs_path *out,
+                       dk_error *err)
+{
+    int error = fs_may_write(staging->folder.text);
+    if (!error || error == ENOENT)
+        error = make_run(staging);
+    fs_join(out, staging->run.text, name);
+    return error ? error_errno(err, error, staging->target.text) : DK_OK;
+}
+
+dk_status staging_new_file(const struct staging *staging, struct fs_path *out, dk_error *err)
+{
+    char name[STAGING_ID_SIZE];
+    staging_new_id(name);
+    return staging_file(staging, name, out, err);
+}
+
+/* ---- the lock ---- */
+
+static int lock_area(struct staging *staging)
+{
+    struct fs_path path;
+    int error = ENOENT;
+    for (int i = 0; i < ATTEMPTS && error == ENOENT; i++) {
+        if (!(error = make_area(staging)))
+            error = fs_lock(in_area(staging, "lock", &path), FS_LOCK_CREATE, &staging->lock);
+    }
+    return error == ENOLCK ? 0 : error;
+}
+
+dk_status staging_lock(struct staging *staging, dk_error *err)
+{
+    int error = lock_area(staging);
+    if (error)
+        return error_errno(err, error, staging->target.text);
+    dk_status status = journal_recover(staging->folder.text, true, err);
+    if (status != DK_OK)
+        staging_unlock(staging);
+    return status;
+}
+
+void staging_unlock(struct staging *staging)
+{
+    fs_unlock(&staging->lock);
+}
+
+/* ---- owners ---- */
+
+/* 0: its owner has died. ENOENT: it has none. */
+static int probe_owner(const char *run)
+{
+    struct fs_path path;
+    int lock = -1;
+    int error = fs_lock(owner_of(run, &path), FS_LOCK_TRY, &lock);
+    fs_unlock(&lock);
+    return error;
+}
+
+bool staging_is_owned(const struct staging *staging)
+{
+    int error = probe_owner(staging->run.text);
+    return error && error != ENOENT;
+}
+
+static void remove_run(const char *run)
+{
+    struct fs_path owner;
+    if (fs_remove_tree(run) == 0)
+        (void)fs_remove(owner_of(run, &owner));
+}
+
+static int remove_if_dead(void *self, const struct fs_entry *entry)
+{
+    struct fs_path run;
+    const char *suffix = strstr(entry->relative, OWNER_SUFFIX);
+    (void)self;
+    if (!*entry->relative || (!suffix && entry->info.kind != FS_FOLDER))
+        return 0;
+    fs_format(&run, "%.*s", (int)(strlen(entry->path) - (suffix ? strlen(suffix) : 0)),
+              entry->path);
+    int error = probe_owner(run.text);
+    bool is_old = entry->info.mtime_ns / 1000000000 < time(NULL) - UNOWNED_SECONDS;
+    if (!error || (error != EWOULDBLOCK && is_old))
+        remove_run(run.text);
+    return suffix ? 0 : FS_SKIP;
+}
+
+static void remove_dead_runs(const struct staging *staging)
+{
+    struct fs_path area;
+    (void)fs_walk(in_area(staging, "", &area), remove_if_dead, NULL);
+}
+
+dk_status staging_own(struct staging *staging, dk_error *err)
+{
+    struct fs_path path;
+    int error = lock_area(staging);
+    if (!error) {
+        remove_dead_runs(staging);
+        error = staging_is_owned(staging)
+                    ? 0 /* the same write is being computed twice */
+                    : fs_lock(owner_of(staging->run.text, &path), FS_LOCK_CREATE, &staging->owner);
+    }
+    staging_unlock(staging);
+    return error && error != ENOLCK ? error_errno(err, error, staging->target.text) : DK_OK;
+}
+
+void staging_remove(struct staging *staging)
+{
+    struct fs_path path;
+    /* Without the lock, as on a full disk, no commit can be running either. */
+    if (fs_stat(in_area(staging, "", &path)).kind == FS_FOLDER) {
+        (void)lock_area(staging);
+        dk_status ignored = journal_recover(staging->folder.text, true, NULL);
+        (void)ignored; /* the next write or read reports it */
+        fs_unlock(&staging->owner);
+        remove_run(staging->run.text);
+        remove_dead_runs(staging);
+        (void)fs_remove(in_area(staging, "lock", &path));
+        (void)fs_remove(in_area(staging, "", &path));
+    }
+    fs_unlock(&staging->owner);
+    staging_unlock(staging);
+}

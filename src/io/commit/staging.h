@@ -1,0 +1,62 @@
+/* Where the files of a write wait for its commit.
+ *
+ *     .cdask-HASH/           the area: one for each target and user
+ *         lock               held during a commit, and while runs are made or removed
+ *         ID/                the files of one run
+ *         ID.owner           locked as long as the process lives that started the run
+ *
+ * The area of a folder lies beside it, where no reader of the folder looks. It lies inside if the
+ * folder is a mount point, or its parent cannot be written to. The area of a single file lies in
+ * the file's folder. docs/writing.md describes the protocol. */
+#ifndef IO_COMMIT_STAGING_H
+#define IO_COMMIT_STAGING_H
+
+#include "base/error.h"
+#include "io/fs/fs.h"
+
+/* Every name that the protocol makes begins with it, and none ends like a data file. */
+#define STAGING_PREFIX  ".cdask-"
+#define STAGING_ID_SIZE 17
+
+struct staging {
+    struct fs_path target; /* the file or folder that is written, without links */
+    struct fs_path folder; /* which gets the files */
+    struct fs_path run;
+    char id[STAGING_ID_SIZE];
+    enum fs_kind kind; /* of the target, when it was found; a stream is not staged */
+    bool is_beside;    /* the area is outside of the folder, on the same mount */
+    int lock;
+    int owner;
+};
+
+/* Hexadecimal digits that no other process or machine has. */
+void staging_new_id(char out[STAGING_ID_SIZE]);
+bool staging_is_id(const char *id);
+bool staging_is_own_name(const char *name);
+
+/* Finds the places of run `id` for the folder or file `path`, and changes nothing.
+ * Errors: DK_EINVAL, DK_EIO, DK_ENOFILE (such as a file where a folder is needed). */
+dk_status staging_find(struct staging *staging, const char *path, bool is_folder, const char *id,
+                       dk_error *err) DK_NODISCARD;
+
+/* A new name in the run's folder, which is made if need be. Each attempt of a task has its own.
+ * Errors: DK_EIO, DK_ENOFILE. */
+dk_status staging_new_file(const struct staging *staging, struct fs_path *out,
+                           dk_error *err) DK_NODISCARD;
+/* The same with a given name. */
+dk_status staging_file(const struct staging *staging, const char *name, struct fs_path *out,
+                       dk_error *err) DK_NODISCARD;
+
+/* Waits for other commits to the target, and undoes an interrupted one.   Errors: those of
+ * journal_recover(). There is nothing to unlock then. */
+dk_status staging_lock(struct staging *staging, dk_error *err) DK_NODISCARD;
+void staging_unlock(struct staging *staging);
+
+/* Marks the run as alive until staging_remove(), and removes the runs of dead processes. A run
+ * without an owner counts as dead after a day.   Errors: DK_EIO, DK_ENOFILE. */
+dk_status staging_own(struct staging *staging, dk_error *err) DK_NODISCARD;
+bool staging_is_owned(const struct staging *staging);
+/* Removes the run, and the area with the last one. */
+void staging_remove(struct staging *staging);
+
+#endif

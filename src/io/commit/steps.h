@@ -1,0 +1,42 @@
+/* The changes that a commit makes to a folder, in a form that can be undone.
+ *
+ * First every old file is renamed to a hidden name beside it. Then the new files get their names,
+ * while the staged ones stay for a retry. So the folder itself tells how far a killed process got:
+ * as long as one hidden name is missing, nothing new is there. */
+#ifndef IO_COMMIT_STEPS_H
+#define IO_COMMIT_STEPS_H
+
+#include "io/fs/fs.h"
+
+enum step_kind { STEP_HIDE, STEP_ADD, STEP_EXTEND /* appends in place */ };
+
+struct commit_step {
+    enum step_kind kind;
+    const char *path;   /* relative to the folder; absolute, if a link leads out of it */
+    const char *staged; /* not needed to undo it */
+    int64_t nbytes;     /* that the file has afterwards */
+    int64_t old_nbytes; /* of STEP_EXTEND */
+};
+
+struct commit_steps {
+    const char *id; /* of the run */
+    const struct commit_step *all;
+    size_t count;
+    bool clears; /* folders that become empty go, too */
+};
+
+/* These return 0 or an errno value, and leave the path that it is about in `failed`. */
+int steps_apply(const struct commit_steps *steps, const char *folder, struct fs_path *failed);
+/* After any part of steps_apply() or of itself. EEXIST: somebody has put a file where an old one
+ * belongs. */
+int steps_undo(const struct commit_steps *steps, const char *folder, struct fs_path *failed);
+/* Removes the old files, after which there is no way back. */
+void steps_finish(const struct commit_steps *steps, const char *folder);
+
+/* Gives a staged file the name `path` in one atomic operation, also on another file system. The
+ * staged name stays where there are hard links. */
+int steps_publish(const char *id, const char *staged, const char *path, bool replaces);
+/* Makes the names of `path` and of the folders above it durable, up to `folder`. */
+int steps_sync_names(const char *folder, const char *path);
+
+#endif

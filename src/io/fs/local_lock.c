@@ -1,0 +1,51 @@
+/* Locks on files. flock() belongs to the open file, so it also separates threads, and NFS passes it
+ * on to its server if the file is open for writing. */
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include "io/fs/fs.h"
+
+static int take(int fd, enum fs_locking how)
+{
+    while (flock(fd, how == FS_LOCK_TRY ? LOCK_EX | LOCK_NB : LOCK_EX) < 0) {
+        if (errno != EINTR)
+            return errno == EWOULDBLOCK ? EWOULDBLOCK : ENOLCK;
+    }
+    return 0;
+}
+
+/* The holder before us may have removed the file, and the next one may have made another. */
+static bool is_still_at(int fd, const char *path)
+{
+    struct stat held, named;
+    return fstat(fd, &held) == 0 && stat(path, &named) == 0 && held.st_ino == named.st_ino;
+}
+
+int fs_lock(const char *path, enum fs_locking how, int *lock)
+{
+    int flags = O_RDWR | O_NOFOLLOW | O_CLOEXEC | (how == FS_LOCK_CREATE ? O_CREAT : 0);
+    for (int attempt = 0; attempt < 1000; attempt++) {
+        if ((*lock = open(path, flags, 0666)) < 0)
+            return errno;
+        int error = take(*lock, how);
+        if (!error && is_still_at(*lock, path))
+            return 0;
+        fs_unlock(lock);
+        if (error)
+            return error;
+    }
+    return ENOLCK; /* its inode numbers are not stable */
+}
+
+void fs_unlock(int *lock)
+{
+    if (*lock < 0)
+        return;
+    (void)flock(*lock, LOCK_UN); /* a forked child may have the descriptor, too */
+    close(*lock);
+    *lock = -1;
+}
