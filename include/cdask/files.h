@@ -3,11 +3,16 @@
  * A path says by its ending, in any case, what is written: ".csv" or ".txt", ".tsv" (with tabs),
  * ".json" (an object in each line, as ".jsonl" and
  * ".ndjson"), ".parquet", ".arrow" or ".feather", and ".arrows" (Arrow's stream). Behind those of
- * texts may stand ".gz" or ".zst". A file has its name when it is complete. */
+ * texts may stand ".gz", ".zst" or ".zip".
+ *
+ * Every write is staged and then committed, so that a failure or a crash leaves the old rows or the
+ * new ones: docs/writing.md has the protocol. Links are followed, a replaced file passes on its
+ * access rights, and pipes and devices are written directly. */
 #ifndef CDASK_FILES_H
 #define CDASK_FILES_H
 
 #include <cdask/csv.h>
+#include <cdask/value.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -17,7 +22,8 @@ extern "C" {
 typedef struct dk_file_options {
     const char *format; /* "csv", "tsv", "json", "parquet", "arrow", "arrows"; NULL: as it ends */
     /* Parquet: "snappy", "zstd", "gzip", "lz4" or "none"; Arrow: "lz4", "zstd" or "none"; texts:
-     * "gzip", "zstd" or "none". NULL: the first one of these, and of texts what the path says. */
+     * "gzip", "zstd", "zip" or "none". NULL: the first one of these, and of texts what the path
+     * says. */
     const char *compression;
     dk_names
         metadata;  /* Parquet: written beside the columns: keys, each with its value behind it */
@@ -34,7 +40,19 @@ typedef struct dk_file_options {
     /* dk_to_file(): called when the rows of `done` partitions are written, with `progress_self`. */
     void (*progress)(void *self, int32_t done, int32_t npartitions);
     void *progress_self;
-    uint64_t reserved[16];
+    /* "w" (NULL) replaces a file, "x" fails if there is one, "a" appends to CSV or JSON. */
+    const char *mode;
+    /* Not for tables: a registered task function that formats rows in place of the library. It is
+     * called as encoder(encoder_argument, rows, partition, path, metadata, precisions) and returns
+     * bytes, which are written as they are, or as `compression` says. `path` is bytes, `metadata` a
+     * list of bytes, and `precisions` null or, if `format` is "csv", a string that keeps one form
+     * of timestamps in a file of several partitions: for each index level that is written and each
+     * column, 'D' (days), 's', 'm', 'u', 'n' (seconds to nanoseconds) or '-'. The argument is
+     * borrowed. */
+    const char *encoder;
+    dk_value encoder_argument;
+    bool make_folders; /* dk_to_files(): the commit makes the folders that are missing */
+    uint64_t reserved[11];
 } dk_file_options;
 
 #ifdef __cplusplus

@@ -456,10 +456,13 @@ DK_API dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph
                                 dk_task_id *keys, dk_error *err) DK_NODISCARD;
 
 /* Writes each partition as a Parquet file into `folder`, which is made if need be, when the result
- * is computed: a frame with a row for each file, its `path` and its number of `rows`. A file is
- * there when it is complete, in the place of one with that name. Types that Parquet does not have
- * are described so that pandas and cdask find them again, and so is the index. Errors (carried):
- * DK_EINVAL. When it is computed: DK_EIO, DK_ENOFILE. Source: dask.dataframe to_parquet. */
+ * is computed: a frame of one partition with a row for each file, its `path` and its number of
+ * `rows`. One commit publishes all files (see <cdask/files.h>). Unless `options` say append or
+ * overwrite, they replace files of the same names, and others stay. Types that Parquet does not
+ * have are described so that pandas and cdask find them again, and so is the index. Errors
+ * (carried, or when it is computed): DK_EINVAL (such as another schema than that of the files to
+ * append to, or files that `frame` reads would stay beside its rows), DK_ETYPE, DK_EIO, DK_ENOFILE.
+ * Source: dask.dataframe to_parquet. */
 DK_API dk_frame dk_to_parquet(dk_frame frame, const char *folder,
                               const dk_to_parquet_options *options);
 /* Writes a table as one Parquet file.   Errors: DK_EIO, DK_ENOFILE (with the path), DK_EINVAL,
@@ -478,9 +481,9 @@ DK_API dk_status dk_to_file(dk_frame frame, const char *path, const dk_file_opti
                             const dk_compute_options *compute, int64_t *nrows,
                             dk_error *err) DK_NODISCARD;
 
-/* Writes each partition as a file, when the result is computed: a frame with a row for each, its
- * `path` and its number of `rows`. There are as many paths as partitions.
- * Errors (carried): DK_EINVAL. When it is computed: DK_EIO, DK_ENOFILE.
+/* Writes each partition as a file, when the result is computed: a frame of one partition with a row
+ * for each file, its `path` and its number of `rows`. There are as many paths as partitions, and
+ * one commit publishes all. Errors (carried): DK_EINVAL. When it is computed: DK_EIO, DK_ENOFILE.
  * Source: dask.dataframe to_csv. */
 DK_API dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *options);
 
@@ -491,6 +494,17 @@ DK_API dk_status dk_table_to_file(dk_table *table, const char *path, const dk_fi
  * to_csv. */
 DK_API dk_status dk_table_to_csv(const dk_table *table, const char *path,
                                  const dk_to_csv_options *options, dk_error *err) DK_NODISCARD;
+
+/* The commit protocol for a file that another library writes, also in several tasks. `id` names the
+ * write: 16 random hexadecimal digits. dk_stage_file() gives the path to write to, which is the
+ * same in each call; `begin` is "w" to begin with no file, "a" to begin with a copy of `path` if
+ * that exists, and NULL to go on. dk_commit_file() publishes the file or, unless `publish`,
+ * discards it. Ownership: `*out` is the caller's, free with dk_text_free().   Blocks: for the disk.
+ * Errors: DK_EINVAL, DK_EIO, DK_ENOFILE, DK_ENOMEM. */
+DK_API dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const char *begin,
+                               char **out, dk_error *err) DK_NODISCARD;
+DK_API dk_status dk_commit_file(dk_context *dk, const char *path, const char *id, bool publish,
+                                dk_error *err) DK_NODISCARD;
 
 #ifdef __cplusplus
 }

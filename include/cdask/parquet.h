@@ -3,6 +3,7 @@
 #define CDASK_PARQUET_H
 
 #include <cdask/csv.h>
+#include <cdask/value.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -52,6 +53,13 @@ typedef struct dk_parquet_options {
 
 #define DK_PARQUET_KEYS_MAX 64
 
+/* Whether a folder gets the files _metadata and _common_metadata. */
+typedef enum dk_summary {
+    DK_SUMMARY_KEEP, /* if it has _metadata */
+    DK_SUMMARY_WRITE,
+    DK_SUMMARY_NONE /* those that are there would be stale, and are removed */
+} dk_summary;
+
 /* How dk_to_parquet() and dk_table_to_parquet() write files. */
 typedef struct dk_to_parquet_options {
     const char *compression; /* "snappy", "zstd", "gzip", "lz4" or "none"; NULL: "snappy" */
@@ -60,7 +68,24 @@ typedef struct dk_to_parquet_options {
     dk_names names;          /* of the files, one for each partition; none: "part.0.parquet" ... */
     int32_t first_number;    /* of these names */
     dk_names metadata;       /* written beside the columns: keys, each with its value behind it */
-    uint64_t reserved[16];
+    /* The rest is for dk_to_parquet() only. */
+    dk_names partition_on; /* columns whose values become Hive folders: year=2024/part.0.parquet */
+    bool append; /* add files, numbered on from those in the folder, whose schema they must have */
+    bool overwrite;        /* replace all that is in the folder */
+    bool ignore_divisions; /* append even if the index does not go on after that of the last file */
+    dk_summary summary;
+    /* In place of `names`: writes the name of the file with this number, with its zero, into `room`
+     * bytes at `name`. Called when the write is built, with `name_self`; for an append, with higher
+     * numbers until no name is taken. */
+    dk_status (*name_function)(void *self, int64_t number, void *name, size_t room);
+    void *name_self;
+    /* As in dk_file_options; it returns a whole file. If the files of a write differ in their
+     * schemas, it is called for each as encoder(encoder_argument, path, paths): `paths` lists a
+     * file of each schema, and it returns the file at `path` in their common schema, or null if it
+     * has that. */
+    const char *encoder;
+    dk_value encoder_argument;
+    uint64_t reserved[8];
 } dk_to_parquet_options;
 
 #ifdef __cplusplus

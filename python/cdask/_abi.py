@@ -234,16 +234,6 @@ class dk_json_options(Structure):
                 ("sample", c_int64), ("compression", c_char_p), ("date_type", dk_type), ("reserved", c_uint64 * 16)]
 
 
-# files.h
-
-class dk_file_options(Structure):
-    _fields_ = [("format", c_char_p), ("compression", c_char_p), ("metadata", dk_names), ("no_index", c_bool),
-                ("group_rows", c_int64), ("sep", c_char), ("no_header", c_bool), ("na_rep", c_char_p),
-                ("double_precision", c_int32), ("force_ascii", c_bool), ("date_unit", c_char_p),
-                ("progress", CFUNCTYPE(None, c_void_p, c_int32, c_int32)), ("progress_self", c_void_p),
-                ("reserved", c_uint64 * 16)]
-
-
 # arrow_files.h
 
 class dk_arrow_options(Structure):
@@ -260,11 +250,6 @@ class dk_parquet_options(Structure):
 
 
 DK_PARQUET_KEYS_MAX = 64
-
-
-class dk_to_parquet_options(Structure):
-    _fields_ = [("compression", c_char_p), ("no_index", c_bool), ("row_group_size", c_int64), ("names", dk_names),
-                ("first_number", c_int32), ("metadata", dk_names), ("reserved", c_uint64 * 16)]
 
 
 # arrow.h
@@ -415,6 +400,29 @@ functions(
     release,
     dk_value_unref=(None, dk_value),
 )
+
+# files.h and the writer's part of parquet.h, which need value.h
+
+class dk_file_options(Structure):
+    _fields_ = [("format", c_char_p), ("compression", c_char_p), ("metadata", dk_names), ("no_index", c_bool),
+                ("group_rows", c_int64), ("sep", c_char), ("no_header", c_bool), ("na_rep", c_char_p),
+                ("double_precision", c_int32), ("force_ascii", c_bool), ("date_unit", c_char_p),
+                ("progress", CFUNCTYPE(None, c_void_p, c_int32, c_int32)), ("progress_self", c_void_p),
+                ("mode", c_char_p), ("encoder", c_char_p), ("encoder_argument", dk_value), ("make_folders", c_bool),
+                ("reserved", c_uint64 * 11)]
+
+
+dk_summary = c_int
+DK_SUMMARY_KEEP, DK_SUMMARY_WRITE, DK_SUMMARY_NONE = range(3)
+
+
+class dk_to_parquet_options(Structure):
+    _fields_ = [("compression", c_char_p), ("no_index", c_bool), ("row_group_size", c_int64), ("names", dk_names),
+                ("first_number", c_int32), ("metadata", dk_names), ("partition_on", dk_names), ("append", c_bool),
+                ("overwrite", c_bool), ("ignore_divisions", c_bool), ("summary", dk_summary),
+                ("name_function", CFUNCTYPE(dk_status, c_void_p, c_int64, c_void_p, c_size_t)), ("name_self", c_void_p),
+                ("encoder", c_char_p), ("encoder_argument", dk_value), ("reserved", c_uint64 * 8)]
+
 
 # graph.h
 
@@ -684,6 +692,8 @@ functions(
     dk_to_files=(dk_frame, dk_frame, dk_names, POINTER(dk_file_options)),
     dk_table_to_file=(dk_status, table_p, c_char_p, POINTER(dk_file_options), error_p),
     dk_table_to_csv=(dk_status, table_p, c_char_p, POINTER(dk_to_csv_options), error_p),
+    dk_stage_file=(dk_status, context_p, c_char_p, c_char_p, c_char_p, POINTER(c_char_p), error_p),
+    dk_commit_file=(dk_status, context_p, c_char_p, c_char_p, c_bool, error_p),
 )
 
 # partitions.h

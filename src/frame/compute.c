@@ -4,6 +4,7 @@
 #include "frame/origin.h"
 #include "frame/rows/operator.h"
 #include "frame/unset.h"
+#include "frame/write/guard.h"
 #include "graph/value.h"
 
 static dk_status build_graph(const dk_frame *frames, size_t nframes, struct head head, dk_get get,
@@ -42,7 +43,11 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct head head,
     dk_graph *graph = NULL;
     DK_TRY(job_get(dk, options, &get));
     DK_TRY(build_graph(frames, nframes, head, get, &graph, keys, err));
-    dk_status status = get(dk, graph, keys, nframes, options ? &options->run : NULL, values, err);
+    struct write_guard guard;
+    dk_status status = write_guard_begin(&guard, graph, err);
+    if (status == DK_OK)
+        status = get(dk, graph, keys, nframes, options ? &options->run : NULL, values, err);
+    write_guard_end(&guard);
     status = with_origin(graph, status, err);
     dk_graph_free(graph);
     return status;

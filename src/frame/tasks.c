@@ -8,8 +8,7 @@
 #include "frame/lower.h"
 #include "frame/pass.h"
 #include "frame/rows/tasks.h"
-#include "frame/to_file.h"
-#include "frame/to_parquet.h"
+#include "frame/write/tasks.h"
 #include "graph/value.h"
 
 static const struct program *program_of(dk_value value)
@@ -225,9 +224,7 @@ dk_status frame_register(dk_context *dk, dk_error *err)
     DK_TRY(dk_register(dk, "frame.concat", concat, NULL, err));
     DK_TRY(dk_register(dk, KEPT_VALUE, value, NULL, err));
     DK_TRY(dk_register(dk, "frame.conform", conform, NULL, err));
-    DK_TRY(dk_register(dk, "frame.to_parquet", write_partition, NULL, err));
-    DK_TRY(dk_register(dk, "frame.encode", encode_partition, NULL, err));
-    DK_TRY(dk_register(dk, "frame.to_files", write_file_of_partition, NULL, err));
+    DK_TRY(write_register(dk, err));
     DK_TRY(rows_register(dk, err));
     return dk_register(dk, "frame.align", align, NULL, err);
 }

@@ -121,4 +121,18 @@ struct text;
 dk_status csv_format(const dk_table *table, const dk_to_csv_options *options, bool with_header,
                      struct text *out, dk_error *err) DK_NODISCARD;
 
+/* pandas writes all timestamps or durations of a column as precisely as the finest needs. A string
+ * of precisions has one of CSV_PRECISIONS for each field of a line, so that rows which are
+ * formatted apart agree. */
+#define CSV_PRECISIONS "-Dsmun" /* no such column; days; seconds to nanoseconds */
+
+/* Appends what the rows of `table` need.   Errors: DK_ENOMEM, DK_EPARSE. */
+dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text *out,
+                              dk_error *err) DK_NODISCARD;
+/* The finer one; others than those above count as '-'. */
+char csv_finer_precision(char a, char b);
+/* csv_format() with at least these precisions; NULL: none. */
+dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *options, bool with_header,
+                          const char *precisions, struct text *out, dk_error *err) DK_NODISCARD;
+
 #endif

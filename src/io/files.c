@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "io/commit/journal.h"
 #include "io/csv/paths.h"
 #include "io/glob.h"
 
@@ -37,12 +38,16 @@ static int compare_names(const char *a, const char *b)
     return (unsigned char)*a - (unsigned char)*b;
 }
 
+int data_names_compare(const char *a, const char *b)
+{
+    int order = compare_names(a, b);
+    return order ? order : strcmp(a, b);
+}
+
 static int compare_naturally(const void *a, const void *b)
 {
-    const char *left = ((const struct data_file *)a)->path;
-    const char *right = ((const struct data_file *)b)->path;
-    int order = compare_names(left, right);
-    return order ? order : strcmp(left, right);
+    return data_names_compare(((const struct data_file *)a)->path,
+                              ((const struct data_file *)b)->path);
 }
 
 static int compare_bytes(const void *a, const void *b)
@@ -180,6 +185,18 @@ static dk_status add_path(const struct listing *listing, const char *path)
                                   : refuse_folder(listing->arena, path, listing->err);
 }
 
+/* The walk recovers the folders that it lists. These are those above: the one that has the named
+ * file or the pattern's first wildcard, and from a Hive folder up to its dataset. */
+static dk_status recover_above(const char *path, size_t nliteral, dk_error *err)
+{
+    struct fs_path literal, folder;
+    fs_absolute(&folder, fs_format(&literal, "%.*s", (int)nliteral, path));
+    do
+        DK_TRY(journal_recover(fs_parent(&folder, folder.text), false, err));
+    while (strchr(fs_name(folder.text), '='));
+    return DK_OK;
+}
+
 /* A file whose name has the characters of a pattern is that file. */
 static dk_status add_name(const struct listing *listing, const char *name)
 {
@@ -187,6 +204,7 @@ static dk_status add_name(const struct listing *listing, const char *name)
     const char *path = name;
     DK_TRY(csv_path_find(listing->arena, name, &path, listing->err));
     bool is_pattern = strpbrk(path, "*?[") && lstat(path, &info) < 0;
+    DK_TRY(recover_above(path, is_pattern ? strcspn(path, "*?[") : strlen(path), listing->err));
     return is_pattern ? add_matches(listing, path, false) : add_path(listing, path);
 }
 

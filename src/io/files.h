@@ -9,9 +9,6 @@
 #include "base/vector.h"
 #include "base/writer.h"
 
-/* Writers stage their output under names that begin so. No folder or pattern gives such a name. */
-#define DATA_STAGING_PREFIX ".cdask-"
-
 struct data_file {
     const char *path;  /* from the root on, */
     const char *named; /* and the end of it that whoever named it has given */
@@ -22,10 +19,14 @@ struct data_file {
 /* Appends the files (struct data_file, whose paths live in `arena`) to `found`, in the order of
  * `paths`. With `endings` they are a dataset: a folder gives its files with these endings (glob.h),
  * and numbers in names sort as numbers. Without, as for CSV, a folder is refused and matches sort
- * by their bytes. Dask has the same two orders. Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP (the address
- * of another machine), DK_ENOMEM. */
+ * by their bytes. Dask has the same two orders. An interrupted commit in a folder is undone first
+ * (commit/journal.h), and staged files are never found. Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP (the
+ * address of another machine), DK_ENOMEM. */
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err) DK_NODISCARD;
+
+/* The order of a dataset's files: numbers in names sort as numbers. */
+int data_names_compare(const char *a, const char *b);
 
 /* Opens one that must not have changed since it was found. The descriptor is the caller's also on
  * failure, unless it is -1.   Errors: DK_ENOFILE, DK_EIO. */

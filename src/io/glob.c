@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "io/files.h"
+#include "io/commit/journal.h"
 
 /* A folder that ** is in, and those above it. */
 struct ancestor {
@@ -53,8 +53,7 @@ static bool has_ending(const struct walk *walk, const char *name)
 /* No pattern matches these. */
 static bool is_reserved(const char *name)
 {
-    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
-           strncmp(name, DATA_STAGING_PREFIX, strlen(DATA_STAGING_PREFIX)) == 0;
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || staging_is_own_name(name);
 }
 
 static bool is_hidden_folder(const struct walk *walk, const char *name)
@@ -199,6 +198,7 @@ static dk_status match_wildcards(struct walk *walk, size_t length, const struct 
 {
     walk->path[length] = 0;
     const char *path = length ? walk->path : ".";
+    DK_TRY(journal_recover(path, false, walk->err));
     DIR *folder = opendir(path);
     if (!folder)
         return errno == ENOMEM ? error_nomem(walk->err) : error_errno(walk->err, errno, path);

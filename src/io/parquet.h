@@ -8,6 +8,7 @@
 #ifndef IO_PARQUET_H
 #define IO_PARQUET_H
 
+#include <cdask/files.h>
 #include <cdask/parquet.h>
 
 #include "base/warnings.h"
@@ -39,6 +40,8 @@ struct loss parquet_source_loss(const struct source *self, int32_t column);
 int32_t parquet_source_count_joined(const struct source *self, const dk_parquet_options *options,
                                     int64_t blocksize);
 
+/* What the options say of each file. */
+dk_file_options parquet_file_options(const dk_to_parquet_options *options);
 /* Whether there is such a compression, and the numbers make sense.   Errors: DK_EINVAL. */
 dk_status parquet_check_options(const dk_to_parquet_options *options, dk_error *err) DK_NODISCARD;
 /* Writes a table as a file, which is there when it is complete. `nullables` has a '1' for each

@@ -1,15 +1,13 @@
 #include "io/target.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/plain.h"
 #include "column/kernels/category.h"
-#include "io/parquet/codecs.h"
-#include "io/parquet/compress.h"
+#include "io/csv.h"
+
+const struct target_type bytes_target = {.name = "an encoder's bytes", .is_text = true};
 
 static const struct target_type *const types[] = {
     &csv_target, &tsv_target, &json_target, &parquet_target, &arrow_target, &arrow_stream_target};
@@ -25,35 +23,9 @@ static bool ends_with(const char *path, size_t length, const char *end)
     return length >= nend && plain_same_n(path + length - nend, nend, end);
 }
 
-/* How texts are compressed; PARQUET_PLAIN: not at all. */
-static int32_t codec_of(const char *path, const dk_file_options *options)
-{
-    const char *name = options->compression;
-    size_t length = strlen(path);
-    if (name && strcmp(name, "infer") != 0)
-        return strcmp(name, "gzip") == 0   ? PARQUET_GZIP
-               : strcmp(name, "zstd") == 0 ? PARQUET_ZSTD
-                                           : PARQUET_PLAIN;
-    if (ends_with(path, length, ".gz"))
-        return PARQUET_GZIP;
-    return ends_with(path, length, ".zst") ? PARQUET_ZSTD : PARQUET_PLAIN;
-}
-
-/* The length of a path without what it says of compression. */
-static size_t measure_name(const char *path)
-{
-    static const char *const packed[] = {".gz", ".zst"};
-    size_t length = strlen(path);
-    for (size_t i = 0; i < sizeof(packed) / sizeof(*packed); i++) {
-        if (ends_with(path, length, packed[i]))
-            return length - strlen(packed[i]);
-    }
-    return length;
-}
-
 static const struct target_type *find_by_ending(const char *path)
 {
-    size_t length = measure_name(path);
+    size_t length = text_codec_stem(path);
     for (size_t i = 0; i < NTYPES; i++) {
         for (size_t j = 0; j < 4 && types[i]->endings[j]; j++) {
             if (ends_with(path, length, types[i]->endings[j]) &&
@@ -73,26 +45,26 @@ static const struct target_type *find_by_name(const char *name)
     return NULL;
 }
 
-static dk_status check_compression(const struct target_type *type, const dk_file_options *options,
-                                   dk_error *err)
+static dk_status check_mode(const struct target_type *type, const dk_file_options *options,
+                            dk_error *err)
 {
-    static const char *const known[] = {"infer", "gzip", "zstd", "none"};
-    const char *name = options->compression;
-    for (size_t i = 0; name && type->is_text && i < 4; i++) {
-        if (strcmp(name, known[i]) == 0)
-            return DK_OK;
-    }
-    if (!name || !type->is_text)
-        return DK_OK;
-    return error_set(err, DK_EINVAL, "no compression '%s' for %s: there are gzip, zstd and none",
-                     name, type->name);
+    const char *mode = options->mode ? options->mode : "w";
+    if (strlen(mode) != 1 || !strchr("wxa", *mode))
+        return error_set(err, DK_EINVAL, "no mode '%s': there are w, x and a", mode);
+    if (*mode == 'a' && !type->is_text)
+        return error_set(err, DK_EINVAL,
+                         "rows cannot be appended to a file of the format %s: append files to a "
+                         "Parquet folder instead",
+                         type->name);
+    return DK_OK;
 }
 
 dk_status target_find(const char *path, const dk_file_options *options,
                       const struct target_type **out, dk_error *err)
 {
-    const struct target_type *type =
-        options->format ? find_by_name(options->format) : find_by_ending(path);
+    const struct target_type *type = options->encoder  ? &bytes_target
+                                     : options->format ? find_by_name(options->format)
+                                                       : find_by_ending(path);
     if (!type && options->format)
         return error_set(err, DK_EINVAL,
                          "no format '%s': there are csv, tsv, json, parquet, arrow and arrows",
@@ -106,7 +78,11 @@ dk_status target_find(const char *path, const dk_file_options *options,
     if (options->group_rows < 0)
         return error_set(err, DK_EINVAL, "group_rows cannot be negative");
     *out = type;
-    DK_TRY(check_compression(type, options, err));
+    DK_TRY(check_mode(type, options, err));
+    if (type->is_text && text_codec_find(path, options->compression) == TEXT_UNKNOWN)
+        return error_set(err, DK_EINVAL,
+                         "no compression '%s' for %s: there are gzip, zstd, zip and none",
+                         options->compression, type->name);
     return type->check ? type->check(options, err) : DK_OK;
 }
 
@@ -119,32 +95,38 @@ void encoded_deinit(struct encoded *encoded)
     writer_deinit(&encoded->bytes);
 }
 
-/* Parts of a text become compressed files one behind the other, which readers take for one. */
-#define PART_NBYTES ((size_t)1 << 28)
-
-static dk_status compress_text(struct memory *memory, int32_t codec, struct writer *bytes)
+static enum text_codec codec_of(const struct target_type *type, const char *path,
+                                const dk_file_options *options)
 {
-    struct writer packed;
-    dk_status status = DK_OK;
-    writer_init(&packed, memory);
-    for (size_t at = 0; at < bytes->bytes.count && status == DK_OK; at += PART_NBYTES) {
-        size_t left = bytes->bytes.count - at;
-        status = parquet_compress_onto(codec, (const char *)bytes->bytes.data + at,
-                                       left < PART_NBYTES ? left : PART_NBYTES, &packed);
-    }
-    writer_deinit(bytes);
-    *bytes = packed;
+    return type->is_text ? text_codec_find(path, options->compression) : TEXT_PLAIN;
+}
+
+static void encoded_init(struct encoded *out, const dk_table *rows)
+{
+    *out = (struct encoded){.nrows = rows->nrows};
+    writer_init(&out->notes, rows->memory);
+    writer_init(&out->bytes, rows->memory);
+}
+
+/* Compresses what has been encoded so far with `status`, and frees it on failure. */
+static dk_status finish_encoding(enum text_codec codec, dk_status status, struct encoded *out,
+                                 dk_error *err)
+{
+    if (status == DK_OK && (out->notes.failed || out->bytes.failed ||
+                            text_compress(codec, &out->bytes, &out->sum) != DK_OK))
+        status = error_nomem(err);
+    if (status != DK_OK)
+        encoded_deinit(out);
     return status;
 }
 
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
-                        const dk_file_options *options, struct encoded *out, dk_error *err)
+                        const dk_file_options *options, const char *precisions, struct encoded *out,
+                        dk_error *err)
 {
-    struct memory *memory = rows->memory;
     dk_table *shown = NULL, *plain = NULL;
-    *out = (struct encoded){.nrows = rows->nrows};
-    writer_init(&out->notes, memory);
-    writer_init(&out->bytes, memory);
+    encoded_init(out, rows);
+    out->precisions = precisions;
     dk_status status = options->no_index ? table_relabel(rows, 0, NULL, NULL, &shown) : DK_OK;
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
@@ -152,72 +134,87 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
         status = category_plain_table(shown ? shown : rows, &plain);
     if (status == DK_OK)
         status = table_window(plain, 0, 0, &out->schema);
-    if (status != DK_OK)
-        status = error_nomem(err);
-    if (status == DK_OK)
-        status = type->encode(plain, options, out, err);
-    if (status == DK_OK && type->is_text && codec_of(path, options) != PARQUET_PLAIN &&
-        compress_text(memory, codec_of(path, options), &out->bytes) != DK_OK)
-        status = error_nomem(err);
-    if (status == DK_OK && (out->notes.failed || out->bytes.failed))
-        status = error_nomem(err);
+    status = status == DK_OK ? type->encode(plain, options, out, err) : error_nomem(err);
     dk_table_unref(plain);
     dk_table_unref(shown);
-    if (status != DK_OK)
-        encoded_deinit(out);
-    return status;
+    return finish_encoding(codec_of(type, path, options), status, out, err);
+}
+
+dk_status target_encode_bytes(const char *path, dk_table *rows, const dk_file_options *options,
+                              struct word bytes, struct encoded *out, dk_error *err)
+{
+    encoded_init(out, rows);
+    if (bytes.nbytes)
+        writer_put(&out->bytes, bytes.bytes, bytes.nbytes);
+    dk_status status = table_window(rows, 0, 0, &out->schema) == DK_OK ? DK_OK : error_nomem(err);
+    return finish_encoding(codec_of(&bytes_target, path, options), status, out, err);
 }
 
 /* ---- files ---- */
 
-dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
-                      const char *path, const dk_file_options *options, dk_error *err)
+static bool is_zip(const struct target *target)
 {
-    *target =
-        (struct target){.type = type, .memory = memory, .options = options, .path = path, .fd = -1};
+    return codec_of(target->type, target->path, target->options) == TEXT_ZIP;
+}
+
+dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
+                      const char *path, const char *staged, const dk_file_options *options,
+                      dk_error *err)
+{
+    struct fs_path stream;
+    enum fs_kind kind = FS_NONE;
+    *target = (struct target){
+        .type = type, .memory = memory, .options = options, .path = path, .staged = staged};
     vector_init(&target->notes, memory, 1);
-    text_init(&target->beside, memory);
-    text_printf(&target->beside, "%s.%d-%llx.part", path, (int)getpid(),
-                (unsigned long long)memory_serial(memory));
-    dk_status status = target->beside.failed ? error_nomem(err) : DK_OK;
-    if (status == DK_OK)
-        target->fd = open(target->beside.data, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-    if (status == DK_OK && target->fd < 0)
-        status = error_errno(err, errno, path);
-    if (status != DK_OK)
-        text_deinit(&target->beside);
-    return status;
+    int error = fs_resolve(path, &stream, &kind);
+    if (is_zip(target) && options->mode && *options->mode == 'a' && kind == FS_FILE)
+        return error_set(err, DK_EINVAL,
+                         "%s: rows cannot be appended to a zip archive: use gzip or zstd", path);
+    if (staged)
+        error = fs_create(&target->file, staged);
+    else if (!error)
+        error = fs_open_end(&target->file, stream.text);
+    return error ? error_errno(err, error, path) : DK_OK;
 }
 
 dk_status target_write(struct target *target, const void *bytes, size_t nbytes, dk_error *err)
 {
-    const char *at = bytes;
     target->nbytes += (int64_t)nbytes;
-    while (nbytes) {
-        ssize_t n = write(target->fd, at, nbytes);
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0)
-            return error_errno(err, errno, target->path);
-        at += n;
-        nbytes -= (size_t)n;
-    }
-    return DK_OK;
+    int error = fs_write(&target->file, bytes, nbytes);
+    return error ? error_errno(err, error, target->path) : DK_OK;
+}
+
+/* Takes the bytes. */
+static dk_status write_bytes(struct target *target, struct writer *bytes, dk_error *err)
+{
+    dk_status status = bytes->failed
+                           ? error_nomem(err)
+                           : target_write(target, bytes->bytes.data, bytes->bytes.count, err);
+    writer_deinit(bytes);
+    return status;
 }
 
 dk_status target_write_text(struct target *target, const char *text, size_t nbytes, dk_error *err)
 {
     struct writer bytes;
-    int32_t codec = codec_of(target->path, target->options);
+    struct text_sum sum = {0};
     writer_init(&bytes, target->memory);
     writer_put(&bytes, text, nbytes);
-    dk_status status = bytes.failed ? DK_ENOMEM : DK_OK;
-    if (status == DK_OK && codec != PARQUET_PLAIN)
-        status = compress_text(target->memory, codec, &bytes);
-    status = status == DK_OK ? target_write(target, bytes.bytes.data, bytes.bytes.count, err)
-                             : error_nomem(err);
-    writer_deinit(&bytes);
-    return status;
+    enum text_codec codec = codec_of(target->type, target->path, target->options);
+    bytes.failed = bytes.failed || text_compress(codec, &bytes, &sum) != DK_OK;
+    text_sum_add(&target->sum, sum);
+    return write_bytes(target, &bytes, err);
+}
+
+static dk_status write_zip_end(struct target *target, bool is_front, dk_error *err)
+{
+    struct writer bytes;
+    writer_init(&bytes, target->memory);
+    if (is_front)
+        zip_put_front(&bytes, target->path);
+    else
+        zip_put_back(&bytes, target->path, target->sum, target->nbytes);
+    return write_bytes(target, &bytes, err);
 }
 
 /* All rows of a file have the same columns. */
@@ -244,12 +241,15 @@ dk_status target_put(struct target *target, const struct encoded *rows, dk_error
     const struct target_type *type = target->type;
     if (!target->schema) {
         target->schema = dk_table_ref(rows->schema);
+        if (is_zip(target))
+            DK_TRY(write_zip_end(target, true, err));
         if (type->begin)
             DK_TRY(type->begin(target, err));
-    } else {
+    } else if (type != &bytes_target) {
         DK_TRY(check_schema(target, rows->schema, err));
     }
     target->nrows += rows->nrows;
+    text_sum_add(&target->sum, rows->sum);
     if (type->put)
         return type->put(target, rows, err);
     return target_write(target, rows->bytes.bytes.data, rows->bytes.bytes.count, err);
@@ -257,20 +257,17 @@ dk_status target_put(struct target *target, const struct encoded *rows, dk_error
 
 dk_status target_close(struct target *target, dk_status status, dk_error *err)
 {
-    const char *beside = target->beside.data;
     if (status == DK_OK && target->schema && target->type->end)
         status = target->type->end(target, err);
+    if (status == DK_OK && target->schema && is_zip(target))
+        status = write_zip_end(target, false, err);
     if (target->type->free_state && target->state)
         target->type->free_state(target);
-    if (close(target->fd) != 0 && status == DK_OK)
-        status = error_errno(err, errno, target->path);
-    if (status == DK_OK && rename(beside, target->path) < 0)
-        status = error_errno(err, errno, target->path);
-    if (status != DK_OK)
-        unlink(beside);
+    int error = fs_close(&target->file, target->staged, status == DK_OK ? 0 : ECANCELED);
+    if (status == DK_OK && error)
+        status = error_errno(err, error, target->path);
     dk_table_unref(target->schema);
     vector_deinit(&target->notes);
-    text_deinit(&target->beside);
     return status;
 }
 
@@ -303,7 +300,7 @@ static dk_status cut_part(const struct target *target, dk_table *table, int64_t 
 }
 
 static dk_status put_part(struct target *target, dk_table *table, int64_t first, int64_t most,
-                          dk_error *err)
+                          const char *precisions, dk_error *err)
 {
     dk_table *part = NULL;
     struct encoded encoded;
@@ -311,7 +308,7 @@ static dk_status put_part(struct target *target, dk_table *table, int64_t first,
     if (cut_part(target, table, first, left < most ? left : most, &part) != DK_OK)
         return error_nomem(err);
     dk_status status =
-        target_encode(target->type, target->path, part, target->options, &encoded, err);
+        target_encode(target->type, target->path, part, target->options, precisions, &encoded, err);
     dk_table_unref(part);
     DK_TRY(status);
     status = target_put(target, &encoded, err);
@@ -319,20 +316,20 @@ static dk_status put_part(struct target *target, dk_table *table, int64_t first,
     return status;
 }
 
-dk_status target_write_table(dk_table *table, const char *path, const char *nullables,
-                             const dk_file_options *options, dk_error *err)
+dk_status target_put_table(struct target *target, dk_table *table, dk_error *err)
 {
-    static const dk_file_options defaults;
-    const struct target_type *type = NULL;
-    struct target target;
-    options = options ? options : &defaults;
-    DK_TRY(target_find(path, options, &type, err));
-    DK_TRY(target_open(&target, table->memory, type, path, options, err));
-    target.nullables = nullables;
-    dk_status status = DK_OK;
+    const dk_file_options *options = target->options;
     int64_t first = 0, most = rows_of_part(options);
-    do
-        status = put_part(&target, table, first, most, err);
-    while (status == DK_OK && (first += most) < table->nrows);
-    return target_close(&target, status, err);
+    struct text precisions;
+    text_init(&precisions, target->memory);
+    bool has_parts = target->type->has_precisions && table->nrows > most;
+    dk_status status =
+        has_parts ? csv_find_precisions(table, options->no_index, &precisions, err) : DK_OK;
+    while (status == DK_OK) {
+        status = put_part(target, table, first, most, precisions.data, err);
+        if ((first += most) >= table->nrows)
+            break;
+    }
+    text_deinit(&precisions);
+    return status;
 }

@@ -2,8 +2,8 @@
  *
  * A format is a row in the table of target.c. It makes bytes of a table wherever in a file they are
  * put, so that partitions can be encoded beside each other, in other processes too; and it knows
- * what stands before and behind all of them. What they share is here: names, compressed texts, and
- * that a file has its name when it is complete. */
+ * what stands before and behind all of them. Where the bytes go is the caller's affair: a staged
+ * file (io/commit), or a stream. */
 #ifndef IO_TARGET_H
 #define IO_TARGET_H
 
@@ -11,7 +11,10 @@
 
 #include "base/text.h"
 #include "base/writer.h"
+#include "column/kernels/words.h"
 #include "column/table.h"
+#include "io/fs/fs.h"
+#include "io/text_codec.h"
 
 /* Rows on their way into a file. */
 struct encoded {
@@ -19,16 +22,19 @@ struct encoded {
     int64_t nrows;
     struct writer notes; /* what the format wants to know of them later */
     struct writer bytes;
+    struct text_sum sum;    /* of the bytes before they were compressed */
+    const char *precisions; /* borrowed; what encode() is told, as csv_format_with() takes it */
 };
 
 struct target {
     const struct target_type *type;
     struct memory *memory;
     const dk_file_options *options; /* borrowed */
-    const char *path;               /* borrowed */
+    const char *path;               /* borrowed; as the user knows it */
     const char *nullables;          /* borrowed; as of parquet_write(), set behind target_open() */
-    struct text beside;             /* the file's name while it is written */
-    int fd;
+    const char *staged;             /* borrowed; NULL: `path` is a stream */
+    struct fs_file file;
+    struct text_sum sum;
     int64_t nbytes; /* written so far */
     int64_t nrows;
     dk_table *schema;    /* that of the first rows; NULL: there were none yet */
@@ -41,6 +47,7 @@ struct target_type {
     const char *endings[4]; /* of paths */
     bool is_text;           /* it can be compressed as a whole */
     bool keeps_categories;  /* of any type; other formats get the values, unless they are strings */
+    bool has_precisions;    /* how it writes a timestamp depends on all others in the column */
     /* Fills `out`, but for the schema. */
     dk_status (*encode)(dk_table *rows, const dk_file_options *options, struct encoded *out,
                         dk_error *err);
@@ -55,6 +62,8 @@ struct target_type {
     void (*free_state)(struct target *target); /* NULL: there is none */
 };
 
+/* The format of an encoder's bytes, which the library does not know. */
+extern const struct target_type bytes_target;
 extern const struct target_type csv_target, tsv_target, json_target, parquet_target, arrow_target,
     arrow_stream_target;
 
@@ -63,20 +72,26 @@ extern const struct target_type csv_target, tsv_target, json_target, parquet_tar
 dk_status target_find(const char *path, const dk_file_options *options,
                       const struct target_type **out, dk_error *err) DK_NODISCARD;
 
-/* Encodes rows for a file with this path. There is nothing to free on failure.
- * Errors: DK_ENOMEM, DK_EOVERFLOW. */
+/* Encodes rows for a file with this path. `precisions` may be NULL. There is nothing to free on
+ * failure.   Errors: DK_ENOMEM, DK_EOVERFLOW. */
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
-                        const dk_file_options *options, struct encoded *out,
+                        const dk_file_options *options, const char *precisions, struct encoded *out,
                         dk_error *err) DK_NODISCARD;
+/* The same for what an encoder has made of the rows. */
+dk_status target_encode_bytes(const char *path, dk_table *rows, const dk_file_options *options,
+                              struct word bytes, struct encoded *out, dk_error *err) DK_NODISCARD;
 void encoded_deinit(struct encoded *encoded);
 
-/* Opens a new file beside `path`; all that is given has to stay.   Errors: DK_EIO, DK_ENOFILE,
- * DK_ENOMEM. There is nothing to close then. */
+/* Creates the file `staged`, or opens the stream `path` if that is NULL. All that is given has to
+ * stay.   Errors: DK_EIO, DK_ENOFILE. There is nothing to close then. */
 dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
-                      const char *path, const dk_file_options *options, dk_error *err) DK_NODISCARD;
+                      const char *path, const char *staged, const dk_file_options *options,
+                      dk_error *err) DK_NODISCARD;
 /* Errors: DK_EIO, DK_ETYPE (the columns are not those of the rows before), DK_ENOMEM. */
 dk_status target_put(struct target *target, const struct encoded *rows, dk_error *err) DK_NODISCARD;
-/* Gives the file its name, if `status` is DK_OK, or else removes it.   Errors: `status`, DK_EIO. */
+/* Encodes and puts all rows of a file.   Errors: those of both. */
+dk_status target_put_table(struct target *target, dk_table *table, dk_error *err) DK_NODISCARD;
+/* Completes the file if `status` is DK_OK, or else removes it.   Errors: `status`, DK_EIO. */
 dk_status target_close(struct target *target, dk_status status, dk_error *err) DK_NODISCARD;
 
 /* For formats: writes bytes into the file.   Errors: DK_EIO. */
@@ -86,9 +101,5 @@ dk_status target_write(struct target *target, const void *bytes, size_t nbytes,
 /* The same for a text that is compressed as the rows are.   Errors: DK_EIO, DK_ENOMEM. */
 dk_status target_write_text(struct target *target, const char *text, size_t nbytes,
                             dk_error *err) DK_NODISCARD;
-
-/* All of it for one table. `nullables` as of parquet_write().   Errors: those above. */
-dk_status target_write_table(dk_table *table, const char *path, const char *nullables,
-                             const dk_file_options *options, dk_error *err) DK_NODISCARD;
 
 #endif

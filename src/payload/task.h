@@ -62,7 +62,8 @@ void payload_task_deinit(struct payload_task *task);
 
 /* True when `bytes` begin as native tasks do. */
 bool payload_is_task(struct wire_bytes bytes);
-/* True when they are a task that calls REGISTRY_PYTHON. */
+/* True when they are a task that calls REGISTRY_PYTHON, or a function named after it, as
+ * "python.write" is. */
 bool payload_needs_python(struct wire_bytes bytes);
 
 /* What a scheduler in Python is told that our tasks need: resources that cdask's workers have, and

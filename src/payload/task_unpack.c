@@ -17,10 +17,14 @@ bool payload_is_task(struct wire_bytes bytes)
 
 bool payload_needs_python(struct wire_bytes bytes)
 {
-    static const char python[] = "\x94\xa5"
-                                 "cdask"
-                                 "\xa6" REGISTRY_PYTHON;
-    return bytes.nbytes > sizeof(python) - 1 && memcmp(bytes.data, python, sizeof(python) - 1) == 0;
+    static const char front[] = "\x94\xa5"
+                                "cdask";
+    const size_t nfront = sizeof(front) - 1, nname = strlen(REGISTRY_PYTHON);
+    const unsigned char *data = (const unsigned char *)bytes.data;
+    if (bytes.nbytes <= nfront + 1 + nname || memcmp(data, front, nfront) != 0 ||
+        memcmp(data + nfront + 1, REGISTRY_PYTHON, nname) != 0)
+        return false;
+    return data[nfront] == (0xa0 | nname) || data[nfront + 1 + nname] == '.'; /* a short string */
 }
 
 /* The four parts, once they are known to be of the right kinds. */

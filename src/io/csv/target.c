@@ -3,13 +3,13 @@
 #include "io/target.h"
 
 static dk_status format_rows(const dk_table *table, const dk_file_options *given, bool with_header,
-                             struct text *out, dk_error *err)
+                             const char *precisions, struct text *out, dk_error *err)
 {
     dk_to_csv_options options = {.sep = given->sep,
                                  .no_header = given->no_header,
                                  .no_index = given->no_index,
                                  .na_rep = given->na_rep};
-    return csv_format(table, &options, with_header, out, err);
+    return csv_format_with(table, &options, with_header, precisions, out, err);
 }
 
 static dk_status encode_rows(dk_table *rows, const dk_file_options *options, struct encoded *out,
@@ -17,7 +17,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
 {
     struct text text;
     text_init(&text, rows->memory);
-    dk_status status = format_rows(rows, options, false, &text, err);
+    dk_status status = format_rows(rows, options, false, out->precisions, &text, err);
     if (status == DK_OK && text.length)
         writer_put(&out->bytes, text.data, text.length);
     text_deinit(&text);
@@ -28,7 +28,7 @@ static dk_status write_header(struct target *target, dk_error *err)
 {
     struct text text;
     text_init(&text, target->memory);
-    dk_status status = format_rows(target->schema, target->options, true, &text, err);
+    dk_status status = format_rows(target->schema, target->options, true, NULL, &text, err);
     if (status == DK_OK && text.length)
         status = target_write_text(target, text.data, text.length, err);
     text_deinit(&text);
@@ -39,6 +39,7 @@ const struct target_type csv_target = {
     .name = "csv",
     .endings = {".csv", ".txt"},
     .is_text = true,
+    .has_precisions = true,
     .encode = encode_rows,
     .begin = write_header,
 };
@@ -72,6 +73,7 @@ const struct target_type tsv_target = {
     .name = "tsv",
     .endings = {".tsv"},
     .is_text = true,
+    .has_precisions = true,
     .encode = encode_tabs,
     .begin = write_header_tabs,
 };

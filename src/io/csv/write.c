@@ -26,6 +26,7 @@ struct printer {
     size_t missing_nbytes;
     struct field *fields;
     size_t nfields;
+    const char *precisions; /* of the fields that are still to be added */
 };
 
 static bool needs_quotes(const struct printer *printer, const char *bytes, size_t nbytes)
@@ -134,34 +135,58 @@ static void put_value(const struct printer *printer, const struct field *field, 
     }
 }
 
-/* How many digits all of a column's times need: none, 3 (timestamps only), 6 or 9. */
-static void choose_digits(struct field *field)
+/* Durations have no form with milliseconds. */
+static char precision_of(const struct view *view)
 {
-    const int64_t *values = field->view.data;
+    const int64_t *values = view->data;
     bool days = true;
     bool seconds = true;
-    bool millis = type_base(field->view.type) == DK_TIMESTAMP;
+    bool millis = type_base(view->type) == DK_TIMESTAMP;
     bool micros = true;
-    for (int64_t i = 0; i < field->view.nrows; i++) {
-        if (!view_is_valid(&field->view, i))
+    if (!type_is_temporal(view->type))
+        return '-';
+    for (int64_t i = 0; i < view->nrows; i++) {
+        if (!view_is_valid(view, i))
             continue;
         days &= values[i] % NS_PER_DAY == 0;
         seconds &= values[i] % NS_PER_SECOND == 0;
         millis &= values[i] % 1000000 == 0;
         micros &= values[i] % 1000 == 0;
     }
-    field->only_days = days;
-    field->digits = seconds ? 0 : millis ? 3 : micros ? 6 : 9;
+    return days ? 'D' : seconds ? 's' : millis ? 'm' : micros ? 'u' : 'n';
+}
+
+char csv_finer_precision(char a, char b)
+{
+    static const char all[] = CSV_PRECISIONS;
+    size_t i = sizeof(all) - 2;
+    while (i > 0 && all[i] != a && all[i] != b)
+        i--;
+    return all[i];
+}
+
+dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text *out, dk_error *err)
+{
+    dk_table *flat = NULL;
+    if (!no_index && levels_read(table->index_name, NULL))
+        DK_TRY(levels_spread(table, "", true, &flat, err));
+    else if (!no_index)
+        text_putc(out, table->index ? precision_of(&table->index->view) : '-');
+    const dk_table *fields = flat ? flat : table;
+    for (int32_t i = 0; i < fields->ncolumns; i++)
+        text_putc(out, precision_of(&fields->columns[i]->view));
+    dk_table_unref(flat);
+    return out->failed ? error_nomem(err) : DK_OK;
 }
 
 static void add_field(struct printer *printer, const struct view *view)
 {
     struct field *field = &printer->fields[printer->nfields++];
+    char wanted = *printer->precisions ? *printer->precisions++ : '-';
+    char precision = csv_finer_precision(precision_of(view), wanted);
     field->view = *view;
-    if (type_is_temporal(view->type))
-        choose_digits(field);
-    if (type_zone(view->type))
-        field->only_days = false;
+    field->only_days = precision == 'D' && !type_zone(view->type);
+    field->digits = precision == 'm' ? 3 : precision == 'u' ? 6 : precision == 'n' ? 9 : 0;
 }
 
 static void put_header(const struct printer *printer, const dk_table *table, bool with_index)
@@ -215,13 +240,14 @@ static void free_zones(const struct printer *printer)
 
 /* A table whose index has several levels, each of which is a column. */
 static dk_status format_levels(const dk_table *table, const dk_to_csv_options *options,
-                               bool with_header, struct text *out, dk_error *err)
+                               bool with_header, const char *precisions, struct text *out,
+                               dk_error *err)
 {
     dk_to_csv_options flat_options = *options;
     dk_table *flat = NULL;
     flat_options.no_index = true;
     DK_TRY(levels_spread(table, "", true, &flat, err));
-    dk_status status = csv_format(flat, &flat_options, with_header, out, err);
+    dk_status status = csv_format_with(flat, &flat_options, with_header, precisions, out, err);
     dk_table_unref(flat);
     return status;
 }
@@ -229,15 +255,22 @@ static dk_status format_levels(const dk_table *table, const dk_to_csv_options *o
 dk_status csv_format(const dk_table *table, const dk_to_csv_options *options, bool with_header,
                      struct text *out, dk_error *err)
 {
+    return csv_format_with(table, options, with_header, NULL, out, err);
+}
+
+dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *options, bool with_header,
+                          const char *precisions, struct text *out, dk_error *err)
+{
     static const dk_to_csv_options DEFAULTS = {0};
     const dk_to_csv_options *given = options ? options : &DEFAULTS;
     if (!given->no_index && levels_read(table->index_name, NULL))
-        return format_levels(table, given, with_header, out, err);
+        return format_levels(table, given, with_header, precisions, out, err);
     const char *missing = given->na_rep ? given->na_rep : "";
     struct printer printer = {.out = out,
                               .separator = given->sep ? given->sep : ',',
                               .missing = missing,
-                              .missing_nbytes = strlen(missing)};
+                              .missing_nbytes = strlen(missing),
+                              .precisions = precisions ? precisions : ""};
     size_t nbytes = ((size_t)table->ncolumns + 1) * sizeof *printer.fields;
     struct column *index = NULL;
     if (!given->no_index) {

@@ -44,21 +44,22 @@ static void *alloc_for_zlib(void *memory, unsigned count, unsigned nbytes)
     return csv_codec_alloc(memory, (size_t)count * nbytes);
 }
 
-/* 0: there is no memory. */
-static size_t compress_gzip(struct memory *memory, const char *from, size_t nfrom, char *to,
-                            size_t room)
+/* A whole gzip stream, or bare blocks that end at a byte and can be continued. 0: no memory. */
+static size_t deflate_into(struct memory *memory, bool is_gzip, const char *from, size_t nfrom,
+                           char *to, size_t room)
 {
     z_stream stream = {.zalloc = alloc_for_zlib, .zfree = csv_codec_free, .opaque = memory};
-    if (deflateInit2(&stream, 6, Z_DEFLATED, 15 + 16, 8, Z_DEFAULT_STRATEGY) != Z_OK)
+    if (deflateInit2(&stream, 6, Z_DEFLATED, is_gzip ? 15 + 16 : -15, 8, Z_DEFAULT_STRATEGY) !=
+        Z_OK)
         return 0;
     memcpy(&stream.next_in, &from, sizeof(char *)); /* zlib knows no const */
     stream.avail_in = (uInt)nfrom;
     stream.next_out = (Bytef *)to;
     stream.avail_out = (uInt)room;
-    int result = deflate(&stream, Z_FINISH);
+    int result = deflate(&stream, is_gzip ? Z_FINISH : Z_SYNC_FLUSH);
     size_t n = stream.total_out;
     deflateEnd(&stream);
-    return result == Z_STREAM_END ? n : 0;
+    return result == (is_gzip ? Z_STREAM_END : Z_OK) ? n : 0;
 }
 
 /* How many bytes it writes; 0: there is no memory. */
@@ -69,7 +70,7 @@ static size_t compress_into(int32_t codec, struct memory *memory, const char *fr
     if (codec == PARQUET_SNAPPY)
         return snappy_compress(from, nfrom, to, &n) == SNAPPY_OK ? n : 0;
     if (codec == PARQUET_GZIP)
-        return compress_gzip(memory, from, nfrom, to, room);
+        return deflate_into(memory, true, from, nfrom, to, room);
     if (codec == PARQUET_ZSTD) {
         n = ZSTD_compress(to, room, from, nfrom, 1);
         return ZSTD_isError(n) ? 0 : n;
@@ -92,6 +93,17 @@ dk_status parquet_compress_onto(int32_t codec, const char *from, size_t nfrom, s
     DK_TRY(vector_reserve(bytes, bytes->count + most));
     size_t n =
         compress_into(codec, bytes->memory, from, nfrom, (char *)bytes->data + bytes->count, most);
+    bytes->count += n;
+    return n ? DK_OK : DK_ENOMEM;
+}
+
+dk_status deflate_blocks_onto(const char *from, size_t nfrom, struct writer *to)
+{
+    struct vector *bytes = &to->bytes;
+    size_t most = most_bytes(PARQUET_GZIP, nfrom);
+    DK_TRY(vector_reserve(bytes, bytes->count + most));
+    size_t n =
+        deflate_into(bytes->memory, false, from, nfrom, (char *)bytes->data + bytes->count, most);
     bytes->count += n;
     return n ? DK_OK : DK_ENOMEM;
 }

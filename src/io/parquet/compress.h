@@ -14,5 +14,7 @@ dk_status parquet_compress(int32_t codec, struct memory *memory, const char *fro
 /* The same behind what `to` has. */
 dk_status parquet_compress_onto(int32_t codec, const char *from, size_t nfrom,
                                 struct writer *to) DK_NODISCARD;
+/* The same as deflate blocks, none of which is the last of its stream. */
+dk_status deflate_blocks_onto(const char *from, size_t nfrom, struct writer *to) DK_NODISCARD;
 
 #endif

@@ -171,6 +171,7 @@ static dk_status read_footer(struct parquet_footer *footer, int fd, int64_t nbyt
     struct parquet_bytes bytes = {0};
     struct parquet_notes notes = {.pandas = {0}};
     DK_TRY(read_bytes(footer, fd, nbytes, path, &bytes, err));
+    footer->bytes = bytes;
     struct cursor in = {bytes.data, bytes.data + bytes.nbytes, false};
     dk_status status = parquet_elements_read(footer, &in, &notes);
     if (status == DK_OK && !in.overrun)

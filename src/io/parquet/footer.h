@@ -127,7 +127,8 @@ struct parquet_labels {
 
 struct parquet_footer {
     struct arena arena;
-    int64_t begin; /* in the file: values lie before it */
+    int64_t begin;              /* in the file: values lie before it */
+    struct parquet_bytes bytes; /* its own, as in the file */
     int64_t nrows;
     struct parquet_element *elements;
     int32_t nelements;

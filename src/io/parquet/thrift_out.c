@@ -18,9 +18,19 @@ static void put_field(struct thrift_out *out, int32_t field, enum thrift_type ty
 {
     int32_t step = field - out->last[out->depth];
     out->last[out->depth] = field;
-    writer_u8(out->bytes, (uint8_t)((step < 16 ? (unsigned)step << 4 : 0u) | (unsigned)type));
-    if (step >= 16)
+    bool is_short = step > 0 && step < 16;
+    writer_u8(out->bytes, (uint8_t)((is_short ? (unsigned)step << 4 : 0u) | (unsigned)type));
+    if (!is_short)
         thrift_add_int(out, field);
+}
+
+void thrift_copy(struct thrift_out *out, struct cursor *in, const struct thrift_field *field)
+{
+    const char *value = in->at;
+    thrift_skip(in, field);
+    put_field(out, field->id, field->type);
+    if (in->at > value)
+        writer_put(out->bytes, value, (size_t)(in->at - value));
 }
 
 void thrift_put_int(struct thrift_out *out, int32_t field, enum thrift_type type, int64_t value)

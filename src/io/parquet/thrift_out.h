@@ -18,6 +18,8 @@ void thrift_put_int(struct thrift_out *out, int32_t field, enum thrift_type type
 void thrift_put_bool(struct thrift_out *out, int32_t field, bool value);
 void thrift_put_binary(struct thrift_out *out, int32_t field, const void *bytes, size_t nbytes);
 void thrift_put_text(struct thrift_out *out, int32_t field, const char *text);
+/* The field that thrift_next() has found in `in`, as it is. */
+void thrift_copy(struct thrift_out *out, struct cursor *in, const struct thrift_field *field);
 /* A struct that begins here, as a field or (0) as an element of a list, and its end. */
 void thrift_begin(struct thrift_out *out, int32_t field);
 void thrift_end(struct thrift_out *out);

@@ -2,6 +2,7 @@
 #include "io/parquet/write.h"
 
 #include "column/time_type.h"
+#include "io/output.h"
 #include "io/parquet.h"
 #include "io/parquet/compress.h"
 #include "io/target.h"
@@ -358,7 +359,7 @@ const struct target_type parquet_target = {
 
 /* ---- under the names of its own options ---- */
 
-static dk_file_options file_options(const dk_to_parquet_options *options)
+dk_file_options parquet_file_options(const dk_to_parquet_options *options)
 {
     return (dk_file_options){.format = "parquet",
                              .compression = options->compression,
@@ -369,7 +370,7 @@ static dk_file_options file_options(const dk_to_parquet_options *options)
 
 dk_status parquet_check_options(const dk_to_parquet_options *options, dk_error *err)
 {
-    dk_file_options checked = file_options(options);
+    dk_file_options checked = parquet_file_options(options);
     if (options->row_group_size < 0 || options->first_number < 0)
         return error_set(err, DK_EINVAL,
                          "to_parquet: row_group_size and first_number cannot be negative");
@@ -382,6 +383,11 @@ dk_status parquet_write(dk_table *table, const char *path, const char *nullables
     static const dk_to_parquet_options defaults;
     options = options ? options : &defaults;
     DK_TRY(parquet_check_options(options, err));
-    dk_file_options converted = file_options(options);
-    return target_write_table(table, path, nullables, &converted, err);
+    if (options->append || options->overwrite || options->partition_on.count || options->encoder)
+        return error_set(err, DK_EINVAL,
+                         "%s: append, overwrite, partition_on and encoder are for folders: use "
+                         "dk_to_parquet()",
+                         path);
+    dk_file_options converted = parquet_file_options(options);
+    return output_table(table, path, nullables, &converted, err);
 }

@@ -1,0 +1,132 @@
+/* The task that publishes what the partitions have staged. A cluster may run it again after its
+ * worker has died, at any point. */
+#include "frame/write/commit_task.h"
+
+#include "io/output.h"
+
+dk_status committing_add(struct committing *committing, enum commit_action action, const char *path,
+                         const char *staged, dk_error *err)
+{
+    const struct commit_file file = {action, path, staged};
+    return vector_append(&committing->files, &file, 1) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status committing_stage(struct committing *committing, const void *bytes, size_t nbytes,
+                           const char **staged, dk_error *err)
+{
+    struct fs_path path;
+    struct fs_file file;
+    DK_TRY(staging_new_file(&committing->staging, &path, err));
+    int error = fs_create(&file, path.text);
+    if (!error)
+        error = fs_close(&file, path.text, fs_write(&file, bytes, nbytes));
+    if (error)
+        return error_errno(err, error, committing->job.plan.target);
+    *staged = arena_strdup(&committing->job.arena, path.text);
+    return *staged ? DK_OK : error_nomem(err);
+}
+
+static dk_status plan_files(struct committing *committing, dk_error *err)
+{
+    enum commit_action action = output_action(&committing->job.plan.file);
+    struct written_file *written = committing->written.data;
+    for (size_t i = 0; i < committing->written.count; i++) {
+        written[i].path = string_at(committing->names, (size_t)written[i].partition);
+        if (!written[i].path)
+            return task_wrong_arguments("frame.commit", err);
+        if (*written[i].staged)
+            DK_TRY(committing_add(committing, action, written[i].path, written[i].staged, err));
+    }
+    committing->receipt = action != COMMIT_REPLACE;
+    return DK_OK;
+}
+
+static dk_status publish(struct committing *committing, dk_error *err)
+{
+    const struct write_plan *plan = &committing->job.plan;
+    bool is_done = (committing->receipt = commit_receipt(&committing->staging)) > 0;
+    DK_TRY(plan->kind == WRITE_DATASET ? committing_plan_dataset(committing, err)
+                                       : plan_files(committing, err));
+    if (is_done)
+        return DK_OK;
+    if (dk_task_is_cancelled(committing->job.task))
+        return error_set(err, DK_ECANCELED, "%s", dk_status_text(DK_ECANCELED));
+    const struct commit commit = {.files = committing->files.data,
+                                  .count = committing->files.count,
+                                  .clears = plan->overwrite,
+                                  .receipt = committing->receipt};
+    return commit_publish(&committing->staging, &commit, committing->files.memory, err);
+}
+
+/* An owner removes its run itself, and so keeps the receipt until the result has reached it. Tasks
+ * may have staged in another area than the commit's, if the folder was made in between. */
+static void remove_unowned(struct committing *committing)
+{
+    const struct written_file *written = committing->written.data;
+    struct staging *staging = &committing->staging;
+    struct fs_path run;
+    if (!staging_is_owned(staging))
+        staging_remove(staging);
+    for (size_t i = 0; i < committing->written.count; i++) {
+        fs_parent(&run, written[i].staged);
+        if (strcmp(run.text, staging->run.text) == 0 || strcmp(fs_name(run.text), staging->id) != 0)
+            continue;
+        staging->run = run;
+        if (staging_is_own_name(fs_name(fs_parent(&run, run.text))) && !staging_is_owned(staging))
+            staging_remove(staging);
+    }
+}
+
+static dk_status commit_locked(struct committing *committing, dk_error *err)
+{
+    struct staging *staging = &committing->staging;
+    DK_TRY(write_plan_staging(&committing->job.plan, staging, err));
+    if (staging->kind == FS_STREAM)
+        return plan_files(committing, err);
+    dk_status status = staging_lock(staging, err);
+    if (status == DK_OK)
+        status = publish(committing, err);
+    staging_unlock(staging);
+    remove_unowned(committing);
+    return status;
+}
+
+static dk_status describe(struct committing *committing, dk_value *result, dk_error *err)
+{
+    struct written_file *written = committing->written.data;
+    struct fs_path path;
+    dk_table *table = NULL;
+    for (size_t i = 0; i < committing->written.count; i++) {
+        fs_join(&path, committing->job.plan.target, written[i].path);
+        if (!(written[i].path = arena_strdup(&committing->job.arena, path.text)))
+            return error_nomem(err);
+    }
+    if (written_table(committing->written.memory, written, committing->written.count, false,
+                      &table) != DK_OK)
+        return error_nomem(err);
+    *result = dk_value_table(table);
+    return DK_OK;
+}
+
+dk_status commit_partitions(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    if (nargs != COMMIT_NARGS)
+        return task_wrong_arguments("frame.commit", err);
+    struct committing committing = {.names = args[COMMIT_NAMES], .inputs = args[COMMIT_INPUTS]};
+    struct memory *memory = dk_task_context(task)->memory;
+    vector_init(&committing.written, memory, sizeof(struct written_file));
+    vector_init(&committing.files, memory, sizeof(struct commit_file));
+    dk_status status =
+        write_job_init(&committing.job, task, args[COMMIT_PLAN], args[COMMIT_ARGUMENT], err);
+    if (status == DK_OK)
+        status = written_read(args[COMMIT_FILES], &committing.job.arena, &committing.written, err);
+    if (status == DK_OK)
+        status = commit_locked(&committing, err);
+    if (status == DK_OK)
+        status = describe(&committing, result, err);
+    vector_deinit(&committing.files);
+    vector_deinit(&committing.written);
+    write_job_deinit(&committing.job);
+    return status;
+}

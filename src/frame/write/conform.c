@@ -1,0 +1,74 @@
+/* One schema for the files of an encoder. The type of a column of objects shows only in its values,
+ * so a partition with nulls or empty lists alone gets another. Finding the type first would need
+ * all partitions in memory; instead the few files that differ are rewritten before the commit. */
+#include "frame/write/commit_task.h"
+#include "graph/value.h"
+#include "io/parquet/dataset.h"
+
+/* Of each schema, one file and its footer. */
+struct schemas {
+    struct vector paths;   /* of const char * */
+    struct vector footers; /* of struct parquet_footer * */
+};
+
+static dk_status add_schema(struct schemas *schemas, const char *path, dk_error *err)
+{
+    struct parquet_footer *footer = NULL, **known = schemas->footers.data;
+    bool is_new = true;
+    DK_TRY(parquet_footer_of(schemas->paths.memory, path, &footer, err));
+    for (size_t i = 0; is_new && i < schemas->footers.count; i++)
+        is_new = !parquet_same_schema(known[i], footer);
+    if (is_new && vector_append(&schemas->paths, &path, 1) == DK_OK &&
+        vector_append(&schemas->footers, &footer, 1) == DK_OK)
+        return DK_OK;
+    parquet_footer_free(footer);
+    return is_new ? error_nomem(err) : DK_OK;
+}
+
+static dk_status conform_file(struct committing *committing, struct written_file *file,
+                              dk_value paths, dk_error *err)
+{
+    dk_value args[2], made;
+    size_t nbytes = 0;
+    if (value_bytes(committing->files.memory, file->staged, strlen(file->staged), args) != DK_OK)
+        return error_nomem(err);
+    args[1] = dk_value_ref(paths);
+    DK_TRY(write_job_call(&committing->job, args, 2, true, &made, err));
+    if (made.kind == DK_KIND_NULL)
+        return DK_OK;
+    const char *bytes = dk_value_data(made, &nbytes);
+    dk_status status = committing_stage(committing, bytes, nbytes, &file->staged, err);
+    dk_value_unref(made);
+    return status;
+}
+
+static dk_status conform_all(struct committing *committing, struct schemas *schemas, dk_error *err)
+{
+    struct written_file *written = committing->written.data;
+    dk_value paths;
+    for (size_t i = 0; i < committing->written.count; i++)
+        DK_TRY(add_schema(schemas, written[i].staged, err));
+    if (schemas->paths.count < 2)
+        return DK_OK;
+    if (strings_value(schemas->paths.memory, (dk_names){schemas->paths.data, schemas->paths.count},
+                      &paths) != DK_OK)
+        return error_nomem(err);
+    dk_status status = DK_OK;
+    for (size_t i = 0; i < committing->written.count && status == DK_OK; i++)
+        status = conform_file(committing, &written[i], paths, err);
+    dk_value_unref(paths);
+    return status;
+}
+
+dk_status committing_conform(struct committing *committing, dk_error *err)
+{
+    struct schemas schemas;
+    vector_init(&schemas.paths, committing->files.memory, sizeof(const char *));
+    vector_init(&schemas.footers, committing->files.memory, sizeof(struct parquet_footer *));
+    dk_status status = conform_all(committing, &schemas, err);
+    for (size_t i = 0; i < schemas.footers.count; i++)
+        parquet_footer_free(((struct parquet_footer **)schemas.footers.data)[i]);
+    vector_deinit(&schemas.footers);
+    vector_deinit(&schemas.paths);
+    return status;
+}

@@ -1,0 +1,287 @@
+/* Builds the write of a Parquet dataset: checks the options, and makes the plan. */
+#include <stdlib.h>
+
+#include "frame/build.h"
+#include "frame/unset.h"
+#include "frame/write/append.h"
+#include "frame/write/files.h"
+#include "io/commit/journal.h"
+#include "io/parquet.h"
+
+struct building {
+    dk_frame frame;
+    const dk_to_parquet_options *options;
+    struct write_plan plan;
+    struct arena arena;
+    struct vector old; /* of struct dataset_file; only for an append */
+    dk_names names;
+};
+
+/* ---- options ---- */
+
+static dk_status check_overwrite(const char *folder, dk_error *err)
+{
+    struct fs_path resolved, here;
+    enum fs_kind kind = FS_NONE;
+    if (fs_resolve(folder, &resolved, &kind) != 0 || fs_resolve(".", &here, &kind) != 0 ||
+        (strcmp(resolved.text, here.text) != 0 && !fs_below(resolved.text, here.text)))
+        return DK_OK;
+    return error_set(err, DK_EINVAL,
+                     "Cannot clear the contents of the current working directory! It is in %s: "
+                     "write to another folder",
+                     resolved.text);
+}
+
+static dk_status check_options(dk_frame frame, const char *folder,
+                               const dk_to_parquet_options *options, dk_error *err)
+{
+    DK_TRY(write_check_frame(frame, options->encoder, dk_frame_ncolumns(frame), err));
+    DK_TRY(parquet_check_options(options, err));
+    DK_TRY(check_texts((dk_names){&folder, 1}, "to_parquet: folder", err));
+    DK_TRY(check_texts(options->names, "to_parquet: name", err));
+    DK_TRY(check_texts(options->metadata, "to_parquet: metadata", err));
+    DK_TRY(check_texts(options->partition_on, "to_parquet: partition_on", err));
+    int32_t npartitions = frame.expression->rows->npartitions;
+    if (options->names.count && options->names.count != (size_t)npartitions)
+        return error_set(err, DK_EINVAL, "to_parquet: there are %zu names for %d partitions",
+                         options->names.count, npartitions);
+    if (options->append && options->overwrite)
+        return error_set(err, DK_EINVAL, "Cannot use both `overwrite=True` and `append=True`!");
+    return options->overwrite ? check_overwrite(folder, err) : DK_OK;
+}
+
+/* ---- partition_on ---- */
+
+static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int32_t *out,
+                          dk_error *err)
+{
+    if ((*out = column_meant(frame, name)) < 0)
+        return error_set(err, DK_EINVAL,
+                         "Partitioning on non-existent column '%s': name columns of the frame, and "
+                         "reset_index() to partition on the index",
+                         name);
+    if (are_keys[*out])
+        return error_set(err, DK_EINVAL, "to_parquet: partition_on has '%s' twice", name);
+    are_keys[*out] = true;
+    return hive_check_key(name, frame.expression->columns[*out]->type, err);
+}
+
+/* Moves the keys behind the other columns, where tasks find them. */
+static dk_status place_keys(struct building *building, dk_error *err)
+{
+    const struct dk_expression *expression = building->frame.expression;
+    dk_names keys = building->plan.keys = building->options->partition_on;
+    size_t count = (size_t)expression->ncolumns, nvalues = 0;
+    if (keys.count > ROW_KEY_MAX)
+        return error_set(err, DK_EINVAL, "to_parquet: partition_on takes at most %d columns",
+                         ROW_KEY_MAX);
+    bool *are_keys = arena_calloc(&building->arena, count);
+    const char **names = arena_alloc(&building->arena, (count + keys.count) * sizeof(*names));
+    if (!are_keys || !names)
+        return error_nomem(err);
+    for (size_t i = 0; i < keys.count; i++) {
+        int32_t column = 0;
+        DK_TRY(find_key(building->frame, keys.names[i], are_keys, &column, err));
+        names[count + i] = expression->names[column];
+        building->plan.key_types[i] = expression->columns[column]->type;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!are_keys[i])
+            names[nvalues++] = expression->names[i];
+    }
+    if (!nvalues)
+        return error_set(err, DK_EINVAL, "No data left to save outside partition columns");
+    memmove(names + nvalues, names + count, keys.count * sizeof(*names));
+    building->frame = pick_columns(building->frame, (dk_names){names, count});
+    return frame_check(building->frame, err);
+}
+
+/* ---- names ---- */
+
+static int compare_strings(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static bool stays_in_folder(const char *name)
+{
+    for (const char *at = name;; at++) {
+        size_t length = strcspn(at, "/");
+        if (length <= 2 && strncmp(at, "..", length) == 0) /* also "" and "." */
+            return false;
+        if (!*(at += length))
+            return !staging_is_own_name(name);
+    }
+}
+
+/* Whether a file that is there has one of the sorted names, in whichever Hive folder. */
+static bool is_any_taken(const struct building *building, const char **names, size_t count)
+{
+    const struct dataset_file *old = building->old.data;
+    struct hive_folder folder;
+    for (size_t i = 0; i < building->old.count; i++) {
+        const char *name = old[i].name;
+        while (hive_next_folder(&name, &folder))
+            continue;
+        if (bsearch(&name, names, count, sizeof(*names), compare_strings))
+            return true;
+    }
+    return false;
+}
+
+static dk_status check_names(struct building *building, bool *is_taken, dk_error *err)
+{
+    size_t count = building->names.count;
+    const char **names = arena_alloc(&building->arena, count * sizeof(*names));
+    if (!names)
+        return error_nomem(err);
+    memcpy(names, building->names.names, count * sizeof(*names));
+    qsort(names, count, sizeof(*names), compare_strings);
+    for (size_t i = 0; i < count; i++) {
+        if (!stays_in_folder(names[i]))
+            return error_set(err, DK_EINVAL, "to_parquet: '%s' is no name for a file in the folder",
+                             names[i]);
+        if (i && strcmp(names[i - 1], names[i]) == 0)
+            return error_set(
+                err, DK_EINVAL,
+                "``name_function`` must produce unique filenames, and gives '%s' twice", names[i]);
+    }
+    *is_taken = is_any_taken(building, names, count);
+    return DK_OK;
+}
+
+static dk_status ask_names(struct building *building, int64_t first_number, dk_error *err)
+{
+    const dk_to_parquet_options *options = building->options;
+    size_t count = (size_t)building->frame.expression->rows->npartitions;
+    const char **names = arena_alloc(&building->arena, count * sizeof(*names));
+    char name[PATH_MAX] = "";
+    for (size_t i = 0; names && i < count; i++) {
+        dk_status status = options->name_function(options->name_self, first_number + (int64_t)i,
+                                                  name, sizeof(name));
+        if (status != DK_OK)
+            return error_set(err, status, "to_parquet: name_function has failed");
+        if (!(names[i] = arena_text(&building->arena, name, strnlen(name, sizeof(name)))))
+            names = NULL;
+    }
+    building->names = (dk_names){names, count};
+    return names ? DK_OK : error_nomem(err);
+}
+
+/* The number after the greatest in the name of any file: 13 after data-12.parquet. */
+static int64_t number_after_all(const struct building *building)
+{
+    const struct dataset_file *old = building->old.data;
+    int64_t next = 0;
+    for (size_t i = 0; i < building->old.count; i++) {
+        for (const char *at = fs_name(old[i].name); *(at += strcspn(at, "0123456789"));) {
+            size_t ndigits = strspn(at, "0123456789");
+            int64_t number = ndigits < 16 ? strtoll(at, NULL, 10) : 0;
+            next = number < next ? next : number + 1;
+            at += ndigits;
+        }
+    }
+    return next;
+}
+
+/* An append asks for the names from the next part's number on; if one is taken, from the number of
+ * files on, as Dask does; and then from beyond every number in a name. */
+static dk_status find_names(struct building *building, dk_error *err)
+{
+    const dk_to_parquet_options *options = building->options;
+    int64_t firsts[] = {building->plan.first_number, (int64_t)building->old.count,
+                        number_after_all(building)};
+    bool is_taken = true;
+    building->names = options->names;
+    if (!options->name_function && !options->names.count)
+        return DK_OK;
+    for (size_t i = 0; is_taken && i < (options->name_function ? 3 : 1); i++) {
+        if (options->name_function)
+            DK_TRY(ask_names(building, firsts[i], err));
+        DK_TRY(check_names(building, &is_taken, err));
+    }
+    if (!is_taken || options->partition_on.count) /* whose folders only the commit knows */
+        return DK_OK;
+    return error_set(
+        err, DK_EINVAL,
+        "%s: an append never replaces a file, and the names for the new ones are taken: "
+        "let name_function use its argument, or give other names",
+        building->plan.target);
+}
+
+/* ---- the plan ---- */
+
+static dk_status prepare_append(struct building *building, dk_error *err)
+{
+    struct write_plan *plan = &building->plan;
+    struct fs_path folder;
+    enum fs_kind kind = FS_NONE;
+    int64_t number = 0;
+    if (fs_resolve(plan->target, &folder, &kind) != 0 || kind != FS_FOLDER)
+        return DK_OK;
+    DK_TRY(journal_recover(folder.text, false, err));
+    DK_TRY(parquet_dataset_list(&building->arena, folder.text, &building->old, err));
+    const struct dataset_file *last = parquet_dataset_last(&building->old, &number);
+    plan->first_number = number > plan->first_number ? number : plan->first_number;
+    return last ? append_prepare(last, !building->options->ignore_divisions, &building->frame, plan,
+                                 &building->arena, err)
+                : DK_OK;
+}
+
+static dk_status make_plan(struct building *building, const char *folder, dk_error *err)
+{
+    const dk_to_parquet_options *options = building->options;
+    struct write_plan *plan = &building->plan;
+    struct fs_path absolute;
+    *plan = (struct write_plan){
+        .kind = WRITE_DATASET,
+        .target = arena_strdup(&building->arena, fs_absolute(&absolute, folder)),
+        .file = parquet_file_options(options),
+        .is_numbered = !options->partition_on.count, /* its files have any rows of a partition */
+        .append = options->append,
+        .overwrite = options->overwrite,
+        .summary = options->summary,
+        .first_number = options->first_number};
+    if (!plan->target)
+        return error_nomem(err);
+    if ((plan->file.encoder = options->encoder))
+        plan->file.compression = "none";
+    if (options->partition_on.count)
+        DK_TRY(place_keys(building, err));
+    DK_TRY(write_check_frame(building->frame, options->encoder, (int32_t)plan->keys.count, err));
+    if (options->append)
+        DK_TRY(prepare_append(building, err));
+    DK_TRY(find_names(building, err));
+    bool may_be_numbered = plan->is_numbered;
+    DK_TRY(write_plan_describe(plan, building->frame, &building->arena, err));
+    plan->is_numbered &= may_be_numbered;
+    return DK_OK;
+}
+
+dk_frame dk_to_parquet(dk_frame frame, const char *folder, const dk_to_parquet_options *options)
+{
+    NEED_FRAMES(frame);
+    static const dk_to_parquet_options defaults;
+    struct building building = {.frame = frame, .options = options ? options : &defaults};
+    dk_error err = {0};
+    arena_init(&building.arena, frame.dk->memory);
+    vector_init(&building.old, frame.dk->memory, sizeof(struct dataset_file));
+    building_begin(frame.dk);
+    dk_status status = check_options(frame, folder, building.options, &err);
+    if (status == DK_OK)
+        status = make_plan(&building, folder, &err);
+    dk_frame written = status == DK_OK
+                           ? write_files(building.frame, &building.plan, building.names,
+                                         building.options->encoder_argument, &building.arena)
+                           : frame_error(frame.dk, &err);
+    vector_deinit(&building.old);
+    arena_deinit(&building.arena);
+    return hand_out(written);
+}
+
+dk_status dk_table_to_parquet(dk_table *table, const char *path,
+                              const dk_to_parquet_options *options, dk_error *err)
+{
+    DK_TRY(check_texts((dk_names){&path, 1}, "to_parquet: path", err));
+    return parquet_write(table, path, NULL, options, err);
+}

@@ -1,0 +1,25 @@
+/* The process that computes a graph owns the staging of its writes. So a failure or Ctrl-C leaves
+ * nothing, and after a crash the next write knows that the staged files are dead. It does what it
+ * can: a client need not see the file system of its workers, whose tasks report any real problem.
+ */
+#ifndef FRAME_WRITE_GUARD_H
+#define FRAME_WRITE_GUARD_H
+
+#include <cdask/graph.h>
+
+#include "base/arena.h"
+#include "base/vector.h"
+
+struct write_guard {
+    struct arena arena;
+    struct vector stagings; /* of struct guarded */
+};
+
+/* To be followed by write_guard_end() also on failure.   Errors: DK_ENOMEM.
+ */
+dk_status write_guard_begin(struct write_guard *guard, const dk_graph *graph,
+                            dk_error *err) DK_NODISCARD;
+/* After the computation, however it has ended. */
+void write_guard_end(struct write_guard *guard);
+
+#endif

@@ -1,0 +1,19 @@
+/* Writing into a folder that the same computation reads. Nothing is published before all is read,
+ * so this works, with one exception: input files that the write does not replace would stay beside
+ * it, and their rows would be in the folder twice. That is refused. */
+#ifndef FRAME_WRITE_INPUTS_H
+#define FRAME_WRITE_INPUTS_H
+
+#include "frame/write/plan.h"
+
+/* Lists the input files of `frame` that the write has to replace, relative to the plan's folder: of
+ * a dataset, the Parquet files in it; else those of each source of which `names` replace some.
+ * `names` are relative, too, and get sorted.   Errors: DK_ENOMEM. */
+dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char **names,
+                      size_t count, dk_value *out, dk_error *err) DK_NODISCARD;
+/* Whether the files `names`, which get sorted, replace the inputs. Those in Hive folders that get
+ * no file may stay.   Errors: DK_EINVAL. */
+dk_status inputs_check(dk_value inputs, const struct write_plan *plan, const char **names,
+                       size_t count, dk_error *err) DK_NODISCARD;
+
+#endif

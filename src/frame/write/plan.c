@@ -1,0 +1,147 @@
+#include "frame/write/plan.h"
+
+#include "column/nullable.h"
+#include "frame/unset.h"
+#include "graph/task.h"
+#include "graph/value.h"
+
+/* ---- as bytes ---- */
+
+/* The plan's members by kind, so that putting and getting cannot disagree. */
+#define PLAN_STRINGS(X)                                                                            \
+    X(target)                                                                                      \
+    X(id) X(nullables) X(precisions) X(index_name) X(file.format) X(file.compression)              \
+        X(file.na_rep) X(file.date_unit) X(file.mode) X(file.encoder)
+#define PLAN_NUMBERS(X)                                                                            \
+    X(kind, enum write_kind)                                                                       \
+    X(is_numbered, bool) X(append, bool) X(overwrite, bool) X(summary, dk_summary)                 \
+        X(first_number, int64_t) X(file.no_index, bool) X(file.group_rows, int64_t)                \
+            X(file.sep, char) X(file.no_header, bool) X(file.double_precision, int32_t)            \
+                X(file.force_ascii, bool) X(file.make_folders, bool)
+
+#define PUT_STRING(member)       writer_text(&bytes, plan->member);
+#define PUT_NUMBER(member, type) writer_i64(&bytes, (int64_t)plan->member);
+#define GET_STRING(member)       out->member = cursor_text(&in);
+#define GET_NUMBER(member, type) out->member = (type)cursor_i64(&in);
+
+static void put_names(struct writer *bytes, dk_names names)
+{
+    writer_u64(bytes, names.count);
+    for (size_t i = 0; i < names.count; i++)
+        writer_text(bytes, names.names[i]);
+}
+
+dk_status write_plan_put(const struct write_plan *plan, struct memory *memory, dk_value *out)
+{
+    struct writer bytes;
+    writer_init(&bytes, memory);
+    PLAN_STRINGS(PUT_STRING)
+    PLAN_NUMBERS(PUT_NUMBER)
+    put_names(&bytes, plan->file.metadata);
+    put_names(&bytes, plan->keys);
+    for (size_t i = 0; i < plan->keys.count; i++)
+        writer_u32(&bytes, (uint32_t)plan->key_types[i]);
+    dk_status status =
+        bytes.failed ? DK_ENOMEM : value_bytes(memory, bytes.bytes.data, bytes.bytes.count, out);
+    writer_deinit(&bytes);
+    return status;
+}
+
+static dk_status get_names(struct cursor *in, struct arena *arena, dk_names *out)
+{
+    uint64_t count = cursor_u64(in);
+    in->overrun |= count > cursor_left(in);
+    count = in->overrun ? 0 : count;
+    const char **names = arena_alloc(arena, count * sizeof(*names));
+    for (size_t i = 0; names && i < count; i++)
+        in->overrun |= !(names[i] = cursor_text(in));
+    *out = (dk_names){names, count};
+    return names ? DK_OK : DK_ENOMEM;
+}
+
+dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan *out, dk_error *err)
+{
+    size_t nbytes = 0;
+    const char *bytes = value.kind == DK_KIND_BYTES ? dk_value_data(value, &nbytes) : "";
+    struct cursor in = {bytes, bytes + nbytes, false};
+    *out = (struct write_plan){0};
+    PLAN_STRINGS(GET_STRING)
+    PLAN_NUMBERS(GET_NUMBER)
+    if (get_names(&in, arena, &out->file.metadata) != DK_OK ||
+        get_names(&in, arena, &out->keys) != DK_OK)
+        return error_nomem(err);
+    for (size_t i = 0; i < out->keys.count && i < ROW_KEY_MAX; i++)
+        out->key_types[i] = (dk_type)cursor_u32(&in);
+    bool is_valid = !in.overrun && out->target && out->nullables && staging_is_id(out->id) &&
+                    (unsigned)out->kind <= WRITE_DATASET && out->keys.count <= ROW_KEY_MAX &&
+                    out->first_number >= 0 && out->first_number < INT64_MAX / 2;
+    return is_valid ? DK_OK : task_wrong_arguments("frame.write", err);
+}
+
+dk_status write_plan_staging(const struct write_plan *plan, struct staging *out, dk_error *err)
+{
+    return staging_find(out, plan->target, plan->kind != WRITE_FILE, plan->id, err);
+}
+
+/* ---- from a frame ---- */
+
+dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct arena *arena,
+                              dk_error *err)
+{
+    const struct dk_expression *expression = frame.expression;
+    int32_t count = expression->ncolumns;
+    char *id = arena_alloc(arena, STAGING_ID_SIZE);
+    char *nullables = arena_calloc(arena, (size_t)count + 2);
+    if (!id || !nullables)
+        return error_nomem(err);
+    staging_new_id(id);
+    for (int32_t i = 0; i < count; i++)
+        nullables[i] = type_is_nullable(expression->columns[i]->type) ? '1' : '0';
+    nullables[count] = type_is_nullable(expression->rows->index_type) ? '1' : '0';
+    plan->id = id;
+    plan->nullables = nullables;
+    plan->is_numbered = rowset_source(expression->rows)->numbered;
+    return DK_OK;
+}
+
+dk_status write_check_frame(dk_frame frame, const char *encoder, int32_t nkeys, dk_error *err)
+{
+    DK_TRY(frame_check(frame, err));
+    const struct dk_expression *expression = frame.expression;
+    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+        return error_set(err, DK_EINVAL, "only frames and series have rows for a file");
+    if (encoder && !registry_find(&frame.dk->registry, encoder))
+        return error_set(err, DK_EKEY, "no task function '%s' is registered", encoder);
+    for (int32_t i = 0; !encoder && i < expression->ncolumns - nkeys; i++)
+        if (type_is_foreign(expression->columns[i]->type))
+            return error_set(err, DK_ETYPE,
+                             "column '%s' has values of type %s, which the library does not write: "
+                             "convert them by astype()",
+                             expression->names[i] ? expression->names[i] : "",
+                             dk_type_name(expression->columns[i]->type));
+    return DK_OK;
+}
+
+/* ---- lists of strings ---- */
+
+dk_status strings_value(struct memory *memory, dk_names strings, dk_value *out)
+{
+    dk_value *items = memory_calloc(memory, strings.count * sizeof(*items));
+    dk_status status = items ? DK_OK : DK_ENOMEM;
+    for (size_t i = 0; i < strings.count && status == DK_OK; i++)
+        status = value_bytes(memory, strings.names[i], strlen(strings.names[i]), &items[i]);
+    if (status == DK_OK)
+        status = value_list(memory, items, strings.count, out);
+    else
+        for (size_t i = 0; items && i < strings.count; i++)
+            dk_value_unref(items[i]);
+    memory_free(memory, items, strings.count * sizeof(*items));
+    return status;
+}
+
+const char *string_at(dk_value list, size_t i)
+{
+    size_t count = 0;
+    const dk_value *items = dk_value_items(list, &count);
+    return i < count && items[i].kind == DK_KIND_BYTES ? dk_value_data(items[i], NULL) : NULL;
+}

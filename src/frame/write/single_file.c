@@ -1,0 +1,266 @@
+/* All partitions in one file. Tasks encode a few at a time, and this process writes them in order:
+ * so the file may be a pipe, workers need not see it, and memory does not grow with the rows. */
+#include "base/machine.h"
+#include "frame/build.h"
+#include "frame/write/precisions.h"
+#include "frame/write/tasks.h"
+#include "graph/value.h"
+#include "io/output.h"
+
+/* ---- encoded rows as values ---- */
+
+static void release_writer(void *self)
+{
+    struct writer *writer = self;
+    struct memory *memory = writer->bytes.memory;
+    writer_deinit(writer);
+    memory_free(memory, writer, sizeof(*writer));
+}
+
+/* The bytes without a copy; takes them, also on failure. */
+static dk_status lend_bytes(struct writer *bytes, dk_value *out)
+{
+    struct memory *memory = bytes->bytes.memory;
+    size_t nbytes = bytes->bytes.count;
+    writer_u8(bytes, 0); /* values end with a zero */
+    struct writer *kept = bytes->failed ? NULL : memory_alloc(memory, sizeof(*kept));
+    if (!kept) {
+        writer_deinit(bytes);
+        return DK_ENOMEM;
+    }
+    *kept = *bytes;
+    writer_init(bytes, memory);
+    struct lent_bytes lent = {kept->bytes.data, release_writer, kept};
+    return value_lent(memory, DK_KIND_BYTES, lent, nbytes, out);
+}
+
+enum { SCHEMA, NROWS, TEXT_NBYTES, CRC, NOTES, BYTES, NPARTS };
+
+static dk_status put_encoded(struct memory *memory, struct encoded *encoded, dk_value *out)
+{
+    dk_value items[NPARTS] = {[SCHEMA] = dk_value_table(dk_table_ref(encoded->schema)),
+                              [NROWS] = dk_value_int(encoded->nrows),
+                              [TEXT_NBYTES] = dk_value_int(encoded->sum.nbytes),
+                              [CRC] = dk_value_int(encoded->sum.crc)};
+    dk_status status = lend_bytes(&encoded->notes, &items[NOTES]);
+    if (status == DK_OK)
+        status = lend_bytes(&encoded->bytes, &items[BYTES]);
+    if (status == DK_OK)
+        return value_list(memory, items, NPARTS, out);
+    for (int i = 0; i < NPARTS; i++)
+        dk_value_unref(items[i]);
+    return status;
+}
+
+/* Bytes of a value for somebody who reads them only. */
+static struct writer borrow_bytes(dk_value value)
+{
+    size_t nbytes = 0;
+    const char *bytes = dk_value_data(value, &nbytes);
+    struct writer writer = {.bytes = {.count = nbytes, .element_nbytes = 1}};
+    memcpy(&writer.bytes.data, &bytes, sizeof(bytes));
+    return writer;
+}
+
+static dk_status write_encoded(struct target *target, dk_value value, dk_error *err)
+{
+    static const dk_kind kinds[NPARTS] = {DK_KIND_TABLE, DK_KIND_INT,   DK_KIND_INT,
+                                          DK_KIND_INT,   DK_KIND_BYTES, DK_KIND_BYTES};
+    size_t count = 0;
+    const dk_value *items = dk_value_items(value, &count);
+    for (size_t i = 0; i < NPARTS; i++) {
+        if (count != NPARTS || items[i].kind != kinds[i])
+            return task_wrong_arguments("frame.encode", err);
+    }
+    struct encoded encoded = {
+        .schema = items[SCHEMA].as.table,
+        .nrows = items[NROWS].as.integer,
+        .sum = {items[TEXT_NBYTES].as.integer, (uint32_t)items[CRC].as.integer},
+        .notes = borrow_bytes(items[NOTES]),
+        .bytes = borrow_bytes(items[BYTES])};
+    return target_put(target, &encoded, err);
+}
+
+/* ---- the task ---- */
+
+enum { ENCODE_PLAN, ENCODE_PARTITION, ENCODE_ARGUMENT, ENCODE_ROWS, ENCODE_NARGS };
+
+static dk_status encode_rows(const struct write_job *job, dk_table *given, dk_value *result,
+                             dk_error *err)
+{
+    struct encoded encoded;
+    dk_table *rows = NULL;
+    DK_TRY(write_job_index(job, given, &rows, err));
+    dk_status status =
+        write_job_encode(job, rows, job->plan.target, &job->plan.file, &encoded, err);
+    dk_table_unref(rows);
+    DK_TRY(status);
+    status = put_encoded(given->memory, &encoded, result) == DK_OK ? DK_OK : error_nomem(err);
+    encoded_deinit(&encoded);
+    return status;
+}
+
+dk_status encode_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    struct write_job job;
+    if (nargs != ENCODE_NARGS || args[ENCODE_PARTITION].kind != DK_KIND_INT ||
+        args[ENCODE_ROWS].kind != DK_KIND_TABLE)
+        return task_wrong_arguments("frame.encode", err);
+    dk_status status = write_job_init(&job, task, args[ENCODE_PLAN], args[ENCODE_ARGUMENT], err);
+    job.partition = args[ENCODE_PARTITION].as.integer;
+    if (status == DK_OK)
+        status = encode_rows(&job, args[ENCODE_ROWS].as.table, result, err);
+    write_job_deinit(&job);
+    return status;
+}
+
+/* ---- the file ---- */
+
+/* Whether each partition is made of one of the source's alone. If not, all are computed before any
+ * is written, as they would be made again for each of them. `may_call` allows functions of the
+ * program, which must not run twice. */
+static bool are_apart(const struct dk_expression *expression, bool may_call)
+{
+    const struct rowset *rows = expression->rows;
+    for (int32_t i = 0; i < expression->ncolumns; i++) {
+        if (expression->columns[i]->depth > rows->depth)
+            return false;
+    }
+    for (; rows->kind == ROWS_FILTER; rows = rows->left) {
+        if (rows->column->depth > rows->left->depth)
+            return false;
+    }
+    if (rows->kind == ROWS_MAP)
+        return may_call && rows->call->nlazy == 1 && are_apart(rows->call->lazy[0], true);
+    return rows->kind == ROWS_SOURCE;
+}
+
+struct saving {
+    dk_frame frame;
+    const dk_file_options *options;
+    dk_compute_options compute;
+    struct write_plan plan;
+    dk_value plan_value;
+    struct arena arena;
+    struct output output;
+};
+
+static dk_frame encode_later(const struct saving *saving, int32_t partition)
+{
+    dk_context *dk = saving->frame.dk;
+    dk_frame part = dk_partitions(saving->frame, &partition, 1);
+    dk_value args[ENCODE_NARGS] = {dk_value_ref(saving->plan_value), dk_value_int(partition),
+                                   dk_value_ref(saving->options->encoder_argument), dk_lazy(part)};
+    dk_forget(part);
+    return dk_delayed(dk, write_task_name(dk, TASK_ENCODE, saving->options->encoder), args,
+                      ENCODE_NARGS);
+}
+
+/* Partitions that are computed and encoded beside each other, and then written one by one. */
+#define WINDOW_MAX 256
+
+static dk_status write_window(struct saving *saving, int32_t first, int32_t count, dk_error *err)
+{
+    dk_frame frames[WINDOW_MAX] = {{0}};
+    dk_value values[WINDOW_MAX];
+    for (int32_t i = 0; i < count; i++)
+        frames[i] = encode_later(saving, first + i);
+    dk_status status = dk_compute_values(frames, (size_t)count, &saving->compute, values);
+    for (int32_t i = 0; i < count; i++)
+        dk_forget(frames[i]);
+    DK_TRY(status);
+    for (int32_t i = 0; i < count; i++) {
+        if (status == DK_OK)
+            status = write_encoded(&saving->output.target, values[i], err);
+        dk_value_unref(values[i]);
+    }
+    return status;
+}
+
+static dk_status write_partitions(struct saving *saving, bool needs_precisions, dk_error *err)
+{
+    const dk_file_options *options = saving->options;
+    int32_t npartitions = dk_frame_npartitions(saving->frame), width = 2 * machine_ncpus();
+    width = width > WINDOW_MAX ? WINDOW_MAX : width;
+    if (needs_precisions)
+        DK_TRY(precisions_compute(saving->frame, options->no_index, &saving->compute,
+                                  &saving->arena, &saving->plan.precisions));
+    if (write_plan_put(&saving->plan, saving->arena.memory, &saving->plan_value) != DK_OK)
+        return error_nomem(err);
+    for (int32_t first = 0; first < npartitions; first += width) {
+        int32_t left = npartitions - first, count = left < width ? left : width;
+        DK_TRY(write_window(saving, first, count, err));
+        if (options->progress)
+            options->progress(options->progress_self, first + count, npartitions);
+    }
+    return DK_OK;
+}
+
+/* An encoder is told the precisions if it says that it writes CSV. */
+static bool needs_precisions(const struct saving *saving)
+{
+    const dk_file_options *options = saving->options;
+    bool is_csv = options->encoder ? options->format && strcmp(options->format, "csv") == 0
+                                   : saving->output.target.type->has_precisions;
+    return is_csv && dk_frame_npartitions(saving->frame) > 1 &&
+           precisions_matter(saving->frame, options->no_index);
+}
+
+static dk_status compute_into_file(struct saving *saving, dk_error *err)
+{
+    bool reads_twice = needs_precisions(saving);
+    bool persists = !are_apart(saving->frame.expression, !reads_twice);
+    if (persists)
+        DK_TRY(dk_persist(&saving->frame, 1, &saving->compute, &saving->frame));
+    memory_begin(saving->arena.memory); /* one computation uses what the one before has freed */
+    dk_status status = write_partitions(saving, reads_twice, err);
+    memory_end(saving->arena.memory);
+    if (persists)
+        dk_forget(saving->frame);
+    return status;
+}
+
+static dk_status save(struct saving *saving, const char *path, int64_t *nrows, dk_error *err)
+{
+    const struct target_type *type = NULL;
+    struct output *output = &saving->output;
+    DK_TRY(target_find(path, saving->options, &type, err));
+    DK_TRY(write_plan_describe(&saving->plan, saving->frame, &saving->arena, err));
+    DK_TRY(output_open(output, saving->arena.memory, type, path, saving->options, err));
+    output->target.nullables = saving->plan.nullables;
+    dk_status status = compute_into_file(saving, err);
+    if (nrows)
+        *nrows = output->target.nrows;
+    return output_close(output, status, err);
+}
+
+dk_status dk_to_file(dk_frame frame, const char *path, const dk_file_options *options,
+                     const dk_compute_options *compute, int64_t *nrows, dk_error *err)
+{
+    static const dk_file_options defaults;
+    options = options ? options : &defaults;
+    DK_TRY(write_check_frame(frame, options->encoder, 0, err));
+    DK_TRY(check_texts((dk_names){&path, 1}, "to_file: path", err));
+    DK_TRY(check_texts(options->metadata, "to_file: metadata", err));
+    struct saving saving = {.frame = frame,
+                            .options = options,
+                            .plan = {.kind = WRITE_FILE, .target = path, .file = *options}};
+    if (compute)
+        saving.compute = *compute;
+    saving.compute.error = err;
+    arena_init(&saving.arena, frame.dk->memory);
+    dk_status status = save(&saving, path, nrows, err);
+    dk_value_unref(saving.plan_value);
+    arena_deinit(&saving.arena);
+    return status;
+}
+
+dk_status dk_table_to_file(dk_table *table, const char *path, const dk_file_options *options,
+                           dk_error *err)
+{
+    DK_TRY(check_texts((dk_names){&path, 1}, "to_file: path", err));
+    if (options)
+        DK_TRY(check_texts(options->metadata, "to_file: metadata", err));
+    return output_table(table, path, NULL, options, err);
+}

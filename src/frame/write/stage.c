@@ -1,0 +1,207 @@
+/* The task that writes the files of one partition into the staging area. */
+#include <errno.h>
+
+#include "column/nullable.h"
+#include "frame/write/key_groups.h"
+#include "frame/write/tasks.h"
+#include "frame/write/written.h"
+
+struct stage {
+    struct write_job job;
+    struct staging staging;
+    const char *path;        /* of the file, or the dataset's folder */
+    bool is_stream;          /* then it is written at once */
+    dk_file_options options; /* the plan's, and the types of the keys */
+    const char *nullables;
+    struct vector files; /* of struct written_file */
+};
+
+static dk_status put_rows(const struct stage *stage, struct target *target, dk_table *rows,
+                          dk_error *err)
+{
+    struct encoded encoded;
+    if (!stage->options.encoder)
+        return target_put_table(target, rows, err);
+    DK_TRY(write_job_encode(&stage->job, rows, stage->path, &stage->options, &encoded, err));
+    dk_status status = target_put(target, &encoded, err);
+    encoded_deinit(&encoded);
+    return status;
+}
+
+static dk_status stage_file(struct stage *stage, dk_table *rows, const char *folder, dk_error *err)
+{
+    const struct target_type *type = NULL;
+    struct target target;
+    struct fs_path staged = {""};
+    if (dk_task_is_cancelled(stage->job.task))
+        return error_set(err, DK_ECANCELED, "%s", dk_status_text(DK_ECANCELED));
+    DK_TRY(target_find(stage->path, &stage->options, &type, err));
+    if (!stage->is_stream)
+        DK_TRY(staging_new_file(&stage->staging, &staged, err));
+    DK_TRY(target_open(&target, rows->memory, type, stage->path,
+                       stage->is_stream ? NULL : staged.text, &stage->options, err));
+    target.nullables = stage->nullables;
+    DK_TRY(target_close(&target, put_rows(stage, &target, rows, err), err));
+    struct written_file file = {.path = arena_strdup(&stage->job.arena, folder),
+                                .staged = arena_strdup(&stage->job.arena, staged.text),
+                                .nrows = rows->nrows,
+                                .partition = stage->job.partition};
+    return file.path && file.staged && vector_append(&stage->files, &file, 1) == DK_OK
+               ? DK_OK
+               : error_nomem(err);
+}
+
+/* ---- partition_on ---- */
+
+static const struct view *key_view(const struct stage *stage, const dk_table *table, size_t key)
+{
+    return &table->columns[(size_t)table->ncolumns - stage->job.plan.keys.count + key]->view;
+}
+
+static dk_status check_keys(const struct stage *stage, const dk_table *table, dk_error *err)
+{
+    const struct write_plan *plan = &stage->job.plan;
+    bool fits = (size_t)table->ncolumns > plan->keys.count &&
+                strlen(plan->nullables) == (size_t)table->ncolumns + 1;
+    for (size_t i = 0; fits && i < plan->keys.count; i++)
+        fits = hive_check_key(plan->keys.names[i], plan->key_types[i], NULL) == DK_OK &&
+               type_base(plan->key_types[i]) == type_base(key_view(stage, table, i)->type);
+    return fits ? DK_OK : task_wrong_arguments("frame.write", err);
+}
+
+/* The files lack the keys, and record their types instead. */
+static dk_status describe_keys(struct stage *stage, const dk_table *table, dk_error *err)
+{
+    const struct write_plan *plan = &stage->job.plan;
+    struct arena *arena = &stage->job.arena;
+    struct hive_key keys[HIVE_KEYS_MAX];
+    struct text entry;
+    size_t count = plan->file.metadata.count, nvalues = (size_t)table->ncolumns - plan->keys.count;
+    const char **metadata = arena_alloc(arena, (count + 2) * sizeof(*metadata));
+    char *nullables = arena_text(arena, plan->nullables, nvalues + 1);
+    if (!metadata || !nullables)
+        return error_nomem(err);
+    for (size_t i = 0; i < plan->keys.count; i++)
+        keys[i] = (struct hive_key){plan->keys.names[i], plan->key_types[i],
+                                    key_view(stage, table, i)->dictionary};
+    text_init(&entry, table->memory);
+    dk_status status = hive_put_entry(&entry, keys, (int32_t)plan->keys.count, err);
+    memcpy(metadata, plan->file.metadata.names, count * sizeof(*metadata));
+    metadata[count] = HIVE_ENTRY_KEY;
+    if (status == DK_OK && !(metadata[count + 1] = arena_strdup(arena, entry.data)))
+        status = error_nomem(err);
+    text_deinit(&entry);
+    nullables[nvalues] = plan->nullables[table->ncolumns];
+    stage->nullables = nullables;
+    stage->options.metadata = (dk_names){metadata, count + 2};
+    return status;
+}
+
+static dk_status put_folder(const struct stage *stage, const dk_table *table, int64_t row,
+                            struct writer *out, dk_error *err)
+{
+    const struct write_plan *plan = &stage->job.plan;
+    for (size_t i = 0; i < plan->keys.count; i++) {
+        DK_TRY(hive_put_folder(out, plan->keys.names[i], plan->key_types[i],
+                               key_view(stage, table, i), row, err));
+        writer_u8(out, '/');
+    }
+    writer_u8(out, 0);
+    return out->failed ? error_nomem(err) : DK_OK;
+}
+
+static dk_status stage_group(struct stage *stage, const dk_table *table, dk_table *values,
+                             const int64_t *rows, int64_t nrows, dk_error *err)
+{
+    struct writer folder;
+    dk_table *group = NULL;
+    writer_init(&folder, table->memory);
+    dk_status status = put_folder(stage, table, rows[0], &folder, err);
+    if (status == DK_OK && nrows < table->nrows)
+        status = table_take(values, 0, rows, nrows, stage->options.no_index, &group, err);
+    if (status == DK_OK)
+        status = stage_file(stage, group ? group : values, folder.bytes.data, err);
+    dk_table_unref(group);
+    writer_deinit(&folder);
+    return status;
+}
+
+static dk_status stage_groups(struct stage *stage, dk_table *table, dk_error *err)
+{
+    int32_t nkeys = (int32_t)stage->job.plan.keys.count;
+    struct key_groups groups;
+    dk_table *values = NULL;
+    DK_TRY(check_keys(stage, table, err));
+    /* If no partition has rows, this file keeps the schema: see commit_dataset.c. */
+    if (!table->nrows)
+        return stage->job.partition ? DK_OK : stage_file(stage, table, "", err);
+    DK_TRY(describe_keys(stage, table, err));
+    DK_TRY(key_groups_find(table, nkeys, &stage->job.arena, &groups, err));
+    if (table_new(table->memory, table->nrows, table->ncolumns - nkeys,
+                  (const char *const *)table->names, table->columns, table->index_name,
+                  table->index, false, &values) != DK_OK)
+        return error_nomem(err);
+    dk_status status = DK_OK;
+    for (int64_t i = 0, begin = 0; i < groups.count && status == DK_OK; begin = groups.ends[i++])
+        status =
+            stage_group(stage, table, values, groups.rows + begin, groups.ends[i] - begin, err);
+    dk_table_unref(values);
+    return status;
+}
+
+/* ---- the task ---- */
+
+static dk_status find_place(struct stage *stage, dk_value names, dk_error *err)
+{
+    const struct write_plan *plan = &stage->job.plan;
+    struct fs_path resolved;
+    enum fs_kind kind = FS_NONE;
+    DK_TRY(write_plan_staging(plan, &stage->staging, err));
+    bool is_dataset = plan->kind == WRITE_DATASET;
+    stage->path = is_dataset ? plan->target : string_at(names, (size_t)stage->job.partition);
+    if (!stage->path)
+        return task_wrong_arguments("frame.write", err);
+    int error = is_dataset ? 0 : fs_resolve(stage->path, &resolved, &kind);
+    if (!error && !is_dataset && kind != FS_STREAM && !plan->file.make_folders)
+        error = fs_stat(fs_parent(&resolved, resolved.text)).error;
+    stage->is_stream = kind == FS_STREAM;
+    return error ? error_errno(err, error, stage->path) : DK_OK;
+}
+
+static dk_status stage_rows(struct stage *stage, const dk_value *args, dk_error *err)
+{
+    dk_table *rows = NULL;
+    stage->job.partition = args[STAGE_PARTITION].as.integer;
+    stage->options = stage->job.plan.file;
+    stage->nullables = stage->job.plan.nullables;
+    DK_TRY(find_place(stage, args[STAGE_NAMES], err));
+    DK_TRY(write_job_index(&stage->job, args[STAGE_ROWS].as.table, &rows, err));
+    dk_status status = stage->job.plan.keys.count ? stage_groups(stage, rows, err)
+                                                  : stage_file(stage, rows, "", err);
+    dk_table_unref(rows);
+    return status;
+}
+
+dk_status stage_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err)
+{
+    struct stage stage = {0};
+    dk_table *table = NULL;
+    if (nargs != STAGE_NARGS || args[STAGE_ROWS].kind != DK_KIND_TABLE ||
+        args[STAGE_PARTITION].kind != DK_KIND_INT)
+        return task_wrong_arguments("frame.write", err);
+    struct memory *memory = args[STAGE_ROWS].as.table->memory;
+    vector_init(&stage.files, memory, sizeof(struct written_file));
+    dk_status status =
+        write_job_init(&stage.job, task, args[STAGE_PLAN], args[STAGE_ARGUMENT], err);
+    if (status == DK_OK)
+        status = stage_rows(&stage, args, err);
+    if (status == DK_OK &&
+        written_table(memory, stage.files.data, stage.files.count, true, &table) != DK_OK)
+        status = error_nomem(err);
+    if (status == DK_OK)
+        *result = dk_value_table(table);
+    vector_deinit(&stage.files);
+    write_job_deinit(&stage.job);
+    return status;
+}

@@ -1,0 +1,26 @@
+#include "frame/write/tasks.h"
+
+static const struct {
+    const char *names[2]; /* for any worker, and for one with Python */
+    dk_function function;
+} tasks[] = {
+    [TASK_STAGE] = {{"frame.write", REGISTRY_PYTHON ".write"}, stage_partition},
+    [TASK_COMMIT] = {{"frame.commit", REGISTRY_PYTHON ".commit"}, commit_partitions},
+    [TASK_ENCODE] = {{"frame.encode", REGISTRY_PYTHON ".encode"}, encode_partition},
+    [TASK_PRECISIONS] = {{"frame.precisions", "frame.precisions"}, find_precisions},
+};
+
+dk_status write_register(dk_context *dk, dk_error *err)
+{
+    for (size_t i = 0; i < sizeof(tasks) / sizeof(*tasks); i++) {
+        DK_TRY(dk_register(dk, tasks[i].names[0], tasks[i].function, NULL, err));
+        DK_TRY(dk_register(dk, tasks[i].names[1], tasks[i].function, NULL, err));
+    }
+    return DK_OK;
+}
+
+const char *write_task_name(dk_context *dk, enum write_task task, const char *encoder)
+{
+    const struct function *function = encoder ? registry_find(&dk->registry, encoder) : NULL;
+    return tasks[task].names[function && strcmp(function->sent_name, REGISTRY_PYTHON) == 0];
+}

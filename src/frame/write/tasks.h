@@ -1,0 +1,69 @@
+/* The tasks of writes. A write of several files is one graph: a task stages the files of each
+ * partition, and one more commits them all. For a single file, tasks encode partitions, which the
+ * caller's process puts into the file in order. */
+#ifndef FRAME_WRITE_TASKS_H
+#define FRAME_WRITE_TASKS_H
+
+#include "frame/write/plan.h"
+#include "graph/task.h"
+#include "io/target.h"
+
+enum write_task { TASK_STAGE, TASK_COMMIT, TASK_ENCODE, TASK_PRECISIONS };
+
+dk_status write_register(dk_context *dk, dk_error *err) DK_NODISCARD;
+/* Its registered name. With an encoder in Python it is one that clusters give to Python's workers.
+ */
+const char *write_task_name(dk_context *dk, enum write_task task, const char *encoder);
+
+/* frame.write(rows, partition, plan, names, encoder's argument) -> a table of written.h   (stage.c)
+ */
+enum { STAGE_ROWS, STAGE_PARTITION, STAGE_PLAN, STAGE_NAMES, STAGE_ARGUMENT, STAGE_NARGS };
+dk_status stage_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err) DK_NODISCARD;
+
+/* frame.commit(all those tables, plan, names, inputs, encoder's argument) -> a row for each file:
+ * its path and its number of rows   (commit_task.c) */
+enum { COMMIT_FILES, COMMIT_PLAN, COMMIT_NAMES, COMMIT_INPUTS, COMMIT_ARGUMENT, COMMIT_NARGS };
+dk_status commit_partitions(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err) DK_NODISCARD;
+
+/* frame.encode(plan, partition, encoder's argument, rows) -> a struct encoded as a list
+ * (single_file.c) */
+dk_status encode_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err) DK_NODISCARD;
+/* frame.precisions(rows, no_index) -> csv_find_precisions()   (precisions.c) */
+dk_status find_precisions(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err) DK_NODISCARD;
+
+/* ---- what they share (encoding.c) ---- */
+
+/* A task that works on a write. */
+struct write_job {
+    dk_task *task;
+    struct write_plan plan;
+    struct arena arena;
+    dk_value argument; /* borrowed: the encoder's */
+    int64_t partition;
+};
+
+/* To be followed by write_job_deinit() also on failure.   Errors: those of write_plan_get(). */
+dk_status write_job_init(struct write_job *job, dk_task *task, dk_value plan, dk_value argument,
+                         dk_error *err) DK_NODISCARD;
+void write_job_deinit(struct write_job *job);
+
+/* The rows with the index that all files of the write have: a column, unless the plan says that it
+ * only counts. A partition whose index happens to be 0, 1, 2 is no exception.   Errors: DK_ENOMEM.
+ */
+dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table **out,
+                          dk_error *err) DK_NODISCARD;
+/* Encodes rows for the file `path`, by the plan's encoder if it has one.
+ * Errors: those of target_find(), target_encode() and the encoder. */
+dk_status write_job_encode(const struct write_job *job, dk_table *rows, const char *path,
+                           const dk_file_options *options, struct encoded *out,
+                           dk_error *err) DK_NODISCARD;
+/* Calls the encoder with its argument and `args`, which it takes. `*out` is bytes, or null if
+ * `may_be_null`.   Errors: the encoder's, DK_EKEY, DK_ETYPE. */
+dk_status write_job_call(const struct write_job *job, const dk_value *args, size_t nargs,
+                         bool may_be_null, dk_value *out, dk_error *err) DK_NODISCARD;
+
+#endif

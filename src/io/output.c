@@ -1,0 +1,68 @@
+#include "io/output.h"
+
+#include <errno.h>
+
+enum commit_action output_action(const dk_file_options *options)
+{
+    char mode = options->mode ? *options->mode : 'w';
+    return mode == 'a' ? COMMIT_APPEND : mode == 'x' ? COMMIT_CREATE : COMMIT_REPLACE;
+}
+
+/* What the commit would refuse, before anything is computed. */
+static int foresee_error(const struct staging *staging, const dk_file_options *options)
+{
+    if (staging->kind != FS_FILE)
+        return fs_stat(staging->folder.text).error;
+    return output_action(options) == COMMIT_CREATE ? EEXIST : fs_may_write(staging->target.text);
+}
+
+dk_status output_open(struct output *output, struct memory *memory, const struct target_type *type,
+                      const char *path, const dk_file_options *options, dk_error *err)
+{
+    struct staging *staging = &output->staging;
+    char id[STAGING_ID_SIZE];
+    staging_new_id(id);
+    DK_TRY(staging_find(staging, path, false, id, err));
+    if (staging->kind == FS_STREAM)
+        return target_open(&output->target, memory, type, path, NULL, options, err);
+    int error = foresee_error(staging, options);
+    if (error)
+        return error_errno(err, error, path);
+    dk_status status = staging_own(staging, err);
+    if (status == DK_OK)
+        status = staging_new_file(staging, &output->staged, err);
+    if (status == DK_OK)
+        status =
+            target_open(&output->target, memory, type, path, output->staged.text, options, err);
+    if (status != DK_OK)
+        staging_remove(staging);
+    return status;
+}
+
+dk_status output_close(struct output *output, dk_status status, dk_error *err)
+{
+    struct target *target = &output->target;
+    status = target_close(target, status, err);
+    if (!target->staged)
+        return status;
+    if (status == DK_OK)
+        status = commit_one(&output->staging, output_action(target->options), target->staged,
+                            target->memory, err);
+    staging_remove(&output->staging);
+    return status;
+}
+
+dk_status output_table(dk_table *table, const char *path, const char *nullables,
+                       const dk_file_options *options, dk_error *err)
+{
+    static const dk_file_options defaults;
+    const struct target_type *type = NULL;
+    struct output output;
+    options = options ? options : &defaults;
+    if (options->encoder)
+        return error_set(err, DK_EINVAL, "%s: an encoder runs in tasks: use dk_to_file()", path);
+    DK_TRY(target_find(path, options, &type, err));
+    DK_TRY(output_open(&output, table->memory, type, path, options, err));
+    output.target.nullables = nullables;
+    return output_close(&output, target_put_table(&output.target, table, err), err);
+}
