@@ -1,7 +1,8 @@
 """The library's advice in Python's words: C programs and the command line read the same messages."""
 import re
 
-_OPTION = re.compile(r"\b([Ss])et (sep|infer_all|dayfirst|skipinitialspace) to (true|false|'.*?'(?=[\s.,;:]|$))")
+_OPTION = re.compile(r"\b([Ss])et (sep|infer_all|dayfirst|skipinitialspace|overwrite|append|ignore_divisions) to "
+                     r"(true|false|'.*?'(?=[\s.,;:]|$))")
 _WORDS = re.compile(r"\b([Ss])et ((?:na|true|false)_values) to (?=')")
 _CLOSING = re.compile(r"'(?=[\s.,;:]|$)")
 _COLUMN = re.compile(r"\bcolumn '(.*?)'(?=: | failed | is read )", re.DOTALL)

@@ -22,6 +22,8 @@ EXCEPTIONS = {
     _abi.DK_EALIGN: ValueError,
     _abi.DK_ETIMEDOUT: TimeoutError,  # an OSError
 }
+OS_ERRORS = {": Is a directory": IsADirectoryError, ": File exists": FileExistsError, ": Permission denied": PermissionError,
+             ": Broken pipe": BrokenPipeError}
 
 
 def _made(status, message):
@@ -33,7 +35,9 @@ def _made(status, message):
         from . import _file_errors  # pandas takes a while
         return (_file_errors.damaged if status == _abi.DK_EPARSE else _file_errors.missing)(message)
     kind = EXCEPTIONS[status]
-    return (IsADirectoryError if kind is OSError and ": Is a directory" in message else kind)(message)
+    if kind is OSError:
+        kind = next((special for words, special in OS_ERRORS.items() if words in message), kind)
+    return kind(message)
 
 
 def tell_part(problem, error):

@@ -23,7 +23,7 @@ def test_round_trip(tmp_path: Path) -> None:
     found = dd.read_orc(f"{tmp_path}/b/part.0.orc", columns=["t"], index="n").compute()
     pd.testing.assert_frame_equal(found, FRAME[:100].set_index("n")[["t"]])
     writes = df.to_orc(tmp_path / "c", compute=False)
-    assert not list((tmp_path / "c").iterdir())
+    assert not (tmp_path / "c").exists()
     assert len(writes.compute()) == len(list((tmp_path / "c").iterdir())) == 12
 
 

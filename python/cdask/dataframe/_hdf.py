@@ -1,10 +1,14 @@
 """HDF5 tables, which pandas reads and writes in a process of its own."""
 from __future__ import annotations
 
+import ctypes
 import os
+import secrets
 from collections.abc import Sequence
 from typing import Any
 
+from .. import _abi, _context, _errors
+from ..delayed import Delayed, delayed
 from ._by_files import files_of, from_parts
 from ._hdf_process import ask
 
@@ -68,15 +72,32 @@ def hdf_part(part: tuple[str, str, int, int | None], columns: Sequence[str] | No
     return ask("rows_of", *part, columns)
 
 
-def write_hdf(part: Any, path: str, beside: str, before: Any, options: dict[str, Any], is_first: bool,
-              is_last: bool) -> list[str]:
-    """Writes a table, or adds to it, once those `before` are written. Returns the paths of all. A new file is called `beside`
-    until it is complete."""
-    if is_first and os.path.exists(beside):  # of a computation that was interrupted
-        os.remove(beside)
-    is_new = is_first and (options["mode"] == "w" or (options["mode"] == "a" and not os.path.exists(path)))
-    name = beside if is_new or os.path.exists(beside) else path
+def stage_hdf(part: Any, path: str, run: bytes, before: None, options: dict[str, Any], is_first: bool) -> None:
+    """Writes a table, or adds to it, in the staged copy of `path`, once the partition `before` is written."""
+    begin = None if not is_first else b"w" if options["mode"] == "w" else b"a"
+    staged = ctypes.c_char_p()
+    _errors.call(_abi.dk_stage_file, _context.current(), os.fsencode(path), run, begin, ctypes.byref(staged))
+    name = os.fsdecode(staged.value or b"")
+    _abi.dk_text_free(staged)
+    if options["mode"] == "r+" and not os.path.exists(name):
+        raise FileNotFoundError(f"{path} does not exist, and mode='r+' makes no file")
     ask("write", name, part, options)
-    if is_last and name == beside:
-        os.replace(beside, path)
-    return list(dict.fromkeys([*(before or []), path]))
+
+
+def commit_hdf(paths: list[str], run: bytes, before: None) -> list[str]:
+    for path in paths:
+        _errors.call(_abi.dk_commit_file, _context.current(), os.fsencode(path), run, True)
+    return paths
+
+
+def discard_hdf(paths: list[str], run: bytes) -> None:
+    for path in dict.fromkeys(paths):
+        _abi.dk_commit_file(_context.current(), os.fsencode(path), run, False, None)
+
+
+def hdf_writes(partitions: Any, paths: list[str], settings: list[dict[str, Any]]) -> tuple[Delayed, bytes]:
+    """A delayed object that writes the partitions one after another, and then publishes the files; and the id of this write."""
+    run, last = secrets.token_hex(8).encode(), None
+    for i, part in enumerate(partitions):
+        last = delayed(stage_hdf)(part, paths[i], run, last, settings[i], i == 0 or paths[i] != paths[i - 1])
+    return delayed(commit_hdf)(list(dict.fromkeys(paths)), run, last), run

@@ -82,11 +82,6 @@ def types_with_labels(rows: Any) -> list[Any]:
     return [*rows._types(), *map(_arrow.dtype, kinds_of_levels(rows._frame))]
 
 
-def needs_pandas_to_write(rows: Any) -> bool:
-    """Whether the library only carries some columns or labels, and would write what stands for them."""
-    return any(map(_carried.is_carried, types_with_labels(rows)))
-
-
 def is_nullable(dtype: Any) -> bool:
     return isinstance(dtype, pd.api.extensions.ExtensionDtype) and _arrow.kind_of(dtype) & 0xff00 == NULLABLE
 

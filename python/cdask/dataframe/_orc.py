@@ -2,21 +2,20 @@
 from __future__ import annotations
 
 import contextlib
+import os
 from collections.abc import Iterator, Sequence
-from pathlib import Path
 from typing import Any
 
-import numpy as np
 import pandas as pd
 
+from .. import _abi
 from ..delayed import delayed
 from ._arguments import refuse
 from ._by_files import from_parts
 from ._collections import Collection
-from ._file_places import from_root
+from ._encoders import OrcEncoder
 from ._listing import list_files
-from ._typed import typed
-from ._writing import Unfinished
+from ._write_calls import is_local, lazy_files, local_path, path_when_written
 
 # The path of a file, and the numbers of those of its stripes that a partition has; None: all.
 Stripes = tuple[str, Sequence[int] | None]
@@ -102,16 +101,6 @@ def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | No
     return rows.drop(columns=index).set_axis(pd.Index(rows[index]))  # set_index() may change its type
 
 
-def write_stripes(part: pd.DataFrame, path: str, write_index: bool, types: dict[Any, Any]) -> str:
-    """`types`: the columns of whole numbers, which are such in each file, even where some are missing."""
-    part = typed(part, types)
-    nothing = [name for name, of in part.dtypes.items() if pd.api.types.is_object_dtype(of) and part[name].isna().all()]
-    part = part.astype(dict.fromkeys(nothing, "str"))  # ORC has no type for columns without any value
-    with Unfinished(path) as name:
-        (part.reset_index() if write_index else part.reset_index(drop=True)).to_orc(name)
-    return path
-
-
 class OrcWriting(Collection):
     """The method of DataFrame that writes ORC files."""
 
@@ -121,7 +110,7 @@ class OrcWriting(Collection):
                compute: bool = True, compute_kwargs: dict[str, Any] | None = None) -> Any:
         """Writes an ORC file for each partition: part.0.orc, part.1.orc and so on. pyarrow does it.
 
-        Follows :meth:`dask.dataframe.DataFrame.to_orc`. A file has its name when it is complete.
+        Follows :meth:`dask.dataframe.DataFrame.to_orc`. A failure leaves the old files as they were.
 
         Parameters
         ----------
@@ -143,15 +132,14 @@ class OrcWriting(Collection):
         refuse("to_orc", {"engine": engine, "storage_options": storage_options}, engine=("pyarrow", None),
                storage_options=(None, {}))
         rows: Any = self
-        folder = Path(from_root(path))
-        folder.mkdir(parents=True, exist_ok=True)
-        types = {name: of for name, of in zip(rows._names(), rows._types()) if isinstance(of, np.dtype) and of.kind in "iu"}
-        writes = [delayed(write_stripes)(part, str(folder.absolute() / f"part.{i}.orc"), write_index, types)
-                  for i, part in enumerate(rows.partitions)]
-        all_written = delayed(list)(writes)
+        paths = [os.path.join(local_path(path), f"part.{i}.orc") for i in range(rows.npartitions)]
+        if not is_local(paths[0]):
+            raise NotImplementedError("to_orc: files are written on this machine only: write the folder here, and copy it")
+        options = _abi.dk_file_options(compression=b"none", no_index=not write_index, make_folders=True)
+        written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)))
         if not compute:
-            return all_written
-        all_written.compute(**(compute_kwargs or {}))
+            return delayed(path_when_written)(written, paths)
+        written.compute(**(compute_kwargs or {}))
         return None
 
 

@@ -3,31 +3,21 @@ from __future__ import annotations
 
 import ctypes
 import os
-import re
-import shutil
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
-from urllib.parse import quote
 
-import pandas as pd
-
-from .. import _abi, _arrow, _errors, _labels
-from ._arguments import name_list, refuse
+from .. import _abi, _labels
+from ._arguments import label_list, name_list, refuse
 from ._collections import Collection
+from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import place_of
-from ._nullable import needs_pandas_to_write, restoring
-from ._parquet_elsewhere import write_elsewhere
-from ._parquet_objects import PandasFile, written_by_pandas
-from ._writing import tell_of_older
+from ._remote_writing import upload_folder
+from ._write_calls import local_path, tell_of_older
 
 # Options that ask for what happens anyway.
 ACCEPTED: dict[str, tuple[Any, ...]] = {"engine": (None, "auto", "pyarrow", "fastparquet")}
-
-
-def folder_at(path: str) -> Path:
-    """Where the files go."""
-    return Path(os.path.expanduser(path.removeprefix("file://")))
+SUMMARIES = {None: _abi.DK_SUMMARY_KEEP, True: _abi.DK_SUMMARY_WRITE, False: _abi.DK_SUMMARY_NONE}
 
 
 def types_in(schema: Any, frame: Any) -> dict[str, Any]:
@@ -49,47 +39,6 @@ def types_in(schema: Any, frame: Any) -> dict[str, Any]:
     return fields
 
 
-def take_place(made: Path, folder: Path) -> None:
-    """Puts a folder in the place of another one."""
-    if folder.is_dir():
-        shutil.rmtree(folder)
-    made.rename(folder)
-
-
-def next_number(folder: Path) -> int:
-    """Behind the files that there are."""
-    found = [re.fullmatch(r"part\.(\d+)\.parquet", path.name) for path in folder.rglob("*.parquet")]
-    return max((int(one[1]) + 1 for one in found if one), default=0)
-
-
-def last_of(folder: Path) -> Path | None:
-    """The file behind which others are appended."""
-    number = next_number(folder) - 1
-    return next(iter(folder.rglob(f"part.{number}.parquet")), None) if number >= 0 else None
-
-
-def check_appended(frame: Any, last: Path, keys: list[str], write_index: bool) -> None:
-    """Whether the rows have the columns and types of those in a file of the folder.   Errors: ValueError."""
-    from ._parquet import read_parquet
-    there, all_there = read_parquet(last), read_parquet(last, index=False)
-    before = {name: str(dtype) for name, dtype in (there if write_index else all_there).dtypes.items() if name not in keys}
-    now = {name: str(dtype) for name, dtype in frame.dtypes.items() if name not in keys}
-    if set(before) != set(now):
-        raise ValueError(f"Appended columns not the same: {last} has {list(before)}, and the rows to append {list(now)}")
-    differ = [f"{name} is {now[name]}, and {before[name]} there" for name in now if now[name] != before[name]]
-    if differ:
-        raise ValueError(f"Appended dtypes differ from those in {last}: {'; '.join(differ)}: change them by astype()")
-
-
-def check_divisions(frame: Any, last: Path) -> None:
-    """Whether the labels go on behind those of the last file, where both are known.   Errors: ValueError."""
-    from ._parquet import read_parquet
-    end, first = read_parquet(last, calculate_divisions=True).divisions[-1], frame.divisions[0]
-    if end is not None and isinstance(first, type(end)) and first <= end:
-        raise ValueError(f"to_parquet: the divisions overlap with previously written divisions: the labels begin with {first}, "
-                         f"and those in {last} end with {end}: append rows behind them, or set ignore_divisions=True")
-
-
 def metadata_list(given: Mapping[Any, Any] | None) -> list[str]:
     """Keys, each with its value behind it.   Errors: ValueError."""
     texts = [one.decode() if isinstance(one, bytes) else str(one) for pair in (given or {}).items() for one in pair]
@@ -99,71 +48,39 @@ def metadata_list(given: Mapping[Any, Any] | None) -> list[str]:
     return texts
 
 
-class Divided:
-    """Writes a partition as files in folders that are called after the values of some columns: year=2024/part.0.parquet."""
+class Naming:
+    """The user's name_function, for the library. Its exception is kept, as none can pass through C."""
 
-    __name__ = "to_parquet"
+    def __init__(self, function: Any) -> None:
+        if not callable(function):
+            raise ValueError("``name_function`` must be a callable with one argument.")
+        self.function = function
+        self.problem: BaseException | None = None
+        self.callback = dict(_abi.dk_to_parquet_options._fields_)["name_function"](self.write_name)
 
-    def __init__(self, folder: Path, keys: list[str], first_number: int, names: list[str] | None,
-                 options: dict[str, Any], by_pandas: PandasFile | None) -> None:
-        """`by_pandas` writes the files if they have types that the library's tables do not have."""
-        self.folder, self.keys, self.options, self.by_pandas = folder.absolute(), keys, options, by_pandas
-        self.first_number, self.names = first_number, names
-
-    def __call__(self, part: Any, partition_info: Any = None) -> pd.DataFrame:
-        number = 0 if partition_info is None else partition_info["number"]
-        name = self.names[number] if self.names else f"part.{number + self.first_number}.parquet"
-        written = {"path": [], "rows": []} if partition_info is None else self.write(part, name)
-        return pd.DataFrame(written).astype({"path": "str", "rows": "int64"})
-
-    def write(self, part: Any, name: str) -> dict[str, list[Any]]:
-        written: dict[str, list[Any]] = {"path": [], "rows": []}
-        for values, rows in part.groupby(self.keys, observed=True, dropna=False, sort=True):
-            folder = self.folder.joinpath(*(f"{key}={folder_text(value)}" for key, value in zip(self.keys, values)))
-            folder.mkdir(parents=True, exist_ok=True)
-            self.write_file(rows.drop(columns=self.keys), folder / name)
-            written["path"].append(str(folder / name))
-            written["rows"].append(len(rows))
-        return written
-
-    def write_file(self, rows: pd.DataFrame, path: Path) -> None:
-        if self.by_pandas is not None:
-            self.by_pandas.write(rows, path)
-            return
-        metadata, filled = self.options["metadata"], {key: one for key, one in self.options.items() if key != "metadata"}
-        options, table = _abi.dk_to_parquet_options(metadata=name_list(metadata), **filled), _arrow.table(rows)
+    def write_name(self, _: Any, number: int, out: int, room: int) -> int:
         try:
-            _errors.call(_abi.dk_table_to_parquet, table, os.fsencode(path), ctypes.byref(options))
-        finally:
-            _abi.dk_table_unref(table)
+            name = os.fsencode(self.function(number))
+            if len(name) >= room or b"\0" in name:
+                raise ValueError(f"name_function({number}) gives no valid file name")
+        except BaseException as problem:
+            self.problem = problem
+            return _abi.DK_EINVAL
+        ctypes.memmove(out, name + b"\0", len(name) + 1)
+        return _abi.DK_OK
 
 
-def folder_text(value: Any) -> str:
-    """A value in the name of a folder, as Hive writes it."""
-    return "__HIVE_DEFAULT_PARTITION__" if pd.isna(value) else quote(str(value), safe=" :-.,+()@")
-
-
-def write_metadata(folder: Path) -> None:
-    """Puts what all files say of themselves into _metadata, and their columns into _common_metadata."""
-    from pyarrow import parquet  # which takes a while
-    whole = None
-    paths = sorted((path for path in folder.rglob("*") if path.is_file() and path.suffix in (".parquet", ".parq", ".pq")
-                    and not path.name.startswith(("_", "."))), key=lambda path: [int(one) if one.isdigit() else one
-                                                                                 for one in re.split(r"(\d+)", str(path))])
-    for path in paths:
-        found = parquet.read_metadata(path)
-        found.set_file_path(str(path.relative_to(folder)))
-        if whole is None:
-            whole = found
-        else:
-            whole.append_row_groups(found)
-    if whole is None:
-        return
-    beside = folder / f"_metadata.{os.getpid()}.part"
-    parquet.write_metadata(parquet.read_schema(paths[0]), beside)
-    beside.replace(folder / "_common_metadata")
-    whole.write_metadata_file(beside)
-    beside.replace(folder / "_metadata")
+def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: ParquetEncoder | None, name_function: Any) -> Any:
+    """A lazy dataframe of the files, which writes and commits them when it is computed."""
+    naming = None if name_function is None else Naming(name_function)
+    if naming:
+        options.name_function = naming.callback
+    with encoding_with(encoder, options):
+        written = _abi.dk_to_parquet(frame._frame, os.fsencode(folder), ctypes.byref(options))
+    if naming and naming.problem:
+        _abi.dk_forget(written)
+        raise naming.problem
+    return type(frame)(written)
 
 
 class ParquetWriting(Collection):
@@ -179,7 +96,7 @@ class ParquetWriting(Collection):
                    row_group_size: int | None = None) -> Any:
         """Writes a Parquet file for each partition: part.0.parquet, part.1.parquet and so on.
 
-        Follows :meth:`dask.dataframe.DataFrame.to_parquet`. A file is there when it is complete.
+        Follows :meth:`dask.dataframe.DataFrame.to_parquet`. One commit publishes all files: a failure leaves the old rows.
 
         Parameters
         ----------
@@ -189,7 +106,7 @@ class ParquetWriting(Collection):
         write_index : bool
             Whether the labels of the rows are written, too.
         append : bool
-            Whether the files are numbered on from those that there are.
+            Whether files are added to those that there are, whose schema they must have. None is replaced.
         overwrite : bool
             Whether the folder is replaced, with all that is in it, when the files are written. They may be made of those that
             are there.
@@ -203,8 +120,8 @@ class ParquetWriting(Collection):
         custom_metadata : dict, optional
             Texts that are written into each file, beside the columns.
         write_metadata_file : bool, optional
-            Whether a file _metadata has what all files say of themselves, so that readers need not open them. Default: if there
-            is one, which is written anew.
+            Whether a file _metadata holds the footers of all files, for readers such as Dask. Default: if there is one, which
+            is written anew. False removes it.
         compute : bool
             False: a lazy dataframe of the paths, which writes the files when it is computed.
         compute_kwargs : dict, optional
@@ -227,75 +144,37 @@ class ParquetWriting(Collection):
         refuse("to_parquet", {"engine": engine}, **ACCEPTED)
         if shared := _labels.shared(self._names()):
             raise ValueError(f"Duplicate column names found: {shared}: give each column of the file a name of its own")
-        if append and overwrite:
-            raise ValueError("Cannot use both `overwrite=True` and `append=True`!")
         path, system = place_of("to_parquet", path, filesystem, storage_options)
         if system is not None:
             if append or not compute:
                 raise NotImplementedError("to_parquet: files of other machines are written at once, and none are appended: write "
                                           "the folder on this machine, and copy it")
-            write_elsewhere(system, path if isinstance(path, str) else path[0], lambda made: self.to_parquet(
+            upload_folder(system, path if isinstance(path, str) else path[0], overwrite, lambda made: self.to_parquet(
                 made, compression, write_index, partition_on=partition_on, custom_metadata=custom_metadata, schema=schema,
                 write_metadata_file=write_metadata_file, compute_kwargs=compute_kwargs, name_function=name_function,
-                row_group_size=row_group_size), overwrite)
+                row_group_size=row_group_size))
             return None
         if compression is not None and not isinstance(compression, str):
             raise TypeError(f"to_parquet(compression={compression!r}): expected one name for all columns, or None")
         frame: Any = self
-        types = types_in(schema, frame)
-        folder = folder_at(path)
-        keys = [partition_on] if isinstance(partition_on, str) else list(partition_on or ())
-        missing = [key for key in keys if key not in frame.columns]
-        if missing or len(keys) == len(frame.columns):
-            raise ValueError("No data left to save outside partition columns" if not missing else
-                             f"Partitioning on non-existent column. partition_on={keys} columns={list(frame.columns)}")
-        settings = {"compression": (compression or "none").lower().encode(), "no_index": not write_index,
-                    "row_group_size": row_group_size or 0}
-        metadata = metadata_list(custom_metadata)
-        options = _abi.dk_to_parquet_options(metadata=name_list(metadata), **settings)
-        last = last_of(folder) if append else None
-        if last is not None:
-            check_appended(frame, last, keys, write_index)
-            if write_index and not ignore_divisions:
-                check_divisions(frame, last)
-        if append:
-            options.first_number = next_number(folder)
-        names = None
-        if name_function is not None and not callable(name_function):
-            raise ValueError("``name_function`` must be a callable with one argument.")
-        if name_function is not None:
-            names = [name_function(i + options.first_number) for i in range(frame.npartitions)]
-            if len(set(names)) < len(names):
-                raise ValueError("``name_function`` must produce unique filenames.")
-            options.names = name_list(names)
-        if overwrite and not compute:
-            raise NotImplementedError("to_parquet: overwrite=True needs compute=True")
-        if overwrite and folder.resolve() == Path.cwd():
-            raise ValueError("Cannot clear the contents of the current working directory!")
-        made = folder.with_name(f".{folder.name}.{os.getpid()}.part") if overwrite else folder
-        if keys:
-            is_plain = not types and not needs_pandas_to_write(frame) and restoring(frame._frame) is None
-            write = Divided(made, keys, options.first_number, names, {**settings, "metadata": metadata},
-                            None if is_plain else PandasFile(frame, settings, metadata, types))
-            written = frame.map_partitions(write, meta=write(None))
-        elif types or needs_pandas_to_write(frame) or any(map(_arrow.is_dates, frame._types())):
-            written = written_by_pandas(frame, made, names, options.first_number, PandasFile(frame, settings, metadata, types))
-        else:
-            written = type(frame)(_abi.dk_to_parquet(frame._frame, os.fsencode(made), ctypes.byref(options)))
+        folder, types, codec = local_path(path), types_in(schema, frame), (compression or "none").lower()
+        keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)
+        options = _abi.dk_to_parquet_options(
+            compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
+            metadata=name_list(metadata_list(custom_metadata)), partition_on=label_list(keys), append=append, overwrite=overwrite,
+            ignore_divisions=ignore_divisions, summary=SUMMARIES[None if write_metadata_file is None else bool(write_metadata_file)])
+        encoder = None
+        if types or codec == "brotli" or needs_encoder(frame.drop(columns=keys, errors="ignore") if keys else frame, True):
+            settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
+            encoder = ParquetEncoder(frame, types, settings)
+            options.compression = b"none" if codec == "brotli" else options.compression
+        written = lazy_dataset(frame, folder, options, encoder, name_function)
         if not compute:
             return written
-        try:
-            paths = written.compute(**(compute_kwargs or {})).path
-            if not append and not overwrite:
-                tell_of_older(list(paths), map(str, folder.rglob("*.parquet")), "to_parquet",
-                              "Pass overwrite=True to replace the folder")
-            if write_metadata_file or (write_metadata_file is None and (made / "_metadata").exists()):
-                write_metadata(made)
-            if overwrite:
-                take_place(made, folder)
-        finally:
-            if overwrite:
-                shutil.rmtree(made, ignore_errors=True)
+        paths = written.compute(**(compute_kwargs or {})).path
+        if not append and not overwrite:
+            tell_of_older(list(paths), map(str, Path(folder).rglob("*.parquet")), "to_parquet",
+                          "Pass overwrite=True to replace the folder")
         return None
 
 

@@ -1,0 +1,278 @@
+"""Encoders: pandas and pyarrow turn rows into bytes where the library lacks a type or an option. The library calls them in its
+tasks, and stages and commits the bytes as it does its own."""
+from __future__ import annotations
+
+import codecs
+import contextlib
+import io
+import json
+import os
+import sys
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi, _arrow, _carried, _labels, _tasks, _values
+from ._file_types import with_intervals
+from ._nullable import Restored, restoring, types_with_labels
+from ._typed import typed
+
+UNITS = {"D": "D", "s": "s", "m": "ms", "u": "us", "n": "ns"}
+
+
+class Piece(NamedTuple):
+    """What the library says about the rows: see `encoder` in cdask/files.h."""
+
+    partition: int
+    path: bytes
+    metadata: list[bytes]
+    precisions: str | None
+
+
+class Encoder:
+    """Gives rows the types that tables do not have, and encodes them."""
+
+    def __init__(self, rows: Any) -> None:
+        self.restore, self.names = restoring(rows._frame), list(rows._names())
+
+    def run(self, arguments: list[Any]) -> bytes | None:
+        part, *piece = arguments
+        return self.encode(self.restored(part), Piece(*piece))
+
+    def restored(self, part: Any) -> Any:
+        """The library may have reordered the columns, and dropped the keys of partition_on and the index."""
+        if self.restore is None:
+            return part
+        columns = self.restore.columns
+        if isinstance(part, pd.DataFrame) and list(part.columns) != self.names and len(set(self.names)) == len(self.names):
+            types = {self.names[i]: of for i, of in columns.items()}
+            columns = {i: types[name] for i, name in enumerate(part.columns) if name in types}
+        return Restored(columns, {} if isinstance(part.index, pd.RangeIndex) else self.restore.levels)(part)
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        raise NotImplementedError
+
+
+@contextlib.contextmanager
+def encoding_with(encoder: Encoder | None, options: Any) -> Iterator[None]:
+    """Puts an encoder into dk_file_options or dk_to_parquet_options, for calls in the block."""
+    if encoder is not None:
+        options.encoder, options.encoder_argument = _tasks.register_name("python"), _values.object_value(encoder)
+    try:
+        yield
+    finally:
+        _abi.dk_value_unref(options.encoder_argument)
+        options.encoder_argument = _abi.dk_value()
+
+
+# ---- CSV and JSON ----
+
+
+def compression_for(compression: Any, path: bytes) -> Any:
+    """pandas writes into memory, so an archive is told the name that its member has in a file."""
+    settings = dict(compression) if isinstance(compression, dict) else {"method": compression}
+    name = os.path.basename(os.fsdecode(path))
+    if settings["method"] == "zip":
+        settings.setdefault("archive_name", name.removesuffix(".zip"))
+    if settings["method"] == "tar":
+        settings.setdefault("name", name)
+    return settings
+
+
+def without_mark(encoding: str) -> str:
+    """The encoding that goes on after a byte order mark."""
+    name = codecs.lookup(encoding).name
+    return "utf-8" if name == "utf-8-sig" else f"{name}-{sys.byteorder[0]}e" if name in ("utf-16", "utf-32") else encoding
+
+
+def as_strings(values: Any, precision: str) -> Any:
+    """Naive timestamps and durations as pandas writes them in a column that needs this precision."""
+    if precision not in UNITS or not isinstance(values.dtype, np.dtype) or values.dtype.kind not in "mM":
+        return values
+    if values.dtype.kind == "m":
+        strings = [f"{one.days} days" if precision == "D" and one is not pd.NaT else str(one) for one in values]
+    else:
+        strings = [one.replace("T", " ") for one in np.datetime_as_string(values.to_numpy(), UNITS[precision])]  # type: ignore
+    return pd.Index(strings, dtype=object, name=values.name).where(np.asarray(values.notna()), None)
+
+
+def with_precisions(part: Any, precisions: str, has_index: bool) -> pd.DataFrame:
+    rows = part.to_frame() if isinstance(part, pd.Series) else part.copy(deep=False)
+    nlevels = rows.index.nlevels if has_index else 0
+    for i, precision in enumerate(precisions[nlevels:]):
+        if precision != "-":
+            rows.isetitem(i, as_strings(rows.iloc[:, i], precision).array)
+    levels = [as_strings(rows.index.get_level_values(i), precisions[i]) for i in range(nlevels)]
+    return rows.set_axis(pd.MultiIndex.from_arrays(levels) if nlevels > 1 else levels[0]) if levels else rows
+
+
+class CsvEncoder(Encoder):
+    """`options` are those of pandas. `first_only`: later partitions get no header. `has_mark`: whether the first partition, and
+    whether the others, begin with the byte order mark of the encoding."""
+
+    def __init__(self, rows: Any, options: dict[str, Any], first_only: bool, has_mark: tuple[bool, bool]) -> None:
+        super().__init__(rows)
+        self.options, self.first_only, self.has_mark = options, first_only, has_mark
+        self.columns = rows.columns if hasattr(rows, "columns") else None
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        options, out = dict(self.options), io.BytesIO()
+        options["compression"] = compression_for(options["compression"], piece.path)
+        if piece.partition and self.first_only:
+            options["header"] = False
+        if not self.has_mark[piece.partition > 0]:
+            options["encoding"] = without_mark(options["encoding"])
+        part = part if self.columns is None else part.set_axis(self.columns, axis=1)
+        if piece.precisions:
+            part = with_precisions(part, piece.precisions, bool(options.get("index", True)))
+        # pandas chooses the form of timestamps anew for each chunk.
+        options["chunksize"] = options.get("chunksize") or (max(len(part), 1) if has_times(part) else None)
+        part.to_csv(out, **options)
+        return out.getvalue()
+
+
+def has_times(part: Any) -> bool:
+    types = list(part.dtypes) if isinstance(part, pd.DataFrame) else [part.dtype]
+    return any(of.kind in "mM" for of in [*types, part.index.dtype])
+
+
+class JsonEncoder(Encoder):
+    """`options` are those of pandas."""
+
+    def __init__(self, rows: Any, options: dict[str, Any]) -> None:
+        super().__init__(rows)
+        self.options = options
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        out = io.BytesIO()
+        if len(part) or not self.options["lines"]:  # pandas would write an empty line
+            part.to_json(out, **{**self.options, "compression": compression_for(self.options["compression"], piece.path)})
+        else:
+            pd.DataFrame().to_csv(out, header=False, compression=compression_for(self.options["compression"], piece.path))
+        return out.getvalue()
+
+
+# ---- Parquet, Feather and ORC ----
+
+
+def declared_type(of: Any) -> pa.DataType | None:
+    """The Arrow type of a column whose values in one partition may suggest another: integers and bools beside nulls, objects
+    that are all null, decimals with few digits."""
+    if _arrow.is_dates(of):
+        return pa.date32()
+    if _carried.is_times(of):
+        return pa.time64("us")
+    if _carried.is_decimal(of) and not isinstance(of, pd.ArrowDtype):
+        return pa.decimal128(_carried.MOST_DIGITS, _carried.scale_of(of))
+    return pa.from_numpy_dtype(of) if isinstance(of, np.dtype) and of.kind in "iub" else None
+
+
+class ArrowEncoder(Encoder):
+    """Makes Arrow tables that have the same types for all partitions. `types` are those that the user has asked for."""
+
+    def __init__(self, rows: Any, types: dict[str, pa.DataType]) -> None:
+        super().__init__(rows)
+        all_types = types_with_labels(rows)
+        self.columns = {str(name): declared_type(of) for name, of in zip(self.names, all_types)}
+        self.levels, self.types = [declared_type(of) for of in all_types[len(self.names):]], types
+        self.objects = [name for name, of in zip(self.names, all_types) if _carried.is_objects(of)]
+
+    def table_of(self, part: Any) -> pa.Table:
+        """The library gives a RangeIndex where no index is to be written."""
+        rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
+        table = pa.Table.from_pandas(rows, preserve_index=None if isinstance(rows.index, pd.RangeIndex) else True)
+        declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
+        for i, (field, of) in enumerate(zip(table.schema, declared)):
+            if of is None and pa.types.is_dictionary(field.type):
+                of = pa.dictionary(pa.int32(), field.type.value_type, field.type.ordered)
+            column = table.column(i) if of is None else table.column(i).cast(of)
+            column = column.cast(self.types[field.name]) if field.name in self.types else column
+            table = table.set_column(i, field.with_type(column.type), column)
+        return with_plain_notes(table, [of is not None and not pa.types.is_dictionary(of) for of in declared])
+
+
+def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
+    """pandas' notes say "float64" or "Int64" of integers beside nulls, which would differ from file to file."""
+    notes = table.schema.pandas_metadata
+    for noted, field, is_declared in zip(notes["columns"], table.schema, are_declared):
+        if is_declared and (pa.types.is_integer(field.type) or pa.types.is_boolean(field.type)):
+            noted["pandas_type"] = noted["numpy_type"] = np.dtype(field.type.to_pandas_dtype()).name
+    return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
+
+
+class ParquetEncoder(ArrowEncoder):
+    """`options` are those of pyarrow's write_table()."""
+
+    def __init__(self, rows: Any, types: dict[str, pa.DataType], options: dict[str, Any]) -> None:
+        super().__init__(rows, types)
+        self.options = options
+
+    def run(self, arguments: list[Any]) -> bytes | None:
+        return self.conformed(*arguments) if isinstance(arguments[0], bytes) else super().run(arguments)
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        table = self.table_of(part)
+        notes = {**table.schema.metadata, **dict(zip(piece.metadata[::2], piece.metadata[1::2]))}
+        return self.file_of(table.replace_schema_metadata(notes))
+
+    def file_of(self, table: pa.Table) -> bytes:
+        from pyarrow import parquet  # which takes a while
+        out = io.BytesIO()
+        parquet.write_table(table, out, **self.options)
+        return out.getvalue()
+
+    def conformed(self, path: bytes, examples: list[bytes]) -> bytes | None:
+        """The file with the types that hold the values of all `examples`; None: it has these.   Errors: TypeError."""
+        from pyarrow import parquet
+        try:
+            schemas = [parquet.read_schema(os.fsdecode(one)) for one in examples]
+            common = pa.unify_schemas(schemas, promote_options="permissive")
+            with parquet.ParquetFile(os.fsdecode(path)) as file:
+                if file.schema_arrow.types == common.types:
+                    return None
+                table = file.read()
+            return self.file_of(table.cast(common.with_metadata(table.schema.metadata)))
+        except (pa.ArrowTypeError, pa.ArrowInvalid, pa.ArrowNotImplementedError) as problem:
+            raise TypeError(f"to_parquet: the partitions have values of different types, and a dataset has one schema: {problem}. "
+                            "Convert the column first, or pass its type in schema=") from None
+
+
+class FeatherEncoder(ArrowEncoder):
+    """Encodes all rows at once, as pyarrow finds the type of objects by all values."""
+
+    def __init__(self, rows: Any, compression: str | None, chunksize: int, is_stream: bool) -> None:
+        super().__init__(rows, {})
+        self.compression = None if compression in ("none", "uncompressed") else compression
+        self.chunksize, self.is_stream = chunksize, is_stream
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        table, out = self.table_of(part), io.BytesIO()
+        begin = pa.ipc.new_stream if self.is_stream else pa.ipc.new_file
+        with begin(out, table.schema, options=pa.ipc.IpcWriteOptions(compression=self.compression)) as sink:
+            sink.write_table(table, self.chunksize)
+        return out.getvalue()
+
+
+class OrcEncoder(Encoder):
+    """Integers and bools are such in each file, even where some are missing."""
+
+    def __init__(self, rows: Any, write_index: bool) -> None:
+        super().__init__(rows)
+        self.write_index = write_index
+        self.types = {name: of for name, of in zip(self.names, rows._types()) if isinstance(of, np.dtype) and of.kind in "iub"}
+
+    def encode(self, part: Any, piece: Piece) -> bytes:
+        part = typed(part, self.types)
+        nothing = [name for name, of in part.dtypes.items() if pd.api.types.is_object_dtype(of) and part[name].isna().all()]
+        part = part.astype(dict.fromkeys(nothing, "str"))  # ORC has no type for columns without any value
+        return bytes(part.reset_index(drop=not self.write_index).to_orc())
+
+
+def needs_encoder(rows: Any, has_dates: bool) -> bool:
+    """Whether the library cannot write these columns. `has_dates`: the format has a type for days."""
+    types = types_with_labels(rows)
+    return bool(any(map(_carried.is_carried, types)) or _labels.shared(rows._names()) or
+                (has_dates and any(map(_arrow.is_dates, types))))

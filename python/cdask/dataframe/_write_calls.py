@@ -1,0 +1,106 @@
+"""Calls the library's writers for to_csv(), to_json(), to_feather() and to_orc(): where the files go, and when they are written."""
+from __future__ import annotations
+
+import ctypes
+import glob
+import os
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+import pandas as pd
+
+from .. import _abi, _compute
+from .._warnings import advise
+from ..delayed import Delayed, delayed
+from ._arguments import name_list
+from ._encoders import Encoder, encoding_with
+from ._file_places import from_root
+
+# What writes a file: the library's options, and an encoder where these are not enough.
+Format = tuple[Any, Encoder | None]
+
+
+def local_path(path: Any) -> Any:
+    """The absolute path of a file of this machine, which may be given as a file:// URL. Anything else stays as it is."""
+    is_url = isinstance(path, str) and path.startswith(("file://", "local://"))
+    return from_root(path.partition("://")[2] if is_url else path)
+
+
+def is_local(path: Any) -> bool:
+    return isinstance(path, (str, os.PathLike)) and "://" not in os.fspath(path)
+
+
+def tell_of_older(paths: Sequence[str], there: Iterable[str], method: str, remedy: str) -> None:
+    """Warns of files beside those that are written: who reads them all gets the rows of both."""
+    written = set(map(os.path.abspath, paths))
+    older = sorted(path for path in there if os.path.abspath(path) not in written)
+    if older:
+        which = (f"is a file {older[0]}, which stays" if len(older) == 1 else
+                 f"are {len(older)} files such as {older[0]}, which stay")
+        advise(f"{method}: beside what is written there {which}: who reads all gets those rows, too. {remedy}")
+
+
+def check_parent(folder: str) -> None:
+    """The commit makes the folder of the files, but none above it, whose name may be mistyped.   Errors: OSError."""
+    above = os.path.dirname(os.path.abspath(folder))
+    if not os.path.isdir(above):
+        raise OSError(f"Cannot save file into a non-existent directory: '{above}'")
+
+
+def paths_of(filename: Any, count: int, name_function: Callable[[int], str] | None, method: str = "to_csv",
+             is_added: bool = False) -> list[Any]:
+    """A path for each partition. Unless rows are added to older files, the user is told of those that stay as they are.
+    Errors: ValueError."""
+    if isinstance(filename, Sequence) and not isinstance(filename, str):
+        if len(filename) != count:
+            raise ValueError(f"{method}(): there are {len(filename)} paths for {count} partitions")
+        return list(map(local_path, filename))
+    name = name_function or (lambda number: str(number).zfill(len(str(count - 1))))
+    names = [name(i) for i in range(count)]
+    if names != sorted(names):
+        raise ValueError(f"{method}(): the names that name_function gives have to be in the order of the partitions, as files "
+                         "are read in the order of their names")
+    if len(set(names)) < count:
+        raise ValueError(f"{method}(): name_function has to give each partition a name of its own")
+    pattern = os.fspath(local_path(filename))
+    if "*" not in pattern:
+        pattern = f"{pattern.rstrip('/')}/*.part"
+    if pattern.count("*") > 1:
+        raise ValueError(f"{method}(): {pattern!r} has more than one *, which stands for the partition")
+    paths = [pattern.replace("*", one) for one in names]
+    if is_local(pattern):
+        check_parent(os.path.dirname(pattern.partition("*")[0]))
+    if is_local(pattern) and not is_added:
+        there = glob.glob("*".join(map(glob.escape, pattern.split("*"))))
+        tell_of_older(paths, there, method, "Remove what is no longer wanted")
+    return paths
+
+
+def lazy_files(rows: Any, paths: Sequence[Any], how: Format) -> Any:
+    """A lazy dataframe that writes a file for each partition, and commits them together."""
+    from ._frames import DataFrame
+    options, encoder = how
+    with encoding_with(encoder, options):
+        return DataFrame(_abi.dk_to_files(rows._frame, name_list(paths), ctypes.byref(options)))
+
+
+def write_file(rows: Any, path: Any, how: Format, compute_options: dict[str, Any]) -> None:
+    """Writes all partitions into one file."""
+    options, encoder = how
+    with encoding_with(encoder, options):
+        _compute.to_file(rows._frame, os.fsencode(path), options, **compute_options)
+
+
+def path_when_written(written: pd.DataFrame, path: Any) -> Any:
+    return path
+
+
+def delayed_files(rows: Any, paths: Sequence[Any], format_of: Callable[[int], Format]) -> list[Delayed]:
+    """A delayed object for each file, as in Dask; `format_of(i)` writes the partitions from the i-th on. New files are
+    committed one by one, so that any of them can be computed alone. Files that replace others share one commit."""
+    how = format_of(0)
+    if how[0].mode in (None, b"w") and any(map(os.path.isfile, paths)):
+        shared = delayed(len)(lazy_files(rows, paths, how))
+        return [delayed(path_when_written)(shared, path) for path in paths]
+    return [delayed(path_when_written)(lazy_files(part, [path], format_of(i)), path)
+            for i, (part, path) in enumerate(zip(rows.partitions, paths))]
