@@ -15,11 +15,13 @@
 #include "base/plain.h"
 #include "base/time.h"
 #include "cli/convert_csv.h"
+#include "cli/convert_dataset.h"
 #include "cli/convert_loss.h"
 #include "cli/convert_words.h"
 #include "frame/build_source.h"
 #include "graph/context.h"
 #include "io/foreign.h"
+#include "io/fs/fs.h"
 
 static const char usage[] =
     "Usage: cdask convert [OPTION]... IN... OUT\n"
@@ -28,19 +30,24 @@ static const char usage[] =
     "  Parquet     .parquet .parq .pq     Arrow       .arrow .feather .ipc .arrows (a stream)\n"
     "Endings may be in any case; .tsv has tabs. IN may be a pattern in quotes or a folder, and "
     "texts\n"
-    "may be compressed. OUT has its name when it is complete. Memory is needed for a few blocks "
-    "of\n"
-    "the files, however large they are.\n"
+    "may be compressed. A failure leaves OUT as it was. Memory is needed for a few blocks of the\n"
+    "files, however large they are.\n"
     "\n"
     "  --from FORMAT       what IN is, if the names do not say it: csv, json, parquet, arrow\n"
     "  --to FORMAT         what OUT is: these, tsv or arrows\n"
-    "  --compression NAME  of OUT: snappy, zstd, gzip, lz4 or none (default: what is usual)\n"
+    "  --compression NAME  of OUT: snappy, zstd, gzip, lz4, zip or none (default: what is usual)\n"
     "  --columns A,B,...   keep these columns, in this order\n"
     "  --sample            find the types of CSV columns from a sample, not from all rows\n"
     "  --threads N         how many to use (default: as many as there are CPUs)\n"
     "  --force             write OUT also if it is there already\n"
     "  --quiet             print errors only\n"
     "  --help              this text\n"
+    "\n"
+    "With one of these, or with a / at its end, OUT is a folder of Parquet files:\n"
+    "  --partition-on A,B  these columns become Hive folders: A=1/B=2/part.0.parquet\n"
+    "  --append            add files to those in OUT, which must have the same columns\n"
+    "  --overwrite         replace all that is in OUT\n"
+    "  --metadata-file     write _metadata and _common_metadata, too\n"
     "\n";
 static const char begin[] = "\nTo begin: cdask convert data.csv data.parquet\n";
 
@@ -53,7 +60,9 @@ struct command {
     enum format from;
     dk_file_options to;
     char *columns; /* cut at its commas when they are chosen */
+    struct convert_dataset dataset;
     struct convert_csv csv;
+    bool is_dataset;
     bool is_sampled;
     int32_t nthreads;
     bool force;
@@ -110,6 +119,15 @@ static bool parse_option(int option, char *value, struct command *command)
     case 'c':
         command->columns = value;
         return true;
+    case 'p':
+        command->dataset.keys = value;
+        return true;
+    case 'a':
+        return command->dataset.append = true;
+    case 'o':
+        return command->dataset.overwrite = true;
+    case 'm':
+        return command->dataset.has_summary = true;
     case 'S':
         return command->is_sampled = true;
     case 'n':
@@ -131,6 +149,10 @@ static bool parse_command(int argc, char **argv, struct command *command)
                                           {"to", required_argument, NULL, 't'},
                                           {"compression", required_argument, NULL, 'z'},
                                           {"columns", required_argument, NULL, 'c'},
+                                          {"partition-on", required_argument, NULL, 'p'},
+                                          {"append", no_argument, NULL, 'a'},
+                                          {"overwrite", no_argument, NULL, 'o'},
+                                          {"metadata-file", no_argument, NULL, 'm'},
                                           {"sample", no_argument, NULL, 'S'},
                                           {"threads", required_argument, NULL, 'n'},
                                           {"force", no_argument, NULL, 'F'},
@@ -153,6 +175,11 @@ static bool parse_command(int argc, char **argv, struct command *command)
     command->in = argv + optind;
     command->nin = (size_t)(argc - optind - 1);
     command->out = argv[argc - 1];
+    command->is_dataset = convert_is_dataset(&command->dataset, command->out);
+    if (command->is_dataset && command->to.format && strcmp(command->to.format, "parquet") != 0)
+        return complain("--to:", command->to.format, "is not written as a folder: only parquet is");
+    if (command->is_dataset)
+        command->to.format = "parquet";
     return true;
 }
 
@@ -292,14 +319,20 @@ static void show_progress(void *self, int32_t done, int32_t npartitions)
         fprintf(stderr, "\r\033[K");
 }
 
-static void report(const struct command *command, int64_t nrows)
+/* Not after a stream, which may be the standard output itself. */
+static void report(const struct command *command, int64_t nrows, int64_t nfiles)
 {
-    struct stat info;
+    struct fs_path path;
+    enum fs_kind kind = FS_NONE;
     double seconds = (double)(time_now_ns() - command->begin_ns) / 1e9;
-    if (command->quiet || stat(command->out, &info) < 0)
+    if (command->quiet || fs_resolve(command->out, &path, &kind) != 0 || kind == FS_STREAM)
         return;
-    printf("%s: %lld rows, %.1f MB in %.1f s\n", command->out, (long long)nrows,
-           (double)info.st_size / 1e6, seconds);
+    if (command->is_dataset)
+        printf("%s: %lld rows, %lld file%s in %.1f s\n", command->out, (long long)nrows,
+               (long long)nfiles, nfiles == 1 ? "" : "s", seconds);
+    else
+        printf("%s: %lld rows, %.1f MB in %.1f s\n", command->out, (long long)nrows,
+               (double)fs_stat(path.text).nbytes / 1e6, seconds);
 }
 
 static void fail(const struct command *command, const char *message)
@@ -318,8 +351,9 @@ static void warn(void *self, const char *text)
 static int convert(dk_context *dk, struct command *command, enum format format)
 {
     dk_error err = {0};
-    dk_compute_options compute = {.scheduler = "threads", .run.num_workers = command->nthreads};
-    int64_t nrows = 0;
+    dk_compute_options compute = {
+        .scheduler = "threads", .run.num_workers = command->nthreads, .error = &err};
+    int64_t nrows = 0, nfiles = 0;
     dk_frame frame = open_files(dk, command, format);
     dk_status status = command->columns ? choose_columns(command->columns, &frame, &err) : DK_OK;
     if (status == DK_OK)
@@ -328,9 +362,12 @@ static int convert(dk_context *dk, struct command *command, enum format format)
     command->to.progress = command->quiet || !isatty(STDERR_FILENO) ? NULL : show_progress;
     command->to.progress_self = command;
     if (status == DK_OK)
-        status = dk_to_file(frame, command->out, &command->to, &compute, &nrows, &err);
+        status = command->is_dataset
+                     ? convert_write_dataset(frame, command->out, &command->dataset,
+                                             command->to.compression, &compute, &nrows, &nfiles)
+                     : dk_to_file(frame, command->out, &command->to, &compute, &nrows, &err);
     if (status == DK_OK)
-        report(command, nrows);
+        report(command, nrows, nfiles);
     else
         fail(command, err.message);
     return status != DK_OK;
@@ -338,11 +375,18 @@ static int convert(dk_context *dk, struct command *command, enum format format)
 
 static bool check_out(const struct command *command)
 {
-    struct stat info;
-    if (stat(command->out, &info) < 0)
+    struct fs_path path;
+    enum fs_kind kind = FS_NONE;
+    if (fs_resolve(command->out, &path, &kind) != 0 || kind == FS_NONE || kind == FS_STREAM)
         return true;
-    if (S_ISDIR(info.st_mode))
-        return complain("OUT:", command->out, "is a folder: name a file");
+    if (command->is_dataset)
+        return kind != FS_FOLDER || command->dataset.append || command->dataset.overwrite ||
+               convert_is_empty(path.text) ||
+               complain("OUT:", command->out, "has files already: give --append or --overwrite");
+    if (kind == FS_FOLDER)
+        return complain(
+            "OUT:", command->out,
+            "is a folder: name a file, or end it with / to write Parquet files into it");
     return command->force ||
            complain("OUT:", command->out, "is there already (--force writes it again)");
 }
