@@ -143,12 +143,14 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         return arg
     if isinstance(arg, Series) and arg.dtype == "category":
         return to_numeric(as_values(arg), meta=meta, **kwargs)
-    if meta is not None or not isinstance(arg, Series) or arg.dtype.kind not in "iuO" or downcast == "float":
-        return converted(pd.to_numeric, arg, "float64" if meta is None else getattr(meta, "dtype", meta), kwargs)
+    dtype: Any = pd.api.types.pandas_dtype("float64" if meta is None else getattr(meta, "dtype", meta))
+    if not isinstance(arg, Series) or arg.dtype.kind not in "iuO" or downcast == "float":
+        return converted(pd.to_numeric, arg, dtype, kwargs)
     strings = arg.astype("str") if arg.dtype.kind in "iu" else arg
-    dtype: Any = parsed_type(strings, downcast)
-    if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
-        dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
+    if meta is None:
+        dtype = parsed_type(strings, downcast)
+        if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
+            dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
     return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
 
 

@@ -102,9 +102,9 @@ def parsed_type(strings: Any, downcast: str | None) -> np.dtype:
 def parsed(values: pd.Series, dtype: Any, errors: str) -> pd.Series:
     """to_numeric() of a partition, as `dtype`. Integers never pass through floats, as they do in pandas beside missing values."""
     numbers = pd.to_numeric(values, errors=errors)  # type: ignore[call-overload]
-    if dtype.kind in "iu" and numbers.dtype.kind not in "iu":
-        known = numbers.notna().to_numpy()
-        exact = np.zeros(len(values), numpy_dtype(dtype))
-        exact[known] = pd.to_numeric(values[known].astype("str"))
-        return pd.Series(pd.arrays.IntegerArray(exact, ~known), values.index, name=values.name)
-    return numbers.astype(type_with_na(dtype))
+    if dtype.kind not in "iu":
+        return numbers.astype(dtype)
+    known = numbers.notna().to_numpy()
+    exact = numbers[known] if numbers.dtype.kind in "iu" else pd.to_numeric(values[known].astype("str"))
+    integers = pd.array(exact.to_numpy(), type_with_na(dtype))  # refuses values that the type does not hold
+    return pd.Series(integers.take(np.where(known, known.cumsum() - 1, -1), allow_fill=True), values.index, name=values.name)

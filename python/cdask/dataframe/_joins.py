@@ -143,7 +143,7 @@ class Joining(Collection):
             from ._level_alignment import with_categories_of
             made = with_categories_of(made, [ours, other])
         elif how == "outer" and not left_index and not right_index and any(is_ordered(ours[name]) for name, _ in shared):
-            made = in_order(made, _labels.listed(on or left_on) or [name for name, _ in shared], suffixes[0], how)
+            made = in_order(made, _labels.listed(left_on if on is None else on) or [name for name, _ in shared], suffixes[0], how)
         return made if npartitions in (None, made.npartitions) else made.repartition(npartitions=npartitions)
 
     def join(self, other: Any, on: Keys = None, how: str = "left", lsuffix: str = "", rsuffix: str = "",

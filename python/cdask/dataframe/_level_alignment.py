@@ -129,8 +129,7 @@ def with_categories_of(joined: Any, sides: list[Any]) -> Any:
     """An outer join of indexes, which the library sorts by their strings, with the order of the categories that the `sides`
     have."""
     if any(dtype.ordered for dtype in categories_of_levels(joined._frame).values()):
-        return joined if all(is_beside(sides[0].index.get_level_values(0), one.index.get_level_values(0))
-                             for one in sides) else joined.sort_index()
+        return joined if is_beside(levels_of(joined)[0], levels_of(sides[0])[0]) else joined.sort_index()
     if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
         return joined
     first, *others = (dtype_of(side.index.to_series()) for side in sides)
