@@ -112,24 +112,33 @@ def without_missing(rows: Any, *, axis: Any = 0, ignore_index: bool = False, **k
     return rows.dropna(**kwargs).reset_index(drop=True) if ignore_index else None
 
 
-def among_integers(column: Any, values: Any = None, **kwargs: Any) -> Any:
+def among_integers(rows: Any, values: Any = None, **kwargs: Any) -> Any:
     """isin() of integers in a list that mixes long ones with floats or with other signs, of which pandas makes floats."""
     from ._integers import exact_members, numpy_dtype
-    if column.dtype.kind not in "iu" or kwargs or not isinstance(values, (list, tuple, set, frozenset)):
+    integers = [of for of in rows._types() if of.kind in "iu"]
+    if not integers or kwargs or not isinstance(values, (list, tuple, set, frozenset)):
         return None
-    members = exact_members(values, column.dtype)
-    return None if members is None else column.isin(np.array(members, numpy_dtype(column.dtype)))
-
-
-def renamed_categories(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:
-    """map() of ordered categories keeps their order if it gives each another value, as in pandas."""
-    if not isinstance(func, (dict, pd.Series)) or not is_ordered(column) or any(map(pd.isna, func.keys())):
+    members = exact_members(values, integers[0])
+    if members is None:
         return None
-    values = dtype_of(column).categories.map(func)
-    return column.cat.rename_categories(values) if values.is_unique and not values.hasnans else None
+    if hasattr(rows, "columns"):
+        return rows._assigned({name: rows[name].isin(values) for name in rows._names()})
+    return rows.isin(np.array(members, numpy_dtype(rows.dtype)))
 
 
-INSTEAD: dict[str, Callable] = {"Series.isin": among_integers, "Series.map": renamed_categories,
+def looked_up(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:
+    """map() by a dict or a Series. Ordered categories keep their order if each gets another value, as in pandas. Long integers
+    keep their digits where some rows find nothing."""
+    from ._integers import has_long_integers, with_na
+    if isinstance(func, (dict, pd.Series)) and is_ordered(column) and not any(map(pd.isna, func.keys())):
+        values = dtype_of(column).categories.map(func)
+        if values.is_unique and not values.hasnans:
+            return column.cat.rename_categories(values)
+    table = pd.Series(func) if type(func) is dict and all(isinstance(one, int) for one in func.values()) else func
+    return column.map(with_na(table), *args, **kwargs).astype(table.dtype) if has_long_integers(table) else None
+
+
+INSTEAD: dict[str, Callable] = {"isin": among_integers, "Series.map": looked_up,
                                 "where": chosen_by("where"), "mask": chosen_by("mask"), "Series.apply": applied,
                                 "DataFrame.apply": by_column,
                                 "combine": functools.partial(combined, "combine"),

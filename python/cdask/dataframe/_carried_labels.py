@@ -14,6 +14,13 @@ def are_numbers(dtype: Any) -> bool:
     return isinstance(dtype, pd.PeriodDtype) or _carried.is_times(dtype)
 
 
+def is_marked(dtype: Any) -> bool:
+    """Whether tables have a plain type for labels of this one: these, and nullable ones."""
+    if are_numbers(dtype):
+        return True
+    return isinstance(dtype, pd.api.extensions.ExtensionDtype) and _arrow.kind_of(dtype) != _arrow.plain_kind_of(dtype)
+
+
 def type_of_level(level: pd.Index) -> Any:
     """Its type, where times of day are told from other objects."""
     is_times = level.dtype == object and level.inferred_type == "time" and all(map(_carried.is_time, level.dropna()))
@@ -24,13 +31,10 @@ def type_of_labels(index: pd.Index) -> Any:
     """The type of such labels, or of several levels a list of all types; None: tables have them."""
     if index.nlevels > 1:
         types = [type_of_level(level) for level in index.levels]  # type: ignore[attr-defined]
-        return types if any(map(are_numbers, types)) else None
+        return types if any(map(is_marked, types)) else None
     if _carried.is_times(type_of_level(index)):
         return _carried.TIMES
-    if not isinstance(index.dtype, pd.api.extensions.ExtensionDtype):
-        return None
-    is_one = isinstance(index.dtype, pd.PeriodDtype) or _arrow.kind_of(index.dtype) != _arrow.plain_kind_of(index.dtype)
-    return index.dtype if is_one else None
+    return index.dtype if is_marked(index.dtype) else None
 
 
 def plain_labels(labels: Iterable[Any], dtype: Any) -> pd.Series:
@@ -66,15 +70,12 @@ def with_type_of_labels(rows: Any, dtype: Any) -> Any:
 
 def with_types_of_levels(rows: Any, types: list[Any]) -> Any:
     """The same of an index with several levels, whose name tells the library their types."""
-    from ._group_keys import levels_of
-    from ._native import made_of
-    if not hasattr(rows, "columns"):
-        return with_types_of_levels(rows.to_frame("0"), types)["0"].rename(rows.name)
-    levels = levels_of(rows)
-    kinds = [_arrow.kind_of(of if are_numbers(of) else level.dtype) for level, of in zip(levels, types)]
-    labels = made_of("row_key_with_missing", levels[0], levels[1:])
-    name = _labels.levels_text([(kind, level.name) for kind, level in zip(kinds, levels)])
-    return rows.set_index(labels._like(_abi.dk_rename(labels._frame, name.encode())), sort=False)
+    from ._level_words import split_levels, with_levels_described
+    levels = split_levels(rows._frame)
+    for parts, of in zip(levels, types):
+        if is_marked(of):
+            parts[0] = _labels.levels_text([(_arrow.kind_of(of), None)]).encode()[1:-1]  # without the mark and the name
+    return with_levels_described(rows, levels)
 
 
 def span_of(key: Any, dtype: Any) -> tuple[int, int]:

@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 
 from .._collections import compute
+from ._collections import Collection
 from ._meta import is_near
 from ._typed import type_with_na
 
@@ -19,6 +20,21 @@ INTEGER = r"\s*[+-]?\d+\s*"
 
 def numpy_dtype(dtype: Any) -> Any:
     return getattr(dtype, "numpy_dtype", dtype)
+
+
+def has_long_integers(column: Any) -> bool:
+    """Whether it is a column of plain integers of which floats may round some. A lazy one is not computed for it."""
+    if not isinstance(column, (pd.Series, Collection)) or hasattr(column, "columns"):
+        return False
+    values: Any = column
+    if str(values.dtype) not in ("int64", "uint64"):
+        return False
+    return isinstance(column, Collection) or not values.between(-EXACT_IN_FLOAT, EXACT_IN_FLOAT).all()
+
+
+def with_na(column: Any) -> Any:
+    """Integers in the type that pandas keeps where values go missing."""
+    return column.astype(type_with_na(column.dtype))
 
 
 def exact_type(columns: list[Any]) -> str | None:

@@ -142,8 +142,9 @@ class Joining(Collection):
         if how == "outer" and left_index and right_index:
             from ._level_alignment import with_categories_of
             made = with_categories_of(made, [ours, other])
-        elif how == "outer" and not left_index and not right_index and any(is_ordered(ours[name]) for name, _ in shared):
-            made = in_order(made, _labels.listed(left_on if on is None else on) or [name for name, _ in shared], suffixes[0], how)
+        elif how == "outer":
+            named = [_labels.listed(own if on is None else on) for own in (left_on, right_on)]
+            made = in_order_of_categories(made, named if any(named) else [[name for name, _ in shared]] * 2, suffixes)
         return made if npartitions in (None, made.npartitions) else made.repartition(npartitions=npartitions)
 
     def join(self, other: Any, on: Keys = None, how: str = "left", lsuffix: str = "", rsuffix: str = "",
@@ -257,6 +258,19 @@ def in_order(joined: Any, names: list[Any], suffix: str | None, how: str) -> Any
         return joined.sort_index()
     known = joined._names()
     return joined.sort_values([name if name in known else f"{name}{suffix or ''}" for name in names], ignore_index=True)
+
+
+def in_order_of_categories(joined: Any, names: list[list[Any]], suffixes: Sequence[str | None]) -> Any:
+    """An outer join, sorted again if a key has ordered categories, which the library sorts as strings. `names` are the key
+    columns of each side; a side that is joined by its index has none."""
+    known = joined._names()
+    sides = [[name if name in known else f"{name}{suffix or ''}" for name in own]
+             for own, suffix in zip(names, suffixes) if own]
+    if not all(name in known for own in sides for name in own) or not any(is_ordered(joined[name]) for name in sides[0]):
+        return joined
+    keys = {f"\x7fkey{i}": joined[ours] if ours == theirs else joined[ours].fillna(joined[theirs])
+            for i, (ours, theirs) in enumerate(zip(sides[0], sides[-1]))}
+    return joined._assigned(keys).sort_values(list(keys), ignore_index=len(sides) == 2)[known]
 
 
 def with_levels_as_columns(rows: Any, keys: Sequence[Any], levels: list[Any]) -> Any:

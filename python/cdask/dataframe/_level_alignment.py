@@ -11,6 +11,7 @@ from ._categories import as_values, dtype_of
 from ._columns import with_labels
 from ._frames import Rows
 from ._group_keys import level_called, levels_of
+from ._integers import has_long_integers, with_na
 from ._level_words import categories_of_levels, with_known_categories
 from ._native import made_of
 from ._rowwise import columns_of, is_beside, labelled, side_by_side
@@ -94,6 +95,7 @@ def lookup_keys(rows: Any, column: Any) -> tuple[Any, Any]:
     """What each of `rows` looks up in the index of `column`, and `column` with an index of one level for that.
     Errors: ValueError, the indexes share no level."""
     ours = levels_of(rows)
+    column = with_na(column) if has_long_integers(column) else column
     if len(ours) == 1:
         return rows.index.to_series(), column
     column = operand(column)

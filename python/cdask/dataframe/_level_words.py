@@ -88,15 +88,15 @@ def remember(made: Any, keys: list[Any]) -> Any:
             parts[1] = encoded(dtype_of(key))
     if before == [categories for _, categories, _ in levels]:
         return made
+    return with_levels_described(made, levels)
+
+
+def with_levels_described(rows: Any, levels: list[list[bytes]]) -> Any:
+    """The same row keys under another description of their levels: the opposite of split_levels()."""
+    if not hasattr(rows, "columns"):
+        return with_levels_described(rows.to_frame("0"), levels)["0"].rename(rows.name)
     name = _labels.PARTS.encode() + b"".join(kind + (b"[%d]" % len(categories) if categories else b"") + categories + called
                                              for kind, categories, called in levels)
-    return with_index_name(made, name)
-
-
-def with_index_name(rows: Any, name: bytes) -> Any:
-    """The same row keys under another description of their levels."""
-    if not hasattr(rows, "columns"):
-        return with_index_name(rows.to_frame("0"), name)["0"].rename(rows.name)
     index = Lazy(_abi.dk_index(rows._frame))
     renamed = Lazy(_abi.dk_rename(index._frame, name))
     return rows._like(_abi.dk_set_index(rows._frame, renamed._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))

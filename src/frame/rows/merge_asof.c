@@ -99,14 +99,12 @@ static dk_status add_groups(struct merge *merge, const dk_merge_asof_options *op
     return DK_OK;
 }
 
-/* Whole numbers are searched as int64, floats as float64. */
+/* Integers are searched as int64, so a greater uint64 is an error; floats as float64. */
 static bool searched_type(dk_type left, dk_type right, dk_type *out)
 {
     *out = left;
     if (type_is_number(left) && type_is_number(right)) {
-        bool are_signed = type_is_integer(left) && type_is_integer(right) && left != DK_UINT64 &&
-                          right != DK_UINT64;
-        *out = are_signed ? DK_INT64 : DK_FLOAT64;
+        *out = type_is_integer(left) && type_is_integer(right) ? DK_INT64 : DK_FLOAT64;
         return true;
     }
     *out = type_of_times(left, right);
