@@ -105,5 +105,16 @@ def as_ranks(column: Any) -> Any:
     return rowwise(ranks_of, column, meta=pd.Series(dtype=float, name=column.name))
 
 
+def extremes_so_far(name: str, column: Any, skipna: bool) -> Any:
+    """cummin() or cummax() of ordered categories."""
+    from ._rowwise import rowwise
+    dtype = dtype_of(column)
+    return rowwise(of_ranks, getattr(as_ranks(column), name)(skipna=skipna), dtype, meta=pd.Series(dtype=dtype, name=column.name))
+
+
+def of_ranks(ranks: pd.Series, dtype: pd.CategoricalDtype) -> pd.Series:
+    return pd.Series(pd.Categorical.from_codes(ranks.fillna(-1).astype(int), dtype=dtype), ranks.index, name=ranks.name)
+
+
 def ranks_of(column: pd.Series) -> pd.Series:
     return column.cat.codes.where(column.notna()).astype(float)

@@ -40,7 +40,7 @@ def with_na(column: Any) -> Any:
 def exact_type(columns: list[Any]) -> str | None:
     """The type for lazy columns that go into one, if they mix uint64 with signed integers and float64 would round one. Their
     ranges are computed now. None: they need no conversion, or no type holds them, which the library reports."""
-    types = [numpy_dtype(column.dtype) for column in columns]
+    types = {numpy_dtype(column.dtype) for column in columns}
     if not all(of.kind in "iu" for of in types) or np.result_type(*types).kind != "f":
         return None
     tests = [test.any() for column in columns

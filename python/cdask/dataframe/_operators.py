@@ -126,7 +126,8 @@ TypeError
 
 def by_levels(self, other, axis=None, level=None):
     """Both operands, aligned if their indexes have levels or categories."""
-    if isinstance(other, pd.DataFrame) or isinstance(other, pd.Series) and (type(self).__name__ == "Series" or axis in (0, "index")):
+    is_column = isinstance(other, pd.Series) and (type(self).__name__ == "Series" or axis in (0, "index"))
+    if is_column or isinstance(other, pd.DataFrame):
         other = operand(other)
     if not isinstance(other, Operators):
         return self, other
@@ -256,8 +257,8 @@ def define_operators():
                 return result_of(self, right, function(self._frame, right._frame))
             except TypeError:
                 if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
-                    return self._assigned({column: getattr(self[column], name)(other[column] if hasattr(other, "columns") else other)
-                                           for column in self._names()})
+                    others = other if hasattr(other, "columns") else dict.fromkeys(self._names(), other)
+                    return self._assigned({column: getattr(self[column], name)(others[column]) for column in self._names()})
                 if name not in ORDERINGS or not is_ordered(self):
                     raise
                 return compared(name, self, other)

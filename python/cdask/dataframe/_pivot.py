@@ -59,15 +59,15 @@ def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = T
     chosen = level_called(series, level)
     at = level % len(levels) if isinstance(level, int) else [one.name for one in levels].index(chosen.name)
     known = categories_of_levels(series._frame)
-    words, values = None, None
     if at in known:  # categories without rows get no column
         used = chosen.drop_duplicates().compute()
         words, values = used.dtype, used.cat.remove_unused_categories().cat.categories
-    function = Unstacked(at, values_of(chosen) if values is None else values, series.dtype, fill_value)
+    else:
+        words, values = None, values_of(chosen)
+    function = Unstacked(at, values, series.dtype, fill_value)
     meta = function.example([one for i, one in enumerate(levels) if i != at])
     if known:
         meta = meta.set_axis(with_known_categories(series._example().index, series._frame).droplevel(at))
-    values = function.values
     made = series.repartition(npartitions=1).map_partitions(function, meta=meta)._with_name_of_columns(chosen.name)
     made._axis_type = values.dtype if words is None and isinstance(values.dtype, pd.PeriodDtype) else words
     return made  # type: ignore[no-any-return]

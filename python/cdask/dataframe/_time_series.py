@@ -12,6 +12,7 @@ from pandas.tseries import offsets
 from .. import _abi
 from ._all_windows import ewm, expanding
 from ._arguments import refuse
+from ._categories import extremes_so_far, is_ordered
 from ._collections import Collection
 from ._columns import with_labels
 from ._interpolation import interpolate
@@ -391,6 +392,8 @@ def cumulation(name: str) -> Callable:
             return of_rows(name, self, skipna=skipna)
         refuse(name, {"axis": axis}, axis=AXES)
         rows: Any = self
+        if name in ("cummin", "cummax") and is_ordered(rows):
+            return extremes_so_far(name, rows, skipna)
         made = self._like(function(self._frame))
         if skipna:
             return made
