@@ -5,6 +5,7 @@ these secrets, whichever package wrote the message. The library redacts its own 
 """
 from __future__ import annotations
 
+import base64
 import contextlib
 import functools
 import inspect
@@ -16,7 +17,7 @@ from urllib.parse import unquote
 STARS = "***"
 SHORTEST = 6  # characters of a secret that is recognised without its surroundings; shorter ones would match ordinary words
 GUARDED = re.compile(r"read_\w+|from_map|to_(csv|json|parquet|orc|hdf|feather|sql)")
-PASSWORD = re.compile(r"://[^:/?@\[]*:(?!\d+[/?,])([^@]*@(?:[^/?]*@)?)")
+PASSWORD = re.compile(r"://([^:/?@\[]*):(?!\d+[/?,])([^@]*@(?:[^/?]*@)?)")
 TOKEN = re.compile(r"https?://([^:/?@]+@)", re.IGNORECASE)
 QUERY = re.compile(r"[?&]([^=&?]+=)([^&]+)")
 
@@ -32,7 +33,10 @@ class StorageOptions(dict):
 
 def note_url(url: str) -> None:
     """Notes the password, the token before "@" and the query values of a URL."""
-    found = [(":", secret[:-1], "@") for secret in PASSWORD.findall(url)]
+    found = []
+    for user, secret in PASSWORD.findall(url):
+        found.append((":", secret[:-1], "@"))
+        note_login(unquote(user), unquote(secret[:-1]))
     found += [("//", secret[:-1], "@") for secret in TOKEN.findall(url)]
     found += [(name, value, "") for name, value in QUERY.findall(url)]
     for before, secret, after in found:
@@ -42,12 +46,20 @@ def note_url(url: str) -> None:
                 note_options(spelling)
 
 
+def note_login(user: str, password: str) -> None:
+    """Notes the form that they have in an Authorization header, which errors of HTTP clients show."""
+    for encoding in ("utf-8", "latin-1"):
+        note_options(base64.b64encode(f"{user}:{password}".encode(encoding, "replace")).decode())
+
+
 def note_options(value: Any) -> None:
     if isinstance(value, str) and len(value) >= SHORTEST:
         _replacements[value] = STARS
     elif isinstance(value, (Mapping, list, tuple)):
         for one in value.values() if isinstance(value, Mapping) else value:
             note_options(one)
+    if hasattr(value, "login") and hasattr(value, "password"):  # aiohttp.BasicAuth
+        note_login(value.login, value.password)
 
 
 def note_urls(arguments: Iterable[Any]) -> None:
