@@ -27,14 +27,13 @@ from ._divisions import compute_current_divisions, enforce_runtime_divisions
 from ._found import Found, Timed
 from ._in_place import define_in_place
 from ._joins import Joining
-from ._level_words import with_order
 from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
 from ._mapped import Overlapping, is_delayed
 from ._meta import (
     as_described, as_meta, example, example_index, has_index, inferred_meta, partition_info, types_behind_object)
 from ._numbered import is_for_rows, is_mask, placed
-from ._nullable import Plain, arrow_of, is_arrow_date, plain, restoring, types_of, with_types
+from ._nullable import Plain, arrow_of, is_arrow_date, is_nullable, plain, restoring, types_of, with_types
 from ._outputs import define_outputs
 from ._orc import OrcWriting
 from ._parquet_writing import ParquetWriting
@@ -108,7 +107,7 @@ def has_words(dtype):
 
 
 def is_nullable_integer(dtype):
-    return str(dtype) in ("Int8", "Int16", "Int32", "Int64", "UInt8", "UInt16", "UInt32", "UInt64")
+    return is_nullable(dtype := pd.api.types.pandas_dtype(dtype)) and dtype.kind in "iu"
 
 
 def filtered(rows, mask):
@@ -145,8 +144,6 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
     def _finish(self, value):
         restore = restoring(self._frame)
         value = restore(value) if restore else value
-        words = getattr(self, "_words", None)
-        value = with_order(value, words) if words else value
         if getattr(self, "_has_bins", False) and isinstance(value.index, pd.CategoricalIndex):
             value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
         return with_freq(value, self._freq) if hasattr(self, "_freq") else value
@@ -418,7 +415,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
 
     # As of DataFrame; whether the labels are intervals, which tables have as categories; which texts it was cut of, and how, if it
     # has lists of their parts.
-    __slots__ = ("_words", "_freq", "_step", "_has_bins", "_cut")
+    __slots__ = ("_freq", "_step", "_has_bins", "_cut")
     _partition_type, _accessors = pd.Series, {"cat", "dt", "str"}  # what partitions are computed to; attributes with methods
 
     @property
@@ -606,10 +603,10 @@ class DataFrame(Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelli
                 ParquetWriting, OrcWriting, _outputs.Records, Rows):
     """A lazy table. Its columns are items and attributes. Operators and reductions work like pandas'."""
 
-    # The categories of levels of the index by their number; how far its times are from each other, if that is known, for results;
+    # How far the times of the index are from each other, if that is known, for results;
     # the same for the index, with the handle that it is true of; what the list of columns is called, if it is; of which
     # type the names are, if they were values.
-    __slots__ = ("_words", "_freq", "_step", "_axis", "_axis_type")
+    __slots__ = ("_freq", "_step", "_axis", "_axis_type")
     _partition_type, _accessors = pd.DataFrame, set()
 
     def _with_name_of_columns(self, axis):
@@ -844,7 +841,7 @@ class DataFrame(Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelli
             except ValueError:  # it has other rows
                 if not isinstance(value, Series):
                     raise
-                value = matched(made, value)
+                value = matched(self, value)
                 made = made._like(_abi.dk_assign(made._frame, _labels.encoded(name), value._frame))
             if _abi.dk_frame_ncolumns(made._frame) > _abi.dk_frame_ncolumns(before._frame) and before._has_several(name):
                 made = before._assigned(dict.fromkeys(_labels.called(name, before._names()), value))

@@ -9,7 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _abi
-from ._categories import is_ordered
+from ._categories import with_real_categories
 from ._frames import DataFrame, Series
 from ._group_labels import are_plain
 from ._level_words import remember
@@ -94,6 +94,8 @@ class ByGroup:
         grouped = data.groupby([key.set_axis(index) for key in keys], **self.by)
         if self.empty is not None and self.method not in (*SOME_ROWS, *ONE_A_ROW) and not grouped.ngroups:
             return self.empty  # no row has a key
+        if self.empty is not None and self.method == "transform" and not grouped.size().sum():
+            return self.in_rows(self.empty.reset_index(drop=True).reindex(range(len(partition))), partition)
         made = self.function(grouped)
         if self.method == "apply" and isinstance(self.empty, pd.Series) and isinstance(made, pd.DataFrame) and len(made) == 1:
             if self.index_names == [None] and made.columns.isin(index).all():  # pandas has put the name of the Series there
@@ -151,13 +153,6 @@ def gathered(groups: Any, is_sorted: bool, in_order: bool = False, drops_missing
     return DataFrame(_abi.dk_gather_groups(rows._frame, key._frame, is_sorted)), nlevels
 
 
-def with_orders(example: pd.DataFrame, groups: Any, nlevels: int) -> pd.DataFrame:
-    """Made-up categories are ordered where those of the column are: only then there is a greatest one."""
-    first = len(groups._keys) + nlevels
-    ordered = [str(first + i) for i, column in enumerate(columns_of(groups._own())) if is_ordered(column)]
-    return example.assign(**{name: example[name].cat.as_ordered() for name in ordered})
-
-
 def without_dasks(options: dict[str, Any]) -> tuple[dict[str, Any], Any]:
     """Options for pandas, and the `meta` among them. What Dask wants to know of partitions makes no difference here."""
     ours = ("meta", "split_every", "split_out", "shuffle_method")
@@ -205,7 +200,7 @@ def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any, finish: 
         call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
         is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
         return mapped(mapping_of(rows, call), call.empty, not is_settled, keeps_all=True, finish=finish)
-    made = example_of(call, with_orders(rows._example(), groups, nlevels), groups)
+    made = example_of(call, with_real_categories(rows._example(), together(groups)[0], only_ordered=True), groups)
     call.empty = without_words(made)
     return finish(rows.map_partitions(call, meta=made))
 

@@ -10,6 +10,7 @@ import pandas as pd
 from .. import _abi, _arrow, _carried, _labels, _lifetime, _tasks
 from .._dask_protocol import is_dask_collection
 from .._warnings import advise
+from ._level_words import with_known_categories
 from ._nullable import types_of
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
@@ -48,7 +49,7 @@ def example_index(frame):
     nlevels = _abi.dk_frame_index_nlevels(frame)
     if nlevels > 1:
         levels = [_lifetime.Lazy(_abi.dk_index_level(frame, i)) for i in range(nlevels)]
-        return pd.MultiIndex.from_arrays([example_level(level._frame) for level in levels])
+        return with_known_categories(pd.MultiIndex.from_arrays([example_level(level._frame) for level in levels]), frame)
     dtype = _arrow.dtype(_abi.dk_frame_index_dtype(frame))
     labels = pd.Series(["a", "b"], dtype=dtype) if dtype == "str" else example(dtype)
     name = _abi.dk_frame_index_name(frame)

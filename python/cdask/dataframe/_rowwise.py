@@ -15,6 +15,7 @@ from .. import _abi, _labels, _tasks
 from ..delayed import collect
 from ._all_rows import whole
 from ._arguments import label_list
+from ._categories import with_real_categories
 from ._collections import Collection
 from ._frames import DataFrame, Rows
 from ._meta import example_index, first_rows, is_near, types_behind_object
@@ -65,6 +66,9 @@ def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any]) -> Any:
     try:
         made = call.run([example, *(one._example() for one in lazies[1:])])
     except Exception:
+        if isinstance(lazies[0], Rows) and "category" in lazies[0]._types():  # made-up ones have no order
+            with contextlib.suppress(Exception):
+                return call.run([with_real_categories(example, lazies[0]), *(one._example() for one in lazies[1:])])
         if not may_ask:
             raise
         return call.run(first_rows(lazies))
@@ -76,7 +80,10 @@ def or_of_real_rows(made: Any, function: Callable, rows: Any) -> Any:
     is_nothing = isinstance(made, pd.Series) and made.isna().all()
     if isinstance(made, pd.Series) and (made.dtype.kind in "iO" or is_nothing) and is_near(rows):
         with contextlib.suppress(Exception):  # which come again with the results
-            found = function(*first_rows([rows], 100)).infer_objects()
+            found = function(*first_rows([rows], 100))
+            if made.dtype.kind == "i" and pd.api.types.infer_dtype(found) == "integer":
+                return made  # beside None, which infer_objects() would round to floats
+            found = found.infer_objects()
             is_better = found.notna().any() if is_nothing else found.dtype.kind in ("f" if made.dtype.kind == "i" else "biuf")
             return found if is_better else made
     return made
@@ -122,7 +129,8 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     to know every label."""
     if hasattr(column, "columns"):
         return side_by_side([matched(rows, column[name]) for name in column._names()], column._names())
-    return rowwise(Matched(is_mask), rows.index.to_series(), column, meta=pd.Series(dtype=column.dtype, name=column.name))
+    from ._level_alignment import lookup_keys
+    return rowwise(Matched(is_mask), *lookup_keys(rows, column), meta=pd.Series(dtype=column.dtype, name=column.name))
 
 
 class Matched:
