@@ -100,7 +100,3 @@ def with_levels_described(rows: Any, levels: list[list[bytes]]) -> Any:
     index = Lazy(_abi.dk_index(rows._frame))
     renamed = Lazy(_abi.dk_rename(index._frame, name))
     return rows._like(_abi.dk_set_index(rows._frame, renamed._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))
-
-
-def with_order(value: Any, words: Any) -> Any:
-    return value
