@@ -1,0 +1,107 @@
+"""Integers keep every digit. The reference computes with Python's integers, as pandas rounds some of these."""
+import numpy as np
+import pandas as pd
+import pytest
+from sweep import check, layouts
+
+import cdask.dataframe as dd
+
+B = 2**60
+TABLE = pd.DataFrame({"signed": [-1, 6, B, B + 2, B + 3, 2**63 - 1], "positive": [1, 6, B, B + 2, B + 3, B + 5],
+                      "huge": np.array([6, 7, B + 1, B + 2, 2**63, 2**64 - 1], "uint64"),
+                      "unsigned": np.array([1, 7, B + 1, B + 2, B + 4, B + 5], "uint64"), "k": [1, 1, 2, 2, 3, 3]})
+PAIRS = [("signed", "unsigned"), ("huge", "positive"), ("signed", "huge")]
+
+
+def check_exactly(expression, table=TABLE):
+    check(expression, table, expression.replace("df", "df.astype(object)"), B=B)
+
+
+@pytest.mark.parametrize("how", ["inner", "left", "right", "outer"])
+@pytest.mark.parametrize(("left", "right"), PAIRS)
+def test_keys(left, right, how):
+    check_exactly(f"df[['{left}', 'k']].merge(df[['{right}', 'k']], '{how}', left_on=['{left}', 'k'], "
+                  f"right_on=['{right}', 'k']).count()")
+    if how != "outer" or (left, right) != PAIRS[-1]:
+        ours, theirs = (f"df[['{name}', 'k']].rename(columns={{'{name}': 'id'}})" for name in (left, right))
+        check_exactly(f"{ours}.merge({theirs}, '{how}', 'id').sort_values('id', ignore_index=True)")
+        check_exactly(f"{ours}.set_index('id').join({theirs}.set_index('id'), how='{how}', rsuffix='2').sort_index()")
+
+
+@pytest.mark.parametrize(("left", "right"), PAIRS[:2])
+def test_one_column(left, right):
+    check_exactly(f"lib.concat([df.{left}, df.{right}])")
+    check_exactly(f"lib.concat([df.set_index('{left}').k.rename_axis(None), df.set_index('{right}').k])")
+    check_exactly(f"df[['{left}', '{right}']].melt()")
+
+
+def test_one_column_without_a_type():
+    lazy = dd.from_pandas(TABLE, npartitions=2)
+    assert dd.concat([lazy.k, lazy.k.astype("uint64")]).dtype == "float64"
+    for made in (dd.concat([lazy.signed, lazy.huge]), lazy[["signed"]].merge(lazy.huge.rename("signed"), "outer")):
+        with pytest.raises(OverflowError, match="would be rounded"):
+            made.compute()
+
+
+@pytest.mark.parametrize("values", ["[B + 1, 0.5, 6]", "[B + 1, np.nan]", "[B + 2, -1, 2**64 - 1]"])
+@pytest.mark.parametrize("name", ["signed", "huge"])
+def test_isin(name, values):
+    check_exactly(f"df.{name}.isin({values})")
+    check_exactly(f"df[['{name}', 'k']].isin({values})")
+
+
+@pytest.mark.parametrize("expression", [
+    "df.k.map({2: B + 1})", "df.k.map(df.groupby('k').unsigned.min().loc[2:2] * 0 + B + 1)",
+    "df.assign(k=df.k[df.k == 2] * 0 + B + 1).k"])
+def test_values_that_some_rows_do_not_find(expression):
+    check(expression, TABLE, "pd.Series([None, None, B + 1, B + 1, None, None], dtype=object, name='k')", B=B)
+
+
+def test_nearest_keys():
+    lazy = dd.from_pandas(TABLE, npartitions=2)
+    left = lazy[["positive"]]
+    for keys in (left, left.astype("uint64")):
+        found = dd.merge_asof(keys, lazy, left_on="positive", right_on="unsigned").unsigned.compute()
+        assert found.tolist() == [1, 1, 7, B + 2, B + 2, B + 5]
+    with pytest.raises(TypeError, match="out of range"):
+        dd.merge_asof(left, lazy, left_on="positive", right_on="huge").compute()
+
+
+@pytest.mark.parametrize("expression", [
+    "df.huge.max()", "df.huge.diff()", "df[['huge']].diff()", "df.huge.shift(1, fill_value=0)",
+    "df.positive.replace([B + 3], [None])", "df.positive.astype('float64').isin([1, 2**63])",
+    "lib.to_numeric(df.signed, downcast='integer')", "lib.to_numeric(df.huge.astype('category'))"])
+def test_as_pandas(expression):
+    check(expression, TABLE, B=B)
+
+
+def test_unstack():
+    for lazy in layouts(TABLE):
+        assert lazy.groupby(["k", "signed"]).positive.max().unstack()[B + 2].dropna().compute().tolist() == [B + 2]
+
+
+@pytest.mark.parametrize(("strings", "options", "dtype"), [
+    (["1", "2", "3", str(B + 1)], {}, "int64"), (["1", " 2", "+3", str(2**64 - 1)], {}, "uint64"),
+    (["1", "2", "3", "-300"], {"downcast": "integer"}, "int16"), (["1"] * 200 + ["1.5"], {}, "float64"),
+    (["1", "2", "3", "1e3"], {}, "float64")])
+def test_to_numeric(strings, options, dtype):
+    table = pd.DataFrame({"s": strings})
+    check("lib.to_numeric(df.s, **options)", table, options=options)
+    assert dd.to_numeric(dd.from_pandas(table.s, npartitions=2), **options).dtype == dtype
+
+
+def test_to_numeric_beside_missing_values():
+    table = pd.DataFrame({"s": ["x", None, str(B + 1), None]})
+    check("lib.to_numeric(df.s, errors='coerce')", table, "pd.Series([None, None, B + 1, None], dtype=object, name='s')", B=B)
+    assert dd.to_numeric(dd.from_pandas(table.s), "coerce", meta="int64").max().compute() == B + 1
+    with pytest.raises(TypeError, match="cannot safely cast"):
+        dd.to_numeric(dd.from_pandas(pd.Series(["300"])), meta="int8").compute()
+    with pytest.raises(ValueError, match="Unable to parse"):
+        dd.to_numeric(dd.from_pandas(table.s)).compute()
+
+
+def test_to_numeric_beyond_64_bits():
+    lazy = dd.from_pandas(pd.Series(["1", str(10**20 + 1)]), npartitions=2)
+    with pytest.raises(OverflowError, match="meta='float64'"):
+        dd.to_numeric(lazy)
+    assert dd.to_numeric(lazy, meta="float64").compute().tolist() == [1, 1e20]
