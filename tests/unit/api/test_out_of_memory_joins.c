@@ -83,6 +83,17 @@ static dk_status side_by_side(dk_context *dk, struct trial *trial)
     return compute_rows(dk_size(all), 1);
 }
 
+/* uint64 beside int64: as keys of an inner and of an outer join, and in one column. */
+static dk_status mixed_signs(dk_context *dk, struct trial *trial)
+{
+    dk_merge_options both = {.how = "outer"};
+    dk_frame df = dk_select(days_read(dk, &trial->days), DK_NAMES("high"));
+    dk_frame left = dk_astype(df, DK_INT64), right = dk_astype(df, DK_UINT64);
+    dk_frame joined = dk_merge(dk_merge(left, right, NULL), right, &both);
+    dk_frame all = dk_concat((dk_frame[]){left, right, joined}, 3, NULL);
+    return compute_rows(dk_sum(dk_col(all, "high")), 1);
+}
+
 static const struct scenario scenarios[] = {
     {"keep_order", keep_order},
     {"outer", outer},
@@ -92,6 +103,7 @@ static const struct scenario scenarios[] = {
     {"nearest", nearest},
     {"under_one_another", under_one_another},
     {"side_by_side", side_by_side},
+    {"mixed_signs", mixed_signs},
 };
 
 int main(void)
