@@ -34,12 +34,14 @@ class c_error(ctypes.Structure):
 class c_options(ctypes.Structure):
     _fields_ = [("allocator", pointer), ("memory_limit", int64), ("scheduler", text),
                 ("num_workers", int32), ("fork_hooks", pointer), ("warnings", pointer), ("memory_budget", int64),
-                ("spill_folder", text), ("dashboard_address", text)]
+                ("spill_folder", text), ("dashboard_address", text),
+                ("reserved", int64 * 16)]
 
 
 class c_memory(ctypes.Structure):
     _fields_ = [("current", int64), ("peak", int64), ("limit", int64), ("blocks", int64), ("budget", int64),
-                ("on_disk", int64), ("put_on_disk", int64)]
+                ("on_disk", int64), ("put_on_disk", int64),
+                ("reserved", int64 * 8)]
 
 
 class c_names(ctypes.Structure):
@@ -70,15 +72,18 @@ class c_csv_options(ctypes.Structure):
                 ("quotechar", ctypes.c_char), ("quoting_off", flag), ("doublequote_off", flag),
                 ("escapechar", ctypes.c_char), ("comment", ctypes.c_char), ("skipinitialspace", flag),
                 ("skip_blank_lines_off", flag), ("skiplines", c_numbers), ("sep_pattern", text), ("sep_find", flag),
-                ("return_is_text", flag)]
+                ("return_is_text", flag),
+                ("reserved", int64 * 16)]
 
 
 class c_to_csv_options(ctypes.Structure):
-    _fields_ = [("sep", ctypes.c_char), ("no_header", flag), ("no_index", flag), ("na_rep", text)]
+    _fields_ = [("sep", ctypes.c_char), ("no_header", flag), ("no_index", flag), ("na_rep", text),
+                ("reserved", int64 * 16)]
 
 
 class c_print_options(ctypes.Structure):
-    _fields_ = [("max_rows", int32), ("min_rows", int32), ("width", int32)]
+    _fields_ = [("max_rows", int32), ("min_rows", int32), ("width", int32),
+                ("reserved", int64 * 16)]
 
 
 class c_frame(ctypes.Structure):
@@ -92,12 +97,14 @@ class c_value(ctypes.Structure):  # the union as its bits: ctypes passes no unio
 class c_get_options(ctypes.Structure):
     _fields_ = [("num_workers", int32), ("callbacks", pointer), ("ncallbacks", ctypes.c_size_t),
                 ("profile", pointer), ("cancel", pointer), ("no_fuse", flag),
-                ("raised", pointer), ("client", pointer), ("submit", pointer), ("caller", pointer)]
+                ("raised", pointer), ("client", pointer), ("submit", pointer), ("caller", pointer),
+                ("reserved", int64 * 16)]
 
 
 class c_compute_options(ctypes.Structure):
     _fields_ = [("scheduler", text), ("get", pointer), ("run", c_get_options),
-                ("error", ctypes.POINTER(c_error))]
+                ("error", ctypes.POINTER(c_error)),
+                ("reserved", int64 * 16)]
 
 
 error_pointer = ctypes.POINTER(c_error)
