@@ -1,7 +1,7 @@
 """Lazy partitioned dataframes under pandas' names.   Source: dask.dataframe."""
 import pandas as _pandas
 
-from .. import _absent
+from .. import _absent, _redact
 from .._collections import compute
 from ..delayed import delayed
 from ._aggregation import Aggregation
@@ -32,6 +32,7 @@ from . import _earlier_calls, extensions
 from .utils import assert_eq
 
 _earlier_calls.accept_earlier_calls()
+_redact.guard_readers_and_writers(globals(), DataFrame, Series)
 
 __getattr__ = _absent.module_getattr(__name__, _absent.DATAFRAMES, _pandas)
 __all__ = ["Aggregation", "DataFrame", "GroupBy", "Index", "Row", "Scalar", "Series", "assert_eq", "compute", "concat",
