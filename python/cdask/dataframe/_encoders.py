@@ -78,7 +78,8 @@ def compression_for(compression: Any, path: bytes) -> Any:
     if settings["method"] == "zip":
         settings.setdefault("archive_name", name.removesuffix(".zip"))
     if settings["method"] == "tar":
-        settings.setdefault("name", name)
+        settings.setdefault("name", name)  # by which it knows the compression
+        settings.setdefault("archive_name", name.rpartition(".tar")[0] or name)
     return settings
 
 
@@ -236,8 +237,8 @@ class ParquetEncoder(ArrowEncoder):
                 table = file.read()
             return self.file_of(table.cast(common.with_metadata(table.schema.metadata)))
         except (pa.ArrowTypeError, pa.ArrowInvalid, pa.ArrowNotImplementedError) as problem:
-            raise TypeError(f"to_parquet: the partitions have values of different types, and a dataset has one schema: {problem}. "
-                            "Convert the column first, or pass its type in schema=") from None
+            raise TypeError("to_parquet: the partitions have values of different types, and a dataset has one schema: "
+                            f"{problem}. Convert the column first, or pass its type in schema=") from None
 
 
 class FeatherEncoder(ArrowEncoder):
@@ -271,8 +272,8 @@ class OrcEncoder(Encoder):
         return bytes(part.reset_index(drop=not self.write_index).to_orc())
 
 
-def needs_encoder(rows: Any, has_dates: bool) -> bool:
-    """Whether the library cannot write these columns. `has_dates`: the format has a type for days."""
+def needs_encoder(rows: Any, has_dates: bool = False) -> bool:
+    """Whether the library cannot write these columns. `has_dates`: days have to stay days, and not become timestamps."""
     types = types_with_labels(rows)
     return bool(any(map(_carried.is_carried, types)) or _labels.shared(rows._names()) or
                 (has_dates and any(map(_arrow.is_dates, types))))

@@ -162,7 +162,7 @@ class ParquetWriting(Collection):
         options = _abi.dk_to_parquet_options(
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
             metadata=name_list(metadata_list(custom_metadata)), partition_on=label_list(keys), append=append, overwrite=overwrite,
-            ignore_divisions=ignore_divisions, summary=SUMMARIES[None if write_metadata_file is None else bool(write_metadata_file)])
+            ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder = None
         if types or codec == "brotli" or needs_encoder(frame.drop(columns=keys, errors="ignore") if keys else frame, True):
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}

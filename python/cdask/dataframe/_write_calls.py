@@ -1,4 +1,4 @@
-"""Calls the library's writers for to_csv(), to_json(), to_feather() and to_orc(): where the files go, and when they are written."""
+"""Calls the library's writers for to_csv(), to_json(), to_feather() and to_orc(): where files go, and when."""
 from __future__ import annotations
 
 import ctypes

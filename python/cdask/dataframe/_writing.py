@@ -66,7 +66,7 @@ def csv_format(rows: Any, given: dict[str, Any], mode: str, first_only: bool, ha
     options.no_index = not index
     is_plain = rest.pop("encoding").lower() in ("utf-8", "utf8") and not rest and compression is None
     is_plain = is_plain and isinstance(sep, str) and len(sep.encode()) == 1 and sep not in "\"\r\n" and isinstance(missing, str)
-    if is_plain and isinstance(header, bool) and (is_single or not first_only) and not needs_encoder(rows, False):
+    if is_plain and isinstance(header, bool) and (is_single or not first_only) and not needs_encoder(rows):
         options.sep, options.no_header, options.na_rep = sep.encode(), not header, missing.encode()
         return options, None
     if given.get("date_format") is not None:  # which is one form already
@@ -81,7 +81,7 @@ def json_format(rows: Any, given: dict[str, Any], mode: str) -> Format:
     digits, unit = rest.pop("double_precision", 10), rest.pop("date_unit", "ms")
     is_plain = rest.pop("lines", False) is True and rest.pop("orient") == "records" and rest.pop("force_ascii", True) is True
     is_plain = is_plain and rest.pop("date_format", "epoch") == "epoch" and unit in ("s", "ms", "us", "ns") and not rest
-    if is_plain and digits in range(1, 16) and compression is None and hasattr(rows, "columns") and not needs_encoder(rows, False):
+    if is_plain and digits in range(1, 16) and compression is None and hasattr(rows, "columns") and not needs_encoder(rows):
         options.double_precision, options.force_ascii, options.date_unit = digits, True, unit.encode()
         return options, None
     return options, JsonEncoder(rows, {**given, "compression": compression})
@@ -243,8 +243,8 @@ class Writing(Collection):
         given = {"orient": orient, "lines": orient == "records" if lines is None else lines, "compression": compression, **kwargs}
         paths = paths_of(url_path, rows.npartitions, name_function, "to_json", "a" in mode)
         if not all(map(is_local, paths)):
-            return write_remote(rows, "to_json", paths, [{**given, "mode": mode, "storage_options": storage_options}] * len(paths),
-                                options)
+            remote = {**given, "mode": mode, "storage_options": storage_options}
+            return write_remote(rows, "to_json", paths, [remote] * len(paths), options)
         given["compression"] = compression_of(paths, compression)
         mode = mode_of("to_json", mode, given["compression"], paths)
         if mode == "a" and not given["lines"]:
@@ -256,7 +256,7 @@ class Writing(Collection):
         """Writes all partitions into one Feather file, which is an Arrow file. A failure leaves the old file as it was.
 
         Follows :meth:`pandas.DataFrame.to_feather`. Labels that are not only numbers of rows become a column, which pandas and
-        cdask read as the index. Days, lists, decimals, periods and other objects need all rows in memory.
+        cdask read as the index. Lists, decimals, periods and other objects need all rows in memory.
 
         Parameters
         ----------
@@ -276,7 +276,7 @@ class Writing(Collection):
         rows: Any = self
         filled = _abi.dk_file_options(format=b"arrows" if stream else b"arrow", compression=(compression or "none").encode(),
                                       group_rows=chunksize or 0)
-        encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows, True) else None
+        encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows) else None
         if encoder is not None:
             rows, filled.compression = rows.repartition(npartitions=1), b"none"
         if is_local(path := local_path(path)):

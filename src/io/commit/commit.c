@@ -195,12 +195,15 @@ static int sync_staged(const struct staging *staging, const struct commit_steps 
     return error;
 }
 
-/* Whether one file is added or replaced in a folder that exists, which a rename does atomically. */
-static bool is_one_rename(const struct commit_steps *steps, const char *folder)
+/* Whether one file is added or replaced, which a rename does atomically. A dataset's new folder has
+ * to appear together with it. */
+static bool is_one_rename(const struct staging *staging, const struct commit_steps *steps)
 {
     const struct commit_step *all = steps->all;
     bool is_one = steps->count == 1 || (steps->count == 2 && !strcmp(all[0].path, all[1].path));
-    return is_one && all[steps->count - 1].kind == STEP_ADD && fs_stat(folder).kind == FS_FOLDER;
+    bool is_dataset = strcmp(staging->folder.text, staging->target.text) == 0;
+    return is_one && all[steps->count - 1].kind == STEP_ADD &&
+           (!is_dataset || fs_stat(staging->folder.text).kind == FS_FOLDER);
 }
 
 static dk_status rename_one(const struct commit_steps *steps, const char *folder, dk_error *err)
@@ -228,7 +231,7 @@ static dk_status apply(const struct staging *staging, const struct commit_steps 
     struct fs_path journal;
     if (!steps->count && !steps->clears)
         return DK_OK;
-    if (is_one_rename(steps, folder))
+    if (is_one_rename(staging, steps))
         return rename_one(steps, folder, err);
     dk_status status = swap_commit(staging, steps, memory, err);
     if (status != DK_ENOTSUP)

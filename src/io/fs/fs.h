@@ -66,8 +66,9 @@ struct fs_entry {
     bool is_left; /* the second visit of a folder, after its entries */
 };
 
-#define FS_SKIP (-1) /* from the first visit of a folder: it is neither entered nor visited again  \
-                      */
+#define FS_SKIP                                                                                    \
+    (-1) /* from the first visit of a folder: it is neither entered nor visited again              \
+          */
 
 /* Visits `root` and all below it without following links, until a visit returns an error. */
 int fs_walk(const char *root, int (*visit)(void *self, const struct fs_entry *entry), void *self);

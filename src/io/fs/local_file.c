@@ -123,7 +123,9 @@ int fs_copy(const char *from, const char *to)
 {
     struct fs_file file;
     struct stat info;
-    int error = stat(from, &info) < 0 ? errno : fs_create(&file, to);
+    if (stat(from, &info) < 0)
+        return errno;
+    int error = fs_create(&file, to);
     if (error)
         return error;
     error = fs_write_file(&file, from);
