@@ -107,6 +107,11 @@ add_library(test_clock MODULE tests/programs/clock/clock.c)
 set_target_properties(test_clock PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)
 
+add_library(test_faults MODULE tests/programs/faults/faults.c)
+target_link_libraries(test_faults PRIVATE ${CMAKE_DL_LIBS})
+set_target_properties(test_faults PROPERTIES
+    LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)
+
 add_library(test_tasks MODULE tests/programs/tasks/tasks.c)
 set_target_properties(test_tasks PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)

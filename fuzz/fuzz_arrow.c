@@ -10,7 +10,7 @@
 
 #include "column/table.h"
 #include "io/ipc.h"
-#include "io/target.h"
+#include "io/output.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -68,7 +68,7 @@ static dk_status write_seed(struct memory *memory, uint8_t choice, const char *p
                                .compression = codecs[choice % 3],
                                .group_rows = choice & 64 ? 15 : 0};
     if (status == DK_OK)
-        status = target_write_table(table, path, NULL, &options, NULL);
+        status = output_table(table, path, NULL, &options, NULL);
     dk_table_unref(table);
     for (int i = 0; i < NCOLUMNS; i++)
         column_unref(columns[i]);

@@ -11,6 +11,7 @@
 #include "column/table.h"
 #include "column/nullable.h"
 #include "io/parquet.h"
+#include "io/parquet/dataset.h"
 #include "io/parquet/hive.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
@@ -134,12 +135,32 @@ static void read_partition(struct memory *memory, const struct source *source, i
     }
 }
 
+/* As an append does, which copies the footer into _metadata. */
+static void compare_and_summarize(struct memory *memory, const char *path)
+{
+    struct dataset_file both[] = {{"a", path}, {"b", path}};
+    struct vector files = {.memory = memory, .data = both, .count = 2};
+    struct parquet_footer *footer = NULL;
+    struct writer all, common;
+    if (parquet_footer_of(memory, path, &footer, NULL) != DK_OK)
+        return;
+    writer_init(&all, memory);
+    writer_init(&common, memory);
+    (void)!parquet_check_appended(footer, path, footer, (dk_names){0}, NULL);
+    if (parquet_summarize(&files, &all, &common, NULL) == DK_ETYPE)
+        abort();
+    writer_deinit(&all);
+    writer_deinit(&common);
+    parquet_footer_free(footer);
+}
+
 static void read_file(struct memory *memory, int fd)
 {
     char path[64];
     const char *paths[] = {path};
     struct source *source = NULL;
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    compare_and_summarize(memory, path);
     if (parquet_source_open(memory, NULL, paths, 1, NULL, 1000, &source, NULL) != DK_OK)
         return;
     for (int32_t i = 0; i < source->type->npartitions(source) && i < 8; i++) {

@@ -194,3 +194,25 @@ def test_endings(tmp_path: Path, name: str, separator: str) -> None:
         assert cdask("convert", "--force", target, "c.csv", cwd=tmp_path).returncode == SUCCESS
         assert (tmp_path / "c.csv").read_text() == "n,t\n1,x\n"
     assert cdask("convert", "folder", "d.csv", cwd=tmp_path).returncode == SUCCESS
+
+
+def test_datasets(tmp_path: Path) -> None:
+    """A folder of Parquet files is written, appended to and overwritten, and never changed unasked."""
+    TABLE.to_csv(tmp_path / "a.csv", index=False)
+    for words, nrows in (([], 3000), (["--append", "--metadata-file"], 6000), (["--overwrite"], 3000)):
+        done = cdask("convert", "--partition-on", "b", *words, "a.csv", "out", cwd=tmp_path)
+        assert done.returncode == SUCCESS and "3000 rows, 2 files" in done.stdout
+        assert len(pd.read_parquet(tmp_path / "out/b=True")) * 3 == nrows == len(pd.read_parquet(tmp_path / "out"))
+        assert (tmp_path / "out/_metadata").exists() == ("--append" in words)
+    check_refused(cdask("convert", "a.csv", "out/", cwd=tmp_path), FAILED, "give --append or --overwrite")
+    check_refused(cdask("convert", "--append", "a.csv", "out", cwd=tmp_path), FAILED, "partitioned on ['b']")
+    check_refused(cdask("convert", "--append", "--to", "csv", "a.csv", "out", cwd=tmp_path), USAGE, "only parquet")
+    assert cdask("convert", "--overwrite", "out", "out", cwd=tmp_path).returncode == SUCCESS
+    assert sorted(pd.read_parquet(tmp_path / "out").n) == list(range(3000))
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["a.csv", "out"]
+
+
+def test_standard_output(tmp_path: Path) -> None:
+    """It gets the rows alone, without --force."""
+    (tmp_path / "a.json").write_text('{"x": 1}\n')
+    assert cdask("convert", "--to", "csv", "a.json", "/dev/stdout", cwd=tmp_path).stdout == "x\n1\n"

@@ -1,0 +1,130 @@
+"""Writers whose file operations go wrong, by tests/programs/faults, and what they write.
+
+As a program it takes the name of a write and a folder from each line of its input, runs the write in a forked process, and
+prints how that ended."""
+import ctypes
+import mmap
+import os
+import subprocess
+import sys
+import warnings
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import native_client  # noqa: F401 - finds the package and the library
+import pandas as pd
+
+import cdask.dataframe as dd
+
+KILL, FAIL_ONCE, DISK_FULL, INTERRUPT = range(4)
+NO_EXCHANGE, NO_LINKS = 1, 2
+OLD, NEW = list(range(6)), list(range(10, 14))
+LARGE = 17 << 20  # bytes of a file that is appended to in place
+
+
+def rows_of(values, npartitions):
+    return dd.from_pandas(pd.DataFrame({"x": values, "k": [value % 2 for value in values]}), npartitions=npartitions)
+
+
+def write_parquet(rows, out, mode, **options):
+    rows.to_parquet(out, write_index=False, append=mode == "append", overwrite=mode == "overwrite", **options)
+
+
+def text_options(mode, format):
+    """Appended files keep their header."""
+    return {"mode": "a", **({"header": False} if format == "csv" else {})} if mode == "append" else {}
+
+
+class Format(NamedTuple):
+    write: Any  # (rows, out, mode)
+    files: str  # below `out`
+    modes: tuple = ("new", "append", "overwrite")
+
+
+FORMATS = {
+    "parquet": Format(write_parquet, "*.parquet"),
+    "hive": Format(lambda rows, out, mode: write_parquet(rows, out, mode, partition_on="k", write_metadata_file=True),
+                   "*/*.parquet"),
+    "csv": Format(lambda rows, out, mode: rows.to_csv(f"{out}/*.csv", index=False, **text_options(mode, "csv")), "*.csv"),
+    "json": Format(lambda rows, out, mode: rows.to_json(f"{out}/*.json", **text_options(mode, "json")), "*.json"),
+    "orc": Format(lambda rows, out, mode: rows.to_orc(out, write_index=False), "*.orc", ("new", "overwrite")),
+    "one csv": Format(lambda rows, out, mode: rows.to_csv(f"{out}/a.csv", single_file=True, index=False,
+                                                          **text_options(mode, "csv")), "a.csv"),
+    "one feather": Format(lambda rows, out, mode: rows.to_feather(f"{out}/a.feather"), "a.feather", ("new", "overwrite")),
+}
+
+
+def write_new(format, mode, out):
+    FORMATS[format].write(rows_of(NEW, 2), out, mode)
+
+
+class Control(ctypes.Structure):
+    _fields_ = [("count", ctypes.c_int), ("at", ctypes.c_int), ("action", ctypes.c_int), ("lacks", ctypes.c_int),
+                ("victim", ctypes.c_int), ("root", ctypes.c_char * 1024), ("log", ctypes.c_char * 4096)]
+
+
+class Faults:
+    """What goes wrong in the programs that have `environment`."""
+
+    def __init__(self, folder):
+        path = folder / "control"
+        path.write_bytes(bytes(ctypes.sizeof(Control)))
+        with open(path, "r+b") as file:
+            self.control = Control.from_buffer(mmap.mmap(file.fileno(), 0))
+        shim = Path(os.environ["CDASK_LIBRARY"]).parents[1] / "tests/programs/libtest_faults.so"
+        self.environment = {"LD_PRELOAD": str(shim), "CDASK_FAULTS": str(path)}
+
+    def arm(self, root, at, action=KILL, lacks=0):
+        ctypes.memset(ctypes.addressof(self.control), 0, ctypes.sizeof(Control))
+        self.control.at, self.control.action, self.control.lacks, self.control.root = at, action, lacks, os.fsencode(root)
+
+    @property
+    def has_struck(self):
+        return self.control.count >= self.control.at
+
+
+class Writer(Faults):
+    """The program below."""
+
+    def __init__(self, folder):
+        super().__init__(folder)
+        self.process = subprocess.Popen([sys.executable, __file__], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                        env={**os.environ, **self.environment})
+
+    def write(self, format, mode, out):
+        """Returns "done", "killed", or the name of the exception."""
+        print(format, mode, out, sep="\t", file=self.process.stdin, flush=True)
+        return self.process.stdout.readline().strip()
+
+    def close(self):
+        self.process.communicate(timeout=60)
+
+
+ENDS = ["done", "OSError", "KeyboardInterrupt", "something else"]
+
+
+def write_and_exit(line):
+    try:
+        try:
+            write_new(*line.rstrip("\n").split("\t"))
+            os._exit(0)
+        except OSError:
+            os._exit(1)
+    except KeyboardInterrupt:
+        os._exit(2)
+    finally:
+        os._exit(3)
+
+
+if __name__ == "__main__":
+    import signal
+
+    import pyarrow.orc  # noqa: F401 - once for all children
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    warnings.simplefilter("ignore")
+    rows_of(NEW, 2)
+    for line in sys.stdin:
+        if not (child := os.fork()):
+            write_and_exit(line)
+        code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+        print("killed" if code == -signal.SIGKILL else ENDS[code] if code >= 0 else f"signal {-code}", flush=True)
