@@ -5,8 +5,8 @@
 
 #include <cdask/cdask.h>
 
-#include "frame/expression.h"
-#include "frame/program.h"
+#include "frame/expr/expression.h"
+#include "frame/exec/program.h"
 #include "io/csv.h"
 #include "graph/context.h"
 #include "payload/task.h"

@@ -6,8 +6,8 @@
 #include "api/memory_budget.h"
 #include "base/error.h"
 #include "base/machine.h"
-#include "frame/expression.h"
-#include "frame/lower.h"
+#include "frame/expr/expression.h"
+#include "frame/plan/lower.h"
 #include "graph/context.h"
 #include "local/fork_guard.h"
 

@@ -12,8 +12,8 @@
 #include "column/kernels/number_text.h"
 #include "column/table.h"
 #include "column/vec.h"
-#include "frame/expression.h"
-#include "frame/unset.h"
+#include "frame/expr/expression.h"
+#include "frame/expr/unset.h"
 
 /* The one value of a scalar's table, as it is converted to text. */
 static dk_status write_scalar(const dk_table *table, struct text *text, dk_error *err)

@@ -5,7 +5,7 @@
 #include <cdask/frame.h>
 
 #include "base/text.h"
-#include "frame/build.h"
+#include "frame/expr/build.h"
 #include "io/commit/commit.h"
 
 #define STAGED_NAME "file"

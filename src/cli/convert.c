@@ -18,7 +18,7 @@
 #include "cli/convert_dataset.h"
 #include "cli/convert_loss.h"
 #include "cli/convert_words.h"
-#include "frame/build_source.h"
+#include "frame/expr/build_source.h"
 #include "graph/context.h"
 #include "io/foreign.h"
 #include "io/fs/fs.h"

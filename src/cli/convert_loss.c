@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "frame/expression.h"
+#include "frame/expr/expression.h"
 #include "io/ipc.h"
 #include "io/parquet.h"
 #include "io/target.h"

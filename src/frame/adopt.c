@@ -1,10 +1,10 @@
 /* Persisted frames of other processes: described there, adopted here, with the same results. */
 #include <string.h>
 
-#include "frame/expression.h"
+#include "frame/expr/expression.h"
 #include "frame/persisted.h"
 #include "column/nullable.h"
-#include "frame/unset.h"
+#include "frame/expr/unset.h"
 
 /* What each entry of a description is, in its order. */
 enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, NENTRIES };

@@ -1,9 +1,9 @@
 /* Computing frames: lower, run, hand out. */
 #include "column/kernels/category.h"
-#include "frame/job.h"
-#include "frame/origin.h"
-#include "frame/rows/operator.h"
-#include "frame/unset.h"
+#include "frame/plan/job.h"
+#include "frame/exec/origin.h"
+#include "frame/ops/operator.h"
+#include "frame/expr/unset.h"
 #include "frame/write/guard.h"
 #include "graph/value.h"
 

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "frame/build.h"
-#include "frame/unset.h"
+#include "frame/expr/build.h"
+#include "frame/expr/unset.h"
 #include "graph/graph.h"
 #include "graph/value.h"
 

@@ -2,7 +2,7 @@
 #ifndef FRAME_DELAYED_H
 #define FRAME_DELAYED_H
 
-#include "frame/lower.h"
+#include "frame/plan/lower.h"
 
 /* The function of a delayed call that is a result already. */
 #define KEPT_VALUE "frame.value"

@@ -1,9 +1,9 @@
 /* Computing frames and keeping what comes out, partition by partition. */
 #include "frame/delayed.h"
-#include "frame/job.h"
-#include "frame/origin.h"
+#include "frame/plan/job.h"
+#include "frame/exec/origin.h"
 #include "frame/persisted.h"
-#include "frame/unset.h"
+#include "frame/expr/unset.h"
 #include "graph/value.h"
 
 /* What is wanted of each frame: some of the keys, one after the other. */

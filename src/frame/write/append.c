@@ -2,7 +2,7 @@
 
 #include "column/levels.h"
 #include "column/nullable.h"
-#include "frame/build.h"
+#include "frame/expr/build.h"
 
 /* ---- keys ---- */
 

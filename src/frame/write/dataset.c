@@ -1,8 +1,8 @@
 /* Builds the write of a Parquet dataset: checks the options, and makes the plan. */
 #include <stdlib.h>
 
-#include "frame/build.h"
-#include "frame/unset.h"
+#include "frame/expr/build.h"
+#include "frame/expr/unset.h"
 #include "frame/write/append.h"
 #include "frame/write/files.h"
 #include "io/commit/journal.h"

@@ -1,8 +1,8 @@
 /* A file for each partition. */
 #include "frame/write/files.h"
 
-#include "frame/build.h"
-#include "frame/unset.h"
+#include "frame/expr/build.h"
+#include "frame/expr/unset.h"
 #include "frame/write/append.h"
 #include "frame/write/inputs.h"
 #include "frame/write/tasks.h"

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "frame/rows/operator.h"
+#include "frame/ops/operator.h"
 #include "io/parquet.h"
 
 struct search {

@@ -1,7 +1,7 @@
 #include "frame/write/plan.h"
 
 #include "column/nullable.h"
-#include "frame/unset.h"
+#include "frame/expr/unset.h"
 #include "graph/task.h"
 #include "graph/value.h"
 

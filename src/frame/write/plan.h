@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "column/kernels/row_key.h"
-#include "frame/expression.h"
+#include "frame/expr/expression.h"
 #include "io/commit/staging.h"
 #include "io/parquet/hive.h"
 

@@ -1,7 +1,7 @@
 /* All partitions in one file. Tasks encode a few at a time, and this process writes them in order:
  * so the file may be a pipe, workers need not see it, and memory does not grow with the rows. */
 #include "base/machine.h"
-#include "frame/build.h"
+#include "frame/expr/build.h"
 #include "frame/write/precisions.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"

@@ -4,7 +4,7 @@
 #include <pthread.h>
 
 #include "../column/column_support.h"
-#include "frame/program.h"
+#include "frame/exec/program.h"
 #include "graph/context.h"
 #include "graph/graph.h"
 #include "graph/object_codec.h"

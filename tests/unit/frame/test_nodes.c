@@ -1,7 +1,7 @@
 /* Interned and counted nodes, without anything of frames. */
 #include "support/failing.h"
 
-#include "frame/nodes.h"
+#include "frame/expr/nodes.h"
 
 enum { PARTS_MAX = 3 };
 

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "column/table.h"
-#include "frame/lower.h"
+#include "frame/plan/lower.h"
 #include "graph/profile.h"
 #include "support/failing_allocator.h"
 

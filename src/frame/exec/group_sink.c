@@ -1,0 +1,275 @@
+#include "frame/exec/group_sink.h"
+
+#include "base/memory_room.h"
+#include "column/kernels/row_key.h"
+#include "column/table.h"
+#include "frame/exec/partials.h"
+
+/* So many rows tell whether groups repeat; they are asked again whenever there are twice as many.
+ */
+#define JUDGED_MIN 32768
+/* What a partition is taken for of which nobody knows how many rows it has. */
+#define NROWS_UNKNOWN 1000000
+/* The states of more groups than that are in no cache: it is cheaper to sort the rows. */
+#define GROUPS_CACHED 150000
+
+struct group_sink {
+    const struct program *program;
+    const struct sink *sink;
+    struct groups *groups;
+    struct view *values; /* scratch for groups_update() */
+    int64_t nrows;       /* of the partition */
+    bool is_known;       /* that number */
+    int64_t nfed;
+    int64_t judged;   /* when so many were fed, they are looked at again */
+    struct vec *kept; /* the key and the values of rows that are kept as they are; NULL: none yet */
+    int64_t nkept;
+    struct key_numbering *numbered; /* their keys, if these are numbers; the first vec is empty */
+};
+
+dk_status pass_groups(const struct program *program, const struct sink *sink, struct groups **out,
+                      dk_error *err)
+{
+    size_t nvalues = sink->registers.count;
+    dk_type *types = memory_alloc(program->memory, nvalues * sizeof(*types));
+    if (!types)
+        return error_nomem(err);
+    for (size_t i = 0; i < nvalues; i++) {
+        types[i] = program_type(program, vector_int(&sink->registers, i));
+    }
+    bool has_key = sink->key != NO_REGISTER;
+    dk_type key_type = has_key ? program_type(program, sink->key) : DK_BOOL;
+    dk_status status = groups_new(program->memory, has_key, key_type, types, (int32_t)nvalues,
+                                  sink->specs.data, (int32_t)sink->specs.count, out, err);
+    memory_free(program->memory, types, nvalues * sizeof(*types));
+    return status;
+}
+
+dk_status pass_groups_table(const struct program *program, const struct sink *sink,
+                            const struct groups *groups, dk_table **out, dk_error *err)
+{
+    size_t nbytes = sink->specs.count * sizeof(char *);
+    const char **names = memory_calloc(program->memory, nbytes);
+    if (!names)
+        return error_nomem(err);
+    for (size_t i = 0; i < sink->specs.count; i++)
+        names[i] = "";
+    dk_status status = groups_result(groups, names, sink->grouped->index_name, false, out, err);
+    memory_free(program->memory, names, nbytes);
+    return status;
+}
+
+dk_status group_sink_open(const struct program *program, const struct sink *sink, int64_t nrows,
+                          struct group_sink **out, dk_error *err)
+{
+    struct memory *memory = program->memory;
+    struct group_sink *groups = memory_calloc(memory, sizeof(*groups));
+    if (!groups)
+        return error_nomem(err);
+    *out = groups; /* which sink_close() frees */
+    groups->program = program;
+    groups->sink = sink;
+    groups->nrows = nrows ? nrows : NROWS_UNKNOWN;
+    groups->is_known = nrows > 0;
+    groups->judged = JUDGED_MIN;
+    groups->values = memory_calloc(memory, sink->registers.count * sizeof(*groups->values));
+    if (!groups->values)
+        return error_nomem(err);
+    return pass_groups(program, sink, &groups->groups, err);
+}
+
+static size_t count_kept(const struct group_sink *groups)
+{
+    return groups->sink->registers.count + 1;
+}
+
+void group_sink_close(struct group_sink *groups)
+{
+    if (!groups)
+        return;
+    struct memory *memory = groups->program->memory;
+    for (size_t i = 0; groups->kept && i < count_kept(groups); i++)
+        vec_deinit(&groups->kept[i]);
+    key_numbering_free(groups->numbered);
+    memory_free(memory, groups->kept, count_kept(groups) * sizeof(*groups->kept));
+    memory_free(memory, groups->values, groups->sink->registers.count * sizeof(*groups->values));
+    groups_free(groups->groups);
+    memory_free(memory, groups, sizeof(*groups));
+}
+
+/* Whether grouping the partition would leave more than about two thirds of its rows. Of g groups
+ * that come as they like, r rows have r * r / 2 g that are no new ones. */
+static bool are_mostly_new(const struct group_sink *groups)
+{
+    double fed = (double)groups->nfed, repeated = fed - (double)groups_count(groups->groups);
+    return repeated * (double)groups->nrows < fed * fed / 2;
+}
+
+/* As many rows as there are have to fit into memory, then. */
+static bool are_too_many(const struct group_sink *groups)
+{
+    return groups_count(groups->groups) > GROUPS_CACHED &&
+           !memory_wants_room(groups->program->memory);
+}
+
+/* Makes room at once for so many more rows like those that are there. */
+static dk_status reserve_more(struct vec *kept, int64_t nmore)
+{
+    if (!kept->nrows)
+        return DK_OK;
+    DK_TRY(vec_reserve(kept, kept->nrows + nmore));
+    double nbytes = (double)kept->pool_nbytes / (double)kept->nrows * (double)nmore;
+    return vec_reserve_text(kept, (size_t)(nbytes * 1.02));
+}
+
+/* The columns that a key would be made of. */
+struct key_columns {
+    struct view views[FUNCTION_INPUTS_MAX];
+    const struct view *list[FUNCTION_INPUTS_MAX];
+};
+
+static void find_key_columns(const struct morsel *morsel, const struct step *joined,
+                             struct key_columns *out)
+{
+    for (int32_t i = 0; i < joined->ninputs; i++) {
+        out->views[i] = *morsel_view(morsel, joined->inputs[i]);
+        out->list[i] = &out->views[i];
+    }
+}
+
+/* Keys of several columns are numbers where each column seems to have few different values. */
+static dk_status begin_numbering(struct group_sink *groups, const struct morsel *morsel,
+                                 const struct step *joined)
+{
+    struct key_columns columns;
+    int64_t nleft = groups->nrows - groups->nfed;
+    if (!groups_take_any_order(groups->groups))
+        return DK_OK;
+    for (int32_t i = 0; i < joined->ninputs; i++)
+        if (!key_numbering_suits(groups->nfed, groups_key_values(groups->groups, i), nleft))
+            return DK_OK;
+    find_key_columns(morsel, joined, &columns);
+    return key_numbering_new(groups->program->memory, columns.views, joined->ninputs,
+                             joined->function->op, nleft, &groups->numbered);
+}
+
+static dk_status begin_keeping(struct group_sink *groups, const struct morsel *morsel,
+                               const struct step *joined)
+{
+    const struct sink *sink = groups->sink;
+    struct memory *memory = groups->program->memory;
+    groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
+    if (!groups->kept)
+        return DK_ENOMEM;
+    vec_init(&groups->kept[0], memory, program_type(groups->program, sink->key));
+    for (size_t i = 0; i < sink->registers.count; i++)
+        vec_init(&groups->kept[i + 1], memory,
+                 program_type(groups->program, vector_int(&sink->registers, i)));
+    return joined ? begin_numbering(groups, morsel, joined) : DK_OK;
+}
+
+/* Else they are written where they stay. */
+static dk_status keep_joined(struct group_sink *groups, const struct morsel *morsel,
+                             const struct step *joined)
+{
+    struct key_columns columns;
+    find_key_columns(morsel, joined, &columns);
+    if (groups->numbered)
+        return key_numbering_add(groups->numbered, columns.views);
+    return row_key_append(columns.list, joined->ninputs, joined->function->op, &groups->kept[0],
+                          NULL);
+}
+
+static dk_status keep_rows(struct group_sink *groups, const struct morsel *morsel,
+                           const struct view *key, const struct step *joined, int64_t nrows)
+{
+    bool is_first = !groups->nkept;
+    DK_TRY(joined ? keep_joined(groups, morsel, joined) : vec_append_view(&groups->kept[0], key));
+    for (size_t i = 0; i < groups->sink->registers.count; i++)
+        DK_TRY(vec_append_view(&groups->kept[i + 1], &groups->values[i]));
+    for (size_t i = 0; is_first && groups->is_known && i < count_kept(groups); i++)
+        DK_TRY(reserve_more(&groups->kept[i], groups->nrows - groups->nfed));
+    groups->nkept += nrows;
+    return DK_OK;
+}
+
+/* Without a key, columns are aggregated one by one. */
+static dk_status feed_strip(struct group_sink *groups, const struct morsel *morsel, dk_error *err)
+{
+    const struct sink *sink = groups->sink;
+    struct view nothing = {0};
+    for (size_t i = 0; i < sink->registers.count; i++) {
+        int32_t reg = vector_int(&sink->registers, i);
+        groups->values[i] = morsel_keeps(morsel, reg) ? *morsel_view(morsel, reg) : nothing;
+    }
+    groups->nfed += morsel->strip ? 0 : morsel->nrows;
+    return groups_update_some(groups->groups, groups->values, morsel->nrows, !morsel->strip, err);
+}
+
+/* Groups rows by the columns that `joined` would make their key of. */
+static dk_status update_by_columns(struct group_sink *groups, const struct morsel *morsel,
+                                   const struct step *joined, int64_t nrows, dk_error *err)
+{
+    struct key_columns columns;
+    find_key_columns(morsel, joined, &columns);
+    return groups_update_by(groups->groups, columns.views, joined->ninputs, joined->function->op,
+                            groups->values, nrows, err);
+}
+
+dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel, dk_error *err)
+{
+    const struct sink *sink = groups->sink;
+    const struct strips *strips = &morsel->strips;
+    if (strips->of_loads && sink->key == NO_REGISTER)
+        return feed_strip(groups, morsel, err);
+    if (strips->of_loads && strips_of_groups(strips, sink) != morsel->strip)
+        return DK_OK;
+    for (size_t i = 0; i < sink->registers.count; i++)
+        groups->values[i] = *morsel_view(morsel, vector_int(&sink->registers, i));
+    const struct view *key = sink->key == NO_REGISTER ? NULL : morsel_view(morsel, sink->key);
+    const struct step *joined = key ? morsel->joined[sink->key] : NULL;
+    int64_t nrows = sink->domain ? morsel->selections[sink->domain].nrows : morsel->nrows;
+    if (groups->kept)
+        return keep_rows(groups, morsel, key, joined, nrows) == DK_OK ? DK_OK : error_nomem(err);
+    DK_TRY(joined ? update_by_columns(groups, morsel, joined, nrows, err)
+                  : groups_update(groups->groups, key, groups->values, nrows, err));
+    groups->nfed += nrows;
+    if (!key || groups->nfed < groups->judged || groups->nfed >= groups->nrows)
+        return DK_OK;
+    groups->judged *= 2;
+    if (!are_mostly_new(groups) && !are_too_many(groups))
+        return DK_OK;
+    return begin_keeping(groups, morsel, joined) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+/* The rows that were kept as a table, without keys that are numbers. */
+static dk_status table_of_kept(struct group_sink *groups, dk_table **out)
+{
+    struct memory *memory = groups->program->memory;
+    size_t count = count_kept(groups), first = groups->numbered != NULL, made = first;
+    struct column **columns = memory_calloc(memory, count * sizeof(*columns));
+    if (!columns)
+        return DK_ENOMEM;
+    dk_status status = DK_OK;
+    for (; made < count && status == DK_OK; made++)
+        status = vec_freeze(&groups->kept[made], &columns[made]);
+    if (status == DK_OK)
+        status = table_new(memory, groups->nkept, (int32_t)(count - first), NULL, columns + first,
+                           NULL, NULL, false, out);
+    for (size_t i = first; i < made; i++)
+        column_unref(columns[i]);
+    memory_free(memory, columns, count * sizeof(*columns));
+    return status;
+}
+
+dk_status group_sink_result(struct group_sink *groups, dk_value *out, dk_error *err)
+{
+    dk_table *rows = NULL;
+    if (groups->kept && table_of_kept(groups, &rows) != DK_OK)
+        return error_nomem(err);
+    dk_status status =
+        partial_pack(groups->program->memory, groups->groups, groups->sink->key != NO_REGISTER,
+                     groups->numbered, rows, out, err);
+    dk_table_unref(rows);
+    return status;
+}

@@ -1,0 +1,229 @@
+/* What passes tell of their groups, as a value. */
+#include "base/memory_room.h"
+#include "column/kernels/align.h"
+#include "column/kernels/arrange.h"
+#include "column/kernels/key_parts.h"
+#include "frame/exec/partials.h"
+#include "graph/value.h"
+
+/* A table of one column.   Ownership: *takes* the column (NULL: there was no memory for it). */
+static dk_status wrap_column(struct column *column, dk_value *out)
+{
+    dk_table *table = NULL;
+    if (!column)
+        return DK_ENOMEM;
+    dk_status status =
+        table_new(column->memory, column->view.nrows, 1, NULL, &column, NULL, NULL, true, &table);
+    column_unref(column);
+    if (status == DK_OK)
+        *out = dk_value_table(table);
+    return status;
+}
+
+/* A table of numbers.   Ownership: *takes* the vec's values. */
+static dk_status wrap_numbers(struct vec *numbers, dk_value *out)
+{
+    struct column *column = NULL;
+    DK_TRY(vec_freeze(numbers, &column));
+    return wrap_column(column, out);
+}
+
+static dk_status put_tables(const struct groups *groups, bool has_key, struct vec *starts,
+                            dk_table **tables, dk_value *items, dk_error *err)
+{
+    int32_t count = groups_npartials(groups);
+    if (!has_key) {
+        DK_TRY(groups_partial(groups, tables, err));
+    } else {
+        if (vec_reset(starts, (int64_t)count * (GROUP_PARTS + 1)) != DK_OK)
+            return error_nomem(err);
+        DK_TRY(groups_partial_by_part(groups, starts->data, tables, err));
+    }
+    for (int32_t i = 0; i < count; i++)
+        items[ITEM_TABLES + i] = dk_value_table(tables[i]);
+    return !has_key || wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK
+                                                                          : error_nomem(err);
+}
+
+/* `parts` has room for the rows. */
+static dk_status order_rows(const dk_table *rows, uint32_t *parts, struct vec *starts,
+                            struct vec *order)
+{
+    if (!parts)
+        return DK_ENOMEM;
+    DK_TRY(vec_reset(starts, GROUP_PARTS + 1));
+    DK_TRY(vec_reset(order, rows->nrows));
+    DK_TRY(key_parts(rows->memory, &rows->columns[0]->view, GROUP_PARTS, parts));
+    arrange(parts, rows->nrows, GROUP_PARTS, NULL, starts->data, order->data);
+    return DK_OK;
+}
+
+/* Rows stay where they are: where groups are merged by ranges of keys, nobody asks for parts. */
+static dk_status put_rows(const dk_table *rows, struct vec *starts, dk_value *items)
+{
+    size_t nbytes = (size_t)rows->nrows * sizeof(uint32_t);
+    uint32_t *parts = memory_alloc_bulk(rows->memory, nbytes);
+    struct vec order;
+    vec_init(&order, rows->memory, DK_INT64);
+    dk_status status = order_rows(rows, parts, starts, &order);
+    if (status == DK_OK)
+        status = wrap_numbers(starts, &items[ITEM_ROW_STARTS]);
+    if (status == DK_OK)
+        status = wrap_numbers(&order, &items[ITEM_ROW_ORDER]);
+    vec_deinit(&order);
+    memory_free(rows->memory, parts, nbytes);
+    return status;
+}
+
+/* ---- rows and their keys ---- */
+
+/* `rows` with `key`, which is borrowed, before its columns. */
+static dk_status with_key(const dk_table *rows, struct column *key, dk_table **out)
+{
+    size_t count = (size_t)rows->ncolumns + 1;
+    struct column **columns = memory_alloc(rows->memory, count * sizeof(*columns));
+    if (!columns)
+        return DK_ENOMEM;
+    columns[0] = key;
+    for (size_t i = 1; i < count; i++)
+        columns[i] = rows->columns[i - 1];
+    dk_status status =
+        table_new(rows->memory, rows->nrows, (int32_t)count, NULL, columns, NULL, NULL, false, out);
+    memory_free(rows->memory, columns, count * sizeof(*columns));
+    return status;
+}
+
+/* The numbers of the rows, and behind them those of the groups. */
+static dk_status put_numbers(struct column *numbers, const dk_table *rows, dk_value *items)
+{
+    dk_table *table = NULL;
+    struct column *own = column_slice(numbers, 0, rows->nrows);
+    dk_status status = own ? with_key(rows, own, &table) : DK_ENOMEM;
+    column_unref(own);
+    DK_TRY(status);
+    items[ITEM_ROWS] = dk_value_table(table);
+    return wrap_column(column_slice(numbers, rows->nrows, numbers->view.nrows - rows->nrows),
+                       &items[ITEM_STATE_NUMBERS]);
+}
+
+/* False in `*done`: the numbers would be too large. */
+static dk_status put_numbered(struct key_numbering *keys, const struct view *states,
+                              const dk_table *rows, dk_value *items, bool *done)
+{
+    struct column *parts = NULL, *numbers = NULL;
+    struct vec starts;
+    vec_init(&starts, rows->memory, DK_INT64);
+    DK_TRY(key_numbering_add_keys(keys, states));
+    dk_status status = vec_reset(&starts, key_numbering_ncolumns(keys) + 1);
+    if (status == DK_OK)
+        status = key_numbering_finish(keys, &parts, starts.data, &numbers);
+    *done = parts != NULL;
+    if (status == DK_OK && *done)
+        status = wrap_numbers(&starts, &items[ITEM_LIST_STARTS]);
+    if (status == DK_OK && *done)
+        status = wrap_column(column_ref(parts), &items[ITEM_LISTS]);
+    if (status == DK_OK && *done)
+        status = put_numbers(numbers, rows, items);
+    column_unref(parts);
+    column_unref(numbers);
+    vec_deinit(&starts);
+    return status;
+}
+
+static dk_status write_keys(const struct key_numbering *keys, const dk_table *rows, dk_table **out)
+{
+    struct vec texts;
+    struct column *key = NULL;
+    vec_init(&texts, rows->memory, DK_TEXT);
+    dk_status status = key_numbering_write(keys, rows->nrows, &texts);
+    if (status == DK_OK)
+        status = vec_freeze(&texts, &key);
+    if (status == DK_OK)
+        status = with_key(rows, key, out);
+    column_unref(key);
+    vec_deinit(&texts);
+    return status;
+}
+
+/* The rows of a table in another order, in its place. */
+static dk_status reorder(dk_value *item, const int64_t *order)
+{
+    dk_table *rows = item->as.table, *sorted = NULL;
+    DK_TRY(table_take(rows, 0, order, rows->nrows, true, &sorted, NULL));
+    dk_table_unref(rows);
+    *item = dk_value_table(sorted);
+    return DK_OK;
+}
+
+/* Sorts a table by the first column of another, and that one too if it is another. */
+static dk_status sort_by(dk_value *item, dk_value *keys)
+{
+    const dk_table *by = keys->as.table;
+    size_t nbytes = (size_t)by->nrows * sizeof(int64_t);
+    int64_t *order = memory_alloc_bulk(by->memory, nbytes);
+    struct memory *memory = by->memory;
+    dk_status status = order ? argsort(memory, &by->columns[0]->view, order) : DK_ENOMEM;
+    if (status == DK_OK)
+        status = reorder(item, order);
+    if (status == DK_OK && keys != item)
+        status = reorder(keys, order);
+    memory_free(memory, order, nbytes);
+    return status;
+}
+
+/* Where memory is short, rows and groups are sorted: then the tasks that merge some of them read
+ * these alone, and not all that may have gone to disk. */
+static dk_status sort_rows(const struct groups *groups, dk_value *items)
+{
+    dk_value *states = &items[ITEM_TABLES], *numbers = &items[ITEM_STATE_NUMBERS];
+    if (!memory_wants_room(items[ITEM_ROWS].as.table->memory) || !groups_take_any_order(groups))
+        return DK_OK;
+    DK_TRY(sort_by(&items[ITEM_ROWS], &items[ITEM_ROWS]));
+    DK_TRY(sort_by(states, numbers->kind == DK_KIND_TABLE ? numbers : states));
+    items[ITEM_IS_SORTED] = dk_value_bool(true);
+    return DK_OK;
+}
+
+static dk_status put_loose(const struct groups *groups, struct key_numbering *keys, dk_table *rows,
+                           struct vec *starts, dk_value *items)
+{
+    const struct view *states = &items[ITEM_TABLES].as.table->columns[0]->view;
+    dk_table *table = NULL;
+    bool done = false;
+    if (keys)
+        DK_TRY(put_numbered(keys, states, rows, items, &done));
+    if (done)
+        return sort_rows(groups, items);
+    if (keys)
+        DK_TRY(write_keys(keys, rows, &table));
+    items[ITEM_ROWS] = dk_value_table(table ? table : dk_table_ref(rows));
+    DK_TRY(sort_rows(groups, items));
+    if (items[ITEM_IS_SORTED].kind == DK_KIND_BOOL)
+        return DK_OK;
+    return put_rows(items[ITEM_ROWS].as.table, starts, items);
+}
+
+dk_status partial_pack(struct memory *memory, const struct groups *groups, bool has_key,
+                       struct key_numbering *keys, dk_table *rows, dk_value *out, dk_error *err)
+{
+    size_t ntables = (size_t)groups_npartials(groups), count = ITEM_TABLES + ntables;
+    dk_table **tables = memory_calloc(memory, ntables * sizeof(*tables));
+    dk_value *items = memory_calloc(memory, count * sizeof(*items));
+    struct vec starts;
+    vec_init(&starts, memory, DK_INT64);
+    dk_status status = tables && items ? DK_OK : error_nomem(err);
+    if (status == DK_OK)
+        status = put_tables(groups, has_key, &starts, tables, items, err);
+    if (status == DK_OK && rows && put_loose(groups, keys, rows, &starts, items) != DK_OK)
+        status = error_nomem(err);
+    if (status == DK_OK) {
+        status = value_list(memory, items, count, out) == DK_OK ? DK_OK : error_nomem(err);
+    } else {
+        for (size_t i = 0; items && i < count; i++)
+            dk_value_unref(items[i]);
+    }
+    vec_deinit(&starts);
+    memory_free(memory, items, count * sizeof(*items));
+    memory_free(memory, tables, ntables * sizeof(*tables));
+    return status;
+}

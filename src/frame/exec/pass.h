@@ -1,0 +1,33 @@
+/* Running a program over one partition, morsel by morsel: nothing is materialised that no sink
+ * keeps. */
+#ifndef FRAME_EXEC_PASS_H
+#define FRAME_EXEC_PASS_H
+
+#include "frame/exec/program.h"
+#include "graph/task.h"
+
+/* Rows a morsel has at most: its columns stay in the second-level cache. */
+#define MORSEL_ROWS 16384
+
+struct pass_input {
+    dk_table *const *tables; /* one for each input of the steps; none when a source is read */
+    dk_table *const *scalars;
+    const struct source *source; /* NULL: nothing is read */
+    int32_t partition;           /* of the source */
+    int64_t first_label;         /* of numbered rows of a table */
+};
+
+/* Runs `program` and gives one value a sink, as a list: a table of collected rows, or what
+ * partials.h says of groups. */
+dk_status pass_run(const dk_task *task, const struct program *program,
+                   const struct pass_input *input, dk_value *out, dk_error *err) DK_NODISCARD;
+
+/* An empty state for the groups of `sink`, to merge partials into. */
+dk_status pass_groups(const struct program *program, const struct sink *sink, struct groups **out,
+                      dk_error *err) DK_NODISCARD;
+/* The table of the groups. Aggregates have no names in it: whoever collects them names them. */
+dk_status pass_groups_table(const struct program *program, const struct sink *sink,
+                            const struct groups *groups, dk_table **out,
+                            dk_error *err) DK_NODISCARD;
+
+#endif

@@ -1,0 +1,208 @@
+#include "frame/exec/sinks.h"
+
+#include "column/table.h"
+#include "graph/value.h"
+
+/* ---- collected rows ---- */
+
+static size_t ncollected(const struct sink *sink)
+{
+    return sink->registers.count + (sink->index == NO_REGISTER ? 0 : 1);
+}
+
+static int32_t collected_register(const struct sink *sink, size_t i)
+{
+    return i < sink->registers.count ? vector_int(&sink->registers, i) : sink->index;
+}
+
+/* All rows of a column that is there already are that column: nothing is copied. */
+static void share_columns(struct kept *kept, const struct morsel *morsel)
+{
+    size_t nshared = 0;
+    if (kept->sink->domain || kept->program->limit)
+        return;
+    for (size_t i = 0; i < ncollected(kept->sink); i++) {
+        struct column *whole = morsel->wholes[collected_register(kept->sink, i)];
+        if (!whole)
+            continue;
+        kept->shared[i] = column_ref(whole);
+        nshared++;
+    }
+    kept->is_shared = nshared == ncollected(kept->sink);
+}
+
+static dk_status open_collection(struct kept *kept, const struct morsel *morsel, dk_error *err)
+{
+    struct memory *memory = kept->program->memory;
+    size_t count = ncollected(kept->sink);
+    kept->columns = memory_calloc(memory, count * sizeof(*kept->columns));
+    kept->shared = memory_calloc(memory, count * sizeof(*kept->shared));
+    if (!kept->columns || !kept->shared)
+        return error_nomem(err);
+    share_columns(kept, morsel);
+    for (size_t i = 0; i < count; i++) {
+        vec_init(&kept->columns[i], memory,
+                 program_type(kept->program, collected_register(kept->sink, i)));
+    }
+    return DK_OK;
+}
+
+struct collecting {
+    struct kept *kept;
+    const struct morsel *morsel;
+};
+
+static dk_status collect_column(void *self, size_t i, int32_t lane, dk_error *err)
+{
+    const struct collecting *collecting = self;
+    struct kept *kept = collecting->kept;
+    int32_t reg = collected_register(kept->sink, i);
+    (void)lane;
+    if (kept->shared[i] || !morsel_keeps(collecting->morsel, reg))
+        return DK_OK;
+    dk_status status = vec_append_view(&kept->columns[i], morsel_view(collecting->morsel, reg));
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status collect_rows(struct kept *kept, const struct morsel *morsel, const dk_task *task,
+                              dk_error *err)
+{
+    const struct sink *sink = kept->sink;
+    int64_t nrows = sink->domain ? morsel->selections[sink->domain].nrows : morsel->nrows;
+    struct collecting collecting = {kept, morsel};
+    /* Of a strip only a few are collected. */
+    const struct task_parts parts = {.count = ncollected(sink),
+                                     .nrows = morsel->strips.of_loads ? 0 : nrows,
+                                     .run = collect_column,
+                                     .self = &collecting};
+    DK_TRY(task_share(task, &parts, err));
+    kept->nrows += morsel->strip ? 0 : nrows;
+    return DK_OK;
+}
+
+/* A register: how often steps and sinks ask for it, and the load that fills it, from 1. */
+struct use {
+    int32_t count;
+    int32_t load;
+};
+
+static void count_uses(const struct program *program, struct use *uses)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        for (int32_t k = 0; k < step->ninputs; k++)
+            uses[step->inputs[k]].count++;
+        if (step->kind == STEP_LOAD)
+            uses[step->out].load = step->number + 1;
+    }
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        const struct sink *sink = program_sink(program, i);
+        for (size_t k = 0; k < sink->registers.count; k++)
+            uses[vector_int(&sink->registers, k)].count++;
+        if (sink->index != NO_REGISTER)
+            uses[sink->index].count++;
+        if (sink->grouped && sink->key != NO_REGISTER)
+            uses[sink->key].count++;
+    }
+}
+
+dk_status sinks_keep_loads(struct kept *kept, struct morsel *morsel)
+{
+    const struct program *program = morsel->program;
+    /* Columns that are read apart from each other are read as a whole. */
+    if (!morsel->strips.of_loads || !morsel->input->source->type->append)
+        return DK_OK;
+    size_t nbytes = program->registers.count * sizeof(struct use);
+    struct use *uses = memory_calloc(program->memory, nbytes);
+    if (!uses)
+        return DK_ENOMEM;
+    count_uses(program, uses);
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        for (size_t k = 0; kept[i].columns && k < ncollected(kept[i].sink); k++) {
+            struct use use = uses[collected_register(kept[i].sink, k)];
+            if (use.load && use.count == 1)
+                morsel->keepers[use.load - 1] = &kept[i].columns[k];
+        }
+    }
+    memory_free(program->memory, uses, nbytes);
+    return DK_OK;
+}
+
+/* `columns` is scratch for the frozen columns. */
+static dk_status freeze_into(struct kept *kept, struct column **columns, dk_table **out)
+{
+    const struct sink *sink = kept->sink;
+    size_t count = ncollected(sink);
+    for (size_t i = 0; i < count; i++) {
+        if (kept->shared[i])
+            columns[i] = column_ref(kept->shared[i]);
+        else
+            DK_TRY(vec_freeze(&kept->columns[i], &columns[i]));
+    }
+    struct column *index = sink->index == NO_REGISTER ? NULL : columns[count - 1];
+    return table_new(kept->program->memory, kept->nrows, (int32_t)sink->registers.count,
+                     sink->names.data, columns, sink->index_name, index, sink->is_series, out);
+}
+
+static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *err)
+{
+    struct memory *memory = kept->program->memory;
+    size_t count = ncollected(kept->sink);
+    struct column **columns = memory_calloc(memory, count * sizeof(*columns));
+    if (!columns)
+        return error_nomem(err);
+    dk_table *table = NULL;
+    dk_status status = freeze_into(kept, columns, &table);
+    for (size_t i = 0; i < count; i++)
+        column_unref(columns[i]);
+    memory_free(memory, columns, count * sizeof(*columns));
+    if (status != DK_OK)
+        return error_nomem(err);
+    *out = dk_value_table(table);
+    return DK_OK;
+}
+
+/* ---- both ---- */
+
+dk_status sink_open(struct kept *kept, const struct morsel *morsel, const struct sink *sink,
+                    dk_error *err)
+{
+    const struct program *program = morsel->program;
+    kept->program = program;
+    kept->sink = sink;
+    if (!sink->grouped)
+        return open_collection(kept, morsel, err);
+    int64_t nrows = morsel->input->source ? 0 : morsel->input->tables[0]->nrows;
+    return group_sink_open(program, sink, nrows, &kept->groups, err);
+}
+
+void sink_close(struct kept *kept)
+{
+    if (!kept->program)
+        return;
+    struct memory *memory = kept->program->memory;
+    size_t count = ncollected(kept->sink);
+    for (size_t i = 0; kept->columns && i < count; i++)
+        vec_deinit(&kept->columns[i]);
+    for (size_t i = 0; kept->shared && i < count; i++)
+        column_unref(kept->shared[i]);
+    memory_free(memory, kept->shared, count * sizeof(*kept->shared));
+    memory_free(memory, kept->columns, count * sizeof(*kept->columns));
+    group_sink_close(kept->groups);
+}
+
+dk_status sink_feed(struct kept *kept, struct morsel *morsel, const dk_task *task, dk_error *err)
+{
+    int64_t begin_ns = task_kernel_begin(task);
+    dk_status status = kept->groups ? group_sink_feed(kept->groups, morsel, err)
+                                    : collect_rows(kept, morsel, task, err);
+    task_kernel_end(task, kept->groups ? "aggregate" : "collect", begin_ns, morsel->nrows, 0);
+    return status;
+}
+
+dk_status sink_result(struct kept *kept, dk_value *out, dk_error *err)
+{
+    if (kept->groups)
+        return group_sink_result(kept->groups, out, err);
+    return collection_table(kept, out, err);
+}

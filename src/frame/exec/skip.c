@@ -1,0 +1,103 @@
+/* The rows of a pass whose sinks are all behind one filter fulfil what its mask compares: a column
+ * of the source with a literal, and several of these joined by "and". */
+#include "frame/exec/skip.h"
+
+#include <string.h>
+
+struct search {
+    const struct program *program;
+    struct source_condition *out;
+    int32_t count;
+};
+
+/* The step that fills a register; NULL: there is none. */
+static const struct step *step_of(const struct program *program, int32_t reg)
+{
+    const struct step *steps = program_steps(program);
+    for (size_t i = 0; i < program->steps.count; i++) {
+        if (steps[i].kind != STEP_SELECT && steps[i].out == reg)
+            return &steps[i];
+    }
+    return NULL;
+}
+
+static void add_comparison(struct search *search, const struct step *call)
+{
+    static const struct {
+        const char *name;
+        enum source_comparison as_is;
+        enum source_comparison turned; /* with the literal first */
+    } known[] = {{"lt", SOURCE_LESS, SOURCE_GREATER},
+                 {"le", SOURCE_LESS, SOURCE_GREATER},
+                 {"gt", SOURCE_GREATER, SOURCE_LESS},
+                 {"ge", SOURCE_GREATER, SOURCE_LESS},
+                 {"eq", SOURCE_EQUAL, SOURCE_EQUAL}};
+    const struct step *left = step_of(search->program, call->inputs[0]);
+    const struct step *right = step_of(search->program, call->inputs[1]);
+    if (!left || !right || search->count == CONDITIONS_MAX)
+        return;
+    bool is_turned = left->kind == STEP_LITERAL;
+    const struct step *column = is_turned ? right : left, *literal = is_turned ? left : right;
+    if (column->kind != STEP_LOAD || literal->kind != STEP_LITERAL ||
+        literal->col->literal->view.nrows != 1)
+        return;
+    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
+        if (strcmp(known[i].name, call->function->name) == 0)
+            search->out[search->count++] = (struct source_condition){
+                column->number, is_turned ? known[i].turned : known[i].as_is,
+                &literal->col->literal->view};
+    }
+}
+
+static void add_conditions(struct search *search, int32_t mask, int depth)
+{
+    const struct step *step = step_of(search->program, mask);
+    if (!step || step->kind != STEP_CALL || step->ninputs != 2 || depth == CONDITIONS_MAX)
+        return;
+    if (strcmp(step->function->name, "and") != 0) {
+        add_comparison(search, step);
+        return;
+    }
+    add_conditions(search, step->inputs[0], depth + 1);
+    add_conditions(search, step->inputs[1], depth + 1);
+}
+
+/* The domain of the filter that all sinks are behind; 0: there is none. */
+static int32_t common_filter(const struct program *program)
+{
+    int32_t common = 0;
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        int32_t domain = program_sink(program, i)->domain;
+        while (domain && program_domain(program, domain)->parent)
+            domain = program_domain(program, domain)->parent;
+        if (!domain || (common && common != domain))
+            return 0;
+        common = domain;
+    }
+    return common;
+}
+
+/* The words of a category are those of all rows. */
+static bool has_categories(const struct program *program, const struct source *source)
+{
+    for (size_t i = 0; i < program->loads.count; i++) {
+        if (source->type->column(source, vector_int(&program->loads, i), NULL) == DK_CATEGORY)
+            return true;
+    }
+    return false;
+}
+
+int32_t skip_conditions(const struct program *program, const struct source *source,
+                        struct source_condition *out)
+{
+    struct search search = {program, out, 0};
+    int32_t domain = common_filter(program);
+    const struct step *steps = program_steps(program);
+    if (!domain || !source->type->skip || has_categories(program, source))
+        return 0;
+    for (size_t i = 0; i < program->steps.count; i++) {
+        if (steps[i].kind == STEP_SELECT && steps[i].domain == domain)
+            add_conditions(&search, steps[i].inputs[0], 0);
+    }
+    return search.count;
+}

@@ -1,0 +1,14 @@
+/* Rows that a filter would drop, known before they are read. */
+#ifndef FRAME_EXEC_SKIP_H
+#define FRAME_EXEC_SKIP_H
+
+#include "frame/exec/program.h"
+
+#define CONDITIONS_MAX 8
+
+/* What has to hold in every row that the program needs of a source; returns how many conditions
+ * there are. 0: nobody knows, or all rows are needed. */
+int32_t skip_conditions(const struct program *program, const struct source *source,
+                        struct source_condition *out);
+
+#endif

@@ -1,0 +1,429 @@
+#include "frame/exec/steps.h"
+
+#include <string.h>
+
+#include "column/kernels/elementwise.h"
+#include "column/table.h"
+
+_Static_assert(TASK_LANES <= SOURCE_LANES, "each thread that helps has a lane of the scan");
+
+static size_t nregisters(const struct morsel *morsel)
+{
+    return morsel->program->registers.count;
+}
+
+/* True when columns are read behind a filter of a filter. */
+static bool loads_nested(const struct program *program)
+{
+    for (size_t i = 1; i < program->domains.count; i++) {
+        const struct domain *domain = program_domain(program, (int32_t)i);
+        if (domain->nloads && domain->parent > 0)
+            return true;
+    }
+    return false;
+}
+
+static dk_status new_selections(struct morsel *morsel, dk_error *err)
+{
+    struct memory *memory = morsel->program->memory;
+    size_t count = morsel->program->domains.count;
+    morsel->selections = memory_calloc(memory, count * sizeof(*morsel->selections));
+    if (!morsel->selections)
+        return error_nomem(err);
+    for (size_t i = 1; i < count; i++) {
+        morsel->selections[i].rows = memory_alloc(memory, MORSEL_ROWS * sizeof(int32_t));
+        if (!morsel->selections[i].rows)
+            return error_nomem(err);
+    }
+    if (!loads_nested(morsel->program))
+        return DK_OK;
+    morsel->chosen = memory_alloc(memory, MORSEL_ROWS * sizeof(int32_t));
+    return morsel->chosen ? DK_OK : error_nomem(err);
+}
+
+/* Tables are given as a whole: registers are windows on their columns, which others may share. */
+static void find_wholes(struct morsel *morsel)
+{
+    const struct program *program = morsel->program;
+    dk_table *const *tables = morsel->input->tables;
+    for (size_t i = 0; !program->is_reading && i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_LOAD)
+            morsel->wholes[step->out] = tables[step->input]->columns[step->number];
+        if (step->kind == STEP_LABELS)
+            morsel->wholes[step->out] = tables[0]->index;
+    }
+}
+
+/* Whether all inputs of a step have one row for all. */
+static bool has_ones(const struct step *step, const bool *ones)
+{
+    for (int32_t i = 0; i < step->ninputs; i++) {
+        if (!ones[step->inputs[i]])
+            return false;
+    }
+    return true;
+}
+
+static bool joins_columns(const struct step *step, const bool *ones)
+{
+    bool joins = step->kind == STEP_CALL && step->function->joins_keys && step->ninputs > 1;
+    for (int32_t i = 0; joins && i < step->ninputs; i++)
+        joins = !ones[step->inputs[i]];
+    return joins;
+}
+
+/* `ones` is scratch: registers with one row for all. */
+static void find_joined(struct morsel *morsel, bool *ones)
+{
+    const struct program *program = morsel->program;
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        for (int32_t k = 0; k < step->ninputs; k++)
+            morsel->joined[step->inputs[k]] = NULL;
+        if (step->kind == STEP_SELECT)
+            continue;
+        ones[step->out] = step->kind == STEP_LITERAL || step->kind == STEP_SCALAR ||
+                          (step->kind == STEP_CALL && has_ones(step, ones));
+        morsel->joined[step->out] = joins_columns(step, ones) ? step : NULL;
+    }
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        const struct sink *sink = program_sink(program, i);
+        for (size_t k = 0; k < sink->registers.count; k++)
+            morsel->joined[vector_int(&sink->registers, k)] = NULL;
+        if (!sink->grouped && sink->index != NO_REGISTER)
+            morsel->joined[sink->index] = NULL;
+    }
+}
+
+dk_status morsel_init(struct morsel *morsel, const struct program *program,
+                      const struct pass_input *input, dk_error *err)
+{
+    struct memory *memory = program->memory;
+    *morsel = (struct morsel){.program = program, .input = input};
+    morsel->views = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->views));
+    morsel->wholes = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->wholes));
+    morsel->vecs = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->vecs));
+    morsel->loads = memory_calloc(memory, program->loads.count * sizeof(*morsel->loads));
+    morsel->keepers = memory_calloc(memory, program->loads.count * sizeof(struct vec *));
+    morsel->seen = memory_calloc(memory, program->loads.count * sizeof(*morsel->seen));
+    morsel->joined = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->joined));
+    bool *ones = memory_calloc(memory, nregisters(morsel) * sizeof(*ones));
+    if (morsel->joined && ones)
+        find_joined(morsel, ones);
+    memory_free(memory, ones, nregisters(morsel) * sizeof(*ones));
+    if (!morsel->views || !morsel->wholes || !morsel->vecs || !morsel->loads || !morsel->seen ||
+        !morsel->keepers || !morsel->joined || !ones ||
+        strips_find(program, input->source, &morsel->strips) != DK_OK)
+        return error_nomem(err);
+    find_wholes(morsel);
+    for (size_t i = 0; i < nregisters(morsel); i++) {
+        vec_init(&morsel->vecs[i], memory, program_type(program, (int32_t)i));
+    }
+    for (size_t i = 0; i < program->loads.count; i++) {
+        const struct source *source = input->source;
+        int32_t column = vector_int(&program->loads, i);
+        vec_init(&morsel->loads[i], memory, source->type->column(source, column, NULL));
+    }
+    return new_selections(morsel, err);
+}
+
+void morsel_deinit(struct morsel *morsel)
+{
+    if (!morsel->program)
+        return;
+    struct memory *memory = morsel->program->memory;
+    size_t nloads = morsel->program->loads.count;
+    size_t ndomains = morsel->program->domains.count;
+    for (size_t i = 0; morsel->vecs && i < nregisters(morsel); i++)
+        vec_deinit(&morsel->vecs[i]);
+    for (size_t i = 0; morsel->loads && i < nloads; i++)
+        vec_deinit(&morsel->loads[i]);
+    for (size_t i = 0; morsel->selections && i < ndomains; i++) {
+        memory_free(memory, morsel->selections[i].rows, MORSEL_ROWS * sizeof(int32_t));
+    }
+    strips_free(&morsel->strips);
+    memory_free(memory, morsel->chosen, MORSEL_ROWS * sizeof(int32_t));
+    memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
+    memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
+    memory_free(memory, morsel->keepers, nloads * sizeof(struct vec *));
+    memory_free(memory, morsel->seen, nloads * sizeof(*morsel->seen));
+    memory_free(memory, morsel->joined, nregisters(morsel) * sizeof(*morsel->joined));
+    memory_free(memory, morsel->vecs, nregisters(morsel) * sizeof(*morsel->vecs));
+    memory_free(memory, morsel->wholes, nregisters(morsel) * sizeof(*morsel->wholes));
+    memory_free(memory, morsel->views, nregisters(morsel) * sizeof(*morsel->views));
+}
+
+/* ---- loading ---- */
+
+static struct view rows_of(const struct morsel *morsel, const struct column *column)
+{
+    return view_slice(&column->view, morsel->first_row, morsel->nrows);
+}
+
+static void load(struct morsel *morsel, const struct step *step)
+{
+    struct view *out = &morsel->views[step->out];
+    if (morsel->scan) {
+        *out = morsel->seen[step->number];
+    } else {
+        *out = rows_of(morsel, morsel->wholes[step->out]);
+    }
+}
+
+static dk_status number_rows(struct morsel *morsel, struct vec *out)
+{
+    DK_TRY(vec_reset(out, morsel->nrows));
+    int64_t first = morsel->input->first_label + morsel->first_row;
+    int64_t *labels = out->data;
+    for (int64_t i = 0; i < morsel->nrows; i++)
+        labels[i] = first + i;
+    return DK_OK;
+}
+
+static dk_status load_labels(struct morsel *morsel, struct vec *out, struct view *view)
+{
+    const dk_table *table = morsel->input->tables[0];
+    if (!table->index)
+        return number_rows(morsel, out);
+    *view = rows_of(morsel, table->index);
+    return DK_OK;
+}
+
+static int64_t domain_nrows(const struct morsel *morsel, int32_t domain)
+{
+    return domain ? morsel->selections[domain].nrows : morsel->nrows;
+}
+
+/* The rows of a domain as rows of the morsel; NULL: all. Those of a filter behind a filter are
+ * looked up from one to the next. */
+static const int32_t *chosen_rows(struct morsel *morsel, int32_t domain)
+{
+    const struct program *program = morsel->program;
+    const struct selection *selection = &morsel->selections[domain];
+    int32_t parent = program_domain(program, domain)->parent;
+    if (parent <= 0)
+        return selection->rows;
+    memcpy(morsel->chosen, selection->rows, (size_t)selection->nrows * sizeof(int32_t));
+    for (; parent > 0; parent = program_domain(program, parent)->parent) {
+        const int32_t *rows = morsel->selections[parent].rows;
+        for (int64_t i = 0; i < selection->nrows; i++)
+            morsel->chosen[i] = rows[morsel->chosen[i]];
+    }
+    return morsel->chosen;
+}
+
+/* Reads the columns of the strip at hand. */
+static dk_status read_strip(struct morsel *morsel, const dk_task *task, dk_error *err)
+{
+    const struct source_type *type = morsel->input->source->type;
+    int64_t begin_ns = task_kernel_begin(task);
+    for (size_t i = 0; i < morsel->strips.nloads; i++) {
+        if (morsel->strips.of_loads[i] != morsel->strip)
+            continue;
+        struct vec *keeper = morsel->keepers[i];
+        DK_TRY(keeper ? type->append(morsel->scan, (int32_t)i, morsel->nrows, keeper, err)
+                      : type->load(morsel->scan, (int32_t)i, 1, NULL, morsel->nrows,
+                                   &morsel->loads[i], err));
+        /* Without rows where its keeper has them: there is nothing to collect. */
+        morsel->seen[i] = vec_view(&morsel->loads[i]);
+    }
+    task_kernel_end(task, type->name, begin_ns, 0, 0);
+    return DK_OK;
+}
+
+/* The columns of a domain, some of which may be read by other threads. */
+struct reading {
+    const struct source_type *type;
+    struct source_scan *scan;
+    int32_t first;
+    const int32_t *rows;
+    int64_t nrows;
+    struct vec *vecs;
+};
+
+static dk_status read_one(void *self, size_t i, int32_t lane, dk_error *err)
+{
+    const struct reading *reading = self;
+    return reading->type->load_beside(reading->scan, lane, reading->first + (int32_t)i,
+                                      reading->rows, reading->nrows, &reading->vecs[i], err);
+}
+
+static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_task *task,
+                          dk_error *err)
+{
+    const struct task_parts parts = {(size_t)ncolumns, reading->nrows, read_one, reading};
+    if (reading->type->load_beside)
+        return task_share(task, &parts, err);
+    return reading->type->load(reading->scan, reading->first, ncolumns, reading->rows,
+                               reading->nrows, reading->vecs, err);
+}
+
+/* Reads the columns of a domain. The rows have been counted when they were found. */
+static dk_status read_columns(struct morsel *morsel, int32_t domain, const dk_task *task,
+                              dk_error *err)
+{
+    const struct domain *wanted = program_domain(morsel->program, domain);
+    if (!wanted->nloads)
+        return DK_OK;
+    if (morsel->strips.of_loads)
+        return read_strip(morsel, task, err);
+    const struct source_type *type = morsel->input->source->type;
+    const int32_t *rows = chosen_rows(morsel, domain);
+    struct vec *vecs = &morsel->loads[wanted->first_load];
+    struct view *views = &morsel->seen[wanted->first_load];
+    int64_t begin_ns = task_kernel_begin(task);
+    if (type->show && !rows) {
+        DK_TRY(type->show(morsel->scan, wanted->first_load, wanted->nloads, views, err));
+    } else {
+        struct reading reading = {
+            type, morsel->scan, wanted->first_load, rows, domain_nrows(morsel, domain), vecs};
+        DK_TRY(read_all(&reading, wanted->nloads, task, err));
+        for (int32_t i = 0; i < wanted->nloads; i++)
+            views[i] = vec_view(&vecs[i]);
+    }
+    task_kernel_end(task, type->name, begin_ns, 0, 0);
+    return DK_OK;
+}
+
+/* ---- computing ---- */
+
+static void select_rows(struct morsel *morsel, const struct step *step)
+{
+    struct selection *selection = &morsel->selections[step->domain];
+    selection->nrows = filter_rows(morsel_view(morsel, step->inputs[0]), selection->rows);
+}
+
+static dk_status spread(struct morsel *morsel, const struct step *step, struct vec *out)
+{
+    int64_t nrows = domain_nrows(morsel, step->domain);
+    DK_TRY(vec_reset(out, 0));
+    DK_TRY(vec_reserve(out, nrows));
+    for (int64_t i = 0; i < nrows; i++) {
+        DK_TRY(vec_append_view(out, morsel_view(morsel, step->inputs[0])));
+    }
+    return DK_OK;
+}
+
+static dk_status take(struct morsel *morsel, const struct step *step, struct vec *out)
+{
+    const struct selection *selection = &morsel->selections[step->domain];
+    return take_rows(morsel_view(morsel, step->inputs[0]), selection->rows, selection->nrows, out);
+}
+
+static dk_status call(const struct morsel *morsel, const struct step *step, struct vec *out,
+                      dk_error *err)
+{
+    const struct view *inputs[FUNCTION_INPUTS_MAX];
+    for (int32_t i = 0; i < step->ninputs; i++)
+        inputs[i] = morsel_view(morsel, step->inputs[i]);
+    return step->function->kernel(step->function, inputs, step->ninputs, out, err);
+}
+
+static dk_status run_step(struct morsel *morsel, const struct step *step, dk_error *err)
+{
+    if (step->kind == STEP_SELECT) { /* which has no register */
+        select_rows(morsel, step);
+        return DK_OK;
+    }
+    struct vec *out = &morsel->vecs[step->out];
+    struct view *view = &morsel->views[step->out];
+    dk_status status = DK_OK;
+    switch (step->kind) {
+    case STEP_LOAD:
+        load(morsel, step);
+        return DK_OK;
+    case STEP_LITERAL:
+        *view = step->col->literal->view;
+        return DK_OK;
+    case STEP_SCALAR:
+        *view = morsel->input->scalars[step->number]->columns[0]->view;
+        return DK_OK;
+    case STEP_LABELS:
+        status = load_labels(morsel, out, view);
+        if (status == DK_OK && morsel->input->tables[0]->index)
+            return DK_OK;
+        break;
+    case STEP_NUMBER:
+        status = number_rows(morsel, out);
+        break;
+    case STEP_SPREAD:
+        status = spread(morsel, step, out);
+        break;
+    case STEP_TAKE:
+        status = take(morsel, step, out);
+        break;
+    case STEP_CALL:
+        status = call(morsel, step, out, err);
+        break;
+    case STEP_SELECT:
+        break;
+    }
+    *view = vec_view(out);
+    return status == DK_ENOMEM ? error_nomem(err) : status;
+}
+
+static dk_status run_timed(struct morsel *morsel, const struct step *step, const dk_task *task,
+                           dk_error *err)
+{
+    bool is_kernel = step->ninputs > 0;
+    int64_t begin_ns = is_kernel ? task_kernel_begin(task) : 0;
+    DK_TRY(run_step(morsel, step, err));
+    if (!is_kernel || !task->profile)
+        return DK_OK;
+    int64_t nrows = domain_nrows(morsel, step->domain);
+    int64_t width = step->col ? (int64_t)type_nbytes(step->col->type) : 1;
+    task_kernel_end(task, step_name(step), begin_ns, nrows, nrows * width);
+    return DK_OK;
+}
+
+/* Whether a step has to do with the columns at hand. */
+static bool is_wanted(const struct morsel *morsel, const struct step *step)
+{
+    if (!morsel->strips.of_loads)
+        return true;
+    int32_t strip = morsel->strips.of_registers[step->out];
+    return strip < 0 || strip == morsel->strip;
+}
+
+/* Whether it makes a key that groups do without. */
+static bool is_left_out(const struct morsel *morsel, const struct step *step)
+{
+    return step->kind == STEP_CALL && morsel->joined[step->out];
+}
+
+dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err)
+{
+    const struct step *steps = program_steps(morsel->program);
+    DK_TRY(read_columns(morsel, 0, task, err));
+    for (size_t i = 0; i < morsel->program->steps.count; i++) {
+        if (!is_wanted(morsel, &steps[i]) || is_left_out(morsel, &steps[i]))
+            continue;
+        DK_TRY(run_timed(morsel, &steps[i], task, err));
+        if (steps[i].kind == STEP_SELECT)
+            DK_TRY(read_columns(morsel, steps[i].domain, task, err));
+    }
+    return DK_OK;
+}
+
+int64_t morsel_show_bounds(struct morsel *morsel)
+{
+    const struct source_type *type = morsel->input->source->type;
+    const struct strips *strips = &morsel->strips;
+    if (!strips->of_loads || !strips->by_bounds[morsel->strip] || !type->bounds)
+        return 0;
+    for (size_t i = 0; i < strips->nloads; i++) {
+        if (strips->of_loads[i] != morsel->strip)
+            continue;
+        if (!type->bounds(morsel->scan, (int32_t)i, &morsel->loads[i]))
+            return 0;
+        morsel->seen[i] = vec_view(&morsel->loads[i]);
+    }
+    for (size_t i = 0; i < morsel->program->steps.count; i++) {
+        const struct step *step = &program_steps(morsel->program)[i];
+        if (step->kind == STEP_LOAD && is_wanted(morsel, step))
+            morsel->views[step->out] = morsel->seen[step->number];
+    }
+    morsel->nrows = 2;
+    return type->pass(morsel->scan);
+}

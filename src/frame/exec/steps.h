@@ -1,0 +1,59 @@
+/* The registers of a morsel, and running the steps on them. */
+#ifndef FRAME_EXEC_STEPS_H
+#define FRAME_EXEC_STEPS_H
+
+#include "frame/exec/pass.h"
+#include "frame/exec/strips.h"
+
+struct selection {
+    int64_t nrows;
+    int32_t *rows; /* of the parent domain; room for MORSEL_ROWS; NULL for domain 0 */
+};
+
+struct morsel {
+    const struct program *program;
+    const struct pass_input *input;
+    struct source_scan *scan; /* whose batch the morsel is; borrowed, NULL: it is a table's */
+    struct strips strips;
+    int32_t strip;     /* of its columns, which are those at hand */
+    int64_t first_row; /* of the partition */
+    int64_t nrows;
+    struct view *views;     /* one a register */
+    struct column **wholes; /* one a register: the column whose rows it shows; NULL: none */
+    struct vec *vecs;       /* one a register, for those that are computed */
+    /* One a register: the step that would make the key of groups of several columns, if only groups
+     * want it. They take the columns instead, and morsel_run() leaves it out. NULL: it is no such
+     * key. */
+    const struct step **joined;
+    struct vec *loads;            /* one a column that is read, in the order of program->loads */
+    struct vec **keepers;         /* one a column that is read: the sink's vec, if that alone wants
+                                   * it and all its rows; NULL: it is read for the morsel */
+    struct view *seen;            /* one a column that is read: its rows, there or in the source */
+    struct selection *selections; /* one a domain */
+    int32_t *chosen;              /* scratch: rows of a domain as rows of the morsel */
+};
+
+dk_status morsel_init(struct morsel *morsel, const struct program *program,
+                      const struct pass_input *input, dk_error *err) DK_NODISCARD;
+void morsel_deinit(struct morsel *morsel);
+/* Runs all steps on its rows, which have been found or are the table's. */
+dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err) DK_NODISCARD;
+
+/* In place of running it: shows two rows that have the least and greatest values of the next ones
+ * in the columns at hand, and passes over these; 0: the source does not know them, or more is
+ * wanted.
+ */
+int64_t morsel_show_bounds(struct morsel *morsel);
+
+static inline const struct view *morsel_view(const struct morsel *morsel, int32_t reg)
+{
+    return &morsel->views[reg];
+}
+
+/* Whether sinks keep a register of this morsel: others are those of another strip. */
+static inline bool morsel_keeps(const struct morsel *morsel, int32_t reg)
+{
+    return !morsel->strips.of_loads || strip_keeps(morsel->strip, morsel->strips.of_registers[reg]);
+}
+
+#endif

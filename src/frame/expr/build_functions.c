@@ -1,0 +1,117 @@
+/* dk_call(), and the functions that are typed often enough to have names of their own. */
+#include <stdio.h>
+
+#include "column/nullable.h"
+#include "frame/expr/build.h"
+#include "frame/expr/operate.h"
+#include "frame/expr/unset.h"
+
+dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs)
+{
+    if (!ninputs)
+        return frame_of_nothing();
+    NEED_LIST(inputs, ninputs);
+    function = function ? function : ""; /* which there is none of */
+    building_begin(inputs[0].dk);
+    return hand_out(call_function(function, inputs, ninputs));
+}
+
+const char *dk_function_parameters(const char *function)
+{
+    const struct column_function *found = function_find(function);
+    if (!found)
+        return NULL;
+    return found->parameters ? found->parameters : "";
+}
+
+#define OF_ONE(function, name)                                                                     \
+    dk_frame function(dk_frame x)                                                                  \
+    {                                                                                              \
+        return dk_call(name, &x, 1);                                                               \
+    }
+#define OF_TWO(function, name)                                                                     \
+    dk_frame function(dk_frame a, dk_frame b)                                                      \
+    {                                                                                              \
+        return dk_call(name, (dk_frame[]){a, b}, 2);                                               \
+    }
+
+OF_TWO(dk_add, "add")
+OF_TWO(dk_sub, "sub")
+OF_TWO(dk_mul, "mul")
+OF_TWO(dk_div, "div")
+OF_TWO(dk_floordiv, "floordiv")
+OF_TWO(dk_mod, "mod")
+OF_TWO(dk_pow, "pow")
+OF_TWO(dk_eq, "eq")
+OF_TWO(dk_ne, "ne")
+OF_TWO(dk_lt, "lt")
+OF_TWO(dk_le, "le")
+OF_TWO(dk_gt, "gt")
+OF_TWO(dk_ge, "ge")
+OF_TWO(dk_and, "and")
+OF_TWO(dk_or, "or")
+OF_TWO(dk_xor, "xor")
+OF_ONE(dk_neg, "neg")
+OF_ONE(dk_abs, "abs")
+OF_ONE(dk_not, "not")
+OF_ONE(dk_isna, "isna")
+OF_ONE(dk_notna, "notna")
+
+/* Calls a function of one column that is told a word. */
+static dk_frame call_with_text(const char *function, dk_frame x, const char *text)
+{
+    NEED_FRAMES(x);
+    building_begin(x.dk);
+    return hand_out(call_function(function, (dk_frame[]){x, text_literal(x.dk, text)}, 2));
+}
+
+/* A series whose values stand for those of a carried type. */
+static dk_frame mark_series(dk_frame x, dk_type type)
+{
+    dk_error err = {0};
+    const struct col *column = NULL;
+    const struct dk_expression *series = x.expression;
+    if (series->error)
+        return x;
+    if (!is_series(x))
+        return frame_fail(x.dk, DK_EINVAL, "astype: only a series becomes %s", dk_type_name(type));
+    if (column_mark(x.dk, series->columns[0], type, &column, &err) != DK_OK)
+        return frame_error(x.dk, &err);
+    return frame_series(x.dk, series->rows, series->names[0], column);
+}
+
+dk_frame as_type(dk_frame x, dk_type type)
+{
+    if (type_is_foreign(type))
+        return mark_series(x, type);
+    return call_function("astype", (dk_frame[]){x, text_literal(x.dk, dk_type_name(type))}, 2);
+}
+
+dk_frame dk_astype(dk_frame x, dk_type type)
+{
+    NEED_FRAMES(x);
+    building_begin(x.dk);
+    return hand_out(as_type(x, type));
+}
+
+dk_frame dk_dt_round(dk_frame series, const char *freq)
+{
+    return call_with_text("dt.round", series, freq);
+}
+
+dk_frame dk_dt_floor(dk_frame series, const char *freq)
+{
+    return call_with_text("dt.floor", series, freq);
+}
+
+dk_frame dk_dt_ceil(dk_frame series, const char *freq)
+{
+    return call_with_text("dt.ceil", series, freq);
+}
+
+dk_frame dk_dt(dk_frame series, const char *field)
+{
+    char name[64];
+    snprintf(name, sizeof(name), "dt.%s", field);
+    return dk_call(name, &series, 1);
+}

@@ -1,0 +1,194 @@
+/* A function of the program's own over every partition. */
+#include <string.h>
+
+#include "column/levels.h"
+#include "column/nullable.h"
+#include "column/table.h"
+#include "frame/expr/build.h"
+#include "frame/expr/unset.h"
+#include "graph/graph.h"
+#include "graph/value.h"
+
+enum mapping {
+    MAP_PARTITIONS,
+    MAP_NUMBERED, /* the function is told the number of its partition */
+    MAP_ROWS      /* it works row by row */
+};
+
+/* Whether `plain` names the levels that `marked` does, as a table has them. */
+static bool are_same_levels(const char *marked, const char *plain)
+{
+    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
+    int32_t count = levels_read(marked, ours);
+    if (count < 1 || levels_read(plain, theirs) != count)
+        return false;
+    for (int32_t i = 0; i < count; i++) {
+        if (type_plain(ours[i].type) != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
+            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
+            return false;
+    }
+    return true;
+}
+
+/* Lazy arguments get a number in `lazy`, whose first is the frame, and are kept as DK_KIND_TASK.
+ * `kept` and `lazy` are scratch. Takes the arguments. */
+static dk_frame map_into(dk_frame frame, const struct function *function, const dk_value *args,
+                         size_t nargs, dk_table *meta, enum mapping mapping, dk_value *kept,
+                         const struct dk_expression **lazy)
+{
+    struct expressions *expressions = frame.dk->expressions;
+    struct call call = {
+        .function = function,
+        .args = kept,
+        .nargs = nargs,
+        .lazy = lazy,
+        .nlazy = 1,
+        .number = next_call(expressions),
+        .tells_partition = mapping == MAP_NUMBERED,
+    };
+    lazy[0] = frame.expression;
+    for (size_t i = 0; i < nargs; i++) {
+        kept[i] = args[i];
+        if (!value_lazy(args[i]))
+            continue;
+        lazy[call.nlazy] = value_lazy(args[i]);
+        kept[i] = dk_value_task((dk_task_id){(uint32_t)call.nlazy++});
+    }
+    dk_type index_type = dk_table_index_dtype(meta), old_type = frame.expression->rows->index_type;
+    if (mapping == MAP_ROWS && type_plain(old_type) == index_type)
+        index_type = old_type; /* the labels stay, and tables do not tell what they stand for */
+    const char *old_name = frame.expression->rows->index_name;
+    bool keeps_levels = mapping == MAP_ROWS && are_same_levels(old_name, meta->index_name);
+    struct rowset wanted = {
+        .kind = ROWS_MAP,
+        .npartitions = frame.expression->rows->npartitions,
+        .index_type = index_type,
+        .index_name = keeps_levels ? old_name : meta->index_name,
+        .is_beside = mapping == MAP_ROWS,
+        .left = frame.expression->rows,
+        .table = dk_table_ref(meta),
+        .call = &call,
+    };
+    const struct rowset *rows = rowset_intern(expressions, &wanted);
+    dk_frame mapped = rows ? frame_of_table(frame.dk, rows, meta) : frame_nomem(frame.dk);
+    for (size_t i = 0; i < nargs; i++) {
+        if (value_lazy(args[i]))
+            dk_value_unref(args[i]);
+    }
+    return mapped;
+}
+
+/* Takes the arguments. */
+static dk_frame map(dk_frame frame, const struct function *function, const dk_value *args,
+                    size_t nargs, dk_table *meta, enum mapping mapping)
+{
+    struct memory *memory = frame.dk->memory;
+    dk_value *kept = memory_calloc(memory, nargs * sizeof(*kept));
+    const struct dk_expression **lazy = memory_calloc(memory, (nargs + 1) * sizeof(*lazy));
+    bool has_room = kept && lazy;
+    dk_frame mapped = has_room ? map_into(frame, function, args, nargs, meta, mapping, kept, lazy)
+                               : frame_nomem(frame.dk);
+    for (size_t i = 0; !has_room && i < nargs; i++)
+        dk_value_unref(args[i]);
+    memory_free(memory, lazy, (nargs + 1) * sizeof(*lazy));
+    memory_free(memory, kept, nargs * sizeof(*kept));
+    return mapped;
+}
+
+/* Whether there is a partition, or one value, of a lazy argument for each partition of `frame`. */
+static dk_status check_lazy(dk_frame frame, const struct dk_expression *lazy, size_t number,
+                            const char *name, dk_error *err)
+{
+    if (lazy->error) {
+        *err = *lazy->error;
+        return lazy->error->status;
+    }
+    if (lazy->shape != SHAPE_FRAME && lazy->shape != SHAPE_SERIES && lazy->shape != SHAPE_SCALAR)
+        return error_set(err, DK_EINVAL,
+                         "map_partitions: argument %zu of %s is a delayed call or a groupby: "
+                         "compute it first",
+                         number, name);
+    int32_t wanted = frame.expression->rows->npartitions, has = lazy->rows->npartitions;
+    if (lazy->shape != SHAPE_SCALAR && has != wanted)
+        return error_set(err, DK_EALIGN,
+                         "map_partitions: argument %zu of %s has %d partitions, and the frame has "
+                         "%d: repartition() one like the other",
+                         number, name, has, wanted);
+    return DK_OK;
+}
+
+static dk_status check(dk_frame frame, const struct function *function, const dk_value *args,
+                       size_t nargs, const char *name, dk_error *err)
+{
+    const struct dk_expression *expression = frame.expression;
+    if (expression->error) {
+        *err = *expression->error;
+        return expression->error->status;
+    }
+    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+        return error_set(err, DK_EINVAL, "map_partitions works on frames and series");
+    if (!function)
+        return error_set(err, DK_EKEY, "no task function '%s' is registered", name);
+    for (size_t i = 0; i < nargs; i++) {
+        if (value_lazy(args[i]))
+            DK_TRY(check_lazy(frame, value_lazy(args[i]), i, name, err));
+        DK_TRY(check_wrapped(args[i], err));
+        if (!value_lazy(args[i]) && value_find_lazy(&args[i]))
+            return error_set(
+                err, DK_EINVAL,
+                "map_partitions: argument %zu of %s has a lazy value inside: pass that as "
+                "an argument of its own",
+                i, name);
+    }
+    return DK_OK;
+}
+
+/* Takes the arguments. */
+static dk_frame map_checked(dk_frame frame, const char *name, const dk_value *args, size_t nargs,
+                            dk_table *meta, enum mapping mapping)
+{
+    const struct function *function = registry_find(&frame.dk->registry, name);
+    dk_error err = {0};
+    dk_status status = check(frame, function, args, nargs, name, &err);
+    if (status == DK_OK && !meta)
+        status = error_set(&err, DK_EINVAL,
+                           "map_partitions: %s needs a meta: a table with the names and types of "
+                           "what it gives",
+                           name);
+    if (status == DK_OK && meta)
+        return map(frame, function, args, nargs, meta, mapping);
+    for (size_t i = 0; i < nargs; i++)
+        dk_value_unref(args[i]);
+    return frame_error(frame.dk, &err);
+}
+
+/* Takes the arguments. */
+static dk_frame map_public(dk_frame frame, const char *name, const dk_value *args, size_t nargs,
+                           dk_table *meta, enum mapping mapping)
+{
+    dk_frame unset = frame_if_unset(&frame, 1);
+    for (size_t i = 0; unset.expression && i < nargs; i++)
+        dk_value_unref(args[i]);
+    if (unset.expression)
+        return unset;
+    building_begin(frame.dk);
+    return hand_out(map_checked(frame, name, args, nargs, meta, mapping));
+}
+
+dk_frame dk_map_partitions(dk_frame frame, const char *name, const dk_value *args, size_t nargs,
+                           dk_table *meta)
+{
+    return map_public(frame, name, args, nargs, meta, MAP_PARTITIONS);
+}
+
+dk_frame dk_map_numbered_partitions(dk_frame frame, const char *name, const dk_value *args,
+                                    size_t nargs, dk_table *meta)
+{
+    return map_public(frame, name, args, nargs, meta, MAP_NUMBERED);
+}
+
+dk_frame dk_map_rows(dk_frame frame, const char *name, const dk_value *args, size_t nargs,
+                     dk_table *meta)
+{
+    return map_public(frame, name, args, nargs, meta, MAP_ROWS);
+}

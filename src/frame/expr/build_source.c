@@ -1,0 +1,457 @@
+/* Where frames begin: files, tables, literals. */
+#include <stdatomic.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/plain.h"
+#include "base/text.h"
+#include "column/kernels/datetime.h"
+#include "column/kernels/number_text.h"
+#include "column/nullable.h"
+#include "frame/expr/build.h"
+#include "frame/expr/build_source.h"
+#include "frame/ops/repartition/repartition.h"
+#include "frame/expr/unset.h"
+#include "io/csv.h"
+#include "io/ipc.h"
+#include "io/json.h"
+#include "io/parquet.h"
+#include "io/table.h"
+
+/* One COL_SOURCE a column, over `rows`. */
+static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, int32_t ncolumns,
+                                 const char *const *names, const dk_type *types)
+{
+    size_t nbytes = (size_t)ncolumns * sizeof(struct col *);
+    const struct col **columns = memory_calloc(dk->memory, nbytes);
+    if (!columns)
+        return frame_nomem(dk);
+    dk_frame frame = frame_nomem(dk);
+    int32_t i = 0;
+    for (; i < ncolumns; i++) {
+        struct col wanted = {.kind = COL_SOURCE, .type = types[i], .rows = rows, .number = i};
+        wanted.text = names[i];
+        columns[i] = col_intern(dk->expressions, &wanted);
+        if (!columns[i])
+            break;
+    }
+    if (i == ncolumns)
+        frame = frame_new(dk, SHAPE_FRAME, rows, ncolumns, names, columns);
+    memory_free(dk->memory, columns, nbytes);
+    return frame;
+}
+
+/* The names and types of a source, in arrays of the ledger. */
+struct schema {
+    struct memory *memory;
+    int32_t ncolumns;
+    const char **names;
+    dk_type *types;
+};
+
+static dk_status schema_init(struct schema *schema, struct memory *memory, int32_t ncolumns)
+{
+    schema->memory = memory;
+    schema->ncolumns = ncolumns;
+    schema->names = memory_calloc(memory, (size_t)ncolumns * sizeof(*schema->names));
+    schema->types = memory_calloc(memory, (size_t)ncolumns * sizeof(*schema->types));
+    return schema->names && schema->types ? DK_OK : DK_ENOMEM;
+}
+
+static void schema_deinit(struct schema *schema)
+{
+    memory_free(schema->memory, schema->names, (size_t)schema->ncolumns * sizeof(*schema->names));
+    memory_free(schema->memory, schema->types, (size_t)schema->ncolumns * sizeof(*schema->types));
+}
+
+/* The type of a column in expressions. */
+static dk_type type_in_source(const struct source *source, int32_t column, const char **name)
+{
+    dk_type type = source->type->column(source, column, name);
+    return source->type->outer_type ? source->type->outer_type(source, column) : type;
+}
+
+/* Labels that are days can be chosen and resampled as times. */
+static dk_type index_type_in(const struct source *source, int32_t labels)
+{
+    dk_type type = type_in_source(source, labels, NULL);
+    return type == DATE_TYPE ? type_plain(type) : type;
+}
+
+/* Takes the source. */
+static dk_frame frame_of_source(dk_context *dk, struct source *source)
+{
+    const char *labels_name = NULL;
+    int32_t labels = source_labels(source, &labels_name);
+    struct rowset wanted = {
+        .kind = ROWS_SOURCE,
+        .npartitions = source->type->npartitions(source),
+        .index_type = labels < 0 ? DK_INT64 : index_type_in(source, labels),
+        .index_name = labels_name,
+        .numbered = labels < 0,
+        .source = source,
+    };
+    const struct rowset *rows = rowset_intern(dk->expressions, &wanted);
+    if (!rows)
+        return frame_nomem(dk);
+    struct schema schema;
+    dk_frame frame = frame_nomem(dk);
+    source = rows->source; /* an equal one, perhaps */
+    if (schema_init(&schema, dk->memory, source->type->ncolumns(source)) == DK_OK) {
+        for (int32_t i = 0; i < schema.ncolumns; i++)
+            schema.types[i] = type_in_source(source, i, &schema.names[i]);
+        frame = frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types);
+        if (labels >= 0 && !frame.expression->error)
+            frame = pick_other_columns(frame, schema.names[labels]);
+    }
+    schema_deinit(&schema);
+    return frame;
+}
+
+/* `given`, or where that is 0 what fits the machine, which is asked once a context. */
+static int64_t find_blocksize(dk_context *dk, int64_t given)
+{
+    int64_t blocksize = given ? given : atomic_load(&dk->csv_blocksize);
+    if (blocksize)
+        return blocksize;
+    blocksize = csv_default_blocksize();
+    atomic_store(&dk->csv_blocksize, blocksize);
+    return blocksize;
+}
+
+static dk_csv_options with_blocksize(dk_context *dk, const dk_csv_options *given)
+{
+    dk_csv_options options = {.blocksize = 0};
+    if (given)
+        options = *given;
+    options.blocksize = find_blocksize(dk, options.blocksize);
+    return options;
+}
+
+dk_status check_texts(dk_names texts, const char *what, dk_error *err)
+{
+    for (size_t i = 0; i < texts.count; i++) {
+        if (!texts.names[i])
+            return error_set(err, DK_EINVAL, "%s %zu of %zu is NULL", what, i + 1, texts.count);
+    }
+    return DK_OK;
+}
+
+typedef dk_status open_csv(struct memory *memory, const dk_warnings *warnings,
+                           const char *const *paths, size_t npaths, const dk_csv_options *options,
+                           struct csv_source **out, dk_error *err);
+
+static dk_frame read_csv(dk_context *dk, dk_names paths, const dk_csv_options *options,
+                         open_csv *open)
+{
+    dk_error err = {0};
+    struct csv_source *csv = NULL;
+    dk_csv_options sized = with_blocksize(dk, options);
+    dk_status status = check_texts(paths, "read_csv: path", &err);
+    if (status == DK_OK)
+        status = open(dk->memory, &dk->warnings, paths.names, paths.count, &sized, &csv, &err);
+    building_begin(dk);
+    return hand_out(status == DK_OK ? frame_of_source(dk, csv_as_source(csv))
+                                    : frame_error(dk, &err));
+}
+
+dk_frame dk_read_csv_list(dk_context *dk, dk_names paths, const dk_csv_options *options)
+{
+    NEED_CONTEXT(dk);
+    return read_csv(dk, paths, options, csv_source_open);
+}
+
+dk_frame read_csv_whole(dk_context *dk, dk_names paths, const dk_csv_options *options)
+{
+    NEED_CONTEXT(dk);
+    return read_csv(dk, paths, options, csv_source_open_whole);
+}
+
+dk_frame dk_read_csv_bytes(dk_context *dk, const char *name, const void *bytes, size_t nbytes,
+                           const dk_csv_options *options)
+{
+    NEED_CONTEXT(dk);
+    dk_error err = {0};
+    struct csv_source *csv = NULL;
+    dk_csv_options sized = with_blocksize(dk, options);
+    dk_status status =
+        csv_source_open_memory(dk->memory, &dk->warnings, name, bytes, nbytes, &sized, &csv, &err);
+    building_begin(dk);
+    return hand_out(status == DK_OK ? frame_of_source(dk, csv_as_source(csv))
+                                    : frame_error(dk, &err));
+}
+
+dk_frame dk_read_csv(dk_context *dk, const char *path, const dk_csv_options *options)
+{
+    return dk_read_csv_list(dk, (dk_names){&path, 1}, options);
+}
+
+dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_options *options)
+{
+    NEED_CONTEXT(dk);
+    dk_error err = {0};
+    struct source *source = NULL;
+    dk_json_options sized = {.blocksize = 0};
+    if (options)
+        sized = *options;
+    sized.blocksize = find_blocksize(dk, sized.blocksize);
+    dk_status status = check_texts(paths, "read_json: path", &err);
+    if (status == DK_OK)
+        status = json_source_open(dk->memory, &dk->warnings, paths.names, paths.count, &sized,
+                                  &source, &err);
+    building_begin(dk);
+    return hand_out(status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err));
+}
+
+static dk_status check_pairs(dk_names pairs, const char *what, const char *second, dk_error *err)
+{
+    DK_TRY(check_texts(pairs, what, err));
+    if (pairs.count % 2)
+        return error_set(err, DK_EINVAL, "%s '%s' needs a %s", what, pairs.names[pairs.count - 1],
+                         second);
+    return DK_OK;
+}
+
+dk_status check_parquet_arguments(dk_names paths, const dk_parquet_options *options, dk_error *err)
+{
+    DK_TRY(check_texts(paths, "read_parquet: path", err));
+    if (!options)
+        return DK_OK;
+    DK_TRY(check_texts(options->columns, "read_parquet: column", err));
+    DK_TRY(check_texts(options->categories, "read_parquet: category", err));
+    DK_TRY(check_pairs(options->folders, "read_parquet: the folder", "value", err));
+    DK_TRY(check_pairs(options->key_types, "read_parquet: the key", "type", err));
+    DK_TRY(check_texts(options->key_folders, "read_parquet: key folder", err));
+    DK_TRY(check_texts(options->files, "read_parquet: file", err));
+    if (options->key_folders.count > DK_PARQUET_KEYS_MAX)
+        return error_set(err, DK_EINVAL, "read_parquet: there can be %d keys at most",
+                         DK_PARQUET_KEYS_MAX);
+    return check_texts(options->extensions, "read_parquet: extension", err);
+}
+
+dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_options *options)
+{
+    NEED_CONTEXT(dk);
+    dk_error err = {0};
+    struct source *source = NULL;
+    dk_status status = check_parquet_arguments(paths, options, &err);
+    if (status == DK_OK)
+        status = parquet_source_open(dk->memory, &dk->warnings, paths.names, paths.count, options,
+                                     find_blocksize(dk, 0), &source, &err);
+    int32_t njoined = status == DK_OK && options && options->aggregate_files
+                          ? parquet_source_count_joined(source, options, find_blocksize(dk, 0))
+                          : 0;
+    building_begin(dk);
+    dk_frame frame = status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err);
+    return hand_out(njoined ? repartition_into(frame, njoined) : frame);
+}
+
+dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *options)
+{
+    NEED_CONTEXT(dk);
+    dk_error err = {0};
+    struct source *source = NULL;
+    dk_status status = check_texts(paths, "read_arrow: path", &err);
+    if (status == DK_OK)
+        status = ipc_source_open(dk->memory, paths.names, paths.count, options,
+                                 find_blocksize(dk, 0), &source, &err);
+    building_begin(dk);
+    return hand_out(status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err));
+}
+
+dk_frame frame_of_schema(dk_context *dk, const struct rowset *rows, bool is_frame, int32_t ncolumns,
+                         const char *const *names, const dk_type *types)
+{
+    dk_frame frame = frame_of_sources(dk, rows, ncolumns, names, types);
+    if (is_frame || frame.expression->error)
+        return frame;
+    return frame_series(dk, rows, names[0], frame.expression->columns[0]);
+}
+
+dk_frame frame_of_results(dk_context *dk, const struct rowset *rows,
+                          const struct dk_expression *like)
+{
+    struct schema schema;
+    dk_frame frame = frame_nomem(dk);
+    if (schema_init(&schema, dk->memory, like->ncolumns) == DK_OK) {
+        for (int32_t i = 0; i < schema.ncolumns; i++) {
+            schema.names[i] = like->names[i];
+            schema.types[i] = like->columns[i]->type;
+        }
+        frame = frame_of_schema(dk, rows, like->shape == SHAPE_FRAME, schema.ncolumns, schema.names,
+                                schema.types);
+    }
+    schema_deinit(&schema);
+    return frame;
+}
+
+dk_frame frame_of_table(dk_context *dk, const struct rowset *rows, const dk_table *table)
+{
+    struct schema schema;
+    dk_frame frame = frame_nomem(dk);
+    if (schema_init(&schema, dk->memory, table->ncolumns) == DK_OK) {
+        for (int32_t i = 0; i < schema.ncolumns; i++) {
+            schema.names[i] = table->names[i];
+            schema.types[i] = table->columns[i]->view.type;
+        }
+        frame = frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types);
+    }
+    schema_deinit(&schema);
+    if (!table->is_series || frame.expression->error)
+        return frame;
+    return frame_series(dk, rows, table->names[0], frame.expression->columns[0]);
+}
+
+static dk_frame partitions_of(dk_context *dk, dk_table *table, int32_t npartitions)
+{
+    if (!table)
+        return frame_fail(dk, DK_EINVAL,
+                          "from_table: the table is NULL: check that making it did not fail");
+    if (npartitions < 1) {
+        return frame_fail(dk, DK_EINVAL, "from_table: npartitions must be at least 1, not %d",
+                          npartitions);
+    }
+    if (npartitions > table->nrows)
+        npartitions = table->nrows ? (int32_t)table->nrows : 1;
+    struct source *source = table_as_source(dk_table_ref(table), npartitions);
+    if (!source)
+        return frame_nomem(dk);
+    struct rowset wanted = {
+        .kind = ROWS_SOURCE,
+        .npartitions = npartitions,
+        .index_type = dk_table_index_dtype(table),
+        .index_name = table->index_name,
+        .numbered = !table->index && npartitions == 1,
+        .source = source,
+    };
+    const struct rowset *rows = rowset_intern(dk->expressions, &wanted);
+    if (!rows)
+        return frame_nomem(dk);
+    return frame_of_table(dk, rows, table);
+}
+
+dk_frame dk_from_table(dk_context *dk, dk_table *table, int32_t npartitions)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(partitions_of(dk, table, npartitions));
+}
+
+/* ---- literals ---- */
+
+/* Takes the vec's storage. */
+static dk_frame literal(dk_context *dk, struct vec *vec, dk_status status, const char *text)
+{
+    struct col wanted = {.kind = COL_LITERAL, .type = vec->type, .text = text};
+    if (status == DK_OK)
+        status = vec_freeze(vec, &wanted.literal);
+    vec_deinit(vec);
+    if (status != DK_OK)
+        return frame_nomem(dk);
+    return frame_series(dk, NULL, NULL, col_intern(dk->expressions, &wanted));
+}
+
+static dk_frame fixed_literal(dk_context *dk, dk_type type, const void *value, const char *text)
+{
+    struct vec vec;
+    vec_init(&vec, dk->memory, type);
+    dk_status status = vec_reset(&vec, 1);
+    if (status == DK_OK)
+        memcpy(vec.data, value, type_nbytes(type));
+    return literal(dk, &vec, status, text);
+}
+
+dk_frame dk_bool(dk_context *dk, bool value)
+{
+    NEED_CONTEXT(dk);
+    uint8_t byte = value;
+    building_begin(dk);
+    return hand_out(fixed_literal(dk, DK_BOOL, &byte, value ? "True" : "False"));
+}
+
+dk_frame int_literal(dk_context *dk, int64_t value)
+{
+    char text[32];
+    snprintf(text, sizeof(text), "%lld", (long long)value);
+    return fixed_literal(dk, DK_INT64, &value, text);
+}
+
+dk_frame dk_int(dk_context *dk, int64_t value)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(int_literal(dk, value));
+}
+
+dk_frame dk_uint(dk_context *dk, uint64_t value)
+{
+    NEED_CONTEXT(dk);
+    char text[32];
+    snprintf(text, sizeof(text), "%llu", (unsigned long long)value);
+    building_begin(dk);
+    return hand_out(fixed_literal(dk, DK_UINT64, &value, text));
+}
+
+dk_frame float_literal(dk_context *dk, double value)
+{
+    char text[32];
+    plain_printf(text, sizeof(text), "%.17g", value);
+    return fixed_literal(dk, DK_FLOAT64, &value, text);
+}
+
+dk_frame dk_float(dk_context *dk, double value)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(float_literal(dk, value));
+}
+
+/* Shown between quotes. */
+dk_frame text_literal(dk_context *dk, const char *value)
+{
+    if (!value)
+        return frame_fail(dk, DK_EINVAL, "NULL is no text: dk_float() with NAN is a missing value");
+    struct vec vec;
+    struct text shown;
+    vec_init(&vec, dk->memory, DK_TEXT);
+    text_init(&shown, dk->memory);
+    text_printf(&shown, "'%s'", value);
+    dk_status status = text_status(&shown);
+    if (status == DK_OK)
+        status = vec_append_text(&vec, value, strlen(value));
+    dk_frame frame = literal(dk, &vec, status, shown.data);
+    text_deinit(&shown);
+    return frame;
+}
+
+dk_frame dk_text(dk_context *dk, const char *value)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(text_literal(dk, value));
+}
+
+/* As those of pandas, a literal is in microseconds if these are fine enough: a column in them stays
+ * so beside it. */
+static dk_type type_of_literal(dk_type base, int64_t ns)
+{
+    return time_type(base, ns % 1000 ? UNIT_NS : UNIT_US, 0);
+}
+
+dk_frame dk_timestamp(dk_context *dk, int64_t ns)
+{
+    NEED_CONTEXT(dk);
+    char text[40];
+    timestamp_format(ns, ns % NS_PER_DAY == 0, ns % NS_PER_SECOND == 0 ? 0 : 9, text);
+    building_begin(dk);
+    return hand_out(fixed_literal(dk, type_of_literal(DK_TIMESTAMP, ns), &ns, text));
+}
+
+dk_frame dk_duration(dk_context *dk, int64_t ns)
+{
+    NEED_CONTEXT(dk);
+    char text[NUMBER_TEXT_MAX + 1];
+    text[number_format_duration(ns, text)] = '\0';
+    building_begin(dk);
+    return hand_out(fixed_literal(dk, type_of_literal(DK_DURATION, ns), &ns, text));
+}

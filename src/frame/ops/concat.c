@@ -1,0 +1,547 @@
+/* Frames under one another: their partitions, one frame after the other. No row is moved. */
+#include <cdask/joins.h>
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/arena.h"
+#include "column/kernels/binary.h"
+#include "column/kernels/ordering.h"
+#include "column/levels.h"
+#include "column/table.h"
+#include "frame/expr/beside.h"
+#include "frame/expr/build.h"
+#include "frame/expr/operate.h"
+#include "frame/ops/cast.h"
+#include "frame/ops/join/merge.h"
+#include "frame/ops/index/number.h"
+#include "frame/expr/unset.h"
+#include "column/nullable.h"
+
+/* What the operator is told. */
+enum { CONCAT_RENUMBERS, CONCAT_RELABELS, CONCAT_NUMBERS };
+
+static dk_status emit_concat(struct regroup_job *job)
+{
+    const int64_t *numbers = job->regroup->numbers;
+    int32_t count = 0;
+    for (int32_t input = 0; input < job->regroup->ninputs; input++) {
+        for (int32_t i = 0; i < job->inputs[input].ntasks; i++, count++) {
+            job->out[count] = job->inputs[input].tasks[i];
+            if (!numbers[CONCAT_RELABELS])
+                continue;
+            DK_TRY(regroup_push(job, dk_value_task(job->out[count])));
+            DK_TRY(regroup_add(job, "label", count, "frame.label", &job->out[count]));
+        }
+    }
+    return numbers[CONCAT_RENUMBERS] ? number_partitions(job, job->out) : DK_OK;
+}
+
+static void explain_concat(const struct regroup *regroup, struct text *text)
+{
+    text_printf(text, ": the partitions of %d frames, one after the other", regroup->ninputs);
+}
+
+static const struct row_operator concat_operator = {
+    .name = "concat",
+    .emit = emit_concat,
+    .explain = explain_concat,
+};
+
+/* ---- the columns ---- */
+
+struct concat {
+    dk_context *dk;
+    const dk_frame *frames;
+    int32_t count;
+    const dk_concat_options *options;
+    struct arena arena;
+    bool are_series;
+    const char **names;
+    dk_type *types;
+    int32_t ncolumns;
+    dk_type index_type;
+    bool relabels; /* not all have labels of that type */
+};
+
+/* The type that holds the values of both.   False: there is none but pandas' object. */
+static bool common_type(dk_type a, dk_type b, dk_type *out)
+{
+    if (a != b && (type_is_foreign(a) || type_is_foreign(b)))
+        return false;
+    if (a != b && (type_plain(a) != a || type_plain(b) != b)) {
+        bool is_there = common_type(type_plain(a), type_plain(b), out);
+        if (type_is_nullable(a) || type_is_nullable(b))
+            *out = type_with_na(*out);
+        return is_there;
+    }
+    bool are_words = (a == DK_TEXT || a == DK_CATEGORY) && (b == DK_TEXT || b == DK_CATEGORY);
+    *out = a;
+    if (a == b)
+        return true;
+    if (times_are_alike(a, b)) {
+        *out = type_of_times(a, b);
+        return type_zone(a) == type_zone(b);
+    }
+    *out = are_words ? DK_TEXT : DK_FLOAT64;
+    if (type_is_number(a) && type_is_number(b))
+        *out = binary_common(a, b);
+    return are_words || (type_is_number(a) && type_is_number(b));
+}
+
+/* The place of a column in a frame, or -1; series are put under one another whatever they are
+ * called. */
+static int32_t find_in(const struct concat *concat, int32_t frame, int32_t column)
+{
+    return concat->are_series ? 0 : column_find(concat->frames[frame], concat->names[column]);
+}
+
+static bool is_wanted(const struct concat *concat, const char *name)
+{
+    for (int32_t i = 0; i < concat->ncolumns; i++) {
+        if (strcmp(concat->names[i], name) == 0)
+            return false;
+    }
+    for (int32_t i = 0; concat->options->inner && i < concat->count; i++) {
+        if (column_find(concat->frames[i], name) < 0)
+            return false;
+    }
+    return true;
+}
+
+/* A series has the name that all have, or none. */
+static const char *name_of_series(const struct concat *concat)
+{
+    const char *name = concat->frames[0].expression->names[0];
+    for (int32_t i = 1; name && i < concat->count; i++) {
+        const char *other = concat->frames[i].expression->names[0];
+        if (!other || strcmp(name, other) != 0)
+            return NULL;
+    }
+    return name;
+}
+
+static dk_status find_names(struct concat *concat, dk_error *err)
+{
+    size_t room = 1;
+    for (int32_t i = 0; i < concat->count; i++)
+        room += (size_t)concat->frames[i].expression->ncolumns;
+    concat->names = arena_calloc(&concat->arena, room * sizeof(*concat->names));
+    concat->types = arena_calloc(&concat->arena, room * sizeof(*concat->types));
+    if (!concat->names || !concat->types)
+        return error_nomem(err);
+    if (concat->are_series)
+        concat->names[concat->ncolumns++] = name_of_series(concat);
+    for (int32_t i = 0; i < concat->count && !concat->are_series; i++) {
+        const struct dk_expression *frame = concat->frames[i].expression;
+        for (int32_t k = 0; k < frame->ncolumns; k++) {
+            if (is_wanted(concat, frame->names[k]))
+                concat->names[concat->ncolumns++] = frame->names[k];
+        }
+    }
+    return DK_OK;
+}
+
+static dk_status add_type(dk_type *type, dk_type more, const char *what, const char *name,
+                          dk_error *err)
+{
+    dk_type had = *type;
+    if (had == DK_TYPE_COUNT)
+        *type = more;
+    else if (!common_type(had, more, type))
+        return error_set(err, DK_ETYPE,
+                         "concat: %s%s is %s in one frame and %s in another: convert one of them "
+                         "with astype()",
+                         what, name, dk_type_name(had), dk_type_name(more));
+    return DK_OK;
+}
+
+static dk_status find_types(struct concat *concat, dk_error *err)
+{
+    for (int32_t i = 0; i < concat->ncolumns; i++) {
+        const char *name = concat->names[i];
+        concat->types[i] = DK_TYPE_COUNT;
+        for (int32_t k = 0; k < concat->count; k++) {
+            int32_t at = find_in(concat, k, i);
+            if (at >= 0)
+                DK_TRY(add_type(&concat->types[i], concat->frames[k].expression->columns[at]->type,
+                                name ? "column " : "the column", name ? name : "", err));
+        }
+    }
+    concat->index_type = concat->options->ignore_index ? DK_INT64 : DK_TYPE_COUNT;
+    for (int32_t k = 1; k < concat->count && !concat->options->ignore_index; k++)
+        DK_TRY(check_levels(concat->frames[0].expression->rows, concat->frames[k].expression->rows,
+                            err));
+    for (int32_t k = 0; k < concat->count && !concat->options->ignore_index; k++)
+        DK_TRY(add_type(&concat->index_type, concat->frames[k].expression->rows->index_type,
+                        "the index", "", err));
+    for (int32_t k = 0; k < concat->count && !concat->options->ignore_index; k++)
+        concat->relabels |= concat->frames[k].expression->rows->index_type != concat->index_type;
+    return DK_OK;
+}
+
+/* ---- the inputs ---- */
+
+/* A column of missing values. */
+static const struct col *missing_column(dk_context *dk, const struct rowset *rows, dk_type type)
+{
+    struct col literal = {.kind = COL_LITERAL, .type = type_plain(type), .text = "missing"};
+    struct vec vec;
+    vec_init(&vec, dk->memory, type_plain(type));
+    dk_status status = vec_append_null(&vec);
+    if (status == DK_OK)
+        status = vec_freeze(&vec, &literal.literal);
+    vec_deinit(&vec);
+    struct col spread = {.kind = COL_SPREAD, .type = type, .rows = rows};
+    spread.a = status == DK_OK ? col_intern(dk->expressions, &literal) : NULL;
+    return spread.a ? col_intern(dk->expressions, &spread) : NULL;
+}
+
+/* The operator that joined the rows of `frame`, if its columns are as they came from there; else
+ * NULL. Frames that a loop adds one by one so lie beside each other, not in a tower through which
+ * each partition would be passed up. */
+static const struct regroup *joined_before(const struct dk_expression *frame)
+{
+    if (frame->rows->kind != ROWS_REGROUPED)
+        return NULL;
+    const struct regroup *regroup = frame->rows->regroup;
+    const struct row_operator *how = regroup->operator;
+    if (how != &concat_operator || regroup->numbers[CONCAT_RENUMBERS] ||
+        regroup->numbers[CONCAT_RELABELS])
+        return NULL;
+    for (int32_t i = 0; i < frame->ncolumns; i++) {
+        if (frame->columns[i]->kind != COL_SOURCE || frame->columns[i]->rows != frame->rows)
+            return NULL;
+    }
+    return regroup;
+}
+
+/* Whether uint64 and signed integers come together in a column; -1: in the index. */
+static bool mixes_signs(const struct concat *concat, int32_t column, dk_type own)
+{
+    for (int32_t i = 0; i < concat->count; i++) {
+        const struct dk_expression *frame = concat->frames[i].expression;
+        int32_t at = column < 0 ? 0 : find_in(concat, i, column);
+        if (at >= 0 && types_differ_in_sign(own, column < 0 ? frame->rows->index_type
+                                                            : frame->columns[at]->type))
+            return true;
+    }
+    return false;
+}
+
+/* `values` in the type of a column of the result; -1: of its index. */
+static dk_status cast_to_result(const struct concat *concat, int32_t column,
+                                const struct col *values, const struct col **out, dk_error *err)
+{
+    dk_type type = column < 0 ? concat->index_type : concat->types[column];
+    if (values->type != type && mixes_signs(concat, column, values->type))
+        return cast_column_exactly(concat->dk, values, type, out, err);
+    return cast_column(concat->dk, values, type, out, err);
+}
+
+/* `part` is what the rows of a frame are made of: the frame itself, or one of those it joined. */
+static dk_status fill_column(const struct concat *concat, int32_t frame,
+                             const struct dk_expression *part, int32_t column,
+                             const struct col **out, dk_error *err)
+{
+    const struct dk_expression *expression = concat->frames[frame].expression;
+    int32_t at = find_in(concat, frame, column);
+    if (at >= 0 && part != expression)
+        at = expression->columns[at]->number;
+    if (at >= 0)
+        return cast_to_result(concat, column, part->columns[at], out, err);
+    *out = missing_column(concat->dk, part->rows, concat->types[column]);
+    return *out ? DK_OK : error_nomem(err);
+}
+
+/* A frame with the columns of the result, and in front of them its labels if they are to be
+ * converted. */
+static dk_status make_input(struct concat *concat, int32_t frame, const struct dk_expression *part,
+                            const struct dk_expression **out, dk_error *err)
+{
+    const struct rowset *rows = part->rows;
+    size_t room = (size_t)concat->ncolumns + 1;
+    const struct col **columns = arena_calloc(&concat->arena, room * sizeof(*columns));
+    const char **names = arena_calloc(&concat->arena, room * sizeof(*names));
+    int32_t count = 0;
+    if (!columns || !names)
+        return error_nomem(err);
+    for (size_t i = 0; i < room; i++)
+        names[i] = "";
+    if (concat->relabels) {
+        const struct col *labels = index_column(concat->dk->expressions, rows);
+        if (!labels)
+            return error_nomem(err);
+        DK_TRY(cast_to_result(concat, -1, labels, &columns[count++], err));
+    }
+    for (int32_t i = 0; i < concat->ncolumns; i++)
+        DK_TRY(fill_column(concat, frame, part, i, &columns[count++], err));
+    if (part != concat->frames[frame].expression && count == part->ncolumns &&
+        memcmp(columns, part->columns, (size_t)count * sizeof(*columns)) == 0) {
+        *out = part; /* as most are when frames are added one by one */
+        return DK_OK;
+    }
+    dk_frame input = frame_new(concat->dk, SHAPE_FRAME, rows, count, names, columns);
+    *out = input.expression;
+    return input.expression->error ? error_nomem(err) : DK_OK;
+}
+
+/* ---- the result ---- */
+
+/* Whether two indexes have the same name, or levels that differ in their categories at most. */
+static bool are_named_alike(const char *name, const char *other)
+{
+    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
+    int32_t nlevels = levels_read(name, ours);
+    if (!nlevels || levels_read(other, theirs) != nlevels)
+        return other && strcmp(name, other) == 0;
+    for (int32_t i = 0; i < nlevels; i++) {
+        if (ours[i].type != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
+            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
+            return false;
+    }
+    return true;
+}
+
+static const char *name_of_index(const struct concat *concat)
+{
+    const char *name = concat->frames[0].expression->rows->index_name;
+    for (int32_t i = 1; name && i < concat->count; i++) {
+        const char *other = concat->frames[i].expression->rows->index_name;
+        if (!are_named_alike(name, other))
+            return NULL;
+    }
+    return concat->options->ignore_index ? NULL : name;
+}
+
+/* `tables` are the divisions of all frames, which are dropped. They are known of the result if each
+ * frame begins behind the one before it. */
+static dk_status join_divisions(struct memory *memory, dk_table **tables, int32_t count,
+                                dk_table **out)
+{
+    static const struct ordering ascending = {.nkeys = 1};
+    bool are_known = true;
+    for (int32_t i = 0; i < count; i++)
+        are_known &= tables[i] != NULL;
+    for (int32_t i = 1; i < count && are_known; i++)
+        are_known = ordering_compare(&ascending, tables[i - 1]->columns, tables[i - 1]->nrows - 1,
+                                     tables[i]->columns, 0) < 0;
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i + 1 < count && are_known && status == DK_OK; i++) {
+        dk_table *all = tables[i];
+        status = table_window(all, 0, all->nrows - 1, &tables[i]);
+        dk_table_unref(all);
+        if (status != DK_OK)
+            tables[i] = NULL;
+    }
+    if (are_known && status == DK_OK)
+        status = table_concat(memory, tables, (size_t)count, out, NULL);
+    for (int32_t i = 0; i < count; i++)
+        dk_table_unref(tables[i]);
+    return status;
+}
+
+static dk_status find_divisions(struct concat *concat, dk_table **out)
+{
+    dk_table **tables = arena_calloc(&concat->arena, (size_t)concat->count * sizeof(*tables));
+    dk_status status = tables ? DK_OK : DK_ENOMEM;
+    *out = NULL;
+    if (concat->relabels || concat->options->ignore_index || concat->index_type == DK_CATEGORY)
+        return status;
+    for (int32_t i = 0; i < concat->count && status == DK_OK; i++)
+        status = dk_frame_divisions(concat->frames[i], &tables[i], NULL);
+    if (status == DK_OK)
+        return join_divisions(concat->dk->memory, tables, concat->count, out);
+    for (int32_t i = 0; tables && i < concat->count; i++)
+        dk_table_unref(tables[i]);
+    return status;
+}
+
+static dk_frame concat_inputs(struct concat *concat, const struct dk_expression *const *inputs,
+                              int32_t ninputs)
+{
+    const int64_t numbers[CONCAT_NUMBERS] = {concat->options->ignore_index, concat->relabels};
+    struct regroup regroup = {
+        .operator= & concat_operator,
+        .inputs = inputs,
+        .ninputs = ninputs,
+        .nkeys = concat->relabels,
+        .numbers = numbers,
+        .nnumbers = CONCAT_NUMBERS,
+    };
+    struct rowset wanted = {
+        .kind = ROWS_REGROUPED,
+        .index_type = concat->index_type,
+        .index_name = name_of_index(concat),
+        .regroup = &regroup,
+    };
+    for (int32_t i = 0; i < ninputs; i++)
+        wanted.npartitions += inputs[i]->rows->npartitions;
+    if (find_divisions(concat, &wanted.table) != DK_OK)
+        return frame_nomem(concat->dk);
+    const struct rowset *rows = rowset_intern(concat->dk->expressions, &wanted);
+    return rows ? frame_of_schema(concat->dk, rows, !concat->are_series, concat->ncolumns,
+                                  concat->names, concat->types)
+                : frame_nomem(concat->dk);
+}
+
+/* The inputs that a frame becomes. */
+static dk_status make_inputs(struct concat *concat, int32_t frame,
+                             const struct dk_expression **inputs, int32_t *ninputs, dk_error *err)
+{
+    const struct dk_expression *expression = concat->frames[frame].expression;
+    const struct regroup *before = joined_before(expression);
+    for (int32_t i = 0; i < (before ? before->ninputs : 1); i++, ++*ninputs)
+        DK_TRY(make_input(concat, frame, before ? before->inputs[i] : expression, &inputs[*ninputs],
+                          err));
+    return DK_OK;
+}
+
+static dk_frame concat_rows(struct concat *concat)
+{
+    dk_error err = {0};
+    size_t room = 0;
+    for (int32_t i = 0; i < concat->count; i++) {
+        const struct regroup *before = joined_before(concat->frames[i].expression);
+        room += before ? (size_t)before->ninputs : 1;
+    }
+    const struct dk_expression **inputs = arena_calloc(&concat->arena, room * sizeof(*inputs));
+    int32_t ninputs = 0;
+    dk_status status = inputs ? find_names(concat, &err) : error_nomem(&err);
+    if (status == DK_OK)
+        status = find_types(concat, &err);
+    for (int32_t i = 0; i < concat->count && status == DK_OK; i++)
+        status = make_inputs(concat, i, inputs, &ninputs, &err);
+    return status == DK_OK ? concat_inputs(concat, inputs, ninputs) : frame_error(concat->dk, &err);
+}
+
+/* ---- side by side ---- */
+
+/* Both over the same rows. */
+static dk_frame put_beside(dk_frame left, dk_frame right, const struct rowset *rows)
+{
+    struct columns out;
+    dk_frame sides[2] = {beside_frame(left, rows), beside_frame(right, rows)};
+    if (sides[0].expression->error || sides[1].expression->error)
+        return frame_nomem(left.dk);
+    dk_status status =
+        columns_init(&out, left.dk->memory, left.expression->ncolumns + right.expression->ncolumns);
+    for (int side = 0; side < 2 && status == DK_OK; side++) {
+        const struct dk_expression *expression = sides[side].expression;
+        for (int32_t i = 0; i < expression->ncolumns; i++, out.count++) {
+            out.names[out.count] = expression->names[i];
+            out.columns[out.count] = expression->columns[i];
+        }
+    }
+    dk_frame both = status == DK_OK
+                        ? frame_new(left.dk, SHAPE_FRAME, rows, out.count, out.names, out.columns)
+                        : frame_nomem(left.dk);
+    columns_deinit(&out);
+    return both;
+}
+
+/* Rows of other frames meet by their labels, which have to be unique. */
+static dk_frame add_columns(dk_frame left, dk_frame right, const dk_concat_options *options)
+{
+    for (int32_t i = 0; i < right.expression->ncolumns; i++) {
+        if (column_find(left, right.expression->names[i]) >= 0)
+            return frame_fail(left.dk, DK_EINVAL,
+                              "concat: two frames have a column '%s': rename one of them",
+                              right.expression->names[i]);
+    }
+    const struct rowset *rows = beside_rows(left.expression->rows, right.expression->rows);
+    if (rows)
+        return put_beside(left, right, rows);
+    const dk_merge_options by_label = {
+        .how = options->inner ? "inner" : "outer",
+        .left_index = true,
+        .right_index = true,
+        .validate = "one_to_one",
+    };
+    return merge_frames(left, right, &by_label);
+}
+
+/* A series as a frame. One without a name is called by its number among these, as in pandas. */
+static dk_frame as_frame(struct concat *concat, int32_t number)
+{
+    dk_frame frame = concat->frames[number];
+    const struct dk_expression *expression = frame.expression;
+    char digits[16];
+    if (expression->shape == SHAPE_FRAME)
+        return frame;
+    int32_t nunnamed = 0;
+    for (int32_t i = 0; concat->options->side_by_side && i < number; i++)
+        nunnamed += !concat->frames[i].expression->names[0];
+    snprintf(digits, sizeof(digits), "%d", nunnamed);
+    const char *name = expression->names[0] ? expression->names[0] : digits;
+    return frame_new(frame.dk, SHAPE_FRAME, expression->rows, 1, &name, expression->columns);
+}
+
+/* Frames are joined as a balanced tree, so that the depth of the expression grows with the
+ * logarithm of their number. */
+static dk_frame concat_columns(const struct concat *concat, int32_t first, int32_t count)
+{
+    if (count == 1)
+        return concat->frames[first];
+    int32_t half = (count + 1) / 2;
+    dk_frame left = concat_columns(concat, first, half);
+    if (left.expression->error)
+        return left;
+    dk_frame right = concat_columns(concat, first + half, count - half);
+    return right.expression->error ? right : add_columns(left, right, concat->options);
+}
+
+/* ---- building ---- */
+
+static dk_frame check_frames(const dk_frame *frames, size_t count, bool *are_series)
+{
+    *are_series = true;
+    for (size_t i = 0; i < count; i++) {
+        const struct dk_expression *expression = frames[i].expression;
+        if (expression->error)
+            return frames[i];
+        if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+            return frame_fail(frames->dk, DK_EINVAL, "concat: only frames and series");
+        *are_series &= expression->shape == SHAPE_SERIES;
+    }
+    return frames[0];
+}
+
+static dk_frame concat_all(struct concat *concat, const dk_frame *frames)
+{
+    concat->frames = frames;
+    if (!concat->are_series || concat->options->side_by_side) {
+        dk_frame *made = arena_alloc(&concat->arena, (size_t)concat->count * sizeof(*made));
+        if (!made)
+            return frame_nomem(concat->dk);
+        for (int32_t i = 0; i < concat->count; i++) {
+            made[i] = as_frame(concat, i);
+            if (made[i].expression->error)
+                return made[i];
+        }
+        concat->frames = made;
+    }
+    return concat->options->side_by_side ? concat_columns(concat, 0, concat->count)
+                                         : concat_rows(concat);
+}
+
+dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options *options)
+{
+    static const dk_concat_options defaults;
+    if (!count)
+        return frame_of_nothing();
+    NEED_LIST(frames, count);
+    struct concat concat = {
+        .dk = frames[0].dk,
+        .count = (int32_t)count,
+        .options = options ? options : &defaults,
+    };
+    building_begin(concat.dk);
+    dk_frame made = check_frames(frames, count, &concat.are_series);
+    if (made.expression->error)
+        return hand_out(made);
+    arena_init(&concat.arena, concat.dk->memory);
+    made = concat_all(&concat, frames);
+    arena_deinit(&concat.arena);
+    return hand_out(made);
+}

@@ -1,0 +1,21 @@
+/* Rows that differ, for other operators. */
+#ifndef FRAME_OPS_DISTINCT_DISTINCT_H
+#define FRAME_OPS_DISTINCT_DISTINCT_H
+
+#include <cdask/distinct.h>
+
+#include "frame/expr/expression.h"
+
+/* A series that is equal in two rows of `frame` where the columns `by` are; no names mean all of
+ * them. `what` says so in errors.   Errors (carried): DK_ECOLUMN, DK_EINVAL. */
+dk_frame row_key(dk_frame frame, const char *what, dk_names by);
+
+/* The number 1 in every row of `frame`; NULL: out of memory. */
+const struct col *ones_beside(dk_frame frame) DK_NODISCARD;
+
+/* The rows of `frame` that differ in `key`. If column `counts` is one of ones, it says how many
+ * rows were equal; -1: there is none. */
+dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, bool ignore_index,
+                        int32_t counts);
+
+#endif

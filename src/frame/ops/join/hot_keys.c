@@ -1,0 +1,292 @@
+/* Bounds that spread the rows of frequent keys: the tasks that choose them, and what these do. */
+#include "frame/ops/join/hot_keys.h"
+
+#include "column/vec.h"
+#include "frame/plan/emission.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/ops/tasks.h"
+#include "graph/context.h"
+#include "graph/value.h"
+
+/* ---- adding them ---- */
+
+static dk_status push_join(struct regroup_job *job, enum join_kind kind, int ours)
+{
+    DK_TRY(regroup_push(job, dk_value_int(kind)));
+    DK_TRY(regroup_push(job, dk_value_int(ours)));
+    DK_TRY(regroup_push(job, dk_value_int(job->inputs[0].ntasks)));
+    return regroup_push(job, dk_value_int(job->rows->npartitions));
+}
+
+static dk_status push_tasks(struct regroup_job *job, const dk_task_id *tasks, int32_t count)
+{
+    for (int32_t i = 0; i < count; i++)
+        DK_TRY(regroup_push(job, dk_value_task(tasks[i])));
+    return DK_OK;
+}
+
+/* A count of the hot keys for each partition. */
+static dk_status add_tallies(struct regroup_job *job, dk_task_id hot, dk_task_id *tallies)
+{
+    int32_t count = 0;
+    for (int32_t input = 0; input < 2; input++) {
+        for (int32_t i = 0; i < job->inputs[input].ntasks; i++, count++) {
+            DK_TRY(regroup_push(job, dk_value_task(hot)));
+            DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
+            DK_TRY(regroup_add(job, "tally", count, "frame.tally", &tallies[count]));
+        }
+    }
+    return DK_OK;
+}
+
+dk_status hot_keys_choose(struct regroup_job *job, const char *order, enum join_kind kind, int ours,
+                          dk_task_id *out)
+{
+    int32_t count = 0;
+    dk_task_id *facts = NULL, hot = {0};
+    DK_TRY(exchange_learn(job, order, &facts, &count));
+    DK_TRY(push_join(job, kind, ours));
+    DK_TRY(push_tasks(job, facts, count));
+    DK_TRY(regroup_add(job, "hot", 0, "frame.hot", &hot));
+    dk_task_id *tallies =
+        arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*tallies));
+    if (!tallies)
+        return DK_ENOMEM;
+    DK_TRY(add_tallies(job, hot, tallies));
+    DK_TRY(push_join(job, kind, ours));
+    DK_TRY(push_tasks(job, facts, count));
+    DK_TRY(regroup_push(job, dk_value_task(hot)));
+    DK_TRY(push_tasks(job, tallies, count));
+    return regroup_add(job, "cells", 0, "frame.cells", out);
+}
+
+/* ---- tables of one column ---- */
+
+/* Takes the column, which may be NULL: out of memory. */
+static dk_status wrap_column(struct column *column, dk_value *out, dk_error *err)
+{
+    dk_table *table = NULL;
+    dk_status status = column ? DK_OK : DK_ENOMEM;
+    if (status == DK_OK)
+        status = table_new(column->memory, column->view.nrows, 1, NULL, &column, NULL, NULL, false,
+                           &table);
+    column_unref(column);
+    if (status != DK_OK)
+        return error_nomem(err);
+    *out = dk_value_table(table);
+    return DK_OK;
+}
+
+/* NULL: it is something else. */
+static struct column *column_in(dk_value value)
+{
+    bool is_one = value.kind == DK_KIND_TABLE && value.as.table->ncolumns == 1;
+    return is_one ? value.as.table->columns[0] : NULL;
+}
+
+static struct column *numbers_in(dk_value value)
+{
+    struct column *column = column_in(value);
+    return column && column->view.type == DK_INT64 && !column->view.validity ? column : NULL;
+}
+
+/* ---- frame.hot() ---- */
+
+enum { JOIN_KIND, JOIN_OURS, JOIN_NLEFT, JOIN_NPARTS, JOIN_NARGS };
+
+static bool read_join(const dk_value *args, int64_t count, struct hot_join *out)
+{
+    if (!is_number(args[JOIN_KIND], JOIN_OUTER + 1) || !is_number(args[JOIN_OURS], 2) ||
+        !is_number(args[JOIN_NLEFT], count + 1) || !is_number(args[JOIN_NPARTS], INT32_MAX) ||
+        !args[JOIN_NPARTS].as.integer)
+        return false;
+    *out = (struct hot_join){.kind = (enum join_kind)args[JOIN_KIND].as.integer,
+                             .ours = (int)args[JOIN_OURS].as.integer,
+                             .nleft = args[JOIN_NLEFT].as.integer,
+                             .count = count,
+                             .nparts = args[JOIN_NPARTS].as.integer};
+    return true;
+}
+
+/* The facts of all partitions, of the same type.   Ownership: for memory_free(). */
+static dk_status read_facts(struct memory *memory, const dk_value *args, int64_t count,
+                            struct key_facts **out, dk_error *err)
+{
+    size_t nbytes = (size_t)count * sizeof(**out);
+    *out = memory_alloc(memory, nbytes);
+    dk_status status = *out ? DK_OK : error_nomem(err);
+    for (int64_t i = 0; i < count && status == DK_OK; i++)
+        status = exchange_facts(args[i], 1, &(*out)[i], err);
+    if (status == DK_OK)
+        return DK_OK;
+    memory_free(memory, *out, nbytes);
+    return status;
+}
+
+dk_status find_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct hot_join join;
+    struct key_facts *facts = NULL;
+    struct column *hot = NULL;
+    int64_t count = (int64_t)nargs - JOIN_NARGS;
+    if (count < 1 || !read_join(args, count, &join))
+        return task_wrong_arguments("frame.hot", err);
+    DK_TRY(read_facts(memory, args + JOIN_NARGS, count, &facts, err));
+    dk_status status = hot_keys_find(&join, facts, &hot, memory, err);
+    memory_free(memory, facts, (size_t)count * sizeof(*facts));
+    return status == DK_OK ? wrap_column(hot, result, err) : status;
+}
+
+/* ---- frame.tally() ---- */
+
+dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                         dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct column *hot = nargs == 2 ? column_in(args[0]) : NULL, *counts = NULL;
+    struct vec made;
+    if (!hot || args[1].kind != DK_KIND_TABLE || !args[1].as.table->ncolumns ||
+        args[1].as.table->columns[0]->view.type != hot->view.type || hot->view.type == DK_CATEGORY)
+        return task_wrong_arguments("frame.tally", err);
+    vec_init(&made, memory, DK_INT64);
+    dk_status status = vec_reset(&made, hot->view.nrows);
+    if (status == DK_OK && hot->view.nrows)
+        status = hot_keys_count(hot, args[1].as.table->columns[0], made.data);
+    if (status == DK_OK)
+        status = vec_freeze(&made, &counts);
+    vec_deinit(&made);
+    return wrap_column(status == DK_OK ? counts : NULL, result, err);
+}
+
+/* ---- frame.cells() ---- */
+
+/* Writes the counts of all partitions, one after another. */
+static bool read_tallies(const dk_value *tallies, int64_t count, int64_t nhot, int64_t *out)
+{
+    for (int64_t i = 0; i < count; i++) {
+        struct column *column = numbers_in(tallies[i]);
+        const int64_t *counts = column && column->view.nrows == nhot ? column->view.data : NULL;
+        if (!counts)
+            return false;
+        for (int64_t key = 0; key < nhot; key++) {
+            if (counts[key] < 0 || counts[key] > INT64_MAX / count)
+                return false;
+            out[i * nhot + key] = counts[key];
+        }
+    }
+    return true;
+}
+
+/* Replaces the counts by how many rows the partitions before have, on the same side. */
+static void sum_before(const struct hot_join *join, int64_t nhot, int64_t *counts)
+{
+    for (int64_t key = 0; key < nhot; key++) {
+        int64_t sum = 0;
+        for (int64_t i = 0; i < join->count; i++) {
+            int64_t own = counts[i * nhot + key];
+            sum = i == join->nleft ? 0 : sum;
+            counts[i * nhot + key] = sum;
+            sum += own;
+        }
+    }
+}
+
+/* Takes `bounds`, `cells` and the values of `firsts`, also on failure. */
+static dk_status list_bounds(const struct hot_join *join, dk_value hot, dk_table *bounds,
+                             struct column *cells, struct vec *firsts, dk_value *result,
+                             dk_error *err)
+{
+    struct column *sums = NULL;
+    dk_value items[] = {dk_value_table(bounds), dk_value_ref(hot), dk_value_null(), dk_value_null(),
+                        dk_value_int(join->nleft)};
+    dk_status status = wrap_column(cells, &items[2], err);
+    if (status == DK_OK && vec_freeze(firsts, &sums) != DK_OK)
+        status = error_nomem(err);
+    if (status == DK_OK)
+        status = wrap_column(sums, &items[3], err);
+    if (status == DK_OK)
+        return value_list(hot.as.table->memory, items, 5, result) == DK_OK ? DK_OK
+                                                                           : error_nomem(err);
+    for (size_t i = 0; i < 5; i++)
+        dk_value_unref(items[i]);
+    return status;
+}
+
+static dk_status cut_into_cells(const struct hot_join *join, const struct key_facts *facts,
+                                dk_value hot, const dk_value *tallies, struct vec *counts,
+                                dk_value *result, dk_error *err)
+{
+    struct column *keys = column_in(hot), *cells = NULL;
+    dk_table *bounds = NULL;
+    int64_t nhot = keys->view.nrows;
+    if (vec_reset(counts, nhot * join->count) != DK_OK)
+        return error_nomem(err);
+    if (!read_tallies(tallies, join->count, nhot, counts->data))
+        return task_wrong_arguments("frame.cells", err);
+    DK_TRY(hot_keys_cut(join, facts, keys, counts->data, &bounds, &cells, err));
+    if (nhot) {
+        sum_before(join, nhot, counts->data);
+        return list_bounds(join, hot, bounds, cells, counts, result, err);
+    }
+    column_unref(cells);
+    *result = dk_value_table(bounds);
+    return DK_OK;
+}
+
+dk_status cut_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                       dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct hot_join join;
+    struct key_facts *facts = NULL;
+    struct vec counts;
+    int64_t count = ((int64_t)nargs - JOIN_NARGS - 1) / 2;
+    if (count < 1 || nargs != (size_t)(JOIN_NARGS + 1 + 2 * count) ||
+        !read_join(args, count, &join) || !column_in(args[JOIN_NARGS + count]))
+        return task_wrong_arguments("frame.cells", err);
+    const dk_value *hot = args + JOIN_NARGS + count;
+    DK_TRY(read_facts(memory, args + JOIN_NARGS, count, &facts, err));
+    vec_init(&counts, memory, DK_INT64);
+    dk_status status = cut_into_cells(&join, facts, *hot, hot + 1, &counts, result, err);
+    vec_deinit(&counts);
+    memory_free(memory, facts, (size_t)count * sizeof(*facts));
+    return status;
+}
+
+/* ---- using them ---- */
+
+bool hot_bounds_read(dk_value value, struct hot_bounds *out)
+{
+    size_t count = 0;
+    const dk_value *items = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
+    *out = (struct hot_bounds){.bounds = value.kind == DK_KIND_TABLE ? value.as.table : NULL};
+    if (!items)
+        return out->bounds;
+    if (count != 5 || items[0].kind != DK_KIND_TABLE || !is_number(items[4], INT64_MAX))
+        return false;
+    *out = (struct hot_bounds){items[0].as.table, column_in(items[1]), numbers_in(items[2]),
+                               numbers_in(items[3]), items[4].as.integer};
+    return out->hot && out->cells && out->firsts && out->cells->view.nrows % HOT_CELL_NUMBERS == 0;
+}
+
+dk_status hot_bounds_spread(const struct hot_bounds *bounds, int64_t partition, struct column *keys,
+                            int64_t nparts, int64_t *starts, struct column **rows, dk_error *err)
+{
+    int64_t nhot = bounds->hot->view.nrows;
+    if (keys->view.type != bounds->hot->view.type || keys->view.type == DK_CATEGORY || nhot < 1 ||
+        partition >= bounds->firsts->view.nrows / nhot)
+        return task_wrong_arguments("frame.split", err);
+    struct hot_spread spread = {.hot = bounds->hot,
+                                .cells = bounds->cells->view.data,
+                                .ncells = bounds->cells->view.nrows / HOT_CELL_NUMBERS,
+                                .side = partition >= bounds->nleft,
+                                .firsts =
+                                    (const int64_t *)bounds->firsts->view.data + partition * nhot};
+    dk_status status = hot_keys_spread(&spread, keys, nparts, starts, rows);
+    if (status == DK_EPARSE)
+        return task_wrong_arguments("frame.split", err);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}

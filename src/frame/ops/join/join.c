@@ -1,0 +1,251 @@
+/* The tasks of joins, as they are added to a graph. */
+#include <string.h>
+
+#include "frame/plan/emission.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/join/hot_keys.h"
+#include "frame/ops/join/join.h"
+#include "frame/ops/index/number.h"
+#include "graph/value.h"
+
+static bool is_right(enum join_how how)
+{
+    return how == HOW_RIGHT || how == HOW_RIGHT_ANTI;
+}
+
+/* ---- plans ---- */
+
+static char letter_of_labels(enum join_labels labels, enum join_how how)
+{
+    switch (labels) {
+    case LABELS_LEFT:
+        return is_right(how) ? FROM_THEIRS : FROM_OURS;
+    case LABELS_RIGHT:
+        return is_right(how) ? FROM_OURS : FROM_THEIRS;
+    case LABELS_KEY:
+        return FROM_BOTH;
+    case LABELS_NUMBERS:
+        break;
+    }
+    return FROM_NONE;
+}
+
+static char letter_of_column(const struct regroup *regroup, int32_t column, enum join_how how)
+{
+    bool is_left = regroup_place(regroup, column, 0) != NOT_OF_INPUT;
+    if (is_left && regroup_place(regroup, column, 1) != NOT_OF_INPUT)
+        return FROM_BOTH;
+    if (!is_left && regroup_place(regroup, column, 1) == NOT_OF_INPUT)
+        return is_right(how) ? TELLS_RIGHT : TELLS_LEFT;
+    return is_left == is_right(how) ? FROM_THEIRS : FROM_OURS;
+}
+
+dk_status join_plan(const struct regroup_job *job, dk_value *out)
+{
+    static const char kinds[HOW_COUNT] = {
+        [HOW_INNER] = PLAN_INNER,     [HOW_LEFT] = PLAN_KEEP,      [HOW_RIGHT] = PLAN_KEEP,
+        [HOW_OUTER] = PLAN_OUTER,     [HOW_LEFT_SEMI] = PLAN_SEMI, [HOW_LEFT_ANTI] = PLAN_ANTI,
+        [HOW_RIGHT_ANTI] = PLAN_ANTI,
+    };
+    const int64_t *numbers = job->regroup->numbers;
+    enum join_how how = (enum join_how)numbers[JOIN_HOW];
+    size_t length = (size_t)job->ncolumns + 2;
+    char *text = arena_alloc(&job->emission->lowering->arena, length);
+    if (!text)
+        return DK_ENOMEM;
+    text[0] = kinds[how];
+    text[1] = letter_of_labels((enum join_labels)numbers[JOIN_LABELS], how);
+    for (int32_t i = 0; i < job->ncolumns; i++)
+        text[i + 2] = letter_of_column(job->regroup, job->columns[i], how);
+    return value_text(job->emission->lowering->memory, text, length, out);
+}
+
+/* ---- one side as a whole ---- */
+
+static dk_status push_tables(struct regroup_job *job, int32_t input)
+{
+    for (int32_t i = 0; i < job->inputs[input].ntasks; i++)
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
+    return DK_OK;
+}
+
+/* Adds a task for each side whose keys have to differ, which fails if they do not. */
+static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_t *count)
+{
+    *count = 0;
+    for (int32_t side = 0; side < 2; side++) {
+        if (!job->regroup->numbers[JOIN_LEFT_ONCE + side])
+            continue;
+        DK_TRY(regroup_push(job, dk_value_bool(side == 0)));
+        DK_TRY(push_tables(job, side));
+        DK_TRY(regroup_add(job, "once", side, "frame.once", &checks[(*count)++]));
+    }
+    return DK_OK;
+}
+
+/* A side of no more partitions may be the small one; only its rows tell. */
+#define FEW_PARTITIONS 4
+
+/* Pushes the tables that are going to be indexed. Of a side that turns out to be much larger than
+ * ours, only the rows are taken that meet any of ours. */
+static dk_status push_theirs(struct regroup_job *job, int32_t ours)
+{
+    const struct regroup_input *theirs = &job->inputs[1 - ours];
+    dk_task_id few = {0};
+    if (job->inputs[ours].ntasks > FEW_PARTITIONS)
+        return push_tables(job, 1 - ours);
+    dk_task_id *thin =
+        arena_alloc(&job->emission->lowering->arena, (size_t)theirs->ntasks * sizeof(*thin));
+    if (!thin)
+        return DK_ENOMEM;
+    DK_TRY(regroup_push(job, dk_value_int(job->inputs[ours].ntasks)));
+    DK_TRY(push_tables(job, ours));
+    DK_TRY(push_tables(job, 1 - ours));
+    DK_TRY(regroup_add(job, "few", 0, "frame.few", &few));
+    for (int32_t i = 0; i < theirs->ntasks; i++) {
+        DK_TRY(regroup_push(job, dk_value_task(few)));
+        DK_TRY(regroup_push(job, dk_value_task(theirs->tasks[i])));
+        DK_TRY(regroup_add(job, "meeting", i, "frame.meeting", &thin[i]));
+    }
+    for (int32_t i = 0; i < theirs->ntasks; i++)
+        DK_TRY(regroup_push(job, dk_value_task(thin[i])));
+    return DK_OK;
+}
+
+/* Where both sides are sorted by their labels, our partition `i` needs only those of theirs that
+ * are between its divisions. */
+static dk_status push_range(struct regroup_job *job, int32_t ours, int32_t i)
+{
+    const int64_t *range = job->regroup->numbers + JOIN_NUMBERS + 2 * (size_t)i;
+    int32_t ntheirs = job->inputs[1 - ours].ntasks;
+    dk_task_id *rows =
+        arena_alloc(&job->emission->lowering->arena, (size_t)ntheirs * sizeof(*rows));
+    if (!rows)
+        return DK_ENOMEM;
+    for (int64_t k = range[0]; k <= range[1]; k++) {
+        DK_TRY(regroup_push(job, dk_value_table(dk_table_ref(job->rows->table))));
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[1 - ours].tasks[k])));
+        DK_TRY(regroup_add(job, "near", (int64_t)i * ntheirs + k, "frame.near", &rows[k]));
+    }
+    for (int64_t k = range[0]; k <= range[1]; k++)
+        DK_TRY(regroup_push(job, dk_value_task(rows[k])));
+    return DK_OK;
+}
+
+/* Makes the index in which our partition `i` finds its rows: one for all, or each has its own. */
+static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_task_id *index)
+{
+    bool has_ranges = job->regroup->nnumbers > JOIN_NUMBERS;
+    if (i > 0 && !has_ranges)
+        return DK_OK;
+    DK_TRY(has_ranges ? push_range(job, ours, i) : push_theirs(job, ours));
+    return regroup_add(job, "index", i, "frame.index", index);
+}
+
+static dk_status add_joins(struct regroup_job *job, dk_value plan)
+{
+    int32_t ours = is_right((enum join_how)job->regroup->numbers[JOIN_HOW]) ? 1 : 0;
+    dk_task_id index = {0}, checks[2] = {{0}};
+    size_t nchecks = 0;
+    DK_TRY(add_checks(job, checks, &nchecks));
+    for (int32_t i = 0; i < job->rows->npartitions; i++) {
+        DK_TRY(add_index(job, ours, i, &index));
+        DK_TRY(regroup_push(job, dk_value_ref(plan)));
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[ours].tasks[i])));
+        DK_TRY(regroup_push(job, dk_value_task(index)));
+        for (size_t k = 0; k < nchecks; k++)
+            DK_TRY(regroup_push(job, dk_value_task(checks[k])));
+        DK_TRY(regroup_add(job, "join", i, "frame.join", &job->out[i]));
+    }
+    return DK_OK;
+}
+
+/* ---- both sides in the order of their keys ---- */
+
+static enum join_kind kind_of(enum join_how how)
+{
+    static const enum join_kind kinds[HOW_COUNT] = {
+        [HOW_INNER] = JOIN_INNER,     [HOW_LEFT] = JOIN_KEEP,      [HOW_RIGHT] = JOIN_KEEP,
+        [HOW_OUTER] = JOIN_OUTER,     [HOW_LEFT_SEMI] = JOIN_SEMI, [HOW_LEFT_ANTI] = JOIN_ANTI,
+        [HOW_RIGHT_ANTI] = JOIN_ANTI,
+    };
+    return kinds[how];
+}
+
+static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
+{
+    static const struct ordering by_key = {.nkeys = 1};
+    struct order_text order = order_text_of(&by_key);
+    enum join_labels labels = (enum join_labels)job->regroup->numbers[JOIN_LABELS];
+    bool has_labels = labels == LABELS_LEFT || labels == LABELS_RIGHT;
+    int32_t nparts = job->rows->npartitions;
+    enum join_how how = (enum join_how)job->regroup->numbers[JOIN_HOW];
+    int32_t ours = is_right(how) ? nparts : 0;
+    dk_task_id bounds = {0}, checks[2] = {{0}};
+    dk_task_id *parts =
+        arena_alloc(&job->emission->lowering->arena, 2 * (size_t)nparts * sizeof(*parts));
+    size_t nchecks = 0;
+    if (!parts)
+        return DK_ENOMEM;
+    DK_TRY(add_checks(job, checks, &nchecks));
+    DK_TRY(hot_keys_choose(job, order.text, kind_of(how), ours ? 1 : 0, &bounds));
+    for (int32_t side = 0; side < 2; side++)
+        DK_TRY(exchange_emit(job, side, order.text, has_labels ? SORTED_LABELS : SORTED_NUMBERED,
+                             dk_value_task(bounds), parts + side * nparts));
+    for (int32_t i = 0; i < nparts; i++) {
+        DK_TRY(regroup_push(job, dk_value_ref(plan)));
+        DK_TRY(regroup_push(job, dk_value_task(parts[ours + i])));
+        DK_TRY(regroup_push(job, dk_value_task(parts[nparts - ours + i])));
+        for (size_t k = 0; k < nchecks; k++)
+            DK_TRY(regroup_push(job, dk_value_task(checks[k])));
+        DK_TRY(regroup_add(job, "join", i, "frame.join_sorted", &job->out[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status emit_join(struct regroup_job *job)
+{
+    const int64_t *numbers = job->regroup->numbers;
+    dk_value plan = dk_value_null();
+    DK_TRY(join_plan(job, &plan));
+    dk_status status = numbers[JOIN_EXCHANGES] ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    dk_value_unref(plan);
+    DK_TRY(status);
+    return numbers[JOIN_LABELS] == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
+}
+
+static void explain_join(const struct regroup *regroup, struct text *text)
+{
+    static const char *const words[HOW_COUNT] = {
+        [HOW_INNER] = "inner, the right side goes to all partitions of the left one",
+        [HOW_LEFT] = "left, the right side goes to all partitions of the left one",
+        [HOW_RIGHT] = "right, the left side goes to all partitions of the right one",
+        [HOW_OUTER] = "outer",
+        [HOW_LEFT_SEMI] = "semi, the keys of the right side go to all partitions of the left one",
+        [HOW_LEFT_ANTI] = "anti, the keys of the right side go to all partitions of the left one",
+        [HOW_RIGHT_ANTI] = "anti, the keys of the left side go to all partitions of the right one",
+    };
+    const char *word = words[regroup->numbers[JOIN_HOW]];
+    if (regroup->nnumbers > JOIN_NUMBERS)
+        text_printf(text, ": %.*s, partitions meet those with the same labels",
+                    (int)strcspn(word, ","), word);
+    else if (!regroup->numbers[JOIN_EXCHANGES])
+        text_printf(text, ": %s", word);
+    else
+        text_printf(text, ": %.*s, both sides are sorted by their keys", (int)strcspn(word, ","),
+                    word);
+}
+
+const struct row_operator join_operator = {
+    .name = "join",
+    .emit = emit_join,
+    .explain = explain_join,
+};
+
+const struct row_operator exchange_join_operator = {
+    .name = "exchange-join",
+    .emit = emit_join,
+    .explain = explain_join,
+    .needs_all = true,
+};

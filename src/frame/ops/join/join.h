@@ -1,0 +1,66 @@
+/* Joins: how their rows are told, and what their tasks are told.
+ *
+ * Of a join that keeps the order of one side, that side is ours: its partitions stay as they are,
+ * and each finds its rows in theirs, the whole other side, of which one task makes an index. The
+ * rows of an outer join are sorted by their keys, so both sides go through the exchange. */
+#ifndef FRAME_OPS_JOIN_JOIN_H
+#define FRAME_OPS_JOIN_JOIN_H
+
+#include "frame/ops/operator.h"
+
+enum join_how {
+    HOW_INNER,
+    HOW_LEFT,
+    HOW_RIGHT,
+    HOW_OUTER,
+    HOW_LEFT_SEMI,
+    HOW_LEFT_ANTI,
+    HOW_RIGHT_ANTI,
+    HOW_COUNT
+};
+
+/* What the operator is told. Its inputs are the left and the right side; places that are
+ * NOT_OF_INPUT for both are the column that tells where rows are from. */
+enum {
+    JOIN_HOW,
+    JOIN_LABELS,
+    JOIN_LEFT_ONCE, /* no key is there twice on the left side */
+    JOIN_RIGHT_ONCE,
+    JOIN_EXCHANGES, /* both sides are sorted by their keys */
+    JOIN_NUMBERS    /* for each of our partitions the first and last of theirs that it can meet may
+                       follow */
+};
+
+/* What rows are labelled with. */
+enum join_labels {
+    LABELS_NUMBERS, /* from 0, over all partitions */
+    LABELS_LEFT,    /* the labels of the left row */
+    LABELS_RIGHT,
+    LABELS_KEY
+};
+
+/* A plan is a text: the kind of the join, the labels, and where each column is from. Each table has
+ * a key, and then the columns that are taken, in this order. */
+#define PLAN_INNER 'i'
+#define PLAN_KEEP  'k'
+#define PLAN_SEMI  's'
+#define PLAN_ANTI  'a'
+#define PLAN_OUTER 'o' /* only of sorted tables */
+/* Labels and columns. */
+#define FROM_OURS   'o'
+#define FROM_THEIRS 't'
+#define FROM_BOTH   'b' /* of ours where there is such a row */
+#define FROM_NONE   '-' /* labels: none */
+/* The column that tells where rows are from, ours being the left or the right side. */
+#define TELLS_LEFT  'l'
+#define TELLS_RIGHT 'r'
+
+/* The plan of a job, whose operator is told at least JOIN_HOW and JOIN_LABELS.
+ * Ownership: the caller's. */
+dk_status join_plan(const struct regroup_job *job, dk_value *out) DK_NODISCARD;
+
+extern const struct row_operator join_operator;
+/* The same, through the exchange. */
+extern const struct row_operator exchange_join_operator;
+
+#endif

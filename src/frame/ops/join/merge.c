@@ -1,0 +1,251 @@
+/* Frames joined by the values of their columns, or by their labels. */
+#include "frame/ops/join/merge.h"
+
+#include <string.h>
+
+#include "frame/expr/build.h"
+#include "frame/ops/cast.h"
+#include "frame/expr/unset.h"
+
+/* ---- options ---- */
+
+static dk_status read_how(const char *how, enum join_how *out, dk_error *err)
+{
+    static const char *const words[HOW_COUNT] = {
+        [HOW_INNER] = "inner",          [HOW_LEFT] = "left",          [HOW_RIGHT] = "right",
+        [HOW_OUTER] = "outer",          [HOW_LEFT_SEMI] = "leftsemi", [HOW_LEFT_ANTI] = "left_anti",
+        [HOW_RIGHT_ANTI] = "right_anti"};
+    for (int i = 0; i < HOW_COUNT; i++) {
+        if (strcmp(how ? how : "inner", words[i]) != 0)
+            continue;
+        *out = (enum join_how)i;
+        return DK_OK;
+    }
+    return error_set(err, DK_EINVAL,
+                     "'%s' is not a valid Merge type: left, right, inner, outer, leftsemi, "
+                     "left_anti, right_anti",
+                     how);
+}
+
+/* Whether the keys of the left and of the right side have to be unique. */
+static dk_status read_validate(const char *validate, int64_t once[2], dk_error *err)
+{
+    static const struct {
+        const char *words[2];
+        bool left, right;
+    } known[] = {
+        {{"one_to_one", "1:1"}, true, true},
+        {{"one_to_many", "1:m"}, true, false},
+        {{"many_to_one", "m:1"}, false, true},
+        {{"many_to_many", "m:m"}, false, false},
+    };
+    for (size_t i = 0; validate && i < sizeof(known) / sizeof(known[0]); i++) {
+        if (strcmp(validate, known[i].words[0]) != 0 && strcmp(validate, known[i].words[1]) != 0)
+            continue;
+        once[0] = known[i].left;
+        once[1] = known[i].right;
+        return DK_OK;
+    }
+    if (!validate)
+        return DK_OK;
+    return error_set(err, DK_EINVAL,
+                     "\"%s\" is not a valid argument. Valid arguments are: \"1:1\", \"1:m\", "
+                     "\"m:1\", \"m:m\", \"one_to_one\", \"one_to_many\", \"many_to_one\", "
+                     "\"many_to_many\"",
+                     validate);
+}
+
+/* ---- the rows ---- */
+
+static bool is_right(const struct merge *merge)
+{
+    return merge->how == HOW_RIGHT || merge->how == HOW_RIGHT_ANTI;
+}
+
+static bool is_exchanged(const struct merge *merge, const dk_merge_options *options)
+{
+    return merge->how == HOW_OUTER || options->exchange;
+}
+
+/* What the rows are labelled with, and the type and the name of that. */
+static enum join_labels choose_labels(const struct merge *merge, const dk_merge_options *options,
+                                      struct rowset *rows)
+{
+    const struct rowset *left = merge->sides[0].expression->rows;
+    const struct rowset *right = merge->sides[1].expression->rows;
+    bool are_both = merge->keys[0].numbers[0] < 0 && merge->keys[0].numbers[1] < 0;
+    *rows = (struct rowset){.index_type = DK_INT64};
+    if (!are_both && !options->left_index && !options->right_index)
+        return LABELS_NUMBERS;
+    if (!are_both) {
+        const struct rowset *labelled = options->right_index ? left : right;
+        rows->index_type = labelled->index_type;
+        rows->index_name = labelled->index_name;
+        return options->right_index ? LABELS_LEFT : LABELS_RIGHT;
+    }
+    rows->index_name = is_right(merge) ? right->index_name : left->index_name;
+    rows->index_type = merge->compared[0]->type;
+    if (merge->how == HOW_OUTER || (left->index_type != right->index_type &&
+                                    !types_differ_in_sign(left->index_type, right->index_type)))
+        return LABELS_KEY;
+    rows->index_type = is_right(merge) ? right->index_type : left->index_type;
+    return is_right(merge) ? LABELS_RIGHT : LABELS_LEFT;
+}
+
+/* A side with its keys in front, as the operator wants it, and their values behind its columns. */
+static dk_frame input_of(struct merge *merge, int side)
+{
+    dk_frame frame = merge->sides[side];
+    const struct dk_expression *expression = frame.expression;
+    size_t room = (size_t)(merge->nfront + expression->ncolumns + merge->nkeys);
+    const struct col **columns = arena_calloc(&merge->arena, room * sizeof(*columns));
+    const char **names = arena_calloc(&merge->arena, room * sizeof(*names));
+    int32_t count = 0;
+    if (!columns || !names)
+        return frame_nomem(frame.dk);
+    for (; count < merge->nfront; count++)
+        columns[count] = merge->front[side][count];
+    for (int32_t i = 0; i < expression->ncolumns; i++)
+        columns[count++] = expression->columns[i];
+    for (int32_t i = 0; i < merge->nkeys; i++)
+        columns[count++] = merge->keys[i].values[side];
+    for (int32_t i = 0; i < count; i++)
+        names[i] = "";
+    return frame_new(frame.dk, SHAPE_FRAME, expression->rows, count, names, columns);
+}
+
+static int32_t count_partitions(const struct merge *merge, const dk_merge_options *options)
+{
+    int32_t left = merge->sides[0].expression->rows->npartitions;
+    int32_t right = merge->sides[1].expression->rows->npartitions;
+    if (!is_exchanged(merge, options))
+        return is_right(merge) ? right : left;
+    if (options->npartitions)
+        return options->npartitions;
+    return left > right ? left : right;
+}
+
+/* Rows that keep their labels stay within the divisions of their side. */
+static dk_status keep_divisions(const struct merge *merge, enum join_labels labels, dk_table **out)
+{
+    int ours = is_right(merge) ? 1 : 0;
+    *out = NULL;
+    if (labels != (ours ? LABELS_RIGHT : LABELS_LEFT))
+        return DK_OK;
+    return dk_frame_divisions(merge->sides[ours], out, NULL);
+}
+
+static dk_frame frame_of_fields(struct merge *merge, const struct rowset *rows)
+{
+    size_t count = (size_t)merge->nfields;
+    const char **names = arena_alloc(&merge->arena, (count + 1) * sizeof(*names));
+    dk_type *types = arena_alloc(&merge->arena, (count + 1) * sizeof(*types));
+    if (!names || !types)
+        return frame_nomem(merge->dk);
+    for (size_t i = 0; i < count; i++) {
+        names[i] = merge->fields[i].name;
+        types[i] = merge->fields[i].type;
+    }
+    return frame_of_schema(merge->dk, rows, true, merge->nfields, names, types);
+}
+
+dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
+                    struct rowset * wanted, const int64_t *numbers, size_t nnumbers)
+{
+    dk_frame left = input_of(merge, 0), right = input_of(merge, 1);
+    int32_t *places =
+        arena_alloc(&merge->arena, ((size_t)merge->nfields + 1) * 2 * sizeof(*places));
+    if (!places || left.expression->error || right.expression->error) {
+        dk_table_unref(wanted->table);
+        return frame_nomem(merge->dk);
+    }
+    for (int32_t i = 0; i < 2 * merge->nfields; i++)
+        places[i] = merge->fields[i / 2].places[i % 2];
+    const struct dk_expression *inputs[2] = {left.expression, right.expression};
+    struct regroup regroup = {
+        .operator= operator,
+        .inputs = inputs,
+        .ninputs = 2,
+        .nkeys = merge->nfront,
+        .places = places,
+        .nplaces = 2 * merge->nfields,
+        .numbers = numbers,
+        .nnumbers = nnumbers,
+    };
+    wanted->kind = ROWS_REGROUPED;
+    wanted->regroup = &regroup;
+    const struct rowset *rows = rowset_intern(merge->dk->expressions, wanted);
+    wanted->regroup = NULL; /* it ends here */
+    return rows ? frame_of_fields(merge, rows) : frame_nomem(merge->dk);
+}
+
+/* The exchange takes a key away, so that there have to be two. */
+static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
+                           const int64_t once[2])
+{
+    bool exchanges = is_exchanged(merge, options);
+    struct rowset wanted;
+    enum join_labels labels = choose_labels(merge, options, &wanted);
+    const int64_t told[JOIN_NUMBERS] = {merge->how, labels, once[0], once[1], exchanges};
+    const int64_t *numbers = told;
+    size_t nnumbers = JOIN_NUMBERS;
+    for (int side = 0; side < 2; side++)
+        merge->front[side][0] = merge->front[side][1] = merge->compared[side];
+    merge->nfront = exchanges ? 2 : 1;
+    wanted.npartitions = count_partitions(merge, options);
+    if (!exchanges && keep_divisions(merge, labels, &wanted.table) != DK_OK)
+        return frame_nomem(merge->dk);
+    int theirs = is_right(merge) ? 0 : 1;
+    if (!exchanges && join_find_ranges(merge, theirs, &numbers, &nnumbers) != DK_OK) {
+        dk_table_unref(wanted.table);
+        return frame_nomem(merge->dk);
+    }
+    if (!exchanges && nnumbers == JOIN_NUMBERS && merge_is_large(merge, theirs))
+        return merge_large(merge, options, theirs, labels == LABELS_NUMBERS, &wanted);
+    return merge_join(merge, exchanges ? &exchange_join_operator : &join_operator, &wanted, numbers,
+                      nnumbers);
+}
+
+/* ---- building ---- */
+
+static dk_frame merge_sides(struct merge *merge, const dk_merge_options *options)
+{
+    dk_error err = {0};
+    int64_t once[2] = {0};
+    dk_status status = read_how(options->how, &merge->how, &err);
+    if (status == DK_OK)
+        status = read_validate(options->validate, once, &err);
+    if (status == DK_OK && options->npartitions < 0)
+        status = error_set(&err, DK_EINVAL, "merge: %d partitions are not possible",
+                           options->npartitions);
+    if (status == DK_OK)
+        status = merge_find_keys(merge, options, &err);
+    if (status == DK_OK)
+        status = merge_compare_keys(merge, &err);
+    if (status == DK_OK)
+        status = merge_find_fields(merge, options, &err);
+    return status == DK_OK ? join_sides(merge, options, once) : frame_error(merge->dk, &err);
+}
+
+dk_frame merge_frames(dk_frame left, dk_frame right, const dk_merge_options *options)
+{
+    if (left.expression->error)
+        return left;
+    if (right.expression->error)
+        return right;
+    if (left.expression->shape != SHAPE_FRAME || right.expression->shape != SHAPE_FRAME)
+        return frame_fail(left.dk, DK_EINVAL, "merge: needs two frames");
+    struct merge merge = {.dk = left.dk, .sides = {left, right}};
+    arena_init(&merge.arena, left.dk->memory);
+    dk_frame merged = merge_sides(&merge, options);
+    arena_deinit(&merge.arena);
+    return merged;
+}
+
+dk_frame dk_merge(dk_frame left, dk_frame right, const dk_merge_options *options)
+{
+    NEED_FRAMES(left, right);
+    static const dk_merge_options defaults;
+    building_begin(left.dk);
+    return hand_out(merge_frames(left, right, options ? options : &defaults));
+}

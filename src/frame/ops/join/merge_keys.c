@@ -1,0 +1,256 @@
+/* The keys of a join: which columns they are, and in which type they are compared. */
+#include <string.h>
+
+#include "column/kernels/align.h"
+#include "column/levels.h"
+#include "frame/expr/build.h"
+#include "frame/expr/operate.h"
+#include "frame/ops/cast.h"
+#include "frame/ops/join/merge.h"
+#include "column/nullable.h"
+
+/* ---- types ---- */
+
+/* The type in which both are compared; categories are words. As pandas, numbers meet by value. */
+static bool compared_type(dk_type left, dk_type right, dk_type *out)
+{
+    if (left == DK_CATEGORY && right == DK_CATEGORY) {
+        *out = DK_TEXT;
+        return true;
+    }
+    if (left == OBJECT_TYPE || (left != right && (type_is_foreign(left) || type_is_foreign(right))))
+        return false;
+    if (left != right && (type_plain(left) != left || type_plain(right) != right)) {
+        bool has_na = type_is_nullable(left) || type_is_nullable(right);
+        if (!compared_type(type_plain(left), type_plain(right), out))
+            return false;
+        *out = has_na ? type_with_na(*out) : *out;
+        return true;
+    }
+    *out = left;
+    if (type_plain(left) != left || align_type(left, right, out, NULL) == DK_OK)
+        return true;
+    *out = DK_FLOAT64; /* of uint64 beside signed integers */
+    return type_is_integer(left) && type_is_integer(right);
+}
+
+/* Signed and unsigned keys are compared as row keys, which hold every integer. Only an outer join
+ * that has the keys of both sides in one column needs a common type for them. */
+static dk_status compare_integers(struct merge *merge, struct merge_key *key, dk_type common,
+                                  dk_error *err)
+{
+    const struct column_function *function = NULL;
+    bool is_index = key->numbers[0] < 0 && key->numbers[1] < 0;
+    bool is_united = merge->how == HOW_OUTER && (key->is_shared || is_index);
+    DK_TRY(function_get("row_key_with_missing", &function, err));
+    for (int side = 0; side < 2; side++) {
+        if (!is_united) {
+            DK_TRY(
+                column_call(merge->dk, function, &key->values[side], 1, &key->compared[side], err));
+            continue;
+        }
+        DK_TRY(
+            cast_column_exactly(merge->dk, key->values[side], common, &key->compared[side], err));
+        key->values[side] = key->compared[side];
+    }
+    return DK_OK;
+}
+
+static dk_status type_keys(struct merge *merge, dk_error *err)
+{
+    for (int32_t i = 0; i < merge->nkeys; i++) {
+        struct merge_key *key = &merge->keys[i];
+        dk_type types[2] = {key->values[0]->type, key->values[1]->type}, type = types[0];
+        if (!compared_type(types[0], types[1], &type))
+            return error_set(
+                err, DK_EINVAL,
+                "You are trying to merge on %s and %s columns for key '%s': convert one "
+                "of them with astype()",
+                dk_type_name(types[0]), dk_type_name(types[1]), key->name ? key->name : "");
+        if (types_differ_in_sign(types[0], types[1])) {
+            DK_TRY(compare_integers(merge, key, type, err));
+            continue;
+        }
+        for (int side = 0; side < 2; side++) {
+            const struct col *values = key->values[side];
+            if (types[0] == types[1])
+                DK_TRY(compared_column(merge->dk, values, &values, err));
+            DK_TRY(cast_column(merge->dk, values, type, &key->compared[side], err));
+            if (type_plain(types[0]) != type_plain(types[1]))
+                key->values[side] = key->compared[side];
+        }
+    }
+    return DK_OK;
+}
+
+/* A single key stays as it is. Missing parts of several meet one another, as in pandas. */
+dk_status merge_compare_keys(struct merge *merge, dk_error *err)
+{
+    const struct column_function *function = NULL;
+    const struct col *parts[MERGE_KEYS_MAX] = {NULL};
+    DK_TRY(type_keys(merge, err));
+    DK_TRY(function_get("row_key_with_missing", &function, err));
+    for (int side = 0; side < 2; side++) {
+        for (int32_t i = 0; i < merge->nkeys; i++)
+            parts[i] = merge->keys[i].compared[side];
+        merge->compared[side] = parts[0];
+        if (merge->nkeys > 1)
+            DK_TRY(
+                column_call(merge->dk, function, parts, merge->nkeys, &merge->compared[side], err));
+    }
+    return DK_OK;
+}
+
+/* ---- which columns ---- */
+
+/* The level of the index that is called `name`, of those that have several; -1: there is none. */
+static int32_t find_level(const struct rowset *rows, const char *name)
+{
+    struct level levels[ROW_KEY_MAX];
+    int32_t nlevels = levels_read(rows->index_name, levels);
+    for (int32_t i = 0; i < nlevels; i++) {
+        if (levels[i].name && levels[i].nbytes == strlen(name) &&
+            memcmp(levels[i].name, name, levels[i].nbytes) == 0)
+            return i;
+    }
+    return -1;
+}
+
+/* Takes one level of a side's index as its part of the key. */
+static dk_status use_level(struct merge *merge, int side, int32_t level, struct merge_key *key,
+                           dk_error *err)
+{
+    const struct dk_expression *values = index_level(merge->sides[side], level).expression;
+    if (values->error) {
+        *err = *values->error;
+        return err->status;
+    }
+    key->numbers[side] = KEY_IS_LEVEL;
+    key->values[side] = values->columns[0];
+    return DK_OK;
+}
+
+/* The column, the index or the level of it that is called `name`. */
+static dk_status find_key(struct merge *merge, int side, const char *name, struct merge_key *key,
+                          dk_error *err)
+{
+    dk_frame frame = merge->sides[side];
+    const struct rowset *rows = frame.expression->rows;
+    key->numbers[side] = name ? column_find(frame, name) : -1;
+    if (key->numbers[side] >= 0) {
+        key->values[side] = frame.expression->columns[key->numbers[side]];
+        return DK_OK;
+    }
+    int32_t level = name ? find_level(rows, name) : -1;
+    if (level >= 0)
+        return use_level(merge, side, level, key, err);
+    if (name && (!rows->index_name || strcmp(rows->index_name, name) != 0)) {
+        *err = *pick_column(frame, name).expression->error;
+        return err->status;
+    }
+    key->values[side] = index_column(frame.dk->expressions, rows);
+    return key->values[side] ? DK_OK : error_nomem(err);
+}
+
+static const char *name_meant(dk_frame frame, const char *name)
+{
+    int32_t at = name ? column_meant(frame, name) : -1;
+    return at < 0 ? name : frame.expression->names[at];
+}
+
+dk_status merge_add_key(struct merge *merge, const char *left, const char *right, dk_error *err)
+{
+    left = name_meant(merge->sides[0], left);
+    right = name_meant(merge->sides[1], right);
+    if (merge->nkeys == MERGE_KEYS_MAX)
+        return error_set(err, DK_EINVAL, "merge: %d keys are the most", MERGE_KEYS_MAX);
+    struct merge_key *key = &merge->keys[merge->nkeys++];
+    key->name = left ? left : right;
+    key->is_on = left && right && strcmp(left, right) == 0;
+    DK_TRY(find_key(merge, 0, left, key, err));
+    DK_TRY(find_key(merge, 1, right, key, err));
+    bool are_labels = key->numbers[0] < 0 && key->numbers[1] < 0;
+    if (are_labels && (key->numbers[0] == KEY_IS_LEVEL || key->numbers[1] == KEY_IS_LEVEL))
+        return error_set(err, DK_EINVAL,
+                         "merge: '%s' is a level of the index on both sides: make columns of one "
+                         "side's levels by reset_index()",
+                         key->name);
+    key->is_shared = (key->is_on || !left || !right) && !are_labels;
+    return DK_OK;
+}
+
+static dk_status add_common_columns(struct merge *merge, dk_error *err)
+{
+    const struct dk_expression *left = merge->sides[0].expression;
+    for (int32_t i = 0; i < left->ncolumns; i++) {
+        const char *name = left->names[i];
+        if (name && column_find(merge->sides[1], name) >= 0)
+            DK_TRY(merge_add_key(merge, name, name, err));
+    }
+    if (merge->nkeys)
+        return DK_OK;
+    return error_set(err, DK_EINVAL,
+                     "No common columns to perform merge on: name them with left_on and right_on");
+}
+
+/* The words are pandas'. */
+static dk_status check_options(const dk_merge_options *options, dk_error *err)
+{
+    bool has_left = options->left_on.count, has_right = options->right_on.count;
+    const char *wrong = NULL;
+    if (options->on.count && (has_left || has_right))
+        wrong =
+            "Can only pass argument \"on\" OR \"left_on\" and \"right_on\", not a combination of "
+            "both.";
+    else if (options->on.count && (options->left_index || options->right_index))
+        wrong = "Can only pass argument \"on\" OR \"left_index\" and \"right_index\", not a "
+                "combination of both.";
+    else if (has_left && options->left_index)
+        wrong = "Can only pass argument \"left_on\" OR \"left_index\" not both.";
+    else if (has_right && options->right_index)
+        wrong = "Can only pass argument \"right_on\" OR \"right_index\" not both.";
+    else if ((has_left || options->left_index) && !has_right && !options->right_index)
+        wrong = "Must pass \"right_on\" OR \"right_index\".";
+    else if ((has_right || options->right_index) && !has_left && !options->left_index)
+        wrong = "Must pass \"left_on\" OR \"left_index\".";
+    else if (has_left && has_right && options->left_on.count != options->right_on.count)
+        wrong = "len(right_on) must equal len(left_on)";
+    return wrong ? error_set(err, DK_EINVAL, "%s", wrong) : DK_OK;
+}
+
+/* Columns of one side beside the levels of the other one's index. */
+static dk_status add_levels(struct merge *merge, const dk_merge_options *options, dk_error *err)
+{
+    int side = options->right_index ? 1 : 0;
+    dk_names columns = side ? options->left_on : options->right_on;
+    int32_t nlevels = dk_frame_index_nlevels(merge->sides[side]);
+    if (columns.count != (size_t)nlevels)
+        return error_set(err, DK_EINVAL,
+                         "len(%s) must equal the number of levels in the index of \"%s\", which is "
+                         "%d",
+                         side ? "left_on" : "right_on", side ? "right" : "left", (int)nlevels);
+    for (int32_t i = 0; i < nlevels; i++) {
+        const char *name = columns.names[i];
+        DK_TRY(merge_add_key(merge, side ? name : NULL, side ? NULL : name, err));
+        if (nlevels > 1)
+            DK_TRY(use_level(merge, side, i, &merge->keys[merge->nkeys - 1], err));
+    }
+    return DK_OK;
+}
+
+dk_status merge_find_keys(struct merge *merge, const dk_merge_options *options, dk_error *err)
+{
+    DK_TRY(check_options(options, err));
+    if (options->left_index && options->right_index) {
+        DK_TRY(
+            check_levels(merge->sides[0].expression->rows, merge->sides[1].expression->rows, err));
+        return merge_add_key(merge, NULL, NULL, err);
+    }
+    for (size_t i = 0; i < options->on.count; i++)
+        DK_TRY(merge_add_key(merge, options->on.names[i], options->on.names[i], err));
+    if (options->left_index || options->right_index)
+        return add_levels(merge, options, err);
+    for (size_t i = 0; i < options->left_on.count; i++)
+        DK_TRY(merge_add_key(merge, options->left_on.names[i], options->right_on.names[i], err));
+    return merge->nkeys ? DK_OK : add_common_columns(merge, err);
+}

@@ -1,0 +1,239 @@
+/* Joins whose other side is too large to be in memory as a whole. Both sides go through the
+ * exchange, and then the rows back to the partitions and the order that they would have had. */
+#include <string.h>
+
+#include "column/kernels/split.h"
+#include "column/vec.h"
+#include "frame/expr/build.h"
+#include "frame/plan/emission.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/make_table.h"
+#include "frame/ops/join/merge.h"
+#include "frame/ops/index/number.h"
+#include "frame/ops/tasks.h"
+
+/* The column that says where a row was. Nobody's column is called so. */
+#define PLACE_NAME "\x01place"
+
+/* ---- frame.places() ---- */
+
+struct placing {
+    const dk_table *table;
+    int64_t first;
+    int32_t at; /* of the column with the places, which the table lacks */
+};
+
+static dk_status place_column(const void *self, int32_t i, struct column **out, dk_error *err)
+{
+    const struct placing *placing = self;
+    const dk_table *table = placing->table;
+    *out = i == placing->at ? column_range(table->memory, placing->first, table->nrows)
+                            : column_ref(table->columns[i - (i > placing->at)]);
+    return *out ? DK_OK : error_nomem(err);
+}
+
+static bool is_below(dk_value value, int64_t end)
+{
+    return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer < end;
+}
+
+dk_status add_places(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                     dk_error *err)
+{
+    (void)task;
+    if (nargs != 3 || args[2].kind != DK_KIND_TABLE || !is_below(args[0], INT32_MAX) ||
+        !is_below(args[1], (int64_t)args[2].as.table->ncolumns + 1))
+        return task_wrong_arguments("frame.places", err);
+    struct placing placing = {args[2].as.table, ORDINAL(args[0].as.integer, 0),
+                              (int32_t)args[1].as.integer};
+    dk_table *placed = NULL;
+    struct column *labels = table_index_column(placing.table);
+    dk_status status = labels ? make_table(placing.table, labels, placing.table->ncolumns + 1,
+                                           place_column, &placing, &placed, err)
+                              : error_nomem(err);
+    column_unref(labels);
+    if (status == DK_OK)
+        *result = dk_value_table(placed);
+    return status;
+}
+
+/* ---- the rows and where they are ---- */
+
+/* Where the places are among the wanted columns; -1: nobody wants them. */
+static int32_t find_places(const struct regroup_job *job)
+{
+    int32_t at = job->ncolumns - 1;
+    while (at >= 0 && regroup_place(job->regroup, job->columns[at], 0) != NOT_OF_INPUT)
+        at--;
+    return at;
+}
+
+static dk_status emit_places(struct regroup_job *job)
+{
+    int32_t at = find_places(job);
+    for (int32_t i = 0; i < job->rows->npartitions; i++) {
+        job->out[i] = job->inputs[0].tasks[i];
+        if (at < 0)
+            continue;
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        DK_TRY(regroup_push(job, dk_value_int(at)));
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
+        DK_TRY(regroup_add(job, "places", i, "frame.places", &job->out[i]));
+    }
+    return DK_OK;
+}
+
+static const struct row_operator places_operator = {.name = "places", .emit = emit_places};
+
+static dk_frame frame_with_place(dk_frame frame, const struct rowset *rows, struct arena *arena)
+{
+    const struct dk_expression *expression = frame.expression;
+    size_t count = (size_t)expression->ncolumns + 1;
+    const char **names = arena_alloc(arena, count * sizeof(*names));
+    dk_type *types = arena_alloc(arena, count * sizeof(*types));
+    if (!names || !types)
+        return frame_nomem(frame.dk);
+    for (int32_t i = 0; i < expression->ncolumns; i++) {
+        names[i] = expression->names[i];
+        types[i] = expression->columns[i]->type;
+    }
+    names[count - 1] = PLACE_NAME;
+    types[count - 1] = DK_INT64;
+    return frame_of_schema(frame.dk, rows, true, (int32_t)count, names, types);
+}
+
+/* `frame` with the column PLACE_NAME, which orders its rows as they are. */
+static dk_frame add_place(struct merge *merge, dk_frame frame)
+{
+    const struct dk_expression *expression = frame.expression;
+    int32_t nplaces = expression->ncolumns + 1;
+    int32_t *places = arena_alloc(&merge->arena, (size_t)nplaces * sizeof(*places));
+    if (!places)
+        return frame_nomem(frame.dk);
+    for (int32_t i = 0; i < nplaces; i++)
+        places[i] = i + 1 < nplaces ? i : NOT_OF_INPUT;
+    struct regroup regroup = {
+        .operator= & places_operator,
+        .inputs = &expression,
+        .ninputs = 1,
+        .places = places,
+        .nplaces = nplaces,
+    };
+    struct rowset wanted = {
+        .kind = ROWS_REGROUPED,
+        .npartitions = expression->rows->npartitions,
+        .index_type = expression->rows->index_type,
+        .index_name = expression->rows->index_name,
+        .regroup = &regroup,
+    };
+    const struct rowset *rows = rowset_intern(frame.dk->expressions, &wanted);
+    return rows ? frame_with_place(frame, rows, &merge->arena) : frame_nomem(frame.dk);
+}
+
+/* ---- back to where they were ---- */
+
+/* The places at which partitions begin, but for the first. */
+static dk_status bound_partitions(struct memory *memory, int32_t npartitions, dk_value *out)
+{
+    struct vec starts;
+    struct column *column = NULL;
+    dk_table *bounds = NULL;
+    vec_init(&starts, memory, DK_INT64);
+    dk_status status = vec_reset(&starts, npartitions - 1);
+    for (int32_t i = 1; status == DK_OK && i < npartitions; i++)
+        ((int64_t *)starts.data)[i - 1] = ORDINAL(i, 0);
+    if (status == DK_OK)
+        status = vec_freeze(&starts, &column);
+    if (status == DK_OK)
+        status = table_new(memory, npartitions - 1, 1, NULL, &column, NULL, NULL, false, &bounds);
+    column_unref(column);
+    vec_deinit(&starts);
+    if (status == DK_OK)
+        *out = dk_value_table(bounds);
+    return status;
+}
+
+/* The number says whether rows are numbered anew. */
+static dk_status emit_return(struct regroup_job *job)
+{
+    static const struct ordering by_place = {.nkeys = 1};
+    struct order_text order = order_text_of(&by_place);
+    bool is_numbered = job->regroup->numbers[0];
+    dk_value bounds = dk_value_null();
+    DK_TRY(bound_partitions(job->emission->lowering->memory, job->rows->npartitions, &bounds));
+    DK_TRY(exchange_emit(job, 0, order.text, is_numbered ? SORTED_NUMBERED : SORTED_LABELS, bounds,
+                         job->out));
+    return is_numbered ? number_partitions(job, job->out) : DK_OK;
+}
+
+static void explain_return(const struct regroup *regroup, struct text *text)
+{
+    (void)regroup;
+    text_puts(text, ": rows are where they were before they were sorted");
+}
+
+static const struct row_operator return_operator = {
+    .name = "return",
+    .emit = emit_return,
+    .explain = explain_return,
+    .needs_all = true,
+};
+
+/* `wanted` has the partitions, the labels and the divisions, as for merge_join(). */
+static dk_frame return_joined(dk_frame joined, bool is_numbered, const struct rowset *wanted)
+{
+    const int64_t numbers[] = {is_numbered};
+    dk_frame places = pick_column(joined, PLACE_NAME);
+    dk_frame rest = places.expression->error ? places : pick_other_columns(joined, PLACE_NAME);
+    dk_frame input =
+        rest.expression->error ? rest : regroup_input(rest, places.expression->columns, 1);
+    if (input.expression->error) {
+        dk_table_unref(wanted->table);
+        return input;
+    }
+    struct regroup regroup = {
+        .operator= & return_operator,
+        .inputs = &input.expression,
+        .ninputs = 1,
+        .nkeys = 1,
+        .numbers = numbers,
+        .nnumbers = 1,
+    };
+    struct rowset returned = *wanted;
+    returned.regroup = &regroup;
+    return regroup_frame(joined.dk, &returned, rest.expression);
+}
+
+/* ---- which joins, and how ---- */
+
+/* The bytes and the offset of a text, a row's place in an index. */
+#define USUAL_TEXT_NBYTES 24
+#define LOOKED_UP_NBYTES  24
+
+static double guess_nbytes(const struct dk_expression *expression)
+{
+    double width = LOOKED_UP_NBYTES;
+    for (int32_t i = 0; i < expression->ncolumns; i++) {
+        dk_type type = expression->columns[i]->type;
+        width += type == DK_TEXT ? USUAL_TEXT_NBYTES : (double)type_nbytes(type);
+    }
+    return width * (double)expression->rows->nrows;
+}
+
+bool merge_is_large(const struct merge *merge, int theirs)
+{
+    int64_t budget = memory_use(merge->dk->memory).budget;
+    return budget && guess_nbytes(merge->sides[theirs].expression) > (double)budget / 2;
+}
+
+dk_frame merge_large(struct merge *merge, const dk_merge_options *options, int theirs,
+                     bool is_numbered, struct rowset *wanted)
+{
+    dk_merge_options exchanging = *options;
+    exchanging.exchange = true;
+    dk_frame ours = add_place(merge, merge->sides[1 - theirs]), other = merge->sides[theirs];
+    dk_frame joined = ours.expression->error ? ours
+                      : theirs               ? merge_frames(ours, other, &exchanging)
+                                             : merge_frames(other, ours, &exchanging);
+    return return_joined(joined, is_numbered, wanted);
+}

@@ -1,0 +1,113 @@
+/* Row operators: they regroup the rows of frames. The partitions of what they give are tables that
+ * tasks make of the partitions of their inputs.
+ *
+ * An operator is a file here: its `struct row_operator`, the public function that builds a frame
+ * with it, and its task functions, which frame_register() knows.
+ */
+#ifndef FRAME_OPS_OPERATOR_H
+#define FRAME_OPS_OPERATOR_H
+
+#include "base/text.h"
+#include "base/vector.h"
+#include "frame/expr/expression.h"
+
+struct regroup_job;
+
+struct row_operator {
+    const char *name; /* "repartition": of its tasks' keys and for dk_explain() */
+    /* Adds the tasks for all partitions.   Errors: those of regroup_push() and regroup_add(). */
+    dk_status (*emit)(struct regroup_job *job);
+    /* What dk_explain() shows behind the name; NULL: nothing. */
+    void (*explain)(const struct regroup *regroup, struct text *text);
+    /* Each partition needs all of the inputs, so whoever looks at the first may look at all. */
+    bool needs_all;
+};
+
+/* A use of an operator, which is part of its rowset and of its token.
+ *
+ * Column i of the result is made of column nkeys + i of each input, unless `places` says otherwise.
+ * Only the columns that somebody wants are computed, so the tables that tasks get have the keys,
+ * then what the wanted columns are made of, and the index of the input. They give tables of the
+ * wanted columns in the same order, with the new index. Names in these tables mean nothing. */
+#define NOT_OF_INPUT (-1)
+struct regroup {
+    const struct row_operator *operator;
+    const struct dk_expression *const *inputs; /* frames */
+    int32_t ninputs;
+    int32_t nkeys; /* the first columns of each input, which only the operator sees */
+    /* places[i * ninputs + k] is the column of input k, counted behind its keys, that column i of
+     * the result is made of; NOT_OF_INPUT: none. */
+    const int32_t *places;
+    int32_t nplaces;
+    /* What the operator is told. */
+    const int64_t *numbers;
+    size_t nnumbers;
+    const char *text; /* NULL: none */
+    dk_table *table;  /* NULL: none */
+};
+
+/* The column of `input`, counted behind its keys, that `column` of the result is made of, or
+ * NOT_OF_INPUT. */
+int32_t regroup_place(const struct regroup *regroup, int32_t column, int32_t input);
+
+/* ---- building ---- */
+
+/* `frame` with `nkeys` more columns in front, as the input of an operator. The keys are columns of
+ * its rows. */
+dk_frame regroup_input(dk_frame frame, const struct col *const *keys, int32_t nkeys);
+
+/* The frame, series or scalar with the rows `wanted` and columns like those of `like`. The caller
+ * fills in what is not the operator's alone: `regroup`, the number of partitions, the index,
+ * `is_beside` and `left` where the rows are those of an input, and as `table` the divisions, if
+ * they are known. The tables are taken, also on failure. */
+dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
+                       const struct dk_expression *like);
+
+/* The rows `rows` with the columns of `sides[of]`, which are like those of `like`. Both sides come
+ * from regroup_input() with one key, and `numbers` are what the operator is told. */
+dk_frame regroup_beside(const struct rowset *rows, const struct row_operator *operator,
+                        const dk_frame sides[2], int of, const struct dk_expression *like,
+                        const int64_t *numbers, size_t nnumbers);
+
+/* Some of the divisions, `numbers[0 .. count)`, as those of the result; NULL stays NULL. */
+dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int64_t count,
+                         dk_table **out) DK_NODISCARD;
+
+/* ---- emitting ---- */
+
+struct regroup_input {
+    const dk_task_id *tasks; /* one a partition: its table */
+    int32_t ntasks;
+};
+
+/* What an operator adds its tasks with. */
+struct regroup_job {
+    const struct rowset *rows;
+    const struct regroup *regroup;
+    const int32_t *columns; /* of the result: those that are wanted, in the order of the tables */
+    int32_t ncolumns;
+    const struct regroup_input *inputs;
+    dk_task_id *out; /* to be filled: one a partition; may be a task of an input */
+    struct emission *emission;
+    const char *label; /* ends the keys of all its tasks */
+    const char *part;  /* of the last key, and the name that was made of it */
+    const char *name;
+    struct vector args; /* dk_value */
+};
+
+/* Adds an argument for the next task.   Ownership: *takes* the value. */
+dk_status regroup_push(struct regroup_job *job, dk_value value) DK_NODISCARD;
+/* Adds a task that calls `function` with the arguments. `part` and `number` tell the operator's
+ * tasks apart; `part` is a literal. */
+dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
+                      const char *function, dk_task_id *out) DK_NODISCARD;
+
+/* ---- for the nodes of expressions ---- */
+
+/* As call_nbytes(), call_put() and call_release(). */
+size_t regroup_nbytes(const struct regroup *regroup);
+const struct regroup *regroup_put(char **at, const struct regroup *wanted);
+void regroup_release(const struct regroup *regroup);
+struct token regroup_token(const struct regroup *regroup);
+
+#endif

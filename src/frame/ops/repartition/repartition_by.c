@@ -1,0 +1,200 @@
+/* dk_repartition_by(): what is asked for becomes divisions, a number or a size. */
+#include <inttypes.h>
+
+#include <cdask/partitions.h>
+
+#include "base/quantity.h"
+#include "column/kernels/datetime.h"
+#include "column/table.h"
+#include "frame/expr/build.h"
+#include "frame/ops/shuffle/facts.h"
+#include "frame/ops/index/loc.h"
+#include "frame/ops/repartition/repartition.h"
+#include "frame/expr/unset.h"
+
+#define NPARTITIONS_MAX 10000000 /* more are a mistake */
+
+/* ---- given divisions ---- */
+
+/* Like Dask, accepts the last two to be equal. */
+static dk_status check_ascending(const dk_table *divisions, dk_error *err)
+{
+    int64_t count = divisions->nrows;
+    if (count < 2)
+        return error_set(
+            err, DK_EINVAL,
+            "repartition: there is one division more than partitions, so at least two");
+    for (int64_t i = 0; i < count; i++) {
+        if (!view_is_valid(&divisions->columns[0]->view, i))
+            return error_set(err, DK_EINVAL, "repartition: division %" PRId64 " is missing", i);
+        int order =
+            i ? ordering_compare(&label_ordering, divisions->columns, i - 1, divisions->columns, i)
+              : -1;
+        if (order > 0 || (order == 0 && i + 1 < count))
+            return error_set(err, DK_EINVAL,
+                             "repartition: the new divisions must be sorted and different, and "
+                             "number %" PRId64 " is not behind the one before",
+                             i);
+    }
+    return DK_OK;
+}
+
+/* No row may be outside; without `force` the ends stay. */
+static dk_status check_ends(const dk_table *before, const dk_table *after, bool force,
+                            dk_error *err)
+{
+    int left = ordering_compare(&label_ordering, after->columns, 0, before->columns, 0);
+    int right = ordering_compare(&label_ordering, after->columns, after->nrows - 1, before->columns,
+                                 before->nrows - 1);
+    if (left > 0 || right < 0)
+        return error_set(err, DK_EINVAL,
+                         "repartition: rows would be lost, because the new divisions %s the old "
+                         "ones: %s side of old and new divisions are different",
+                         left > 0 ? "begin behind" : "end before", left > 0 ? "left" : "right");
+    if ((left || right) && !force)
+        return error_set(err, DK_EINVAL,
+                         "repartition: %s side of old and new divisions are different: use force "
+                         "to go beyond the old ones",
+                         left ? "left" : "right");
+    return DK_OK;
+}
+
+static dk_frame use_divisions(dk_frame frame, const dk_table *before,
+                              const dk_repartition_options *options)
+{
+    dk_table *after = NULL;
+    dk_error err = {0};
+    if (options->divisions->ncolumns != 1)
+        return frame_fail(frame.dk, DK_EINVAL, "repartition: the divisions are not a series");
+    dk_status status = labels_of_index(frame, &options->divisions->columns[0]->view, &after, &err);
+    if (status == DK_EKEY)
+        status = err.status = DK_ETYPE;
+    if (status == DK_OK)
+        status = check_ascending(after, &err);
+    if (status == DK_OK)
+        status = check_ends(before, after, options->force, &err);
+    dk_frame moved =
+        status == DK_OK ? repartition_between(frame, before, after) : frame_error(frame.dk, &err);
+    dk_table_unref(after);
+    return moved;
+}
+
+/* ---- a length of time ---- */
+
+/* Multiples of `unit_ns` since 1970 between the first and the last division, and these two. If the
+ * last one is such a multiple, it is there twice: a partition of its own begins with it. */
+static dk_status divide_time(const dk_table *before, int64_t unit_ns, dk_table **out, dk_error *err)
+{
+    const int64_t *divisions = before->columns[0]->view.data;
+    int64_t first = divisions[0], last = divisions[before->nrows - 1];
+    int64_t into = ((first % unit_ns) + unit_ns) % unit_ns, at = first + (unit_ns - into);
+    int64_t inner = at <= last && at > first ? (last - at) / unit_ns + 1 : 0;
+    if (inner >= NPARTITIONS_MAX)
+        return error_set(err, DK_EINVAL,
+                         "repartition: the frequency gives %" PRId64
+                         " partitions, which are too many",
+                         inner + 1);
+    struct vec vec;
+    struct column *column = NULL;
+    const char *name = before->names[0];
+    vec_init(&vec, before->memory, before->columns[0]->view.type);
+    dk_status status = vec_reset(&vec, inner + 2);
+    for (int64_t i = 0; status == DK_OK && i < inner + 2; i++)
+        ((int64_t *)vec.data)[i] = i == 0 ? first : i > inner ? last : at + (i - 1) * unit_ns;
+    if (status == DK_OK)
+        status = vec_freeze(&vec, &column);
+    vec_deinit(&vec);
+    if (status == DK_OK)
+        status = table_new(before->memory, inner + 2, 1, &name, &column, NULL, NULL, true, out);
+    column_unref(column);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_frame use_frequency(dk_frame frame, const dk_table *before, const char *freq)
+{
+    int64_t unit_ns = 0;
+    dk_error err = {0};
+    dk_table *after = NULL;
+    if (freq_parse(freq, &unit_ns, &err) == DK_OK && unit_ns <= 0)
+        error_set(&err, DK_EINVAL, "repartition: the frequency '%s' is no length of time", freq);
+    if (err.status || divide_time(before, unit_ns, &after, &err) != DK_OK)
+        return frame_error(frame.dk, &err);
+    dk_frame moved = repartition_between(frame, before, after);
+    dk_table_unref(after);
+    return moved;
+}
+
+/* ---- a size ---- */
+
+static dk_frame use_size(dk_frame frame, const dk_repartition_options *options)
+{
+    double nbytes = 0;
+    dk_error err = {0};
+    dk_table *sizes = NULL;
+    dk_compute_options compute = options->compute ? *options->compute : (dk_compute_options){0};
+    compute.error = &err;
+    if (!quantity_parse_bytes(options->partition_size, &nbytes) || nbytes < 1 || nbytes >= 0x1p63)
+        return frame_fail(frame.dk, DK_EINVAL,
+                          "repartition: the partition size '%s' is none: expected for example "
+                          "100MB or 64MiB",
+                          options->partition_size);
+    dk_frame usage = dk_memory_usage_per_partition(frame, true);
+    dk_status status = dk_compute(usage, &compute, &sizes);
+    dk_forget(usage);
+    if (status != DK_OK)
+        return frame_error(frame.dk, &err);
+    double count = 0;
+    for (int64_t i = 0; i < sizes->nrows; i++)
+        count += dk_table_float(sizes, 0, i) / nbytes;
+    dk_frame moved = count < NPARTITIONS_MAX
+                         ? repartition_by_size(frame, sizes, (int64_t)nbytes)
+                         : frame_fail(frame.dk, DK_EINVAL,
+                                      "repartition: partitions of %s are %.0f, which are too many",
+                                      options->partition_size, count);
+    dk_table_unref(sizes);
+    return moved;
+}
+
+/* ---- any of them ---- */
+
+static dk_frame repartition_by(dk_frame frame, const dk_repartition_options *options)
+{
+    const struct dk_expression *expression = frame.expression;
+    dk_table *before = NULL;
+    dk_error err = {0};
+    if (expression->error)
+        return frame;
+    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+        return frame_fail(frame.dk, DK_EINVAL, "repartition works on frames and series");
+    if ((options->npartitions != 0) + (options->divisions != NULL) + (options->freq != NULL) +
+            (options->partition_size != NULL) !=
+        1)
+        return frame_fail(frame.dk, DK_EINVAL,
+                          "repartition: give exactly one of npartitions, divisions, partition_size "
+                          "and freq");
+    if (options->npartitions)
+        return repartition_into(frame, options->npartitions);
+    if (options->partition_size)
+        return use_size(frame, options);
+    if (options->freq && type_base(expression->rows->index_type) != DK_TIMESTAMP)
+        return frame_fail(frame.dk, DK_ETYPE,
+                          "Can only repartition on frequency for timeseries: the index is %s",
+                          dk_type_name(expression->rows->index_type));
+    if (dk_frame_divisions(frame, &before, &err) != DK_OK)
+        return frame_error(frame.dk, &err);
+    if (!before)
+        return frame_fail(frame.dk, DK_EINVAL,
+                          "repartition: the divisions are not known, so nobody knows which "
+                          "partition has which labels: set_index() makes them known");
+    dk_frame moved = options->freq ? use_frequency(frame, before, options->freq)
+                                   : use_divisions(frame, before, options);
+    dk_table_unref(before);
+    return moved;
+}
+
+dk_frame dk_repartition_by(dk_frame frame, const dk_repartition_options *options)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    return hand_out(repartition_by(frame, options));
+}

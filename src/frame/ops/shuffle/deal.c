@@ -1,0 +1,339 @@
+/* Rows on their way to the partition of their group, and back to where they were. */
+#include <cdask/groups.h>
+
+#include <string.h>
+
+#include "column/kernels/arrange.h"
+#include "column/kernels/key_parts.h"
+#include "frame/expr/beside.h"
+#include "frame/expr/build.h"
+#include "frame/plan/emission.h"
+#include "frame/ops/cast.h"
+#include "frame/ops/shuffle/deal.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/shuffle/shares.h"
+#include "frame/ops/tasks.h"
+#include "frame/expr/unset.h"
+#include "graph/context.h"
+#include "graph/value.h"
+
+/* ---- frame.deal() ---- */
+
+/* Where each row was; false: this is no place. */
+static bool deal_places(const struct view *places, int64_t nparts, uint32_t *parts)
+{
+    const int64_t *at = places->data;
+    for (int64_t i = 0; i < places->nrows; i++) {
+        if (view_is_null(places, i) || at[i] < 0 || at[i] >= ORDINAL(nparts, 0))
+            return false;
+        parts[i] = (uint32_t)(at[i] >> ORDINAL_BITS);
+    }
+    return true;
+}
+
+/* The rows part after part, each in its order, without the first column. */
+static dk_status arrange_table(dk_table *table, const uint32_t *parts, int64_t nparts,
+                               int64_t *starts, dk_table **out, dk_error *err)
+{
+    size_t nbytes = (size_t)table->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc_bulk(table->memory, nbytes);
+    if (!rows)
+        return error_nomem(err);
+    arrange(parts, table->nrows, nparts, NULL, starts, (uint64_t *)rows);
+    dk_status status = table_take(table, 1, rows, table->nrows, false, out, err);
+    memory_free(table->memory, rows, nbytes);
+    return status;
+}
+
+/* `starts` has room for one more than there are parts. */
+static dk_status deal(dk_table *table, bool by_place, int64_t nparts, int64_t *starts,
+                      dk_table **out, dk_error *err)
+{
+    const struct view *keys = &table->columns[0]->view;
+    size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
+    uint32_t *parts = memory_alloc_bulk(table->memory, nbytes);
+    dk_status status = parts ? DK_OK : error_nomem(err);
+    if (status == DK_OK && !by_place &&
+        key_parts(table->memory, keys, (uint32_t)nparts, parts) != DK_OK)
+        status = error_nomem(err);
+    else if (status == DK_OK && by_place && !deal_places(keys, nparts, parts))
+        status = error_set(err, DK_EINVAL,
+                           "rows cannot be taken back: their labels are not those that "
+                           "gathered groups have");
+    if (status == DK_OK)
+        status = arrange_table(table, parts, nparts, starts, out, err);
+    memory_free(table->memory, parts, nbytes);
+    return status;
+}
+
+/* The table with where each row is as its labels. */
+static dk_status label_places(dk_table *table, int64_t partition, dk_table **out)
+{
+    struct column *places = column_range(table->memory, ORDINAL(partition, 0), table->nrows);
+    dk_status status = places ? table_relabel(table, 0, NULL, places, out) : DK_ENOMEM;
+    column_unref(places);
+    return status;
+}
+
+static void drop_shares(struct shares *shares)
+{
+    dk_table_unref(shares->table);
+    column_unref(shares->starts);
+    column_unref(shares->parts);
+}
+
+static dk_status deal_into(dk_table *table, bool by_place, int64_t nparts, int64_t width,
+                           dk_value *out, dk_error *err)
+{
+    struct vec starts;
+    struct shares shares = {.table = NULL};
+    vec_init(&starts, table->memory, DK_INT64);
+    dk_status status = vec_reset(&starts, nparts + 1) == DK_OK ? DK_OK : error_nomem(err);
+    if (status == DK_OK)
+        status = deal(table, by_place, nparts, starts.data, &shares.table, err);
+    if (status == DK_OK && (vec_freeze(&starts, &shares.starts) != DK_OK ||
+                            (width > 1 && shares_widen(&shares, nparts, width) != DK_OK)))
+        status = error_nomem(err);
+    vec_deinit(&starts);
+    if (status == DK_OK)
+        status = shares_value(table->memory, &shares, out, err);
+    drop_shares(&shares);
+    return status;
+}
+
+static bool is_count(dk_value value, int64_t least)
+{
+    return value.kind == DK_KIND_INT && value.as.integer >= least && value.as.integer < INT32_MAX;
+}
+
+enum { DEAL_PARTITION, DEAL_PARTS, DEAL_WIDTH, DEAL_TABLE, DEAL_NARGS };
+
+dk_status deal_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                    dk_error *err)
+{
+    (void)task;
+    if (nargs != DEAL_NARGS || !is_count(args[DEAL_PARTITION], -1) ||
+        !is_count(args[DEAL_PARTS], 1) || !is_count(args[DEAL_WIDTH], 1) ||
+        args[DEAL_TABLE].kind != DK_KIND_TABLE || !args[DEAL_TABLE].as.table->ncolumns)
+        return task_wrong_arguments("frame.deal", err);
+    dk_table *table = args[DEAL_TABLE].as.table, *labelled = NULL;
+    int64_t partition = args[DEAL_PARTITION].as.integer;
+    bool by_place = partition < 0;
+    if (by_place ? table->columns[0]->view.type != DK_INT64
+                 : table->columns[0]->view.type == DK_CATEGORY)
+        return task_wrong_arguments("frame.deal", err);
+    if (by_place)
+        labelled = dk_table_ref(table);
+    else if (label_places(table, partition, &labelled) != DK_OK)
+        return error_nomem(err);
+    dk_status status = deal_into(labelled, by_place, args[DEAL_PARTS].as.integer,
+                                 args[DEAL_WIDTH].as.integer, result, err);
+    dk_table_unref(labelled);
+    return status;
+}
+
+/* ---- frame.collect() ---- */
+
+dk_status collect_part(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                       dk_error *err)
+{
+    dk_table *rows = NULL;
+    if (nargs < 2 || !is_count(args[0], 0))
+        return task_wrong_arguments("frame.collect", err);
+    DK_TRY(
+        exchange_join(task->context->memory, args + 1, nargs - 1, args[0].as.integer, &rows, err));
+    *result = dk_value_table(rows);
+    return DK_OK;
+}
+
+/* ---- frame.return() ---- */
+
+/* Finds the row that belongs to each place. `sources` has room for them. */
+static bool find_places(const struct view *places, int64_t partition, int64_t nrows,
+                        int64_t *sources)
+{
+    const int64_t *at = places->data;
+    memset(sources, 0xff, (size_t)nrows * sizeof(*sources));
+    for (int64_t i = 0; i < nrows; i++) {
+        int64_t row = at[i] - ORDINAL(partition, 0);
+        if (row < 0 || row >= nrows || sources[row] >= 0)
+            return false;
+        sources[row] = i;
+    }
+    return true;
+}
+
+static dk_status put_back(dk_table *rows, int64_t partition, const dk_table *like, dk_table **out,
+                          dk_error *err)
+{
+    size_t nbytes = (size_t)rows->nrows * sizeof(int64_t);
+    struct column *places = table_index_column(rows);
+    int64_t *sources = places ? memory_alloc_bulk(rows->memory, nbytes) : NULL;
+    dk_table *taken = NULL;
+    dk_status status = sources ? DK_OK : error_nomem(err);
+    if (status == DK_OK && (rows->nrows != like->nrows || places->view.type != DK_INT64 ||
+                            !find_places(&places->view, partition, rows->nrows, sources)))
+        status = error_set(err, DK_EINVAL,
+                           "a function gave %lld rows of groups for %lld: it has to give each row "
+                           "once, with its label",
+                           (long long)rows->nrows, (long long)like->nrows);
+    if (status == DK_OK)
+        status = table_take(rows, 0, sources, rows->nrows, true, &taken, err);
+    if (status == DK_OK && table_relabel(taken, 0, like->index_name, like->index, out) != DK_OK)
+        status = error_nomem(err);
+    dk_table_unref(taken);
+    memory_free(rows->memory, sources, nbytes);
+    column_unref(places);
+    return status;
+}
+
+dk_status return_part(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                      dk_error *err)
+{
+    dk_table *rows = NULL, *placed = NULL;
+    if (nargs < 4 || !is_count(args[0], 0) || args[1].kind != DK_KIND_TABLE ||
+        !is_count(args[2], 0))
+        return task_wrong_arguments("frame.return", err);
+    DK_TRY(
+        exchange_join(task->context->memory, args + 3, nargs - 3, args[2].as.integer, &rows, err));
+    dk_status status = put_back(rows, args[0].as.integer, args[1].as.table, &placed, err);
+    dk_table_unref(rows);
+    if (status == DK_OK)
+        *result = dk_value_table(placed);
+    return status;
+}
+
+/* ---- operators ---- */
+
+/* Adds the tasks that deal the partitions of the first input, and those that make its parts. */
+static dk_status add_deals(struct regroup_job *job, bool by_place, const struct exchange_end *end)
+{
+    int32_t n = job->inputs[0].ntasks, width = exchange_width(job, 0);
+    dk_task_id *deals = arena_alloc(&job->emission->lowering->arena, (size_t)n * sizeof(*deals));
+    if (!deals)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < n; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(by_place ? -1 : i)));
+        DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
+        DK_TRY(regroup_push(job, dk_value_int(width)));
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
+        DK_TRY(regroup_add(job, "deal", i, "frame.deal", &deals[i]));
+    }
+    return exchange_move(job, 0, deals, width, end, job->out);
+}
+
+static dk_status push_nothing(struct regroup_job *job, const void *self, int32_t part)
+{
+    (void)job;
+    (void)self;
+    (void)part;
+    return DK_OK;
+}
+
+static dk_status emit_gather(struct regroup_job *job)
+{
+    static const struct exchange_end end = {"collect", "frame.collect", push_nothing, NULL};
+    return add_deals(job, false, &end);
+}
+
+/* Which partition it is, and that partition as it was. */
+static dk_status push_place(struct regroup_job *job, const void *self, int32_t part)
+{
+    (void)self;
+    DK_TRY(regroup_push(job, dk_value_int(part)));
+    return regroup_push(job, dk_value_task(job->inputs[1].tasks[part]));
+}
+
+static dk_status emit_return(struct regroup_job *job)
+{
+    static const struct exchange_end end = {"return", "frame.return", push_place, NULL};
+    return add_deals(job, true, &end);
+}
+
+static const struct row_operator gather_operator = {
+    .name = "gather-groups",
+    .emit = emit_gather,
+    .needs_all = true,
+};
+
+static const struct row_operator return_operator = {
+    .name = "return-rows",
+    .emit = emit_return,
+    .needs_all = true,
+};
+
+/* ---- frames ---- */
+
+/* Words are told apart by their text, as each partition has a dictionary of its own. */
+dk_frame gather_groups(dk_frame frame, const struct col *key)
+{
+    dk_error err = {0};
+    if (compared_column(frame.dk, key, &key, &err) != DK_OK)
+        return frame_error(frame.dk, &err);
+    dk_frame input = regroup_input(frame, &key, 1);
+    if (input.expression->error)
+        return input;
+    struct regroup regroup = {
+        .operator= & gather_operator, .inputs = &input.expression, .ninputs = 1, .nkeys = 1};
+    struct rowset wanted = {
+        .npartitions = frame.expression->rows->npartitions,
+        .index_type = DK_INT64,
+        .regroup = &regroup,
+    };
+    return regroup_frame(frame.dk, &wanted, frame.expression);
+}
+
+/* The labels of the second input come as its key, too, as each input has one. */
+dk_frame return_rows(dk_frame made, const struct rowset *rows)
+{
+    dk_context *dk = made.dk;
+    const struct col *places = index_column(dk->expressions, made.expression->rows);
+    const struct col *labels = index_column(dk->expressions, rows);
+    dk_frame none = frame_new(dk, SHAPE_FRAME, rows, 0, NULL, NULL);
+    if (!places || !labels || none.expression->error)
+        return frame_nomem(dk);
+    const dk_frame sides[] = {regroup_input(made, &places, 1), regroup_input(none, &labels, 1)};
+    return regroup_beside(rows, &return_operator, sides, 0, made.expression, NULL, 0);
+}
+
+static dk_frame check_rows(dk_frame frame, const char *what)
+{
+    const struct dk_expression *expression = frame.expression;
+    if (expression->error || expression->shape == SHAPE_FRAME || expression->shape == SHAPE_SERIES)
+        return frame;
+    return frame_fail(frame.dk, DK_EINVAL, "%s works on frames and series", what);
+}
+
+dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted)
+{
+    NEED_FRAMES(frame, key);
+    building_begin(frame.dk);
+    frame = check_rows(frame, "gather_groups");
+    if (frame.expression->error)
+        return hand_out(frame);
+    dk_frame groups = group_rows_by(frame, key); /* checks the key */
+    if (groups.expression->error)
+        return hand_out(groups);
+    frame = beside_frame(frame, groups.expression->rows);
+    if (frame.expression->error)
+        return hand_out(frame);
+    return hand_out(sorted ? sort_groups(frame, groups.expression->key)
+                           : gather_groups(frame, groups.expression->key));
+}
+
+dk_frame dk_return_rows(dk_frame made, dk_frame frame)
+{
+    NEED_FRAMES(made, frame);
+    building_begin(made.dk);
+    made = check_rows(made, "return_rows");
+    frame = check_rows(frame, "return_rows");
+    if (made.expression->error)
+        return hand_out(made);
+    if (frame.expression->error)
+        return hand_out(frame);
+    if (made.expression->rows->index_type != DK_INT64)
+        return hand_out(frame_fail(made.dk, DK_EINVAL,
+                                   "return_rows: the rows are not labelled as those of "
+                                   "gather_groups"));
+    return hand_out(return_rows(made, frame.expression->rows));
+}

@@ -1,0 +1,249 @@
+/* The tasks of an exchange, as they are added to a graph. */
+#include "frame/ops/shuffle/exchange.h"
+
+#include <string.h>
+
+#include "frame/plan/emission.h"
+#include "graph/value.h"
+
+struct order_text order_text_of(const struct ordering *ordering)
+{
+    struct order_text order = {{ordering->missing_first ? 'f' : 'l'}};
+    for (int32_t i = 0; i < ordering->nkeys; i++)
+        order.text[i + 1] = ordering->descends[i] ? '-' : '+';
+    return order;
+}
+
+static dk_status push_order(struct regroup_job *job, const char *order)
+{
+    dk_value text = dk_value_null();
+    DK_TRY(value_text(job->emission->lowering->memory, order, strlen(order), &text));
+    return regroup_push(job, text);
+}
+
+dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,
+                         int32_t *count)
+{
+    int32_t room = 0;
+    for (int32_t input = 0; input < job->regroup->ninputs; input++)
+        room += job->inputs[input].ntasks;
+    *count = 0;
+    *facts = arena_alloc(&job->emission->lowering->arena, (size_t)room * sizeof(dk_task_id));
+    if (!*facts)
+        return DK_ENOMEM;
+    for (int32_t input = 0; input < job->regroup->ninputs; input++) {
+        for (int32_t i = 0; i < job->inputs[input].ntasks; i++) {
+            DK_TRY(push_order(job, order));
+            DK_TRY(regroup_push(job, dk_value_int(*count)));
+            DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
+            DK_TRY(regroup_add(job, "facts", *count, "frame.facts", &(*facts)[*count]));
+            (*count)++;
+        }
+    }
+    return DK_OK;
+}
+
+dk_status exchange_choose(struct regroup_job *job, const char *order, bool distinct,
+                          dk_task_id *out)
+{
+    int32_t count = 0;
+    dk_task_id *facts = NULL;
+    DK_TRY(exchange_learn(job, order, &facts, &count));
+    DK_TRY(push_order(job, order));
+    DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
+    DK_TRY(regroup_push(job, dk_value_bool(distinct)));
+    for (int32_t i = 0; i < count; i++)
+        DK_TRY(regroup_push(job, dk_value_task(facts[i])));
+    return regroup_add(job, "bounds", 0, "frame.bounds", out);
+}
+
+/* Tells the tasks of an input from those of the others. */
+static int64_t number_of(int32_t input, int64_t i)
+{
+    return (int64_t)input << 32 | i;
+}
+
+static dk_status push_tasks(struct regroup_job *job, const dk_task_id *tasks, int32_t count)
+{
+    for (int32_t i = 0; i < count; i++)
+        DK_TRY(regroup_push(job, dk_value_task(tasks[i])));
+    return DK_OK;
+}
+
+/* ---- shares on their way ---- */
+
+/* Each partition has a share for each part: a thousand partitions would have a million. So beyond
+ * `SHARES_MAX` of them rows move in two steps, for another copy of all: wide shares, of some parts
+ * each, are put together for some partitions and split again. That makes some n * sqrt(n). */
+#define SHARES_MAX (256 * 256)
+/* Where results travel, each is a task of its own. */
+#define SHARES_MAX_TRAVELLING (64 * 64)
+
+struct moving {
+    struct regroup_job *job;
+    int32_t input;
+    int32_t width;
+    const struct exchange_end *end;
+    dk_task_id *taken; /* scratch: for one a partition */
+};
+
+/* The least number whose square is not below `count`. */
+static int32_t root_of(int32_t count)
+{
+    int32_t root = 1;
+    while ((int64_t)root * root < count)
+        root++;
+    return root;
+}
+
+int32_t exchange_width(const struct regroup_job *job, int32_t input)
+{
+    int64_t most = job->emission->lowering->results_travel ? SHARES_MAX_TRAVELLING : SHARES_MAX;
+    int32_t nparts = job->rows->npartitions;
+    return (int64_t)job->inputs[input].ntasks * nparts > most ? root_of(nparts) : 1;
+}
+
+/* Where results travel, one share of each of some splits is made a task of its own, so that it
+ * travels without the others. `name` and `number` tell these apart. */
+static dk_status take_apart(const struct moving *moving, const char *name, int64_t number,
+                            int32_t count, int32_t share, bool is_wide, const dk_task_id **splits)
+{
+    struct regroup_job *job = moving->job;
+    if (!job->emission->lowering->results_travel)
+        return DK_OK;
+    for (int32_t i = 0; i < count; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(share)));
+        DK_TRY(regroup_push(job, dk_value_bool(is_wide)));
+        DK_TRY(regroup_push(job, dk_value_task((*splits)[i])));
+        DK_TRY(regroup_add(job, name, number_of(moving->input, number + i), "frame.part",
+                           &moving->taken[i]));
+    }
+    *splits = moving->taken;
+    return DK_OK;
+}
+
+/* Adds the task of a part, which is share `share` of all these splits. */
+static dk_status add_end(const struct moving *moving, const dk_task_id *splits, int32_t count,
+                         int32_t share, int32_t part, dk_task_id *out)
+{
+    struct regroup_job *job = moving->job;
+    DK_TRY(take_apart(moving, "part", (int64_t)part * count, count, share, false, &splits));
+    DK_TRY(moving->end->push(job, moving->end->self, part));
+    DK_TRY(regroup_push(job, dk_value_int(share)));
+    DK_TRY(push_tasks(job, splits, count));
+    return regroup_add(job, moving->end->name, number_of(moving->input, part),
+                       moving->end->function, out);
+}
+
+/* Adds the task that puts a wide share of some partitions, `height` or fewer, together and splits
+ * it into parts. */
+static dk_status add_resplit(const struct moving *moving, const dk_task_id *splits, int32_t count,
+                             int32_t height, int32_t share, int64_t number, dk_task_id *out)
+{
+    struct regroup_job *job = moving->job;
+    DK_TRY(take_apart(moving, "share", number * height, count, share, true, &splits));
+    DK_TRY(regroup_push(job, dk_value_int(share)));
+    DK_TRY(regroup_push(job, dk_value_int(moving->width)));
+    DK_TRY(push_tasks(job, splits, count));
+    return regroup_add(job, "resplit", number_of(moving->input, number), "frame.resplit", out);
+}
+
+static dk_status move_in_two_steps(const struct moving *moving, const dk_task_id *splits,
+                                   int32_t nsplits, dk_task_id *out)
+{
+    int32_t height = root_of(nsplits), ngroups = (nsplits + height - 1) / height;
+    int32_t nparts = moving->job->rows->npartitions;
+    dk_task_id *groups =
+        arena_alloc(&moving->job->emission->lowering->arena, (size_t)ngroups * sizeof(dk_task_id));
+    if (!groups)
+        return DK_ENOMEM;
+    for (int32_t first = 0; first < nparts; first += moving->width) {
+        int32_t share = first / moving->width;
+        for (int32_t i = 0; i < ngroups; i++) {
+            int32_t left = nsplits - i * height;
+            DK_TRY(add_resplit(moving, splits + i * height, left < height ? left : height, height,
+                               share, (int64_t)share * ngroups + i, &groups[i]));
+        }
+        for (int32_t i = 0; i < moving->width && first + i < nparts; i++)
+            DK_TRY(add_end(moving, groups, ngroups, i, first + i, &out[first + i]));
+    }
+    return DK_OK;
+}
+
+dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id *splits,
+                        int32_t width, const struct exchange_end *end, dk_task_id *out)
+{
+    int32_t nsplits = job->inputs[input].ntasks;
+    struct moving moving = {.job = job, .input = input, .width = width, .end = end};
+    moving.taken =
+        arena_alloc(&job->emission->lowering->arena, (size_t)nsplits * sizeof(dk_task_id));
+    if (!moving.taken)
+        return DK_ENOMEM;
+    if (width > 1)
+        return move_in_two_steps(&moving, splits, nsplits, out);
+    for (int32_t part = 0; part < job->rows->npartitions; part++)
+        DK_TRY(add_end(&moving, splits, nsplits, part, part, &out[part]));
+    return DK_OK;
+}
+
+/* ---- sorting ---- */
+
+struct sorting {
+    const char *order;
+    enum sorted_labels labels;
+};
+
+static dk_status push_sorting(struct regroup_job *job, const void *self, int32_t part)
+{
+    const struct sorting *sorting = self;
+    (void)part;
+    DK_TRY(push_order(job, sorting->order));
+    return regroup_push(job, dk_value_int(sorting->labels));
+}
+
+static dk_status add_split(struct regroup_job *job, int32_t input, const struct sorting *sorting,
+                           dk_value bounds, int32_t width, int32_t partition, dk_task_id *out)
+{
+    int32_t number = partition;
+    for (int32_t i = 0; i < input; i++)
+        number += job->inputs[i].ntasks;
+    DK_TRY(push_sorting(job, sorting, partition));
+    DK_TRY(regroup_push(job, dk_value_int(number)));
+    DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
+    DK_TRY(regroup_push(job, dk_value_int(width)));
+    DK_TRY(regroup_push(job, dk_value_ref(bounds)));
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[partition])));
+    return regroup_add(job, "split", number_of(input, partition), "frame.split", out);
+}
+
+static dk_status add_exchange(struct regroup_job *job, int32_t input, const struct sorting *sorting,
+                              dk_value bounds, dk_task_id *out)
+{
+    int32_t nsplits = job->inputs[input].ntasks, width = exchange_width(job, input);
+    dk_task_id *splits =
+        arena_alloc(&job->emission->lowering->arena, (size_t)nsplits * sizeof(dk_task_id));
+    if (!splits)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < nsplits; i++)
+        DK_TRY(add_split(job, input, sorting, bounds, width, i, &splits[i]));
+    const struct exchange_end end = {"gather", "frame.gather", push_sorting, sorting};
+    return exchange_move(job, input, splits, width, &end, out);
+}
+
+dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *order,
+                        enum sorted_labels labels, dk_value bounds, dk_task_id *out)
+{
+    const struct sorting sorting = {order, labels};
+    dk_status status = add_exchange(job, input, &sorting, bounds, out);
+    dk_value_unref(bounds);
+    return status;
+}
+
+dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,
+                        int32_t partition, dk_task_id *out)
+{
+    DK_TRY(push_order(job, order));
+    DK_TRY(regroup_push(job, dk_value_int(labels)));
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[partition])));
+    return regroup_add(job, "sort", partition, "frame.sort", out);
+}

@@ -1,0 +1,67 @@
+/* The exchange by ranges: rows change their partition, so that all partitions together are in the
+ * order of some keys. One task for each source splits it into parts, one for each target gathers
+ * its parts and sorts them. */
+#ifndef FRAME_OPS_SHUFFLE_EXCHANGE_H
+#define FRAME_OPS_SHUFFLE_EXCHANGE_H
+
+#include "column/kernels/key_facts.h"
+#include "frame/ops/operator.h"
+
+/* An order as tasks are told of it: 'f' or 'l' for missing values first or last, then '+' or '-'
+ * for each key, ascending or descending. */
+struct order_text {
+    char text[ORDERING_MAX + 2];
+};
+struct order_text order_text_of(const struct ordering *ordering);
+
+/* A sample of so many rows of each partition tells the bounds. */
+#define FACTS_SAMPLE 512
+
+/* Adds the tasks that sort the rows of an input by its keys; out[i] gives part i of as many as the
+ * result has partitions. `bounds` gives those of the parts: a table or a task.
+ * Ownership: *takes* `bounds`. */
+dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *order,
+                        enum sorted_labels labels, dk_value bounds, dk_task_id *out) DK_NODISCARD;
+/* Adds tasks that learn the facts of each partition of all inputs, and one that chooses bounds from
+ * them. `distinct`: rows with equal keys are in one part. */
+dk_status exchange_choose(struct regroup_job *job, const char *order, bool distinct,
+                          dk_task_id *out) DK_NODISCARD;
+/* Adds the tasks that learn the facts of all partitions, which are numbered through all inputs.
+ * Ownership: `*facts` are the emission's. */
+dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,
+                         int32_t *count) DK_NODISCARD;
+/* Adds a task that sorts a partition by its keys. */
+dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,
+                        int32_t partition, dk_task_id *out) DK_NODISCARD;
+
+/* ---- how rows get to their parts, whatever tells which these are ---- */
+
+/* The task that makes a part of its shares. */
+struct exchange_end {
+    const char *name; /* of its key */
+    const char *function;
+    /* Adds the arguments in front of the number of the share and the splits. */
+    dk_status (*push)(struct regroup_job *job, const void *self, int32_t part);
+    const void *self;
+};
+
+/* How many parts a share has that the partitions of an input are split into: more than one where
+ * there would be too many shares. */
+int32_t exchange_width(const struct regroup_job *job, int32_t input);
+/* Adds the tasks that bring the rows of an input to their parts, of which there are as many as the
+ * result has partitions. splits[i] gives shares of `width` parts (shares.h) of partition i. */
+dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id *splits,
+                        int32_t width, const struct exchange_end *end,
+                        dk_task_id *out) DK_NODISCARD;
+
+/* The rows of a part, from `count` such lists or from what was taken out of them.
+ * Errors: DK_ETYPE (they are others), those of table_concat(). */
+dk_status exchange_join(struct memory *memory, const dk_value *splits, size_t count, int64_t part,
+                        dk_table **out, dk_error *err) DK_NODISCARD;
+
+/* What frame.facts() gave of a partition. Borrows the table.   Errors: DK_ETYPE (it is something
+ * else). */
+dk_status exchange_facts(dk_value value, int32_t nkeys, struct key_facts *out,
+                         dk_error *err) DK_NODISCARD;
+
+#endif

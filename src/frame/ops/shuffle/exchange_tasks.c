@@ -1,0 +1,99 @@
+/* What the tasks of an exchange do before rows move: facts, bounds; and sorting a partition. */
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/ops/tasks.h"
+#include "graph/context.h"
+#include "graph/value.h"
+
+/* ---- frame.facts() ---- */
+
+dk_status learn_facts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                      dk_error *err)
+{
+    struct ordering ordering;
+    struct key_facts facts = {.marks = NULL};
+    if (nargs != 3 || !read_order(args[0], &ordering) || !is_number(args[1], INT32_MAX) ||
+        !has_keys(args[2], &ordering))
+        return task_wrong_arguments("frame.facts", err);
+    DK_TRY(key_facts_learn(&ordering, args[2].as.table, args[1].as.integer, FACTS_SAMPLE, &facts,
+                           err));
+    const dk_value items[] = {dk_value_table(facts.marks), dk_value_int(facts.nrows),
+                              dk_value_int(facts.nmissing), dk_value_bool(facts.is_sorted)};
+    return value_list(task->context->memory, items, 4, result) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status exchange_facts(dk_value value, int32_t nkeys, struct key_facts *out, dk_error *err)
+{
+    size_t count = 0;
+    const dk_value *items = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
+    if (count != 4 || items[0].kind != DK_KIND_TABLE || items[0].as.table->ncolumns != nkeys + 1 ||
+        items[0].as.table->columns[nkeys]->view.type != DK_INT64 ||
+        !is_number(items[1], INT64_MAX) || !is_number(items[2], INT64_MAX) ||
+        items[3].kind != DK_KIND_BOOL)
+        return error_set(err, DK_ETYPE, "these are no facts of a partition");
+    *out = (struct key_facts){items[0].as.table, items[1].as.integer, items[2].as.integer,
+                              items[3].as.boolean};
+    int64_t nmarks = out->marks->nrows;
+    if (out->nrows ? nmarks <= MARK_COUNT : nmarks > 0)
+        return error_set(err, DK_ETYPE, "these are no facts of a partition");
+    return DK_OK;
+}
+
+/* ---- frame.bounds() ---- */
+
+/* Replaces a table of keys and ordinals by one of the keys. */
+static dk_status drop_ordinals(dk_table **bounds, dk_error *err)
+{
+    dk_table *all = *bounds;
+    dk_status status = table_new(all->memory, all->nrows, all->ncolumns - 1, NULL, all->columns,
+                                 NULL, NULL, false, bounds);
+    dk_table_unref(all);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status choose_bounds(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err)
+{
+    struct ordering ordering;
+    struct memory *memory = task->context->memory;
+    if (nargs < 4 || !read_order(args[0], &ordering) || !is_number(args[1], INT32_MAX) ||
+        !args[1].as.integer || args[2].kind != DK_KIND_BOOL)
+        return task_wrong_arguments("frame.bounds", err);
+    size_t count = nargs - 3;
+    bool distinct = args[2].as.boolean;
+    struct key_facts *facts = memory_alloc(memory, count * sizeof(*facts));
+    dk_table *bounds = NULL;
+    dk_status status = facts ? DK_OK : error_nomem(err);
+    for (size_t i = 0; i < count && status == DK_OK; i++)
+        status = exchange_facts(args[i + 3], ordering.nkeys, &facts[i], err);
+    if (status == DK_OK)
+        status = key_facts_unite(memory, facts, (int64_t)count, err);
+    if (status == DK_OK) {
+        status = key_facts_bounds(memory, &ordering, facts, (int64_t)count, args[1].as.integer,
+                                  distinct, &bounds, err);
+        key_facts_drop(facts, (int64_t)count);
+    }
+    if (status == DK_OK && distinct)
+        status = drop_ordinals(&bounds, err);
+    memory_free(memory, facts, count * sizeof(*facts));
+    if (status == DK_OK)
+        *result = dk_value_table(bounds);
+    return status;
+}
+
+/* ---- frame.sort() ---- */
+
+dk_status sort_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                         dk_error *err)
+{
+    struct ordering ordering;
+    enum sorted_labels labels;
+    (void)task;
+    if (nargs != 3 || !read_order(args[0], &ordering) || !read_sorted_labels(args[1], &labels) ||
+        !has_keys(args[2], &ordering))
+        return task_wrong_arguments("frame.sort", err);
+    dk_table *sorted = NULL;
+    DK_TRY(sort_table(&ordering, args[2].as.table, labels, &sorted, err));
+    *result = dk_value_table(sorted);
+    return DK_OK;
+}

@@ -1,0 +1,123 @@
+#include "frame/ops/shuffle/facts.h"
+
+#include <stdio.h>
+
+#include "frame/plan/job.h"
+#include "frame/exec/origin.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "graph/value.h"
+
+const struct ordering label_ordering = {.nkeys = 1};
+
+/* ---- what the context knows ---- */
+
+static bool find_known(struct expressions *expressions, struct token token, dk_value *out)
+{
+    bool is_known = false;
+    pthread_mutex_lock(&expressions->nodes.lock);
+    for (int i = 0; i < FACTS_KEPT && !is_known; i++) {
+        const struct known_facts *known = &expressions->facts[i];
+        is_known = known->value.kind != DK_KIND_NULL && token_equal(known->token, token);
+        if (is_known)
+            *out = dk_value_ref(known->value);
+    }
+    pthread_mutex_unlock(&expressions->nodes.lock);
+    return is_known;
+}
+
+/* In the place of the oldest. */
+static void keep_known(struct expressions *expressions, struct token token, dk_value value)
+{
+    pthread_mutex_lock(&expressions->nodes.lock);
+    struct known_facts *known = &expressions->facts[expressions->nfacts++ % FACTS_KEPT];
+    dk_value old = known->value;
+    *known = (struct known_facts){token, dk_value_ref(value)};
+    pthread_mutex_unlock(&expressions->nodes.lock);
+    dk_value_unref(old);
+}
+
+/* ---- learning ---- */
+
+static dk_status add_facts(struct job *job, const dk_task_id *partitions, int32_t count,
+                           dk_task_id *out, dk_error *err)
+{
+    char hex[33], name[64];
+    struct order_text order = order_text_of(&label_ordering);
+    token_text(job->frames[0].expression->node.token, hex);
+    snprintf(name, sizeof(name), "facts-%.12s", hex);
+    for (int32_t i = 0; i < count; i++) {
+        dk_value args[3] = {dk_value_null(), dk_value_int(i), dk_value_task(partitions[i])};
+        if (value_text(job->dk->memory, order.text, 2, &args[0]) != DK_OK)
+            return error_nomem(err);
+        DK_TRY(dk_graph_add(job->graph, dk_key_at(name, i), "frame.facts", args, 3, &out[i], err));
+    }
+    return DK_OK;
+}
+
+/* `tasks` and `results` have room for one a partition. */
+static dk_status run_job(struct job *job, dk_get get, const dk_compute_options *options,
+                         int32_t count, dk_task_id *tasks, dk_value *results, dk_error *err)
+{
+    DK_TRY(job_partitions(job, 0, tasks, err));
+    DK_TRY(add_facts(job, tasks, count, tasks, err));
+    dk_status status = get(job->dk, job->graph, tasks, (size_t)count, &options->run, results, err);
+    return with_origin(job->graph, status, err);
+}
+
+static dk_status compute_facts(dk_frame key, const dk_compute_options *options, dk_value *out,
+                               dk_error *err)
+{
+    struct job job;
+    struct memory *memory = key.dk->memory;
+    dk_compute_options chosen = options ? *options : (dk_compute_options){0};
+    dk_get get = NULL;
+    chosen.error = err;
+    DK_TRY(job_get(key.dk, &chosen, &get));
+    size_t count = (size_t)key.expression->rows->npartitions;
+    dk_task_id *tasks = memory_calloc(memory, count * sizeof(*tasks));
+    dk_value *results = memory_calloc(memory, count * sizeof(*results));
+    dk_status status = job_init(&job, &key, 1, (struct head){0}, get, err);
+    if (status == DK_OK && (!tasks || !results))
+        status = error_nomem(err);
+    if (status == DK_OK)
+        status = run_job(&job, get, &chosen, (int32_t)count, tasks, results, err);
+    if (status == DK_OK && value_list(memory, results, count, out) != DK_OK)
+        status = error_nomem(err);
+    job_deinit(&job);
+    memory_free(memory, results, count * sizeof(*results));
+    memory_free(memory, tasks, count * sizeof(*tasks));
+    return status;
+}
+
+static dk_status read_facts(struct frame_facts *facts, dk_error *err)
+{
+    size_t count = 0;
+    const dk_value *items = dk_value_items(facts->value, &count);
+    facts->list = memory_alloc(facts->memory, count * sizeof(*facts->list));
+    if (!facts->list)
+        return error_nomem(err);
+    facts->count = (int32_t)count;
+    for (size_t i = 0; i < count; i++)
+        DK_TRY(exchange_facts(items[i], label_ordering.nkeys, &facts->list[i], err));
+    return DK_OK;
+}
+
+dk_status facts_learn(dk_frame key, const dk_compute_options *options, struct frame_facts *out,
+                      dk_error *err)
+{
+    struct expressions *expressions = key.dk->expressions;
+    struct token token =
+        token_mix(key.expression->rows->node.token, key.expression->columns[0]->node.token);
+    *out = (struct frame_facts){.memory = key.dk->memory, .value = dk_value_null()};
+    if (!find_known(expressions, token, &out->value)) {
+        DK_TRY(compute_facts(key, options, &out->value, err));
+        keep_known(expressions, token, out->value);
+    }
+    return read_facts(out, err);
+}
+
+void facts_deinit(struct frame_facts *facts)
+{
+    memory_free(facts->memory, facts->list, (size_t)facts->count * sizeof(*facts->list));
+    dk_value_unref(facts->value);
+}

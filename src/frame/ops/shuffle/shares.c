@@ -1,0 +1,248 @@
+#include "frame/ops/shuffle/shares.h"
+
+#include "column/vec.h"
+#include "graph/value.h"
+
+#define NITEMS 5
+
+dk_status shares_widen(struct shares *shares, int64_t nparts, int64_t width)
+{
+    struct vec parts, starts;
+    const int64_t *all = shares->starts->view.data;
+    int64_t nshares = (nparts + width - 1) / width;
+    vec_init(&parts, shares->table->memory, DK_INT32);
+    vec_init(&starts, shares->table->memory, DK_INT64);
+    dk_status status = vec_reset(&parts, all[nparts]);
+    if (status == DK_OK)
+        status = vec_reset(&starts, nshares + 1);
+    for (int64_t part = 0; part < nparts && status == DK_OK; part++) {
+        for (int64_t i = all[part]; i < all[part + 1]; i++)
+            ((int32_t *)parts.data)[i] = (int32_t)part;
+    }
+    for (int64_t i = 0; i <= nshares && status == DK_OK; i++)
+        ((int64_t *)starts.data)[i] = all[i < nshares ? i * width : nparts];
+    if (status == DK_OK)
+        status = vec_freeze(&parts, &shares->parts);
+    if (status == DK_OK) {
+        column_unref(shares->starts);
+        shares->starts = NULL;
+        status = vec_freeze(&starts, &shares->starts);
+    }
+    vec_deinit(&starts);
+    vec_deinit(&parts);
+    return status;
+}
+
+/* ---- as a value ---- */
+
+/* A column, which has no value of its own, as a table. */
+static dk_status wrap_column(struct memory *memory, struct column *column, dk_value *out)
+{
+    dk_table *table = NULL;
+    *out = dk_value_null();
+    if (!column)
+        return DK_OK;
+    DK_TRY(table_new(memory, column->view.nrows, 1, NULL, &column, NULL, NULL, true, &table));
+    *out = dk_value_table(table);
+    return DK_OK;
+}
+
+dk_status shares_value(struct memory *memory, const struct shares *shares, dk_value *out,
+                       dk_error *err)
+{
+    dk_value items[NITEMS] = {dk_value_table(dk_table_ref(shares->table))};
+    if (shares->has_first_label)
+        items[4] = dk_value_int(shares->first_label);
+    dk_status status = wrap_column(memory, shares->starts, &items[1]);
+    if (status == DK_OK)
+        status = wrap_column(memory, shares->rows, &items[2]);
+    if (status == DK_OK)
+        status = wrap_column(memory, shares->parts, &items[3]);
+    if (status == DK_OK) /* takes the items, also on failure */
+        return value_list(memory, items, NITEMS, out) == DK_OK ? DK_OK : error_nomem(err);
+    for (int i = 0; i < NITEMS; i++)
+        dk_value_unref(items[i]);
+    return error_nomem(err);
+}
+
+/* NULL: it is no column of that type. */
+static struct column *unwrap_column(dk_value value, dk_type type)
+{
+    const dk_table *table = value.kind == DK_KIND_TABLE ? value.as.table : NULL;
+    bool is_one = table && table->ncolumns == 1 && table->columns[0]->view.type == type &&
+                  !table->columns[0]->view.validity;
+    return is_one ? table->columns[0] : NULL;
+}
+
+/* Borrows from the value. What is not in the list is null. */
+static bool read_shares(dk_value value, struct shares *out)
+{
+    size_t count = 0;
+    const dk_value *given = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
+    dk_value items[NITEMS] = {dk_value_null()};
+    if (count < 2 || count > NITEMS || given[0].kind != DK_KIND_TABLE)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        items[i] = given[i];
+    *out = (struct shares){.table = items[0].as.table,
+                           .starts = unwrap_column(items[1], DK_INT64),
+                           .rows = unwrap_column(items[2], DK_INT64),
+                           .parts = unwrap_column(items[3], DK_INT32),
+                           .has_first_label = items[4].kind == DK_KIND_INT,
+                           .first_label = items[4].as.integer};
+    int64_t nrows = out->table->nrows, nshared = out->rows ? out->rows->view.nrows : nrows;
+    return out->starts && (out->rows || items[2].kind == DK_KIND_NULL) &&
+           (out->parts || items[3].kind == DK_KIND_NULL) &&
+           (out->has_first_label || items[4].kind == DK_KIND_NULL) &&
+           out->first_label <= INT64_MAX - nrows &&
+           (!out->parts || out->parts->view.nrows == nshared);
+}
+
+/* ---- one of them ---- */
+
+static bool are_rows_of(const int64_t *rows, int64_t nrows, const dk_table *table)
+{
+    uint64_t most = 0;
+    for (int64_t i = 0; i < nrows; i++)
+        most = (uint64_t)rows[i] > most ? (uint64_t)rows[i] : most;
+    return !nrows || most < (uint64_t)table->nrows;
+}
+
+/* Numbers without a mistake can have come from another process. */
+static bool find_share(const struct shares *shares, int64_t number, struct table_rows *out)
+{
+    if (number < 0 || shares->starts->view.nrows < number + 2)
+        return false;
+    const int64_t *starts = shares->starts->view.data;
+    int64_t start = starts[number], stop = starts[number + 1];
+    if (start < 0 || stop < start ||
+        stop > (shares->rows ? shares->rows->view.nrows : shares->table->nrows))
+        return false;
+    *out = (struct table_rows){.table = shares->table,
+                               .start = start,
+                               .nrows = stop - start,
+                               .first_label = shares->first_label};
+    if (shares->rows)
+        out->rows = (const int64_t *)shares->rows->view.data + start;
+    return !out->rows || are_rows_of(out->rows, out->nrows, shares->table);
+}
+
+/* The share was taken out already. */
+static dk_status read_table(dk_table *table, bool is_wide, struct share *out, dk_error *err)
+{
+    *out = (struct share){.rows = {.table = table, .nrows = table->nrows}};
+    if (!is_wide) {
+        dk_table_ref(table);
+        return DK_OK;
+    }
+    if (!table->ncolumns || table->columns[0]->view.type != DK_INT32)
+        return error_set(err, DK_ETYPE, "these are no shares of a partition");
+    if (table_relabel(table, 1, table->index_name, table->index, &out->rows.table) != DK_OK)
+        return error_nomem(err);
+    out->parts = column_ref(table->columns[0]);
+    return DK_OK;
+}
+
+dk_status share_take(dk_value value, int64_t number, bool is_wide, struct share *out, dk_error *err)
+{
+    struct shares shares;
+    if (value.kind == DK_KIND_TABLE)
+        return read_table(value.as.table, is_wide, out, err);
+    *out = (struct share){.parts = NULL};
+    if (!read_shares(value, &shares) || is_wide != (shares.parts != NULL) ||
+        !find_share(&shares, number, &out->rows))
+        return error_set(err, DK_ETYPE, "these are no shares of a partition");
+    if (is_wide) {
+        out->parts = column_slice(shares.parts, out->rows.start, out->rows.nrows);
+        if (!out->parts)
+            return error_nomem(err);
+    }
+    out->is_numbered = shares.has_first_label;
+    dk_table_ref(out->rows.table);
+    return DK_OK;
+}
+
+void share_drop(struct share *share)
+{
+    dk_table_unref(share->rows.table);
+    column_unref(share->parts);
+}
+
+static dk_status put_parts_first(struct column *parts, const dk_table *rows, dk_table **out)
+{
+    size_t nbytes = ((size_t)rows->ncolumns + 1) * sizeof(struct column *);
+    struct column **columns = memory_alloc(rows->memory, nbytes);
+    if (!columns)
+        return DK_ENOMEM;
+    columns[0] = parts;
+    for (int32_t i = 0; i < rows->ncolumns; i++)
+        columns[i + 1] = rows->columns[i];
+    dk_status status = table_new(rows->memory, rows->nrows, rows->ncolumns + 1, NULL, columns,
+                                 rows->index_name, rows->index, false, out);
+    memory_free(rows->memory, columns, nbytes);
+    return status;
+}
+
+/* The rows with the numbers that are their labels. */
+static dk_status write_labels(const struct table_rows *from, dk_table **rows, dk_error *err)
+{
+    struct column *labels = NULL;
+    dk_table *bare = *rows;
+    DK_TRY(column_collect(bare->memory, from, 1, from->table->ncolumns, &labels, err));
+    dk_status status = table_relabel(bare, 0, from->table->index_name, labels, rows);
+    column_unref(labels);
+    if (status != DK_OK)
+        return error_nomem(err);
+    dk_table_unref(bare);
+    return DK_OK;
+}
+
+dk_status share_table(const struct share *share, dk_table **out, dk_error *err)
+{
+    const struct table_rows *from = &share->rows;
+    dk_table *rows = NULL;
+    if (from->rows)
+        DK_TRY(
+            table_take(from->table, 0, from->rows, from->nrows, !from->table->index, &rows, err));
+    else if (table_window(from->table, from->start, from->nrows, &rows) != DK_OK)
+        return error_nomem(err);
+    if (share->is_numbered) {
+        dk_status status = write_labels(from, &rows, err);
+        if (status != DK_OK) {
+            dk_table_unref(rows);
+            return status;
+        }
+    }
+    if (!share->parts) {
+        *out = rows;
+        return DK_OK;
+    }
+    dk_status status = put_parts_first(share->parts, rows, out);
+    dk_table_unref(rows);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+/* ---- those of many partitions ---- */
+
+dk_status shares_take(const dk_value *values, size_t count, int64_t number, bool is_wide,
+                      struct share *out, size_t *nshares, dk_error *err)
+{
+    *nshares = 0;
+    for (size_t i = 0; i < count; i++) {
+        struct share *share = &out[*nshares];
+        DK_TRY(share_take(values[i], number, is_wide, share, err));
+        ++*nshares;
+        if (*nshares > 1) {
+            DK_TRY(table_check_alike(out->rows.table, share->rows.table, err));
+            if (!share->rows.nrows) {
+                share_drop(share);
+                --*nshares;
+            } else if (!out->rows.nrows) { /* the first one was kept only in case that all are so */
+                share_drop(out);
+                *out = *share;
+                --*nshares;
+            }
+        }
+    }
+    return DK_OK;
+}

@@ -1,0 +1,196 @@
+/* The greatest and least rows. */
+#include <cdask/distinct.h>
+
+#include <stdlib.h>
+
+#include "column/kernels/ordering.h"
+#include "column/table.h"
+#include "frame/expr/build.h"
+#include "frame/ops/tasks.h"
+#include "frame/ops/distinct/thin.h"
+#include "column/nullable.h"
+#include "frame/expr/unset.h"
+
+/* ---- the task ---- */
+
+/* What it is told: how many rows, which of equal ones, how many columns are keys, and whether the
+ * greatest come first. */
+enum { TOP_N, TOP_KEEP, TOP_NKEYS, TOP_DESCENDS, TOP_NUMBERS };
+
+struct top {
+    const struct ordering *ordering;
+    struct column *const *keys;
+    int64_t *rows; /* sorted */
+    int64_t nrows;
+};
+
+static bool are_equal(const struct top *top, int64_t i, int64_t j)
+{
+    return ordering_compare(top->ordering, top->keys, top->rows[i], top->keys, top->rows[j]) == 0;
+}
+
+/* The last of equal rows first, as far as the first `n` need it. */
+static void turn_equal_rows(struct top *top, int64_t n)
+{
+    for (int64_t start = 0, end; start < n && start < top->nrows; start = end) {
+        for (end = start + 1; end < top->nrows && are_equal(top, start, end);)
+            end++;
+        for (int64_t i = start, j = end - 1; i < j; i++, j--) {
+            int64_t row = top->rows[i];
+            top->rows[i] = top->rows[j];
+            top->rows[j] = row;
+        }
+    }
+}
+
+/* How many of the sorted rows are taken. */
+static int64_t count_taken(struct top *top, int64_t n, int64_t keep)
+{
+    if (keep == DK_KEEP_LAST)
+        turn_equal_rows(top, n);
+    if (n >= top->nrows)
+        return top->nrows;
+    while (keep == DK_KEEP_ALL && n && n < top->nrows && are_equal(top, n - 1, n))
+        n++;
+    return n;
+}
+
+static int compare_rows(const void *a, const void *b)
+{
+    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
+    return (left > right) - (left < right);
+}
+
+/* `rows` has room for all. Before the last task rows stay in their order, which tells equal ones
+ * apart. */
+static dk_status take_top(dk_table *table, const int64_t *numbers, bool is_last, int64_t *rows,
+                          dk_table **out, dk_error *err)
+{
+    struct ordering ordering = {.nkeys = (int32_t)numbers[TOP_NKEYS]};
+    for (int32_t i = 0; i < ordering.nkeys; i++)
+        ordering.descends[i] = numbers[TOP_DESCENDS] != 0;
+    if (ordering_sort(table->memory, &ordering, table->columns, table->nrows, rows) != DK_OK)
+        return error_nomem(err);
+    struct top top = {&ordering, table->columns, rows, table->nrows};
+    int64_t count = count_taken(&top, numbers[TOP_N], numbers[TOP_KEEP]);
+    if (!is_last)
+        qsort(rows, (size_t)count, sizeof(*rows), compare_rows);
+    return table_take(table, is_last ? ordering.nkeys : 0, rows, count, false, out, err);
+}
+
+dk_status keep_top(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                   dk_error *err)
+{
+    bool is_last;
+    int64_t numbers[TOP_NUMBERS];
+    dk_table *whole = NULL, *out = NULL;
+    (void)task;
+    DK_TRY(thin_arguments("frame.top", args, nargs, &is_last, numbers, TOP_NUMBERS, &whole, err));
+    size_t nbytes = ((size_t)whole->nrows + 1) * sizeof(int64_t);
+    int64_t *rows = memory_alloc(whole->memory, nbytes);
+    dk_status status;
+    if (!rows)
+        status = error_nomem(err);
+    else if (numbers[TOP_N] < 0 || numbers[TOP_NKEYS] < 1 || numbers[TOP_NKEYS] > whole->ncolumns ||
+             numbers[TOP_NKEYS] >= ORDERING_MAX)
+        status = task_wrong_arguments("frame.top", err);
+    else
+        status = take_top(whole, numbers, is_last, rows, &out, err);
+    memory_free(whole->memory, rows, nbytes);
+    dk_table_unref(whole);
+    if (status == DK_OK)
+        *result = dk_value_table(out);
+    return status;
+}
+
+/* ---- the operator ---- */
+
+static dk_status emit_top(struct regroup_job *job)
+{
+    return thin_partitions(job, "frame.top", job->regroup->numbers, TOP_NUMBERS);
+}
+
+static const struct row_operator top_operator = {
+    .name = "top",
+    .emit = emit_top,
+    .needs_all = true,
+};
+
+static dk_frame top_by(dk_frame frame, const struct col *const *keys, const int64_t *numbers)
+{
+    const struct dk_expression *expression = frame.expression;
+    int32_t nkeys = (int32_t)numbers[TOP_NKEYS];
+    dk_frame input = regroup_input(frame, keys, nkeys);
+    if (input.expression->error)
+        return input;
+    struct regroup regroup = {
+        .operator= & top_operator,
+        .inputs = &input.expression,
+        .ninputs = 1,
+        .nkeys = nkeys,
+        .numbers = numbers,
+        .nnumbers = TOP_NUMBERS,
+    };
+    struct rowset wanted = {
+        .npartitions = 1,
+        .index_type = expression->rows->index_type,
+        .index_name = expression->rows->index_name,
+        .regroup = &regroup,
+    };
+    return regroup_frame(frame.dk, &wanted, expression);
+}
+
+static dk_frame check_top(dk_frame frame, const char *what, int64_t n, dk_names by, dk_keep keep)
+{
+    const struct dk_expression *expression = frame.expression;
+    if (expression->error)
+        return frame;
+    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+        return frame_fail(frame.dk, DK_EINVAL, "%s works on frames and series", what);
+    if (expression->shape == SHAPE_FRAME && (!by.count || by.count >= ORDERING_MAX))
+        return frame_fail(frame.dk, DK_EINVAL, "%s: by 1 to %d columns, not %zu", what,
+                          ORDERING_MAX - 1, by.count);
+    if (keep != DK_KEEP_FIRST && keep != DK_KEEP_LAST && keep != DK_KEEP_ALL)
+        return frame_fail(frame.dk, DK_EINVAL, "%s: keep is first, last or all", what);
+    if (n < 0)
+        return frame_fail(frame.dk, DK_EINVAL, "%s of less than 0 rows is not possible", what);
+    return frame;
+}
+
+static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk_keep keep,
+                    bool descends)
+{
+    const struct col *keys[ORDERING_MAX];
+    frame = check_top(frame, what, n, by, keep);
+    if (frame.expression->error)
+        return frame;
+    int32_t nkeys = frame.expression->shape == SHAPE_FRAME ? (int32_t)by.count : 1;
+    for (int32_t i = 0; i < nkeys; i++) {
+        dk_frame key =
+            frame.expression->shape == SHAPE_FRAME ? pick_column(frame, by.names[i]) : frame;
+        if (key.expression->error)
+            return key;
+        keys[i] = key.expression->columns[0];
+        if (type_plain(keys[i]->type) == DK_TEXT || keys[i]->type == DK_CATEGORY)
+            return frame_fail(frame.dk, DK_ETYPE,
+                              "%s: column '%s' is %s, and numbers or times are needed: "
+                              "sort_values() sorts by any column",
+                              what, key.expression->names[0] ? key.expression->names[0] : "",
+                              dk_type_name(keys[i]->type));
+    }
+    return top_by(frame, keys, (const int64_t[TOP_NUMBERS]){n, keep, nkeys, descends});
+}
+
+dk_frame dk_nlargest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    return hand_out(top(frame, "nlargest", n, by, keep, true));
+}
+
+dk_frame dk_nsmallest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    return hand_out(top(frame, "nsmallest", n, by, keep, false));
+}

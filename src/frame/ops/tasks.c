@@ -1,0 +1,62 @@
+#include "frame/ops/tasks.h"
+
+#include "base/error.h"
+
+static const struct {
+    const char *name;
+    dk_function function;
+} functions[] = {
+    {"frame.slice", slice_rows},
+    {"frame.loc", loc_rows},
+    {"frame.look", look_for_label},
+    {"frame.found", check_label},
+    {"frame.among", rows_among},
+    {"frame.listed", order_by_list},
+    {"frame.count", count_rows},
+    {"frame.number", number_rows},
+    {"frame.places", add_places},
+    {"frame.label", label_rows},
+    {"frame.facts", learn_facts},
+    {"frame.bounds", choose_bounds},
+    {"frame.hot", find_hot_keys},
+    {"frame.tally", tally_hot_keys},
+    {"frame.cells", cut_hot_keys},
+    {"frame.split", split_partition},
+    {"frame.resplit", split_again},
+    {"frame.gather", gather_parts},
+    {"frame.sort", sort_partition},
+    {"frame.carried", compute_carried},
+    {"frame.carry", next_carry},
+    {"frame.rolling", compute_rolling},
+    {"frame.bins", complete_range},
+    {"frame.between", rows_between},
+    {"frame.sample", sample_rows},
+    {"frame.memory", measure_partition},
+    {"frame.index", index_side},
+    {"frame.near", rows_near},
+    {"frame.few", index_few},
+    {"frame.meeting", keep_meeting},
+    {"frame.once", check_once},
+    {"frame.ascending", check_ascending},
+    {"frame.asof", join_nearest},
+    {"frame.join", join_rows},
+    {"frame.join_sorted", join_sorted_rows},
+    {"frame.distinct", keep_distinct},
+    {"frame.distinct_by", keep_distinct_by},
+    {"frame.top", keep_top},
+    {"frame.ordinals", number_for_marks},
+    {"frame.marks", mark_duplicates},
+    {"frame.part", part_of_split},
+    {"frame.by_group", compute_groups},
+    {"frame.tops", mark_tops},
+    {"frame.deal", deal_rows},
+    {"frame.collect", collect_part},
+    {"frame.return", return_part},
+};
+
+dk_status rows_register(dk_context *dk, dk_error *err)
+{
+    for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++)
+        DK_TRY(dk_register(dk, functions[i].name, functions[i].function, NULL, err));
+    return DK_OK;
+}

@@ -1,0 +1,26 @@
+/* What adding the tasks of passes and of row operators to a graph has in common. */
+#ifndef FRAME_PLAN_EMISSION_H
+#define FRAME_PLAN_EMISSION_H
+
+#include "frame/plan/lower.h"
+
+struct emission {
+    struct lowering *lowering;
+    dk_graph *graph;
+    dk_error *err;
+};
+
+/* Adds an argument for the next task to `args`, of dk_value.   Ownership: *takes* the value. */
+dk_status emission_push(struct vector *args, dk_value value) DK_NODISCARD;
+/* Lets go of arguments that no task took. */
+void emission_drop(struct vector *args);
+/* Adds function(args...) and empties `args`. */
+dk_status emission_add(struct emission *emission, dk_key key, const char *function,
+                       struct vector *args, dk_task_id *out) DK_NODISCARD;
+
+/* Adds the tasks of the row operator whose rows `pass` goes through, unless another pass had them
+ * added: one a partition, which gives its table. (lower_regroup.c) */
+dk_status emission_regroup(struct emission *emission, const struct pass *pass,
+                           const dk_task_id **out) DK_NODISCARD;
+
+#endif

@@ -1,0 +1,325 @@
+/* dk_explain: the expression as written, and the passes it becomes. */
+#include "base/text.h"
+#include "column/levels.h"
+#include "frame/plan/lower.h"
+#include "frame/ops/operator.h"
+#include "frame/expr/unset.h"
+
+/* ---- as written ---- */
+
+static void put_rows(struct text *text, const struct rowset *rows, int depth);
+
+/* What lies deeper than that is left out: parts that are used again and again fill the page. */
+#define LEVELS_MAX 8
+
+static void put_part(struct text *text, const struct col *col, int levels);
+
+/* "(a + b)" */
+static void put_operator(struct text *text, const struct col *col, int levels)
+{
+    const char *symbol = col->function->symbol;
+    if (col->ninputs == 1) {
+        text_printf(text, "%s(", symbol);
+        put_part(text, col->inputs[0], levels - 1);
+    } else {
+        text_putc(text, '(');
+        put_part(text, col->inputs[0], levels - 1);
+        text_printf(text, " %s ", symbol);
+        put_part(text, col->inputs[1], levels - 1);
+    }
+    text_putc(text, ')');
+}
+
+/* "a.dt.round('1d')" */
+static void put_method(struct text *text, const struct col *col, int levels)
+{
+    put_part(text, col->inputs[0], levels - 1);
+    text_printf(text, ".%s", col->function->name);
+    if (col->function->is_attribute)
+        return;
+    text_putc(text, '(');
+    for (int32_t i = 1; i < col->ninputs; i++) {
+        text_puts(text, i > 1 ? ", " : "");
+        put_part(text, col->inputs[i], levels - 1);
+    }
+    text_putc(text, ')');
+}
+
+static void put_part(struct text *text, const struct col *col, int levels)
+{
+    if (!levels) {
+        text_puts(text, "...");
+        return;
+    }
+    switch (col->kind) {
+    case COL_SOURCE:
+    case COL_LITERAL:
+        text_puts(text, col->text ? col->text : "");
+        break;
+    case COL_INDEX:
+        text_puts(text, "index");
+        break;
+    case COL_CALL:
+        if (col->function->symbol)
+            put_operator(text, col, levels);
+        else
+            put_method(text, col, levels);
+        break;
+    case COL_AGGREGATE:
+        if (col->a) {
+            put_part(text, col->a, levels - 1);
+            text_putc(text, '.');
+        }
+        text_printf(text, "%s(", agg_name((enum agg)col->number));
+        if (col->ninputs)
+            put_part(text, col->inputs[0], levels - 1);
+        text_putc(text, ')');
+        break;
+    case COL_TAKE:
+    case COL_SCALAR:
+    case COL_SPREAD:
+    case COL_ALIGNED:
+    case COL_CARRIED:
+        put_part(text, col->a, levels);
+    }
+}
+
+static void put_column(struct text *text, const struct col *col)
+{
+    put_part(text, col, LEVELS_MAX);
+}
+
+static void indent(struct text *text, int depth)
+{
+    text_repeat(text, ' ', (size_t)depth * 2);
+}
+
+static void put_regrouped(struct text *text, const struct regroup *regroup, int depth)
+{
+    text_puts(text, regroup->operator->name);
+    if (regroup->operator->explain)
+        regroup->operator->explain(regroup, text);
+    text_putc(text, '\n');
+    for (int32_t i = 0; i < regroup->ninputs; i++)
+        put_rows(text, regroup->inputs[i]->rows, depth + 1);
+}
+
+static void put_rows(struct text *text, const struct rowset *rows, int depth)
+{
+    indent(text, depth);
+    switch (rows->kind) {
+    case ROWS_SOURCE:
+        text_printf(text, "%s: ", rows->source->type->name);
+        rows->source->type->explain(rows->source, text);
+        text_putc(text, '\n');
+        return;
+    case ROWS_REGROUPED:
+        put_regrouped(text, rows->regroup, depth);
+        return;
+    case ROWS_FILTER:
+        text_puts(text, "filter: ");
+        break;
+    case ROWS_GROUP:
+        text_puts(text, "groupby: ");
+        break;
+    case ROWS_REDUCE:
+        text_puts(text, "reduce all rows");
+        break;
+    case ROWS_ALIGN:
+        text_puts(text, "align by label (outer join)");
+        break;
+    case ROWS_MAP:
+        text_printf(text, "map_partitions: %s", rows->call->function->name);
+        break;
+    }
+    if (rows->column)
+        put_column(text, rows->column);
+    text_putc(text, '\n');
+    put_rows(text, rows->left, depth + 1);
+    if (rows->right)
+        put_rows(text, rows->right, depth + 1);
+}
+
+static void put_frame(struct text *text, const struct dk_expression *frame)
+{
+    if (frame->shape == SHAPE_DELAYED) {
+        text_printf(text, "  delayed %s: %zu arguments\n", frame->call->function->name,
+                    frame->call->nargs);
+        return;
+    }
+    for (int32_t i = 0; i < frame->ncolumns; i++) {
+        char room[LEVELS_SHOWN_MAX];
+        text_printf(text,
+                    "  %s = ", frame->names[i] ? levels_shown(frame->names[i], room) : "(unnamed)");
+        put_column(text, frame->columns[i]);
+        text_putc(text, '\n');
+    }
+    put_rows(text, frame->rows, 2);
+}
+
+/* ---- as run ---- */
+
+/* The filters that a domain is behind. */
+static void put_conditions(struct text *text, const struct program *program, int32_t number)
+{
+    const struct domain *domain = program_domain(program, number);
+    if (domain->parent > 0) {
+        put_conditions(text, program, domain->parent);
+        text_puts(text, " and ");
+    }
+    put_column(text, domain->rows->column);
+}
+
+static void put_loads(struct text *text, const struct program *program, const struct domain *domain)
+{
+    const struct source *source = program->source->source;
+    for (int32_t i = 0; i < domain->nloads; i++) {
+        int32_t column = vector_int(&program->loads, (size_t)(domain->first_load + i));
+        const char *name = NULL;
+        dk_type type = source->type->column(source, column, &name);
+        text_printf(text, "%s %s %s", i ? "," : "", name, dk_type_name(type));
+    }
+    text_putc(text, '\n');
+}
+
+/* What is parsed in every row, and what only in those that a filter passes. */
+static void put_parsed(struct text *text, const struct program *program)
+{
+    indent(text, 3);
+    text_printf(text, "parses %zu of %d columns:", program->loads.count,
+                program->source->source->type->ncolumns(program->source->source));
+    put_loads(text, program, program_domain(program, 0));
+    for (int32_t i = 1; i < (int32_t)program->domains.count; i++) {
+        const struct domain *domain = program_domain(program, i);
+        if (!domain->nloads)
+            continue;
+        indent(text, 4);
+        text_puts(text, "where ");
+        put_conditions(text, program, i);
+        text_putc(text, ':');
+        put_loads(text, program, domain);
+    }
+}
+
+static void put_steps(struct text *text, const struct program *program)
+{
+    const struct step *steps = program_steps(program);
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &steps[i];
+        if (!step->ninputs || step->kind == STEP_TAKE)
+            continue;
+        indent(text, 3);
+        if (step->kind == STEP_SELECT) {
+            text_puts(text, "keep rows where ");
+            put_column(text, program_domain(program, step->domain)->rows->column);
+        } else {
+            text_puts(text, "compute ");
+            put_column(text, step->col);
+        }
+        text_putc(text, '\n');
+    }
+}
+
+static void put_sink(struct text *text, const struct sink *sink)
+{
+    indent(text, 3);
+    if (!sink->grouped) {
+        text_printf(text, "collect %zu columns\n", sink->registers.count);
+        return;
+    }
+    text_puts(text, sink->grouped->column ? "group by " : "reduce");
+    if (sink->grouped->column)
+        put_column(text, sink->grouped->column);
+    text_putc(text, ':');
+    const struct col *const *columns = sink->columns.data;
+    for (size_t i = 0; i < sink->columns.count; i++) {
+        text_puts(text, i ? ", " : " ");
+        put_column(text, columns[i]);
+    }
+    text_putc(text, '\n');
+}
+
+static void put_pass(struct text *text, const struct pass *pass, int number)
+{
+    static const char *const sources[] = {
+        [ROWS_GROUP] = "the groups",
+        [ROWS_REDUCE] = "the reduced row",
+        [ROWS_ALIGN] = "the joined rows",
+        [ROWS_MAP] = "the mapped partitions",
+        [ROWS_REGROUPED] = "the regrouped rows",
+    };
+    const struct source *source = pass->source->source;
+    text_printf(text, "  pass %d over %s, %d task%s\n", number,
+                source ? source->type->rows : sources[pass->source->kind],
+                pass->source->npartitions, pass->source->npartitions == 1 ? "" : "s");
+    if (pass->program->is_reading)
+        put_parsed(text, pass->program);
+    put_steps(text, pass->program);
+    for (size_t i = 0; i < pass->program->sinks.count; i++) {
+        put_sink(text, program_sink(pass->program, i));
+    }
+}
+
+static void put_plan(struct text *text, const struct lowering *lowering)
+{
+    size_t left = lowering->passes.count;
+    int number = 1;
+    for (int32_t depth = 0; left; depth++) {
+        for (size_t i = 0; i < lowering->passes.count; i++) {
+            const struct pass *pass = lowering_pass(lowering, (int32_t)i);
+            if (pass->depth != depth)
+                continue;
+            put_pass(text, pass, number++);
+            left--;
+        }
+    }
+}
+
+static dk_status lower_frames(struct lowering *lowering, const dk_frame *frames, size_t nframes,
+                              dk_error *err)
+{
+    for (size_t i = 0; i < nframes; i++) {
+        const struct dk_expression *frame = frames[i].expression;
+        if (frame->shape == SHAPE_DELAYED)
+            continue;
+        struct place place;
+        if (lower_frame(lowering, frame, &place) != DK_OK)
+            return error_nomem(err);
+    }
+    return lower_finish(lowering) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status explain(const dk_frame *frames, size_t nframes, struct lowering *lowering,
+                         struct text *text, char **out, dk_error *err)
+{
+    dk_task_id *keys = arena_alloc(&lowering->arena, nframes * sizeof(*keys));
+    dk_graph *graph = NULL;
+    if (!keys)
+        return error_nomem(err);
+    DK_TRY(dk_frame_graph(frames, nframes, &graph, keys, err));
+    size_t ntasks = dk_graph_ntasks(graph);
+    dk_graph_free(graph);
+    DK_TRY(lower_frames(lowering, frames, nframes, err));
+    text_puts(text, "expression\n");
+    for (size_t i = 0; i < nframes; i++)
+        put_frame(text, frames[i].expression);
+    text_puts(text, "plan\n");
+    put_plan(text, lowering);
+    text_printf(text, "  %zu tasks in all\n", ntasks);
+    return text_export(text, out) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_error *err)
+{
+    if (!nframes)
+        return error_set(err, DK_EINVAL, "nothing to explain");
+    DK_TRY(frames_check(frames, nframes, err));
+    struct lowering lowering;
+    struct text text;
+    lowering_init(&lowering, frames[0].dk);
+    text_init(&text, frames[0].dk->memory);
+    dk_status status = explain(frames, nframes, &lowering, &text, out, err);
+    text_deinit(&text);
+    lowering_deinit(&lowering);
+    return status;
+}

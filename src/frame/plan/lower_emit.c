@@ -1,0 +1,557 @@
+/* The graph of the passes: a task a partition, trees that combine what they give, and a task for
+ * each result. */
+#include <stdio.h>
+
+#include "base/text.h"
+#include "column/table.h"
+#include "frame/plan/emission.h"
+#include "frame/exec/file.h"
+#include "frame/exec/pass.h"
+#include "frame/ops/operator.h"
+#include "graph/graph.h"
+#include "graph/value.h"
+
+/* Partials are merged this many at a time. */
+#define SPLIT_EVERY 16
+/* So many tasks merge the groups of all partitions, a share of them each. */
+#define GROUP_SHARES 8
+/* Results are taken out of a pass's list unless they come from a combination. */
+#define NOT_IN_A_LIST (-1)
+
+/* ---- names ---- */
+
+static struct token sink_token(const struct sink *sink)
+{
+    const int64_t parts[4] = {sink->domain, sink->key, sink->index, sink->is_series};
+    const struct vector *registers = &sink->registers;
+    const struct col *const *aggregates = sink->columns.data;
+    const char *const *names = sink->names.data;
+    struct token token = token_of(parts, sizeof(parts));
+    token = token_mix(token, token_of(registers->data, registers->count * sizeof(int32_t)));
+    for (size_t i = 0; i < sink->columns.count; i++)
+        token = token_mix(token, aggregates[i]->node.token);
+    for (size_t i = 0; i < sink->names.count; i++)
+        token = token_mix(token, token_of_text(names[i]));
+    return token;
+}
+
+/* The same work has the same key, whatever else is computed beside it. */
+static struct token pass_token(const struct pass *pass)
+{
+    const struct program *program = pass->program;
+    const struct col *const *columns = program->registers.data;
+    struct token token = pass->source->node.token;
+    token = token_mix(token, token_of(&program->limit, sizeof(program->limit)));
+    token = token_mix(token, token_of(&pass->npartitions, sizeof(pass->npartitions)));
+    for (size_t i = 0; i < program->registers.count; i++)
+        token = token_mix(token, columns[i]->node.token);
+    for (size_t i = 0; i < program->domains.count; i++)
+        token = token_mix(token, program_domain(program, (int32_t)i)->rows->node.token);
+    for (size_t i = 0; i < program->sinks.count; i++)
+        token = token_mix(token, sink_token(program_sink(program, i)));
+    return token;
+}
+
+static const char *source_label(const struct rowset *source)
+{
+    switch (source->kind) {
+    case ROWS_SOURCE:
+        return source->source->type->label;
+    case ROWS_ALIGN:
+        return "align";
+    case ROWS_MAP:
+        return source->call->function->name;
+    case ROWS_REGROUPED:
+        return source->regroup->operator->name;
+    case ROWS_REDUCE:
+        return "reduced";
+    default:
+        return "grouped";
+    }
+}
+
+/* "read-csv-dt.round-groupby-max-min-5f0c9a7e": the parts of a fused task stay visible in its key.
+ */
+static const char *label_of(struct lowering *lowering, const struct pass *pass)
+{
+    char token[33];
+    token_text(pass_token(pass), token);
+    struct text text;
+    text_init(&text, lowering->memory);
+    text_puts(&text, source_label(pass->source));
+    const struct step *steps = program_steps(pass->program);
+    for (size_t i = 0; i < pass->program->steps.count && text.length < 60; i++) {
+        const struct column_function *function = steps[i].function;
+        if (steps[i].kind == STEP_SELECT || (function && !function->symbol))
+            text_printf(&text, "-%s", step_name(&steps[i]));
+    }
+    for (size_t i = 0; i < pass->program->sinks.count && text.length < 70; i++) {
+        const struct sink *sink = program_sink(pass->program, i);
+        const struct agg_spec *specs = sink->specs.data;
+        if (sink->grouped)
+            text_puts(&text, sink->grouped->column ? "-groupby" : "-reduce");
+        for (size_t j = 0; j < sink->specs.count && text.length < 70; j++) {
+            text_printf(&text, "-%s", agg_name(specs[j].agg));
+        }
+    }
+    text_printf(&text, "-%.12s", token);
+    const char *label =
+        text_status(&text) == DK_OK ? arena_strdup(&lowering->arena, text.data) : NULL;
+    text_deinit(&text);
+    return label;
+}
+
+static const char *part_label(struct emission *emission, const struct pass *pass, const char *part,
+                              size_t sink, int level)
+{
+    char text[192];
+    snprintf(text, sizeof(text), "%s-%zu-%d-%s", part, sink, level, pass->label);
+    return arena_strdup(&emission->lowering->arena, text);
+}
+
+/* ---- tasks ---- */
+
+dk_status emission_push(struct vector *args, dk_value value)
+{
+    dk_status status = vector_append(args, &value, 1);
+    if (status != DK_OK)
+        dk_value_unref(value);
+    return status;
+}
+
+void emission_drop(struct vector *args)
+{
+    const dk_value *values = args->data;
+    for (size_t i = 0; i < args->count; i++)
+        dk_value_unref(values[i]);
+    vector_deinit(args);
+}
+
+dk_status emission_add(struct emission *emission, dk_key key, const char *function,
+                       struct vector *args, dk_task_id *out)
+{
+    dk_status status =
+        dk_graph_add(emission->graph, key, function, args->data, args->count, out, emission->err);
+    args->count = 0;
+    return status;
+}
+
+/* The inputs of a ROWS_ALIGN, joined: one task that gives the list of all of them. */
+static dk_status add_align(struct emission *emission, const struct pass *pass, struct vector *args,
+                           dk_task_id *out)
+{
+    const struct place *inputs = pass->inputs.data;
+    for (size_t i = 0; i < pass->inputs.count; i++) {
+        DK_TRY(emission_push(args, dk_value_bool(inputs[i].right)));
+        DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, inputs[i]))));
+    }
+    const char *label = part_label(emission, pass, "align", 0, 0);
+    if (!label)
+        return DK_ENOMEM;
+    return emission_add(emission, dk_key_text(label), "frame.align", args, out);
+}
+
+/* Keys of what is done for each partition of a ROWS_MAP. */
+struct map_labels {
+    const char *partition;
+    const char *call;
+    const char *conform;
+};
+
+static dk_status label_map(struct emission *emission, const struct pass *pass,
+                           struct map_labels *out)
+{
+    out->partition = part_label(emission, pass, "partition", 0, 0);
+    out->call = part_label(emission, pass, "map", 0, 0);
+    out->conform = part_label(emission, pass, "conform", 0, 0);
+    return out->partition && out->call && out->conform ? DK_OK : DK_ENOMEM;
+}
+
+/* A lazy argument of a function that is mapped: the partition with the same number, or the one
+ * value for all of them. */
+static dk_status push_given(struct emission *emission, const struct pass *pass, uint32_t number,
+                            int32_t partition, struct vector *args)
+{
+    const struct dk_expression *lazy = pass->source->call->lazy[number];
+    struct place place = ((const struct place *)pass->given.data)[number - 1];
+    if (lazy->shape == SHAPE_SCALAR)
+        return emission_push(args, dk_value_task(lower_task(emission->lowering, place)));
+    const dk_task_id *tasks = lowering_pass(emission->lowering, place.pass)->tasks.data;
+    const char *label = part_label(emission, pass, "given", number, 0);
+    dk_value taken[2] = {dk_value_int(place.sink), dk_value_task(tasks[partition])};
+    dk_task_id task = {0};
+    if (!label)
+        return DK_ENOMEM;
+    DK_TRY(dk_graph_add(emission->graph, dk_key_at(label, partition), "frame.concat", taken, 2,
+                        &task, emission->err));
+    return emission_push(args, dk_value_task(task));
+}
+
+/* Calls the function for a partition: what the pass before collected of it, taken out of its list;
+ * the call; and the table made of what it gave. */
+static dk_status add_map(struct emission *emission, const struct pass *pass,
+                         const struct map_labels *labels, int32_t partition, struct vector *args,
+                         dk_task_id *out)
+{
+    const struct place *input = pass->inputs.data;
+    const dk_task_id *tasks = lowering_pass(emission->lowering, input->pass)->tasks.data;
+    const struct call *call = pass->source->call;
+    dk_task_id given = {0};
+    DK_TRY(emission_push(args, dk_value_int(input->sink)));
+    DK_TRY(emission_push(args, dk_value_task(tasks[partition])));
+    DK_TRY(emission_add(emission, dk_key_at(labels->partition, partition), "frame.concat", args,
+                        &given));
+    DK_TRY(emission_push(args, dk_value_task(given)));
+    if (call->tells_partition)
+        DK_TRY(emission_push(args, dk_value_int(partition)));
+    for (size_t i = 0; i < call->nargs; i++)
+        DK_TRY(call->args[i].kind == DK_KIND_TASK
+                   ? push_given(emission, pass, call->args[i].as.task, partition, args)
+                   : emission_push(args, dk_value_ref(call->args[i])));
+    DK_TRY(emission_add(emission, dk_key_at(labels->call, partition), call->function->name, args,
+                        out));
+    DK_TRY(emission_push(args, dk_value_table(dk_table_ref(pass->source->table))));
+    DK_TRY(emission_push(args, dk_value_task(*out)));
+    if (pass->source->is_beside)
+        DK_TRY(emission_push(args, dk_value_task(given)));
+    return emission_add(emission, dk_key_at(labels->conform, partition), "frame.conform", args,
+                        out);
+}
+
+/* The pass that was emitted over the same mapped rows and has the most partitions, or NULL. A later
+ * pass takes its tables, because a user's function may be slow or have side effects. */
+static const struct pass *find_earlier_map(const struct lowering *lowering, const struct pass *pass)
+{
+    const struct pass *found = NULL;
+    for (size_t i = 0; i < lowering->passes.count; i++) {
+        const struct pass *other = lowering_pass(lowering, (int32_t)i);
+        if (other->emitted && other->source == pass->source &&
+            (!found || other->npartitions > found->npartitions))
+            found = other;
+    }
+    return found;
+}
+
+/* The task that gives a pass over mapped rows its table: see add_partition() for the arguments. */
+static dk_task_id mapped_table_of(const dk_graph *graph, const struct pass *pass, int32_t partition)
+{
+    const struct task *task =
+        graph_task(graph, ((const dk_task_id *)pass->tasks.data)[partition].id);
+    return (dk_task_id){graph_args(graph, task)[2].as.task};
+}
+
+/* The columns that are carried to what was made of a partition row by row. */
+static dk_status push_carried(struct emission *emission, const struct pass *pass, int32_t partition,
+                              struct vector *args)
+{
+    const struct place *inputs = pass->inputs.data;
+    for (size_t i = 1; i < pass->inputs.count; i++) {
+        const dk_task_id *tasks = lowering_pass(emission->lowering, inputs[i].pass)->tasks.data;
+        dk_value taken[2] = {dk_value_int(inputs[i].sink), dk_value_task(tasks[partition])};
+        const char *label = part_label(emission, pass, "carried", i, 0);
+        dk_task_id task = {0};
+        if (!label)
+            return DK_ENOMEM;
+        DK_TRY(dk_graph_add(emission->graph, dk_key_at(label, partition), "frame.concat", taken, 2,
+                            &task, emission->err));
+        DK_TRY(emission_push(args, dk_value_task(task)));
+    }
+    return DK_OK;
+}
+
+/* A partition that is read: its number in its file, and the file, an object that is made for the
+ * first of its partitions and kept in `file`. */
+static dk_status push_file(struct memory *memory, const struct rowset *source, int32_t partition,
+                           dk_value *file, struct vector *args)
+{
+    int32_t nth = 0;
+    int32_t number = source->source->type->file_of(source->source, partition, &nth);
+    if (nth == 0) {
+        dk_value_unref(*file);
+        *file = dk_value_null();
+        DK_TRY(file_value(memory, source->source, number, file));
+    }
+    DK_TRY(emission_push(args, dk_value_int(nth)));
+    return emission_push(args, dk_value_ref(*file));
+}
+
+/* What stands for a table on a cluster is the argument of a task whose result is known. */
+static dk_status add_result_of_cluster(struct emission *emission, const struct pass *pass,
+                                       int32_t partition, dk_value *rows)
+{
+    const char *label = part_label(emission, pass, "result", 0, 0);
+    dk_value result = *rows;
+    dk_task_id task = {0};
+    *rows = dk_value_null();
+    if (!label) {
+        dk_value_unref(result);
+        return DK_ENOMEM;
+    }
+    DK_TRY(dk_graph_add(emission->graph, dk_key_at(label, partition), CLUSTER_RESULT, &result, 1,
+                        &task, emission->err));
+    *rows = dk_value_task(task);
+    return DK_OK;
+}
+
+/* A partition that is there already. */
+static dk_status push_rows(struct emission *emission, const struct pass *pass, int32_t partition,
+                           struct vector *args)
+{
+    const struct source *source = pass->source->source;
+    dk_value rows = dk_value_null();
+    int64_t first_label = 0;
+    DK_TRY(source->type->partition(source, partition, &first_label, &rows));
+    if (rows.kind != DK_KIND_TABLE)
+        DK_TRY(add_result_of_cluster(emission, pass, partition, &rows));
+    dk_status status = emission_push(args, dk_value_int(first_label));
+    if (status == DK_OK)
+        return emission_push(args, rows);
+    dk_value_unref(rows);
+    return status;
+}
+
+/* The tables a pass goes through: its inputs one by one, or the one task that `gives` them. */
+static dk_status push_inputs(struct emission *emission, const struct pass *pass,
+                             const dk_task_id *gives, struct vector *args)
+{
+    if (gives)
+        return emission_push(args, dk_value_task(*gives));
+    const struct place *inputs = pass->inputs.data;
+    for (size_t i = 0; i < pass->inputs.count; i++)
+        DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, inputs[i]))));
+    return DK_OK;
+}
+
+static dk_status add_partition(struct emission *emission, struct pass *pass, dk_value program,
+                               int32_t partition, const dk_task_id *gives, dk_value *file,
+                               struct vector *args)
+{
+    const struct place *scalars = pass->scalars.data;
+    dk_task_id task = {0};
+    DK_TRY(emission_push(args, dk_value_ref(program)));
+    if (pass->program->is_reading)
+        DK_TRY(push_file(emission->lowering->memory, pass->source, partition, file, args));
+    else if (pass->source->source)
+        DK_TRY(push_rows(emission, pass, partition, args));
+    else
+        DK_TRY(emission_push(args, dk_value_int(0))); /* numbered rows begin with label 0 */
+    DK_TRY(push_inputs(emission, pass, gives, args));
+    if (pass->source->kind == ROWS_MAP || pass->source->kind == ROWS_REGROUPED)
+        DK_TRY(push_carried(emission, pass, partition, args));
+    for (size_t i = 0; i < pass->scalars.count; i++)
+        DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, scalars[i]))));
+    DK_TRY(emission_add(emission, dk_key_at(pass->label, partition), "frame.pass", args, &task));
+    return vector_append(&pass->tasks, &task, 1);
+}
+
+static dk_status add_partitions(struct emission *emission, struct pass *pass, dk_value program,
+                                dk_value *file, struct vector *args)
+{
+    bool is_align = pass->source->kind == ROWS_ALIGN;
+    bool is_map = pass->source->kind == ROWS_MAP;
+    const struct pass *earlier = is_map ? find_earlier_map(emission->lowering, pass) : NULL;
+    struct map_labels labels = {0};
+    const dk_task_id *regrouped = NULL;
+    dk_task_id gives = {0};
+    if (pass->source->kind == ROWS_REGROUPED)
+        DK_TRY(emission_regroup(emission, pass, &regrouped));
+    if (is_align)
+        DK_TRY(add_align(emission, pass, args, &gives));
+    if (is_map)
+        DK_TRY(label_map(emission, pass, &labels));
+    for (int32_t i = 0; i < pass->npartitions; i++) {
+        if (earlier && i < earlier->npartitions)
+            gives = mapped_table_of(emission->graph, earlier, i);
+        else if (is_map)
+            DK_TRY(add_map(emission, pass, &labels, i, args, &gives));
+        const dk_task_id *table = is_align || is_map ? &gives : NULL;
+        if (regrouped)
+            table = &regrouped[i];
+        DK_TRY(add_partition(emission, pass, program, i, table, file, args));
+    }
+    return DK_OK;
+}
+
+/* One level of a tree: merges groups of SPLIT_EVERY until there are no more than that. `from` is
+ * replaced. */
+static dk_status combine(struct emission *emission, const struct pass *pass, dk_value program,
+                         size_t sink, struct vector *from, int32_t *in_list, struct vector *args)
+{
+    for (int level = 1; from->count > SPLIT_EVERY; level++) {
+        const char *label = part_label(emission, pass, "combine", sink, level);
+        if (!label)
+            return DK_ENOMEM;
+        dk_task_id *tasks = from->data;
+        size_t made = 0;
+        for (size_t start = 0; start < from->count; start += SPLIT_EVERY, made++) {
+            size_t end = start + SPLIT_EVERY < from->count ? start + SPLIT_EVERY : from->count;
+            DK_TRY(emission_push(args, dk_value_ref(program)));
+            DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
+            DK_TRY(emission_push(args, dk_value_int(*in_list)));
+            for (size_t i = start; i < end; i++)
+                DK_TRY(emission_push(args, dk_value_task(tasks[i])));
+            DK_TRY(emission_add(emission, dk_key_at(label, (int64_t)made), "frame.combine", args,
+                                &tasks[made]));
+        }
+        from->count = made;
+        *in_list = NOT_IN_A_LIST;
+    }
+    return DK_OK;
+}
+
+/* Adds the task that merges a share of the groups; `from` are the partials. */
+static dk_status add_finish(struct emission *emission, const struct pass *pass, dk_value program,
+                            size_t sink, const struct vector *from, int32_t in_list, int64_t share,
+                            int64_t nshares, struct vector *args, dk_task_id *out)
+{
+    const dk_task_id *tasks = from->data;
+    const char *label = part_label(emission, pass, "finish", sink, 0);
+    if (!label)
+        return DK_ENOMEM;
+    DK_TRY(emission_push(args, dk_value_ref(program)));
+    DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
+    DK_TRY(emission_push(args, dk_value_int(in_list)));
+    DK_TRY(emission_push(args, dk_value_int(share)));
+    DK_TRY(emission_push(args, dk_value_int(nshares)));
+    for (size_t i = 0; i < from->count; i++)
+        DK_TRY(emission_push(args, dk_value_task(tasks[i])));
+    return emission_add(emission, nshares > 1 ? dk_key_at(label, share) : dk_key_text(label),
+                        "frame.finish", args, out);
+}
+
+/* The table of all groups. On a cluster one task makes it, to which each partial travels once. */
+static dk_status add_groups(struct emission *emission, struct pass *pass, dk_value program,
+                            size_t sink, struct vector *from, struct vector *args, dk_task_id *out)
+{
+    int32_t in_list = (int32_t)sink;
+    bool is_shared = program_sink(pass->program, sink)->key != NO_REGISTER &&
+                     pass->tasks.count > 1 && !emission->lowering->results_travel;
+    dk_task_id shares[GROUP_SHARES];
+    DK_TRY(combine(emission, pass, program, sink, from, &in_list, args));
+    if (!is_shared)
+        return add_finish(emission, pass, program, sink, from, in_list, 0, 1, args, out);
+    for (int64_t i = 0; i < GROUP_SHARES; i++)
+        DK_TRY(add_finish(emission, pass, program, sink, from, in_list, i, GROUP_SHARES, args,
+                          &shares[i]));
+    for (int64_t i = 0; i < GROUP_SHARES; i++)
+        DK_TRY(emission_push(args, dk_value_task(shares[i])));
+    const char *label = part_label(emission, pass, "unite", sink, 0);
+    return label ? emission_add(emission, dk_key_text(label), "frame.unite", args, out) : DK_ENOMEM;
+}
+
+static dk_status add_collection(struct emission *emission, struct pass *pass, size_t sink,
+                                struct vector *args, dk_task_id *out)
+{
+    const dk_task_id *tasks = pass->tasks.data;
+    const char *label = part_label(emission, pass, "concat", sink, 0);
+    if (!label)
+        return DK_ENOMEM;
+    DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
+    for (size_t i = 0; i < pass->tasks.count; i++)
+        DK_TRY(emission_push(args, dk_value_task(tasks[i])));
+    return emission_add(emission, dk_key_text(label), "frame.concat", args, out);
+}
+
+static dk_status add_result(struct emission *emission, struct pass *pass, dk_value program,
+                            size_t sink, struct vector *from, struct vector *args)
+{
+    dk_task_id task = {0};
+    DK_TRY(vector_append(from, pass->tasks.data, pass->tasks.count));
+    DK_TRY(program_sink(pass->program, sink)->grouped
+               ? add_groups(emission, pass, program, sink, from, args, &task)
+               : add_collection(emission, pass, sink, args, &task));
+    return vector_append(&pass->results, &task, 1);
+}
+
+static dk_status add_results(struct emission *emission, struct pass *pass, dk_value program,
+                             struct vector *args)
+{
+    for (size_t sink = 0; sink < pass->program->sinks.count; sink++) {
+        struct vector from;
+        vector_init(&from, emission->lowering->memory, sizeof(dk_task_id));
+        dk_status status = add_result(emission, pass, program, sink, &from, args);
+        vector_deinit(&from);
+        DK_TRY(status);
+    }
+    return DK_OK;
+}
+
+/* The program goes over to the graph's arguments; the pass only looks at it from then on. */
+static dk_status emit_pass(struct emission *emission, struct pass *pass)
+{
+    struct memory *memory = emission->lowering->memory;
+    pass->label = label_of(emission->lowering, pass);
+    if (!pass->label)
+        return DK_ENOMEM;
+    dk_value program = dk_value_null();
+    dk_value file = dk_value_null();
+    struct program *owned = pass->program;
+    program_hold(owned);
+    struct vector args;
+    vector_init(&args, memory, sizeof(dk_value));
+    dk_status status = value_object(memory, &program_object, owned, &program);
+    if (status != DK_OK)
+        pass->program = NULL;
+    if (status == DK_OK)
+        status = add_partitions(emission, pass, program, &file, &args);
+    if (status == DK_OK)
+        status = add_results(emission, pass, program, &args);
+    emission_drop(&args);
+    dk_value_unref(file);
+    dk_value_unref(program);
+    pass->program = NULL;
+    pass->emitted = true;
+    return status;
+}
+
+/* Shallow passes first: what a pass needs has been emitted before it. */
+dk_status lower_emit(struct lowering *lowering, dk_graph *graph, dk_error *err)
+{
+    struct emission emission = {lowering, graph, err};
+    size_t left = lowering->passes.count;
+    for (int32_t depth = 0; left; depth++) {
+        for (size_t i = 0; i < lowering->passes.count; i++) {
+            struct pass *pass = lowering_pass(lowering, (int32_t)i);
+            if (pass->depth != depth)
+                continue;
+            dk_status status = emit_pass(&emission, pass);
+            if (status == DK_ENOMEM)
+                return error_nomem(err);
+            DK_TRY(status);
+            left--;
+        }
+    }
+    return DK_OK;
+}
+
+dk_task_id lower_task(const struct lowering *lowering, struct place place)
+{
+    const struct pass *pass = lowering_pass(lowering, place.pass);
+    return ((const dk_task_id *)pass->results.data)[place.sink];
+}
+
+/* ---- partitions of their own ---- */
+
+static dk_status add_taken(struct emission *emission, const struct pass *pass, struct place place,
+                           const char *label, dk_task_id *out)
+{
+    const dk_task_id *tasks = pass->tasks.data;
+    for (int32_t i = 0; i < pass->source->npartitions; i++) {
+        dk_value args[2] = {dk_value_int(place.sink), dk_value_task(tasks[i])};
+        DK_TRY(dk_graph_add(emission->graph, dk_key_at(label, i), "frame.concat", args, 2, &out[i],
+                            emission->err));
+    }
+    return DK_OK;
+}
+
+/* Equal frames have equal keys, whatever else is computed beside them. */
+dk_status lower_partitions(struct lowering *lowering, struct place place, struct token token,
+                           dk_graph *graph, dk_task_id *out, dk_error *err)
+{
+    struct emission emission = {lowering, graph, err};
+    const struct pass *pass = lowering_pass(lowering, place.pass);
+    char hex[33], label[128];
+    token_text(token, hex);
+    snprintf(label, sizeof(label), "%.80s-%s", source_label(pass->source), hex);
+    return add_taken(&emission, pass, place, label, out);
+}

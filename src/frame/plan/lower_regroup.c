@@ -1,0 +1,166 @@
+/* Row operators in a plan: what they are asked for, and their tasks. */
+#include <stdio.h>
+#include <string.h>
+
+#include "frame/plan/emission.h"
+#include "frame/ops/operator.h"
+
+/* ---- lowering ---- */
+
+static struct regrouping *regrouping_at(const struct lowering *lowering, size_t i)
+{
+    return &((struct regrouping *)lowering->regroupings.data)[i];
+}
+
+dk_status lower_regrouping(struct lowering *lowering, const struct rowset *rows,
+                           struct regrouping **out)
+{
+    for (size_t i = 0; i < lowering->regroupings.count; i++) {
+        *out = regrouping_at(lowering, i);
+        if ((*out)->rows == rows)
+            return DK_OK;
+    }
+    *out = vector_push(&lowering->regroupings);
+    if (!*out)
+        return DK_ENOMEM;
+    **out = (struct regrouping){.rows = rows};
+    vector_init(&(*out)->columns, lowering->memory, sizeof(int32_t));
+    return DK_OK;
+}
+
+/* Collects the keys of an input, and what the wanted columns are made of. */
+static dk_status collect_input(struct lowering *lowering, const struct regroup *regroup,
+                               int32_t input, const struct vector *wanted, struct place *place)
+{
+    const struct dk_expression *frame = regroup->inputs[input];
+    size_t room = (size_t)regroup->nkeys + wanted->count + 1;
+    const struct col **columns = arena_alloc(&lowering->arena, room * sizeof(struct col *));
+    if (!columns)
+        return DK_ENOMEM;
+    int32_t count = 0;
+    for (; count < regroup->nkeys; count++)
+        columns[count] = frame->columns[count];
+    for (size_t i = 0; i < wanted->count; i++) {
+        int32_t number = regroup_place(regroup, vector_int(wanted, i), input);
+        if (number != NOT_OF_INPUT)
+            columns[count++] = frame->columns[regroup->nkeys + number];
+    }
+    int32_t depth = frame->rows->depth;
+    for (int32_t i = 0; i < count; i++) {
+        if (columns[i]->depth > depth)
+            depth = columns[i]->depth;
+    }
+    return lower_collect(lowering, frame->rows, columns, NULL, count, depth, place);
+}
+
+dk_status lower_regroup_inputs(struct lowering *lowering, int32_t regrouping)
+{
+    struct regrouping *self = regrouping_at(lowering, (size_t)regrouping);
+    const struct regroup *regroup = self->rows->regroup;
+    struct vector wanted = self->columns; /* it stays, but regroupings may move */
+    struct place *inputs =
+        arena_calloc(&lowering->arena, (size_t)regroup->ninputs * sizeof(*inputs));
+    if (!inputs)
+        return DK_ENOMEM;
+    self->inputs = inputs;
+    for (int32_t i = 0; i < regroup->ninputs; i++)
+        DK_TRY(collect_input(lowering, regroup, i, &wanted, &inputs[i]));
+    return DK_OK;
+}
+
+/* ---- emitting ---- */
+
+dk_status regroup_push(struct regroup_job *job, dk_value value)
+{
+    return emission_push(&job->args, value);
+}
+
+/* Most operators add many tasks with one name after the other. */
+dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
+                      const char *function, dk_task_id *out)
+{
+    if (part != job->part) {
+        char name[192];
+        snprintf(name, sizeof(name), "%s-%s", part, job->label);
+        job->name = arena_strdup(&job->emission->lowering->arena, name);
+        if (!job->name)
+            return DK_ENOMEM;
+        job->part = part;
+    }
+    return emission_add(job->emission, dk_key_at(job->name, number), function, &job->args, out);
+}
+
+/* The same columns of the same rows have the same names, whoever wants them. */
+static const char *label_of_regrouping(struct lowering *lowering, const struct regrouping *self)
+{
+    char hex[33], label[128];
+    const struct vector *columns = &self->columns;
+    struct token token = self->rows->node.token;
+    token = token_mix(token, token_of(columns->data, columns->count * sizeof(int32_t)));
+    token_text(token, hex);
+    snprintf(label, sizeof(label), "%.60s-%.12s", self->rows->regroup->operator->name, hex);
+    return arena_strdup(&lowering->arena, label);
+}
+
+/* The table of each partition of an input, taken out of what its pass gives. */
+static dk_status take_tables(struct regroup_job *job, struct place place,
+                             struct regroup_input *input)
+{
+    const struct lowering *lowering = job->emission->lowering;
+    const struct pass *pass = lowering_pass(lowering, place.pass);
+    const dk_task_id *given = pass->tasks.data;
+    dk_task_id *tasks =
+        arena_alloc(&job->emission->lowering->arena, pass->tasks.count * sizeof(*tasks));
+    if (!tasks)
+        return DK_ENOMEM;
+    int64_t first = (int64_t)(input - job->inputs) << 32;
+    for (size_t i = 0; i < pass->tasks.count; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(place.sink)));
+        DK_TRY(regroup_push(job, dk_value_task(given[i])));
+        DK_TRY(regroup_add(job, "input", first + (int64_t)i, "frame.concat", &tasks[i]));
+    }
+    *input = (struct regroup_input){tasks, (int32_t)pass->tasks.count};
+    return DK_OK;
+}
+
+static dk_status add_regrouping(struct regroup_job *job, const struct regrouping *self)
+{
+    struct arena *arena = &job->emission->lowering->arena;
+    int32_t ninputs = job->regroup->ninputs;
+    struct regroup_input *inputs = arena_calloc(arena, (size_t)ninputs * sizeof(*inputs));
+    job->label = label_of_regrouping(job->emission->lowering, self);
+    if (!inputs || !job->label)
+        return DK_ENOMEM;
+    job->inputs = inputs;
+    for (int32_t i = 0; i < ninputs; i++)
+        DK_TRY(take_tables(job, self->inputs[i], &inputs[i]));
+    return job->regroup->operator->emit(job);
+}
+
+dk_status emission_regroup(struct emission *emission, const struct pass *pass,
+                           const dk_task_id **out)
+{
+    struct lowering *lowering = emission->lowering;
+    struct regrouping *self = NULL;
+    DK_TRY(lower_regrouping(lowering, pass->source, &self));
+    *out = self->tasks;
+    if (self->tasks)
+        return DK_OK;
+    struct regroup_job job = {
+        .rows = self->rows,
+        .regroup = self->rows->regroup,
+        .columns = self->columns.data,
+        .ncolumns = (int32_t)self->columns.count,
+        .emission = emission,
+    };
+    job.out = arena_calloc(&lowering->arena, (size_t)self->rows->npartitions * sizeof(*job.out));
+    if (!job.out)
+        return DK_ENOMEM;
+    vector_init(&job.args, lowering->memory, sizeof(dk_value));
+    dk_status status = add_regrouping(&job, self);
+    emission_drop(&job.args);
+    if (status == DK_OK)
+        self->tasks = job.out;
+    *out = self->tasks;
+    return status;
+}
