@@ -70,3 +70,15 @@ dk_status function_resolve(struct function_use *use, dk_error *err)
     DK_TRY(function_takes(use->function, (size_t)use->ninputs, err));
     return use->function->rule(use, err);
 }
+
+dk_status function_run_unprepared(const struct column_function *function,
+                                  const struct view *const *inputs, int32_t ninputs,
+                                  struct vec *out, dk_error *err)
+{
+    const struct prepared_kernel *kernel = function->prepared;
+    void *state = NULL;
+    DK_TRY(kernel->prepare(out->memory, function, inputs, ninputs, &state, err));
+    dk_status status = kernel->run(state, inputs[0], out, err);
+    kernel->release(state);
+    return status;
+}

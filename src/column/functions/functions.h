@@ -40,6 +40,18 @@ typedef dk_status (*function_kernel)(const struct column_function *function,
                                      const struct view *const *inputs, int32_t ninputs,
                                      struct vec *out, dk_error *err);
 
+/* The kernel of a function that derives state from its literals, such as a compiled pattern or a
+ * hash table. A program prepares the state once, and all its threads run the kernel with it. */
+struct prepared_kernel {
+    /* `inputs` have passed the rule, and all but the first are literals. The first is not read.
+     * The state may borrow their values.   Errors: DK_ENOMEM, and those of the literals. */
+    dk_status (*prepare)(struct memory *memory, const struct column_function *function,
+                         const struct view *const *inputs, int32_t ninputs, void **state,
+                         dk_error *err);
+    dk_status (*run)(const void *state, const struct view *in, struct vec *out, dk_error *err);
+    void (*release)(void *state);
+};
+
 struct column_function {
     const char *name;
     const char *symbol; /* of an operator, as it is written; NULL: the first input has a method */
@@ -56,6 +68,7 @@ struct column_function {
     int32_t op;      /* what the rule and the kernel are told, where several rows share them */
     function_rule rule;
     function_kernel kernel;
+    const struct prepared_kernel *prepared; /* NULL: `kernel` has nothing to prepare */
 };
 
 /* Ends with a row without a name. */
@@ -81,5 +94,10 @@ dk_status function_takes(const struct column_function *function, size_t ninputs,
 /* Finds the type of the result of a call, whose inputs `use` has.
  * Errors: DK_EINVAL (it takes another number of inputs), and those of its rule. */
 dk_status function_resolve(struct function_use *use, dk_error *err) DK_NODISCARD;
+
+/* The `kernel` of functions with a prepared one: prepares, runs and releases it. */
+dk_status function_run_unprepared(const struct column_function *function,
+                                  const struct view *const *inputs, int32_t ninputs,
+                                  struct vec *out, dk_error *err) DK_NODISCARD;
 
 #endif
