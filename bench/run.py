@@ -14,8 +14,8 @@ import sys
 from pathlib import Path
 
 from contenders import PROGRAMS, ROOT, note
-from rows import (analysis, cluster, core, everyday, files, frames, growth, metg, page, parquet, python_face, questions, sorting,
-                  tasks)
+from rows import (analysis, cluster, core, everyday, files, frames, growth, metg, page, parquet, python_face, queries, questions,
+                  sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -23,6 +23,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "everyday": everyday.measure_everyday,
         "files": files.measure_files,
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
+        "tpch": queries.measure_tpch, "page_views": queries.measure_page_views,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
@@ -50,6 +51,9 @@ def parse_arguments():
                         help="of the tables in memory that are sorted and analysed (default: %(default)s)")
     parser.add_argument("--questions", default="1,2,3,4,5,6,7,8,9", metavar="N,...",
                         help='which of the questions about groups the row "large" asks (default: %(default)s)')
+    parser.add_argument("--scale", type=float, default=10,
+                        help='the scale factor of "tpch", and the millions of rows of "page_views" (default: %(default)s)')
+    parser.add_argument("--queries", metavar="NAME,...", help='only these of "tpch" and "page_views", such as q1,q6')
     parser.add_argument("--json", type=Path, metavar="FILE", help="every single run, for other tools")
     settings = parser.parse_args()
     settings.rows = [*ROWS] if settings.rows == "all" else settings.rows.split(",")
@@ -58,6 +62,8 @@ def parse_arguments():
         parser.error(f"--rows: no such row: {', '.join(sorted(unknown))} (there are {', '.join(ROWS)})")
     if settings.rounds < 1 or settings.threads < 1:
         parser.error("--rounds and --threads must be at least 1")
+    if settings.scale <= 0:
+        parser.error("--scale must be positive")
     return settings
 
 

@@ -1,0 +1,85 @@
+"""Whole queries from Parquet files, each in a process of its own: those derived from TPC-H, and those about page views."""
+from __future__ import annotations
+
+import pickle
+import tempfile
+from argparse import Namespace
+from pathlib import Path
+from statistics import geometric_mean
+from typing import Any
+
+import page_views.dataset
+import tpch.dataset
+from contenders import medians, note, script, take_turns, with_version
+from data import DATA
+from query_suites import difference, queries_of
+from tables import at_most, print_table
+
+LIBRARIES = {"cdask": "cdask", "Polars": "polars", "DuckDB": "duckdb"}
+PEERS = ("Polars", "DuckDB")
+Turns = dict[str, list[list[dict[str, Any]]]]
+
+
+def run_query(suite: str, name: str, folder: Path, settings: Namespace) -> tuple[Turns, bool]:
+    """The measurements, and whether all libraries gave DuckDB's answer."""
+    with tempfile.TemporaryDirectory() as temporary:
+        turns = take_turns([script(label, "pandas" if library == "cdask" else library, "table_queries", suite, library, name,
+                                   folder, settings.scale, settings.threads, Path(temporary, label))
+                            for label, library in LIBRARIES.items()], settings.rounds)
+        answers = {label: pickle.loads(Path(temporary, label).read_bytes()) for label in turns}
+    if len(answers) < len(LIBRARIES):
+        return turns, False
+    differences = {label: difference(answers[label], answers["DuckDB"], ordered=False) for label in ("cdask", "Polars")}
+    for label, text in differences.items():
+        if text:
+            note(f"{name}: {label} disagrees with DuckDB: {text}")
+    return turns, not any(differences.values())
+
+
+def print_queries(title: str, measured: dict[str, Turns]) -> None:
+    rows = []
+    for name, turns in measured.items():
+        seconds, cpu, peak = (medians(turns, field) for field in ("seconds", "cpu_seconds", "peak_mb"))
+        rows.append([name, *(f"{seconds[label]:.2f} / {cpu[label]:.2f} / {peak[label]:,.0f}" for label in LIBRARIES),
+                     f"{seconds['cdask'] / min(seconds[peer] for peer in PEERS):.2f}"])
+    heads = [with_version(next(iter(measured.values())), label) for label in LIBRARIES]
+    print_table(f"{title}: seconds / processor seconds / peak MB", ["query", *heads, "cdask / faster peer"], rows)
+
+
+def print_means(title: str, measured: dict[str, Turns]) -> None:
+    def ratios(field: str, peer: str) -> list[float]:
+        return [found["cdask"] / found[peer] for found in (medians(turns, field) for turns in measured.values())]
+
+    rows = []
+    for peer in PEERS:
+        means = [geometric_mean(ratios(field, peer)) for field in ("seconds", "cpu_seconds", "peak_mb")]
+        rows.append([f"cdask / {peer}", *(f"{ratio:.2f}" for ratio in (*means, max(ratios("seconds", peer)))),
+                     *at_most(means[0], 0.8, "x")])
+    print_table(f"{title}: geometric means of {len(measured)} queries",
+                ["", "time", "processor time", "peak memory", "time, worst query", "target", "met"], rows)
+
+
+def measure_suite(suite: str, title: str, folder: Path, settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """Queries that failed or gave another answer are left out of the tables, and make the benchmark fail."""
+    names = [name for name in queries_of(suite, "duckdb") if not settings.queries or name in settings.queries.split(",")]
+    if not names:
+        note(f"--queries names none of {', '.join(queries_of(suite, 'duckdb'))}")
+    outcomes = {name: run_query(suite, name, folder, settings) for name in names}
+    measured = {name: turns for name, (turns, ok) in outcomes.items() if ok}
+    if measured:
+        print_queries(title, measured)
+        print_means(title, measured)
+    return {suite: measured}, len(measured) == len(names)
+
+
+def measure_tpch(settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """What the row "tpch" prints."""
+    folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
+    return measure_suite("tpch", f"Queries derived from TPC-H, scale {settings.scale:g}", folder, settings)
+
+
+def measure_page_views(settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """What the row "page_views" prints."""
+    nrows = round(settings.scale * 1_000_000)
+    folder = page_views.dataset.generate(DATA / f"page-views-{nrows}", nrows)
+    return measure_suite("page_views", f"{nrows:,} page views", folder, settings)
