@@ -196,12 +196,14 @@ def run_fuzzer(name):
 
 
 def run_examples():
-    """Each runs on a small set of the demonstration's data."""
+    """Each runs on a small set of the demonstration's data. That of TPC-H has its own, in test_query_suites.py."""
     data = RESULTS / "data"
     ok, output = run(BUILD / "release/bin/cdask", "demo-data", "--quiet", "--directory", data,
                      "--start", "2015-04-20", "--end", "2015-06-30", "--freq", "60s")
     complaints = {"data of the examples": "" if ok else output}
     for source in files("examples/*.c"):
+        if source.stem == "tpch_q5":
+            continue
         name = f"example_{source.stem}"
         ok, output = run(BUILD / "release/examples" / name, data / "stocks/GOOG/*.csv",
                          *([RESULTS / f"{source.stem}.svg"] if source.stem in ("timeline", "efficiency") else []),
