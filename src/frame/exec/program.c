@@ -71,6 +71,41 @@ void program_hold(struct program *program)
     program->is_holding = true;
 }
 
+/* The value of a register that was filled before step `end`; NULL: it is no literal. */
+static const struct view *literal_in(const struct program *program, size_t end, int32_t reg)
+{
+    while (end-- > 0) {
+        const struct step *step = &program_steps(program)[end];
+        if (step->kind != STEP_SELECT && step->out == reg)
+            return step->kind == STEP_LITERAL ? &step->col->literal->view : NULL;
+    }
+    return NULL;
+}
+
+dk_status program_prepare(struct program *program, dk_error *err)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        struct step *step = &((struct step *)program->steps.data)[i];
+        const struct view *inputs[FUNCTION_INPUTS_MAX] = {0};
+        if (step->kind != STEP_CALL || !step->function->prepared)
+            continue;
+        for (int32_t k = 1; k < step->ninputs; k++)
+            inputs[k] = literal_in(program, i, step->inputs[k]);
+        DK_TRY(step->function->prepared->prepare(program->memory, step->function, inputs,
+                                                 step->ninputs, &step->state, err));
+    }
+    return DK_OK;
+}
+
+static void release_states(struct program *program)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->state)
+            step->function->prepared->release(step->state);
+    }
+}
+
 static void let_go(struct program *program)
 {
     nodes_begin(program->nodes);
@@ -89,6 +124,7 @@ static void release_stand_ins(struct program *program)
 
 static void program_free(struct program *program)
 {
+    release_states(program);
     if (program->is_holding)
         let_go(program);
     if (program->is_stand_in)

@@ -33,6 +33,7 @@ struct step {
     int32_t input;
     int32_t number;
     const struct column_function *function;
+    void *state;           /* of the function's prepared kernel; NULL: there is none */
     const struct col *col; /* what it computes; NULL for a selection */
 };
 
@@ -88,6 +89,9 @@ void sink_init(struct sink *sink, struct memory *memory);
 void sink_deinit(struct sink *sink);
 /* Makes a program that is complete hold all that it points to, until it is freed. */
 void program_hold(struct program *program);
+/* Prepares the kernels of a complete program, once for all its morsels and partitions.
+ * Errors: DK_ENOMEM, and those of the literals of a program that came from another process. */
+dk_status program_prepare(struct program *program, dk_error *err) DK_NODISCARD;
 /* Programs travel to their tasks as objects of this type, also to those in other processes
  * (program_codec.c), where equal ones are one. */
 extern const dk_object_type program_object;

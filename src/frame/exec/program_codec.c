@@ -341,7 +341,9 @@ static dk_status get_program(struct reader *reader)
     DK_TRY(get_sinks(reader));
     if (reader->cursor.overrun || cursor_left(&reader->cursor))
         return damaged(reader);
-    return program_check(program, reader->err);
+    DK_TRY(program_check(program, reader->err));
+    dk_status status = program_prepare(program, reader->err);
+    return status == DK_OK || status == DK_ENOMEM ? status : damaged(reader);
 }
 
 dk_status program_get(dk_context *dk, const void *bytes, size_t nbytes, struct program **out,

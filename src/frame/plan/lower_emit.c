@@ -483,6 +483,7 @@ static dk_status emit_pass(struct emission *emission, struct pass *pass)
     pass->label = label_of(emission->lowering, pass);
     if (!pass->label)
         return DK_ENOMEM;
+    DK_TRY(program_prepare(pass->program, NULL));
     dk_value program = dk_value_null();
     dk_value file = dk_value_null();
     struct program *owned = pass->program;
