@@ -6,12 +6,12 @@
 
 #define ZSTD_STATIC_LINKING_ONLY /* ZSTD_createDCtx_advanced */
 #include <lz4.h>
-#include <snappy-c.h>
 #include <zlib.h>
 #include <zstd.h>
 #include <zstd_errors.h>
 
 #include "io/csv/decode.h"
+#include "io/parquet/snappy.h"
 
 /* Name, and how many bytes one compressed byte can hold at most. */
 static const struct {
@@ -163,12 +163,10 @@ static dk_status expand_brotli(const char *from, size_t nfrom, char *to, size_t 
 dk_status parquet_expand(struct parquet_codecs *codecs, int32_t codec, const char *from,
                          size_t nfrom, char *to, size_t nto, dk_error *err)
 {
-    size_t n = nto;
     bool is_whole = false;
     switch ((enum parquet_codec)codec) {
     case PARQUET_SNAPPY:
-        is_whole = snappy_uncompressed_length(from, nfrom, &n) == SNAPPY_OK && n == nto &&
-                   snappy_uncompress(from, nfrom, to, &n) == SNAPPY_OK;
+        is_whole = parquet_snappy_decompress(from, nfrom, to, nto);
         break;
     case PARQUET_GZIP:
         return expand_gzip(codecs->memory, from, nfrom, to, nto, err);
