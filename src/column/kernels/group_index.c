@@ -176,6 +176,14 @@ __attribute__((noinline)) static dk_status insert_word(struct group_index *index
     return DK_OK;
 }
 
+static bool keeps_all(const uint32_t *keep, int64_t n)
+{
+    uint32_t drops = 0;
+    for (int64_t i = 0; i < n; i++)
+        drops |= keep[i] == GROUP_NONE;
+    return !drops;
+}
+
 /* Zeros of both signs are one key; adding zero makes the negative one positive. */
 static inline uint64_t float_word(double value)
 {

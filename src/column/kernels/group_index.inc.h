@@ -107,22 +107,32 @@ static dk_status NAME(scatter_direct)(struct group_index *index, const T *data, 
     return DK_OK;
 }
 
-static dk_status NAME(scatter)(struct group_index *index, const struct view *keys,
-                               const uint32_t *keep, uint32_t *groups)
+static dk_status NAME(scatter_some)(struct group_index *index, const T *data, const uint32_t *keep,
+                                    int64_t n, uint32_t *groups)
 {
-    const T *data = keys->data;
-    if (is_large(index) && !index->direct)
-        NAME(prefetch)(index, data, keys->nrows);
-    for (int64_t i = 0; !keep && i < keys->nrows; i += CHUNK) {
-        int64_t n = keys->nrows - i < CHUNK ? keys->nrows - i : CHUNK;
-        DK_TRY(index->direct ? NAME(scatter_direct)(index, data + i, n, groups + i)
-                             : NAME(scatter_chunk)(index, data + i, n, groups + i));
-    }
-    for (int64_t i = 0; keep && i < keys->nrows; i++) {
+    for (int64_t i = 0; i < n; i++) {
         if (keep[i] == GROUP_NONE)
             groups[i] = GROUP_NONE;
         else
             DK_TRY(NAME(number)(index, data[i], &groups[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status NAME(scatter)(struct group_index *index, const struct view *keys,
+                               const uint32_t *keep, uint32_t *groups)
+{
+    const T *data = keys->data;
+    for (int64_t start = 0; start < keys->nrows; start += CHUNK) {
+        int64_t n = keys->nrows - start < CHUNK ? keys->nrows - start : CHUNK;
+        if (is_large(index) && !index->direct)
+            NAME(prefetch)(index, data + start, n);
+        if (keep && !keeps_all(keep + start, n))
+            DK_TRY(NAME(scatter_some)(index, data + start, keep + start, n, groups + start));
+        else if (index->direct)
+            DK_TRY(NAME(scatter_direct)(index, data + start, n, groups + start));
+        else
+            DK_TRY(NAME(scatter_chunk)(index, data + start, n, groups + start));
     }
     return DK_OK;
 }

@@ -1,4 +1,8 @@
-/* nunique: the set of distinct pairs of group and value. */
+/* nunique: the set of distinct pairs of group and value.
+ *
+ * Values are numbered, and each remembers the first group that had it. Only its pairs with further
+ * groups need a hash table, which stays empty without a key and small where values belong to one
+ * group each. */
 #include <string.h>
 
 #include "base/hash.h"
@@ -8,16 +12,20 @@
 /* A free slot: no group has the number GROUP_NONE. */
 #define FREE      UINT64_MAX
 #define SLOTS_MIN 64
+/* How many rows ahead a slot is fetched. */
+#define PREFETCH_ROWS 16
 
 struct nunique_state {
     struct group_state head;
     struct group_index values; /* values to numbers */
     struct group_array counts; /* of int64_t */
-    uint64_t *pairs;           /* open addressing: group << 32 | value */
+    struct group_array firsts; /* of uint32_t: for each value, its first group */
+    uint64_t *pairs;           /* all other pairs, by open addressing: group << 32 | value */
     uint64_t npairs;
     uint64_t nslots;
     uint32_t groups[GROUP_BLOCK];
     uint32_t numbers[GROUP_BLOCK];
+    uint64_t others[GROUP_BLOCK]; /* the pairs of a block that belong into `pairs` */
 };
 
 static void nunique_free(struct group_state *state)
@@ -25,6 +33,7 @@ static void nunique_free(struct group_state *state)
     struct nunique_state *nunique = (struct nunique_state *)state;
     group_index_deinit(&nunique->values);
     group_array_free(&nunique->counts, state->memory, sizeof(int64_t));
+    group_array_free(&nunique->firsts, state->memory, sizeof(uint32_t));
     memory_free(state->memory, nunique->pairs, nunique->nslots * sizeof *nunique->pairs);
     memory_free(state->memory, nunique, sizeof *nunique);
 }
@@ -66,17 +75,23 @@ static dk_status grow_pairs(struct nunique_state *nunique)
     return DK_OK;
 }
 
-static dk_status add_pair(struct nunique_state *nunique, uint32_t group, uint32_t value)
+/* Adds the first `count` pairs of `nunique->others`. */
+static dk_status add_pairs(struct nunique_state *nunique, int64_t count)
 {
-    uint64_t pair = (uint64_t)group << 32 | value;
-    if (2 * (nunique->npairs + 1) > nunique->nslots)
-        DK_TRY(grow_pairs(nunique));
-    uint64_t *slot = find_pair(nunique->pairs, nunique->nslots, pair);
-    if (*slot == pair)
-        return DK_OK;
-    *slot = pair;
-    nunique->npairs++;
-    ((int64_t *)nunique->counts.data)[group]++;
+    const uint64_t *others = nunique->others;
+    for (int64_t i = 0; i < count; i++) {
+        if (2 * (nunique->npairs + 1) > nunique->nslots)
+            DK_TRY(grow_pairs(nunique));
+        if (i + PREFETCH_ROWS < count)
+            __builtin_prefetch(
+                &nunique->pairs[hash_u64(others[i + PREFETCH_ROWS]) & (nunique->nslots - 1)]);
+        uint64_t *slot = find_pair(nunique->pairs, nunique->nslots, others[i]);
+        if (*slot == others[i])
+            continue;
+        *slot = others[i];
+        nunique->npairs++;
+        ((int64_t *)nunique->counts.data)[others[i] >> 32]++;
+    }
     return DK_OK;
 }
 
@@ -86,22 +101,33 @@ static dk_status nunique_update(struct group_state *state, const struct group_ro
     struct nunique_state *nunique = (struct nunique_state *)state;
     const uint32_t *groups = group_rows_scatter(rows, nunique->groups);
     const uint32_t *numbers = nunique->numbers;
+    uint32_t nseen = nunique->values.count;
+    DK_TRY(group_array_reserve(&nunique->firsts, state->memory, sizeof(uint32_t),
+                               (int64_t)nseen + rows->nrows));
     DK_TRY(group_index_scatter(&nunique->values, values, groups, nunique->numbers));
+    uint32_t *firsts = nunique->firsts.data;
+    int64_t *counts = nunique->counts.data, nothers = 0;
     for (int64_t i = 0; i < rows->nrows; i++) {
-        /* A repeated pair is in the set already. */
         if (numbers[i] == GROUP_NONE)
             continue;
-        if (i > 0 && numbers[i] == numbers[i - 1] && groups[i] == groups[i - 1])
-            continue;
-        DK_TRY(add_pair(nunique, groups[i], numbers[i]));
+        if (numbers[i] == nseen) { /* numbers are given in the order of the rows */
+            firsts[nseen++] = groups[i];
+            counts[groups[i]]++;
+        }
+        nunique->others[nothers] = (uint64_t)groups[i] << 32 | numbers[i];
+        nothers += firsts[numbers[i]] != groups[i];
     }
-    return DK_OK;
+    return add_pairs(nunique, nothers);
 }
 
-/* The slots that are taken: their groups and value numbers. */
+/* The groups and value numbers of all pairs. */
 static void list_pairs(const struct nunique_state *nunique, int64_t *groups, int64_t *numbers)
 {
     int64_t n = 0;
+    for (; n < nunique->values.count; n++) {
+        groups[n] = ((const uint32_t *)nunique->firsts.data)[n];
+        numbers[n] = n;
+    }
     for (uint64_t i = 0; i < nunique->nslots; i++) {
         if (nunique->pairs[i] == FREE)
             continue;
@@ -115,7 +141,8 @@ static dk_status nunique_pairs(const struct group_state *state, int64_t **groups
 {
     const struct nunique_state *nunique = (const struct nunique_state *)state;
     struct column *all = NULL;
-    size_t nbytes = nunique->npairs * sizeof(int64_t);
+    int64_t count = nunique->values.count + (int64_t)nunique->npairs;
+    size_t nbytes = (size_t)count * sizeof(int64_t);
     int64_t *numbers = memory_alloc(state->memory, nbytes);
     int64_t *list = memory_alloc(state->memory, nbytes);
     dk_status status = numbers && list ? DK_OK : DK_ENOMEM;
@@ -123,8 +150,7 @@ static dk_status nunique_pairs(const struct group_state *state, int64_t **groups
         status = group_index_column(&nunique->values, &all);
     if (status == DK_OK) {
         list_pairs(nunique, list, numbers);
-        status =
-            column_take(state->memory, &all->view, numbers, (int64_t)nunique->npairs, values, NULL);
+        status = column_take(state->memory, &all->view, numbers, count, values, NULL);
     }
     column_unref(all);
     memory_free(state->memory, numbers, nbytes);
@@ -133,7 +159,7 @@ static dk_status nunique_pairs(const struct group_state *state, int64_t **groups
         return status;
     }
     *groups = list;
-    *npairs = (int64_t)nunique->npairs;
+    *npairs = count;
     return DK_OK;
 }
 
