@@ -57,32 +57,14 @@ static dk_status begin(struct groups *groups, const struct fed *fed)
     return DK_OK;
 }
 
-/* Adds the keys that the row index has met for the first time. */
-static dk_status add_keys(struct groups *groups, const struct vec *keys)
-{
-    struct group_index *index = &groups->index;
-    for (int64_t i = 0; i < keys->nrows; i++) {
-        uint32_t number;
-        DK_TRY(text_index_number(&index->texts, (const char *)keys->data + keys->offsets[i],
-                                 (size_t)(keys->offsets[i + 1] - keys->offsets[i]), &number));
-        index->count = index->texts.count;
-    }
-    return DK_OK;
-}
-
+/* The row index finds the groups, so the keys of new ones are only appended, not hashed. */
 static dk_status map_rows(struct groups *groups, const struct view *keys, struct group_rows *out)
 {
     uint32_t *numbers = groups->key_rows.groups;
     DK_TRY(row_index_scatter(groups->rows, keys, numbers));
-    if (row_index_count(groups->rows) > groups->index.count) {
-        struct vec texts;
-        vec_init(&texts, groups->memory, DK_TEXT);
-        dk_status status = row_index_keys(groups->rows, keys, numbers, groups->index.count, &texts);
-        if (status == DK_OK)
-            status = add_keys(groups, &texts);
-        vec_deinit(&texts);
-        DK_TRY(status);
-    }
+    if (row_index_count(groups->rows) > groups->row_keys.nrows)
+        DK_TRY(row_index_keys(groups->rows, keys, numbers, (uint32_t)groups->row_keys.nrows,
+                              &groups->row_keys));
     *out = (struct group_rows){.nrows = keys->nrows, .scattered = true, .groups = numbers};
     group_rows_compress(out, &groups->key_rows);
     return groups_reserve_states(groups);

@@ -133,6 +133,7 @@ dk_status groups_new(struct memory *memory, bool has_key, dk_type key_type,
     /* What follows is filled before it is read, and large: a merge makes groups for each share. */
     memset(groups, 0, offsetof(struct groups, key_rows));
     groups->memory = memory;
+    vec_init(&groups->row_keys, memory, DK_TEXT);
     groups->has_key = has_key;
     groups->key_type = key_type;
     groups->nvalues = nvalues;
@@ -160,6 +161,7 @@ void groups_free(struct groups *groups)
     if (groups->index.memory)
         group_index_deinit(&groups->index);
     row_index_free(groups->rows);
+    vec_deinit(&groups->row_keys);
     column_unref(groups->sorted);
     memory_free(memory, groups->states, nspecs * sizeof *groups->states);
     memory_free(memory, groups->specs, nspecs * sizeof *groups->specs);
@@ -186,6 +188,8 @@ int64_t groups_count(const struct groups *groups)
 {
     if (groups->sorted)
         return groups->sorted->view.nrows;
+    if (groups->row_keys.nrows)
+        return groups->row_keys.nrows;
     return groups->has_key ? groups->index.count : 1;
 }
 
@@ -196,6 +200,10 @@ int64_t groups_key_values(const struct groups *groups, int32_t i)
 
 dk_status groups_keys(const struct groups *groups, struct column **out)
 {
+    if (groups->row_keys.nrows) {
+        struct view keys = vec_view(&groups->row_keys);
+        return column_copy(groups->memory, &keys, out, NULL);
+    }
     if (!groups->sorted)
         return group_index_column(&groups->index, out);
     *out = column_ref(groups->sorted);

@@ -35,6 +35,7 @@ struct groups {
     struct group_input *states; /* room for nspecs */
     struct group_index index;
     struct row_index *rows; /* of keys that come as several columns; NULL: none have */
+    struct vec row_keys;    /* those keys, by group; `index` is empty then */
     struct column *sorted;  /* the keys of groups whose rows come sorted; NULL: ask the index */
     int64_t nbefore;        /* groups before the last merge */
     struct group_scratch key_rows;

@@ -152,7 +152,7 @@ dk_status row_index_keys(const struct row_index *index, const struct view *colum
         parts[i] = &views[i];
     }
     if (status == DK_OK)
-        status = row_key_pack(parts, index->ncolumns, index->keeps_missing, out, NULL);
+        status = row_key_append(parts, index->ncolumns, index->keeps_missing, out, NULL);
     for (int32_t i = 0; i < index->ncolumns; i++)
         vec_deinit(&taken[i]);
     return status;

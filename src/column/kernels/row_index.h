@@ -26,7 +26,8 @@ uint32_t row_index_count(const struct row_index *index);
 /* How many different values column `i` has. */
 uint32_t row_index_values(const struct row_index *index, int32_t i);
 
-/* Writes the keys of the rows of such a block that got the numbers from `first` on, in their order.
+/* Appends the keys of the rows of such a block that got the numbers from `first` on, in their
+ * order.
  */
 dk_status row_index_keys(const struct row_index *index, const struct view *columns,
                          const uint32_t *numbers, uint32_t first, struct vec *out) DK_NODISCARD;

@@ -38,7 +38,7 @@ static void load_numbers(struct part *part, int64_t start, int64_t n)
     for (int64_t i = 0; i < n; i++) {
         bool is_negative = values.whole[i] < 0 && type != DK_UINT64;
         uint64_t value = (uint64_t)values.whole[i];
-        part->cells[i] = key_of_whole(is_negative ? ~value : value, is_negative);
+        key_of_whole(is_negative ? ~value : value, is_negative, &part->cells[i]);
     }
     if (!part->view->validity)
         return;

@@ -28,13 +28,14 @@ static inline uint64_t spread_digits(uint64_t value)
     return (value & 0x007f007f007f007f) | (value & 0x3f803f803f803f80) << 1;
 }
 
-/* `value` is -1 - x of a negative x. */
-static inline struct key_cell key_of_whole(uint64_t value, bool is_negative)
+/* `value` is -1 - x of a negative x. The cell is written in place: copying it right after its bytes
+ * were stored one by one would stall the processor. */
+static inline void key_of_whole(uint64_t value, bool is_negative, struct key_cell *out)
 {
     int ndigits = value ? (70 - __builtin_clzll(value)) / 7 : 0;
     uint64_t flip = is_negative ? 0x7f7f7f7f7f7f7f7f : 0;
-    struct key_cell cell = {.nbytes = (uint8_t)(ndigits + 1)};
-    unsigned char *to = cell.bytes;
+    *out = (struct key_cell){.nbytes = (uint8_t)(ndigits + 1)};
+    unsigned char *to = out->bytes;
     *to++ = (unsigned char)(is_negative ? KEY_WHOLE - 1 - ndigits : KEY_WHOLE + ndigits);
     if (ndigits == 10)
         *to++ = (unsigned char)(value >> 63 ^ (flip & 0x7f));
@@ -43,7 +44,6 @@ static inline struct key_cell key_of_whole(uint64_t value, bool is_negative)
     int nlow = ndigits < 8 ? ndigits : 8;
     uint64_t digits = __builtin_bswap64((spread_digits(value) ^ flip) << ((64 - 8 * nlow) & 63));
     memcpy(to, &digits, sizeof digits);
-    return cell;
 }
 
 static inline struct key_cell key_of_float(double value)
