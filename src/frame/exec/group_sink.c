@@ -1,13 +1,17 @@
 #include "frame/exec/group_sink.h"
 
+#include <math.h>
+
 #include "base/memory_room.h"
 #include "column/kernels/row_key.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
 
-/* So many rows tell whether groups repeat; they are asked again whenever there are twice as many.
- */
-#define JUDGED_MIN 32768
+/* After so many rows the groups are counted, and again whenever there are twice as many rows. From
+ * the second look on, the counts tell whether groups repeat. */
+#define FIRST_LOOK_ROWS 16384
+/* No more than so many times the rows that were seen are expected: a footer may say anything. */
+#define EXPECTED_FACTOR_MAX 256
 /* What a partition is taken for of which nobody knows how many rows it has. */
 #define NROWS_UNKNOWN 1000000
 /* The states of more groups than that are in no cache: it is cheaper to sort the rows. */
@@ -18,10 +22,13 @@ struct group_sink {
     const struct sink *sink;
     struct groups *groups;
     struct view *values; /* scratch for groups_update() */
-    int64_t nrows;       /* of the partition */
-    bool is_known;       /* that number */
+    int64_t npartition;  /* rows of the partition, before filters; 0: not known */
+    int64_t nrows;       /* expected to be fed, as of the last look */
     int64_t nfed;
-    int64_t judged;   /* when so many were fed, they are looked at again */
+    struct {
+        int64_t nfed;
+        int64_t ngroups;
+    } looked;         /* at the last look */
     struct vec *kept; /* the key and the values of rows that are kept as they are; NULL: none yet */
     int64_t nkept;
     struct key_numbering *numbered; /* their keys, if these are numbers; the first vec is empty */
@@ -69,9 +76,7 @@ dk_status group_sink_open(const struct program *program, const struct sink *sink
     *out = groups; /* which sink_close() frees */
     groups->program = program;
     groups->sink = sink;
-    groups->nrows = nrows ? nrows : NROWS_UNKNOWN;
-    groups->is_known = nrows > 0;
-    groups->judged = JUDGED_MIN;
+    groups->npartition = nrows;
     groups->values = memory_calloc(memory, sink->registers.count * sizeof(*groups->values));
     if (!groups->values)
         return error_nomem(err);
@@ -97,12 +102,18 @@ void group_sink_close(struct group_sink *groups)
     memory_free(memory, groups, sizeof(*groups));
 }
 
-/* Whether grouping the partition would leave more than about two thirds of its rows. Of g groups
- * that come as they like, r rows have r * r / 2 g that are no new ones. */
+/* Whether grouping the partition would leave so many rows that passing them on is cheaper: a group
+ * costs about three times what a row does. The rate at which new groups came since the last look
+ * tells how many are still unseen, if all were equally frequent. */
 static bool are_mostly_new(const struct group_sink *groups)
 {
-    double fed = (double)groups->nfed, repeated = fed - (double)groups_count(groups->groups);
-    return repeated * (double)groups->nrows < fed * fed / 2;
+    double count = (double)groups_count(groups->groups), nexpected = (double)groups->nrows;
+    double rate =
+        (count - (double)groups->looked.ngroups) / (double)(groups->nfed - groups->looked.nfed + 1);
+    double nunseen = count * rate / (1 - rate), nleft = nexpected - (double)groups->nfed;
+    if (nunseen > 0)
+        count += nunseen * (1 - exp(-nleft * rate / nunseen));
+    return 3 * count > (memory_wants_room(groups->program->memory) ? 2 : 1) * nexpected;
 }
 
 /* As many rows as there are have to fit into memory, then. */
@@ -110,6 +121,25 @@ static bool are_too_many(const struct group_sink *groups)
 {
     return groups_count(groups->groups) > GROUPS_CACHED &&
            !memory_wants_room(groups->program->memory);
+}
+
+/* Filters are expected to keep the same share of the remaining rows as they have so far. */
+static int64_t expect_rows(const struct group_sink *groups, const struct morsel *morsel)
+{
+    double factor = (double)groups->npartition / (double)(morsel->first_row + morsel->nrows);
+    if (!groups->npartition)
+        return NROWS_UNKNOWN;
+    return (int64_t)((double)groups->nfed * fmin(factor, EXPECTED_FACTOR_MAX));
+}
+
+static bool should_keep_rows(struct group_sink *groups, const struct morsel *morsel)
+{
+    groups->nrows = expect_rows(groups, morsel);
+    bool should = groups->looked.nfed && groups->nfed < groups->nrows &&
+                  (are_mostly_new(groups) || are_too_many(groups));
+    groups->looked.nfed = groups->nfed;
+    groups->looked.ngroups = groups_count(groups->groups);
+    return should;
 }
 
 /* Makes room at once for so many more rows like those that are there. */
@@ -187,7 +217,7 @@ static dk_status keep_rows(struct group_sink *groups, const struct morsel *morse
     DK_TRY(joined ? keep_joined(groups, morsel, joined) : vec_append_view(&groups->kept[0], key));
     for (size_t i = 0; i < groups->sink->registers.count; i++)
         DK_TRY(vec_append_view(&groups->kept[i + 1], &groups->values[i]));
-    for (size_t i = 0; is_first && groups->is_known && i < count_kept(groups); i++)
+    for (size_t i = 0; is_first && groups->npartition && i < count_kept(groups); i++)
         DK_TRY(reserve_more(&groups->kept[i], groups->nrows - groups->nfed));
     groups->nkept += nrows;
     return DK_OK;
@@ -234,10 +264,8 @@ dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel, dk_e
     DK_TRY(joined ? update_by_columns(groups, morsel, joined, nrows, err)
                   : groups_update(groups->groups, key, groups->values, nrows, err));
     groups->nfed += nrows;
-    if (!key || groups->nfed < groups->judged || groups->nfed >= groups->nrows)
-        return DK_OK;
-    groups->judged *= 2;
-    if (!are_mostly_new(groups) && !are_too_many(groups))
+    if (!key || groups->nfed < FIRST_LOOK_ROWS || groups->nfed < 2 * groups->looked.nfed ||
+        !should_keep_rows(groups, morsel))
         return DK_OK;
     return begin_keeping(groups, morsel, joined) == DK_OK ? DK_OK : error_nomem(err);
 }

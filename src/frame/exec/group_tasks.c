@@ -1,5 +1,6 @@
 #include "frame/exec/group_tasks.h"
 
+#include "base/memory_room.h"
 #include "column/table.h"
 #include "frame/exec/group_ranges.h"
 #include "frame/exec/pass.h"
@@ -10,6 +11,11 @@
 #define SHARED_MIN 65536
 /* About so many are merged at a time, so that their groups stay in the caches. */
 #define CACHED_ROWS 32768
+/* With fewer rows for each group than this, most groups are in one partial only. */
+#define APART_REPEATS 2
+/* frame.combine merges into one table that no cache holds, and its groups are merged once more.
+ * With fewer rows for each group than this, that only pays where memory is short. */
+#define COMBINED_REPEATS 6
 
 static const struct program *program_of(dk_value value)
 {
@@ -32,10 +38,11 @@ static dk_status open_sink(const char *what, const dk_value *args, size_t nargs,
 
 /* ---- frame.combine() ---- */
 
-/* Whether most groups are in one of the partials only, which the first part of them tells. */
+/* Whether the partials have fewer than `nrepeats` rows for each group, which their first part
+ * tells. */
 static dk_status are_apart(const struct program *program, const struct sink *sink,
-                           const struct partials *partials, const dk_task *task, bool *out,
-                           dk_error *err)
+                           const struct partials *partials, const dk_task *task, int64_t nrepeats,
+                           bool *out, dk_error *err)
 {
     struct groups *sample = NULL;
     *out = false;
@@ -47,7 +54,7 @@ static dk_status are_apart(const struct program *program, const struct sink *sin
     }
     DK_TRY(pass_groups(program, sink, &sample, err));
     dk_status status = partials_merge(partials, task, 0, 1, sample, err);
-    *out = groups_count(sample) * GROUP_PARTS > partials->nrows / 2;
+    *out = groups_count(sample) * GROUP_PARTS > partials->nrows / nrepeats;
     groups_free(sample);
     return status;
 }
@@ -82,7 +89,9 @@ dk_status combine_groups(dk_task *task, const dk_value *args, size_t nargs, dk_v
     dk_status status =
         partials_open(program->memory, groups, args + 3, nargs - 3, in_list, &partials, err);
     if (status == DK_OK)
-        status = are_apart(program, sink, &partials, task, &apart, err);
+        status = are_apart(program, sink, &partials, task,
+                           memory_wants_room(program->memory) ? APART_REPEATS : COMBINED_REPEATS,
+                           &apart, err);
     if (status == DK_OK && !apart)
         status = partials_merge(&partials, task, 0, GROUP_PARTS, groups, err);
     partials_close(&partials);
@@ -234,7 +243,8 @@ dk_status finish_groups(dk_task *task, const dk_value *args, size_t nargs, dk_va
     if (by_range && joined)
         status = partials_number(&partials, share.program, joined, err);
     if (status == DK_OK && by_range && !partials.nnumbered && !partials.nsorted)
-        status = are_apart(share.program, share.sink, &partials, task, &by_range, err);
+        status =
+            are_apart(share.program, share.sink, &partials, task, APART_REPEATS, &by_range, err);
     if (status == DK_OK)
         status = by_range ? merge_by_range(&share, number, nshares, result, err)
                           : merge_by_parts(&share, number, nshares, result, err);

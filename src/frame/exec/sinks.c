@@ -164,6 +164,17 @@ static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *er
 
 /* ---- both ---- */
 
+/* 0: it is not known. */
+static int64_t count_partition_rows(const struct pass_input *input)
+{
+    int64_t first_row = 0, nrows = 0;
+    if (!input->source)
+        return input->tables[0]->nrows;
+    if (input->source->type->rows_of)
+        (void)input->source->type->rows_of(input->source, input->partition, &first_row, &nrows);
+    return nrows;
+}
+
 dk_status sink_open(struct kept *kept, const struct morsel *morsel, const struct sink *sink,
                     dk_error *err)
 {
@@ -172,8 +183,7 @@ dk_status sink_open(struct kept *kept, const struct morsel *morsel, const struct
     kept->sink = sink;
     if (!sink->grouped)
         return open_collection(kept, morsel, err);
-    int64_t nrows = morsel->input->source ? 0 : morsel->input->tables[0]->nrows;
-    return group_sink_open(program, sink, nrows, &kept->groups, err);
+    return group_sink_open(program, sink, count_partition_rows(morsel->input), &kept->groups, err);
 }
 
 void sink_close(struct kept *kept)
