@@ -21,7 +21,7 @@ cdask_choose_name(msgpack msgpack msgpack-c) # its name since version 6
 cdask_layer(base PACKAGES libxxhash)
 cdask_layer(wire DEPENDS base PACKAGES ${msgpack} liblz4 snappy libzstd zlib)
 cdask_layer(core DEPENDS wire)
-cdask_layer(column DEPENDS base)
+cdask_layer(column DEPENDS base PACKAGES libpcre2-8)
 cdask_require_header(bzip2 bzlib.h)
 cdask_layer(io DEPENDS column PACKAGES zlib libzstd liblz4 liblzma snappy LIBRARIES bz2)
 cdask_layer(graph DEPENDS column)

@@ -24,6 +24,8 @@ TEXTS: dict[str, Callable] = {
     "tail": lambda s: s.str[-3:], "middle": lambda s: s.str[-4:-1], "none": lambda s: s.str[3:1], "mixed": lambda s: s.str[1:-1],
     "fillna": lambda s: s.fillna("?ß"), "isin": lambda s: s.isin(["a", "é", "", "日"]),
     "isin missing": lambda s: s.isin([None, "b"]),
+    "alternatives": lambda s: s.str.contains("a|b"), "replace once": lambda s: s.str.replace("a", "b", n=1),
+    "any case": lambda s: s.str.contains("A", case=False),
     "isin many": lambda s: s.isin([a + b for a in LETTERS for b in "abé"])}
 NUMBERS: dict[str, Callable] = {
     "fillna": lambda df: df.x.fillna(0), "fillna column": lambda df: df.x.fillna(df.n),
@@ -106,8 +108,8 @@ def test_every_letter() -> None:
 
 
 @pytest.mark.parametrize("make", [
-    lambda df: df.s.str.contains("a|b"), lambda df: df.s.str.startswith(("a", "b")), lambda df: df.s.str.replace("a", "b", n=1),
-    lambda df: df.s.str.replace("", "-"), lambda df: df.s.str[::2], lambda df: df.s.str.contains("A", case=False)])
+    lambda df: df.s.str.contains(r"\pL"), lambda df: df.s.str.startswith(("a", "b")), lambda df: df.s.str.replace("a", "b", n=0),
+    lambda df: df.s.str.replace("", "-"), lambda df: df.s.str[::2], lambda df: df.s.str.count("^a")])
 def test_arguments_that_only_pandas_has(make: Callable) -> None:
     check(make, random_rows(2), 2, False)
 

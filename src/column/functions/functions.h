@@ -77,6 +77,7 @@ extern const struct column_function comparison_functions[];
 extern const struct column_function logic_functions[];
 extern const struct column_function number_functions[];
 extern const struct column_function text_functions[];
+extern const struct column_function pattern_functions[];
 extern const struct column_function time_functions[];
 extern const struct column_function choice_functions[];
 extern const struct column_function missing_functions[];
@@ -99,5 +100,10 @@ dk_status function_resolve(struct function_use *use, dk_error *err) DK_NODISCARD
 dk_status function_run_unprepared(const struct column_function *function,
                                   const struct view *const *inputs, int32_t ninputs,
                                   struct vec *out, dk_error *err) DK_NODISCARD;
+
+/* Whether a call of one of pattern_functions searches for a plain substring, which cannot exceed a
+ * limit as a regular expression can. The first input is not read. */
+bool pattern_is_substring(const struct column_function *function, const struct view *const *inputs,
+                          int32_t ninputs);
 
 #endif

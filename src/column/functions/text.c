@@ -1,8 +1,6 @@
 /* Texts. A missing text gives a missing result, and false where the result is a bool. */
 #include "column/functions/rules.h"
 
-#include <string.h>
-
 #include "base/error.h"
 #include "column/kernels/text.h"
 
@@ -108,33 +106,17 @@ static dk_status slice_kernel(const struct column_function *function,
     return text_slice_apply(inputs[0], bounds[0], bounds[1], out, err);
 }
 
-/* ---- patterns ---- */
+/* ---- prefixes and suffixes ---- */
 
-/* Whether a regular expression means itself. */
-static bool is_plain(struct word pattern)
-{
-    for (size_t i = 0; i < pattern.nbytes; i++)
-        if (memchr(".^$*+?{}[]\\|()", pattern.bytes[i], 14))
-            return false;
-    return true;
-}
-
-/* Inputs: the text, the pattern, what missing ones give, whether it is a regular expression. */
+/* Inputs: the string, the pattern, the result for missing strings. */
 static dk_status find_rule(struct function_use *use, dk_error *err)
 {
-    const struct function_input *inputs = use->inputs;
-    bool is_regex = use->function->op == PLACE_ANYWHERE;
+    const struct function_input *na = &use->inputs[2];
     use->type = DK_BOOL;
-    if (!is_text(&inputs[1]))
+    if (!is_text(&use->inputs[1]))
         return refuse(use, "the pattern has to be a text", err);
-    for (int32_t i = 2; i < use->ninputs; i++) {
-        if (!is_left_out(&inputs[i]) && !(has_value(&inputs[i]) && inputs[i].type == DK_BOOL))
-            return refuse(use, "na and regex have to be bools", err);
-        if (i == 3 && has_value(&inputs[i]))
-            is_regex = *(const uint8_t *)inputs[i].value->data;
-    }
-    if (is_regex && !is_plain(word_of(inputs[1].value)))
-        return refuse(use, "regular expressions are not supported; set regex to false", err);
+    if (use->ninputs > 2 && !is_left_out(na) && !(has_value(na) && na->type == DK_BOOL))
+        return refuse(use, "na has to be a bool", err);
     return check_text(use, err);
 }
 
@@ -145,24 +127,6 @@ static dk_status find_kernel(const struct column_function *function,
     bool missing = ninputs > 2 && inputs[2]->type == DK_BOOL && *(const uint8_t *)inputs[2]->data;
     return text_find_apply((enum text_place)function->op, inputs[0], word_of(inputs[1]), missing,
                            out, err);
-}
-
-static dk_status replace_rule(struct function_use *use, dk_error *err)
-{
-    use->type = DK_TEXT;
-    if (!is_text(&use->inputs[1]) || !is_text(&use->inputs[2]))
-        return refuse(use, "the pattern and what replaces it have to be texts", err);
-    if (!word_of(use->inputs[1].value).nbytes)
-        return refuse(use, "the pattern is empty", err);
-    return check_text(use, err);
-}
-
-static dk_status replace_kernel(const struct column_function *function,
-                                const struct view *const *inputs, int32_t ninputs, struct vec *out,
-                                dk_error *err)
-{
-    (void)function, (void)ninputs;
-    return text_replace_apply(inputs[0], word_of(inputs[1]), word_of(inputs[2]), out, err);
 }
 
 /* ---- cut and joined ---- */
@@ -230,10 +194,10 @@ static dk_status join_kernel(const struct column_function *function,
         .name = "str." called, .op = side, .help = says, .parameters = "to_strip", .least = 1,     \
         .most = 2, .rule = strip_rule, .kernel = strip_kernel                                      \
     }
-#define FIND(called, place, takes, count, says)                                                    \
+#define FIND(called, place, says)                                                                  \
     {                                                                                              \
-        .name = "str." called, .op = place, .help = says, .parameters = takes, .least = 2,         \
-        .most = count, .rule = find_rule, .kernel = find_kernel                                    \
+        .name = "str." called, .op = place, .help = says, .parameters = "pat na", .least = 2,      \
+        .most = 3, .rule = find_rule, .kernel = find_kernel                                        \
     }
 
 const struct column_function text_functions[] = {
@@ -242,9 +206,8 @@ const struct column_function text_functions[] = {
     STRIP("strip", SIDE_BOTH, "Without white space, or the letters of `to_strip`, at both ends."),
     STRIP("lstrip", SIDE_LEFT, "The same at the beginning."),
     STRIP("rstrip", SIDE_RIGHT, "The same at the end."),
-    FIND("startswith", PLACE_START, "pat na", 3, "Whether the text begins with `pat`."),
-    FIND("endswith", PLACE_END, "pat na", 3, "Whether the text ends with `pat`."),
-    FIND("contains", PLACE_ANYWHERE, "pat na regex", 4, "Whether `pat` is in the text."),
+    FIND("startswith", PLACE_START, "Whether the text begins with `pat`."),
+    FIND("endswith", PLACE_END, "Whether the text ends with `pat`."),
     {.name = "str.len",
      .help = "The number of letters.",
      .least = 1,
@@ -258,13 +221,6 @@ const struct column_function text_functions[] = {
      .most = 3,
      .rule = slice_rule,
      .kernel = slice_kernel},
-    {.name = "str.replace",
-     .help = "The text with `repl` in the place of each `pat`.",
-     .parameters = "pat repl",
-     .least = 3,
-     .most = 3,
-     .rule = replace_rule,
-     .kernel = replace_kernel},
     {.name = "str.part",
      .help = "The part number `part` of the text, cut where `pat` is in it, or at white space.",
      .parameters = "pat part n",

@@ -245,10 +245,10 @@ static dk_status replace(struct word word, struct word pattern, struct word with
 dk_status text_replace_apply(const struct view *in, struct word pattern, struct word with,
                              struct vec *out, dk_error *err)
 {
-    if (begin(in, out) != DK_OK)
+    if ((in->type == DK_TEXT ? begin(in, out) : vec_reset(out, in->nrows)) != DK_OK)
         return error_nomem(err);
     for (int64_t i = 0; i < in->nrows; i++) {
-        if (replace(word_at(in, i), pattern, with, out) != DK_OK)
+        if (!view_is_null(in, i) && replace(word_at(in, i), pattern, with, out) != DK_OK)
             return error_nomem(err);
         out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
     }

@@ -13,7 +13,8 @@ static bool is_one_of(const char *name, const char *const *names)
 static bool has_na_argument(const struct column_function *function, const struct col *const *inputs,
                             int32_t ninputs)
 {
-    static const char *const searches[] = {"str.contains", "str.startswith", "str.endswith", NULL};
+    static const char *const searches[] = {"str.contains",   "str.match",    "str.fullmatch",
+                                           "str.startswith", "str.endswith", NULL};
     return is_one_of(function->name, searches) && ninputs > 2 && inputs[2]->type == DK_BOOL;
 }
 

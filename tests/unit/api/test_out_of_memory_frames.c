@@ -99,7 +99,7 @@ static dk_status functions(dk_context *dk, struct trial *trial)
     dk_frame df;
     DK_TRY(foreign_frame(dk, "at", 1, &df));
     dk_frame name = dk_col(df, "name"), number = dk_col(df, "number"), flag = dk_col(df, "flag");
-    assert_string_equal(dk_function_parameters("str.replace"), "pat repl");
+    assert_string_equal(dk_function_parameters("str.replace"), "pat repl n regex case flags");
     dk_frame other =
         dk_call("str.replace", (dk_frame[]){name, dk_text(dk, "a"), dk_text(dk, "bc")}, 3);
     df = dk_assign(df, "name", dk_call("fillna", (dk_frame[]){other, dk_text(dk, "?")}, 2));
