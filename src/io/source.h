@@ -18,6 +18,7 @@
 #include "base/writer.h"
 #include "column/vec.h"
 
+struct column_estimate;
 struct source;
 struct source_scan; /* whatever the source's open() makes */
 
@@ -56,6 +57,9 @@ struct source_type {
 
     /* Whether no value of a column is missing.   NULL: not known. */
     bool (*is_complete)(const struct source *self, int32_t column);
+    /* Fills in what is known of a column without reading it (column/estimates.h).   NULL: nothing
+     * is. */
+    void (*estimate)(const struct source *self, int32_t column, struct column_estimate *out);
 
     /* ---- partitions that are there; NULL: they are read ---- */
 

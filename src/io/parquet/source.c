@@ -1,5 +1,6 @@
 /* Opening Parquet files, sending them to other processes, and the table of what the engine asks. */
 #include "column/nullable.h"
+#include "io/parquet/estimates.h"
 #include "io/parquet/scan.h"
 
 static const struct parquet_source *parquet_of(const struct source *self)
@@ -256,6 +257,7 @@ const struct source_type parquet_files = {
     .nrows = count_rows,
     .explain = explain_files,
     .divisions = give_divisions,
+    .estimate = parquet_estimate,
     .ncolumns = count_columns,
     .column = describe_column,
     .outer_type = outer_type,
