@@ -315,6 +315,9 @@ static dk_status call(const struct morsel *morsel, const struct step *step, stru
                       dk_error *err)
 {
     const struct view *inputs[FUNCTION_INPUTS_MAX];
+    if (step->state)
+        return step->function->prepared->run(step->state, morsel_view(morsel, step->inputs[0]), out,
+                                             err);
     for (int32_t i = 0; i < step->ninputs; i++)
         inputs[i] = morsel_view(morsel, step->inputs[i]);
     return step->function->kernel(step->function, inputs, step->ninputs, out, err);
