@@ -140,7 +140,7 @@ def test_missing_integers(tmp_path: pathlib.Path, dtype: str) -> None:
     frame = dd.read_csv(path, dtype={"id": dtype})
     assert frame.id.compute().tolist() == [9007199254740993, pd.NA, 9007199254740993]
     assert frame.id.max().compute() == 9007199254740993
-    assert frame.id.dtype == ("Int64" if dtype == "Int64" else "int64")
+    assert frame.id.dtype == ("int64" if dtype == "int64" else "Int64")
 
 
 def test_missing_behind_the_sample(tmp_path: pathlib.Path) -> None:
