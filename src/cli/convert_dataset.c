@@ -16,7 +16,7 @@ static int refuse_entry(void *self, const struct fs_entry *entry)
     (void)self;
     if (!*entry->relative)
         return 0;
-    return !staging_is_own_name(entry->relative) ? ENOTEMPTY
+    return !staging_is_no_data(entry->relative) ? ENOTEMPTY
            : entry->info.kind == FS_FOLDER       ? FS_SKIP
                                                  : 0;
 }

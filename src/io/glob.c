@@ -53,7 +53,7 @@ static bool has_ending(const struct walk *walk, const char *name)
 /* No pattern matches these. */
 static bool is_reserved(const char *name)
 {
-    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || staging_is_own_name(name);
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || staging_is_no_data(name);
 }
 
 static bool is_hidden_folder(const struct walk *walk, const char *name)

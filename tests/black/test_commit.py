@@ -288,11 +288,24 @@ large = dd.from_pandas(pd.DataFrame({"x": pd.util.hash_array(pd.RangeIndex(300_0
 with pytest.raises(OSError, match="out: No space left on device"):
     large.to_parquet(scene.out, overwrite=True)
 assert scene.rows() == scene.new and not leftovers(scene.out)
+
+os.mkdir(f"{scene.out}/lost+found")
+Path(scene.out, "lost+found/1.parquet").touch()
+write_new("hive", "overwrite", scene.out)
+assert os.listdir(f"{scene.out}/lost+found") and sorted(dd.read_parquet(scene.out).x.compute()) == NEW
+
+for name in ("host.csv", "a.csv"):
+    (folder / name).write_text("x,k\\n1,1\\n")
+subprocess.run(["mount", "--bind", folder / "host.csv", folder / "a.csv"], check=True)
+with pytest.raises(OSError, match="mount its folder"):
+    write_new("one csv", "overwrite", folder)
+write_new("one csv", "append", folder)
+assert pd.read_csv(folder / "host.csv").x.tolist() == [1, *NEW]
 """
 
 
 def test_mount_point(tmp_path):
-    """A real mount point, as a container's volume is, which then runs full."""
+    """A real mount point, as a container's volume is, which then runs full; and a file that is one."""
     unshare = ["unshare", "--mount"] + (["--map-root-user"] if os.geteuid() else [])
     if subprocess.run([*unshare, "true"], capture_output=True).returncode:
         pytest.skip("this machine gives no mount namespace")

@@ -9,6 +9,7 @@ struct dataset {
     struct committing *committing;
     const struct write_plan *plan;
     struct vector old; /* of struct dataset_file: those that stay, unless they are replaced */
+    bool has_summary;
 };
 
 /* ---- results without rows ---- */
@@ -150,12 +151,9 @@ static dk_status write_summaries(struct dataset *dataset, dk_error *err)
 static dk_status plan_summaries(struct dataset *dataset, dk_error *err)
 {
     const struct write_plan *plan = dataset->plan;
-    struct fs_path path;
-    fs_join(&path, dataset->committing->staging.folder.text, PARQUET_SUMMARY);
-    bool is_there = !plan->overwrite && fs_stat(path.text).kind != FS_NONE;
     if (plan->summary == DK_SUMMARY_WRITE)
         return write_summaries(dataset, err);
-    if (!is_there || !dataset->committing->written.count)
+    if (!dataset->has_summary || !dataset->committing->written.count)
         return DK_OK;
     if (plan->summary == DK_SUMMARY_KEEP) {
         dk_status status = write_summaries(dataset, err);
@@ -168,14 +166,27 @@ static dk_status plan_summaries(struct dataset *dataset, dk_error *err)
 
 /* ---- all of it ---- */
 
+/* A plain write may go into a large folder of other things, which it need not list. */
+static dk_status look_at_folder(struct dataset *dataset, dk_error *err)
+{
+    const struct write_plan *plan = dataset->plan;
+    const char *folder = dataset->committing->staging.folder.text;
+    struct fs_path path;
+    if (plan->overwrite)
+        return DK_OK;
+    dataset->has_summary = fs_stat(fs_join(&path, folder, PARQUET_SUMMARY)).kind != FS_NONE;
+    if (!plan->append && !plan->keys.count && !dataset->has_summary &&
+        plan->summary != DK_SUMMARY_WRITE)
+        return DK_OK;
+    return parquet_dataset_list(&dataset->committing->job.arena, folder, &dataset->old, err);
+}
+
 static dk_status plan_commit(struct dataset *dataset, dk_error *err)
 {
     struct committing *committing = dataset->committing;
     const struct write_plan *plan = dataset->plan;
     int64_t number = 0;
-    if (!plan->overwrite)
-        DK_TRY(parquet_dataset_list(&committing->job.arena, committing->staging.folder.text,
-                                    &dataset->old, err));
+    DK_TRY(look_at_folder(dataset, err));
     const struct dataset_file *last = parquet_dataset_last(&dataset->old, &number);
     drop_new_placeholder(committing, last != NULL);
     if (plan->file.encoder)

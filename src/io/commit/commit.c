@@ -35,7 +35,7 @@ static int hide_entry(void *self, const struct fs_entry *entry)
 {
     if (entry->info.kind != FS_FOLDER)
         return add_step(self, (struct commit_step){.kind = STEP_HIDE}, entry->path);
-    return *entry->relative && staging_is_own_name(fs_name(entry->path)) ? FS_SKIP : 0;
+    return *entry->relative && staging_is_no_data(fs_name(entry->path)) ? FS_SKIP : 0;
 }
 
 /* Stages the old bytes with the new ones behind them. */
@@ -58,12 +58,13 @@ static int join_files(struct planning *planning, const char *old, const char **s
 static int plan_existing(struct planning *planning, const struct commit_file *file,
                          const char *path, struct commit_step *step)
 {
-    int64_t old_nbytes = fs_stat(path).nbytes, nbytes = fs_stat(file->staged).nbytes;
+    const struct fs_info old = fs_stat(path);
     int error = file->action == COMMIT_CREATE ? EEXIST : fs_may_write(path);
     if (!error && file->action == COMMIT_APPEND) {
-        if (old_nbytes > APPEND_COPY_NBYTES && old_nbytes > nbytes) {
+        if (old.is_mount_point ||
+            (old.nbytes > APPEND_COPY_NBYTES && old.nbytes > fs_stat(file->staged).nbytes)) {
             step->kind = STEP_EXTEND;
-            step->old_nbytes = old_nbytes;
+            step->old_nbytes = old.nbytes;
             return 0;
         }
         error = join_files(planning, path, &step->staged);

@@ -35,6 +35,11 @@ bool staging_is_own_name(const char *name)
     return strncmp(name, STAGING_PREFIX, strlen(STAGING_PREFIX)) == 0;
 }
 
+bool staging_is_no_data(const char *name)
+{
+    return staging_is_own_name(name) || strcmp(name, "lost+found") == 0;
+}
+
 /* ---- places ---- */
 
 /* Whether files can be made in the parent of `folder`, and be renamed into `folder`. */

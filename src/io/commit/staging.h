@@ -33,6 +33,8 @@ struct staging {
 void staging_new_id(char out[STAGING_ID_SIZE]);
 bool staging_is_id(const char *id);
 bool staging_is_own_name(const char *name);
+/* Such a name, or lost+found, which a volume has and only root may read: neither is data. */
+bool staging_is_no_data(const char *name);
 
 /* Finds the places of run `id` for the folder or file `path`, and changes nothing.
  * Errors: DK_EINVAL, DK_EIO, DK_ENOFILE (such as a file where a folder is needed). */

@@ -175,7 +175,7 @@ static int remove_if_empty(void *self, const struct fs_entry *entry)
     (void)self;
     if (entry->info.kind != FS_FOLDER || !*entry->relative)
         return 0;
-    if (staging_is_own_name(fs_name(entry->path)))
+    if (staging_is_no_data(fs_name(entry->path)))
         return FS_SKIP;
     if (entry->is_left)
         (void)fs_remove(entry->path);
