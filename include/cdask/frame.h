@@ -497,10 +497,12 @@ DK_API dk_status dk_table_to_csv(const dk_table *table, const char *path,
 
 /* The commit protocol for a file that another library writes, also in several tasks. `id` names the
  * write: 16 random hexadecimal digits. dk_stage_file() gives the path to write to, which is the
- * same in each call; `begin` is "w" to begin with no file, "a" to begin with a copy of `path` if
- * that exists, and NULL to go on. dk_commit_file() publishes the file or, unless `publish`,
- * discards it. Ownership: `*out` is the caller's, free with dk_text_free().   Blocks: for the disk.
- * Errors: DK_EINVAL, DK_EIO, DK_ENOFILE, DK_ENOMEM. */
+ * same in each call; scratch files whose paths begin with it go with the commit. `begin` is "w" to
+ * begin with no file, "a" to begin with a copy of `path` if that exists, and NULL to change
+ * nothing. dk_commit_file() publishes the file or, unless `publish`, discards it.
+ * Ownership: `*out` is the caller's, free with dk_text_free().   Blocks: for the disk.
+ * Errors: DK_EIO, DK_ENOFILE, DK_ENOMEM, DK_EINVAL (such as: another write has changed `path` since
+ * it was copied; what is staged stays, to begin again). */
 DK_API dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const char *begin,
                                char **out, dk_error *err) DK_NODISCARD;
 DK_API dk_status dk_commit_file(dk_context *dk, const char *path, const char *id, bool publish,

@@ -1,4 +1,5 @@
 """What a write must not lose or touch: old rows, other files, links, access rights; and what it computes only once."""
+import datetime
 import decimal
 import os
 import stat
@@ -12,6 +13,7 @@ import numpy as np
 import pandas as pd
 import polars as pl
 import pyarrow as pa
+import pyarrow.orc
 import pyarrow.parquet as pq
 import pytest
 from tree import ROOT
@@ -351,3 +353,28 @@ def test_example_of_the_docs(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     exec(page.split("```python")[1].split("```")[0], {})
     assert capsys.readouterr().out == "60\n" and (tmp_path / "sales/year=2023/part.2.parquet").exists()
+
+
+def test_lazy_hdf_writes_of_one_file(tmp_path):
+    """Each works on a copy, and none may undo another."""
+    path = tmp_path / "a.h5"
+    rows_of([0, 1]).to_hdf(path, "k")
+    cdask.compute(*(rows_of([i, i + 1]).to_hdf(path, key, append=True, compute=False) for i, key in ((2, "k"), (4, "k"), (6, "b"))))
+    assert sorted(pd.read_hdf(path, "k").x) == list(range(6)) and pd.read_hdf(path, "b").x.tolist() == [6, 7]
+    rows = rows_of(range(4))
+    rows[rows.x > 1].to_hdf(path, "k")
+    assert pd.read_hdf(path, "k").x.tolist() == [2, 3] and os.listdir(tmp_path) == ["a.h5"]
+
+
+def test_orc_keeps_types_and_warns(tmp_path):
+    columns = {"day": [None, datetime.date(2020, 1, 2)], "price": [decimal.Decimal("1.5"), None]}
+    rows_of([1, 2], **columns).to_orc(tmp_path, write_index=False)
+    assert pyarrow.orc.ORCFile(tmp_path / "part.0.orc").schema == pyarrow.orc.ORCFile(tmp_path / "part.1.orc").schema
+    with pytest.warns(UserWarning, match="to_orc: .*part.1.orc, which stays"):
+        rows_of([1], 1).to_orc(tmp_path)
+
+
+def test_bins_keep_their_order(tmp_path):
+    rows_of([0, 1, 2], bin=pd.cut([1, 7, 50], [0, 5, 10, 100])).to_parquet(tmp_path)
+    assert dd.read_parquet(tmp_path).sort_values("bin").x.compute().tolist() == [0, 1, 2]
+    assert pd.read_parquet(tmp_path).bin.cat.categories.tolist() == ["(0, 5]", "(5, 10]", "(10, 100]"]

@@ -9,6 +9,7 @@
 #include "io/commit/commit.h"
 
 #define STAGED_NAME "file"
+#define ORIGIN_NAME "origin"
 
 static dk_status find_staging(const dk_context *dk, const char *path, const char *id,
                               struct staging *staging, dk_error *err)
@@ -18,6 +19,32 @@ static dk_status find_staging(const dk_context *dk, const char *path, const char
     DK_TRY(staging_find(staging, path, false, id, err));
     int error = staging->kind == FS_STREAM ? ESPIPE : fs_stat(staging->folder.text).error;
     return error ? error_errno(err, error, path) : DK_OK;
+}
+
+/* What tells the file that was copied from one that another write has put there since. */
+struct origin {
+    uint64_t inode;
+    int64_t nbytes;
+    int64_t mtime_ns;
+};
+
+static struct origin origin_of(const struct staging *staging)
+{
+    struct fs_info info = fs_stat(staging->target.text);
+    return (struct origin){info.inode, info.nbytes, info.mtime_ns};
+}
+
+static int begin_file(const struct staging *staging, const char *staged, bool copies)
+{
+    const struct origin origin = origin_of(staging);
+    struct fs_path path;
+    struct fs_file file;
+    (void)fs_remove(fs_join(&path, staging->run.text, ORIGIN_NAME));
+    int error = fs_remove_tree(staged);
+    if (error || !copies || (error = fs_create(&file, path.text)))
+        return error;
+    error = fs_close(&file, path.text, fs_write(&file, &origin, sizeof(origin)));
+    return error || !origin.inode ? error : fs_copy(staging->target.text, staged);
 }
 
 dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const char *begin,
@@ -30,9 +57,7 @@ dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const 
         return error_set(err, DK_EINVAL, "stage_file: `begin` is \"w\", \"a\" or NULL");
     DK_TRY(find_staging(dk, path, id, &staging, err));
     DK_TRY(staging_file(&staging, STAGED_NAME, &staged, err));
-    int error = begin ? fs_remove_tree(staged.text) : fs_stat(staged.text).error;
-    if (!error && begin && *begin == 'a' && staging.kind == FS_FILE)
-        error = fs_copy(staging.target.text, staged.text);
+    int error = begin ? begin_file(&staging, staged.text, *begin == 'a') : 0;
     if (error)
         return error_errno(err, error, path);
     text_init(&text, dk->memory);
@@ -42,15 +67,29 @@ dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const 
     return status;
 }
 
+static dk_status publish_locked(struct staging *staging, struct memory *memory, dk_error *err)
+{
+    struct fs_path path;
+    struct origin copied, now = origin_of(staging);
+    if (fs_read(fs_join(&path, staging->run.text, ORIGIN_NAME), 0, &copied, sizeof(copied)) == 0 &&
+        memcmp(&copied, &now, sizeof(now)) != 0)
+        return error_set(err, DK_EINVAL, "%s: another write has changed the file: begin again",
+                         staging->target.text);
+    const struct commit_file file = {COMMIT_REPLACE, staging->target.text,
+                                     fs_join(&path, staging->run.text, STAGED_NAME)};
+    return commit_publish(staging, &(struct commit){.files = &file, .count = 1}, memory, err);
+}
+
 dk_status dk_commit_file(dk_context *dk, const char *path, const char *id, bool publish,
                          dk_error *err)
 {
     struct staging staging;
-    struct fs_path staged;
     DK_TRY(find_staging(dk, path, id, &staging, err));
-    fs_join(&staged, staging.run.text, STAGED_NAME);
-    dk_status status =
-        publish ? commit_one(&staging, COMMIT_REPLACE, staged.text, dk->memory, err) : DK_OK;
-    staging_remove(&staging);
+    dk_status status = publish ? staging_lock(&staging, err) : DK_OK;
+    if (publish && status == DK_OK)
+        status = publish_locked(&staging, dk->memory, err);
+    staging_unlock(&staging);
+    if (status != DK_EINVAL)
+        staging_remove(&staging);
     return status;
 }

@@ -39,6 +39,17 @@ dk_status output_open(struct output *output, struct memory *memory, const struct
     return status;
 }
 
+static dk_status publish(struct output *output, dk_error *err)
+{
+    const struct commit_file file = {output_action(output->target.options),
+                                     output->staging.target.text, output->staged.text};
+    DK_TRY(staging_lock(&output->staging, err));
+    dk_status status = commit_publish(
+        &output->staging, &(struct commit){.files = &file, .count = 1}, output->target.memory, err);
+    staging_unlock(&output->staging);
+    return status;
+}
+
 dk_status output_close(struct output *output, dk_status status, dk_error *err)
 {
     struct target *target = &output->target;
@@ -46,8 +57,7 @@ dk_status output_close(struct output *output, dk_status status, dk_error *err)
     if (!target->staged)
         return status;
     if (status == DK_OK)
-        status = commit_one(&output->staging, output_action(target->options), target->staged,
-                            target->memory, err);
+        status = publish(output, err);
     staging_remove(&output->staging);
     return status;
 }

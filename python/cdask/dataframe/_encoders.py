@@ -18,7 +18,6 @@ import pyarrow as pa
 from .. import _abi, _arrow, _carried, _labels, _tasks, _values
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
-from ._typed import typed
 
 UNITS = {"D": "D", "s": "s", "m": "ms", "u": "us", "n": "ns"}
 
@@ -258,15 +257,16 @@ class FeatherEncoder(ArrowEncoder):
 
 
 class OrcEncoder(Encoder):
-    """Integers and bools are such in each file, even where some are missing."""
+    """Columns have their declared types in each file, even where values are missing."""
 
     def __init__(self, rows: Any, write_index: bool) -> None:
         super().__init__(rows)
         self.write_index = write_index
-        self.types = {name: of for name, of in zip(self.names, rows._types()) if isinstance(of, np.dtype) and of.kind in "iub"}
+        declared = zip(self.names, map(declared_type, rows._types()))
+        self.types = {name: pd.ArrowDtype(of) for name, of in declared if of is not None}
 
     def encode(self, part: Any, piece: Piece) -> bytes:
-        part = typed(part, self.types)
+        part = part.astype(self.types)
         nothing = [name for name, of in part.dtypes.items() if pd.api.types.is_object_dtype(of) and part[name].isna().all()]
         part = part.astype(dict.fromkeys(nothing, "str"))  # ORC has no type for columns without any value
         return bytes(part.reset_index(drop=not self.write_index).to_orc())

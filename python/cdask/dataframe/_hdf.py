@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import ctypes
 import os
+import pickle
 import secrets
 from collections.abc import Sequence
 from typing import Any
@@ -72,22 +73,49 @@ def hdf_part(part: tuple[str, str, int, int | None], columns: Sequence[str] | No
     return ask("rows_of", *part, columns)
 
 
-def stage_hdf(part: Any, path: str, run: bytes, before: None, options: dict[str, Any], is_first: bool) -> None:
-    """Writes a table, or adds to it, in the staged copy of `path`, once the partition `before` is written."""
-    begin = None if not is_first else b"w" if options["mode"] == "w" else b"a"
+def staged_path(path: str, run: bytes, begin: bytes | None) -> str:
     staged = ctypes.c_char_p()
     _errors.call(_abi.dk_stage_file, _context.current(), os.fsencode(path), run, begin, ctypes.byref(staged))
     name = os.fsdecode(staged.value or b"")
     _abi.dk_text_free(staged)
-    if options["mode"] == "r+" and not os.path.exists(name):
-        raise FileNotFoundError(f"{path} does not exist, and mode='r+' makes no file")
-    ask("write", name, part, options)
+    return name
 
 
-def commit_hdf(paths: list[str], run: bytes, before: None) -> list[str]:
-    for path in paths:
-        _errors.call(_abi.dk_commit_file, _context.current(), os.fsencode(path), run, True)
-    return paths
+def spool(part: Any, path: str, run: bytes) -> str:
+    """Keeps a partition in the staging of `path`, and returns where."""
+    name = f"{staged_path(path, run, None)}.{secrets.token_hex(8)}"
+    with open(name, "wb") as file:
+        pickle.dump(part, file, protocol=5)
+    return name
+
+
+def write_file(path: str, run: bytes, spooled: list[tuple[str, dict[str, Any]]]) -> None:
+    """Writes the spooled partitions, each with its options, into a copy of the file, and publishes that. HDF5 cannot merge two
+    copies, so it begins again if another write has come first."""
+    mode, error = spooled[0][1]["mode"], _abi.dk_error()
+    status = _abi.DK_EINVAL
+    while status == _abi.DK_EINVAL:
+        staged = staged_path(path, run, b"w" if mode == "w" else b"a")
+        if mode == "r+" and not os.path.exists(staged):
+            raise FileNotFoundError(f"{path} does not exist, and mode='r+' makes no file")
+        for name, options in spooled:
+            with open(name, "rb") as file:
+                ask("write", staged, pickle.load(file), options)
+        status = _abi.dk_commit_file(_context.current(), os.fsencode(path), run, True, ctypes.byref(error))
+    _errors.check(status, error)
+
+
+def write_files(paths: list[str], run: bytes, settings: list[dict[str, Any]], spooled: list[str]) -> list[str]:
+    files: dict[str, list[tuple[str, dict[str, Any]]]] = {}
+    for path, name, options in zip(paths, spooled, settings):
+        files.setdefault(path, []).append((name, options))
+    try:
+        for path, parts in files.items():
+            write_file(path, run, parts)
+    except BaseException:
+        discard_hdf(paths, run)
+        raise
+    return list(files)
 
 
 def discard_hdf(paths: list[str], run: bytes) -> None:
@@ -96,8 +124,7 @@ def discard_hdf(paths: list[str], run: bytes) -> None:
 
 
 def hdf_writes(partitions: Any, paths: list[str], settings: list[dict[str, Any]]) -> tuple[Delayed, bytes]:
-    """A delayed object that writes the partitions one after another, and then publishes the files; and the id of this write."""
-    run, last = secrets.token_hex(8).encode(), None
-    for i, part in enumerate(partitions):
-        last = delayed(stage_hdf)(part, paths[i], run, last, settings[i], i == 0 or paths[i] != paths[i - 1])
-    return delayed(commit_hdf)(list(dict.fromkeys(paths)), run, last), run
+    """A delayed object that writes the files when all partitions are computed; and the id of this write."""
+    run = secrets.token_hex(8).encode()
+    spooled = [delayed(spool)(part, path, run) for part, path in zip(partitions, paths)]
+    return delayed(write_files)(paths, run, settings, spooled), run

@@ -65,6 +65,10 @@ def write(path: str, part: Any, options: dict[str, Any]) -> None:
     """Writes a table, or adds to it."""
     if options.get("append") and os.path.exists(path):
         part = in_types_of_table(path, part, options)
+    if not len(part) and not options.get("append"):  # pandas writes no table without rows, and so would keep the old one
+        with pd.HDFStore(path, mode=options["mode"]) as store:
+            if options["key"] in store:
+                store.remove(options["key"])
     part.to_hdf(path, **options)
 
 

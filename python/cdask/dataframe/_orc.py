@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import glob
 import os
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -15,7 +16,7 @@ from ._by_files import from_parts
 from ._collections import Collection
 from ._encoders import OrcEncoder
 from ._listing import list_files
-from ._write_calls import is_local, lazy_files, local_path, path_when_written
+from ._write_calls import is_local, lazy_files, local_path, path_when_written, tell_of_older
 
 # The path of a file, and the numbers of those of its stripes that a partition has; None: all.
 Stripes = tuple[str, Sequence[int] | None]
@@ -136,6 +137,8 @@ class OrcWriting(Collection):
         if not is_local(paths[0]):
             raise NotImplementedError("to_orc: files are written on this machine only: write the folder here, and copy it")
         options = _abi.dk_file_options(compression=b"none", no_index=not write_index, make_folders=True)
+        tell_of_older(paths, glob.glob(os.path.join(glob.escape(os.path.dirname(paths[0])), "*.orc")), "to_orc",
+                      "Remove what is no longer wanted")
         written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)))
         if not compute:
             return delayed(path_when_written)(written, paths)

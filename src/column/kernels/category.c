@@ -206,8 +206,27 @@ static bool has_others(const struct column *column)
            !category_has_texts(&column->dictionary->view);
 }
 
+/* The same codes, of categories as people read them. */
+static dk_status shown_category(struct column *column, struct column **out)
+{
+    struct column *shown = NULL;
+    DK_TRY(category_texts(column->memory, &column->dictionary->view, &shown));
+    shown->is_ordered = true;
+    if (!(*out = column_slice(column, 0, column->view.nrows))) {
+        column_unref(shown);
+        return DK_ENOMEM;
+    }
+    column_unref((*out)->dictionary);
+    (*out)->dictionary = (*out)->view.dictionary = shown;
+    return DK_OK;
+}
+
 static dk_status plain_column(struct column *column, struct column **out)
 {
+    /* Plain strings of intervals would sort by the alphabet. */
+    if (has_others(column) && column->dictionary->is_ordered &&
+        category_type(&column->dictionary->view) == DK_TEXT)
+        return shown_category(column, out);
     if (has_others(column))
         return category_values(column->memory, &column->view, out);
     *out = column_ref(column);

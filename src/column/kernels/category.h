@@ -38,7 +38,8 @@ struct word category_shown(struct word word);
 /* How people read each of `words`, a text column.   Errors: DK_ENOMEM. */
 dk_status category_texts(struct memory *memory, const struct view *words,
                          struct column **out) DK_NODISCARD;
-/* `table` with values in the place of categories that have no texts: for files.
+/* `table` with values in the place of categories that have no texts: for files. Ordered ones of
+ * foreign values become ordered categories of strings.
  * Errors: DK_ENOMEM. */
 dk_status category_plain_table(dk_table *table, dk_table **out) DK_NODISCARD;
 /* The number at `row` of a category that has some: as an integer or, if `*is_float`, as a double.

@@ -263,14 +263,3 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
     arena_deinit(&planning.arena);
     return status;
 }
-
-dk_status commit_one(struct staging *staging, enum commit_action action, const char *staged,
-                     struct memory *memory, dk_error *err)
-{
-    const struct commit_file file = {action, staging->target.text, staged};
-    DK_TRY(staging_lock(staging, err));
-    dk_status status =
-        commit_publish(staging, &(struct commit){.files = &file, .count = 1}, memory, err);
-    staging_unlock(staging);
-    return status;
-}

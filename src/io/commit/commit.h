@@ -34,8 +34,5 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
                          struct memory *memory, dk_error *err) DK_NODISCARD;
 /* The `receipt` of this run's commit if that has happened, else 0. The staging must be locked. */
 int64_t commit_receipt(const struct staging *staging);
-/* Locks the staging of a single file, and publishes it.   Errors: as commit_publish(). */
-dk_status commit_one(struct staging *staging, enum commit_action action, const char *staged,
-                     struct memory *memory, dk_error *err) DK_NODISCARD;
 
 #endif

@@ -37,7 +37,8 @@ static void put(struct fixture *fixture, const char *key, const char *function, 
 {
     dk_task_record *record = vector_push(&fixture->recorder->records);
     assert_non_null(record);
-    *record = (dk_task_record){key, function, worker, status, start_us * 1000, end_us * 1000, 0};
+    *record =
+        (dk_task_record){key, function, worker, status, start_us * 1000, end_us * 1000, 0, {0}};
 }
 
 static const char *draw(struct fixture *fixture, const dk_resources *resources)

@@ -45,7 +45,7 @@ static void put(dk_recorder *recorder, const char *key, const char *function)
 {
     dk_task_record *record = vector_push(&recorder->records);
     assert_non_null(record);
-    *record = (dk_task_record){key, function, 3, DK_ETASK, 10, 25, 8};
+    *record = (dk_task_record){key, function, 3, DK_ETASK, 10, 25, 8, {0}};
 }
 
 /* Quotes, commas and control characters survive both formats. */
