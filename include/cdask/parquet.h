@@ -79,10 +79,10 @@ typedef struct dk_to_parquet_options {
      * numbers until no name is taken. */
     dk_status (*name_function)(void *self, int64_t number, void *name, size_t room);
     void *name_self;
-    /* As in dk_file_options; it returns a whole file. If the files of a write differ in their
-     * schemas, it is called for each as encoder(encoder_argument, path, paths): `paths` lists a
-     * file of each schema, and it returns the file at `path` in their common schema, or null if it
-     * has that. */
+    /* As in dk_file_options; it returns a whole file. If schemas differ, it is called for each new
+     * file as encoder(encoder_argument, path, paths, old): `paths` lists a new file of each schema,
+     * and `old` is null or the file that is appended to. It returns the file at `path` in a common
+     * schema, or null to keep it. */
     const char *encoder;
     dk_value encoder_argument;
     uint64_t reserved[8];

@@ -156,9 +156,23 @@ def scheduler_name(chosen):
     return name
 
 
+def joined(lazies):
+    """The same results, where objects that are parts of one whole, such as the files of a write, have become that whole."""
+    places = {}
+    for i, lazy in enumerate(lazies):
+        if lazy._whole is not None:
+            places.setdefault(lazy._whole, []).append(i)
+    lazies = list(lazies)
+    for whole, some in places.items():
+        for i, lazy in zip(some, whole.join([lazies[i] for i in some])):
+            lazies[i] = lazy
+    return lazies
+
+
 def compute(lazies, **options):
     """Computes lazy objects and returns a list of results. Work that they share is done once."""
     with Told():
+        lazies = joined(lazies)
         things = _values.taken(_results(lazies, options))
         return [lazy._finish(thing) for lazy, thing in zip(lazies, things)]
 

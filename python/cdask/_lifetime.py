@@ -34,6 +34,7 @@ class Lazy:
     """A lazy object. `_frame` is its C frame."""
 
     __slots__ = ("_handle", "__weakref__")
+    _whole = None  # what it is a part of: see _compute.joined()
 
     def __init__(self, frame):
         self._handle = Handle(frame)

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import _signal  # type: ignore[import-not-found]  # signal.getsignal() takes 20 times as long, and is called for each signal
+import atexit
 import contextvars
 import ctypes
 import signal
@@ -13,6 +14,7 @@ from ._errors import call
 from ._warnings import Told
 
 HANDLED_WITHIN = 0.02  # seconds
+CLEANS_UP_WITHIN = 1.0
 OTHERS = [int(number) for number in signal.valid_signals() if number != signal.SIGINT]
 
 
@@ -64,6 +66,8 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
         cancel.value, has_left = 1, True
         if thread.is_alive() and ends_soon():
             thread.join()
+        elif thread.is_alive():
+            atexit.register(thread.join, CLEANS_UP_WITHIN)  # so that a write can remove what it has staged
         raise
     if problems:
         raise problems.pop()

@@ -378,3 +378,82 @@ def test_bins_keep_their_order(tmp_path):
     rows_of([0, 1, 2], bin=pd.cut([1, 7, 50], [0, 5, 10, 100])).to_parquet(tmp_path)
     assert dd.read_parquet(tmp_path).sort_values("bin").x.compute().tolist() == [0, 1, 2]
     assert pd.read_parquet(tmp_path).bin.cat.categories.tolist() == ["(0, 5]", "(5, 10]", "(10, 100]"]
+
+
+def test_dots_after_a_link(tmp_path):
+    """link/.. is the parent of the link's target, as for the system."""
+    for folder in ("x/y", "t"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "t/mine").touch()
+    (tmp_path / "link").symlink_to("x/y")
+    rows_of([1]).to_parquet(f"{tmp_path}/link/../t", overwrite=True)
+    assert os.listdir(tmp_path / "t") == ["mine"] and os.listdir(tmp_path / "x/t") == ["part.0.parquet"]
+
+
+def test_files_that_are_open(tmp_path):
+    """Whoever has the file open goes on in the same file."""
+    with open(tmp_path / "log.csv", "a") as log:
+        print(1, file=log, flush=True)
+        rows_of([2]).to_csv(tmp_path / "log.csv", single_file=True, mode="a", header=False, index=False)
+        print(3, file=log)
+    assert (tmp_path / "log.csv").read_text() == "1\n2\n3\n"
+    with pd.HDFStore(tmp_path / "a.h5") as store:
+        rows_of([1, 2]).to_hdf(store, "ours")
+        store.put("theirs", pd.Series([3]))
+    assert pd.read_hdf(tmp_path / "a.h5", "ours").x.tolist() == [1, 2] and pd.read_hdf(tmp_path / "a.h5", "theirs")[0] == 3
+
+
+def test_delayed_files_one_by_one(tmp_path):
+    rows_of([1, 2, 3], 3).to_csv(tmp_path / "*.csv", index=False)
+    for write in (dd.read_csv(tmp_path / "*.csv") + 10).to_csv(tmp_path / "*.csv", index=False, compute=False):
+        write.compute()
+    assert dd.read_csv(tmp_path / "*.csv").x.compute().tolist() == [11, 12, 13]
+
+
+def test_dataset_and_its_folders_at_the_same_time(tmp_path):
+    """Appends to a Hive folder and to its dataset take turns, and a reader sees each whole."""
+    out = tmp_path / "out"
+    rows_of([0, 0], k=[1, 2]).to_parquet(out, partition_on="k", write_index=False)
+
+    def work(i):
+        if i % 3 == 0:
+            rows_of([i, i], k=[1, 2]).to_parquet(out, partition_on="k", append=True, write_index=False)
+        elif i % 3 == 1:
+            rows_of([i, i]).to_parquet(out / "k=1", append=True, write_index=False)
+        else:
+            assert len(dd.read_parquet(out)) % 2 == 0
+
+    with ThreadPoolExecutor(3) as pool:
+        list(pool.map(work, range(1, 61)))
+    assert sorted(pd.read_parquet(out).x) == sorted([i for i in range(61) if i % 3 < 2] * 2) and os.listdir(tmp_path) == ["out"]
+
+
+@pytest.mark.parametrize("old, new, options, message", [
+    ({"v": [{"a": 1}]}, {"v": [{"b": 1}]}, {}, "{b: int64}, and {a: int64}"),
+    ({"v": [decimal.Decimal("1.5")]}, {"v": [decimal.Decimal("12345.5")]}, {}, "does not fit"),
+    ({"v": [1], "__index_level_0__": ["a"]}, {"v": [2]}, {"write_index": False}, "has an index column"),
+    ({"v": [1]}, {"v": [2]}, {"name_function": "_{}.parquet".format}, "would not find")])
+def test_appends_that_are_refused(tmp_path, old, new, options, message):
+    pq.write_table(pa.table(old), tmp_path / "a.parquet")
+    with pytest.raises((ValueError, TypeError), match=message):
+        dd.from_pandas(pd.DataFrame(new), 1).to_parquet(tmp_path, append=True, **options)
+    assert os.listdir(tmp_path) == ["a.parquet"]
+
+
+def test_append_takes_the_stored_types(tmp_path):
+    pq.write_table(pa.table({"price": [decimal.Decimal("1.25")], "tags": [[1]]}), tmp_path / "a.parquet")
+    dd.from_pandas(pd.DataFrame({"price": [decimal.Decimal("2.5")], "tags": [[]]}), 1).to_parquet(tmp_path, append=True)
+    assert pl.read_parquet(tmp_path).rows() == [(decimal.Decimal("1.25"), [1]), (decimal.Decimal("2.50"), [])]
+    rows_of([1], k=["1"]).to_parquet(tmp_path / "keys", partition_on="k")
+    with pytest.raises(ValueError, match="the key k is int64"):
+        rows_of([2], k=[2]).to_parquet(tmp_path / "keys", partition_on="k", append=True)
+
+
+def test_inputs_under_other_names(tmp_path):
+    """00.csv would stay beside 0.csv, and m=01 beside m=1."""
+    rows_of(range(12), 12).to_csv(tmp_path / "c/*.csv")
+    with pytest.raises(ValueError, match="there twice"), pytest.warns(UserWarning, match="which stay"):
+        dd.read_csv(tmp_path / "c/*.csv").repartition(npartitions=2).to_csv(tmp_path / "c/*.csv")
+    rows_of([1], m=["01"]).to_parquet(tmp_path / "p", partition_on="m")
+    with pytest.raises(ValueError, match="there twice"):
+        dd.read_parquet(tmp_path / "p").assign(m=1).to_parquet(tmp_path / "p", partition_on="m")

@@ -143,6 +143,8 @@ static bool parse_option(int option, char *value, struct command *command)
     }
 }
 
+static enum format format_of(const char *path);
+
 static bool parse_command(int argc, char **argv, struct command *command)
 {
     static const struct option plain[] = {{"from", required_argument, NULL, 'f'},
@@ -178,6 +180,9 @@ static bool parse_command(int argc, char **argv, struct command *command)
     command->is_dataset = convert_is_dataset(&command->dataset, command->out);
     if (command->is_dataset && command->to.format && strcmp(command->to.format, "parquet") != 0)
         return complain("--to:", command->to.format, "is not written as a folder: only parquet is");
+    if (command->is_dataset && *fs_name(command->out) && format_of(command->out) &&
+        format_of(command->out) != PARQUET)
+        return complain("OUT:", command->out, "is no name for a folder of Parquet files");
     if (command->is_dataset)
         command->to.format = "parquet";
     return true;

@@ -9,9 +9,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/hash.h"
 #include "io/commit/journal.h"
 #include "io/csv/paths.h"
 #include "io/glob.h"
+
+/* A folder that others keep changing is taken as it is in the end. */
+#define LISTINGS_MAX 5
 
 /* ---- order ---- */
 
@@ -185,27 +189,53 @@ static dk_status add_path(const struct listing *listing, const char *path)
                                   : refuse_folder(listing->arena, path, listing->err);
 }
 
-/* The walk recovers the folders that it lists. These are those above: the one that has the named
- * file or the pattern's first wildcard, and from a Hive folder up to its dataset. */
-static dk_status recover_above(const char *path, size_t nliteral, dk_error *err)
+/* The walk recovers the folders that it lists. These are `folder` and those above it, from a Hive
+ * folder up to its dataset. */
+static dk_status recover_from(struct fs_path folder, dk_error *err)
 {
-    struct fs_path literal, folder;
-    fs_absolute(&folder, fs_format(&literal, "%.*s", (int)nliteral, path));
-    do
+    DK_TRY(journal_recover(folder.text, false, err));
+    while (strchr(fs_name(folder.text), '='))
         DK_TRY(journal_recover(fs_parent(&folder, folder.text), false, err));
-    while (strchr(fs_name(folder.text), '='));
     return DK_OK;
+}
+
+/* Changes when a commit swaps the folder or begins a journal in it. */
+static uint64_t stamp_of(const char *folder)
+{
+    struct stat info = {0};
+    (void)stat(folder, &info);
+    return hash_u64(info.st_ino) ^
+           hash_u64((uint64_t)info.st_ctim.tv_sec << 30 ^ (uint64_t)info.st_ctim.tv_nsec);
+}
+
+/* A listing that a commit has overtaken may have half of it, and is made again. */
+static dk_status add_settled(const struct listing *listing, const char *path, bool is_pattern,
+                             const struct fs_path *folder)
+{
+    for (size_t before = listing->files->count, attempt = 1;; attempt++) {
+        uint64_t stamp = stamp_of(folder->text);
+        DK_TRY(recover_from(*folder, listing->err));
+        dk_status status = is_pattern ? add_matches(listing, path, false) : add_path(listing, path);
+        if (status == DK_ENOMEM || attempt == LISTINGS_MAX || stamp == stamp_of(folder->text))
+            return status;
+        listing->files->count = before;
+    }
 }
 
 /* A file whose name has the characters of a pattern is that file. */
 static dk_status add_name(const struct listing *listing, const char *name)
 {
     struct stat info;
+    struct fs_path literal, folder;
     const char *path = name;
     DK_TRY(csv_path_find(listing->arena, name, &path, listing->err));
     bool is_pattern = strpbrk(path, "*?[") && lstat(path, &info) < 0;
-    DK_TRY(recover_above(path, is_pattern ? strcspn(path, "*?[") : strlen(path), listing->err));
-    return is_pattern ? add_matches(listing, path, false) : add_path(listing, path);
+    bool is_folder = !is_pattern && stat(path, &info) == 0 && S_ISDIR(info.st_mode);
+    size_t nliteral = is_pattern ? strcspn(path, "*?[") : strlen(path);
+    fs_absolute(&folder, fs_format(&literal, "%.*s", (int)nliteral, path));
+    if (!is_folder || !*fs_name(folder.text))
+        fs_parent(&folder, folder.text);
+    return add_settled(listing, path, is_pattern, &folder);
 }
 
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,

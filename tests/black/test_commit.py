@@ -154,6 +154,16 @@ def test_killed_without_swap(writer, tmp_path, format, mode, lacks):
     assert njournals > 10
 
 
+def test_shared_folder_is_not_swapped(writer, tmp_path):
+    """Another program may be working in it."""
+    scene = Scene(tmp_path, "csv", "overwrite")
+    for name, is_swapped in (("README.md", True), ("notes.txt", False)):
+        (scene.before / "out" / name).touch()
+        scene.reset()
+        write_again(writer, scene)
+        assert (b"x" in writer.control.log) == is_swapped
+
+
 def test_killed_in_append_to_large_file(writer, tmp_path):
     """A large file is not copied for an append, and cdask cuts off what a dead writer has added."""
     scene = Scene(tmp_path, "one csv", "append")

@@ -203,6 +203,18 @@ def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
     return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
 
 
+def stored_like(schema: pa.Schema, old: pa.Schema) -> pa.Schema:
+    """Takes from `old` what values do not tell: the precision of decimals, and the type of nulls and empty lists."""
+    def is_open(of: pa.DataType, there: pa.DataType) -> bool:
+        if pa.types.is_list(of) and (pa.types.is_list(there) or pa.types.is_large_list(there)):
+            return is_open(of.value_type, there.value_type)
+        return pa.types.is_null(of) or (pa.types.is_decimal(of) and pa.types.is_decimal(there) and of.scale <= there.scale)
+
+    types = dict(zip(old.names, old.types))
+    return pa.schema([field.with_type(types[field.name]) if field.name in types and is_open(field.type, types[field.name])
+                      else field for field in schema])
+
+
 class ParquetEncoder(ArrowEncoder):
     """`options` are those of pyarrow's write_table()."""
 
@@ -224,19 +236,22 @@ class ParquetEncoder(ArrowEncoder):
         parquet.write_table(table, out, **self.options)
         return out.getvalue()
 
-    def conformed(self, path: bytes, examples: list[bytes]) -> bytes | None:
-        """The file with the types that hold the values of all `examples`; None: it has these.   Errors: TypeError."""
+    def conformed(self, path: bytes, examples: list[bytes], old: bytes | None) -> bytes | None:
+        """The file with the types that hold the values of all `examples`, stored as in the file `old`; None: it has these.
+        Errors: TypeError."""
         from pyarrow import parquet
         try:
             schemas = [parquet.read_schema(os.fsdecode(one)) for one in examples]
             common = pa.unify_schemas(schemas, promote_options="permissive")
+            if old is not None:
+                common = stored_like(common, parquet.read_schema(os.fsdecode(old)))
             with parquet.ParquetFile(os.fsdecode(path)) as file:
                 if file.schema_arrow.types == common.types:
                     return None
                 table = file.read()
             return self.file_of(table.cast(common.with_metadata(table.schema.metadata)))
         except (pa.ArrowTypeError, pa.ArrowInvalid, pa.ArrowNotImplementedError) as problem:
-            raise TypeError("to_parquet: the partitions have values of different types, and a dataset has one schema: "
+            raise TypeError("to_parquet: the values do not fit one type, and a dataset has one schema: "
                             f"{problem}. Convert the column first, or pass its type in schema=") from None
 
 

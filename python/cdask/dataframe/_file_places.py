@@ -8,7 +8,9 @@ from typing import Any
 
 def from_root(path: Any) -> Any:
     """The path from the root on, in which ~ is a home; what is an address or no path stays as it is."""
-    if not isinstance(path, (str, os.PathLike)) or "://" in os.fspath(path):
+    if not isinstance(path, (str, os.PathLike)) or "://" in os.fsdecode(path):
         return path
-    whole = os.path.abspath(os.path.expanduser(os.fspath(path)))
+    above, dots, rest = f"/{os.path.expanduser(os.fsdecode(path))}/".rpartition("/../")
+    # After a link, ".." is the parent of its target, which abspath() does not know.
+    whole = os.path.abspath(os.path.join(os.path.realpath(f"{above}/.."[1:]), rest.lstrip("/")) if dots else rest[1:-1])
     return Path(whole) if isinstance(path, Path) else whole

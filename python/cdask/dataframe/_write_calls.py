@@ -7,8 +7,6 @@ import os
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-import pandas as pd
-
 from .. import _abi, _compute
 from .._warnings import advise
 from ..delayed import Delayed, delayed
@@ -91,16 +89,40 @@ def write_file(rows: Any, path: Any, how: Format, compute_options: dict[str, Any
         _compute.to_file(rows._frame, os.fsencode(path), options, **compute_options)
 
 
-def path_when_written(written: pd.DataFrame, path: Any) -> Any:
+def path_when_written(written: Any, path: Any) -> Any:
     return path
 
 
-def delayed_files(rows: Any, paths: Sequence[Any], format_of: Callable[[int], Format]) -> list[Delayed]:
-    """A delayed object for each file, as in Dask; `format_of(i)` writes the partitions from the i-th on. New files are
-    committed one by one, so that any of them can be computed alone. Files that replace others share one commit."""
-    how = format_of(0)
-    if how[0].mode in (None, b"w") and any(map(os.path.isfile, paths)):
-        shared = delayed(len)(lazy_files(rows, paths, how))
-        return [delayed(path_when_written)(shared, path) for path in paths]
-    return [delayed(path_when_written)(lazy_files(part, [path], format_of(i)), path)
-            for i, (part, path) in enumerate(zip(rows.partitions, paths))]
+class DelayedFile(Delayed):
+    """Writes one file of a `DelayedWrite`."""
+
+    __slots__ = ("_whole", "_number")
+
+
+class DelayedWrite:
+    """A delayed object for each file, as in Dask. Each can be computed alone; those that are computed together share one commit.
+    `format_of(i)` writes files from the i-th on."""
+
+    def __init__(self, rows: Any, paths: Sequence[Any], format_of: Callable[[int], Format]) -> None:
+        self.rows, self.paths, self.format_of = rows, paths, format_of
+
+    def write(self, numbers: list[int]) -> list[Delayed]:
+        paths = [self.paths[i] for i in numbers]
+        written = delayed(len)(lazy_files(self.rows.partitions[numbers], paths, self.format_of(numbers[0])))
+        return [delayed(path_when_written)(written, path) for path in paths]
+
+    def file(self, number: int) -> DelayedFile:
+        [made], file = self.write([number]), object.__new__(DelayedFile)
+        for name, value in {"_handle": made._handle, "_label": made._label, "_nout": None, "_whole": self,
+                            "_number": number}.items():
+            object.__setattr__(file, name, value)
+        return file
+
+    def join(self, files: list[DelayedFile]) -> list[Any]:
+        numbers = sorted({file._number for file in files})
+        shared = dict(zip(numbers, self.write(numbers))) if len(numbers) > 1 else {}
+        return [shared.get(file._number, file) for file in files]
+
+
+def delayed_files(rows: Any, paths: Sequence[Any], format_of: Callable[[int], Format]) -> list[Any]:
+    return list(map(DelayedWrite(rows, paths, format_of).file, range(len(paths))))

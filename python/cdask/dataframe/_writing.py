@@ -5,6 +5,8 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+import pandas as pd
+
 from .. import _abi
 from .._collections import compute as compute_all
 from ..delayed import delayed
@@ -320,6 +322,9 @@ class Writing(Collection):
             The paths.
         """
         rows: Any = self
+        is_open = isinstance(path_or_buf, pd.HDFStore)
+        if is_open and not compute:
+            raise ValueError("to_hdf(): an open HDFStore is written at once: close it and pass its path, or leave out compute=False")
         path = os.fspath(local_path(path_or_buf))
         if path.count("*") + key.count("*") > 1:
             raise ValueError("A maximum of one asterisk is accepted in file path and dataset key")
@@ -330,11 +335,16 @@ class Writing(Collection):
             raise ValueError("to_hdf(): name_function has to give each partition a name of its own")
         settings = [{"format": "table", **kwargs, "key": key.replace("*", name), "mode": mode if i == 0 or "*" in path else "a",
                      "append": append or not (i == 0 or "*" in path + key)} for i, name in enumerate(names)]
+        options = {**({} if scheduler is None else {"scheduler": scheduler}), **(dask_kwargs or {})}
+        if is_open:  # a copy cannot take the place of a file that its owner goes on writing
+            for part, one in zip(rows.persist(**options).partitions, settings):
+                part.compute(**options).to_hdf(path_or_buf, **one)
+            return [path]
         written, run = hdf_writes(rows.partitions, paths, settings)
         if not compute:
             return written
         try:
-            return written.compute(**({} if scheduler is None else {"scheduler": scheduler}), **(dask_kwargs or {}))
+            return written.compute(**options)
         except BaseException:
             discard_hdf(paths, run)
             raise

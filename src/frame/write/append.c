@@ -11,9 +11,40 @@ static void put_key(struct text *out, struct word name)
     text_printf(out, "%s'%.*s'", out->length ? ", " : "", (int)name.nbytes, name.bytes);
 }
 
-dk_status append_check_keys(const struct dataset_file *file, const struct parquet_footer *footer,
-                            dk_names keys, dk_error *err)
+/* Keys whose folder names mean the same. A category may have any values. */
+static bool go_together(dk_type a, dk_type b)
 {
+    a = type_base(a), b = type_base(b);
+    return a == b || a == DK_CATEGORY || b == DK_CATEGORY ||
+           (type_is_integer(a) && type_is_integer(b));
+}
+
+static dk_status check_key_types(const char *path, const struct parquet_footer *footer,
+                                 const struct write_plan *plan, struct arena *arena, dk_error *err)
+{
+    struct hive_key old[HIVE_KEYS_MAX];
+    int32_t count = 0;
+    struct word entry = {footer->partitioning.data, footer->partitioning.nbytes};
+    dk_status status = entry.bytes && hive_read_entry(arena, entry, old, &count) != DK_OK
+                           ? error_nomem(err)
+                           : DK_OK;
+    for (size_t i = 0; i < (size_t)count; i++) {
+        bool is_key = i < plan->keys.count && strcmp(old[i].name, plan->keys.names[i]) == 0;
+        if (status == DK_OK && is_key && !go_together(old[i].type, plan->key_types[i]))
+            status = error_set(err, DK_EINVAL,
+                               "Appended dtypes differ from those in %s: the key %s is %s, and %s "
+                               "there: change it by astype()",
+                               path, old[i].name, dk_type_name(plan->key_types[i]),
+                               dk_type_name(old[i].type));
+        column_unref(old[i].categories);
+    }
+    return status;
+}
+
+dk_status append_check_keys(const struct dataset_file *file, const struct parquet_footer *footer,
+                            const struct write_plan *plan, dk_error *err)
+{
+    const dk_names keys = plan->keys;
     struct arena arena;
     struct text there, given;
     struct hive_folder folder;
@@ -36,6 +67,8 @@ dk_status append_check_keys(const struct dataset_file *file, const struct parque
                            "Appended partition_on not the same: %s is partitioned on [%s], and the "
                            "rows to append on [%s]",
                            file->path, old, now);
+    if (status == DK_OK)
+        status = check_key_types(file->path, footer, plan, &arena, err);
     text_deinit(&there);
     text_deinit(&given);
     arena_deinit(&arena);
@@ -190,7 +223,7 @@ dk_status append_prepare(const struct dataset_file *last, bool checks_divisions,
     if (list_names(*frame, plan->file.no_index, arena, &names) != DK_OK)
         return error_nomem(err);
     DK_TRY(parquet_footer_of(arena->memory, last->path, &old, err));
-    dk_status status = append_check_keys(last, old, plan->keys, err);
+    dk_status status = append_check_keys(last, old, plan, err);
     if (status == DK_OK)
         status = parquet_check_names(old, last->path, names, plan->keys, err);
     if (status == DK_OK && checks_divisions && !plan->file.no_index)

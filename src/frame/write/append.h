@@ -8,10 +8,11 @@
 
 #define PART_NAME "part.%lld.parquet"
 
-/* Whether `keys` are those of the Hive folders that `file` is in.   Errors: DK_EINVAL, DK_ENOMEM.
+/* Whether the plan's keys are those of the Hive folders that `file` is in, with like types. Errors:
+ * DK_EINVAL, DK_ENOMEM.
  */
 dk_status append_check_keys(const struct dataset_file *file, const struct parquet_footer *footer,
-                            dk_names keys, dk_error *err) DK_NODISCARD;
+                            const struct write_plan *plan, dk_error *err) DK_NODISCARD;
 
 /* Checks the keys, the names of the columns and, if wanted, the divisions against the file `last`.
  * Then it makes the new files like that: `*frame` gets its order of columns, and the plan its kind

@@ -86,7 +86,7 @@ static dk_status check_appended(const struct dataset *dataset, const struct data
     struct parquet_footer *old = NULL, *added = NULL;
     dk_status status = parquet_footer_of(memory, last->path, &old, err);
     if (status == DK_OK)
-        status = append_check_keys(last, old, dataset->plan->keys, err);
+        status = append_check_keys(last, old, dataset->plan, err);
     if (status == DK_OK)
         status = parquet_footer_of(memory, first->staged, &added, err);
     if (status == DK_OK)
@@ -190,7 +190,7 @@ static dk_status plan_commit(struct dataset *dataset, dk_error *err)
     const struct dataset_file *last = parquet_dataset_last(&dataset->old, &number);
     drop_new_placeholder(committing, last != NULL);
     if (plan->file.encoder)
-        DK_TRY(committing_conform(committing, err));
+        DK_TRY(committing_conform(committing, plan->append && last ? last->path : NULL, err));
     if (plan->append && last && committing->written.count)
         DK_TRY(check_appended(dataset, last, err));
     DK_TRY(drop_old_placeholder(dataset, err));

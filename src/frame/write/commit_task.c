@@ -54,6 +54,7 @@ static dk_status publish(struct committing *committing, dk_error *err)
     const struct commit commit = {.files = committing->files.data,
                                   .count = committing->files.count,
                                   .clears = plan->overwrite,
+                                  .is_dataset = plan->kind == WRITE_DATASET,
                                   .receipt = committing->receipt};
     return commit_publish(&committing->staging, &commit, committing->files.memory, err);
 }
@@ -91,6 +92,17 @@ static dk_status commit_locked(struct committing *committing, dk_error *err)
     return status;
 }
 
+/* A column holds UTF-8, and a write that has committed must not fail for its result. */
+static void mask_invalid_utf8(char *path)
+{
+    for (size_t left = strlen(path), n = 0; left; left -= n, path += n) {
+        if (!(n = (signed char)*path >= 0 ? 1 : text_utf8_nbytes(path, left))) {
+            *path = '?';
+            n = 1;
+        }
+    }
+}
+
 static dk_status describe(struct committing *committing, dk_value *result, dk_error *err)
 {
     struct written_file *written = committing->written.data;
@@ -98,6 +110,7 @@ static dk_status describe(struct committing *committing, dk_value *result, dk_er
     dk_table *table = NULL;
     for (size_t i = 0; i < committing->written.count; i++) {
         fs_join(&path, committing->job.plan.target, written[i].path);
+        mask_invalid_utf8(path.text);
         if (!(written[i].path = arena_strdup(&committing->job.arena, path.text)))
             return error_nomem(err);
     }

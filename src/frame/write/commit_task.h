@@ -28,7 +28,9 @@ dk_status committing_stage(struct committing *committing, const void *bytes, siz
  * it checks them against those that are there, and fills `files` and `receipt`. (commit_dataset.c)
  * Errors: DK_EINVAL, DK_ETYPE, DK_EPARSE, DK_EIO, DK_ENOMEM, the encoder's. */
 dk_status committing_plan_dataset(struct committing *committing, dk_error *err) DK_NODISCARD;
-/* Has the encoder give all written files one schema.   (conform.c) */
-dk_status committing_conform(struct committing *committing, dk_error *err) DK_NODISCARD;
+/* Has the encoder give all written files one schema, which fits the file `old` (NULL: none).
+ * (conform.c) */
+dk_status committing_conform(struct committing *committing, const char *old,
+                             dk_error *err) DK_NODISCARD;
 
 #endif

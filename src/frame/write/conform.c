@@ -26,14 +26,15 @@ static dk_status add_schema(struct schemas *schemas, const char *path, dk_error 
 }
 
 static dk_status conform_file(struct committing *committing, struct written_file *file,
-                              dk_value paths, dk_error *err)
+                              dk_value paths, dk_value old, dk_error *err)
 {
-    dk_value args[2], made;
+    dk_value args[3], made;
     size_t nbytes = 0;
     if (value_bytes(committing->files.memory, file->staged, strlen(file->staged), args) != DK_OK)
         return error_nomem(err);
     args[1] = dk_value_ref(paths);
-    DK_TRY(write_job_call(&committing->job, args, 2, true, &made, err));
+    args[2] = dk_value_ref(old);
+    DK_TRY(write_job_call(&committing->job, args, 3, true, &made, err));
     if (made.kind == DK_KIND_NULL)
         return DK_OK;
     const char *bytes = dk_value_data(made, &nbytes);
@@ -42,30 +43,35 @@ static dk_status conform_file(struct committing *committing, struct written_file
     return status;
 }
 
-static dk_status conform_all(struct committing *committing, struct schemas *schemas, dk_error *err)
+static dk_status conform_all(struct committing *committing, const char *old,
+                             struct schemas *schemas, dk_error *err)
 {
     struct written_file *written = committing->written.data;
-    dk_value paths;
+    struct memory *memory = schemas->paths.memory;
+    dk_value paths = dk_value_null(), old_path = dk_value_null();
     for (size_t i = 0; i < committing->written.count; i++)
         DK_TRY(add_schema(schemas, written[i].staged, err));
+    size_t nnew = schemas->paths.count;
+    if (old)
+        DK_TRY(add_schema(schemas, old, err));
     if (schemas->paths.count < 2)
         return DK_OK;
-    if (strings_value(schemas->paths.memory, (dk_names){schemas->paths.data, schemas->paths.count},
-                      &paths) != DK_OK)
-        return error_nomem(err);
-    dk_status status = DK_OK;
+    dk_status status = strings_value(memory, (dk_names){schemas->paths.data, nnew}, &paths);
+    if (status != DK_OK || (old && value_bytes(memory, old, strlen(old), &old_path) != DK_OK))
+        status = error_nomem(err);
     for (size_t i = 0; i < committing->written.count && status == DK_OK; i++)
-        status = conform_file(committing, &written[i], paths, err);
+        status = conform_file(committing, &written[i], paths, old_path, err);
     dk_value_unref(paths);
+    dk_value_unref(old_path);
     return status;
 }
 
-dk_status committing_conform(struct committing *committing, dk_error *err)
+dk_status committing_conform(struct committing *committing, const char *old, dk_error *err)
 {
     struct schemas schemas;
     vector_init(&schemas.paths, committing->files.memory, sizeof(const char *));
     vector_init(&schemas.footers, committing->files.memory, sizeof(struct parquet_footer *));
-    dk_status status = conform_all(committing, &schemas, err);
+    dk_status status = conform_all(committing, old, &schemas, err);
     for (size_t i = 0; i < schemas.footers.count; i++)
         parquet_footer_free(((struct parquet_footer **)schemas.footers.data)[i]);
     vector_deinit(&schemas.footers);

@@ -45,6 +45,8 @@ static dk_status check_options(dk_frame frame, const char *folder,
     if (options->names.count && options->names.count != (size_t)npartitions)
         return error_set(err, DK_EINVAL, "to_parquet: there are %zu names for %d partitions",
                          options->names.count, npartitions);
+    if ((unsigned)options->summary > DK_SUMMARY_NONE)
+        return error_set(err, DK_EINVAL, "to_parquet: summary is none of DK_SUMMARY_*");
     if (options->append && options->overwrite)
         return error_set(err, DK_EINVAL, "Cannot use both `overwrite=True` and `append=True`!");
     return options->overwrite ? check_overwrite(folder, err) : DK_OK;
@@ -140,6 +142,11 @@ static dk_status check_names(struct building *building, bool *is_taken, dk_error
     for (size_t i = 0; i < count; i++) {
         if (!stays_in_folder(names[i]))
             return error_set(err, DK_EINVAL, "to_parquet: '%s' is no name for a file in the folder",
+                             names[i]);
+        if (building->plan.append && strchr("._", *fs_name(names[i])))
+            return error_set(err, DK_EINVAL,
+                             "to_parquet: readers would not find the rows appended as '%s': give "
+                             "names that begin with neither . nor _",
                              names[i]);
         if (i && strcmp(names[i - 1], names[i]) == 0)
             return error_set(

@@ -26,18 +26,21 @@ static dk_names sorted(const char **names, size_t count)
     return (dk_names){names, count};
 }
 
-/* The first name that is not less than `name`; "" after the last. */
-static const char *lower_bound(dk_names names, const char *name)
+/* Whether the names differ in their numbers at most, as those that one pattern makes and matches.
+ */
+static bool are_alike(const char *a, const char *b)
 {
-    size_t low = 0, high = names.count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(names.names[middle], name) < 0)
-            low = middle + 1;
-        else
-            high = middle;
+    for (;; a++, b++) {
+        a += strspn(a, "0123456789");
+        b += strspn(b, "0123456789");
+        if (*a != *b || !*a)
+            return *a == *b;
     }
-    return low < names.count ? names.names[low] : "";
+}
+
+static bool has_name(dk_names names, const char *name)
+{
+    return names.count && bsearch(&name, names.names, names.count, sizeof(name), compare_strings);
 }
 
 /* ---- finding ---- */
@@ -77,7 +80,8 @@ static dk_status add_source(struct search *search, struct source *source)
         source_unref(file);
         if (!name)
             continue;
-        is_replaced |= strcmp(lower_bound(search->written, name), name) == 0;
+        is_replaced |= has_name(search->written, name) ||
+                       (search->written.count && are_alike(search->written.names[0], name));
         if (!(name = arena_strdup(&search->arena, name)))
             return DK_ENOMEM;
         DK_TRY(vector_append(&search->inputs, &name, 1));
@@ -133,39 +137,23 @@ dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char 
 
 /* ---- checking ---- */
 
-/* A file in a subfolder that gets no new file is no part of the result, unless it is a Hive folder
- * of other keys than the write's. */
-static bool may_stay(const char *input, const struct write_plan *plan, dk_names written)
-{
-    struct fs_path folder;
-    struct hive_folder key;
-    size_t nkeys = 0, length = (size_t)(fs_name(input) - input);
-    for (const char *at = input; hive_next_folder(&at, &key);)
-        nkeys++;
-    fs_format(&folder, "%.*s", (int)length, input);
-    bool gets_files = strncmp(lower_bound(written, folder.text), folder.text, length) == 0;
-    bool has_other_keys =
-        nkeys != plan->keys.count ||
-        (nkeys && written.count && strncmp(input, written.names[0], strcspn(input, "=") + 1) != 0);
-    return !gets_files && (!nkeys || !has_other_keys);
-}
-
 dk_status inputs_check(dk_value inputs, const struct write_plan *plan, const char **names,
                        size_t count, dk_error *err)
 {
     dk_names written = sorted(names, count);
     const char *input = NULL;
     for (size_t i = 0; (input = string_at(inputs, i)); i++) {
-        if (strcmp(lower_bound(written, input), input) != 0 && !may_stay(input, plan, written))
+        if (!has_name(written, input))
             return error_set(
                 err, DK_EINVAL,
                 "%s: the rows are read from this folder, and %s would stay beside the "
                 "new files, so that its rows were there twice. Nothing was changed: %s",
                 plan->target, input,
                 plan->kind == WRITE_DATASET
-                    ? "set overwrite to true to replace the folder, or set append to "
-                      "true to add to it"
-                    : "write to another folder, or to as many files as are read");
+                    ? "set overwrite to true to replace all that is in the folder, or set append "
+                      "to true "
+                      "to add to it, or write elsewhere"
+                    : "write to another folder, or to the same files that are read");
     }
     return DK_OK;
 }

@@ -7,7 +7,7 @@
 #include "frame/write/plan.h"
 
 /* Lists the input files of `frame` that the write has to replace, relative to the plan's folder: of
- * a dataset, the Parquet files in it; else those of each source of which `names` replace some.
+ * a dataset, the Parquet files in it; else those of each source that has a name like `names`.
  * `names` are relative, too, and get sorted.   Errors: DK_ENOMEM. */
 dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char **names,
                       size_t count, dk_value *out, dk_error *err) DK_NODISCARD;

@@ -8,9 +8,6 @@
 #include "io/commit/journal.h"
 #include "io/commit/swap.h"
 
-/* Appending copies the old bytes, so that one rename publishes the new ones. Past this size, and
- * past that of the new bytes, it extends the file in place: else a series of appends would cost
- * the square of their number. */
 #define APPEND_COPY_NBYTES ((int64_t)16 << 20)
 /* Beyond this many files one call syncs the whole file system. */
 #define SYNC_EACH_MAX 100
@@ -55,14 +52,22 @@ static int join_files(struct planning *planning, const char *old, const char **s
     return *staged ? 0 : ENOMEM;
 }
 
+/* Appending copies the old bytes, so that one rename publishes the new ones. But a series of
+ * appends to a large file would cost the square of their number, a program that has the file open
+ * would go on with the old one, and a copy may get another owner. */
+static bool extends_in_place(const char *path, const struct fs_info *old, const char *staged)
+{
+    bool is_large = old->nbytes > APPEND_COPY_NBYTES && old->nbytes > fs_stat(staged).nbytes;
+    return is_large || old->is_mount_point || !old->is_ours || fs_may_be_open(path);
+}
+
 static int plan_existing(struct planning *planning, const struct commit_file *file,
                          const char *path, struct commit_step *step)
 {
     const struct fs_info old = fs_stat(path);
     int error = file->action == COMMIT_CREATE ? EEXIST : fs_may_write(path);
     if (!error && file->action == COMMIT_APPEND) {
-        if (old.is_mount_point ||
-            (old.nbytes > APPEND_COPY_NBYTES && old.nbytes > fs_stat(file->staged).nbytes)) {
+        if (extends_in_place(path, &old, file->staged)) {
             step->kind = STEP_EXTEND;
             step->old_nbytes = old.nbytes;
             return 0;
@@ -225,20 +230,29 @@ static dk_status rename_one(const struct commit_steps *steps, const char *folder
     return error ? error_errno(err, error, path.text) : DK_OK;
 }
 
+static dk_status apply_by_journal(const struct staging *staging, const struct commit_steps *steps,
+                                  struct memory *memory, dk_error *err)
+{
+    struct fs_path journal;
+    int error = fs_make_parents(fs_join(&journal, staging->folder.text, JOURNAL_NAME));
+    return error ? error_errno(err, error, staging->folder.text)
+                 : journal_commit(staging, steps, memory, err);
+}
+
 static dk_status apply(const struct staging *staging, const struct commit_steps *steps,
                        struct memory *memory, dk_error *err)
 {
-    const char *folder = staging->folder.text;
-    struct fs_path journal;
+    int lock = -1;
     if (!steps->count && !steps->clears)
         return DK_OK;
-    if (is_one_rename(staging, steps))
-        return rename_one(steps, folder, err);
-    dk_status status = swap_commit(staging, steps, memory, err);
-    if (status != DK_ENOTSUP)
-        return status;
-    int error = fs_make_parents(fs_join(&journal, folder, JOURNAL_NAME));
-    return error ? error_errno(err, error, folder) : journal_commit(staging, steps, memory, err);
+    bool may_swap = staging->is_beside && staging_lock_home(staging, &lock);
+    dk_status status = is_one_rename(staging, steps) ? rename_one(steps, staging->folder.text, err)
+                       : may_swap                    ? swap_commit(staging, steps, memory, err)
+                                                     : DK_ENOTSUP;
+    if (status == DK_ENOTSUP)
+        status = apply_by_journal(staging, steps, memory, err);
+    fs_unlock(&lock);
+    return status;
 }
 
 dk_status commit_publish(const struct staging *staging, const struct commit *commit,
@@ -251,7 +265,7 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
     vector_init(&planning.steps, memory, sizeof(struct commit_step));
     dk_status status = plan(&planning, commit, err);
     struct commit_steps steps = {staging->id, planning.steps.data, planning.steps.count,
-                                 commit->clears};
+                                 commit->clears, commit->is_dataset};
     if (status == DK_OK) {
         int error = sync_staged(staging, &steps);
         if (!error)

@@ -23,7 +23,8 @@ struct commit_file {
 struct commit {
     const struct commit_file *files;
     size_t count;
-    bool clears; /* all else in the folder goes, links too */
+    bool clears;     /* all else in the folder goes, links too */
+    bool is_dataset; /* the Parquet files of the folder belong together, replaced or not */
     /* Positive: a second attempt must not repeat this commit, and commit_receipt() gives it. */
     int64_t receipt;
 };

@@ -16,6 +16,8 @@
 #define UNOWNED_SECONDS (24 * 3600)
 /* The last run of another process may remove the area between two of our steps. */
 #define ATTEMPTS 100
+/* Not for ever: `flock FOLDER job` holds the same lock as long as the job runs. */
+#define HOME_LOCK_MS 3000
 
 void staging_new_id(char out[STAGING_ID_SIZE])
 {
@@ -64,6 +66,17 @@ static void find_home(const struct staging *staging, bool is_folder, struct fs_p
     }
 }
 
+/* A dataset and its Hive folders share an area, and so its lock. The name is relative, as
+ * containers mount one volume at different places. */
+static uint64_t hash_target(const struct staging *staging, const char *home, bool is_folder)
+{
+    struct fs_path dataset = staging->target;
+    while (is_folder && fs_below(home, dataset.text) && strchr(fs_name(dataset.text), '='))
+        fs_parent(&dataset, dataset.text);
+    const char *name = fs_below(home, dataset.text);
+    return name ? hash_bytes(name, strlen(name)) : 0;
+}
+
 dk_status staging_find(struct staging *staging, const char *path, bool is_folder, const char *id,
                        dk_error *err)
 {
@@ -82,9 +95,7 @@ dk_status staging_find(struct staging *staging, const char *path, bool is_folder
         fs_parent(&staging->folder, staging->target.text);
     find_home(staging, is_folder, &home);
     staging->is_beside = fs_below(home.text, staging->folder.text) != NULL;
-    /* Relative, as containers mount one volume at different places. */
-    const char *name = fs_below(home.text, staging->target.text);
-    uint64_t hash = hash_u64((name ? hash_bytes(name, strlen(name)) : 0) + geteuid());
+    uint64_t hash = hash_u64(hash_target(staging, home.text, is_folder) + geteuid());
     fs_join(&staging->run, home.text,
             fs_format(&area, STAGING_PREFIX "%016llx/%s", (unsigned long long)hash, id));
     return DK_OK;
@@ -166,6 +177,13 @@ dk_status staging_lock(struct staging *staging, dk_error *err)
     if (status != DK_OK)
         staging_unlock(staging);
     return status;
+}
+
+bool staging_lock_home(const struct staging *staging, int *lock)
+{
+    struct fs_path home;
+    fs_parent(&home, in_area(staging, "", &home));
+    return fs_lock_folder(home.text, HOME_LOCK_MS, lock) != EWOULDBLOCK;
 }
 
 void staging_unlock(struct staging *staging)

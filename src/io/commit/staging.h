@@ -1,6 +1,6 @@
 /* Where the files of a write wait for its commit.
  *
- *     .cdask-HASH/           the area: one for each target and user
+ *     .cdask-HASH/           the area: one for each file or dataset, and user
  *         lock               held during a commit, and while runs are made or removed
  *         ID/                the files of one run
  *         ID.owner           locked as long as the process lives that started the run
@@ -53,6 +53,9 @@ dk_status staging_file(const struct staging *staging, const char *name, struct f
  * journal_recover(). There is nothing to unlock then. */
 dk_status staging_lock(struct staging *staging, dk_error *err) DK_NODISCARD;
 void staging_unlock(struct staging *staging);
+/* Other users have their own areas: this lock of the folder that has them all keeps their commits
+ * apart, until fs_unlock(). False: it stays taken. */
+bool staging_lock_home(const struct staging *staging, int *lock);
 
 /* Marks the run as alive until staging_remove(), and removes the runs of dead processes. A run
  * without an owner counts as dead after a day.   Errors: DK_EIO, DK_ENOFILE. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/vector.h"
+#include "io/parquet/dataset.h"
 
 /* Beyond this many folders one call syncs the whole file system. */
 #define SYNC_EACH_MAX 100
@@ -12,31 +13,49 @@
 struct snapshot {
     const char *folder;
     const char *copy;
-    bool takes_any_folder;
+    const struct commit_steps *steps;
     int64_t nfolders;
     struct vector inodes; /* of uint64_t: the files that it was made of */
 };
 
 /* ---- the snapshot ---- */
 
+static int compare_step(const void *path, const void *step)
+{
+    return strcmp(path, ((const struct commit_step *)step)->path);
+}
+
+/* A folder that has other things is somebody's workplace: what their programs rename or remove in
+ * the snapshot would be lost. */
+static bool belongs_to_write(const struct commit_steps *steps, const struct fs_entry *entry)
+{
+    const char *name = fs_name(entry->relative), *ending = strrchr(name, '.');
+    if (steps->clears || !*name)
+        return true;
+    if (entry->info.kind == FS_FOLDER)
+        return steps->is_dataset && strchr(name, '=');
+    if (strncmp(name, "README", 6) == 0 || *name == '_' || (ending && strcmp(ending, ".crc") == 0))
+        return true;
+    if (steps->is_dataset && ending && parquet_is_ending(ending))
+        return true;
+    return steps->count &&
+           bsearch(entry->relative, steps->all, steps->count, sizeof(*steps->all), compare_step);
+}
+
 static int copy_folder(struct snapshot *snapshot, const struct fs_entry *entry, const char *to)
 {
-    const char *name = fs_name(entry->relative);
-    if (entry->is_left) {
-        fs_copy_access(entry->path, to);
-        return ++snapshot->nfolders <= SYNC_EACH_MAX ? fs_sync(to) : 0;
-    }
-    /* Other subfolders than Hive's mean a home or a project, which may be large and in use. */
-    bool is_data = !*name || snapshot->takes_any_folder || strchr(name, '=');
-    if (!is_data || entry->info.is_mount_point)
-        return EOPNOTSUPP;
-    return fs_make_folder(to, true);
+    if (!entry->is_left)
+        return fs_make_folder(to, true);
+    fs_copy_access(entry->path, to);
+    return ++snapshot->nfolders <= SYNC_EACH_MAX ? fs_sync(to) : 0;
 }
 
 static int copy_entry(void *self, const struct fs_entry *entry)
 {
     struct snapshot *snapshot = self;
     struct fs_path to;
+    if (entry->info.is_mount_point || !belongs_to_write(snapshot->steps, entry))
+        return EOPNOTSUPP;
     fs_join(&to, snapshot->copy, entry->relative);
     if (entry->info.kind == FS_FOLDER)
         return copy_folder(snapshot, entry, to.text);
@@ -109,8 +128,7 @@ static dk_status change_out_of_sight(struct snapshot *snapshot, const struct com
 static dk_status swap_folder(const char *folder, const char *hidden,
                              const struct commit_steps *steps, struct memory *memory, dk_error *err)
 {
-    struct snapshot snapshot = {
-        .folder = folder, .copy = hidden, .takes_any_folder = steps->clears};
+    struct snapshot snapshot = {.folder = folder, .copy = hidden, .steps = steps};
     vector_init(&snapshot.inodes, memory, sizeof(uint64_t));
     int error = take_snapshot(&snapshot);
     dk_status status = error == ENOMEM ? error_nomem(err) : DK_ENOTSUP;
@@ -156,7 +174,7 @@ dk_status swap_commit(const struct staging *staging, const struct commit_steps *
     struct fs_path hidden;
     fs_join(&hidden, staging->run.text, "folder");
     /* An earlier attempt of this commit may have left one. */
-    if (!staging->is_beside || !can_be_hidden(steps) || fs_remove_tree(hidden.text) != 0)
+    if (!can_be_hidden(steps) || fs_remove_tree(hidden.text) != 0)
         return DK_ENOTSUP;
     if (fs_stat(folder).kind == FS_NONE)
         return create_folder(folder, hidden.text, steps, err);

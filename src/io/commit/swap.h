@@ -11,7 +11,7 @@
 #include "io/commit/staging.h"
 #include "io/commit/steps.h"
 
-/* Applies all steps to the staging's folder, or none.
+/* Applies all steps to the staging's folder, or none. The area must lie beside it.
  * Errors: DK_ENOTSUP (without a message; this folder cannot be swapped, and nothing has changed),
  * DK_EIO, DK_ENOFILE. */
 dk_status swap_commit(const struct staging *staging, const struct commit_steps *steps,

@@ -130,6 +130,10 @@ enum fs_locking {
  * The holder may remove the file. ENOLCK: the file system has no locks. `*lock` is -1 on failure.
  */
 int fs_lock(const char *path, enum fs_locking how, int *lock);
+/* The same for a folder. EWOULDBLOCK: it is still held after `timeout_ms`. */
+int fs_lock_folder(const char *path, int timeout_ms, int *lock);
+/* False only if the system says that no process has the file open. */
+bool fs_may_be_open(const char *path);
 /* Sets it to -1, which is ignored. */
 void fs_unlock(int *lock);
 

@@ -2,6 +2,8 @@
  * on to its server if the file is open for writing. */
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
 #include <unistd.h>
 
 #include <sys/file.h>
@@ -39,6 +41,35 @@ int fs_lock(const char *path, enum fs_locking how, int *lock)
             return error;
     }
     return ENOLCK; /* its inode numbers are not stable */
+}
+
+int fs_lock_folder(const char *path, int timeout_ms, int *lock)
+{
+    if ((*lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
+        return errno;
+    int error = take(*lock, FS_LOCK_TRY);
+    for (int waited = 0; error == EWOULDBLOCK && waited < timeout_ms; waited++) {
+        (void)poll(NULL, 0, 1);
+        error = take(*lock, FS_LOCK_TRY);
+    }
+    if (error)
+        fs_unlock(lock);
+    return error;
+}
+
+/* A write lease is granted only to the sole opener. Whoever opens the file during the moment that
+ * we hold it makes the system send a signal, so that is set to one which does nothing by default.
+ */
+bool fs_may_be_open(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    bool is_alone =
+        fd >= 0 && fcntl(fd, F_SETSIG, SIGURG) == 0 && fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
+    if (is_alone)
+        (void)fcntl(fd, F_SETLEASE, F_UNLCK);
+    if (fd >= 0)
+        close(fd);
+    return !is_alone;
 }
 
 void fs_unlock(int *lock)

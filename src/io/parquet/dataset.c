@@ -9,13 +9,17 @@
 #include "io/fs/fs.h"
 #include "io/glob.h"
 
+bool parquet_is_ending(const char *ending)
+{
+    return !strcmp(ending, ".parquet") || !strcmp(ending, ".parq") || !strcmp(ending, ".pq");
+}
+
 /* A file with the ending counts even if it is damaged, which reading its footer then reports. */
 static bool is_parquet(const char *path)
 {
     char mark[4];
     const char *ending = strrchr(fs_name(path), '.');
-    if (ending &&
-        (!strcmp(ending, ".parquet") || !strcmp(ending, ".parq") || !strcmp(ending, ".pq")))
+    if (ending && parquet_is_ending(ending))
         return true;
     return fs_stat(path).kind != FS_STREAM && fs_read(path, 0, mark, sizeof(mark)) == 0 &&
            memcmp(mark, "PAR1", sizeof(mark)) == 0;

@@ -11,6 +11,9 @@
 #define PARQUET_SUMMARY        "_metadata"
 #define PARQUET_COMMON_SUMMARY "_common_metadata"
 
+/* ".parquet" and the like. */
+bool parquet_is_ending(const char *ending);
+
 struct dataset_file {
     const char *name; /* relative to the folder */
     const char *path; /* where it is now */

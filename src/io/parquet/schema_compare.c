@@ -105,7 +105,7 @@ static void describe_leaf(struct text *out, const struct parquet_element *leaf)
     else if (leaf->meaning == MEANS_INTEGER)
         text_printf(out, "%sint%d", leaf->is_unsigned ? "u" : "", (int)leaf->width);
     else if (leaf->meaning == MEANS_DECIMAL)
-        text_printf(out, "decimal with scale %d", (int)leaf->scale);
+        text_printf(out, "decimal(%d, %d)", (int)leaf->ndigits, (int)leaf->scale);
     else
         text_puts(out,
                   meanings[leaf->meaning] ? meanings[leaf->meaning] : physicals[leaf->physical]);
@@ -117,6 +117,8 @@ static const struct parquet_element *describe(struct text *out,
 {
     const struct parquet_element *next = element + 1;
     bool is_list = element->repetition == PARQUET_REPEATED, is_struct = element->nchildren > 1;
+    /* The groups around a list's element have one child, whose name writers choose. */
+    is_struct |= element->nchildren == 1 && !is_list && next->repetition != PARQUET_REPEATED;
     *is_open |= element->meaning == MEANS_NOTHING;
     text_puts(out, is_list ? "list of " : "");
     if (!element->nchildren)
@@ -151,11 +153,36 @@ static dk_status check_type(const struct parquet_element *old, const struct parq
     return status;
 }
 
+static const struct parquet_element *unnamed_index(const struct parquet_footer *footer)
+{
+    for (int32_t i = 0; i < footer->nfields; i++) {
+        if (parquet_is_unnamed_index(footer->fields[i].element->name))
+            return footer->fields[i].element;
+    }
+    return NULL;
+}
+
+/* Files without an index column count their rows, which goes with an index of integers. */
+static dk_status check_index(const struct parquet_footer *old, const char *path,
+                             const struct parquet_footer *added, dk_error *err)
+{
+    const struct parquet_element *there = unnamed_index(old), *now = unnamed_index(added);
+    if (there ? now != NULL
+              : !now || (now->physical == PARQUET_INT64 && now->meaning == MEANS_ITSELF))
+        return DK_OK;
+    return error_set(
+        err, DK_EINVAL,
+        "Appended columns not the same: %s has %s index column, and the rows to append "
+        "have %s: write the index to all files, or to none",
+        path, there ? "an" : "no", there ? "none" : "one");
+}
+
 dk_status parquet_check_appended(const struct parquet_footer *old, const char *path,
                                  const struct parquet_footer *added, dk_names keys, dk_error *err)
 {
     struct memory *memory = added->arena.memory;
     size_t count = (size_t)added->nfields;
+    DK_TRY(check_index(old, path, added, err));
     const char **names = memory_alloc(memory, count * sizeof(*names));
     for (size_t i = 0; names && i < count; i++)
         names[i] = added->fields[i].element->name;
