@@ -17,6 +17,10 @@ class TextError(UnicodeDecodeError, ParserError):
     def __str__(self) -> str:
         return self.reason
 
+    def __reduce__(self) -> tuple:
+        """Without it tblib, which distributed sets up to pickle all exceptions, skips __init__() and so loses `reason`."""
+        return type(self), (self.encoding, self.object, self.start, self.end, self.reason), self.__dict__
+
 
 class CutOffError(EOFError, ParserError):
     """Compressed data ends too early."""

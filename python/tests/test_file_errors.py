@@ -58,3 +58,10 @@ def test_errors_of_workers() -> None:
     sent = pickle.dumps(ValueError("a.csv:2: column 'b': the text is not valid UTF-8"))
     assert isinstance(_pickled_exceptions.received({"exception": sent}), UnicodeDecodeError)
     assert type(_pickled_exceptions.received({"exception": pickle.dumps(ValueError("another"))})) is ValueError
+
+
+def test_text_error_through_tblib() -> None:
+    """Importing distributed makes tblib pickle all exceptions."""
+    from cdask._file_errors import damaged
+    make, arguments, *_ = pytest.importorskip("tblib.pickling_support").pickle_exception(damaged("the text is not valid UTF-8"))
+    assert str(make(*arguments)) == "the text is not valid UTF-8"
