@@ -15,7 +15,8 @@ static unsigned see_number(const struct csv_words *words, struct csv_slice numbe
     case CSV_WHOLE_INT64:
         if (csv_words_has_whole(words, whole))
             return CSV_SEEN_MISSING;
-        return whole < 0 ? CSV_SEEN_INT64 | CSV_SEEN_NEGATIVE : CSV_SEEN_INT64;
+        return CSV_SEEN_INT64 | (whole < 0 ? CSV_SEEN_NEGATIVE : 0U) |
+               (whole > INT64_C(1) << 53 || whole < -(INT64_C(1) << 53) ? CSV_SEEN_LONG : 0U);
     case CSV_WHOLE_UINT64:
         return CSV_SEEN_UINT64;
     case CSV_WHOLE_TOO_BIG:
@@ -64,7 +65,7 @@ dk_type csv_seen_type(unsigned seen)
         return DK_TEXT;
     if (seen & CSV_SEEN_UINT64)
         return seen & (CSV_SEEN_NEGATIVE | CSV_SEEN_MISSING) ? DK_TEXT : DK_UINT64;
-    return seen & CSV_SEEN_MISSING ? DK_FLOAT64 : DK_INT64;
+    return seen & CSV_SEEN_MISSING && !(seen & CSV_SEEN_LONG) ? DK_FLOAT64 : DK_INT64;
 }
 
 dk_type csv_wider_type(dk_type expected, dk_type found)
@@ -215,6 +216,7 @@ static void decide(const struct inference *inference, int32_t i)
     bool is_whole = column->type == DK_INT64 || column->type == DK_UINT64;
     if (is_whole && source->options.assume_missing)
         column->type = DK_FLOAT64;
+    column->may_be_integers = column->type == DK_FLOAT64 && !(inference->seen[i] & CSV_SEEN_FLOAT);
 }
 
 dk_status csv_infer(struct csv_source *source, dk_error *err)

@@ -16,7 +16,8 @@ enum csv_seen {
     CSV_SEEN_BIG = 32,    /* whole, but for no integer type */
     CSV_SEEN_FLOAT = 64,
     CSV_SEEN_TEXT = 128,
-    CSV_SEEN_NO_BOOL = 256 /* a value that is no word for true or false */
+    CSV_SEEN_NO_BOOL = 256, /* a value that is no word for true or false */
+    CSV_SEEN_LONG = 512     /* an int64 that float64 may round */
 };
 
 /* Adds to `*seen` what `cell` is. Errors: DK_ENOMEM. */

@@ -40,6 +40,7 @@ struct csv_column {
     dk_type type;
     enum csv_origin origin;
     bool is_nullable;           /* in expressions it is a type with <NA> */
+    bool may_be_integers;       /* it is float64 for missing values only */
     struct date_form date_form; /* of dates, unless there is a ... */
     const char *date_format;    /* ... format for them */
     const struct csv_words *words;
@@ -47,8 +48,9 @@ struct csv_column {
 
 /* Warnings that are given once for all files. */
 struct csv_told {
-    atomic_bool of_column; /* that the first file lacks */
-    atomic_bool of_field;  /* that has no name, and is not empty */
+    atomic_bool of_column;   /* that the first file lacks */
+    atomic_bool of_field;    /* that has no name, and is not empty */
+    atomic_bool of_rounding; /* of integers that are read as floats */
 };
 
 /* Knobs for tests: small chunks, and the slower engines. */

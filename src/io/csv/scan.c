@@ -1,4 +1,5 @@
 /* Scanning one block: rows become typed columns, morsel by morsel. */
+#include <math.h>
 #include <stdio.h>
 
 #include "io/csv/blocks.h"
@@ -178,6 +179,21 @@ static dk_status find_cells(struct csv_scan *scan, int32_t target, const int32_t
     return DK_OK;
 }
 
+/* Integers after the sample may be too long for the float64 that its missing values suggested. */
+static void warn_of_rounding(const struct csv_scan *scan, const struct csv_column *column,
+                             const double *values, size_t nrows)
+{
+    const struct csv_source *source = scan->source;
+    bool has_long = false;
+    for (size_t i = 0; i < nrows; i++)
+        has_long |= (fabs(values[i]) >= 0x1p53) & (fabs(values[i]) <= 0x1p64);
+    if (has_long && !atomic_exchange(&source->told->of_rounding, true))
+        warnings_tell(source->warnings,
+                      "%s: column '%s' is read as float64 to hold missing values, which rounds its "
+                      "integers beyond 2**53: pass dtype={'%s': 'Int64'} to keep every digit",
+                      scan->rows.file->path, column->name, column->name);
+}
+
 /* Converts one column; rows from a fault on that another column has are left out. */
 static dk_status convert(struct csv_scan *scan, int32_t i, const int32_t *rows, struct vec *out,
                          struct fault *fault)
@@ -189,6 +205,8 @@ static dk_status convert(struct csv_scan *scan, int32_t i, const int32_t *rows, 
     DK_TRY(find_cells(scan, i, rows, fault->row, &cells));
     DK_TRY(vec_reset(out, (int64_t)cells.nrows));
     DK_TRY(csv_convert(&target->converter, &cells, out, &nrows, &kind));
+    if (scan->source->columns[target->column].may_be_integers)
+        warn_of_rounding(scan, &scan->source->columns[target->column], out->data, nrows);
     if (nrows < fault->row)
         *fault = (struct fault){nrows, i, kind};
     return DK_OK;
