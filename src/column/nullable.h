@@ -2,7 +2,11 @@
  * pandas; passes, tables and files have plain ones, whose values stand for theirs.
  *
  * Nullable types are those of pandas whose missing values are <NA>, such as "Int64", "boolean" and
- * "string". A column has the values of the plain type, and all functions work on them.
+ * "string". A column has the values of the plain type, and all functions work on them. Nullable
+ * categories are those of "string": they behave as others do, but convert to that type.
+ *
+ * Nullable types, times and days may be marked as Arrow-backed. Such times follow the three-valued
+ * logic of nullable types, and isin() matches their missing values as Arrow does.
  *
  * Carried types are days, times of day, objects of Python, decimals and periods. Whoever makes such
  * a column writes its values as timestamps, texts or numbers, and reads them again
@@ -15,11 +19,18 @@
 
 #define NULLABLE 0x8000U /* where types of times have their unit */
 
+static inline dk_type type_without_arrow(dk_type type)
+{
+    return (dk_type)((unsigned)type & ~ARROW_BACKED);
+}
+
 static inline bool type_is_nullable(dk_type type)
 {
-    return ((unsigned)type & ~0xffU) == NULLABLE && !type_is_temporal(type) &&
-           type_base(type) < DK_TYPE_COUNT && type_base(type) != DK_CATEGORY;
+    return ((unsigned)type_without_arrow(type) & ~0xffU) == NULLABLE && !type_is_temporal(type) &&
+           type_base(type) < DK_TYPE_COUNT;
 }
+
+#define STRING_CATEGORY_TYPE ((dk_type)(DK_CATEGORY | NULLABLE))
 
 #define CARRIED 0x4000U
 
@@ -36,30 +47,49 @@ static inline unsigned type_details(dk_type type)
 /* Any objects; decimals are texts as well, with details. */
 #define OBJECT_TYPE ((dk_type)(DK_TEXT | CARRIED))
 
+static inline bool type_is_date(dk_type type)
+{
+    return type_without_arrow(type) == DATE_TYPE;
+}
+
 static inline bool type_is_carried(dk_type type)
 {
     dk_type base = type_base(type);
-    return ((unsigned)type & 0xff00U) == CARRIED &&
-           (type == DATE_TYPE || base == DK_TEXT || (base == DK_INT64 && type_details(type)));
+    return type_is_date(type) || (((unsigned)type & 0xff00U) == CARRIED &&
+                                  (base == DK_TEXT || (base == DK_INT64 && type_details(type))));
+}
+
+/* `type` marked as Arrow-backed, if it can be. */
+static inline dk_type type_with_arrow(dk_type type)
+{
+    bool can_be = type_is_nullable(type) || type_is_temporal(type);
+    return can_be ? (dk_type)((unsigned)type | ARROW_BACKED) : type;
+}
+
+static inline bool type_is_arrow(dk_type type)
+{
+    return type != type_without_arrow(type) && type == type_with_arrow(type_without_arrow(type));
 }
 
 /* Whether the library leaves the values alone. */
 static inline bool type_is_foreign(dk_type type)
 {
-    return type_is_carried(type) && type != DATE_TYPE;
+    return type_is_carried(type) && !type_is_date(type);
 }
 
 /* How the values of `type` lie in memory: the type of tables. */
 static inline dk_type type_plain(dk_type type)
 {
-    return type_is_nullable(type) || type_is_carried(type) ? type_base(type) : type;
+    if (type_is_nullable(type) || type_is_carried(type))
+        return type_base(type);
+    return type_is_arrow(type) ? type_without_arrow(type) : type;
 }
 
 /* `type` with <NA>; types that have missing values of their own stay as they are. */
 static inline dk_type type_with_na(dk_type type)
 {
     dk_type wanted = (dk_type)((unsigned)type | NULLABLE);
-    return type_is_nullable(type) || !type_is_nullable(wanted) ? type : wanted;
+    return type == DK_CATEGORY || !type_is_nullable(wanted) ? type : wanted;
 }
 
 #endif

@@ -29,10 +29,44 @@ static const char *const others[DK_TYPE_COUNT] = {
 };
 
 static const char *const nullables[DK_TYPE_COUNT] = {
-    [DK_BOOL] = "boolean",    [DK_INT8] = "Int8",       [DK_INT16] = "Int16",
-    [DK_INT32] = "Int32",     [DK_INT64] = "Int64",     [DK_UINT8] = "UInt8",
-    [DK_UINT16] = "UInt16",   [DK_UINT32] = "UInt32",   [DK_UINT64] = "UInt64",
-    [DK_FLOAT32] = "Float32", [DK_FLOAT64] = "Float64", [DK_TEXT] = "string",
+    [DK_BOOL] = "boolean",
+    [DK_INT8] = "Int8",
+    [DK_INT16] = "Int16",
+    [DK_INT32] = "Int32",
+    [DK_INT64] = "Int64",
+    [DK_UINT8] = "UInt8",
+    [DK_UINT16] = "UInt16",
+    [DK_UINT32] = "UInt32",
+    [DK_UINT64] = "UInt64",
+    [DK_FLOAT32] = "Float32",
+    [DK_FLOAT64] = "Float64",
+    [DK_TEXT] = "string",
+    [DK_CATEGORY] = "category[string]",
+};
+
+static const char *const arrow_timestamps[][UNIT_COUNT] = {
+    NAMES_OF("timestamp", "][pyarrow"),
+#define ZONE(name) NAMES_OF("timestamp", ", tz=" name "][pyarrow"),
+#include "column/zones.inc.h"
+#undef ZONE
+};
+
+static const char *const arrow_durations[UNIT_COUNT] = NAMES_OF("duration", "][pyarrow");
+
+static const char *const arrow_others[DK_TYPE_COUNT] = {
+    [DK_BOOL] = "bool[pyarrow]",
+    [DK_INT8] = "int8[pyarrow]",
+    [DK_INT16] = "int16[pyarrow]",
+    [DK_INT32] = "int32[pyarrow]",
+    [DK_INT64] = "int64[pyarrow]",
+    [DK_UINT8] = "uint8[pyarrow]",
+    [DK_UINT16] = "uint16[pyarrow]",
+    [DK_UINT32] = "uint32[pyarrow]",
+    [DK_UINT64] = "uint64[pyarrow]",
+    [DK_FLOAT32] = "float[pyarrow]",
+    [DK_FLOAT64] = "double[pyarrow]",
+    [DK_TEXT] = "large_string[pyarrow]",
+    [DK_TIMESTAMP] = "date32[day][pyarrow]",
 };
 
 #define NZONES ((int32_t)(sizeof(zones) / sizeof(zones[0])))
@@ -42,12 +76,24 @@ bool type_is_valid(dk_type type)
     dk_type base = type_base(type);
     if (base == type)
         return base < DK_TYPE_COUNT;
-    return type_is_temporal(type) && type_unit(type) < UNIT_COUNT &&
+    return type_is_temporal(type) && !type_is_arrow(type) && type_unit(type) < UNIT_COUNT &&
            type_zone(type) < (base == DK_TIMESTAMP ? NZONES : 1);
+}
+
+static const char *arrow_name(dk_type type)
+{
+    if (type_is_nullable(type) || type_is_date(type))
+        return arrow_others[type_base(type)];
+    if (!type_is_valid(type_plain(type)))
+        return "unknown";
+    return type_base(type) == DK_DURATION ? arrow_durations[type_unit(type)]
+                                          : arrow_timestamps[type_zone(type)][type_unit(type)];
 }
 
 const char *dk_type_name(dk_type type)
 {
+    if (type_is_arrow(type))
+        return arrow_name(type);
     if (type_is_nullable(type))
         return nullables[type_base(type)];
     if (type_is_carried(type))
@@ -73,6 +119,27 @@ static bool is_called(const char *name, const char *wanted, size_t nbytes)
     return strlen(name) == nbytes && memcmp(name, wanted, nbytes) == 0;
 }
 
+static dk_type time_named(const char *name, size_t nbytes, const char *const *of_durations,
+                          const char *const (*of_timestamps)[UNIT_COUNT])
+{
+    for (int unit = 0; unit < UNIT_COUNT; unit++) {
+        if (is_called(of_durations[unit], name, nbytes))
+            return time_type(DK_DURATION, (enum time_unit)unit, 0);
+        for (int32_t zone = 0; zone < NZONES; zone++)
+            if (is_called(of_timestamps[zone][unit], name, nbytes))
+                return time_type(DK_TIMESTAMP, (enum time_unit)unit, zone);
+    }
+    return DK_TYPE_COUNT;
+}
+
+static dk_type arrow_type_named(const char *name, size_t nbytes)
+{
+    for (int type = 0; type < DK_TYPE_COUNT; type++)
+        if (arrow_others[type] && is_called(arrow_others[type], name, nbytes))
+            return type_with_arrow(type == DK_TIMESTAMP ? DATE_TYPE : type_with_na((dk_type)type));
+    return type_with_arrow(time_named(name, nbytes, arrow_durations, arrow_timestamps));
+}
+
 dk_type type_named(const char *name, size_t nbytes)
 {
     if (is_called("date", name, nbytes))
@@ -81,15 +148,9 @@ dk_type type_named(const char *name, size_t nbytes)
         if (is_called(others[type], name, nbytes))
             return (dk_type)type;
         else if (nullables[type] && is_called(nullables[type], name, nbytes))
-            return type_with_na((dk_type)type);
-    for (int unit = 0; unit < UNIT_COUNT; unit++) {
-        if (is_called(durations[unit], name, nbytes))
-            return time_type(DK_DURATION, (enum time_unit)unit, 0);
-        for (int32_t zone = 0; zone < NZONES; zone++)
-            if (is_called(timestamps[zone][unit], name, nbytes))
-                return time_type(DK_TIMESTAMP, (enum time_unit)unit, zone);
-    }
-    return DK_TYPE_COUNT;
+            return (dk_type)((unsigned)type | NULLABLE);
+    dk_type time = time_named(name, nbytes, durations, timestamps);
+    return time == DK_TYPE_COUNT ? arrow_type_named(name, nbytes) : time;
 }
 
 dk_type dk_type_named(const char *name)

@@ -16,9 +16,11 @@ static inline dk_type type_base(dk_type type)
     return (dk_type)((unsigned)type & 0xff);
 }
 
+#define ARROW_BACKED 0x2000U /* a mark beside the unit, see nullable.h */
+
 static inline enum time_unit type_unit(dk_type type)
 {
-    return (enum time_unit)((unsigned)type >> 8 & 0xff);
+    return (enum time_unit)(((unsigned)type & ~ARROW_BACKED) >> 8 & 0xff);
 }
 
 /* The number of the zone; 0: there is none. */

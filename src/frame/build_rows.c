@@ -320,9 +320,11 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
     if (type_is_nullable(wanted.a->type) && spec.agg != AGG_NUNIQUE && !rows->is_reduced)
         wanted.type = type_with_na(wanted.type);
     /* The mean of a column of days may lie within a day. */
-    if (wanted.a->type == DATE_TYPE && wanted.type == type_plain(DATE_TYPE) &&
+    if (type_is_date(wanted.a->type) && wanted.type == type_plain(DATE_TYPE) &&
         (!rows->is_reduced || spec.agg == AGG_MIN || spec.agg == AGG_MAX))
         wanted.type = DATE_TYPE;
+    if (type_is_arrow(wanted.a->type) && !rows->is_reduced)
+        wanted.type = type_with_arrow(wanted.type);
     if (spec.agg == AGG_QUANTILE && column_copy(x.dk->memory, &part, &wanted.literal, err) != DK_OK)
         return NULL;
     const struct col *column = col_intern(x.dk->expressions, &wanted);
@@ -366,7 +368,7 @@ const struct rowset *aggregated_rows(dk_frame x)
         .left = expression->rows,
         .column = expression->key,
     };
-    if (expression->key && expression->key->type == DK_CATEGORY)
+    if (expression->key && type_plain(expression->key->type) == DK_CATEGORY)
         wanted.index_type = DK_TEXT;
     return rowset_intern(x.dk->expressions, &wanted);
 }

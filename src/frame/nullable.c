@@ -28,14 +28,20 @@ dk_type nullable_result(const struct column_function *function, const struct col
     static const char *const replacing[] = {"where", "mask", "fillna", NULL};
     if (is_one_of(function->name, others))
         return found;
-    if (is_one_of(function->name, choices) && type_is_carried(inputs[0]->type))
+    if (is_one_of(function->name, choices) &&
+        (type_is_carried(inputs[0]->type) || inputs[0]->type == STRING_CATEGORY_TYPE))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
-    bool is_nullable = false;
-    if (strcmp(function->name, "isin") == 0 && type_base(inputs[0]->type) == DK_TEXT)
+    bool is_nullable = false, is_arrow = false;
+    if (strcmp(function->name, "isin") == 0 &&
+        (type_base(inputs[0]->type) == DK_TEXT || type_is_temporal(inputs[0]->type)))
         return found;
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
-    for (int32_t i = 0; i < count; i++)
-        is_nullable |= type_is_nullable(inputs[i]->type);
+    for (int32_t i = 0; i < count; i++) {
+        is_nullable |= type_is_nullable(inputs[i]->type) && inputs[i]->type != STRING_CATEGORY_TYPE;
+        is_arrow |= type_is_arrow(inputs[i]->type);
+    }
+    if (is_arrow)
+        return type_with_arrow(type_with_na(found));
     /* The <NA> of other numbers stay <NA>. */
     if (is_one_of(function->name, replacing) && type_is_number(found))
         is_nullable |= type_is_nullable(inputs[ninputs - 1]->type) &&
@@ -48,7 +54,8 @@ const char *nullable_mend(const struct column_function *function, const struct c
 {
     static const char *const whole[] = {"astype", "isin",       "where",      "mask",        "clip",
                                         "fillna", "missing_of", "missing_or", "missing_and", NULL};
-    if (result != type_with_na(DK_BOOL) || has_na_argument(function, inputs, ninputs))
+    if (type_without_arrow(result) != type_with_na(DK_BOOL) ||
+        has_na_argument(function, inputs, ninputs))
         return NULL;
     /* As a plain bool NaN is true. */
     if (strcmp(function->name, "astype") == 0 && type_is_float(type_plain(inputs[0]->type)))

@@ -71,7 +71,7 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
     DK_TRY(check_levels(left, right, err));
     DK_TRY(align_type(type_plain(left->index_type), type_plain(right->index_type),
                       &wanted.index_type, err));
-    if (left->index_type == right->index_type && left->index_type == DATE_TYPE)
+    if (type_is_date(left->index_type) && type_is_date(right->index_type))
         wanted.index_type = DATE_TYPE;
     if (type_is_nullable(left->index_type) || type_is_nullable(right->index_type))
         wanted.index_type = type_with_na(wanted.index_type);

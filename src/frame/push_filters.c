@@ -48,7 +48,7 @@ static void move_loads(struct program *program, struct use *uses)
         if (step->kind != STEP_TAKE)
             continue;
         struct use *taken = &uses[step->inputs[0]];
-        if (!taken->load || taken->nusers > 1 || step->col->type == DK_CATEGORY)
+        if (!taken->load || taken->nusers > 1 || dk_type_base(step->col->type) == DK_CATEGORY)
             continue;
         step->kind = STEP_LOAD;
         step->ninputs = 0;

@@ -113,6 +113,7 @@ static dk_status type_to_cumulate(int32_t how, dk_type in, dk_type *out, dk_erro
                          dk_type_name(in), cumulation_name((enum cumulation)how));
     DK_TRY(cumulation_type((enum cumulation)how, type_plain(in), out, err));
     *out = type_is_nullable(in) ? type_with_na(*out) : *out;
+    *out = type_is_arrow(in) ? type_with_arrow(*out) : *out;
     return DK_OK;
 }
 
@@ -205,7 +206,7 @@ dk_frame dk_shift(dk_frame x, int64_t periods)
  * one and two bytes they become float32, as in pandas. */
 static dk_status type_to_subtract(int32_t how, dk_type in, dk_type *out, dk_error *err)
 {
-    bool is_nullable = type_is_nullable(in);
+    bool is_nullable = type_is_nullable(in), is_arrow = type_is_arrow(in);
     (void)how;
     if (!type_is_foreign(in))
         in = type_plain(in);
@@ -213,6 +214,7 @@ static dk_status type_to_subtract(int32_t how, dk_type in, dk_type *out, dk_erro
         return error_set(err, DK_ETYPE, "dtype '%s' does not support operation 'diff'",
                          dk_type_name(in));
     *out = is_nullable ? type_with_na(in) : in;
+    *out = is_arrow ? type_with_arrow(*out) : *out;
     if (is_nullable)
         return DK_OK;
     if (in == DK_INT8 || in == DK_INT16)

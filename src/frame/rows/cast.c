@@ -44,7 +44,7 @@ dk_status compared_column(dk_context *dk, const struct col *column, const struct
 {
     const struct column_function *function = NULL;
     *out = column;
-    if (column->type != DK_CATEGORY)
+    if (type_plain(column->type) != DK_CATEGORY)
         return DK_OK;
     DK_TRY(function_get("words", &function, err));
     return column_call(dk, function, &column, 1, out, err);

@@ -73,6 +73,10 @@ static bool common_type(dk_type a, dk_type b, dk_type *out)
         bool is_there = common_type(type_plain(a), type_plain(b), out);
         if (type_is_nullable(a) || type_is_nullable(b))
             *out = type_with_na(*out);
+        if (type_is_date(a) && type_is_date(b))
+            *out = DATE_TYPE;
+        if (type_is_arrow(a) || type_is_arrow(b))
+            *out = type_with_arrow(*out);
         return is_there;
     }
     bool are_words = (a == DK_TEXT || a == DK_CATEGORY) && (b == DK_TEXT || b == DK_CATEGORY);
@@ -346,7 +350,8 @@ static dk_status find_divisions(struct concat *concat, dk_table **out)
     dk_table **tables = arena_calloc(&concat->arena, (size_t)concat->count * sizeof(*tables));
     dk_status status = tables ? DK_OK : DK_ENOMEM;
     *out = NULL;
-    if (concat->relabels || concat->options->ignore_index || concat->index_type == DK_CATEGORY)
+    if (concat->relabels || concat->options->ignore_index ||
+        type_plain(concat->index_type) == DK_CATEGORY)
         return status;
     for (int32_t i = 0; i < concat->count && status == DK_OK; i++)
         status = dk_frame_divisions(concat->frames[i], &tables[i], NULL);

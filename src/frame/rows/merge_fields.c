@@ -99,8 +99,8 @@ static dk_status check_names(const struct merge *merge, dk_error *err)
 static bool is_in_words(const struct merge *merge, int32_t number, int side, int32_t place)
 {
     return place != NOT_OF_INPUT &&
-           merge->sides[side].expression->columns[place]->type == DK_CATEGORY &&
-           merge->keys[number].values[side]->type != DK_CATEGORY;
+           type_plain(merge->sides[side].expression->columns[place]->type) == DK_CATEGORY &&
+           type_plain(merge->keys[number].values[side]->type) != DK_CATEGORY;
 }
 
 /* Makes a column of the values that the key has in every row of the result. */

@@ -14,7 +14,7 @@
 /* The type in which both are compared; categories are words. As pandas, numbers meet by value. */
 static bool compared_type(dk_type left, dk_type right, dk_type *out)
 {
-    if (left == DK_CATEGORY && right == DK_CATEGORY) {
+    if (type_plain(left) == DK_CATEGORY && type_plain(right) == DK_CATEGORY) {
         *out = DK_TEXT;
         return true;
     }

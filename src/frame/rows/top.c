@@ -171,7 +171,7 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
         if (key.expression->error)
             return key;
         keys[i] = key.expression->columns[0];
-        if (type_plain(keys[i]->type) == DK_TEXT || keys[i]->type == DK_CATEGORY)
+        if (type_plain(keys[i]->type) == DK_TEXT || type_plain(keys[i]->type) == DK_CATEGORY)
             return frame_fail(frame.dk, DK_ETYPE,
                               "%s: column '%s' is %s, and numbers or times are needed: "
                               "sort_values() sorts by any column",

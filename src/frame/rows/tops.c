@@ -72,7 +72,8 @@ static dk_frame may_be_top(dk_frame groups, int64_t count)
     if (!count || count > GROUP_TOPS_MAX || count < -GROUP_TOPS_MAX)
         return frame_fail(dk, DK_EINVAL, "may_be_top: %lld values: 1 to %d are possible",
                           (long long)count, GROUP_TOPS_MAX);
-    if (expression->columns[0]->type == DK_TEXT || expression->columns[0]->type == DK_CATEGORY)
+    if (expression->columns[0]->type == DK_TEXT ||
+        type_base(expression->columns[0]->type) == DK_CATEGORY)
         return frame_fail(dk, DK_ETYPE, "may_be_top: words are neither great nor little");
     dk_frame x = frame_series(dk, rows, expression->names[0], expression->columns[0]);
     if (x.expression->error)
