@@ -128,7 +128,7 @@ static void read_file(struct memory *memory, int fd)
     const char *paths[] = {path};
     struct source *source = NULL;
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    if (ipc_source_open(memory, paths, 1, NULL, 1000, &source, NULL) != DK_OK)
+    if (ipc_source_open(memory, NULL, paths, 1, NULL, 1000, &source, NULL) != DK_OK)
         return;
     for (int32_t i = 0; i < source->type->npartitions(source) && i < 8; i++)
         read_partition(memory, source, i);

@@ -75,7 +75,7 @@ static dk_type type_in_source(const struct source *source, int32_t column, const
 static dk_type index_type_in(const struct source *source, int32_t labels)
 {
     dk_type type = type_in_source(source, labels, NULL);
-    return type == DATE_TYPE ? type_plain(type) : type;
+    return type_is_date(type) ? type_plain(type) : type;
 }
 
 /* Takes the source. */
@@ -253,7 +253,7 @@ dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *o
     struct source *source = NULL;
     dk_status status = check_texts(paths, "read_arrow: path", &err);
     if (status == DK_OK)
-        status = ipc_source_open(dk->memory, paths.names, paths.count, options,
+        status = ipc_source_open(dk->memory, &dk->warnings, paths.names, paths.count, options,
                                  find_blocksize(dk, 0), &source, &err);
     building_begin(dk);
     return hand_out(status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err));

@@ -17,9 +17,9 @@ extern const struct source_type arrow_files;
 
 /* `options` NULL: defaults. `blocksize` is that of partitions where the options have none.
  * Errors: DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN (index), DK_EINVAL, DK_ENOTSUP, DK_ENOMEM. */
-dk_status ipc_source_open(struct memory *memory, const char *const *paths, size_t npaths,
-                          const dk_arrow_options *options, int64_t blocksize, struct source **out,
-                          dk_error *err) DK_NODISCARD;
+dk_status ipc_source_open(struct memory *memory, const dk_warnings *warnings,
+                          const char *const *paths, size_t npaths, const dk_arrow_options *options,
+                          int64_t blocksize, struct source **out, dk_error *err) DK_NODISCARD;
 
 /* What is lost when a column is read, or would be: some types that pandas knows are refused then.
  */

@@ -119,11 +119,12 @@ dk_status ipc_labels_read(struct arena *arena, const char *pandas, struct ipc_la
 }
 
 static dk_status read_type(struct arena *arena, const struct json_value *column,
-                           void (*found)(void *self, const char *name, bool is_period), void *self)
+                           void (*found)(void *self, const char *name, const char *period),
+                           void *self)
 {
     struct json_line line = open_nested(column);
     struct json_value name, value, field = {0}, type = {0};
-    const char *text = NULL;
+    const char *text = NULL, *period = NULL;
     while (json_line_next(&line, &name, &value)) {
         if (is_text(&name, "field_name"))
             field = value;
@@ -135,13 +136,16 @@ static dk_status read_type(struct arena *arena, const struct json_value *column,
     if (type.kind != JSON_TEXT || (!is_period && !pandas_dtype_has_na(type.text, type.nbytes)))
         return DK_OK;
     DK_TRY(keep_text(arena, &field, &text));
+    if (is_period)
+        DK_TRY(keep_text(arena, &type, &period));
     if (text)
-        found(self, text, is_period);
+        found(self, text, period);
     return DK_OK;
 }
 
 dk_status ipc_types_read(struct arena *arena, const char *pandas,
-                         void (*found)(void *self, const char *name, bool is_period), void *self)
+                         void (*found)(void *self, const char *name, const char *period),
+                         void *self)
 {
     struct json_value name, value, column;
     struct json_line line = {.at = pandas, .end = pandas ? pandas + strlen(pandas) : NULL};

@@ -21,7 +21,7 @@ dk_status ipc_labels_read(struct arena *arena, const char *pandas,
 /* Calls `found` with the name of each column that had one of pandas' nullable types, or periods.
  * Errors: DK_ENOMEM. */
 dk_status ipc_types_read(struct arena *arena, const char *pandas,
-                         void (*found)(void *self, const char *name, bool is_period),
+                         void (*found)(void *self, const char *name, const char *period),
                          void *self) DK_NODISCARD;
 
 #endif

@@ -233,14 +233,14 @@ struct marking {
     struct ipc_column *columns;
 };
 
-static void mark_type(void *self, const char *name, bool is_period)
+static void mark_type(void *self, const char *name, const char *period)
 {
     const struct marking *marking = self;
     const struct ipc_field *field = ipc_find_field(marking->schema, name, 0);
     if (!field)
         return;
     struct ipc_column *column = &marking->columns[field - marking->schema->fields];
-    if (is_period)
+    if (period)
         column->lost = "periods";
     else
         column->is_nullable = true;

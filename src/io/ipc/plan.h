@@ -69,6 +69,11 @@ struct ipc_source *ipc_source_new(struct ipc_plan *plan, int32_t file) DK_NODISC
 dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, int fd,
                             const struct ipc_contents **out, dk_error *err) DK_NODISCARD;
 
+/* Compares the logical types of the columns in all files.   (logical_types.c)
+ * Errors: DK_EPARSE, DK_ENOMEM. */
+dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings *warnings,
+                                  dk_error *err) DK_NODISCARD;
+
 /* Finds files, partitions, columns and the labels.   (plan.c)   Errors: those of ipc_source_open().
  */
 dk_status ipc_plan_make(struct ipc_plan *plan, const char *const *paths, size_t npaths,

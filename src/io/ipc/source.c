@@ -29,9 +29,9 @@ static void free_arrow(struct source *self)
     memory_free(source->memory, source, sizeof(*source));
 }
 
-dk_status ipc_source_open(struct memory *memory, const char *const *paths, size_t npaths,
-                          const dk_arrow_options *options, int64_t blocksize, struct source **out,
-                          dk_error *err)
+dk_status ipc_source_open(struct memory *memory, const dk_warnings *warnings,
+                          const char *const *paths, size_t npaths, const dk_arrow_options *options,
+                          int64_t blocksize, struct source **out, dk_error *err)
 {
     static const dk_arrow_options defaults;
     struct ipc_plan *plan = ipc_plan_new(memory);
@@ -39,6 +39,8 @@ dk_status ipc_source_open(struct memory *memory, const char *const *paths, size_
         return error_nomem(err);
     dk_status status =
         ipc_plan_make(plan, paths, npaths, options ? options : &defaults, blocksize, err);
+    if (status == DK_OK)
+        status = ipc_check_logical_types(plan, warnings, err);
     if (status != DK_OK) {
         ipc_plan_unref(plan);
         return status;

@@ -36,8 +36,10 @@ static void describe(struct parquet_element *element, const struct ipc_field *fi
 {
     struct arrow_format format;
     const struct ipc_type *type = field->has_words ? &field->words : &field->type;
-    if (!arrow_format_find(type->format, &format))
+    if (!arrow_format_find(type->format, &format)) {
+        element->has_unknown_zone |= element->zone && strncmp(type->format, "ts", 2) == 0;
         return;
+    }
     if (field->has_words && format.type == DK_TEXT && element->physical == PARQUET_BYTES) {
         element->is_category = true;
         element->is_ordered = field->is_ordered;

@@ -78,7 +78,7 @@ static struct loss loss_of(const struct parquet_element *element)
         return (struct loss){"decimals", element->ndigits && element->ndigits <= DIGITS_KEPT};
     if (element->meaning == MEANS_TIME && !element->is_duration)
         return (struct loss){"times of day", false};
-    return (struct loss){element->is_period ? "periods" : NULL, false};
+    return (struct loss){element->period ? "periods" : NULL, false};
 }
 
 static struct parquet_column column_of(const struct parquet_field *field)
@@ -443,7 +443,13 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
     DK_TRY(find_places(source, found, scratch, err));
     DK_TRY(make_categories(source, found, options->categories, err));
     DK_TRY(find_labels(source, found, options, err));
-    return choose_columns(source, found, options->columns, err);
+    DK_TRY(choose_columns(source, found, options->columns, err));
+    if (source->nskipped)
+        warnings_tell(warnings,
+                      "%s: Parquet files whose names do not end in .parquet, .parq or .pq are left "
+                      "out, %d in all: give an empty extension to read them",
+                      source->first_skipped, source->nskipped);
+    return parquet_check_logical_types(source, warnings, err);
 }
 
 dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings *warnings,

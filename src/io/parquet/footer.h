@@ -50,14 +50,15 @@ struct parquet_element {
     int32_t length;
     int32_t width;
     int32_t scale;
-    int32_t ndigits; /* of decimals, with those behind the point; 0: not known */
-    int64_t unit_ns; /* of times */
-    int32_t zone;    /* of timestamps; 0: none */
+    int32_t ndigits;    /* of decimals, with those behind the point; 0: not known */
+    const char *period; /* pandas' name of the type, if the numbers are periods */
+    int64_t unit_ns;    /* of times */
+    int32_t zone;       /* of timestamps; 0: none */
     bool is_unsigned;
     bool has_unknown_type; /* a logical type of a later version of the format */
     bool is_nullable;      /* pandas had missing values as <NA> */
     bool is_duration;      /* which Parquet has as times of day, or as plain numbers */
-    bool is_period;        /* of pandas, which Parquet has as numbers */
+    bool has_unknown_zone; /* `zone` is UTC in its place */
     bool is_category;      /* pandas had it as one, */
     bool is_ordered;       /* whose words are in an order that means something */
 };

@@ -142,7 +142,8 @@ static struct json_value find_in(const struct json_value *metadata, const char *
 }
 
 /* Durations are plain numbers in Parquet, and categories texts. */
-static void describe(struct parquet_element *element, const struct described *column)
+static dk_status describe(struct reading *reading, struct parquet_element *element,
+                          const struct described *column)
 {
     bool is_plain = element->meaning == MEANS_ITSELF && element->physical == PARQUET_INT64;
     if (is_plain && begins_with(&column->numpy_type, "timedelta64")) {
@@ -154,7 +155,8 @@ static void describe(struct parquet_element *element, const struct described *co
         element->is_category = true;
         element->is_ordered = find_in(&column->metadata, "ordered").kind == JSON_TRUE;
     }
-    element->is_period = is_plain && begins_with(&column->numpy_type, "period[");
+    if (is_plain && begins_with(&column->numpy_type, "period["))
+        DK_TRY(keep_text(reading, &column->numpy_type, &element->period));
     if (column->numpy_type.kind == JSON_TEXT)
         element->is_nullable =
             pandas_dtype_has_na(column->numpy_type.text, column->numpy_type.nbytes);
@@ -162,7 +164,9 @@ static void describe(struct parquet_element *element, const struct described *co
         struct json_value name = find_in(&column->metadata, "timezone");
         int32_t zone = name.kind == JSON_TEXT ? zone_called(name.text, name.nbytes) : 0;
         element->zone = zone ? zone : element->zone;
+        element->has_unknown_zone |= !zone && name.kind == JSON_TEXT;
     }
+    return DK_OK;
 }
 
 static dk_status read_column(struct reading *reading, const struct json_value *object,
@@ -189,7 +193,7 @@ static dk_status read_column(struct reading *reading, const struct json_value *o
         return reading->text.failed ? DK_ENOMEM : DK_OK;
     const struct parquet_field *field = parquet_footer_find(footer, field_name, place);
     if (field)
-        describe(&footer->elements[field->element - footer->elements], &column);
+        DK_TRY(describe(reading, &footer->elements[field->element - footer->elements], &column));
     if (footer->labels.column && strcmp(footer->labels.column, field_name) == 0)
         return keep_text(reading, &column.name, &footer->labels.name);
     return DK_OK;

@@ -59,6 +59,8 @@ struct parquet_source {
     struct parquet_source *whole; /* what it is one file of, and whose arrays it uses; NULL: none */
     struct arena arena;           /* of every array below */
     struct parquet_file *files;
+    const char *first_skipped; /* of the Parquet files with another ending than the usual ones */
+    int32_t nskipped;
     int32_t nfiles;
     int32_t first_file; /* its number in partitions */
     const struct parquet_partition *partitions;
@@ -99,6 +101,9 @@ dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file, 
  * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP, DK_ENOMEM. */
 dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
                              const dk_parquet_options *options, dk_error *err) DK_NODISCARD;
+/* Compares the logical types of the chosen columns in all files.   (logical_types.c) */
+dk_status parquet_check_logical_types(const struct parquet_source *source,
+                                      const dk_warnings *warnings, dk_error *err) DK_NODISCARD;
 /* Reads all footers.   (columns.c) */
 dk_status parquet_read_footers(struct parquet_source *source, dk_error *err) DK_NODISCARD;
 /* Cuts the files into partitions; `blocksize` as for parquet_source_open(). (partitions.c) */

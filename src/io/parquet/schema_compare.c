@@ -10,7 +10,8 @@ static bool same_element(const struct parquet_element *a, const struct parquet_e
     bool is_same_leaf = a->physical == b->physical && a->length == b->length &&
                         a->scale == b->scale && a->ndigits == b->ndigits &&
                         a->unit_ns == b->unit_ns && a->zone == b->zone && a->width == b->width &&
-                        a->is_unsigned == b->is_unsigned && a->meaning == b->meaning;
+                        a->is_unsigned == b->is_unsigned && a->meaning == b->meaning &&
+                        strcmp(a->period ? a->period : "", b->period ? b->period : "") == 0;
     return strcmp(a->name, b->name) == 0 && a->repetition == b->repetition &&
            a->nchildren == b->nchildren && (a->nchildren || is_same_leaf);
 }
@@ -97,7 +98,9 @@ static void describe_leaf(struct text *out, const struct parquet_element *leaf)
     static const char *const meanings[] = {
         [MEANS_TEXT] = "string",  [MEANS_DATE] = "date", [MEANS_TIME] = "time of day",
         [MEANS_HALF] = "float16", [MEANS_UUID] = "UUID", [MEANS_OTHER] = NULL};
-    if (leaf->is_duration)
+    if (leaf->period)
+        text_puts(out, leaf->period);
+    else if (leaf->is_duration)
         text_printf(out, "duration[%s]", unit_name(leaf->unit_ns));
     else if (leaf->meaning == MEANS_TIMESTAMP)
         text_printf(out, "timestamp[%s%s%s]", unit_name(leaf->unit_ns), leaf->zone ? ", " : "",
