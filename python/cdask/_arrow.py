@@ -212,9 +212,19 @@ DATES = np.dtype(object, metadata={"cdask": "date"})  # columns of datetime.date
 DTYPES = {_abi.DK_TEXT: pd.Series([], dtype="str").dtype, _abi.DK_CATEGORY: pd.CategoricalDtype(), DATE: DATES}
 
 
+NULLABLE_MARK, ARROW_BACKED = 0x8000, 0x2000
+STRING_CATEGORY = _abi.DK_CATEGORY | NULLABLE_MARK
+
+
+def unmarked(kind):
+    """A dk_type without the marks that its dtype does not show (dataframe/_marks.py)."""
+    return _abi.DK_CATEGORY if kind == STRING_CATEGORY else kind & ~ARROW_BACKED
+
+
 @functools.cache
 def dtype(kind):
     """The pandas dtype for a dk_type."""
+    kind = unmarked(kind)
     found = DTYPES.get(kind) or _carried.dtype_of(kind)
     return pd.api.types.pandas_dtype(_abi.dk_type_name(kind).decode()) if found is None else found
 
@@ -226,7 +236,7 @@ def is_dates(dtype):
 def plain_kind_of(dtype):
     """The same, of nullable types the plain one, which is that of tables and files."""
     kind = kind_of(dtype)
-    return kind & 0xff if kind & 0xff00 == 0x8000 else kind
+    return kind & 0xff if kind & 0xff00 == NULLABLE_MARK else kind
 
 
 # Arrow-backed types have the three-valued logic of these nullable types, which stand for them.

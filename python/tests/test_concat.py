@@ -57,9 +57,7 @@ def test_one_by_one(seed):
             some = list(random.permutation(want.columns)[:-1])
             lazy, want = lazy[some], want[some]
     for name in want.columns:
-        types = [table[name].dtype for table in tables if name in table]
-        are_categories = all(of == "category" for of in types)
-        if are_categories and len({of for of in types if len(of.categories)}) <= 1:  # other categories give strings, as in pandas
+        if {str(table[name].dtype) for table in tables if name in table} == {"category"}:
             want[name] = want[name].astype("category")
     compare(lazy.compute(scheduler=SCHEDULERS[seed % 2]), want)
 

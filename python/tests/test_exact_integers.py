@@ -105,3 +105,30 @@ def test_to_numeric_beyond_64_bits():
     with pytest.raises(OverflowError, match="meta='float64'"):
         dd.to_numeric(lazy)
     assert dd.to_numeric(lazy, meta="float64").compute().tolist() == [1, 1e20]
+
+
+@pytest.mark.filterwarnings("ignore:You did not provide metadata")
+@pytest.mark.parametrize("dtype", ["Int64", "int64"])
+def test_functions_that_return_none(dtype):
+    def add(value):
+        return None if pd.isna(value) or value == 0 else value + 2
+
+    rows = dd.from_pandas(pd.DataFrame({"x": pd.array([2**53 + 1, None if dtype == "Int64" else 0], dtype)}))
+    for made in (rows.x.map(add, meta=("x", "Int64")), rows.x.map(add), rows.x.apply(func=add, meta=("x", "Int64")),
+                 rows.map(add, meta={"x": "Int64"}).x, rows.apply(lambda row: add(row.x), axis=1, meta=(None, "Int64"))):
+        assert made.compute().tolist() == [2**53 + 3, pd.NA]
+
+
+def test_csv_beside_empty_cells(tmp_path):
+    (tmp_path / "early.csv").write_text(f"a,b\n1,{2**53 + 1}\n2,\n")
+    assert dd.read_csv(tmp_path / "early.csv").b.compute().tolist() == [2**53 + 1, pd.NA]
+    (tmp_path / "late.csv").write_text("a,b\n" + "1,\n1,2\n" * 100 + f"1,{2**53 + 1}\n")
+    with pytest.warns(UserWarning, match="pass dtype={'b': 'Int64'}"):
+        dd.read_csv(tmp_path / "late.csv", sample=100).compute()
+
+
+@pytest.mark.parametrize("key, dtype", [(3, "float64"), (2**63 + 1, "uint64")])
+def test_key_of_a_right_join(key, dtype):
+    left, right = pd.DataFrame({"k": [1]}), pd.DataFrame({"k": np.array([1, key], "uint64")})
+    found = dd.from_pandas(left).merge(right, how="right", on="k").k.compute()
+    assert (found.dtype, found.tolist()) == (dtype, [1, key])

@@ -55,8 +55,87 @@ def test_arrow_types_of_files(form, tmp_path):
     assert list(map(str, getattr(dd, f"read_{form}")(tmp_path / "rows").dtypes)) == TYPES["masked"]
 
 
-def test_categories_and_timestamps_are_plain():
-    strings = dd.from_pandas(TABLES["masked"].s[:2]).astype("category")
-    assert strings.str.contains("a").compute().tolist() == [True, False]
-    times = dd.from_pandas(pd.Series([0, None], dtype=pd.ArrowDtype(pa.timestamp("us"))))
-    assert (times == pd.Timestamp(0)).compute().tolist() == [True, False]
+DAYS = pd.Series(pd.to_datetime(["2020-01-01", None, "2021-03-01", "2020-01-01", None, "2022-05-06"]))
+TIMES = {"timestamp": (DAYS, pa.timestamp("us")), "zoned": (DAYS.dt.tz_localize("Asia/Tokyo"), pa.timestamp("ns", "Asia/Tokyo")),
+         "duration": (DAYS - DAYS[0], pa.duration("ms")), "date": (DAYS.dt.date, pa.date32())}
+
+
+def times(kind):
+    """A table with Arrow-backed times, and the first of them."""
+    values, of = TIMES[kind]
+    return pd.DataFrame({"t": pd.array(pa.array(values, from_pandas=True).cast(of), pd.ArrowDtype(of)), "k": VALUES["k"],
+                         "n": range(6)}), values[0]
+
+
+@pytest.mark.parametrize("kind", TIMES)
+@pytest.mark.parametrize("expression", [
+    "df[~(df.t > x)].n", "df.t != x", "df.t == df.t", "df[['t']] <= x", "~df.t.between(x, x)", "df.t.isin([None, x])",
+    "df.t.isin([x])", "df.t.where(df.k > 1) != x", "df.t.shift() != x", "df.t.cummax() != x", "df.t - df.t != pd.Timedelta(0)",
+    "df.query('t != @x', local_dict={'x': x}).n", "df.dropna(subset='k').t != x", "df.sort_values('n', ascending=False).t != x",
+    "lib.concat([df, df]).t != x", "df.merge(df[['k']], on='k').t != x", "df.merge(df, on='t').n_x.sum()",
+    "df.groupby('n').t.max() != x", "df.groupby('t').n.sum().sum()", "df.set_index('t').reset_index().t.ne(x).count()",
+    "df.set_index(['n', 't']).reset_index().t != x", "df.t.drop_duplicates() != x", "df.t.max() != x",
+    "df.t.astype('str').count()"])
+def test_arrow_times(expression, kind):
+    table, first = times(kind)
+    check(expression, table, x=first)
+
+
+@pytest.mark.parametrize("kind, expression", [
+    ("timestamp", "df.t.dt.year != 2020"), ("date", "df.t.dt.month != 1"), ("duration", "df.t.dt.days != 0"),
+    ("zoned", "df.t.dt.day_name() != 'Monday'"), ("timestamp", "df.t.dt.date != x.date()"), ("zoned", "df.t.dt.floor('D') != x"),
+    ("timestamp", "df.t.dt.as_unit('s') != x"), ("timestamp", "~df.t.dt.is_leap_year"),
+    ("timestamp", "df.t.dt.strftime('%Y') != ''"),
+    ("duration", "df.t.dt.total_seconds() != 0"),
+    ("timestamp", "df.t.astype('datetime64[us]') != x"), ("timestamp", "df.t.astype('date32[pyarrow]') != x.date()"),
+    ("timestamp", "df.t.astype('datetime64[us]').astype('timestamp[ms][pyarrow]') != x"),
+    ("zoned", "df.astype({'t': table.t.dtype}).t != x")])
+def test_functions_of_arrow_times(kind, expression):
+    table, first = times(kind)
+    check(expression, table, x=first)
+
+
+def test_differences_of_arrow_times():
+    check("df.t.diff() != pd.Timedelta(0)", times("timestamp")[0], "df.t - df.t.shift() != pd.Timedelta(0)")
+
+
+@pytest.mark.parametrize("kind", TIMES)
+@pytest.mark.parametrize("form", ["parquet", "feather", "csv"])
+def test_arrow_times_of_files(form, kind, tmp_path):
+    table, first = times(kind)
+    if form == "csv" and kind in ("duration", "zoned"):
+        pytest.skip("read_csv has no such dtype")
+    getattr(table, f"to_{form}")(tmp_path / "rows")
+    lazy = getattr(dd, f"read_{form}")(tmp_path / "rows", **({"dtype": {"t": str(table.t.dtype)}} if form == "csv" else {}))
+    assert lazy[lazy.t != first].n.compute().tolist() == [2, 5]
+
+
+@pytest.mark.parametrize("kind", TIMES)
+def test_arrow_times_are_computed_and_written_as_plain_ones(kind, tmp_path):
+    lazy = dd.from_pandas(times(kind)[0], npartitions=2)
+    plain = dd.from_pandas(lazy.compute(), npartitions=2)
+    assert not isinstance(plain.compute().t.dtype, pd.ArrowDtype)
+    for name, rows in (("backed", lazy), ("plain", plain)):
+        rows.to_csv(tmp_path / f"{name}.csv", single_file=True)
+        rows.to_parquet(tmp_path / name)
+    assert (tmp_path / "backed.csv").read_text() == (tmp_path / "plain.csv").read_text()
+    pd.testing.assert_frame_equal(pd.read_parquet(tmp_path / "backed"), pd.read_parquet(tmp_path / "plain"))
+
+
+@pytest.mark.parametrize("kind", TABLES)
+@pytest.mark.parametrize("expression", ["df.i.isin([None])", "df.i.isin([1, None])", "df.s.isin(['ab', None])",
+                                        "df[['i', 'j']].isin([None, 2])", "(df.i + 1).isin([None])", "df.i.isin([NA])",
+                                        "df.f.isin([None])"])
+def test_isin_with_missing_values(expression, kind):
+    check(expression, TABLES[kind])
+
+
+@pytest.mark.parametrize("expression", [
+    "df.c.str.contains('a')", "df[~df.c.str.startswith('a')].k", "df.c.str.match('a')", "df.c.str.isdigit()", "df.c != 'ab'",
+    "df.c.str.contains('a', na=False)", "df.s.astype('category').str.contains('a')", "df.dropna(subset='k').c.str.contains('a')",
+    "lib.concat([df, df]).c.str.contains('a')", "df.c.where(df.k > 1).str.contains('a')", "df.groupby('c').k.sum()",
+    "df.groupby(['c', 'k']).size()", "df.merge(df, on='c').k_x.sum()", "df.sort_values(['c', 'k']).k", "df.c.isin(['ab'])",
+    "df.c.value_counts().sort_index()", "df.set_index('c').k.sum()", "df.c.cat.codes", "df.c.nunique()", "df.c.fillna('ab')",
+    "df.drop_duplicates('c').k", "df.groupby('c').k.transform('sum')", "df.groupby('k').c.first()", "df.c.shift()"])
+def test_categories_of_nullable_strings(expression):
+    check(expression, TABLES["masked"][["s", "k"]].assign(c=TABLES["masked"].s.astype("category")))

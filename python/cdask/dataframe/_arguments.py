@@ -10,10 +10,22 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _carried, _context, _labels, _lifetime
+from .._dask_protocol import is_dask_collection
+from ..delayed import Delayed
 
 
 NO_ROWS = (": how many rows there are is not known before they are computed; use a pandas object with the same labels, or "
            "compute() first")
+
+
+def refuse_lazy(thing, what):
+    """Refuses Dask's collections and delayed objects where `what` needs values or a dataframe of cdask's.   Errors: TypeError."""
+    if is_dask_collection(thing):
+        raise TypeError(f"{what}: the {type(thing).__name__} is Dask's, not cdask's: compute() it first, or convert a dataframe "
+                        "by cdask.dataframe.from_delayed(df.to_delayed())")
+    if isinstance(thing, Delayed):
+        raise TypeError(f"{what}: a delayed object cannot be used here: compute() it first, or make a dataframe of it by "
+                        "from_delayed()")
 
 
 def literal(value):
@@ -36,6 +48,7 @@ def literal(value):
     for kind in (int, float, str):
         if isinstance(value, kind):
             return literal(kind(value))
+    refuse_lazy(value, "an operand")
     remedy = ": isna() and notna() tell which values are missing" if value is None else NO_ROWS if np.ndim(value) else ""
     raise TypeError(f"cannot combine a lazy object with {type(value).__name__}{remedy}")
 

@@ -6,9 +6,11 @@ from collections.abc import Sequence
 from typing import Any
 
 from .. import _abi, _context
+from .._warnings import Told
 from ._arguments import name_list, refuse
-from ._arrow_objects import ColumnReader, foreign_fields, is_stream, schemas_of
+from ._arrow_objects import ColumnReader, foreign_fields, is_stream, read_first, schemas_of
 from ._csv import nbytes
+from ._file_categories import with_one_order
 from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
 from ._frames import DataFrame
 from ._listing import rows_of_partitions
@@ -65,7 +67,8 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     def read(index: str | bool | None, size: int) -> Any:
         options = _abi.dk_arrow_options(index=index.encode() if isinstance(index, str) else None, index_off=index is False,
                                         blocksize=size)
-        return DataFrame(_abi.dk_read_arrow(_context.current(), name_list(path), ctypes.byref(options)))
+        with Told():
+            return DataFrame(_abi.dk_read_arrow(_context.current(), name_list(path), ctypes.byref(options)))
 
     size = 0 if blocksize == "default" else -1 if blocksize is None else nbytes(blocksize)
     df = read(index, size)
@@ -81,6 +84,6 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
         df = read(False if levels else index, -1 if any(map(is_stream, files)) else size)  # streams are read from their beginning
         partitions = rows_of_partitions(df)
         df = with_foreign(df, partitions, fields, ColumnReader({rows.path for rows in partitions}), "read-feather")
-    df = with_noted_types(df, schema, labels)
+    df = with_one_order(with_noted_types(df, schema, labels), schema, labels, files, read_first)
     df = with_index_of(df if wanted is None else df[[*wanted, *levels]], levels) if levels else df
     return df if wanted is None else df[wanted]

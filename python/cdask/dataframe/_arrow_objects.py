@@ -67,3 +67,13 @@ class ColumnReader:
             begin, end = bisect.bisect_right(starts, rows.first) - 1, bisect.bisect_left(starts, rows.first + rows.nrows)
             batches = [reader.get_batch(i) for i in range(begin, end)]
             return pa.Table.from_batches(batches, reader.schema).column(0).slice(rows.first - starts[begin], rows.nrows)
+
+
+def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:
+    """The first record batch, with those of the columns that the file has."""
+    open_it: Callable = pa.ipc.open_stream if is_stream(path) else pa.ipc.open_file
+    with pa.memory_map(path) as source:
+        fields = [i for i, name in enumerate(open_it(source).schema.names) if name in names]
+        source.seek(0)
+        reader = open_it(source, options=pa.ipc.IpcReadOptions(included_fields=fields))
+        return next(iter(reader), None) if is_stream(path) else reader.get_batch(0) if reader.num_record_batches else None

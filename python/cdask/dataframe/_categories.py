@@ -9,21 +9,36 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from .. import _arrow
+from ._marks import kinds_of
 
 if TYPE_CHECKING:
     from ._frames import Series
     from ._scalars import Scalar
 
 
+def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore")  # that there is no row
+        return column.head(1, npartitions=npartitions).dtype  # type: ignore[no-any-return]
+
+
 def dtype_of(column: Any) -> pd.CategoricalDtype:
     """The type of a column of categories, with those that its first row knows. Other partitions are computed only if the first
     one is empty."""
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore")  # that there is no row
-        found = column.head(1).dtype
-        if not len(found.categories) and column.npartitions > 1:
-            found = column.head(1, npartitions=-1).dtype
-    return found
+    found = first_dtype(column)
+    return first_dtype(column, -1) if not len(found.categories) and column.npartitions > 1 else found
+
+
+def stay_categories(columns: list[Any]) -> bool:
+    """Whether categorical columns that go into one are categorical there. They are if they have the same categories. Unordered
+    ones are united where an empty first partition does not show them."""
+    def are_equal(types: Any) -> bool:
+        known = [one for one in types if len(one.categories)]
+        return all(one == known[0] for one in known)
+
+    types = [one for one in map(dtype_of, columns) if len(one.categories)]
+    can_unite = not any(one.ordered for one in types) and len({str(one.categories.dtype) for one in types}) == 1
+    return are_equal(types) or can_unite and are_equal(map(first_dtype, columns))
 
 
 def is_ordered(column: Any) -> bool:
@@ -53,6 +68,8 @@ def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
     of = _arrow.DATES if categories.inferred_type == "date" else categories.dtype
+    if kinds_of(column) == [_arrow.STRING_CATEGORY]:
+        return column.astype("string")
     return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else "str")
 
 
@@ -65,10 +82,8 @@ def as_values_unless_equal(rows: list[Any], names: list[Any]) -> list[Any]:
     are_categories = [isinstance(column.dtype, pd.CategoricalDtype) for column in columns]
     if not any(are_categories) or any(column.dtype == "str" for column in columns):
         return rows
-    if all(are_categories):
-        types = [one for one in map(dtype_of, columns) if len(one.categories)]
-        if all(one == types[0] for one in types):
-            return rows
+    if all(are_categories) and stay_categories(columns):
+        return rows
     plain = [as_values(column) if is_one else column for column, is_one in zip(columns, are_categories)]
     return [one if not is_one else with_column(one, name, column) if hasattr(one, "columns") else column
             for one, name, column, is_one in zip(rows, names, plain, are_categories)]

@@ -9,9 +9,10 @@ from typing import Any
 import pandas as pd
 
 from .. import _abi, _labels
-from ._arguments import operand, refuse
+from ._arguments import operand, refuse, refuse_lazy
 from ._categories import as_values_unless_equal
 from ._integers import with_exact_columns, with_exact_indexes
+from ._marks import kinds_of
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
@@ -61,6 +62,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         raise ValueError("No objects to concatenate")
     for one in given:
         if not isinstance(one, (DataFrame, Series, pd.DataFrame, pd.Series)):
+            refuse_lazy(one, "concat()")
             raise TypeError(f"concat(): a {type(one).__name__} is in the list: only DataFrames and Series can be put together")
     side_by_side = axis in (1, "columns")
     if side_by_side and ignore_index:
@@ -85,7 +87,7 @@ def have_other_levels(frames: list[Any]) -> bool:
     counts = {_abi.dk_frame_index_nlevels(one._frame) for one in frames}
     if counts == {1} or len(counts) > 1:
         return False
-    return len({tuple((level.name, str(level.dtype)) for level in levels_of(one)) for one in frames}) > 1
+    return len({tuple((level.name, *kinds_of(level)) for level in levels_of(one)) for one in frames}) > 1
 
 
 def by_levels_as_columns(frames: list[Any], join: str) -> Any:

@@ -5,6 +5,7 @@ import pandas as pd
 from .. import _abi, _absent, _arrow, _carried, _zones
 from ._arguments import operand
 from ._by_pandas import TIMES, Method, define_methods
+from ._marks import with_marks_of
 from ._native import made_of
 
 
@@ -15,6 +16,8 @@ OBJECTS = {"a column has no such objects: compute() and go on with pandas": "to_
 
 class Field:
     """A field of pandas' accessor, as a function that can be pickled."""
+
+    accessor = "dt"
 
     def __init__(self, name):
         self.__name__ = name
@@ -191,7 +194,7 @@ class Datetimes:
         -------
         Series
         """
-        return self._series.astype(str(self._series.dtype).replace(f"64[{self.unit}", f"64[{unit}"))
+        return with_marks_of(self._series.astype(str(self._series.dtype).replace(f"64[{self.unit}", f"64[{unit}")), self._series)
 
     def _clocks(self):
         """What clocks show, without a zone."""
@@ -201,7 +204,7 @@ class Datetimes:
     def date(self):
         """The days, which are computed to datetime.date."""
         from ._dates import Dates
-        return Dates.of(self._clocks().dt.floor("1D").astype(_arrow.DATES))
+        return Dates.of(with_marks_of(self._clocks().dt.floor("1D").astype(_arrow.DATES), self._series))
 
     @property
     def time(self):

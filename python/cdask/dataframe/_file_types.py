@@ -8,6 +8,7 @@ import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels
 from ._carried_labels import with_type_of_labels
+from ._marks import with_marks
 from ._native import made_of
 from ._nullable import with_types
 from ._sorting import with_levels
@@ -105,7 +106,11 @@ def with_index_of(rows: Any, levels: dict[str, str | None]) -> Any:
 
 
 def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
-    """Columns and labels that are periods, of which the library has read the numbers, with their types."""
+    """Columns and labels that are periods, of which the library has read the numbers, with their types, and Arrow-backed
+    columns with their marks."""
+    backed = {noted.get("field_name") for noted in notes_of(schema, "columns") if isinstance(noted, dict)
+              and isinstance(noted.get("field_name"), str) and str(noted.get("numpy_type")).endswith("[pyarrow]")}
+    rows = with_marks(rows, [name for name, dtype in zip(rows._names(), rows._types()) if name in backed and dtype != "category"])
     periods = {field.name: of for field in schema if (of := period_of(field.type)) is not None}
     if len(index) == 1 and index[0] in periods and index[0] not in rows.columns:
         rows = with_type_of_labels(rows, periods[index[0]])

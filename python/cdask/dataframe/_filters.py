@@ -10,6 +10,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ._categories import dtype_of
+
 COMPARISONS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt,
     ">=": operator.ge}
@@ -59,13 +61,13 @@ def words_of(value: Any) -> list[Any]:
 
 
 def comparable(column: Any, how: str, value: Any) -> tuple[Any, Any]:
-    """The two as they are compared: by what categories say, which have no order themselves, and with numbers and dates where
+    """The two as they are compared: by what categories say, unless they are ordered, and with numbers and dates where
     one of them has these as text."""
     one = next(iter(value), None) if how in ("in", "not in") else value
     if isinstance(column.dtype, pd.CategoricalDtype):
         if isinstance(one, (datetime.date, np.datetime64)):  # which datetime and Timestamp are, too
             return column.astype("str").astype("datetime64[us]"), value
-        if how in ("<", "<=", ">", ">="):
+        if how in ("<", "<=", ">", ">=") and not ((dtype := dtype_of(column)).ordered and one in dtype.categories):
             return column.astype("str" if isinstance(one, str) else "float64"), value
     elif isinstance(column.dtype, np.dtype) and column.dtype.kind in "iu" and isinstance(one, str):
         return column, list(map(number_in, value)) if how in ("in", "not in") else number_in(value)
@@ -81,6 +83,10 @@ def condition_on(df: Any, name: str, how: str, value: Any) -> Any:
     if how in ("is", "is not"):
         return column.isna() if how == "is" else column.notna()
     values = list(value) if how in ("in", "not in") else [value]
+    if how in ("in", "not in") and any(map(pd.isna, values)):
+        known = [one for one in values if not pd.isna(one)]
+        found = condition_on(df, name, "in", known) | column.isna() if known else column.isna()
+        return found if how == "in" else ~found
     if isinstance(column.dtype, pd.CategoricalDtype) and how not in ("<", "<=", ">", ">=") and any(map(is_number, values)):
         found = column.isin([word for one in values for word in words_of(one)])
         return ~found if how in ("!=", "not in") else found

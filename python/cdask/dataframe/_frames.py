@@ -30,8 +30,10 @@ from ._joins import Joining
 from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
 from ._mapped import Overlapping, is_delayed
+from ._marks import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
 from ._meta import (
-    as_described, as_meta, example, example_index, has_index, inferred_meta, partition_info, types_behind_object)
+    as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
+    types_behind_object, without_words)
 from ._numbered import is_for_rows, is_mask, placed
 from ._nullable import Plain, arrow_of, is_arrow_date, is_nullable, plain, restoring, types_of, with_types
 from ._outputs import define_outputs
@@ -138,6 +140,16 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         return int(Scalar(_abi.dk_size(self._frame)).compute())
 
     @property
+    def _meta(self):
+        """A pandas object without rows that has the names and dtypes, as in Dask."""
+        return without_words(example_of_schema(self))
+
+    @property
+    def _meta_nonempty(self):
+        """The same with two made-up rows."""
+        return example_of_schema(self)
+
+    @property
     def _received(self):
         return restoring(self._frame)
 
@@ -225,20 +237,27 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             computing fails.
         """
         if not hasattr(dtype, "items"):
-            if all(is_cast_here(of, dtype) for of in self._types()):
-                return self._like(_abi.dk_astype(self._frame, _arrow.kind_of(dtype)))
-            if not isinstance(self, Series):
-                return self.astype(dict.fromkeys(self._names(), dtype))
-            if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
-                return converted(self, _carried.plain_dtype(dtype))
-            if _arrow.is_dates(self.dtype) and _arrow.kind_of(dtype) == _abi.DK_TEXT:
-                return self.dt.strftime("%Y-%m-%d")
-            if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
-                return times_as_texts(self)
-            dtype = pd.api.types.pandas_dtype(dtype)
-            return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
+            if any(gets_mark(of, dtype) for of in self._types()):
+                if not isinstance(self, Series):
+                    return self.astype(dict.fromkeys(self._names(), dtype))
+                return marked(self._cast(without_mark(dtype_of_name(dtype))))
+            return with_marks_of(self._cast(dtype), self) if dtype == "category" else self._cast(dtype)
         known = set(self._names())
         return self._assigned({_labels.meant(name, known): self[name].astype(of) for name, of in dtype.items()})
+
+    def _cast(self, dtype):
+        if all(is_cast_here(of, dtype) for of in self._types()):
+            return self._like(_abi.dk_astype(self._frame, _arrow.kind_of(dtype)))
+        if not isinstance(self, Series):
+            return self.astype(dict.fromkeys(self._names(), dtype))
+        if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
+            return converted(self, _carried.plain_dtype(dtype))
+        if _arrow.is_dates(self.dtype) and _arrow.kind_of(dtype) == _abi.DK_TEXT:
+            return self.dt.strftime("%Y-%m-%d")
+        if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
+            return times_as_texts(self)
+        dtype = pd.api.types.pandas_dtype(dtype)
+        return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
 
     def map_partitions(self, func, *args, meta=None, enforce_metadata=True, transform_divisions=True, clear_divisions=False,
                        align_dataframes=True, **kwargs):
@@ -260,7 +279,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             An example of what `func` returns, which may be empty. Default: `func` is called with two rows of made-up
             values of the right types. Names and types will do: ("x", "float64") is a Series, {"x": "float64"} a DataFrame.
             With `meta`, `func` gets each real partition once and nothing else. If `meta` leaves a type open (`object`, float32,
-            or the index, unless that of the input has integers), the first operation on the result other than compute()
+            or the index), the first operation on the result that is not a selection, arithmetic or a simple reduction
             computes the first partition and keeps it.
         enforce_metadata, transform_divisions, clear_divisions, align_dataframes
             Ignored: the types are always those of `meta`, and the divisions are not known afterwards.
@@ -321,6 +340,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         finally:
             _abi.dk_table_unref(table)
         rows = with_types(DataFrame(made) if isinstance(meta, pd.DataFrame) else Series(made), types)
+        rows = with_marks_of(rows, self)
         return rows if labels is None or build is _abi.dk_map_rows else with_type_of_labels(rows, labels)
 
     def _types_made(self, meta):
@@ -451,7 +471,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
             return Datetimes(rowwise(on_first_day, self))
         if self.dtype == "category" and (values := self.cat._values()).dtype.kind in "mM":
             return values.dt
-        return Datetimes(self.astype("datetime64[ns]") if _arrow.is_dates(self.dtype) else self)
+        return Datetimes(with_marks_of(self.astype("datetime64[ns]"), self) if _arrow.is_dates(self.dtype) else self)
 
     @property
     def str(self):

@@ -51,6 +51,14 @@ class Index(Series):
     _partition_type, _accessors = pd.Index, {"cat", "dt", "str"}
 
     @property
+    def _meta(self) -> pd.Index:
+        return pd.Index(super()._meta)
+
+    @property
+    def _meta_nonempty(self) -> pd.Index:
+        return pd.Index(super()._meta_nonempty)
+
+    @property
     def _received(self) -> Callable:
         restore = super()._received
         return functools.partial(labels_of, restore) if restore else labels

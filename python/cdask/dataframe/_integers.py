@@ -10,10 +10,10 @@ import pandas as pd
 
 from .._collections import compute
 from ._collections import Collection
+from ._exact_results import EXACT_IN_FLOAT
 from ._meta import is_near
 from ._typed import type_with_na
 
-EXACT_IN_FLOAT = 2**53
 INT64_MAX = 2**63 - 1
 INTEGER = r"\s*[+-]?\d+\s*"
 
@@ -61,6 +61,18 @@ def with_exact_columns(frames: list[Any], name: Any) -> list[Any]:
     dtype = exact_type(list(having.values()))
     return [one if dtype is None or i not in having else one.astype({name: dtype} if hasattr(one, "columns") else dtype)
             for i, one in enumerate(frames)]
+
+
+def with_common_keys(joined: Any, left: Any, right: Any, names: list[Any]) -> Any:
+    """A right join whose keys are float64 where they mix uint64 with signed integers, unless that would round one."""
+    for name in names:
+        types = [numpy_dtype(side[name].dtype) for side in (left, right)]
+        if all(of.kind in "iu" for of in types) and np.result_type(*types).kind == "f" and name in joined._names():
+            key = right[name]
+            if not ((key > EXACT_IN_FLOAT) | (key < -EXACT_IN_FLOAT)).any().compute():
+                has_na = any(side[name].dtype != of for side, of in zip((left, right), types))
+                joined = joined.astype({name: "Float64" if has_na else "float64"})
+    return joined
 
 
 def with_exact_indexes(frames: list[Any]) -> list[Any]:

@@ -41,7 +41,7 @@ def from_arrow(data, npartitions=1, index=None):
     types = {field.name: _arrow.DATES for field in table.schema if pa.types.is_date(field.type) and field.name != index}
     for i, field in enumerate(table.schema):
         if is_foreign(field.type) and field.name != index:
-            column = table.column(i).to_pandas()
+            column = table.column(i).to_pandas(integer_object_nulls=True)
             types[field.name] = _carried.type_of(column) or _carried.OBJECTS
             table = table.set_column(i, field.name, pa.array(_carried.encoded(column, types[field.name]), pa.large_string()))
     batch = pa.RecordBatch.from_arrays([_arrow.joined(column) for column in table.columns], names=table.column_names)

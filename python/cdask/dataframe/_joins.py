@@ -12,10 +12,10 @@ from pandas.errors import MergeError
 
 from .. import _abi, _labels
 from .._context import settle_memory
-from ._arguments import label_list, operand, refuse
+from ._arguments import label_list, operand, refuse, refuse_lazy
 from ._categories import as_values, as_values_unless_equal, is_ordered
 from ._collections import Collection
-from ._integers import with_exact_columns, with_exact_indexes
+from ._integers import with_common_keys, with_exact_columns, with_exact_indexes
 from ._sorting import SHUFFLES
 
 if TYPE_CHECKING:
@@ -139,6 +139,8 @@ class Joining(Collection):
             made = self._like(_abi.dk_merge(ours._frame, other._frame, ctypes.byref(options)))
         except ValueError as error:
             raise MergeError(str(error)) from None
+        if how in ("right", "right_anti"):
+            made = with_common_keys(made, ours, other, [name for name, theirs in shared if name == theirs])
         if how == "outer" and left_index and right_index:
             from ._level_alignment import with_categories_of
             made = with_categories_of(made, [ours, other])
@@ -379,6 +381,7 @@ def side(what: str, data: Any) -> Any:
     """`data` as a lazy dataframe.   Errors: TypeError, ValueError."""
     from ._frames import DataFrame, Series
     if not isinstance(data, (DataFrame, Series, pd.DataFrame, pd.Series)):
+        refuse_lazy(data, "merge()")
         raise TypeError(f"merge(): {what} is a {type(data).__name__}: only DataFrames and Series can be joined")
     lazy = operand(data)
     if isinstance(lazy, DataFrame):

@@ -135,7 +135,6 @@ def with_categories_of(joined: Any, sides: list[Any]) -> Any:
     if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
         return joined
     first, *others = (dtype_of(side.index.to_series()) for side in sides)
-    made = with_labels(joined, lambda labels: labels.astype("category"))
     if any(other != first for other in others) or not first.ordered:
-        return made
-    return with_labels(made, lambda labels: labels.astype(first)).sort_index()
+        return joined
+    return with_labels(joined, lambda labels: labels.astype("category").astype(first)).sort_index()

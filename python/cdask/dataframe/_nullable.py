@@ -12,6 +12,7 @@ import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels, _tasks
 from ._carried_labels import type_of_labels, with_plain_labels
+from ._marks import dtype_of_name, has_mark, is_arrow_time, marked
 
 NULLABLE, DATE = 0x8000, 0x4000  # in the number of a type
 
@@ -54,7 +55,7 @@ class Restored:
 
 
 def is_restored(kind: int) -> bool:
-    return kind & 0xff00 in (NULLABLE, DATE)
+    return _arrow.unmarked(kind) & 0xff00 in (NULLABLE, DATE)
 
 
 def kinds_of_levels(frame: Any) -> list[int]:
@@ -93,7 +94,9 @@ def is_arrow_date(dtype: Any) -> bool:
 
 def type_of(column: pd.Series) -> Any:
     """Its type, if that is one of those here; else None."""
-    if is_arrow_date(column.dtype) or column.dtype == object and pd.api.types.infer_dtype(column) == "date":
+    if has_mark(column.dtype):
+        return column.dtype
+    if column.dtype == object and pd.api.types.infer_dtype(column) == "date":
         return _arrow.DATES
     return column.dtype if is_nullable(column.dtype) else _carried.type_of(column)
 
@@ -143,11 +146,13 @@ class Plain:
 
 def with_types(lazy: Any, types: dict[Any, Any]) -> Any:
     """`lazy`, whose columns are plain, with these types of them."""
-    def marked(column: Any, of: Any) -> Any:
-        return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(of)))
+    def with_type(column: Any, of: Any) -> Any:
+        if is_arrow_date(of) or not is_arrow_time(of) and of != "category":
+            column = column._like(_abi.dk_astype(column._frame, _arrow.DATE if is_arrow_date(of) else _arrow.kind_of(of)))
+        return marked(column) if has_mark(of) else column
     if None in types:
-        return marked(lazy, types[None])
-    return lazy._assigned({name: marked(lazy[name], of) for name, of in types.items()}) if types else lazy
+        return with_type(lazy, types[None])
+    return lazy._assigned({name: with_type(lazy[name], of) for name, of in types.items()}) if types else lazy
 
 
 def with_given_types(lazy: Any, dtype: Any) -> Any:
@@ -157,6 +162,7 @@ def with_given_types(lazy: Any, dtype: Any) -> Any:
         of = dtype.get(name) if isinstance(dtype, Mapping) else dtype
         if of is None and isinstance(dtype, defaultdict) and dtype.default_factory:
             of = dtype.default_factory()
-        if of is not None and _arrow.kind_of(of) != _arrow.plain_kind_of(of) == _arrow.kind_of(found):
+        is_time = of is not None and is_arrow_time(dtype_of_name(of)) and found.kind in "mM"
+        if is_time or of is not None and _arrow.kind_of(of) != _arrow.plain_kind_of(of) == _arrow.kind_of(found):
             types[name] = of
     return lazy.astype(types) if types else lazy

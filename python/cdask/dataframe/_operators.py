@@ -8,7 +8,9 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _carried
-from ._arguments import operand, refuse
+from .._dask_protocol import is_dask_collection
+from ..delayed import Delayed
+from ._arguments import operand, refuse_lazy, refuse
 from ._categories import compared, is_ordered
 from ._dask_collections import beside as beside_blocks
 from ._dask_collections import is_dask_array
@@ -174,6 +176,8 @@ def or_by_pandas(operation, method):
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
         problem = None
+        if isinstance(other, Delayed) or is_dask_collection(other) and hasattr(type(other), "expr") and not is_dask_array(other):
+            refuse_lazy(other, "an operand")
         try:
             made = method(self, other, *args, **kwargs)
         except TypeError as refused:

@@ -13,6 +13,7 @@ from .._labels import listed
 from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._csv import nbytes
+from ._file_categories import with_one_order
 from ._file_systems import place_of
 from ._file_types import index_columns, is_foreign, levels_made_here, with_index_of, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
@@ -20,7 +21,7 @@ from ._frames import DataFrame, Series
 from ._key_filters import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_keys import key_options, keys_of
-from ._parquet_pyarrow import read_column, schemas_of
+from ._parquet_pyarrow import read_column, read_first, schemas_of
 from ._parquet_remote import Mirror
 from ._second_reader import united_schema, with_foreign
 
@@ -67,7 +68,8 @@ class Dataset:
         if any(pa.types.is_integer(field.type) and str(types.get(field.name)).lower() == "float64" for field in schema):
             schema = united_schema(schemas_of(self.files), schema.names, asks_all=True)  # later files may have decimals
         fields = [field for field in schema if is_foreign(field.type) and field.name in types]
-        return with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
+        rows = with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
+        return with_one_order(rows, schema, labels, self.files, read_first)
 
     def with_fields(self, fields: list[pa.Field]) -> Any:
         """The dataframe with the columns that pyarrow has to read, which reads whole row groups."""
@@ -154,7 +156,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     aggregate_files : bool
         Whether small files make a partition together: there are as many as if all rows were in one file.
     parquet_file_extension : str or list of str, optional
-        How the names of files in a folder end.
+        How the names of files in a folder end. None: in any way. With the default, a warning tells of Parquet files that are
+        left out.
     filesystem : "fsspec", "arrow" or a file system of these, optional
         Where the paths are. Remote files give the same values and types as local ones. Each is one partition, whose task
         downloads the columns that are asked for.

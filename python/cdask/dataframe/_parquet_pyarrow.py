@@ -44,3 +44,12 @@ def read_column(rows: Rows, name: str) -> pa.ChunkedArray | None:
         begin, end = bisect.bisect_right(starts, rows.first) - 1, bisect.bisect_left(starts, rows.first + rows.nrows)
         column = file.read_row_groups(range(begin, min(end, file.num_row_groups)), columns=[name]).column(name)
     return column.slice(rows.first - starts[begin], rows.nrows)
+
+
+def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:
+    """The first row, which comes with the dictionaries of its row group."""
+    with open(path, "rb") as opened, open_parquet(opened) as file:
+        try:
+            return next(file.iter_batches(1, columns=names), None)
+        except (OSError, pa.ArrowException):  # the library says what is wrong; the mirror of a remote file has no pages
+            return None

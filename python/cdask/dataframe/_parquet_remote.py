@@ -21,6 +21,7 @@ import pandas as pd
 from .. import _abi, _arrow, _carried, _tasks
 from ._listing import list_files
 from ._mapped import divided
+from ._marks import with_marks_of
 from ._meta import example, example_index
 from ._nullable import is_restored
 from ._parquet_pyarrow import open_parquet
@@ -114,6 +115,7 @@ class Mirror:
         like = pd.DataFrame({name: pd.Series([["a"]] * 2) if _carried.is_objects(of) else example(of)
                              for name, of in task.types.items()}, pd.RangeIndex(2)).set_axis(task.like_index)
         rows = numbers._mapped(_tasks.Call(task, (_tasks.Slot(0),), {}, True), _tasks.register(task), like, types=marked)
+        rows = with_marks_of(rows, local)
         return divided(rows, local.divisions) if local.known_divisions else rows
 
 

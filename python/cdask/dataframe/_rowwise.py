@@ -17,7 +17,9 @@ from ._all_rows import whole
 from ._arguments import label_list
 from ._categories import with_real_categories
 from ._collections import Collection
+from ._exact_results import with_exact_integers
 from ._frames import DataFrame, Rows
+from ._marks import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._nullable import restoring
 from ._scalars import Row
@@ -30,10 +32,14 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     values; if `function.needs_all`, they may have others, and each call gets all of them. The result has the same rows, unless
     `function.keeps_rows` is False. Its types are those of `meta`, or of what the function makes of two rows of made-up values.
     Errors: those of `function`; ValueError: an argument has other rows."""
+    function, args, kwargs = with_exact_integers(function, args, kwargs)
     lazies: list[Collection] = []
     args, kwargs = (collect(given, lazies, is_collection) for given in (args, kwargs))
     first: Any = lazies[0]
     rows = first
+    name = getattr(function, "__name__", None) if hasattr(function, "keeps_rows") else None  # of a method of pandas
+    if name in ("query", "eval") and arrow_times(first):
+        function = WithArrowTimes(function, arrow_times(first))
     call = _tasks.Call(function, args, kwargs, True)
     given: list[Any] = []
     if getattr(function, "needs_all", False) and any(isinstance(lazy, Rows) for lazy in lazies[1:]):
@@ -56,6 +62,10 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     call.received = received
     call = _tasks.Call(Typed(call, meta), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made = rows._mapped(call, _tasks.register(function), meta, build, given, getattr(function, "made_types", None), behind_object)
+    if len(lazies) > 1 and made.ndim == 2:
+        made = with_marks_of(made, first)
+    if getattr(function, "accessor", None) == "dt":
+        made = with_missing_of(made, first)
     return first._of_values(made) if isinstance(first, Rows) else made
 
 

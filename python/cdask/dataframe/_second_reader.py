@@ -60,7 +60,7 @@ class Reading:
             return pd.Series([None] * len(part), index, dtype=object, name=self.name)
         if len(column) != len(part):
             raise ValueError(f"{rows.path}: the file has changed since it was opened")
-        return column.to_pandas(integer_object_nulls=pa.types.is_integer(column.type)).set_axis(index).rename(self.name)
+        return column.to_pandas(integer_object_nulls=True).set_axis(index).rename(self.name)
 
 
 def with_foreign(frame: Any, partitions: list[Rows], fields: list[pa.Field], read: ReadColumn, label: str) -> Any:

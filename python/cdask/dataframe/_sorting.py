@@ -28,10 +28,12 @@ def with_levels(rows: Any, others: list[Any], drop: bool, append: bool) -> Any:
         raise KeyError(f"None of {missing} are in the columns")
     called = [one._names()[0] if isinstance(one, Collection) else name for one, name in zip(others, names)]
     from ._group_keys import levels_of
+    from ._marks import with_marked_levels
     from ._rowwise import rowwise
     given = rows._assigned(keys)
     columns = [given[name].rename(label) for name, label in zip(names, called)]
-    return remember(rowwise(levelled, given, names, called, drop, append), [*(levels_of(rows) if append else []), *columns])
+    levels = [*(levels_of(rows) if append else []), *columns]
+    return remember(with_marked_levels(rowwise(levelled, given, names, called, drop, append), levels), levels)
 
 
 def levelled(part: pd.DataFrame, names: list[Any], called: list[Any], drop: bool, append: bool) -> pd.DataFrame:

@@ -6,9 +6,11 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from .._absent import missing
+from .._arrow import STRING_CATEGORY
 from ._by_pandas import TEXTS, Method, define_methods
 from ._categories import dtype_of
 from ._lists import Cutting, lists
+from ._marks import kinds_of
 
 if TYPE_CHECKING:
     from ._frames import DataFrame, Series
@@ -28,7 +30,7 @@ class Texts(Cutting):
             isinstance(series.dtype, pd.CategoricalDtype) and dtype_of(series).categories.inferred_type in ("string", "empty"))
         if not has_texts:
             raise AttributeError("Can only use .str accessor with string values!")
-        self._series = series
+        self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
 
     def __getattr__(self, name: str) -> Any:
         why = {"columns hold texts, not bytes: compute() and go on with pandas": "encode decode"}

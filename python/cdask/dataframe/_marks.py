@@ -1,0 +1,146 @@
+"""Marks on the library's types that dtypes do not show: Arrow-backed columns, and categories of "string".
+
+Such a column has the dtype of its plain or nullable counterpart. The mark gives it pandas' logic of missing values
+(src/column/nullable.h).
+"""
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable
+from typing import Any
+
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi, _arrow, _labels
+from .._arrow import ARROW_BACKED, NULLABLE_MARK, STRING_CATEGORY
+
+
+def kinds_of(rows: Any) -> list[int]:
+    return [_abi.dk_frame_column_dtype(rows._frame, i) for i in range(_abi.dk_frame_ncolumns(rows._frame))]
+
+
+def is_time(kind: int) -> bool:
+    return kind & 0xff in (_abi.DK_TIMESTAMP, _abi.DK_DURATION)
+
+
+def is_arrow_time(dtype: Any) -> bool:
+    return isinstance(dtype, pd.ArrowDtype) and any(
+        is_one(dtype.pyarrow_dtype) for is_one in (pa.types.is_timestamp, pa.types.is_duration, pa.types.is_date))
+
+
+def dtype_of_name(dtype: Any) -> Any:
+    """The dtype for the name of an Arrow-backed one; anything else as it is."""
+    return pd.api.types.pandas_dtype(dtype) if isinstance(dtype, str) and dtype.endswith("[pyarrow]") else dtype
+
+
+def has_mark(dtype: Any) -> bool:
+    """Whether columns of this dtype of pandas get a mark."""
+    if isinstance(dtype, pd.CategoricalDtype):
+        values = getattr(dtype.categories, "dtype", None)
+        return getattr(values, "na_value", None) is pd.NA and pd.api.types.is_string_dtype(values)
+    return is_arrow_time(dtype) or isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in _arrow.NULLABLE_OF_ARROW
+
+
+def gets_mark(source: Any, wanted: Any) -> bool:
+    """Whether astype() from one dtype to the other gives a column with a mark."""
+    return has_mark(dtype_of_name(wanted)) or str(source) == "string" and str(wanted) == "category" and getattr(
+        wanted, "categories", None) is None
+
+
+def without_mark(dtype: Any) -> Any:
+    """The dtype that a column of an Arrow-backed timestamp or duration shows; any other as it is."""
+    if not is_arrow_time(dtype) or pa.types.is_date(dtype.pyarrow_dtype):
+        return dtype
+    of = dtype.pyarrow_dtype
+    return pd.DatetimeTZDtype(of.unit, of.tz) if getattr(of, "tz", None) else dtype.numpy_dtype
+
+
+def marked(column: Any) -> Any:
+    """A lazy column with the mark that its type can have, if any."""
+    kind = kinds_of(column)[0]
+    if kind == _abi.DK_CATEGORY:
+        return column._like(_abi.dk_astype(column._frame, STRING_CATEGORY))
+    can_be = is_time(kind) or kind & 0xff00 == NULLABLE_MARK and kind != STRING_CATEGORY
+    return column._like(_abi.dk_astype(column._frame, kind | ARROW_BACKED)) if can_be else column
+
+
+def with_marks(rows: Any, names: list[Any]) -> Any:
+    """A dataframe with marks on these columns."""
+    return rows._assigned({name: marked(rows[name]) for name in names}) if names else rows
+
+
+def with_marks_of(made: Any, source: Any) -> Any:
+    """What pandas or a cast made of `source`, where columns of the same name and kind of type have their marks again."""
+    def family(kind: int) -> int:
+        return _abi.DK_TIMESTAMP if is_time(kind) else kind & 0xff
+
+    own = {i: family(kind) for i, kind in enumerate(kinds_of(source)) if kind != _arrow.unmarked(kind)}
+    if not own:
+        return made
+    if made.ndim == 1:
+        return marked(made) if family(kinds_of(made)[0]) in own.values() else made
+    names = source._names()
+    by_name = {names[i]: kind for i, kind in own.items()}
+    return with_marks(made, [name for name, kind in zip(made._names(), kinds_of(made)) if by_name.get(name) == family(kind)])
+
+
+def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
+    """Rows whose MultiIndex pandas has made of `columns`, with the marks of those that are Arrow-backed."""
+    from ._level_words import split_levels, with_levels_described
+    kinds = [kinds_of(column)[0] for column in columns]
+    if len(kinds) < 2 or not any(kind & ARROW_BACKED for kind in kinds):
+        return rows
+    levels = split_levels(rows._frame)
+    for parts, kind in zip(levels, kinds):
+        if kind & ARROW_BACKED:
+            parts[0] = _labels.levels_text([(kind, None)]).encode()[1:-1]  # without the mark and the name
+    return with_levels_described(rows, levels)
+
+
+def arrow_times(rows: Any) -> list[int]:
+    """The positions of the columns that are Arrow-backed times."""
+    return [i for i, kind in enumerate(kinds_of(rows)) if is_time(kind) and kind & ARROW_BACKED]
+
+
+def with_missing_of(made: Any, times: Any) -> Any:
+    """Numbers, bools or strings that pandas made of a column of Arrow-backed times, with <NA> where those are missing."""
+    from ._typed import type_with_na
+    if made.ndim != 1 or times.ndim != 1 or not arrow_times(times) or made.dtype.kind not in "biuf" and made.dtype != "str":
+        return made
+    dtype = "string" if made.dtype == "str" else "Float64" if made.dtype.kind == "f" else type_with_na(made.dtype)
+    return marked(made.astype(dtype).where(times.notna()))
+
+
+class WithArrowTimes:
+    """Calls query() or eval() with a partition whose times at these positions are Arrow-backed."""
+
+    def __init__(self, function: Any, positions: list[int]) -> None:
+        self.function, self.positions, self.__name__ = function, positions, function.__name__
+        self.needs_all, self.keeps_rows = function.needs_all, function.keeps_rows
+
+    def __call__(self, part: pd.DataFrame, *args: Any, **kwargs: Any) -> Any:
+        backed = part.copy(deep=False)
+        for i in self.positions:
+            column = part.iloc[:, i]
+            values = pa.array(column, pa.date32() if column.dtype == object else None, from_pandas=True)
+            backed.isetitem(i, pd.array(values, pd.ArrowDtype(values.type)))
+        with contextlib.suppress(TypeError, NotImplementedError):  # pandas compares only plain times with strings
+            return self.function(backed, *args, **kwargs)
+        return self.function(part, *args, **kwargs)
+
+
+def among_arrow_values(otherwise: Callable) -> Callable:
+    """isin(), where any missing value in the list matches those of Arrow-backed columns."""
+    def isin(rows: Any, values: Any = None, **kwargs: Any) -> Any:
+        is_list = pd.api.types.is_list_like(values) and not hasattr(values, "npartitions") and (
+            not hasattr(values, "keys") or isinstance(values, pd.Series) and rows.ndim == 1)
+        if not any(kind & ARROW_BACKED for kind in kinds_of(rows)) or not is_list or not hasattr(values, "__len__"):
+            return otherwise(rows, values, **kwargs)
+        known = [value for value in values if pd.isna(value) is not True]
+        if len(known) == len(values):
+            return otherwise(rows, values, **kwargs)
+        if rows.ndim == 2:
+            return rows._assigned({name: rows[name].isin(values) for name in rows._names()})
+        return rows.isin(known).astype(bool) | rows.isna() if known else rows.isna()
+    return isin
