@@ -8,6 +8,7 @@ import pandas as pd
 
 from .. import _tasks
 from .._warnings import advise
+from ._arguments import refuse_lazy
 from ._typed import Typed, type_with_na, with_columns
 
 
@@ -19,6 +20,7 @@ class Fitted(Typed):
 
     def __call__(self, *parts: Any) -> Any:
         made = super().__call__(*parts)
+        refuse_lazy(made, "the function's result")
         if not isinstance(self.types, dict):
             made = as_rows(made) if pd.api.types.is_scalar(made) or isinstance(made, pd.Index) else made
             return fitted(made, self.types) if isinstance(made, pd.Series) else made
@@ -32,6 +34,7 @@ def as_rows(result: Any) -> Any:
     """A result as a DataFrame or Series. Any other object is one row."""
     if isinstance(result, (pd.DataFrame, pd.Series)):
         return result
+    refuse_lazy(result, "the function's result")
     return result.to_series() if isinstance(result, pd.Index) else pd.Series([result])
 
 

@@ -97,6 +97,9 @@ class ByGroup:
         if self.empty is not None and self.method == "transform" and not grouped.size().sum():
             return self.in_rows(self.empty.reset_index(drop=True).reindex(range(len(partition))), partition)
         made = self.function(grouped)
+        if self.method == "apply" and self.empty is not None and is_nothing(made):
+            has_scalars = self.empty.ndim == 1 and self.empty.index.nlevels == nkeys
+            return nullable(self.empty.reindex(grouped.size().index), self.empty.dtype) if has_scalars else self.empty
         if self.method == "apply" and isinstance(self.empty, pd.Series) and isinstance(made, pd.DataFrame) and len(made) == 1:
             if self.index_names == [None] and made.columns.isin(index).all():  # pandas has put the name of the Series there
                 made = made.rename_axis(columns=[None] * made.columns.nlevels)
@@ -113,6 +116,11 @@ class ByGroup:
         if self.empty is not None and not self.is_declared and any(made.dtypes != self.empty.dtypes):
             made = with_columns(made, {name: nullable(made[name], of) for name, of in self.empty.dtypes.items()})
         return made.set_axis(partition.index)
+
+
+def is_nothing(made: Any) -> bool:
+    """Whether it is what apply() gives if the function returns None for all groups."""
+    return isinstance(made, pd.DataFrame) and not len(made) and isinstance(made.index, pd.RangeIndex)
 
 
 def under_each_other(made: pd.DataFrame, has_keys: bool, name: Any) -> pd.Series:
@@ -169,6 +177,8 @@ def example_of(call: ByGroup, example: pd.DataFrame, groups: Any) -> Any:
     """What `call` gives for made-up rows, or for the first real ones if its function cannot work with those."""
     try:
         made = call(example)
+        if call.method == "apply" and is_nothing(made):
+            return call(*first_rows([together(groups)[0]], 100))
         labels = list(example[str(len(groups._keys))])
         if call.method == "apply" and isinstance(made, pd.DataFrame) and list(made.columns) == labels:
             made = call(of_two_groups(example))  # it gives a value for each row

@@ -2,12 +2,15 @@
 
 An expression needs exact types, but `meta` may leave some open: `object` means strings or any objects, float32 is often written
 for float64, and names and dtypes alone say nothing of the index. Then the result is pending (_pending.py). compute() runs the
-function everywhere and takes the types from the results. Any other operation computes the first partition for them, and keeps it.
+function everywhere and takes the types from the results. Selections, arithmetic and simple reductions stay pending. Any other
+operation computes the first partition for the types, and keeps it.
 """
 from __future__ import annotations
 
 import binascii
+import ctypes
 import dataclasses
+import functools
 import pickle
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -74,6 +77,14 @@ class Pickled:
         return pd.DataFrame({"sample": [pickled(sample_of(result))], "result": [pickled(result)]}, dtype="str")
 
 
+class Numbered(Fitted):
+    """Runs a call, converts its result to the dtypes of `meta`, and drops its index."""
+
+    def __call__(self, *parts: Any) -> Any:
+        made = super().__call__(*parts)
+        return made.reset_index(drop=True) if isinstance(made, (pd.DataFrame, pd.Series)) else made
+
+
 def second_argument(_: Any, result: Any) -> Any:
     return result
 
@@ -109,53 +120,63 @@ def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
 
 
 def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool = False,
-           finish: Callable[[Any], Any] = lambda rows: rows) -> Any:
+           finish: Callable[[Any], Any] = lambda rows: rows, has_values: bool = False) -> Any:
     """finish() of the mapped rows. `is_open`: `meta` does not settle the types, even without object columns. `keeps_all`: one
-    partition costs about as much as all, as after a shuffle, so all are computed if one is needed."""
+    partition costs about as much as all, as after a shuffle, so all are computed if one is needed. `has_values`: only the index
+    is open."""
     if not is_open and not any(map(is_unknown, columns_of(meta))):
         return finish(mapping.typed(meta))
 
+    complete = functools.partial(with_index_of if has_values else completed, meta)
+
     def resolve_for(options: dict[str, Any]) -> Any:
-        return finish(from_all_results(mapping, meta, options))
+        return finish(from_all_results(mapping, complete, options))
 
     def resolve() -> Any:
-        made = from_all_results(mapping, meta, {}) if keeps_all else from_first_results(mapping, meta)
+        made = from_all_results(mapping, complete, {}) if keeps_all else from_first_results(mapping, complete, has_values)
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
 
-    return pending(Plan(finish(mapping.typed(meta)), resolve, resolve_for))
+    numbered = meta.reset_index(drop=True)
+    draft = mapping.run_by(Numbered(mapping.call, numbered), numbered) if has_values else finish(mapping.typed(meta))
+    return pending(Plan(draft, resolve, resolve_for, has_values))
 
 
 def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
-    """The result of a function of whole partitions. Where `meta` has no index, an input with an integer index is taken to give
-    another such index, and scalars are numbered."""
+    """The result of a function of whole partitions. An example with pandas' default index settles it only if the input has
+    such an index, too."""
     described = as_described(meta)
     if has_index(meta) and not _arrow.is_numbered(described.index):  # which pandas puts there by default
         return mapped(mapping, described)
     index = example_index(mapping.rows._frame)[:0]
-    if index.nlevels == 1 and index.dtype == "int64":
-        return mapped(mapping, described, not has_index(meta) and is_narrow(described))
-    return mapped(mapping, described if is_scalar_meta(meta) else described.iloc[:0].reindex(index), is_open=True)
+    has_integers = index.nlevels == 1 and index.dtype == "int64"
+    if has_index(meta) and has_integers and index.name is None:
+        return mapped(mapping, described)
+    described = described if is_scalar_meta(meta) else described.iloc[:0].reindex(index)
+    is_settled = has_integers and not is_narrow(described) and all(column.dtype != object for column in columns_of(described))
+    return mapped(mapping, described, is_open=True, has_values=is_settled)
 
 
-def from_all_results(mapping: Mapping, meta: Any, options: dict[str, Any]) -> Any:
+def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any]) -> Any:
     kept = mapping.untyped().persist(**options)
-    return mapping_of(kept["result"], unpickled).typed(completed(meta, unpickled(kept["sample"].compute(**options))))
+    return mapping_of(kept["result"], unpickled).typed(complete(unpickled(kept["sample"].compute(**options))))
 
 
-def from_first_results(mapping: Mapping, meta: Any) -> Any:
-    from ._concat import concat
+def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool) -> Any:
     from ._io import from_pandas
     untyped, kept = mapping.untyped(), []
     for i in range(min(untyped.npartitions, LOOKED_AT_MAX)):
         kept.append(untyped.partitions[i].compute())
         sample = unpickled(pd.concat(kept)["sample"])
-        if len(sample) and not any(map(is_unknown, columns_of(sample))):
+        if len(sample) and (has_values or not any(map(is_unknown, columns_of(sample)))):
             break
-    meta = completed(meta, sample)
+    meta = complete(sample)
     parts = [mapping_of(from_pandas(one["result"], npartitions=1), unpickled).typed(meta) for one in kept]
     if len(kept) < untyped.npartitions:
         parts.append(mapping.typed(meta).partitions[len(kept):])
-    return concat(parts) if len(parts) > 1 else parts[0]
+    if len(parts) == 1:
+        return parts[0]
+    frames = (_abi.dk_frame * len(parts))(*(one._frame for one in parts))  # concat() would compute rows to compare categories
+    return type(parts[0])(_abi.dk_concat(frames, len(parts), ctypes.byref(_abi.dk_concat_options())))
 
 
 def beside(rows: Any, made: Any, name: bytes) -> Any:
@@ -165,14 +186,30 @@ def beside(rows: Any, made: Any, name: bytes) -> Any:
     return Mapping(rows, call, name, _abi.dk_map_rows, [made]).typed(example_of_schema(made))
 
 
+def with_index_of(meta: Any, real: Any) -> Any:
+    """An example with the columns of `meta` and the index of the `real` results."""
+    index = real.index[:1]
+    columns = [placeholders(column.dtype, index) for column in columns_of(meta)]
+    return like_meta(columns, meta) if columns else pd.DataFrame(index=index)
+
+
+def placeholders(dtype: Any, index: pd.Index) -> pd.Series:
+    is_never_missing = isinstance(dtype, np.dtype) and dtype.kind in "biu"
+    return pd.Series(np.zeros(len(index), dtype) if is_never_missing else None, index, dtype=dtype)
+
+
+def like_meta(columns: list[pd.Series], meta: Any) -> Any:
+    if meta.ndim == 1:
+        return columns[0].rename(meta.name)
+    return pd.concat(columns, axis=1, ignore_index=True).set_axis(meta.columns, axis=1)
+
+
 def completed(meta: Any, real: Any) -> Any:
     """An example with the names of `meta`, and with the index and the dtypes of the `real` results."""
     if real.ndim != meta.ndim or meta.ndim == 2 and not real.columns.equals(meta.columns):
         return real if len(real) else meta
     columns = [as_declared(*pair) for pair in zip(columns_of(real), columns_of(meta), strict=True)]
-    if meta.ndim == 1:
-        return columns[0].rename(meta.name)
-    return pd.concat(columns, axis=1, ignore_index=True).set_axis(meta.columns, axis=1) if columns else real
+    return like_meta(columns, meta) if columns else real
 
 
 def as_declared(real: pd.Series, declared: pd.Series) -> pd.Series:
