@@ -359,7 +359,7 @@ def test_lazy_hdf_writes_of_one_file(tmp_path):
     """Each works on a copy, and none may undo another."""
     path = tmp_path / "a.h5"
     rows_of([0, 1]).to_hdf(path, "k")
-    cdask.compute(*(rows_of([i, i + 1]).to_hdf(path, key, append=True, compute=False) for i, key in ((2, "k"), (4, "k"), (6, "b"))))
+    cdask.compute([rows_of([i, i + 1]).to_hdf(path, key, append=True, compute=False) for i, key in zip((2, 4, 6), "kkb")])
     assert sorted(pd.read_hdf(path, "k").x) == list(range(6)) and pd.read_hdf(path, "b").x.tolist() == [6, 7]
     rows = rows_of(range(4))
     rows[rows.x > 1].to_hdf(path, "k")

@@ -324,7 +324,7 @@ class Writing(Collection):
         rows: Any = self
         is_open = isinstance(path_or_buf, pd.HDFStore)
         if is_open and not compute:
-            raise ValueError("to_hdf(): an open HDFStore is written at once: close it and pass its path, or leave out compute=False")
+            raise ValueError("to_hdf(): an open HDFStore is written at once: pass a path, or leave out compute=False")
         path = os.fspath(local_path(path_or_buf))
         if path.count("*") + key.count("*") > 1:
             raise ValueError("A maximum of one asterisk is accepted in file path and dataset key")
