@@ -343,7 +343,9 @@ void sched_worker_heartbeat(struct sched *sched, struct sched_worker *worker,
 {
     const struct wire_value *metrics = event->as.heartbeat.metrics;
     worker->last_seen_us = sched->now_us;
-    if (event->as.heartbeat.epoch_s > 0)
+    /* Less than a millisecond is the noise of reading two clocks, and would move past events. */
+    if (event->as.heartbeat.epoch_s > 0 &&
+        fabs(event->as.heartbeat.epoch_s - sched->options.epoch_s) > 1e-3)
         sched->options.epoch_s = event->as.heartbeat.epoch_s;
     take_metrics(sched, worker, metrics);
     learn_running(sched, event->as.heartbeat.executing);
