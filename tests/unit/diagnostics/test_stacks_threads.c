@@ -119,9 +119,6 @@ static void *spin_deaf(void *arg)
 {
     struct deaf *deaf = arg;
     sigset_t signals;
-    sigemptyset(&signals);
-    sigaddset(&signals, SIGRTMIN + 4);
-    pthread_sigmask(SIG_BLOCK, &signals, NULL);
     spin_in_a_named_function(deaf->stacks, 20);
     sigpending(&signals);
     deaf->is_pending = sigismember(&signals, SIGRTMIN + 4);
@@ -142,7 +139,13 @@ static void test_deaf_threads(void **state)
     init(&fixture, 0);
     struct deaf deaf = {.stacks = fixture.stacks};
     pthread_t threads[2];
+    /* It inherits the mask: if it blocked the signal itself, it could be asked just before. */
+    sigset_t signals, before;
+    sigemptyset(&signals);
+    sigaddset(&signals, SIGRTMIN + 4);
+    pthread_sigmask(SIG_BLOCK, &signals, &before);
     assert_int_equal(pthread_create(&threads[0], NULL, spin_deaf, &deaf), 0);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
     assert_int_equal(pthread_create(&threads[1], NULL, spin, fixture.stacks), 0);
     pthread_join(threads[0], NULL);
     pthread_join(threads[1], NULL);
