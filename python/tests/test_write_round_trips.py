@@ -218,3 +218,11 @@ def test_orc_and_hdf(tmp_path, seed):
         lazy.drop(columns="words").to_hdf(tmp_path / "a.h5", "k", append=append)
     same(pd.read_hdf(tmp_path / "a.h5", "k"), pd.concat([rows, rows]).drop(columns="words"))
     assert sorted(path.name for path in tmp_path.iterdir()) == ["a.h5", "orc"]
+
+
+@pytest.mark.parametrize("value, of, folder", [(datetime.date(2020, 1, 2), "date32", "2020-01-02"), (7, "int16", "7")])
+def test_arrow_backed_keys(tmp_path, value, of, folder):
+    rows = pd.DataFrame({"k": pd.array([value], f"{of}[pyarrow]"), "n": [1]})
+    dd.from_pandas(rows, npartitions=1).to_parquet(tmp_path, partition_on="k")
+    assert [path.name for path in tmp_path.iterdir()] == [f"k={folder}"]
+    assert dd.read_parquet(tmp_path).k.compute().tolist() == [value]

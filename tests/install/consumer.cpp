@@ -130,6 +130,7 @@ int main()
     dk_error err = {};
     static_assert(sizeof(err.message) == DK_ERROR_MESSAGE_MAX, "");
     static_assert(sizeof(err.key) == DK_ERROR_KEY_MAX, "");
+    static_assert(DK_PARQUET_KEYS_MAX >= 64, "");
     CHECK(dk_key_text("sum").index == DK_NO_INDEX);
     CHECK(complain("%s!", "no") == 3 && !std::strcmp(name_of(DK_EPARSE), "DK_EPARSE"));
     CHECK(count_types() == DK_TYPE_COUNT);

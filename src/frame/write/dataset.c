@@ -1,6 +1,7 @@
 /* Builds the write of a Parquet dataset: checks the options, and makes the plan. */
 #include <stdlib.h>
 
+#include "column/nullable.h"
 #include "frame/build.h"
 #include "frame/unset.h"
 #include "frame/write/append.h"
@@ -54,6 +55,12 @@ static dk_status check_options(dk_frame frame, const char *folder,
 
 /* ---- partition_on ---- */
 
+/* Folders do not record what backs a column. */
+static dk_type key_type(const struct col *key)
+{
+    return key->type == STRING_CATEGORY_TYPE ? DK_CATEGORY : type_without_arrow(key->type);
+}
+
 static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int32_t *out,
                           dk_error *err)
 {
@@ -65,7 +72,7 @@ static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int3
     if (are_keys[*out])
         return error_set(err, DK_EINVAL, "to_parquet: partition_on has '%s' twice", name);
     are_keys[*out] = true;
-    return hive_check_key(name, frame.expression->columns[*out]->type, err);
+    return hive_check_key(name, key_type(frame.expression->columns[*out]), err);
 }
 
 /* Moves the keys behind the other columns, where tasks find them. */
@@ -85,7 +92,7 @@ static dk_status place_keys(struct building *building, dk_error *err)
         int32_t column = 0;
         DK_TRY(find_key(building->frame, keys.names[i], are_keys, &column, err));
         names[count + i] = expression->names[column];
-        building->plan.key_types[i] = expression->columns[column]->type;
+        building->plan.key_types[i] = key_type(expression->columns[column]);
     }
     for (size_t i = 0; i < count; i++) {
         if (!are_keys[i])

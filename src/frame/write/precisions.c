@@ -23,7 +23,7 @@ dk_status find_precisions(dk_task *task, const dk_value *args, size_t nargs, dk_
 
 static bool has_precision(dk_type type)
 {
-    return type_is_temporal(type_plain(type)) && type != DATE_TYPE;
+    return type_is_temporal(type_plain(type)) && !type_is_date(type);
 }
 
 static bool index_has_precision(const struct rowset *rows)
