@@ -49,6 +49,8 @@ static dk_status check_file(struct checking *checking, const struct ipc_file *fi
         return error_nomem(err);
     for (int32_t i = 0; i < checking->plan->ncolumns; i++) {
         const struct ipc_column *column = &checking->plan->columns[i];
+        if (column->at < 0)
+            continue; /* the numbers of the rows */
         const struct ipc_field *field = ipc_find_field(&contents->schema, column->name, column->at);
         struct checked *checked = &checking->columns[i];
         const char *period = checked->period;
