@@ -154,6 +154,16 @@ def test_killed_without_swap(writer, tmp_path, format, mode, lacks):
     assert njournals > 10
 
 
+def test_shared_folder_is_not_swapped(writer, tmp_path):
+    """Another program may be working in it."""
+    scene = Scene(tmp_path, "csv", "overwrite")
+    for name, is_swapped in (("README.md", True), ("notes.txt", False)):
+        (scene.before / "out" / name).touch()
+        scene.reset()
+        write_again(writer, scene)
+        assert (b"x" in writer.control.log) == is_swapped
+
+
 def test_killed_in_append_to_large_file(writer, tmp_path):
     """A large file is not copied for an append, and cdask cuts off what a dead writer has added."""
     scene = Scene(tmp_path, "one csv", "append")
@@ -288,11 +298,24 @@ large = dd.from_pandas(pd.DataFrame({"x": pd.util.hash_array(pd.RangeIndex(300_0
 with pytest.raises(OSError, match="out: No space left on device"):
     large.to_parquet(scene.out, overwrite=True)
 assert scene.rows() == scene.new and not leftovers(scene.out)
+
+os.mkdir(f"{scene.out}/lost+found")
+Path(scene.out, "lost+found/1.parquet").touch()
+write_new("hive", "overwrite", scene.out)
+assert os.listdir(f"{scene.out}/lost+found") and sorted(dd.read_parquet(scene.out).x.compute()) == NEW
+
+for name in ("host.csv", "a.csv"):
+    (folder / name).write_text("x,k\\n1,1\\n")
+subprocess.run(["mount", "--bind", folder / "host.csv", folder / "a.csv"], check=True)
+with pytest.raises(OSError, match="mount its folder"):
+    write_new("one csv", "overwrite", folder)
+write_new("one csv", "append", folder)
+assert pd.read_csv(folder / "host.csv").x.tolist() == [1, *NEW]
 """
 
 
 def test_mount_point(tmp_path):
-    """A real mount point, as a container's volume is, which then runs full."""
+    """A real mount point, as a container's volume is, which then runs full; and a file that is one."""
     unshare = ["unshare", "--mount"] + (["--map-root-user"] if os.geteuid() else [])
     if subprocess.run([*unshare, "true"], capture_output=True).returncode:
         pytest.skip("this machine gives no mount namespace")

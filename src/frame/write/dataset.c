@@ -1,6 +1,7 @@
 /* Builds the write of a Parquet dataset: checks the options, and makes the plan. */
 #include <stdlib.h>
 
+#include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
 #include "frame/write/append.h"
@@ -45,12 +46,20 @@ static dk_status check_options(dk_frame frame, const char *folder,
     if (options->names.count && options->names.count != (size_t)npartitions)
         return error_set(err, DK_EINVAL, "to_parquet: there are %zu names for %d partitions",
                          options->names.count, npartitions);
+    if ((unsigned)options->summary > DK_SUMMARY_NONE)
+        return error_set(err, DK_EINVAL, "to_parquet: summary is none of DK_SUMMARY_*");
     if (options->append && options->overwrite)
         return error_set(err, DK_EINVAL, "Cannot use both `overwrite=True` and `append=True`!");
     return options->overwrite ? check_overwrite(folder, err) : DK_OK;
 }
 
 /* ---- partition_on ---- */
+
+/* Folders do not record what backs a column. */
+static dk_type key_type(const struct col *key)
+{
+    return key->type == STRING_CATEGORY_TYPE ? DK_CATEGORY : type_without_arrow(key->type);
+}
 
 static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int32_t *out,
                           dk_error *err)
@@ -63,7 +72,7 @@ static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int3
     if (are_keys[*out])
         return error_set(err, DK_EINVAL, "to_parquet: partition_on has '%s' twice", name);
     are_keys[*out] = true;
-    return hive_check_key(name, frame.expression->columns[*out]->type, err);
+    return hive_check_key(name, key_type(frame.expression->columns[*out]), err);
 }
 
 /* Moves the keys behind the other columns, where tasks find them. */
@@ -83,7 +92,7 @@ static dk_status place_keys(struct building *building, dk_error *err)
         int32_t column = 0;
         DK_TRY(find_key(building->frame, keys.names[i], are_keys, &column, err));
         names[count + i] = expression->names[column];
-        building->plan.key_types[i] = expression->columns[column]->type;
+        building->plan.key_types[i] = key_type(expression->columns[column]);
     }
     for (size_t i = 0; i < count; i++) {
         if (!are_keys[i])
@@ -140,6 +149,11 @@ static dk_status check_names(struct building *building, bool *is_taken, dk_error
     for (size_t i = 0; i < count; i++) {
         if (!stays_in_folder(names[i]))
             return error_set(err, DK_EINVAL, "to_parquet: '%s' is no name for a file in the folder",
+                             names[i]);
+        if (building->plan.append && strchr("._", *fs_name(names[i])))
+            return error_set(err, DK_EINVAL,
+                             "to_parquet: readers would not find the rows appended as '%s': give "
+                             "names that begin with neither . nor _",
                              names[i]);
         if (i && strcmp(names[i - 1], names[i]) == 0)
             return error_set(

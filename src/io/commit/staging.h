@@ -1,6 +1,6 @@
 /* Where the files of a write wait for its commit.
  *
- *     .cdask-HASH/           the area: one for each target and user
+ *     .cdask-HASH/           the area: one for each file or dataset, and user
  *         lock               held during a commit, and while runs are made or removed
  *         ID/                the files of one run
  *         ID.owner           locked as long as the process lives that started the run
@@ -33,6 +33,8 @@ struct staging {
 void staging_new_id(char out[STAGING_ID_SIZE]);
 bool staging_is_id(const char *id);
 bool staging_is_own_name(const char *name);
+/* Such a name, or lost+found, which a volume has and only root may read: neither is data. */
+bool staging_is_no_data(const char *name);
 
 /* Finds the places of run `id` for the folder or file `path`, and changes nothing.
  * Errors: DK_EINVAL, DK_EIO, DK_ENOFILE (such as a file where a folder is needed). */
@@ -51,6 +53,9 @@ dk_status staging_file(const struct staging *staging, const char *name, struct f
  * journal_recover(). There is nothing to unlock then. */
 dk_status staging_lock(struct staging *staging, dk_error *err) DK_NODISCARD;
 void staging_unlock(struct staging *staging);
+/* Other users have their own areas: this lock of the folder that has them all keeps their commits
+ * apart, until fs_unlock(). False: it stays taken. */
+bool staging_lock_home(const struct staging *staging, int *lock);
 
 /* Marks the run as alive until staging_remove(), and removes the runs of dead processes. A run
  * without an owner counts as dead after a day.   Errors: DK_EIO, DK_ENOFILE. */
