@@ -831,6 +831,25 @@ functions(
     dk_nsmallest=(dk_frame, dk_frame, c_int64, dk_names, dk_keep),
 )
 
+# expressions.h
+
+
+class dk_dropna_options(Structure):
+    _fields_ = [("subset", dk_names), ("how", c_char_p), ("thresh", c_int64), ("reserved", c_uint64 * 16)]
+
+
+class dk_variable(Structure):
+    _fields_ = [("name", c_char_p), ("values", POINTER(dk_frame)), ("nvalues", c_size_t), ("is_list", c_bool)]
+
+
+functions(
+    keep,
+    dk_dropna=(dk_frame, dk_frame, POINTER(dk_dropna_options)),
+    dk_isin=(dk_frame, dk_frame, dk_frame),
+    dk_query=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
+    dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
+)
+
 # interrupt.h
 
 

@@ -7,7 +7,7 @@ import unicodedata
 
 import pandas as pd
 import pytest
-from native_plans import natively, pandas_calls, with_damaged_column
+from native_plans import assert_same, natively, pandas_calls, with_damaged_column
 
 import cdask.dataframe as dd
 
@@ -38,10 +38,6 @@ BY_PANDAS = [
     "fullmatch('^a|l$')", "replace('a*', '-', regex=True)", "replace('a', lambda m: m[0].upper(), regex=True)",
     "replace('a', 'b', n=0)", r"replace('a', r'\0\0', regex=True)", "replace('', '-')",
     "contains('ss', case=False, regex=False, flags=re.I)"]
-
-
-def assert_same(found, expected):
-    (pd.testing.assert_frame_equal if expected.ndim == 2 else pd.testing.assert_series_equal)(found, expected)
 
 
 def call(text, column):

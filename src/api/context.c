@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/machine.h"
 #include "frame/expr/expression.h"
+#include "frame/expr/isin.h"
 #include "frame/plan/lower.h"
 #include "graph/context.h"
 #include "local/fork_guard.h"
@@ -74,6 +75,7 @@ static dk_status fill(dk_context *dk, const dk_options *options, dk_error *err)
     DK_TRY(choose_fork_hooks(dk, options, err));
     DK_TRY(memory_budget_open(dk, options, err));
     DK_TRY(frame_register(dk, err));
+    DK_TRY(isin_register(dk, err));
     DK_TRY(fork_guard(dk, err));
     const char *dashboard = options ? options->dashboard_address : NULL;
     return dashboard && *dashboard ? dk_serve_dashboard(dk, dashboard, err) : DK_OK;

@@ -43,13 +43,14 @@ class Method:
 
     def native(self, rows: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
         """What the library itself makes of such a call; None: it cannot."""
+        from ._expressions import BUILDERS
         from ._native import call
-        from ._patterns import METHODS, searched
-        if self.accessor == "str" and self.__name__ in METHODS:
-            return searched(self.__name__, rows, args, kwargs)
+        name = f"{self.accessor}.{self.__name__}" if self.accessor else self.__name__
+        if name in BUILDERS:
+            return BUILDERS[name](rows, args, kwargs)
         owner = getattr(pd.Series, self.accessor) if self.accessor else getattr(pd, type(rows).__name__)
         method = getattr(owner, self.__name__, None)
-        return method and call(f"{self.accessor}.{self.__name__}" if self.accessor else self.__name__, method, rows, args, kwargs)
+        return method and call(name, method, rows, args, kwargs)
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
         thing = getattr(thing, self.accessor) if self.accessor else thing

@@ -7,7 +7,6 @@
 #include "column/kernels/date_text.h"
 #include "column/kernels/datetime.h"
 #include "column/kernels/elementwise.h"
-#include "column/kernels/members.h"
 #include "column/kernels/zone.h"
 
 /* What cannot be read as a timestamp equals none of them, as a missing one does. */
@@ -76,33 +75,6 @@ static dk_status compare_rule(struct function_use *use, dk_error *err)
     return binary_rule(use, err);
 }
 
-/* ---- members ---- */
-
-static dk_status isin_rule(struct function_use *use, dk_error *err)
-{
-    struct function_input *list = &use->inputs[1];
-    use->type = DK_BOOL;
-    dk_type type = members_type(use->inputs[0].type, list->type);
-    if (!list->value || !members_are_comparable(use->inputs[0].type, list->type) ||
-        (!list->form && type != list->type))
-        return error_set(err, DK_ETYPE, "isin: no %s is in a list of %s",
-                         dk_type_name(use->inputs[0].type), dk_type_name(list->type));
-    if (!list->form)
-        return DK_OK;
-    list->is_formed = true;
-    vec_deinit(list->form);
-    vec_init(list->form, list->form->memory, type);
-    return members_sort(list->value, list->form) == DK_OK ? DK_OK : error_nomem(err);
-}
-
-static dk_status isin_kernel(const struct column_function *function,
-                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
-                             dk_error *err)
-{
-    (void)function, (void)ninputs;
-    return members_apply(inputs[0], inputs[1], out, err);
-}
-
 #define COMPARISON(called, written, number, says)                                                  \
     {                                                                                              \
         .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
@@ -117,13 +89,5 @@ const struct column_function comparison_functions[] = {
     COMPARISON("le", "<=", OP_LE, "Whether the first is less or equal."),
     COMPARISON("gt", ">", OP_GT, "Whether the first is greater."),
     COMPARISON("ge", ">=", OP_GE, "Whether the first is greater or equal."),
-    {.name = "isin",
-     .parameters = "*values",
-     .help = "Whether the value is one of `values`.",
-     .least = 2,
-     .most = 2,
-     .takes_list = true,
-     .rule = isin_rule,
-     .kernel = isin_kernel},
     {0},
 };

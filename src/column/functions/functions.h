@@ -74,6 +74,8 @@ struct column_function {
 /* Ends with a row without a name. */
 extern const struct column_function arithmetic_functions[];
 extern const struct column_function comparison_functions[];
+extern const struct column_function membership_functions[];
+extern const struct column_function replacement_functions[];
 extern const struct column_function logic_functions[];
 extern const struct column_function number_functions[];
 extern const struct column_function text_functions[];

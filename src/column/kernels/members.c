@@ -5,13 +5,12 @@
 
 #include "base/error.h"
 #include "column/kernels/operand.h"
-#include "column/kernels/text_index.h"
 #include "column/kernels/validity.h"
 #include "column/kernels/words.h"
 
 /* Up to so many members each is compared with all values of a block, which the compiler does for
  * several at a time. */
-#define FEW 16
+#define FEW 6
 
 dk_type members_type(dk_type type, dk_type list)
 {
@@ -103,26 +102,18 @@ dk_status members_sort(const struct view *list, struct vec *out)
     return DK_OK;
 }
 
-/* ---- looking up ---- */
+/* ---- scanning a short list ---- */
+
+bool members_are_few(const struct view *list)
+{
+    return list->type == DK_BOOL || (list->type != DK_TEXT && list->nrows <= FEW);
+}
 
 #define FIND(name, T)                                                                              \
-    static void find_##name(const T *restrict values, int64_t n, const T *restrict list,           \
-                            int64_t count, uint8_t *restrict out)                                  \
+    static void find_##name(const T *restrict values, int64_t n, T member, uint8_t *restrict out)  \
     {                                                                                              \
-        for (int64_t k = 0; k < count && count <= FEW; k++)                                        \
-            for (int64_t i = 0; i < n; i++)                                                        \
-                out[i] |= values[i] == list[k];                                                    \
-        for (int64_t i = 0; i < n && count > FEW; i++) {                                           \
-            int64_t low = 0, high = count;                                                         \
-            while (low < high) {                                                                   \
-                int64_t middle = (low + high) / 2;                                                 \
-                if (list[middle] < values[i])                                                      \
-                    low = middle + 1;                                                              \
-                else                                                                               \
-                    high = middle;                                                                 \
-            }                                                                                      \
-            out[i] = low < count && list[low] == values[i];                                        \
-        }                                                                                          \
+        for (int64_t i = 0; i < n; i++)                                                            \
+            out[i] |= values[i] == member;                                                         \
     }
 FIND(bytes, uint8_t)
 FIND(integers, int64_t)
@@ -137,90 +128,24 @@ static void find_missing(const double *values, int64_t n, uint8_t *out)
 static void find_block(const void *values, int64_t n, const struct view *list, uint8_t *out)
 {
     memset(out, 0, (size_t)n);
-    if (list->type == DK_BOOL) {
-        find_bytes(values, n, list->data, list->nrows, out);
-    } else if (list->type == DK_FLOAT64) {
-        const double *members = list->data;
-        int64_t count = list->nrows;
-        while (count && members[count - 1] != members[count - 1])
-            count--;
-        find_floats(values, n, members, count, out);
-        if (count < list->nrows)
-            find_missing(values, n, out);
-    } else {
-        find_integers(values, n, list->data, list->nrows, out);
-    }
-}
-
-static bool has_word(const struct view *list, int64_t count, struct word word)
-{
-    int64_t low = 0, high = count;
-    while (low < high) {
-        int64_t middle = (low + high) / 2;
-        int order = word_compare(word_at(list, middle), word);
-        if (order == 0)
-            return true;
-        if (order < 0)
-            low = middle + 1;
+    for (int64_t k = 0; k < list->nrows; k++) {
+        if (list->type == DK_BOOL)
+            find_bytes(values, n, ((const uint8_t *)list->data)[k], out);
+        else if (list->type != DK_FLOAT64)
+            find_integers(values, n, ((const int64_t *)list->data)[k], out);
+        else if (view_is_valid(list, k))
+            find_floats(values, n, ((const double *)list->data)[k], out);
         else
-            high = middle;
-    }
-    return false;
-}
-
-/* A bit for each hash of a member: nearly all texts that are none need not be searched for. */
-#define SIEVE_BITS 8192
-/* More would leave too few bits clear. */
-#define SIEVED_MAX 1024
-
-struct sieve {
-    uint64_t bits[SIEVE_BITS / 64];
-};
-
-static uint32_t sieve_place(struct word word)
-{
-    return (uint32_t)(text_words_mix(text_words_of(word.bytes, word.nbytes)) >> 51);
-}
-
-static void sieve_fill(struct sieve *sieve, const struct view *list, int64_t count)
-{
-    memset(sieve, count > SIEVED_MAX ? 0xff : 0, sizeof(*sieve));
-    for (int64_t i = 0; i < count && count <= SIEVED_MAX; i++) {
-        uint32_t place = sieve_place(word_at(list, i));
-        sieve->bits[place / 64] |= UINT64_C(1) << place % 64;
+            find_missing(values, n, out);
     }
 }
 
-static bool sieve_passes(const struct sieve *sieve, struct word word)
-{
-    uint32_t place = sieve_place(word);
-    return sieve->bits[place / 64] >> place % 64 & 1;
-}
-
-static void find_words(const struct view *in, const struct view *list, uint8_t *out)
-{
-    struct sieve sieve;
-    int64_t count = list->nrows;
-    while (count && view_is_null(list, count - 1))
-        count--;
-    sieve_fill(&sieve, list, count);
-    for (int64_t i = 0; i < in->nrows; i++) {
-        struct word word = word_at(in, i);
-        out[i] = view_is_null(in, i) ? count < list->nrows
-                                     : sieve_passes(&sieve, word) && has_word(list, count, word);
-    }
-}
-
-dk_status members_apply(const struct view *in, const struct view *list, struct vec *out,
-                        dk_error *err)
+dk_status members_scan(const struct view *in, const struct view *list, struct vec *out,
+                       dk_error *err)
 {
     struct operand operand;
     if (vec_reset(out, in->nrows) != DK_OK)
         return error_nomem(err);
-    if (list->type == DK_TEXT) {
-        find_words(in, list, out->data);
-        return DK_OK;
-    }
     /* A one-row operand is used as it is: it has as many rows as the result. */
     DK_TRY(operand_open(&operand, in, list->type, in->nrows, err));
     uint8_t valid[BLOCK_ROWS];

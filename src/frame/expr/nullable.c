@@ -32,7 +32,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
     if (is_one_of(function->name, choices) && type_is_carried(inputs[0]->type))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
     bool is_nullable = false;
-    if (strcmp(function->name, "isin") == 0 && type_base(inputs[0]->type) == DK_TEXT)
+    if (strncmp(function->name, "isin", 4) == 0 && type_base(inputs[0]->type) == DK_TEXT)
         return found;
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
     for (int32_t i = 0; i < count; i++)
@@ -47,8 +47,9 @@ dk_type nullable_result(const struct column_function *function, const struct col
 const char *nullable_mend(const struct column_function *function, const struct col *const *inputs,
                           int32_t ninputs, dk_type result)
 {
-    static const char *const whole[] = {"astype", "isin",       "where",      "mask",        "clip",
-                                        "fillna", "missing_of", "missing_or", "missing_and", NULL};
+    static const char *const whole[] = {"astype",     "isin",        "isin_set", "where",
+                                        "mask",       "clip",        "fillna",   "missing_of",
+                                        "missing_or", "missing_and", NULL};
     if (result != type_with_na(DK_BOOL) || has_na_argument(function, inputs, ninputs))
         return NULL;
     /* As a plain bool NaN is true. */

@@ -1,6 +1,8 @@
 /* Every allocation fails once in regular expressions, isin, dropna, replace, query and eval. */
 #include "foreign_table.h"
 
+#include <math.h>
+
 /* Checks how many rows `mask` keeps of the frame that it was made of. */
 static dk_status keeps(dk_frame df, dk_frame mask, int64_t nrows)
 {
@@ -50,10 +52,76 @@ static dk_status backtracked(dk_context *dk, struct trial *trial)
     return keeps(df, call_with("str.contains", dk_call("str.replace", inputs, 3), "(a|aa)+$"), 1);
 }
 
+/* The numbers are 40, 10, missing and 20; the counts 1, 2, 3 and 4,000,000,000. */
+static dk_status looked_up(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    dk_frame name = dk_col(df, "name"), number = dk_col(df, "number");
+    DK_TRY(keeps(df, dk_isin(name, dk_col(df, "code")), 2));
+    DK_TRY(keeps(df, dk_isin(number, dk_mul(dk_col(df, "count"), dk_float(dk, 10))), 2));
+    DK_TRY(keeps(df, call_with("isin", dk_col(df, "code"), "b"), 2));
+    DK_TRY(refused(built(dk_isin(df, name)), DK_EINVAL));
+    return refused(built(dk_isin(name, number)), DK_ETYPE);
+}
+
+static dk_status dropped(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    df = dk_select(df, DK_NAMES("name", "number", "count"));
+    DK_TRY(compute_rows(dk_dropna(df, NULL), 3));
+    DK_TRY(compute_rows(dk_dropna(df, &(dk_dropna_options){.how = "all"}), 4));
+    DK_TRY(compute_rows(dk_dropna(df, &(dk_dropna_options){.thresh = 2}), 3));
+    DK_TRY(refused(built(dk_dropna(df, &(dk_dropna_options){.how = "some"})), DK_EINVAL));
+    return refused(built(dk_dropna(df, &(dk_dropna_options){.subset = DK_NAMES("no")})),
+                   DK_ECOLUMN);
+}
+
+static dk_status replaced(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    dk_frame missing = dk_float(dk, NAN), a = dk_text(dk, "a"), ten = dk_int(dk, 10);
+    const dk_frame strings[] = {dk_col(df, "name"), missing, a};
+    const dk_frame numbers[] = {dk_col(df, "number"), ten, missing, missing, ten,
+                                dk_int(dk, 40),       ten};
+    DK_TRY(keeps(df, dk_eq(dk_call("replace", strings, 3), a), 2));
+    DK_TRY(keeps(df, dk_eq(dk_call("replace", numbers, 7), ten), 2));
+    DK_TRY(refused(built(dk_call("replace", numbers, 4)), DK_EINVAL));
+    return refused(
+        built(dk_call("replace", (dk_frame[]){dk_astype(numbers[0], DK_UINT8), ten, dk_int(dk, -1)},
+                      3)),
+        DK_ETYPE);
+}
+
+static dk_status queried(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    df = dk_select(df, DK_NAMES("name", "number", "price"));
+    const dk_frame limit = dk_mean(dk_col(df, "number")),
+                   names[] = {dk_text(dk, "a"), dk_text(dk, "b")};
+    const dk_variable variables[] = {{"limit", &limit, 1, false}, {"names", names, 2, true}};
+    DK_TRY(compute_rows(dk_query(df, "0 < `number` < @limit and name in @names", variables, 2), 1));
+    DK_TRY(compute_rows(
+        dk_query(df, "name.str.contains('D', case=False) | (number in [40, -1])", NULL, 0), 2));
+    DK_TRY(
+        compute_rows(dk_query(dk_eval(df, "z = -price * 2\ny = z > 0", NULL, 0), "y", NULL, 0), 1));
+    DK_TRY(refused(built(dk_query(df, "number > @nope", variables, 2)), DK_EKEY));
+    DK_TRY(refused(built(dk_query(df, "number > 1", NULL, 1)), DK_EINVAL));
+    DK_TRY(refused(built(dk_eval(df, "nope + 1", NULL, 0)), DK_ECOLUMN));
+    return refused(built(dk_eval(df, "number +", NULL, 0)), DK_EPARSE);
+}
+
 static const struct scenario scenarios[] = {
-    {"searched", searched},
-    {"rewritten", rewritten},
-    {"backtracked", backtracked},
+    {"searched", searched},   {"rewritten", rewritten}, {"backtracked", backtracked},
+    {"looked up", looked_up}, {"dropped", dropped},     {"replaced", replaced},
+    {"queried", queried},
 };
 
 int main(void)
