@@ -354,12 +354,19 @@ DK_API dk_type dk_frame_index_dtype(dk_frame frame);
  * Ownership: `*out` is the caller's, free with dk_text_free(). */
 DK_API dk_status dk_frame_format(dk_frame frame, char **out, dk_error *err) DK_NODISCARD;
 
-/* Prints the expressions as they were written, and the plan for computing them: which files and
- * columns are read, what each task does, and how many tasks there are. Parts deep inside an
- * expression are shown as "...".
+/* Prints the expressions as they were written, the optimized plan with its estimated rows, and the
+ * passes that compute it: which files and columns are read, what each task does, and how many tasks
+ * there are. Parts deep inside an expression are shown as "...".
  * Ownership: `*out` is the caller's, free with dk_text_free(). */
 DK_API dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out,
                             dk_error *err) DK_NODISCARD;
+
+/* Switches rules of the optimizer off for all later computations of `dk`, and the others on.
+ * Results do not depend on it. `rules` has their names (docs/optimizer.md), separated by commas, or
+ * is "all"; NULL or "" switches all on. Thread: any.   Errors: DK_EINVAL (an unknown name; `err`
+ * lists the known ones). */
+DK_API dk_status dk_disable_optimizer_rules(dk_context *dk, const char *rules,
+                                            dk_error *err) DK_NODISCARD;
 
 /* ---- computing ---- */
 

@@ -2,7 +2,7 @@
 import ctypes
 import os
 
-from . import _abi, _compute, _errors, _shown
+from . import _abi, _compute, _context, _errors, _shown
 from ._dask_protocol import is_dask_collection, run_in_dask
 from .delayed import collect, is_collection
 from ._tasks import filled
@@ -101,7 +101,7 @@ def frames_of(args):
 
 
 def explain(*args):
-    """The expressions as they were written, and the plan for computing them.
+    """The expressions as they were written, the optimized plan, and the passes that compute it.
 
     Parameters
     ----------
@@ -113,6 +113,8 @@ def explain(*args):
     str
     """
     frames, count = frames_of(args)
+    _context.settle_memory()
+    _context.settle_optimizer()
     return _shown.Text(_errors.text(_abi.dk_explain, frames, count))
 
 

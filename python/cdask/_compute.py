@@ -246,6 +246,7 @@ def build(options, function, *arguments):
 def perform(options, function, *arguments):
     """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it."""
     _context.settle_memory()
+    _context.settle_optimizer()
     if options.is_processes:
         _exceptions.open_crossing()
 

@@ -10,6 +10,7 @@ _lock = _forked.guarded(threading.Lock())
 _handle = None
 _has_ended = False
 _memory = (None, None)
+_disabled_rules = ""
 
 
 def current():
@@ -58,6 +59,19 @@ def settle_memory():
     if wanted != _memory:
         call(_abi.dk_set_memory_budget, current(), *wanted)
         _memory = wanted
+
+
+def settle_optimizer():
+    """Tells the library which rules the configuration disables, if that has changed.
+
+    Errors: ValueError (an unknown rule).
+    """
+    global _disabled_rules
+    names = config.get("optimizer.disabled_rules", None) or ""
+    wanted = names if isinstance(names, str) else ",".join(names)
+    if wanted != _disabled_rules:
+        call(_abi.dk_disable_optimizer_rules, current(), wanted.encode())
+        _disabled_rules = wanted
 
 
 def is_open():

@@ -7,11 +7,11 @@
 #include "frame/write/guard.h"
 #include "graph/value.h"
 
-static dk_status build_graph(const dk_frame *frames, size_t nframes, struct head head, dk_get get,
-                             dk_graph **out, dk_task_id *keys, dk_error *err)
+static dk_status build_graph(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
+                             dk_get get, dk_graph **out, dk_task_id *keys, dk_error *err)
 {
     struct job job;
-    dk_status status = job_init(&job, frames, nframes, head, get, err);
+    dk_status status = job_init(&job, frames, nframes, wanted, get, err);
     if (status == DK_OK) {
         for (size_t i = 0; i < nframes; i++)
             keys[i] = job_result(&job, i);
@@ -28,13 +28,13 @@ dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out,
     if (!nframes)
         return error_set(err, DK_EINVAL, "nothing to compute");
     DK_TRY(frames_check(frames, nframes, err));
-    return build_graph(frames, nframes, (struct head){0}, NULL, out, keys, err);
+    return build_graph(frames, nframes, (struct wanted_rows){0}, NULL, out, keys, err);
 }
 
 /* ---- running ---- */
 
 /* Gives one value a frame. */
-static dk_status run(const dk_frame *frames, size_t nframes, struct head head,
+static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
                      const dk_compute_options *options, dk_task_id *keys, dk_value *values)
 {
     dk_context *dk = frames[0].dk;
@@ -42,7 +42,7 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct head head,
     dk_get get = NULL;
     dk_graph *graph = NULL;
     DK_TRY(job_get(dk, options, &get));
-    DK_TRY(build_graph(frames, nframes, head, get, &graph, keys, err));
+    DK_TRY(build_graph(frames, nframes, wanted, get, &graph, keys, err));
     struct write_guard guard;
     dk_status status = write_guard_begin(&guard, graph, err);
     if (status == DK_OK)
@@ -53,7 +53,7 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct head head,
     return status;
 }
 
-static dk_status run_limited(const dk_frame *frames, size_t nframes, struct head head,
+static dk_status run_limited(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
                              const dk_compute_options *options, dk_value *values)
 {
     dk_error *err = options ? options->error : NULL;
@@ -64,7 +64,7 @@ static dk_status run_limited(const dk_frame *frames, size_t nframes, struct head
     dk_task_id *keys = memory_alloc(memory, nframes * sizeof(*keys));
     if (!keys)
         return error_nomem(err);
-    dk_status status = run(frames, nframes, head, options, keys, values);
+    dk_status status = run(frames, nframes, wanted, options, keys, values);
     memory_free(memory, keys, nframes * sizeof(*keys));
     return status;
 }
@@ -88,7 +88,7 @@ static dk_status check_out(const void *out, dk_error *err)
     return out ? DK_OK : error_set(err, DK_EINVAL, "`out` is NULL: pass where the result shall go");
 }
 
-static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct head head,
+static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
                                 const dk_compute_options *options, dk_table **out)
 {
     dk_error *err = options ? options->error : NULL;
@@ -100,7 +100,7 @@ static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct h
     dk_value *values = memory_calloc(memory, nframes * sizeof(*values));
     if (!values)
         return error_nomem(err);
-    dk_status status = run_limited(frames, nframes, head, options, values);
+    dk_status status = run_limited(frames, nframes, wanted, options, values);
     if (status == DK_OK)
         status = tables_of(values, nframes, out, err);
     for (size_t i = 0; i < nframes; i++)
@@ -112,12 +112,12 @@ static dk_status compute_tables(const dk_frame *frames, size_t nframes, struct h
 dk_status dk_compute_many(const dk_frame *frames, size_t nframes, const dk_compute_options *options,
                           dk_table **out)
 {
-    return compute_tables(frames, nframes, (struct head){0}, options, out);
+    return compute_tables(frames, nframes, (struct wanted_rows){0}, options, out);
 }
 
 dk_status dk_compute(dk_frame frame, const dk_compute_options *options, dk_table **out)
 {
-    return compute_tables(&frame, 1, (struct head){0}, options, out);
+    return compute_tables(&frame, 1, (struct wanted_rows){0}, options, out);
 }
 
 /* ---- single values ---- */
@@ -176,7 +176,7 @@ static dk_status compute_values(const dk_frame *frames, size_t nframes,
                                 const dk_compute_options *options, dk_value *out)
 {
     dk_error *err = options ? options->error : NULL;
-    DK_TRY(run_limited(frames, nframes, (struct head){0}, options, out));
+    DK_TRY(run_limited(frames, nframes, (struct wanted_rows){0}, options, out));
     dk_status status = DK_OK;
     for (size_t i = 0; i < nframes; i++) {
         bool is_scalar = frames[i].expression->shape == SHAPE_SCALAR;
@@ -240,8 +240,8 @@ dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
     dk_table *table = NULL;
     if (has_all_at_once(frame))
         npartitions = INT32_MAX;
-    struct head head = {.nrows = n ? (int32_t)n : 1, .npartitions = npartitions};
-    DK_TRY(compute_tables(&frame, 1, head, options, &table));
+    struct wanted_rows wanted = {.nrows = n ? (int32_t)n : 1, .npartitions = npartitions};
+    DK_TRY(compute_tables(&frame, 1, wanted, options, &table));
     int64_t nrows = table->nrows < n ? table->nrows : n;
     dk_status status = table_slice(table, 0, nrows, out);
     dk_table_unref(table);

@@ -213,8 +213,8 @@ static const struct dk_expression *heap_pop(struct vector *heap)
     return newest;
 }
 
-static dk_status lower_call(struct lowering *lowering, struct vector *pending, struct vector *calls,
-                            const struct dk_expression *expression, dk_error *err)
+static dk_status list_call(struct lowering *lowering, struct vector *pending, struct vector *calls,
+                           const struct dk_expression *expression, dk_error *err)
 {
     size_t nlazy = expression->call->nlazy;
     struct lowered_call lowered = {.expression = expression};
@@ -228,30 +228,28 @@ static dk_status lower_call(struct lowering *lowering, struct vector *pending, s
         } else if (lazy->shape == SHAPE_GROUPBY || lazy->shape == SHAPE_LITERAL) {
             return error_set(err, DK_EINVAL, "%s: a groupby or literal cannot be an argument",
                              expression->call->function->name);
-        } else {
-            DK_TRY(lower_frame(lowering, lazy, &lowered.places[i]));
         }
     }
     return vector_append(calls, &lowered, 1);
 }
 
 /* A call that several others use is in the heap several times, one after the other on top. */
-static dk_status lower_pending(struct lowering *lowering, struct vector *pending,
-                               struct vector *calls, dk_error *err)
+static dk_status list_pending(struct lowering *lowering, struct vector *pending,
+                              struct vector *calls, dk_error *err)
 {
     const struct dk_expression *previous = NULL;
     while (pending->count) {
         const struct dk_expression *expression = heap_pop(pending);
         if (expression == previous)
             continue;
-        DK_TRY(lower_call(lowering, pending, calls, expression, err));
+        DK_TRY(list_call(lowering, pending, calls, expression, err));
         previous = expression;
     }
     return DK_OK;
 }
 
-dk_status delayed_lower(struct lowering *lowering, struct vector *calls, const dk_frame *frames,
-                        size_t nframes, dk_error *err)
+dk_status delayed_list(struct lowering *lowering, struct vector *calls, const dk_frame *frames,
+                       size_t nframes, dk_error *err)
 {
     struct vector pending; /* const struct dk_expression * */
     vector_init(&pending, lowering->memory, sizeof(const struct dk_expression *));
@@ -261,7 +259,7 @@ dk_status delayed_lower(struct lowering *lowering, struct vector *calls, const d
             status = heap_push(&pending, frames[i].expression);
     }
     if (status == DK_OK)
-        status = lower_pending(lowering, &pending, calls, err);
+        status = list_pending(lowering, &pending, calls, err);
     vector_deinit(&pending);
     return status;
 }

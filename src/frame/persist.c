@@ -80,8 +80,8 @@ static dk_status compute(struct persisting *persisting)
     struct job job;
     dk_get get = NULL;
     DK_TRY(job_get(persisting->dk, persisting->options, &get));
-    dk_status status = job_init(&job, persisting->frames, persisting->nframes, (struct head){0},
-                                get, persisting->err);
+    dk_status status = job_init(&job, persisting->frames, persisting->nframes,
+                                (struct wanted_rows){.by_partition = true}, get, persisting->err);
     for (size_t i = 0; i < persisting->nframes && status == DK_OK; i++)
         status = wish_for(persisting, &job, i);
     if (status == DK_OK)

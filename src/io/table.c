@@ -1,5 +1,6 @@
 #include <inttypes.h>
 
+#include "column/estimates.h"
 #include "column/kernels/align.h"
 #include "io/table.h"
 
@@ -67,6 +68,12 @@ static dk_status cut_partition(const struct source *self, int32_t number, int64_
 static bool is_complete(const struct source *self, int32_t column)
 {
     return view_count_missing(&table_of(self)->table->columns[column]->view) == 0;
+}
+
+static void estimate_from_sample(const struct source *self, int32_t column,
+                                 struct column_estimate *out)
+{
+    *out = estimate_view(&table_of(self)->table->columns[column]->view);
 }
 
 /* ---- divisions ---- */
@@ -144,6 +151,7 @@ static const struct source_type tables = {
     .explain = explain_table,
     .divisions = find_divisions,
     .is_complete = is_complete,
+    .estimate = estimate_from_sample,
     .partition = cut_partition,
 };
 

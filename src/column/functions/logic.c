@@ -2,6 +2,23 @@
 #include "column/functions/rules.h"
 
 #include "column/kernels/elementwise.h"
+#include "column/kernels/key_filter.h"
+
+static dk_status runtime_filter_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_BOOL;
+    if (use->inputs[0].type != DK_CATEGORY && use->inputs[1].type == DK_TEXT)
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "runtime_filter: needs keys and their filter, a string");
+}
+
+static dk_status runtime_filter_kernel(const struct column_function *function,
+                                       const struct view *const *inputs, int32_t ninputs,
+                                       struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return key_filter_apply(inputs[0], inputs[1], out, err);
+}
 
 #define LOGIC(called, written, number, says)                                                       \
     {                                                                                              \
@@ -21,5 +38,12 @@ const struct column_function logic_functions[] = {
      .most = 1,
      .rule = unary_rule,
      .kernel = unary_kernel},
+    {.name = "runtime_filter",
+     .parameters = "keys",
+     .help = "Whether a join may find the value among `keys`. The optimizer adds these calls.",
+     .least = 2,
+     .most = 2,
+     .rule = runtime_filter_rule,
+     .kernel = runtime_filter_kernel},
     {0},
 };

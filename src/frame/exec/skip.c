@@ -1,5 +1,5 @@
-/* The rows of a pass whose sinks are all behind one filter fulfil what its mask compares: a column
- * of the source with a literal, and several of these joined by "and". */
+/* The rows of a pass whose sinks are all behind some filters fulfil what their masks compare: a
+ * column of the source with a literal, and several of these joined by "and". */
 #include "frame/exec/skip.h"
 
 #include <string.h>
@@ -10,13 +10,13 @@ struct search {
     int32_t count;
 };
 
-/* The step that fills a register; NULL: there is none. */
+/* The step that gives the values of a register, before any filter; NULL: there is none. */
 static const struct step *step_of(const struct program *program, int32_t reg)
 {
     const struct step *steps = program_steps(program);
     for (size_t i = 0; i < program->steps.count; i++) {
         if (steps[i].kind != STEP_SELECT && steps[i].out == reg)
-            return &steps[i];
+            return steps[i].kind == STEP_TAKE ? step_of(program, steps[i].inputs[0]) : &steps[i];
     }
     return NULL;
 }
@@ -62,19 +62,21 @@ static void add_conditions(struct search *search, int32_t mask, int depth)
     add_conditions(search, step->inputs[1], depth + 1);
 }
 
-/* The domain of the filter that all sinks are behind; 0: there is none. */
-static int32_t common_filter(const struct program *program)
+static bool is_within(const struct program *program, int32_t domain, int32_t outer)
 {
-    int32_t common = 0;
+    while (domain && domain != outer)
+        domain = program_domain(program, domain)->parent;
+    return domain == outer;
+}
+
+/* Whether the filter of `domain` is upstream of all sinks. */
+static bool filters_all_sinks(const struct program *program, int32_t domain)
+{
     for (size_t i = 0; i < program->sinks.count; i++) {
-        int32_t domain = program_sink(program, i)->domain;
-        while (domain && program_domain(program, domain)->parent)
-            domain = program_domain(program, domain)->parent;
-        if (!domain || (common && common != domain))
-            return 0;
-        common = domain;
+        if (!is_within(program, program_sink(program, i)->domain, domain))
+            return false;
     }
-    return common;
+    return true;
 }
 
 /* The words of a category are those of all rows. */
@@ -91,12 +93,11 @@ int32_t skip_conditions(const struct program *program, const struct source *sour
                         struct source_condition *out)
 {
     struct search search = {program, out, 0};
-    int32_t domain = common_filter(program);
     const struct step *steps = program_steps(program);
-    if (!domain || !source->type->skip || has_categories(program, source))
+    if (!source->type->skip || has_categories(program, source))
         return 0;
     for (size_t i = 0; i < program->steps.count; i++) {
-        if (steps[i].kind == STEP_SELECT && steps[i].domain == domain)
+        if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain))
             add_conditions(&search, steps[i].inputs[0], 0);
     }
     return search.count;

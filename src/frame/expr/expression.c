@@ -41,7 +41,7 @@ static struct token rowset_token(const struct rowset *rows)
     struct {
         struct token left, right, column, source, table, index_name, regroup;
         uint64_t call;
-        int64_t kind, npartitions;
+        int64_t kind, npartitions, is_rewritten, is_numbered;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
         .right = rows->right ? rows->right->node.token : token_none(),
@@ -53,8 +53,13 @@ static struct token rowset_token(const struct rowset *rows)
         .call = rows->call ? rows->call->number : 0,
         .kind = rows->kind,
         .npartitions = rows->npartitions,
+        .is_rewritten = rows->is_rewritten,
+        .is_numbered = rows->is_rewritten && rows->numbered,
     };
-    return token_of(&parts, sizeof(parts));
+    struct token token = token_of(&parts, sizeof(parts));
+    for (size_t i = 0; rows->call && i < rows->call->nlazy; i++)
+        token = token_mix(token, rows->call->lazy[i]->node.token);
+    return token;
 }
 
 /* How many passes have to be over before the columns of `frame` are there. */

@@ -54,6 +54,7 @@ struct rowset {
     bool numbered;          /* the index only counts the rows of each partition */
     bool is_reduced;        /* one row of all others: a ROWS_REDUCE, or what was kept of one */
     bool is_beside;         /* the rows are those of `left`, one by one, which others made */
+    bool is_rewritten;      /* by the optimizer, so that no builder must be given it for its own */
     const struct rowset *left;
     const struct rowset *right;
     const struct col *column;
@@ -152,6 +153,7 @@ struct expressions {
     struct shared_set programs; /* and files, of other processes; their lock is that of the nodes */
     struct shared_set files;
     atomic_ullong ncalls;
+    atomic_uint disabled_rules;           /* of the optimizer, one bit each */
     struct known_facts facts[FACTS_KEPT]; /* under the lock of the nodes, too */
     uint64_t nfacts;                      /* so far: the next one takes the oldest one's place */
     struct dk_expression nomem;           /* for when there is no memory to say so */

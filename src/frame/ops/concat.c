@@ -42,10 +42,17 @@ static void explain_concat(const struct regroup *regroup, struct text *text)
     text_printf(text, ": the partitions of %d frames, one after the other", regroup->ninputs);
 }
 
+static bool concat_numbers_rows(const struct regroup *regroup)
+{
+    return regroup->numbers[CONCAT_RENUMBERS];
+}
+
 static const struct row_operator concat_operator = {
     .name = "concat",
     .emit = emit_concat,
     .explain = explain_concat,
+    .kind = OPERATOR_CONCAT,
+    .numbers_rows = concat_numbers_rows,
 };
 
 /* ---- the columns ---- */

@@ -49,6 +49,7 @@ struct token regroup_token(const struct regroup *regroup)
     token = token_mix(
         token, token_of(regroup->places, (size_t)regroup->nplaces * sizeof(*regroup->places)));
     token = token_mix(token, token_of_text(regroup->text));
+    token = token_mix(token, token_of(&regroup->drops_index, sizeof(regroup->drops_index)));
     return token_mix(token, regroup->table ? table_token(regroup->table) : token_none());
 }
 

@@ -13,6 +13,17 @@
 
 struct regroup_job;
 
+/* What the optimizer may assume of an operator. */
+enum operator_kind {
+    OPERATOR_BARRIER, /* nothing: it may observe index, order and partitions of its inputs */
+    OPERATOR_JOIN,    /* see join_of() */
+    OPERATOR_SORT,    /* its `text` is an order_text */
+    OPERATOR_CONCAT,
+    OPERATOR_RESET_INDEX,
+    OPERATOR_KEY_FILTER, /* sees its keys as a set */
+    OPERATOR_SELECT      /* picks rows by their keys and order, into one partition */
+};
+
 struct row_operator {
     const char *name; /* "repartition": of its tasks' keys and for dk_explain() */
     /* Adds the tasks for all partitions.   Errors: those of regroup_push() and regroup_add(). */
@@ -21,6 +32,9 @@ struct row_operator {
     void (*explain)(const struct regroup *regroup, struct text *text);
     /* Each partition needs all of the inputs, so whoever looks at the first may look at all. */
     bool needs_all;
+    enum operator_kind kind;
+    /* Whether the index of the result counts its rows from 0.   NULL: it never does. */
+    bool (*numbers_rows)(const struct regroup *regroup);
 };
 
 /* A use of an operator, which is part of its rowset and of its token.
@@ -44,6 +58,7 @@ struct regroup {
     size_t nnumbers;
     const char *text; /* NULL: none */
     dk_table *table;  /* NULL: none */
+    bool drops_index; /* the tables of the inputs need none, as the optimizer has found */
 };
 
 /* The column of `input`, counted behind its keys, that `column` of the result is made of, or

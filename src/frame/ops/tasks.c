@@ -33,6 +33,7 @@ static const struct {
     {"frame.sample", sample_rows},
     {"frame.memory", measure_partition},
     {"frame.index", index_side},
+    {"frame.key_filter", build_key_filter},
     {"frame.near", rows_near},
     {"frame.few", index_few},
     {"frame.meeting", keep_meeting},

@@ -46,6 +46,9 @@ dk_status count_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value
  * each row is among all rows (merge_large.c) */
 dk_status add_places(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;
+/* frame.key_filter(keys...) -> a table with the runtime filter of these tables of one column */
+dk_status build_key_filter(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err);
 /* frame.number(start, table) -> the table with its rows numbered from `start` */
 dk_status number_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                       dk_error *err) DK_NODISCARD;

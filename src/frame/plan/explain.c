@@ -1,7 +1,8 @@
-/* dk_explain: the expression as written, and the passes it becomes. */
-#include "base/text.h"
+/* dk_explain: the expression as written, the optimized plan, and the passes it becomes. */
+#include "frame/plan/explain.h"
+
 #include "column/levels.h"
-#include "frame/plan/lower.h"
+#include "frame/plan/job.h"
 #include "frame/ops/operator.h"
 #include "frame/expr/unset.h"
 
@@ -84,7 +85,7 @@ static void put_part(struct text *text, const struct col *col, int levels)
     }
 }
 
-static void put_column(struct text *text, const struct col *col)
+void explain_column(struct text *text, const struct col *col)
 {
     put_part(text, col, LEVELS_MAX);
 }
@@ -133,7 +134,7 @@ static void put_rows(struct text *text, const struct rowset *rows, int depth)
         break;
     }
     if (rows->column)
-        put_column(text, rows->column);
+        explain_column(text, rows->column);
     text_putc(text, '\n');
     put_rows(text, rows->left, depth + 1);
     if (rows->right)
@@ -151,7 +152,7 @@ static void put_frame(struct text *text, const struct dk_expression *frame)
         char room[LEVELS_SHOWN_MAX];
         text_printf(text,
                     "  %s = ", frame->names[i] ? levels_shown(frame->names[i], room) : "(unnamed)");
-        put_column(text, frame->columns[i]);
+        explain_column(text, frame->columns[i]);
         text_putc(text, '\n');
     }
     put_rows(text, frame->rows, 2);
@@ -167,7 +168,7 @@ static void put_conditions(struct text *text, const struct program *program, int
         put_conditions(text, program, domain->parent);
         text_puts(text, " and ");
     }
-    put_column(text, domain->rows->column);
+    explain_column(text, domain->rows->column);
 }
 
 static void put_loads(struct text *text, const struct program *program, const struct domain *domain)
@@ -211,10 +212,10 @@ static void put_steps(struct text *text, const struct program *program)
         indent(text, 3);
         if (step->kind == STEP_SELECT) {
             text_puts(text, "keep rows where ");
-            put_column(text, program_domain(program, step->domain)->rows->column);
+            explain_column(text, program_domain(program, step->domain)->rows->column);
         } else {
             text_puts(text, "compute ");
-            put_column(text, step->col);
+            explain_column(text, step->col);
         }
         text_putc(text, '\n');
     }
@@ -229,12 +230,12 @@ static void put_sink(struct text *text, const struct sink *sink)
     }
     text_puts(text, sink->grouped->column ? "group by " : "reduce");
     if (sink->grouped->column)
-        put_column(text, sink->grouped->column);
+        explain_column(text, sink->grouped->column);
     text_putc(text, ':');
     const struct col *const *columns = sink->columns.data;
     for (size_t i = 0; i < sink->columns.count; i++) {
         text_puts(text, i ? ", " : " ");
-        put_column(text, columns[i]);
+        explain_column(text, columns[i]);
     }
     text_putc(text, '\n');
 }
@@ -275,38 +276,28 @@ static void put_plan(struct text *text, const struct lowering *lowering)
     }
 }
 
-static dk_status lower_frames(struct lowering *lowering, const dk_frame *frames, size_t nframes,
-                              dk_error *err)
+static dk_status count_tasks(const dk_frame *frames, size_t nframes, size_t *out, dk_error *err)
 {
-    for (size_t i = 0; i < nframes; i++) {
-        const struct dk_expression *frame = frames[i].expression;
-        if (frame->shape == SHAPE_DELAYED)
-            continue;
-        struct place place;
-        if (lower_frame(lowering, frame, &place) != DK_OK)
-            return error_nomem(err);
-    }
-    return lower_finish(lowering) == DK_OK ? DK_OK : error_nomem(err);
+    struct job job;
+    dk_status status = job_init(&job, frames, nframes, (struct wanted_rows){0}, NULL, err);
+    if (status == DK_OK)
+        *out = dk_graph_ntasks(job.graph);
+    job_deinit(&job);
+    return status;
 }
 
-static dk_status explain(const dk_frame *frames, size_t nframes, struct lowering *lowering,
-                         struct text *text, char **out, dk_error *err)
+/* `job` is lowered, not emitted, so its passes still have their programs. */
+static dk_status put_job(struct text *text, struct job *job, size_t ntasks)
 {
-    dk_task_id *keys = arena_alloc(&lowering->arena, nframes * sizeof(*keys));
-    dk_graph *graph = NULL;
-    if (!keys)
-        return error_nomem(err);
-    DK_TRY(dk_frame_graph(frames, nframes, &graph, keys, err));
-    size_t ntasks = dk_graph_ntasks(graph);
-    dk_graph_free(graph);
-    DK_TRY(lower_frames(lowering, frames, nframes, err));
     text_puts(text, "expression\n");
-    for (size_t i = 0; i < nframes; i++)
-        put_frame(text, frames[i].expression);
+    for (size_t i = 0; i < job->nframes; i++)
+        put_frame(text, job->frames[i].expression);
+    text_puts(text, "optimized\n");
+    DK_TRY(explain_tree(job->dk, job->roots.data, job->roots.count, text));
     text_puts(text, "plan\n");
-    put_plan(text, lowering);
+    put_plan(text, &job->lowering);
     text_printf(text, "  %zu tasks in all\n", ntasks);
-    return text_export(text, out) == DK_OK ? DK_OK : error_nomem(err);
+    return DK_OK;
 }
 
 dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_error *err)
@@ -314,12 +305,16 @@ dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_erro
     if (!nframes)
         return error_set(err, DK_EINVAL, "nothing to explain");
     DK_TRY(frames_check(frames, nframes, err));
-    struct lowering lowering;
+    size_t ntasks = 0;
+    DK_TRY(count_tasks(frames, nframes, &ntasks, err));
+    struct job job;
     struct text text;
-    lowering_init(&lowering, frames[0].dk);
     text_init(&text, frames[0].dk->memory);
-    dk_status status = explain(frames, nframes, &lowering, &text, out, err);
+    dk_status status = job_lower(&job, frames, nframes, (struct wanted_rows){0}, err);
+    if (status == DK_OK &&
+        (put_job(&text, &job, ntasks) != DK_OK || text_export(&text, out) != DK_OK))
+        status = error_nomem(err);
     text_deinit(&text);
-    lowering_deinit(&lowering);
+    job_deinit(&job);
     return status;
 }

@@ -18,29 +18,63 @@ static dk_status check_frame(dk_frame frame, dk_error *err)
     return DK_OK;
 }
 
-static void limit_pass(struct pass *pass, struct head head)
+static dk_status add_root(struct job *job, struct vector *places, const struct dk_expression *frame,
+                          struct wanted_rows wanted, struct place *place)
 {
-    pass->program->limit = head.nrows;
-    if (head.npartitions < pass->npartitions)
-        pass->npartitions = head.npartitions;
+    if (frame->shape == SHAPE_DELAYED)
+        return DK_OK;
+    struct plan_root root = {frame, REQUIRES_INDEX | REQUIRES_ORDER, wanted.nrows};
+    if (wanted.by_partition || (wanted.nrows && wanted.npartitions < frame->rows->npartitions))
+        root.required = REQUIRES_ALL;
+    DK_TRY(vector_append(places, &place, 1));
+    return vector_append(&job->roots, &root, 1);
 }
 
-/* First everything is lowered, then emitted, so that all frames share their passes. */
+/* `places` gets where the place of each root belongs. */
+static dk_status add_roots(struct job *job, struct vector *places)
+{
+    const struct lowered_call *calls = job->calls.data;
+    for (size_t i = 0; i < job->nframes; i++)
+        DK_TRY(add_root(job, places, job->frames[i].expression, job->wanted, &job->places[i]));
+    for (size_t i = 0; i < job->calls.count; i++) {
+        const struct call *call = calls[i].expression->call;
+        for (size_t k = 0; k < call->nlazy; k++)
+            DK_TRY(
+                add_root(job, places, call->lazy[k], (struct wanted_rows){0}, &calls[i].places[k]));
+    }
+    return DK_OK;
+}
+
+/* All roots are optimized and lowered together, so that they share their passes. */
+static dk_status lower_roots(struct job *job, struct vector *places)
+{
+    int32_t npartitions = job->wanted.npartitions;
+    DK_TRY(add_roots(job, places));
+    struct plan_root *roots = job->roots.data;
+    DK_TRY(optimize(job->dk, roots, job->roots.count));
+    for (size_t i = 0; i < job->roots.count; i++) {
+        struct place *place = ((struct place **)places->data)[i];
+        DK_TRY(lower_frame(&job->lowering, roots[i].frame, place));
+        struct pass *pass = lowering_pass(&job->lowering, place->pass);
+        if (!roots[i].limit)
+            continue;
+        pass->program->limit = (int32_t)roots[i].limit;
+        if (npartitions < pass->npartitions)
+            pass->npartitions = npartitions;
+    }
+    return lower_finish(&job->lowering);
+}
+
 static dk_status lower_all(struct job *job, dk_error *err)
 {
-    for (size_t i = 0; i < job->nframes; i++) {
-        const struct dk_expression *expression = job->frames[i].expression;
+    struct vector places;
+    for (size_t i = 0; i < job->nframes; i++)
         DK_TRY(check_frame(job->frames[i], err));
-        if (expression->shape == SHAPE_DELAYED)
-            continue;
-        if (lower_frame(&job->lowering, expression, &job->places[i]) != DK_OK)
-            return error_nomem(err);
-        if (job->head.nrows)
-            limit_pass(lowering_pass(&job->lowering, job->places[i].pass), job->head);
-    }
-    dk_status status = delayed_lower(&job->lowering, &job->calls, job->frames, job->nframes, err);
+    vector_init(&places, job->dk->memory, sizeof(struct place *));
+    dk_status status = delayed_list(&job->lowering, &job->calls, job->frames, job->nframes, err);
     if (status == DK_OK)
-        status = lower_finish(&job->lowering);
+        status = lower_roots(job, &places);
+    vector_deinit(&places);
     return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 
@@ -52,18 +86,25 @@ static dk_status emit_all(struct job *job, dk_error *err)
     return delayed_emit(&job->lowering, &job->calls, job->graph, err);
 }
 
-dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes, struct head head,
-                   dk_get get, dk_error *err)
+dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
+                    struct wanted_rows wanted, dk_error *err)
 {
     dk_context *dk = frames[0].dk;
-    *job = (struct job){.dk = dk, .frames = frames, .nframes = nframes, .head = head};
+    *job = (struct job){.dk = dk, .frames = frames, .nframes = nframes, .wanted = wanted};
     lowering_init(&job->lowering, dk);
-    job->lowering.results_travel = get && get == dk->cluster_get;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
+    vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));
     if (!job->places)
         return error_nomem(err);
-    DK_TRY(lower_all(job, err));
+    return lower_all(job, err);
+}
+
+dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
+                   struct wanted_rows wanted, dk_get get, dk_error *err)
+{
+    DK_TRY(job_lower(job, frames, nframes, wanted, err));
+    job->lowering.results_travel = get && get == job->dk->cluster_get;
     return emit_all(job, err);
 }
 
@@ -71,6 +112,7 @@ void job_deinit(struct job *job)
 {
     dk_graph_free(job->graph);
     memory_free(job->dk->memory, job->places, job->nframes * sizeof(*job->places));
+    vector_deinit(&job->roots);
     vector_deinit(&job->calls);
     lowering_deinit(&job->lowering);
 }

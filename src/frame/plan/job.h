@@ -2,33 +2,37 @@
 #ifndef FRAME_PLAN_JOB_H
 #define FRAME_PLAN_JOB_H
 
+#include "frame/optimize/optimize.h"
 #include "frame/plan/lower.h"
 
-/* The first rows of a frame: at most `nrows` of each of the first `npartitions`. All zero: all
- * rows.
- */
-struct head {
+/* What the caller takes of the frames. All zero: all rows, as one table each. */
+struct wanted_rows {
+    /* The first rows: at most `nrows` of each of the first `npartitions`. */
     int32_t nrows;
     int32_t npartitions;
+    bool by_partition; /* job_partitions() is going to be called */
 };
 
 struct job {
     dk_context *dk;
     const dk_frame *frames;
     size_t nframes;
-    struct head head;
+    struct wanted_rows wanted;
     struct lowering lowering;
     struct vector calls;  /* struct lowered_call */
     struct place *places; /* one a frame, of those that are not delayed */
+    struct vector roots;  /* struct plan_root: these frames, then the arguments of calls */
     dk_graph *graph;      /* once emitted */
 };
 
-/* Lowers and emits, for the scheduler `get`, or for any (NULL): then `graph` is there, which the
- * caller may take by setting it to NULL.
- * To be followed by job_deinit() also when it fails.
- * Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM. */
-dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes, struct head head,
-                   dk_get get, dk_error *err) DK_NODISCARD;
+/* Optimizes, lowers and emits, for the scheduler `get`, or for any (NULL): then `graph` is there,
+ * which the caller may take by setting it to NULL. To be followed by job_deinit() also when it
+ * fails. Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM. */
+dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
+                   struct wanted_rows wanted, dk_get get, dk_error *err) DK_NODISCARD;
+/* The same without emitting. */
+dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
+                    struct wanted_rows wanted, dk_error *err) DK_NODISCARD;
 void job_deinit(struct job *job);
 
 /* The task that gives all of frame `i`. */

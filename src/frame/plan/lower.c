@@ -99,6 +99,7 @@ static dk_status collect_column(struct lowering *lowering, int32_t pass, const s
 static dk_status collect_index(struct lowering *lowering, int32_t pass, const struct rowset *rows,
                                struct sink *sink)
 {
+    sink->index_name = rows->index_name;
     if (rows->numbered)
         return DK_OK;
     const struct col *index = index_column(lowering->dk->expressions, rows);
@@ -110,11 +111,11 @@ static bool same_name(const char *a, const char *b)
     return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
-/* Of the same pass: in one domain they have the same index, too. */
+/* Of the same pass. */
 static bool same_collection(const struct sink *a, const struct sink *b)
 {
-    if (a->grouped || a->domain != b->domain || a->is_series != b->is_series ||
-        a->registers.count != b->registers.count)
+    if (a->grouped || a->domain != b->domain || a->index != b->index ||
+        a->is_series != b->is_series || a->registers.count != b->registers.count)
         return false;
     const char *const *left = a->names.data;
     const char *const *right = b->names.data;
@@ -143,21 +144,24 @@ static dk_status collect_into(struct lowering *lowering, const struct rowset *ro
                               const struct col *const *columns, const char *const *names,
                               int32_t ncolumns, int32_t pass, struct sink *sink)
 {
-    sink->index_name = rows->index_name;
     DK_TRY(lower_domain(lowering, pass, rows, &sink->domain));
     for (int32_t i = 0; i < ncolumns; i++)
         DK_TRY(collect_column(lowering, pass, columns[i], names ? names[i] : NULL, sink));
-    return collect_index(lowering, pass, rows, sink);
+    return DK_OK;
 }
+
+enum collected { COLLECT_FRAME, COLLECT_SERIES, COLLECT_VALUES };
 
 static dk_status collect(struct lowering *lowering, const struct rowset *rows,
                          const struct col *const *columns, const char *const *names,
-                         int32_t ncolumns, bool is_series, struct place *place)
+                         int32_t ncolumns, enum collected what, struct place *place)
 {
     struct sink sink;
     sink_init(&sink, lowering->memory);
-    sink.is_series = is_series;
+    sink.is_series = what == COLLECT_SERIES;
     dk_status status = collect_into(lowering, rows, columns, names, ncolumns, place->pass, &sink);
+    if (status == DK_OK && what != COLLECT_VALUES)
+        status = collect_index(lowering, place->pass, rows, &sink);
     bool is_new = status == DK_OK && !find_collection(lowering, &sink, place);
     if (is_new)
         status = add_sink(lowering, place, &sink);
@@ -171,7 +175,15 @@ dk_status lower_collect(struct lowering *lowering, const struct rowset *rows,
                         int32_t ncolumns, int32_t depth, struct place *place)
 {
     DK_TRY(lower_pass(lowering, rowset_source(rows), depth, &place->pass));
-    return collect(lowering, rows, columns, names, ncolumns, false, place);
+    return collect(lowering, rows, columns, names, ncolumns, COLLECT_FRAME, place);
+}
+
+dk_status lower_collect_values(struct lowering *lowering, const struct rowset *rows,
+                               const struct col *const *columns, int32_t ncolumns, int32_t depth,
+                               struct place *place)
+{
+    DK_TRY(lower_pass(lowering, rowset_source(rows), depth, &place->pass));
+    return collect(lowering, rows, columns, NULL, ncolumns, COLLECT_VALUES, place);
 }
 
 dk_status lower_frame(struct lowering *lowering, const struct dk_expression *frame,
@@ -182,7 +194,7 @@ dk_status lower_frame(struct lowering *lowering, const struct dk_expression *fra
         depth = larger(depth, frame->columns[i]->depth);
     DK_TRY(lower_pass(lowering, rowset_source(frame->rows), depth, &out->pass));
     return collect(lowering, frame->rows, frame->columns, frame->names, frame->ncolumns,
-                   frame->shape != SHAPE_FRAME, out);
+                   frame->shape == SHAPE_FRAME ? COLLECT_FRAME : COLLECT_SERIES, out);
 }
 
 /* ---- what passes need themselves ---- */

@@ -1,6 +1,6 @@
 /* Lowering: from expressions to passes, from passes to a graph.
  *
- * All that is wanted of one source at one depth is one pass: the optimiser's whole plan. Depth
+ * All that is wanted of one source at one depth is one pass. Depth
  * counts how many passes have to be over before: a column that uses the mean of another needs that
  * mean first.
  */
@@ -106,6 +106,11 @@ dk_status lower_aggregate(struct lowering *lowering, const struct col *col, stru
 dk_status lower_collect(struct lowering *lowering, const struct rowset *rows,
                         const struct col *const *columns, const char *const *names,
                         int32_t ncolumns, int32_t depth, struct place *place) DK_NODISCARD;
+
+/* The same without names and without the index. */
+dk_status lower_collect_values(struct lowering *lowering, const struct rowset *rows,
+                               const struct col *const *columns, int32_t ncolumns, int32_t depth,
+                               struct place *place) DK_NODISCARD;
 
 /* Registers the task functions of this layer. (tasks.c) */
 dk_status frame_register(dk_context *dk, dk_error *err) DK_NODISCARD;

@@ -50,6 +50,8 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
         if (columns[i]->depth > depth)
             depth = columns[i]->depth;
     }
+    if (regroup->drops_index && count) /* without columns, the index counts the rows */
+        return lower_collect_values(lowering, frame->rows, columns, count, depth, place);
     return lower_collect(lowering, frame->rows, columns, NULL, count, depth, place);
 }
 

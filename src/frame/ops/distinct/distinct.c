@@ -305,10 +305,17 @@ static dk_status emit_distinct(struct regroup_job *job)
                         &job->out[0]);
 }
 
+static bool distinct_numbers_rows(const struct regroup *regroup)
+{
+    return regroup->numbers[DISTINCT_RENUMBERS];
+}
+
 static const struct row_operator distinct_operator = {
     .name = "distinct",
     .emit = emit_distinct,
     .needs_all = true,
+    .kind = OPERATOR_SELECT,
+    .numbers_rows = distinct_numbers_rows,
 };
 
 const struct col *ones_beside(dk_frame frame)

@@ -8,6 +8,10 @@ dk_status number_partitions(struct regroup_job *job, const dk_task_id *tables)
 {
     dk_value start = dk_value_int(0);
     for (int32_t i = 0; i < job->rows->npartitions; i++) {
+        if (job->rows->numbered) { /* nobody observes the index */
+            job->out[i] = tables[i];
+            continue;
+        }
         dk_value table = dk_value_task(tables[i]); /* `tables` may be those of the job */
         DK_TRY(regroup_push(job, start));
         DK_TRY(regroup_push(job, table));

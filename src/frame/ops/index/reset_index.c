@@ -14,9 +14,17 @@ static dk_status emit_reset_index(struct regroup_job *job)
     return number_partitions(job, job->inputs[0].tasks);
 }
 
+static bool always_numbers_rows(const struct regroup *regroup)
+{
+    (void)regroup;
+    return true;
+}
+
 static const struct row_operator reset_index_operator = {
     .name = "reset_index",
     .emit = emit_reset_index,
+    .kind = OPERATOR_RESET_INDEX,
+    .numbers_rows = always_numbers_rows,
 };
 
 /* What pandas calls the column of an unnamed level. */

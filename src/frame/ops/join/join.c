@@ -1,6 +1,7 @@
 /* The tasks of joins, as they are added to a graph. */
 #include <string.h>
 
+#include "column/nullable.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/join/hot_keys.h"
@@ -11,6 +12,45 @@
 static bool is_right(enum join_how how)
 {
     return how == HOW_RIGHT || how == HOW_RIGHT_ANTI;
+}
+
+/* Whether both keys are several columns in one, whose types are equal in pairs. */
+static bool are_composite(const struct col *left, const struct col *right)
+{
+    if (left->kind != COL_CALL || left->function != right->function || left->ninputs < 2 ||
+        left->ninputs != right->ninputs ||
+        strcmp(left->function->name, "row_key_with_missing") != 0)
+        return false;
+    for (int32_t i = 0; i < left->ninputs; i++) {
+        const struct col *a = left->inputs[i], *b = right->inputs[i];
+        if (type_plain(a->type) != type_plain(b->type) || a->type == DK_CATEGORY || !a->rows ||
+            !b->rows || a->kind == COL_SCALAR || b->kind == COL_SCALAR)
+            return false;
+    }
+    return true;
+}
+
+struct join join_of(const struct regroup *regroup)
+{
+    const int64_t *numbers = regroup->numbers;
+    enum join_how how = (enum join_how)numbers[JOIN_HOW];
+    struct join join = {
+        .how = how,
+        .labels = (enum join_labels)numbers[JOIN_LABELS],
+        .probe = is_right(how),
+        .validates = numbers[JOIN_LEFT_ONCE] || numbers[JOIN_RIGHT_ONCE],
+        .is_shuffled = numbers[JOIN_EXCHANGES],
+        .has_ranges = regroup->nnumbers > JOIN_NUMBERS,
+        .only_tests_keys = how == HOW_LEFT_SEMI || how == HOW_LEFT_ANTI || how == HOW_RIGHT_ANTI,
+        .nkeys = 1,
+        .keys = {regroup->inputs[0]->columns, regroup->inputs[1]->columns},
+    };
+    if (are_composite(join.keys[0][0], join.keys[1][0])) {
+        join.nkeys = join.keys[0][0]->ninputs;
+        for (int side = 0; side < 2; side++)
+            join.keys[side] = join.keys[side][0]->inputs;
+    }
+    return join;
 }
 
 /* ---- plans ---- */
@@ -237,10 +277,17 @@ static void explain_join(const struct regroup *regroup, struct text *text)
                     word);
 }
 
+static bool join_numbers_rows(const struct regroup *regroup)
+{
+    return regroup->numbers[JOIN_LABELS] == LABELS_NUMBERS;
+}
+
 const struct row_operator join_operator = {
     .name = "join",
     .emit = emit_join,
     .explain = explain_join,
+    .kind = OPERATOR_JOIN,
+    .numbers_rows = join_numbers_rows,
 };
 
 const struct row_operator exchange_join_operator = {
@@ -248,4 +295,6 @@ const struct row_operator exchange_join_operator = {
     .emit = emit_join,
     .explain = explain_join,
     .needs_all = true,
+    .kind = OPERATOR_JOIN,
+    .numbers_rows = join_numbers_rows,
 };

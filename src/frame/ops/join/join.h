@@ -39,6 +39,22 @@ enum join_labels {
     LABELS_KEY
 };
 
+/* A join as the optimizer sees it. */
+struct join {
+    enum join_how how;
+    enum join_labels labels;
+    int32_t probe;        /* the input whose order the rows keep; the other is the build side */
+    bool validates;       /* duplicate keys are an error */
+    bool is_shuffled;     /* else the build side is broadcast */
+    bool has_ranges;      /* partitions are paired by their divisions */
+    bool only_tests_keys; /* a semi-join or an anti-join */
+    int32_t nkeys;
+    const struct col *const *keys[2]; /* of each input; pairs have the same type */
+};
+
+/* `regroup` is of kind OPERATOR_JOIN. */
+struct join join_of(const struct regroup *regroup);
+
 /* A plan is a text: the kind of the join, the labels, and where each column is from. Each table has
  * a key, and then the columns that are taken, in this order. */
 #define PLAN_INNER 'i'
@@ -62,5 +78,12 @@ dk_status join_plan(const struct regroup_job *job, dk_value *out) DK_NODISCARD;
 extern const struct row_operator join_operator;
 /* The same, through the exchange. */
 extern const struct row_operator exchange_join_operator;
+/* Gives one row with the runtime filter of its one key. (key_filter.c) */
+extern const struct row_operator key_filter_operator;
+/* Adds the position of each row, as the column that is NOT_OF_INPUT. (restore_order.c) */
+extern const struct row_operator row_positions_operator;
+/* Brings rows back to the partitions and the order that their key, such a position, says. Its one
+ * number says whether they are numbered anew. (restore_order.c) */
+extern const struct row_operator restore_order_operator;
 
 #endif

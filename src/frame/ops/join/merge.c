@@ -200,8 +200,6 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
         dk_table_unref(wanted.table);
         return frame_nomem(merge->dk);
     }
-    if (!exchanges && nnumbers == JOIN_NUMBERS && merge_is_large(merge, theirs))
-        return merge_large(merge, options, theirs, labels == LABELS_NUMBERS, &wanted);
     return merge_join(merge, exchanges ? &exchange_join_operator : &join_operator, &wanted, numbers,
                       nnumbers);
 }

@@ -69,14 +69,6 @@ dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
  * (join_ranges.c)   Errors: DK_ENOMEM. */
 dk_status join_find_ranges(struct merge *merge, int theirs, const int64_t **numbers,
                            size_t *nnumbers) DK_NODISCARD;
-/* Whether side `theirs`, 0 or 1, is too large to be looked up as a whole: it and its index would
- * take more than half of the memory budget, so that little was left for all else. (merge_large.c)
- */
-bool merge_is_large(const struct merge *merge, int theirs);
-/* The same rows as without the exchange, which both sides go through. `wanted` is as for
- * merge_join(). */
-dk_frame merge_large(struct merge *merge, const dk_merge_options *options, int theirs,
-                     bool is_numbered, struct rowset *wanted);
 
 /* What dk_merge() does, for those that need it on the way. */
 dk_frame merge_frames(dk_frame left, dk_frame right, const dk_merge_options *options);

@@ -33,11 +33,18 @@ static void explain_sort(const struct regroup *regroup, struct text *text)
     text_printf(text, " by %d column%s", regroup->nkeys, regroup->nkeys == 1 ? "" : "s");
 }
 
+static bool sort_numbers_rows(const struct regroup *regroup)
+{
+    return regroup->numbers[SORT_RENUMBERS];
+}
+
 static const struct row_operator sort_operator = {
     .name = "sort",
     .emit = emit_sort,
     .explain = explain_sort,
     .needs_all = true,
+    .kind = OPERATOR_SORT,
+    .numbers_rows = sort_numbers_rows,
 };
 
 /* `keeps_groups`: rows with equal keys are in one partition. */

@@ -1,9 +1,9 @@
-/* The greatest and least rows. */
-#include <cdask/distinct.h>
+#include "frame/ops/sort/top.h"
 
 #include <stdlib.h>
 
 #include "column/kernels/ordering.h"
+#include "column/kernels/top_k.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/tasks.h"
@@ -12,10 +12,6 @@
 #include "frame/expr/unset.h"
 
 /* ---- the task ---- */
-
-/* What it is told: how many rows, which of equal ones, how many columns are keys, and whether the
- * greatest come first. */
-enum { TOP_N, TOP_KEEP, TOP_NKEYS, TOP_DESCENDS, TOP_NUMBERS };
 
 struct top {
     const struct ordering *ordering;
@@ -61,21 +57,44 @@ static int compare_rows(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
+static struct ordering ordering_of_top(const int64_t *numbers)
+{
+    struct ordering ordering = {.nkeys = (int32_t)numbers[TOP_NKEYS],
+                                .missing_first = numbers[TOP_MISSING_FIRST] != 0};
+    for (int32_t i = 0; i < ordering.nkeys; i++)
+        ordering.descends[i] = (uint64_t)numbers[TOP_DESCENDING] >> i & 1;
+    return ordering;
+}
+
 /* `rows` has room for all. Before the last task rows stay in their order, which tells equal ones
  * apart. */
 static dk_status take_top(dk_table *table, const int64_t *numbers, bool is_last, int64_t *rows,
                           dk_table **out, dk_error *err)
 {
-    struct ordering ordering = {.nkeys = (int32_t)numbers[TOP_NKEYS]};
-    for (int32_t i = 0; i < ordering.nkeys; i++)
-        ordering.descends[i] = numbers[TOP_DESCENDS] != 0;
+    struct ordering ordering = ordering_of_top(numbers);
     if (ordering_sort(table->memory, &ordering, table->columns, table->nrows, rows) != DK_OK)
         return error_nomem(err);
     struct top top = {&ordering, table->columns, rows, table->nrows};
     int64_t count = count_taken(&top, numbers[TOP_N], numbers[TOP_KEEP]);
     if (!is_last)
         qsort(rows, (size_t)count, sizeof(*rows), compare_rows);
-    return table_take(table, is_last ? ordering.nkeys : 0, rows, count, false, out, err);
+    return table_take(table, is_last ? ordering.nkeys : 0, rows, count,
+                      is_last && numbers[TOP_RENUMBERS], out, err);
+}
+
+/* Only the rows that a heap leaves are sorted. */
+static dk_status take_top_of_candidates(dk_table *table, const int64_t *numbers, bool is_last,
+                                        int64_t *rows, dk_table **out, dk_error *err)
+{
+    struct ordering ordering = ordering_of_top(numbers);
+    dk_table *candidates = NULL;
+    int64_t count = top_k_candidates(&ordering, &table->columns[0]->view, numbers[TOP_N], rows);
+    if (count > table->nrows / 2)
+        return take_top(table, numbers, is_last, rows, out, err);
+    DK_TRY(table_take(table, 0, rows, count, false, &candidates, err));
+    dk_status status = take_top(candidates, numbers, is_last, rows, out, err);
+    dk_table_unref(candidates);
+    return status;
 }
 
 dk_status keep_top(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
@@ -95,7 +114,7 @@ dk_status keep_top(dk_task *task, const dk_value *args, size_t nargs, dk_value *
              numbers[TOP_NKEYS] >= ORDERING_MAX)
         status = task_wrong_arguments("frame.top", err);
     else
-        status = take_top(whole, numbers, is_last, rows, &out, err);
+        status = take_top_of_candidates(whole, numbers, is_last, rows, &out, err);
     memory_free(whole->memory, rows, nbytes);
     dk_table_unref(whole);
     if (status == DK_OK)
@@ -110,10 +129,17 @@ static dk_status emit_top(struct regroup_job *job)
     return thin_partitions(job, "frame.top", job->regroup->numbers, TOP_NUMBERS);
 }
 
-static const struct row_operator top_operator = {
+static bool top_numbers_rows(const struct regroup *regroup)
+{
+    return regroup->numbers[TOP_RENUMBERS];
+}
+
+const struct row_operator top_operator = {
     .name = "top",
     .emit = emit_top,
     .needs_all = true,
+    .kind = OPERATOR_SELECT,
+    .numbers_rows = top_numbers_rows,
 };
 
 static dk_frame top_by(dk_frame frame, const struct col *const *keys, const int64_t *numbers)
@@ -178,7 +204,7 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
                               what, key.expression->names[0] ? key.expression->names[0] : "",
                               dk_type_name(keys[i]->type));
     }
-    return top_by(frame, keys, (const int64_t[TOP_NUMBERS]){n, keep, nkeys, descends});
+    return top_by(frame, keys, (const int64_t[TOP_NUMBERS]){n, keep, nkeys, descends ? -1 : 0});
 }
 
 dk_frame dk_nlargest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)

@@ -1,19 +1,13 @@
 /* Joins whose other side is too large to be in memory as a whole. Both sides go through the
  * exchange, and then the rows back to the partitions and the order that they would have had. */
-#include <string.h>
-
 #include "column/kernels/split.h"
 #include "column/vec.h"
-#include "frame/expr/build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/make_table.h"
-#include "frame/ops/join/merge.h"
+#include "frame/ops/join/join.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/tasks.h"
-
-/* The column that says where a row was. Nobody's column is called so. */
-#define PLACE_NAME "\x01place"
 
 /* ---- frame.places() ---- */
 
@@ -83,52 +77,7 @@ static dk_status emit_places(struct regroup_job *job)
     return DK_OK;
 }
 
-static const struct row_operator places_operator = {.name = "places", .emit = emit_places};
-
-static dk_frame frame_with_place(dk_frame frame, const struct rowset *rows, struct arena *arena)
-{
-    const struct dk_expression *expression = frame.expression;
-    size_t count = (size_t)expression->ncolumns + 1;
-    const char **names = arena_alloc(arena, count * sizeof(*names));
-    dk_type *types = arena_alloc(arena, count * sizeof(*types));
-    if (!names || !types)
-        return frame_nomem(frame.dk);
-    for (int32_t i = 0; i < expression->ncolumns; i++) {
-        names[i] = expression->names[i];
-        types[i] = expression->columns[i]->type;
-    }
-    names[count - 1] = PLACE_NAME;
-    types[count - 1] = DK_INT64;
-    return frame_of_schema(frame.dk, rows, true, (int32_t)count, names, types);
-}
-
-/* `frame` with the column PLACE_NAME, which orders its rows as they are. */
-static dk_frame add_place(struct merge *merge, dk_frame frame)
-{
-    const struct dk_expression *expression = frame.expression;
-    int32_t nplaces = expression->ncolumns + 1;
-    int32_t *places = arena_alloc(&merge->arena, (size_t)nplaces * sizeof(*places));
-    if (!places)
-        return frame_nomem(frame.dk);
-    for (int32_t i = 0; i < nplaces; i++)
-        places[i] = i + 1 < nplaces ? i : NOT_OF_INPUT;
-    struct regroup regroup = {
-        .operator= & places_operator,
-        .inputs = &expression,
-        .ninputs = 1,
-        .places = places,
-        .nplaces = nplaces,
-    };
-    struct rowset wanted = {
-        .kind = ROWS_REGROUPED,
-        .npartitions = expression->rows->npartitions,
-        .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
-        .regroup = &regroup,
-    };
-    const struct rowset *rows = rowset_intern(frame.dk->expressions, &wanted);
-    return rows ? frame_with_place(frame, rows, &merge->arena) : frame_nomem(frame.dk);
-}
+const struct row_operator row_positions_operator = {.name = "places", .emit = emit_places};
 
 /* ---- back to where they were ---- */
 
@@ -172,68 +121,9 @@ static void explain_return(const struct regroup *regroup, struct text *text)
     text_puts(text, ": rows are where they were before they were sorted");
 }
 
-static const struct row_operator return_operator = {
+const struct row_operator restore_order_operator = {
     .name = "return",
     .emit = emit_return,
     .explain = explain_return,
     .needs_all = true,
 };
-
-/* `wanted` has the partitions, the labels and the divisions, as for merge_join(). */
-static dk_frame return_joined(dk_frame joined, bool is_numbered, const struct rowset *wanted)
-{
-    const int64_t numbers[] = {is_numbered};
-    dk_frame places = pick_column(joined, PLACE_NAME);
-    dk_frame rest = places.expression->error ? places : pick_other_columns(joined, PLACE_NAME);
-    dk_frame input =
-        rest.expression->error ? rest : regroup_input(rest, places.expression->columns, 1);
-    if (input.expression->error) {
-        dk_table_unref(wanted->table);
-        return input;
-    }
-    struct regroup regroup = {
-        .operator= & return_operator,
-        .inputs = &input.expression,
-        .ninputs = 1,
-        .nkeys = 1,
-        .numbers = numbers,
-        .nnumbers = 1,
-    };
-    struct rowset returned = *wanted;
-    returned.regroup = &regroup;
-    return regroup_frame(joined.dk, &returned, rest.expression);
-}
-
-/* ---- which joins, and how ---- */
-
-/* The bytes and the offset of a text, a row's place in an index. */
-#define USUAL_TEXT_NBYTES 24
-#define LOOKED_UP_NBYTES  24
-
-static double guess_nbytes(const struct dk_expression *expression)
-{
-    double width = LOOKED_UP_NBYTES;
-    for (int32_t i = 0; i < expression->ncolumns; i++) {
-        dk_type type = expression->columns[i]->type;
-        width += type == DK_TEXT ? USUAL_TEXT_NBYTES : (double)type_nbytes(type);
-    }
-    return width * (double)expression->rows->nrows;
-}
-
-bool merge_is_large(const struct merge *merge, int theirs)
-{
-    int64_t budget = memory_use(merge->dk->memory).budget;
-    return budget && guess_nbytes(merge->sides[theirs].expression) > (double)budget / 2;
-}
-
-dk_frame merge_large(struct merge *merge, const dk_merge_options *options, int theirs,
-                     bool is_numbered, struct rowset *wanted)
-{
-    dk_merge_options exchanging = *options;
-    exchanging.exchange = true;
-    dk_frame ours = add_place(merge, merge->sides[1 - theirs]), other = merge->sides[theirs];
-    dk_frame joined = ours.expression->error ? ours
-                      : theirs               ? merge_frames(ours, other, &exchanging)
-                                             : merge_frames(other, ours, &exchanging);
-    return return_joined(joined, is_numbered, wanted);
-}

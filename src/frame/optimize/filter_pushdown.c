@@ -1,0 +1,220 @@
+/* Filter pushdown: each conjunct of a filter moves towards the scans, as far as nobody else can
+ * observe that rows are missing earlier. */
+#include "column/nullable.h"
+#include "frame/ops/join/join.h"
+#include "frame/optimize/predicates.h"
+#include "frame/optimize/required.h"
+#include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
+
+/* ---- the same predicate over an input ---- */
+
+static const struct col *below_filter(struct mapping *mapping, const struct col *col)
+{
+    (void)mapping;
+    return col->kind == COL_TAKE ? col->a : NULL;
+}
+
+static const struct col *of_same_type(const struct col *col, const struct col *replacement)
+{
+    bool fits = replacement && type_plain(replacement->type) == type_plain(col->type);
+    return fits ? replacement : NULL;
+}
+
+static const struct col *below_operator(struct mapping *mapping, const struct col *col)
+{
+    return col->kind == COL_SOURCE ? of_same_type(col, operator_input_of(col, mapping->input))
+                                   : NULL;
+}
+
+/* Equal floats can differ, in the sign of zero. */
+static const struct col *equal_key(const struct col *col, const struct col *key)
+{
+    return type_is_float(type_plain(col->type)) ? NULL : of_same_type(col, key);
+}
+
+/* The index of groups is their key, and its levels are the parts of the key. */
+static const struct col *below_groups(struct mapping *mapping, const struct col *col)
+{
+    (void)mapping;
+    return equal_key(col, col->kind == COL_INDEX ? col->rows->column : group_key_part(col));
+}
+
+/* A key of the other side of a join has the same value as its partner on this side. */
+static const struct col *across_keys(struct mapping *mapping, const struct col *col)
+{
+    const struct join *join = mapping->self;
+    int32_t other = 1 - mapping->input;
+    const struct col *source = col->kind == COL_SOURCE ? operator_input_of(col, other) : NULL;
+    for (int32_t i = 0; source && i < join->nkeys; i++) {
+        if (join->keys[other][i] == source)
+            return equal_key(col, join->keys[mapping->input][i]);
+    }
+    return below_operator(mapping, col);
+}
+
+static struct mapping mapping_to_input(struct dag *dag, const struct rowset *rows, int32_t input)
+{
+    struct mapping mapping = {.dag = dag, .rows = rowset_input(rows, input), .input = input};
+    mapping.leaf = below_operator;
+    if (!rows->regroup)
+        mapping.leaf = rows->kind == ROWS_FILTER ? below_filter : below_groups;
+    return mapping;
+}
+
+#define IMPLIED_STEPS_MAX 512
+
+/* A predicate over an input that is true wherever `mask` is, or NULL. `(a1 & b1) | (a2 & b2)`
+ * implies `a1 | a2`. */
+static const struct col *implied_predicate(struct mapping *mapping, const struct col *mask,
+                                           int *nsteps)
+{
+    const struct col *whole = mapping_apply(mapping, mask);
+    const struct col *const *both = predicate_operands(mask, "and");
+    const struct col *const *operands = both ? both : predicate_operands(mask, "or");
+    if (whole || !operands || ++*nsteps > IMPLIED_STEPS_MAX)
+        return whole;
+    const struct col *a = implied_predicate(mapping, operands[0], nsteps);
+    const struct col *b = implied_predicate(mapping, operands[1], nsteps);
+    if (a && b)
+        return predicate_combine(mapping->dag, both ? "and" : "or", a, b);
+    if (!both)
+        return NULL;
+    return a ? a : b;
+}
+
+/* ---- pushing ---- */
+
+static bool push_into(struct dag *dag, struct dag_node *node, const struct col *predicate);
+
+void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
+                     const struct col *predicate)
+{
+    struct dag_node *below = dag_node_of(dag, rowset_input(node->rows, input));
+    struct col_list conjuncts = {0};
+    predicate_split(dag, predicate, &conjuncts);
+    for (int32_t i = 0; i < conjuncts.count; i++) {
+        if (!push_into(dag, below, conjuncts.items[i]))
+            edit_filter_input(dag, node, input, conjuncts.items[i]);
+    }
+}
+
+static bool push_into_filter(struct dag *dag, struct dag_node *node, const struct col *predicate)
+{
+    struct mapping mapping = mapping_to_input(dag, node->rows, 0);
+    const struct col *below = mapping_apply(&mapping, predicate);
+    return below && push_into(dag, dag_node_of(dag, mapping.rows), below);
+}
+
+static bool push_into_all_inputs(struct dag *dag, struct dag_node *node,
+                                 const struct col *predicate)
+{
+    int32_t count = rowset_ninputs(node->rows);
+    const struct col **below = dag_alloc(dag, (size_t)count * sizeof(*below));
+    for (int32_t i = 0; i < count; i++) {
+        struct mapping mapping = mapping_to_input(dag, node->rows, i);
+        if (!below || !(below[i] = mapping_apply(&mapping, predicate)))
+            return false;
+    }
+    for (int32_t i = 0; i < count; i++)
+        push_into_input(dag, node, i, below[i]);
+    return true;
+}
+
+/* Only a predicate on the keys can filter the build side of a join that is not inner: it drops rows
+ * that match none of the remaining probe rows. */
+static const struct col *probe_keys_only(struct mapping *mapping, const struct col *col)
+{
+    const struct col *key = across_keys(mapping, col);
+    return key && !below_operator(mapping, col) ? key : NULL;
+}
+
+/* Returns whether all of `predicate` went to this side. */
+static bool push_into_side(struct dag *dag, struct dag_node *node, struct join *join, int32_t side,
+                           const struct col *predicate)
+{
+    struct mapping mapping = mapping_to_input(dag, node->rows, side);
+    bool is_inner = join->how == HOW_INNER;
+    int nsteps = 0;
+    mapping.self = join;
+    if (is_inner)
+        mapping.leaf = across_keys;
+    else if (side != join->probe)
+        mapping.leaf = probe_keys_only;
+    const struct col *implied = implied_predicate(&mapping, predicate, &nsteps);
+    if (implied)
+        push_into_input(dag, node, side, implied);
+    return (is_inner || side == join->probe) && mapping_apply(&mapping, predicate);
+}
+
+static bool push_into_join(struct dag *dag, struct dag_node *node, const struct col *predicate)
+{
+    struct join join = join_of(node->rows->regroup);
+    bool is_ordered = required_of_input(node->rows, node->required, 0) & REQUIRES_ORDER;
+    if (join.how == HOW_OUTER || join.validates || join.has_ranges ||
+        (join.is_shuffled && is_ordered))
+        return false;
+    bool went_left = push_into_side(dag, node, &join, 0, predicate);
+    bool went_right = push_into_side(dag, node, &join, 1, predicate);
+    return went_left || went_right;
+}
+
+static bool push_into_operator(struct dag *dag, struct dag_node *node, const struct col *predicate)
+{
+    if (node->required & REQUIRES_INDEX && operator_numbers_rows(node->rows))
+        return false;
+    switch (operator_kind_of(node->rows)) {
+    case OPERATOR_JOIN:
+        return push_into_join(dag, node, predicate);
+    case OPERATOR_SORT: /* whose partitions depend on its input */
+        return !(node->required & REQUIRES_PARTITIONS) &&
+               push_into_all_inputs(dag, node, predicate);
+    case OPERATOR_CONCAT:
+    case OPERATOR_RESET_INDEX:
+        return push_into_all_inputs(dag, node, predicate);
+    default:
+        return false;
+    }
+}
+
+/* The consumer of `node` drops the rows that fail `predicate`. Returns whether there will be none,
+ * because the predicate is applied further down. */
+static bool push_into(struct dag *dag, struct dag_node *node, const struct col *predicate)
+{
+    if (node->nconsumers > 1 || node->is_pinned)
+        return false;
+    switch (node->rows->kind) {
+    case ROWS_FILTER:
+        return push_into_filter(dag, node, predicate);
+    case ROWS_GROUP:
+        return push_into_all_inputs(dag, node, predicate);
+    case ROWS_REGROUPED:
+        return push_into_operator(dag, node, predicate);
+    default:
+        return false;
+    }
+}
+
+static void push_conjuncts(struct dag *dag, struct dag_node *filter)
+{
+    struct dag_node *below = dag_node_of(dag, filter->rows->left);
+    struct col_list conjuncts = {0}, *kept = dag_alloc(dag, sizeof(*kept));
+    if (!kept)
+        return;
+    predicate_split(dag, filter->rows->column, &conjuncts);
+    for (int32_t i = 0; i < conjuncts.count; i++) {
+        if (!push_into(dag, below, conjuncts.items[i]))
+            dag_append(dag, kept, conjuncts.items[i]);
+    }
+    if (kept->count < conjuncts.count)
+        filter->conjuncts = kept;
+}
+
+void rule_filter_pushdown(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        if (node->rows->kind == ROWS_FILTER)
+            push_conjuncts(dag, node);
+    }
+}

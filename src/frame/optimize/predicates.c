@@ -1,0 +1,262 @@
+#include "frame/optimize/predicates.h"
+
+#include <string.h>
+
+#include "column/nullable.h"
+#include "frame/optimize/statistics.h"
+
+/* ---- calls ---- */
+
+static bool is_listed(const char *name, const char *const *names)
+{
+    while (*names && strcmp(*names, name) != 0)
+        names++;
+    return *names != NULL;
+}
+
+bool is_call_of(const struct col *col, const char *function)
+{
+    return col->kind == COL_CALL && strcmp(col->function->name, function) == 0;
+}
+
+static bool has_temporal_values(const struct col *call)
+{
+    bool found = type_is_temporal(call->type);
+    for (int32_t i = 0; i < call->ninputs; i++)
+        found |= type_is_temporal(call->inputs[i]->type);
+    return found;
+}
+
+/* A cast to a float or to a wider integer holds every value. */
+static bool is_widening_cast(const struct col *call)
+{
+    dk_type from = type_plain(call->inputs[0]->type), to = type_plain(call->type);
+    if (!is_call_of(call, "astype") || (!type_is_number(from) && from != DK_BOOL))
+        return false;
+    if (to == DK_FLOAT64)
+        return true;
+    return type_is_integer(to) && !type_is_float(from) && type_nbytes(to) > type_nbytes(from) &&
+           (!type_is_unsigned(to) || type_is_unsigned(from));
+}
+
+/* A regular expression can exceed its limit of backtracking. That it does not, on fewer rows, is
+ * no other result. */
+static enum call_mobility mobility_of_pattern(const struct col *call)
+{
+    const struct view *literals[FUNCTION_INPUTS_MAX] = {NULL};
+    for (int32_t i = 1; i < call->ninputs; i++) {
+        if (call->inputs[i]->kind != COL_LITERAL)
+            return CALL_STAYS;
+        literals[i] = &call->inputs[i]->literal->view;
+    }
+    return pattern_is_substring(call->function, literals, call->ninputs) ? CALL_MOVES : CALL_STAYS;
+}
+
+/* A function that is not listed here may fail. */
+enum call_mobility call_mobility(const struct col *call)
+{
+    /* clang-format off */
+    static const char *const total[] = {
+        "eq", "ne", "lt", "le", "gt", "ge", "isin", "isin_set", "replace", "and", "or", "xor", "not", "isna", "notna",
+        "missing_of", "missing_or", "missing_and", "row_key", "row_key_with_missing",
+        "str.lower", "str.upper", "str.strip", "str.lstrip", "str.rstrip", "str.startswith",
+        "str.endswith", "str.len", "str.slice",
+        "dt.year", "dt.quarter", "dt.month", "dt.day", "dt.hour", "dt.minute", "dt.second",
+        "dt.dayofweek", "dt.weekday", "dt.dayofyear", "runtime_filter", NULL};
+    /* Timestamps and durations can overflow. */
+    static const char *const total_of_numbers[] = {
+        "add", "sub", "mul", "div", "neg", "abs", "where", "mask", "fillna", NULL};
+    /* clang-format on */
+    const char *name = call->function->name;
+    if (call->type == DK_CATEGORY)
+        return CALL_MAY_FAIL;
+    if (call->function->prepared && strncmp(name, "str.", 4) == 0)
+        return mobility_of_pattern(call);
+    if (is_listed(name, total) || is_widening_cast(call) ||
+        (is_listed(name, total_of_numbers) && !has_temporal_values(call)))
+        return CALL_MOVES;
+    return strcmp(name, "row_key_part") == 0 ? CALL_STAYS : CALL_MAY_FAIL;
+}
+
+bool col_is_movable(const struct col *col)
+{
+    if (col->kind == COL_CALL)
+        return call_mobility(col) == CALL_MOVES;
+    return col->kind == COL_LITERAL || col->kind == COL_SCALAR || col->kind == COL_SPREAD;
+}
+
+const struct col *group_key_part(const struct col *col)
+{
+    if (!is_call_of(col, "row_key_part") || col->inputs[0]->kind != COL_INDEX ||
+        col->rows->kind != ROWS_GROUP || !col->inputs[1]->literal)
+        return NULL;
+    const struct col *key = col->rows->column;
+    const struct view *level = &col->inputs[1]->literal->view;
+    int64_t number = level->type == DK_INT64 ? *(const int64_t *)level->data : -1;
+    bool has_parts = key->kind == COL_CALL && key->function->joins_keys;
+    return has_parts && number >= 0 && number < key->ninputs ? key->inputs[number] : NULL;
+}
+
+/* ---- AND and OR ---- */
+
+static bool has_bool_in_each_row(const struct col *col)
+{
+    return col->rows && col->kind != COL_SCALAR && type_plain(col->type) == DK_BOOL;
+}
+
+/* Of nullable masks, "missing_and" and "missing_or" only turn some false values into nulls, which
+ * a filter drops as well. */
+const struct col *const *predicate_operands(const struct col *mask, const char *function)
+{
+    if (is_call_of(mask, strcmp(function, "and") == 0 ? "missing_and" : "missing_or"))
+        mask = mask->inputs[0];
+    if (!is_call_of(mask, function) || !has_bool_in_each_row(mask->inputs[0]) ||
+        !has_bool_in_each_row(mask->inputs[1]))
+        return NULL;
+    return mask->inputs;
+}
+
+/* Masks are DAGs, so a few nodes can stand for very many conjuncts. */
+#define SPLITS_MAX 64
+
+static void split_conjuncts(struct dag *dag, const struct col *mask, int *nsplits,
+                            struct col_list *out)
+{
+    const struct col *const *operands = predicate_operands(mask, "and");
+    if (!operands || ++*nsplits > SPLITS_MAX) {
+        dag_add_once(dag, out, mask);
+        return;
+    }
+    split_conjuncts(dag, operands[0], nsplits, out);
+    split_conjuncts(dag, operands[1], nsplits, out);
+}
+
+void predicate_split(struct dag *dag, const struct col *mask, struct col_list *out)
+{
+    int nsplits = 0;
+    split_conjuncts(dag, mask, &nsplits, out);
+}
+
+const struct col *predicate_combine(struct dag *dag, const char *function, const struct col *a,
+                                    const struct col *b)
+{
+    return a == b ? a : dag_call(dag, function, DK_BOOL, (const struct col *[]){a, b}, 2);
+}
+
+/* ---- moving ---- */
+
+static const struct col *rebuild_moved(struct mapping *mapping, const struct col *col)
+{
+    const struct col *inputs[FUNCTION_INPUTS_MAX];
+    struct col moved = *col;
+    moved.rows = mapping->rows;
+    moved.inputs = inputs;
+    if (col->kind == COL_SPREAD && !(moved.a = mapping_apply(mapping, col->a)))
+        return NULL;
+    for (int32_t i = 0; i < col->ninputs; i++) {
+        inputs[i] = mapping_apply(mapping, col->inputs[i]);
+        if (!inputs[i])
+            return NULL;
+    }
+    return dag_col(mapping->dag, &moved);
+}
+
+const struct col *mapping_apply(struct mapping *mapping, const struct col *col)
+{
+    struct dag *dag = mapping->dag;
+    if (dag->status != DK_OK)
+        return NULL;
+    if (!col->rows)
+        return col;
+    if (!mapping->tag)
+        mapping->tag = TAG_MAPPINGS + dag->nmappings++;
+    const struct col *mapped = node_map_get(&dag->map, col, mapping->tag);
+    if (mapped)
+        return mapped;
+    mapped = col_is_movable(col) ? rebuild_moved(mapping, col) : mapping->leaf(mapping, col);
+    dag_remember(dag, col, mapping->tag, mapped);
+    return mapped;
+}
+
+static const struct col *take_into(struct dag *dag, const struct rowset *rows,
+                                   const struct col *col)
+{
+    if (col->rows == rows)
+        return col;
+    const struct col *below = take_into(dag, rows->left, col);
+    return dag_col(dag,
+                   &(struct col){.kind = COL_TAKE, .type = col->type, .rows = rows, .a = below});
+}
+
+static const struct col *take_leaf(struct mapping *mapping, const struct col *col)
+{
+    return take_into(mapping->dag, mapping->rows, col);
+}
+
+struct mapping mapping_through_filters(struct dag *dag, const struct rowset *filtered)
+{
+    return (struct mapping){.dag = dag, .rows = filtered, .leaf = take_leaf};
+}
+
+/* ---- filters ---- */
+
+/* The column that a predicate mainly tests. A runtime filter stays alone, for estimate_rows(). */
+static const struct col *subject_of(const struct col *col)
+{
+    while (col->kind == COL_CALL && !is_call_of(col, "runtime_filter"))
+        col = col->inputs[col->ninputs > 1 && !col->inputs[0]->rows];
+    return col;
+}
+
+/* One filter of a chain. */
+struct stage {
+    const struct col *subject;
+    const struct col *mask;
+    double rank; /* the cost of dropping a row: the lowest goes first */
+};
+
+static double rank_of(struct dag *dag, const struct stage *stage)
+{
+    double cost = type_plain(stage->subject->type) == DK_TEXT ? 3 : 1;
+    return cost / (1.001 - estimate_selectivity(dag, stage->mask));
+}
+
+/* Predicates on one column share a stage. Returns how many there are. */
+static int32_t plan_stages(struct dag *dag, const struct col_list *predicates, struct stage *stages)
+{
+    int32_t count = 0;
+    for (int32_t i = 0; i < predicates->count; i++) {
+        const struct col *mask = predicates->items[i], *subject = subject_of(mask);
+        int32_t at = 0;
+        while (at < count && stages[at].subject != subject)
+            at++;
+        if (at == count)
+            stages[count++] = (struct stage){.subject = subject, .mask = mask};
+        else
+            stages[at].mask = predicate_combine(dag, "and", stages[at].mask, mask);
+    }
+    for (int32_t i = 0; i < count && dag->status == DK_OK; i++) {
+        struct stage stage = stages[i];
+        int32_t at = i;
+        stage.rank = rank_of(dag, &stage);
+        for (; at > 0 && stages[at - 1].rank > stage.rank; at--)
+            stages[at] = stages[at - 1];
+        stages[at] = stage;
+    }
+    return count;
+}
+
+/* A chain of filters lets the reader decode the column of each in the remaining rows only. */
+const struct rowset *predicates_apply(struct dag *dag, const struct rowset *rows,
+                                      const struct col_list *predicates)
+{
+    struct stage *stages = dag_alloc(dag, (size_t)predicates->count * sizeof(*stages));
+    if (!stages)
+        return NULL;
+    int32_t count = plan_stages(dag, predicates, stages);
+    for (int32_t i = 0; i < count; i++) {
+        struct mapping mapping = mapping_through_filters(dag, rows);
+        rows = dag_filter(dag, rows, mapping_apply(&mapping, stages[i].mask));
+    }
+    return rows;
+}

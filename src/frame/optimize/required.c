@@ -1,0 +1,217 @@
+#include "frame/optimize/required.h"
+
+#include "frame/ops/join/join.h"
+#include "frame/optimize/predicates.h"
+
+#define REQUIRES_LAYOUT (REQUIRES_ORDER | REQUIRES_PARTITIONS)
+
+/* ---- what operators require ---- */
+
+bool operator_numbers_rows(const struct rowset *rows)
+{
+    const struct row_operator *operator= rows->regroup->operator;
+    return operator->numbers_rows && operator->numbers_rows(rows->regroup);
+}
+
+/* The bounds of a shuffle are chosen from samples of all partitions. A hash join keeps the
+ * partitions of its probe side, and the matches of a row have the order of the build side. */
+static unsigned required_by_join(const struct rowset *rows, unsigned required, int32_t input)
+{
+    struct join join = join_of(rows->regroup);
+    bool has_index = join.labels == (input ? LABELS_RIGHT : LABELS_LEFT);
+    if (join.has_ranges)
+        return REQUIRES_ALL;
+    if (!has_index)
+        required &= ~(unsigned)REQUIRES_INDEX;
+    if (join.is_shuffled)
+        return required & REQUIRES_ORDER ? required | REQUIRES_LAYOUT : required;
+    if (input == join.probe)
+        return required;
+    return required & (join.only_tests_keys ? REQUIRES_INDEX : REQUIRES_INDEX | REQUIRES_ORDER);
+}
+
+static unsigned required_by_operator(const struct rowset *rows, unsigned required, int32_t input)
+{
+    if (operator_numbers_rows(rows) && required & REQUIRES_INDEX)
+        required = (required & ~(unsigned)REQUIRES_INDEX) | REQUIRES_ORDER;
+    switch (operator_kind_of(rows)) {
+    case OPERATOR_JOIN:
+        return required_by_join(rows, required, input);
+    case OPERATOR_SORT: /* which is stable */
+    case OPERATOR_CONCAT:
+    case OPERATOR_RESET_INDEX:
+        return required;
+    case OPERATOR_SELECT:
+        return (required & REQUIRES_INDEX) | REQUIRES_ORDER;
+    case OPERATOR_KEY_FILTER:
+        return 0;
+    case OPERATOR_BARRIER:
+        break;
+    }
+    return REQUIRES_ALL;
+}
+
+unsigned required_of_input(const struct rowset *rows, unsigned required, int32_t input)
+{
+    switch (rows->kind) {
+    case ROWS_FILTER:
+        return required;
+    case ROWS_GROUP: /* some aggregates require more */
+    case ROWS_REDUCE:
+        return 0;
+    case ROWS_REGROUPED:
+        return required_by_operator(rows, required, input);
+    default:
+        return REQUIRES_ALL;
+    }
+}
+
+/* Sums are exact, so they do not depend on the order of their terms. Products do. */
+static unsigned required_by_aggregate(enum agg agg)
+{
+    switch (agg) {
+    case AGG_SUM:
+    case AGG_MIN:
+    case AGG_MAX:
+    case AGG_MEAN:
+    case AGG_COUNT:
+    case AGG_SIZE:
+    case AGG_STD:
+    case AGG_VAR:
+    case AGG_NUNIQUE:
+    case AGG_MEDIAN:
+    case AGG_QUANTILE:
+        return 0;
+    case AGG_FIRST:
+    case AGG_LAST:
+        return REQUIRES_ORDER;
+    default:
+        return REQUIRES_LAYOUT;
+    }
+}
+
+/* ---- the walk ---- */
+
+static void use_column(struct dag *dag, const struct col *col);
+
+/* `rows` has a consumer already. */
+static void require(struct dag *dag, const struct rowset *rows, unsigned required)
+{
+    struct dag_node *node = dag_node_of(dag, rows);
+    if (rows->npartitions == 1) /* and it stays one wherever the order is observed */
+        required &= ~(unsigned)REQUIRES_PARTITIONS;
+    if (!node || (node->required | required) == node->required)
+        return;
+    node->required |= required;
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++)
+        require(dag, rowset_input(rows, i), required_of_input(rows, node->required, i));
+}
+
+static void note_categories(struct dag *dag, struct dag_node *node)
+{
+    node->has_categories = node->is_pinned = true;
+    require(dag, node->rows, REQUIRES_LAYOUT);
+}
+
+static void use_columns(struct dag *dag, const struct dk_expression *frame, int32_t count)
+{
+    for (int32_t i = 0; i < count; i++)
+        use_column(dag, frame->columns[i]);
+}
+
+static void add_consumer(struct dag *dag, const struct rowset *rows, unsigned required);
+
+static void visit_inputs(struct dag *dag, struct dag_node *node)
+{
+    const struct rowset *rows = node->rows;
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++) {
+        add_consumer(dag, rowset_input(rows, i), required_of_input(rows, 0, i));
+        if (rows->regroup)
+            use_columns(dag, rows->regroup->inputs[i], rows->regroup->nkeys);
+        if (rows->call)
+            use_columns(dag, rows->call->lazy[i], rows->call->lazy[i]->ncolumns);
+    }
+    if (rows->column)
+        use_column(dag, rows->column);
+    if (rows->index_type == DK_CATEGORY)
+        note_categories(dag, node);
+}
+
+static void add_consumer(struct dag *dag, const struct rowset *rows, unsigned required)
+{
+    struct dag_node *node = dag_node_of(dag, rows);
+    if (!node) {
+        node = dag_add_node(dag, rows);
+        if (!node)
+            return;
+        visit_inputs(dag, node);
+    }
+    node->nconsumers++;
+    require(dag, rows, required);
+}
+
+static void use_output(struct dag *dag, struct dag_node *node, const struct col *col)
+{
+    dag_append(dag, &node->outputs, col);
+    if (col->kind == COL_INDEX)
+        require(dag, col->rows, REQUIRES_INDEX);
+    if (col->kind == COL_INDEX || !col->rows->regroup)
+        return;
+    for (int32_t i = 0; i < col->rows->regroup->ninputs; i++) {
+        const struct col *input = operator_input_of(col, i);
+        if (input)
+            use_column(dag, input);
+    }
+}
+
+/* Notes what `col` means for its own rows and for those that it takes values from. */
+static void note_column(struct dag *dag, struct dag_node *node, const struct col *col)
+{
+    if (col->type == DK_CATEGORY)
+        note_categories(dag, node);
+    switch (col->kind) {
+    case COL_SOURCE:
+    case COL_INDEX:
+        use_output(dag, node, col);
+        break;
+    case COL_CALL:
+        node->is_pinned |= call_mobility(col) == CALL_MAY_FAIL;
+        break;
+    case COL_AGGREGATE:
+        require(dag, col->rows->left, required_by_aggregate((enum agg)col->number));
+        break;
+    case COL_CARRIED:
+        dag->has_carried = node->is_pinned = true;
+        require(dag, col->rows, REQUIRES_LAYOUT);
+        add_consumer(dag, col->a->rows, REQUIRES_ALL);
+        break;
+    case COL_SCALAR:
+        add_consumer(dag, col->a->rows, REQUIRES_ALL);
+        break;
+    default:
+        break;
+    }
+}
+
+static void use_column(struct dag *dag, const struct col *col)
+{
+    if (dag->status != DK_OK || dag_uses(dag, col))
+        return;
+    dag_remember(dag, col, TAG_USED, col);
+    struct dag_node *node = col->rows ? dag_node_of(dag, col->rows) : NULL;
+    if (node)
+        note_column(dag, node, col);
+    if (col->a)
+        use_column(dag, col->a);
+    for (int32_t i = 0; i < col->ninputs; i++)
+        use_column(dag, col->inputs[i]);
+}
+
+void required_analyze(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nroots; i++) {
+        const struct plan_root *root = &dag->roots[i];
+        add_consumer(dag, root->frame->rows, root->required);
+        use_columns(dag, root->frame, root->frame->ncolumns);
+    }
+}

@@ -1,0 +1,16 @@
+/* The analysis that precedes every rule. From the roots down it finds the rowsets and columns that
+ * are computed, their consumers, and whether these can observe index, order and partitions. */
+#ifndef FRAME_OPTIMIZE_REQUIRED_H
+#define FRAME_OPTIMIZE_REQUIRED_H
+
+#include "frame/optimize/dag.h"
+
+void required_analyze(struct dag *dag);
+
+/* What `rows` requires of one of its inputs when `required` is observed of its result. */
+unsigned required_of_input(const struct rowset *rows, unsigned required, int32_t input);
+
+/* Whether the index of an operator's result counts its rows, so that it depends on all of them. */
+bool operator_numbers_rows(const struct rowset *rows);
+
+#endif

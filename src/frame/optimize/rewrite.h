@@ -1,0 +1,36 @@
+/* Builds the new DAG from the old one and the edits on its nodes. Every node is rewritten once, so
+ * a shared subplan stays shared, and nodes that no edit reaches stay what they are. */
+#ifndef FRAME_OPTIMIZE_REWRITE_H
+#define FRAME_OPTIMIZE_REWRITE_H
+
+#include "frame/optimize/dag.h"
+
+/* Replaces the frames of the roots, unless the DAG fails. */
+void rewrite_roots(struct dag *dag);
+
+/* ---- for rules ---- */
+
+/* Lets an input of an operator or of groups pass `predicate`, which is over that input. */
+void edit_filter_input(struct dag *dag, struct dag_node *node, int32_t input,
+                       const struct col *predicate);
+void edit_replace(struct dag *dag, struct dag_node *node, dag_replace replace, void *detail);
+
+/* ---- for their `replace` functions ---- */
+
+const struct rowset *rewrite_rows(struct dag *dag, const struct rowset *rows) DK_NODISCARD;
+const struct col *rewrite_column(struct dag *dag, const struct col *col) DK_NODISCARD;
+/* The new rows of an input, with the filters that edits have added. */
+const struct rowset *rewrite_input_rows(struct dag *dag, const struct dag_node *node,
+                                        int32_t input) DK_NODISCARD;
+/* `col`, which is over an input, over these `rows`. */
+const struct col *rewrite_over(struct dag *dag, const struct col *col,
+                               const struct rowset *rows) DK_NODISCARD;
+/* The new input of an operator. Columns that nobody uses keep their positions only. */
+const struct dk_expression *rewrite_input(struct dag *dag, struct dag_node *node,
+                                          int32_t input) DK_NODISCARD;
+/* Says what takes the place of one of a node's `outputs`. */
+void rewrite_output(struct dag *dag, const struct col *output, const struct col *replacement);
+/* The same for all: the outputs with the same numbers, and the index, of `rows`. */
+void rewrite_outputs(struct dag *dag, const struct dag_node *node, const struct rowset *rows);
+
+#endif

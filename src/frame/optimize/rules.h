@@ -1,0 +1,21 @@
+/* The rules. Each notes edits on the nodes of an analysed DAG (dag.h). */
+#ifndef FRAME_OPTIMIZE_RULES_H
+#define FRAME_OPTIMIZE_RULES_H
+
+#include "frame/optimize/dag.h"
+
+void rule_unused_sort(struct dag *dag);     /* remove_unused.c */
+void rule_unused_index(struct dag *dag);    /* remove_unused.c */
+void rule_filter_pushdown(struct dag *dag); /* filter_pushdown.c */
+void rule_join_order(struct dag *dag);      /* join_order.c */
+void rule_runtime_filters(struct dag *dag); /* runtime_filters.c */
+void rule_top_k(struct dag *dag);           /* limit_pushdown.c */
+/* No optimization but the DAGner's choice, so it cannot be disabled. (join_strategy.c) */
+void rule_join_strategy(struct dag *dag);
+
+/* Lets the rows that an operator or groups get from `input` pass `predicate`, which is over that
+ * input and moves, as early as possible. (filter_pushdown.c) */
+void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
+                     const struct col *predicate);
+
+#endif

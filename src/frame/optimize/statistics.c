@@ -1,0 +1,294 @@
+#include "frame/optimize/statistics.h"
+
+#include <math.h>
+
+#include "column/estimates.h"
+#include "column/nullable.h"
+#include "frame/ops/join/join.h"
+#include "frame/optimize/predicates.h"
+
+/* The usual guesses where statistics say nothing. */
+#define EQUALITY_SELECTIVITY 0.1
+#define RANGE_SELECTIVITY    0.33
+#define OTHER_SELECTIVITY    0.2
+#define STRING_NBYTES        24
+
+double estimate_width(const struct col *col)
+{
+    dk_type type = type_plain(col->type);
+    return type == DK_TEXT ? STRING_NBYTES : (double)type_nbytes(type);
+}
+
+/* ---- columns ---- */
+
+static struct column_statistics unknown_column(struct dag *dag, const struct col *col)
+{
+    double nrows = col->rows ? estimate_rows(dag, col->rows) : 1;
+    return (struct column_statistics){NAN, NAN, nrows, nrows};
+}
+
+static struct column_statistics statistics_of_scan(struct dag *dag, const struct col *col)
+{
+    const struct source *source = col->rows->source;
+    struct column_statistics found = unknown_column(dag, col);
+    struct column_estimate estimate = {NAN, NAN, NAN};
+    if (source->type->estimate)
+        source->type->estimate(source, col->number, &estimate);
+    found.min = estimate.min;
+    found.max = estimate.max;
+    found.ndistinct = fmin(found.ndistinct, estimate.ndistinct);
+    if (type_is_integer(type_plain(col->type)))
+        found.ndistinct = fmin(found.ndistinct, found.max - found.min + 1);
+    return found;
+}
+
+static struct column_statistics statistics_of_output(struct dag *dag, const struct col *col)
+{
+    enum operator_kind kind = operator_kind_of(col->rows);
+    if (col->rows->kind == ROWS_SOURCE)
+        return statistics_of_scan(dag, col);
+    for (int32_t i = 0; kind != OPERATOR_BARRIER && i < col->rows->regroup->ninputs; i++) {
+        const struct col *input = operator_input_of(col, i);
+        if (input && kind != OPERATOR_CONCAT)
+            return estimate_column(dag, input);
+    }
+    return unknown_column(dag, col);
+}
+
+static struct column_statistics statistics_of_call(struct dag *dag, const struct col *call)
+{
+    const struct col *part = group_key_part(call);
+    if (part || is_call_of(call, "astype"))
+        return estimate_column(dag, part ? part : call->inputs[0]);
+    struct column_statistics found = {NAN, NAN, 1, 1};
+    for (int32_t i = 0; i < call->ninputs; i++) {
+        struct column_statistics input = estimate_column(dag, call->inputs[i]);
+        found.ndistinct *= input.ndistinct;
+        found.nrows = fmax(found.nrows, input.nrows);
+    }
+    if (found.ndistinct > found.nrows)
+        found.ndistinct = found.nrows;
+    return found;
+}
+
+static struct column_statistics find_statistics(struct dag *dag, const struct col *col)
+{
+    switch (col->kind) {
+    case COL_SOURCE:
+        return col->rows ? statistics_of_output(dag, col) : unknown_column(dag, col);
+    case COL_TAKE:
+    case COL_CARRIED:
+        return estimate_column(dag, col->a);
+    case COL_INDEX:
+        return col->rows->kind == ROWS_GROUP ? estimate_column(dag, col->rows->column)
+                                             : unknown_column(dag, col);
+    case COL_CALL:
+        return statistics_of_call(dag, col);
+    case COL_LITERAL:
+    case COL_SCALAR:
+    case COL_SPREAD:
+        return (struct column_statistics){NAN, NAN, 1, 1};
+    default:
+        return unknown_column(dag, col);
+    }
+}
+
+struct column_statistics estimate_column(struct dag *dag, const struct col *col)
+{
+    const struct column_statistics *known = node_map_get(&dag->map, col, TAG_STATISTICS);
+    if (known)
+        return *known;
+    struct column_statistics *found = dag_alloc(dag, sizeof(*found));
+    if (!found)
+        return (struct column_statistics){NAN, NAN, NAN, NAN};
+    *found = find_statistics(dag, col);
+    dag_remember(dag, col, TAG_STATISTICS, found);
+    return *found;
+}
+
+/* Counts of distinct values are upper bounds, and most joins follow a foreign key, whose values are
+ * those of the smaller table. */
+double estimate_key_domain(struct dag *dag, const struct col *left, const struct col *right)
+{
+    return fmax(1,
+                fmin(estimate_column(dag, left).ndistinct, estimate_column(dag, right).ndistinct));
+}
+
+/* A side that has lost most of its rows has mostly lost as many of its keys. */
+double estimate_matching(struct dag *dag, const struct col *key, const struct col *other)
+{
+    double domain = fmax(estimate_key_domain(dag, key, other), estimate_column(dag, key).nrows);
+    return estimate_rows(dag, key->rows) / domain;
+}
+
+/* ---- predicates ---- */
+
+/* `nvalues` of the values of `col` pass. Where a column may be unique, that is no evidence. */
+static double selectivity_of_values(struct dag *dag, const struct col *col, double nvalues)
+{
+    struct column_statistics known = estimate_column(dag, col);
+    bool is_counted = known.ndistinct < known.nrows || !isnan(known.min) || known.nrows < 100;
+    return nvalues * (is_counted ? 1 / fmax(known.ndistinct, 1) : EQUALITY_SELECTIVITY);
+}
+
+/* The column that a comparison with a literal bounds from below or above; NULL: it is none. */
+static const struct col *bounded_column(const struct col *mask, bool *is_lower)
+{
+    bool is_greater = is_call_of(mask, "gt") || is_call_of(mask, "ge");
+    if (!is_greater && !is_call_of(mask, "lt") && !is_call_of(mask, "le"))
+        return NULL;
+    bool is_turned = mask->inputs[0]->kind == COL_LITERAL;
+    *is_lower = is_greater != is_turned;
+    return mask->inputs[!is_turned]->kind == COL_LITERAL ? mask->inputs[is_turned] : NULL;
+}
+
+/* Values are taken to be evenly spread. NAN: `mask` bounds no column whose range is known. */
+static double selectivity_of_bound(struct dag *dag, const struct col *mask)
+{
+    bool is_lower = false;
+    const struct col *col = bounded_column(mask, &is_lower);
+    if (!col)
+        return NAN;
+    struct column_statistics known = estimate_column(dag, col);
+    double bound = estimate_value(&mask->inputs[mask->inputs[0] == col]->literal->view, 0);
+    double below = (bound - known.min) / (known.max - known.min);
+    return isfinite(below) ? fmin(1, fmax(0, is_lower ? 1 - below : below)) : NAN;
+}
+
+static double find_selectivity(struct dag *dag, const struct col *mask, int levels);
+
+/* Predicates are taken to be independent, except for two bounds of one range. */
+static double selectivity_of_both(struct dag *dag, const struct col *const *operands, int levels)
+{
+    bool is_lower[2] = {false, false};
+    double a = find_selectivity(dag, operands[0], levels);
+    double b = find_selectivity(dag, operands[1], levels);
+    const struct col *col = bounded_column(operands[0], &is_lower[0]);
+    bool is_range = col && col == bounded_column(operands[1], &is_lower[1]) &&
+                    is_lower[0] != is_lower[1] && !isnan(selectivity_of_bound(dag, operands[0]));
+    return is_range ? fmax(a + b - 1, 0.001) : a * b;
+}
+
+static double selectivity_of_call(struct dag *dag, const struct col *mask, int levels)
+{
+    const struct col *const *inputs = mask->inputs;
+    bool is_ne = is_call_of(mask, "ne");
+    if (is_call_of(mask, "not"))
+        return 1 - find_selectivity(dag, inputs[0], levels);
+    if (is_call_of(mask, "missing_of"))
+        return find_selectivity(dag, inputs[0], levels);
+    if (is_call_of(mask, "isin") && inputs[1]->literal)
+        return selectivity_of_values(dag, inputs[0], (double)inputs[1]->literal->view.nrows);
+    if (is_ne || is_call_of(mask, "eq")) {
+        double equal = selectivity_of_values(dag, inputs[!inputs[0]->rows], 1);
+        return is_ne ? 1 - equal : equal;
+    }
+    if (is_call_of(mask, "runtime_filter") && inputs[1]->a &&
+        operator_kind_of(inputs[1]->a->rows) == OPERATOR_KEY_FILTER)
+        return estimate_matching(dag, inputs[1]->a->rows->regroup->inputs[0]->columns[0],
+                                 inputs[0]);
+    if (is_call_of(mask, "notna"))
+        return 1 - EQUALITY_SELECTIVITY;
+    double bound = selectivity_of_bound(dag, mask);
+    if (!isnan(bound))
+        return bound;
+    return mask->function->symbol ? RANGE_SELECTIVITY : OTHER_SELECTIVITY;
+}
+
+static double find_selectivity(struct dag *dag, const struct col *mask, int levels)
+{
+    const struct col *const *both = predicate_operands(mask, "and");
+    const struct col *const *either = predicate_operands(mask, "or");
+    double found;
+    if (!levels-- || mask->kind != COL_CALL)
+        found = 0.5;
+    else if (both)
+        found = selectivity_of_both(dag, both, levels);
+    else if (either)
+        found = 1 - (1 - find_selectivity(dag, either[0], levels)) *
+                        (1 - find_selectivity(dag, either[1], levels));
+    else
+        found = selectivity_of_call(dag, mask, levels);
+    return fmin(1, fmax(found, 1e-9));
+}
+
+double estimate_selectivity(struct dag *dag, const struct col *mask)
+{
+    return find_selectivity(dag, mask, 10);
+}
+
+/* ---- rows ---- */
+
+static double rows_of_join(struct dag *dag, const struct regroup *regroup)
+{
+    struct join join = join_of(regroup);
+    const struct dk_expression *probe = regroup->inputs[join.probe];
+    const struct dk_expression *build = regroup->inputs[1 - join.probe];
+    double nprobe = estimate_rows(dag, probe->rows), nbuild = estimate_rows(dag, build->rows);
+    double matches = nbuild / estimate_key_domain(dag, probe->columns[0], build->columns[0]);
+    if (isnan(nprobe + nbuild))
+        return NAN;
+    switch (join.how) {
+    case HOW_INNER:
+        return nprobe * matches;
+    case HOW_LEFT_SEMI:
+        return nprobe * fmin(matches, 1);
+    case HOW_LEFT_ANTI:
+    case HOW_RIGHT_ANTI:
+        return nprobe * fmax(1 - matches, OTHER_SELECTIVITY);
+    case HOW_OUTER:
+        return fmax(nprobe * fmax(matches, 1), nbuild);
+    default:
+        return nprobe * fmax(matches, 1);
+    }
+}
+
+static double rows_of_inputs(struct dag *dag, const struct rowset *rows)
+{
+    double nrows = 0;
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++)
+        nrows += estimate_rows(dag, rowset_input(rows, i));
+    return nrows;
+}
+
+static double rows_of_groups(struct dag *dag, const struct rowset *rows)
+{
+    double nrows = estimate_rows(dag, rows->left);
+    return isnan(nrows) ? nrows : fmin(nrows, estimate_column(dag, rows->column).ndistinct);
+}
+
+static double find_rows(struct dag *dag, const struct rowset *rows)
+{
+    switch (rows->kind) {
+    case ROWS_SOURCE:
+        return rows->nrows ? (double)rows->nrows : NAN;
+    case ROWS_FILTER:
+        return estimate_rows(dag, rows->left) * (is_call_of(rows->column, "runtime_filter")
+                                                     ? 1
+                                                     : estimate_selectivity(dag, rows->column));
+    case ROWS_GROUP:
+        return rows_of_groups(dag, rows);
+    case ROWS_REDUCE:
+        return 1;
+    case ROWS_MAP: /* a function may well read the rows that it gives */
+        return rows->is_beside ? estimate_rows(dag, rows->left) : NAN;
+    default:
+        return operator_kind_of(rows) == OPERATOR_JOIN ? rows_of_join(dag, rows->regroup)
+                                                       : rows_of_inputs(dag, rows);
+    }
+}
+
+double estimate_rows(struct dag *dag, const struct rowset *rows)
+{
+    const double *known = node_map_get(&dag->map, rows, TAG_ROWS);
+    if (known)
+        return *known;
+    double *found = dag_alloc(dag, sizeof(*found));
+    if (!found)
+        return NAN;
+    *found = find_rows(dag, rows);
+    if (*found < 1)
+        *found = 1;
+    dag_remember(dag, rows, TAG_ROWS, found);
+    return *found;
+}

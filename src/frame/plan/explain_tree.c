@@ -1,0 +1,169 @@
+/* The optimized plan as a tree: one operator a line, its inputs indented below it. */
+#include <math.h>
+
+#include "frame/ops/join/join.h"
+#include "frame/ops/sort/top.h"
+#include "frame/optimize/required.h"
+#include "frame/optimize/statistics.h"
+#include "frame/plan/explain.h"
+
+struct printer {
+    struct dag dag;
+    struct text *text;
+    int nshared; /* subplans with several consumers so far */
+};
+
+static void put_columns(struct text *text, const struct col *const *columns, int32_t count)
+{
+    for (int32_t i = 0; i < count; i++) {
+        text_puts(text, i ? ", " : "");
+        explain_column(text, columns[i]);
+    }
+}
+
+static void put_scan(struct text *text, const struct dag_node *node)
+{
+    const struct source *source = node->rows->source;
+    text_printf(text, "Scan %s", source->type->name);
+    if (source_is_read(source) && source->type->path)
+        text_printf(text, " %s", source->type->path(source));
+    text_puts(text, node->outputs.count ? ": " : "");
+    put_columns(text, node->outputs.items, node->outputs.count);
+}
+
+static void put_join(struct text *text, const struct regroup *regroup)
+{
+    static const char *const names[HOW_COUNT] = {
+        [HOW_INNER] = "inner",          [HOW_LEFT] = "left",      [HOW_RIGHT] = "right",
+        [HOW_OUTER] = "outer",          [HOW_LEFT_SEMI] = "semi", [HOW_LEFT_ANTI] = "anti",
+        [HOW_RIGHT_ANTI] = "right anti"};
+    struct join join = join_of(regroup);
+    text_printf(text, "%s %s on ", join.is_shuffled ? "ShuffleJoin" : "HashJoin", names[join.how]);
+    for (int32_t i = 0; i < join.nkeys; i++) {
+        text_puts(text, i ? ", " : "");
+        explain_column(text, join.keys[0][i]);
+        text_puts(text, " = ");
+        explain_column(text, join.keys[1][i]);
+    }
+}
+
+static void put_sort_keys(struct text *text, const struct regroup *regroup)
+{
+    for (int32_t i = 0; i < regroup->nkeys; i++) {
+        bool descends = regroup->operator== & top_operator
+                            ? (uint64_t)regroup->numbers[TOP_DESCENDING] >> i & 1
+                            : regroup->text[i + 1] == '-';
+        text_puts(text, i ? ", " : " by ");
+        explain_column(text, regroup->inputs[0]->columns[i]);
+        text_puts(text, descends ? " descending" : "");
+    }
+}
+
+static void put_operator(struct text *text, const struct regroup *regroup)
+{
+    const struct row_operator *operator= regroup->operator;
+    if (operator->kind == OPERATOR_JOIN) {
+        put_join(text, regroup);
+    } else if (operator->kind == OPERATOR_SORT) {
+        text_puts(text, "Sort");
+        put_sort_keys(text, regroup);
+    } else if (operator== & top_operator) {
+        text_printf(text, "TopK %lld", (long long)regroup->numbers[TOP_N]);
+        put_sort_keys(text, regroup);
+    } else if (operator->kind == OPERATOR_KEY_FILTER) {
+        text_puts(text, "RuntimeFilter of ");
+        explain_column(text, regroup->inputs[0]->columns[0]);
+    } else {
+        text_puts(text, operator->name);
+        if (operator->explain)
+            operator->explain(regroup, text);
+    }
+}
+
+static void put_group_key(struct text *text, const struct col *key)
+{
+    bool has_parts = key->kind == COL_CALL && key->function->joins_keys;
+    text_puts(text, "Aggregate by ");
+    put_columns(text, has_parts ? key->inputs : &key, has_parts ? key->ninputs : 1);
+}
+
+static void put_label(struct text *text, const struct dag_node *node)
+{
+    const struct rowset *rows = node->rows;
+    switch (rows->kind) {
+    case ROWS_SOURCE:
+        put_scan(text, node);
+        break;
+    case ROWS_FILTER:
+        text_puts(text, "Filter ");
+        explain_column(text, rows->column);
+        break;
+    case ROWS_GROUP:
+        put_group_key(text, rows->column);
+        break;
+    case ROWS_REDUCE:
+        text_puts(text, "Aggregate");
+        break;
+    case ROWS_ALIGN:
+        text_puts(text, "Align on the index");
+        break;
+    case ROWS_MAP:
+        text_printf(text, "Map %s", rows->call->function->name);
+        break;
+    case ROWS_REGROUPED:
+        put_operator(text, rows->regroup);
+        break;
+    }
+}
+
+static const char *role_of_input(const struct rowset *rows, int32_t input)
+{
+    if (operator_kind_of(rows) != OPERATOR_JOIN || join_of(rows->regroup).is_shuffled)
+        return "";
+    return join_of(rows->regroup).probe == input ? "probe: " : "build: ";
+}
+
+/* A shared subplan is printed once, with a number that later uses refer to. The `detail` of a node
+ * that was printed points to its number. */
+static void put_node(struct printer *printer, const struct rowset *rows, const char *role,
+                     int depth)
+{
+    struct dag_node *node = dag_node_of(&printer->dag, rows);
+    struct text *text = printer->text;
+    int *number = node->detail;
+    text_repeat(text, ' ', 2 * (size_t)depth);
+    text_puts(text, role);
+    if (number) {
+        text_printf(text, "see [%d]\n", *number);
+        return;
+    }
+    node->detail = number = dag_alloc(&printer->dag, sizeof(*number));
+    if (!number)
+        return;
+    if (node->nconsumers > 1)
+        text_printf(text, "[%d] ", *number = ++printer->nshared);
+    put_label(text, node);
+    double nrows = estimate_rows(&printer->dag, rows);
+    if (!isnan(nrows))
+        text_printf(text, "  (~%.0f rows)", nrows);
+    text_putc(text, '\n');
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++)
+        put_node(printer, rowset_input(rows, i), role_of_input(rows, i), depth + 1);
+}
+
+dk_status explain_tree(dk_context *dk, struct plan_root *roots, size_t nroots, struct text *text)
+{
+    struct printer printer = {.text = text};
+    struct dag *dag = &printer.dag;
+    dag_init(dag, dk, roots, nroots);
+    required_analyze(dag);
+    for (size_t i = 0; i < nroots && dag->status == DK_OK; i++)
+        put_node(&printer, roots[i].frame->rows, "", 1);
+    for (size_t i = 0; i < dag->nodes.count && dag->status == DK_OK; i++) {
+        if (!dag_node_at(dag, i)->detail) /* only an expression uses it */
+            put_node(&printer, dag_node_at(dag, i)->rows, "subquery: ", 1);
+    }
+    dk_status status = dag->status;
+    dag_deinit(dag);
+    return status;
+}

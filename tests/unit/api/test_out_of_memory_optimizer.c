@@ -1,0 +1,114 @@
+/* Every allocation of the optimizer fails once, in queries that each rule rewrites. */
+#include "out_of_memory.h"
+
+#define NROWS 1200
+
+/* Columns `key` (the row number modulo `nkeys`) and `value` (the row number). */
+static dk_frame numbers(dk_context *dk, const char *key, const char *value, int64_t nrows,
+                        int64_t nkeys, dk_status *status)
+{
+    static int64_t keys[NROWS], values[NROWS];
+    dk_table *table = NULL;
+    for (int64_t i = 0; i < nrows; i++) {
+        keys[i] = i % nkeys;
+        values[i] = i;
+    }
+    const dk_array arrays[] = {{key, DK_INT64, keys, NULL}, {value, DK_INT64, values, NULL}};
+    if (*status == DK_OK)
+        *status = dk_table_from_arrays(dk, arrays, 2, nrows, &table, NULL);
+    dk_frame frame = *status == DK_OK ? dk_from_table(dk, table, 1) : dk_int(dk, 0);
+    dk_table_unref(table);
+    return frame;
+}
+
+static void check_first_value(const dk_table *table, const void *wanted)
+{
+    assert_int_equal(dk_table_int(table, 0, 0), *(const int64_t *)wanted);
+}
+
+static dk_frame join_on(dk_frame left, dk_frame right, const char *left_on, const char *right_on)
+{
+    dk_merge_options options = {.left_on = DK_NAMES(left_on), .right_on = DK_NAMES(right_on)};
+    return dk_merge(left, right, &options);
+}
+
+/* The large table comes second, and the filter last. */
+static dk_status three_joined(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "ka", "a", 100, 10, &status);
+    dk_frame b = numbers(dk, "kb", "b", NROWS, 100, &status);
+    dk_frame c = numbers(dk, "kc", "c", 10, 10, &status);
+    (void)trial;
+    DK_TRY(status);
+    dk_frame rows = join_on(join_on(a, b, "a", "kb"), c, "ka", "kc");
+    dk_frame mask = dk_and(dk_lt(dk_col(rows, "c"), dk_int(dk, 2)),
+                           dk_or(dk_ge(dk_col(rows, "b"), dk_int(dk, 600)),
+                                 dk_lt(dk_col(rows, "b"), dk_col(rows, "c"))));
+    dk_frame count = dk_count(dk_col(dk_filter(rows, mask), "b"));
+    return compute_checked(count, check_first_value, &(int64_t){120});
+}
+
+/* The order of the result is observed, so the rows return from the shuffle. */
+static dk_status shuffled_in_order(dk_context *dk, struct trial *trial)
+{
+    dk_status status = dk_set_memory_budget(dk, "1KiB", "/tmp", NULL);
+    dk_frame a = numbers(dk, "ka", "a", 40, 40, &status);
+    dk_frame b = numbers(dk, "kb", "b", 40, 20, &status);
+    (void)trial;
+    DK_TRY(status);
+    return compute_checked(dk_last(dk_col(join_on(a, b, "ka", "kb"), "b")), check_first_value,
+                           &(int64_t){39});
+}
+
+static dk_status first_sorted(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame rows = numbers(dk, "key", "value", 100, 7, &status);
+    dk_sort_options options = {.descending = (const bool[]){true}};
+    dk_table *table = NULL;
+    (void)trial;
+    DK_TRY(status);
+    rows = dk_sort_values(dk_reset_index(rows, true), DK_NAMES("key"), &options);
+    DK_TRY(dk_head(rows, 2, &(dk_compute_options){.scheduler = "sync"}, &table));
+    assert_int_equal(dk_table_int(table, 1, 1), 13);
+    dk_table_unref(table);
+    return DK_OK;
+}
+
+static dk_status check_plan(dk_frame frame, bool has_sort)
+{
+    char *text = NULL;
+    DK_TRY(dk_explain(&frame, 1, &text, NULL));
+    assert_int_equal(strstr(text, "Sort by key") != NULL, has_sort);
+    dk_text_free(text);
+    return DK_OK;
+}
+
+static dk_status switching(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame rows = numbers(dk, "key", "value", 10, 7, &status);
+    dk_error err = {0};
+    (void)trial;
+    DK_TRY(status);
+    dk_frame sum = dk_sum(dk_col(dk_sort_values(rows, DK_NAMES("key"), NULL), "value"));
+    DK_TRY(dk_disable_optimizer_rules(dk, "top_k, unused_sort", NULL));
+    assert_int_equal(dk_disable_optimizer_rules(dk, "top_k,sort", &err), DK_EINVAL);
+    assert_non_null(strstr(err.message, "'sort': expected one of all, unused_sort"));
+    DK_TRY(check_plan(sum, true));
+    DK_TRY(dk_disable_optimizer_rules(dk, NULL, NULL));
+    return check_plan(sum, false);
+}
+
+static const struct scenario scenarios[] = {
+    {"three_joined", three_joined},
+    {"shuffled_in_order", shuffled_in_order},
+    {"first_sorted", first_sorted},
+    {"switching", switching},
+};
+
+int main(void)
+{
+    return run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
+}
