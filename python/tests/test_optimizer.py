@@ -1,0 +1,264 @@
+"""Each rule of the optimizer rewrites what it should, leaves alone what it must, and changes no result."""
+import pathlib
+import re
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask
+import cdask.dataframe as dd
+import cdask.diagnostics
+
+RNG = np.random.default_rng(28)
+SALES = pd.DataFrame({"item": RNG.integers(0, 200, 6000), "shop": RNG.integers(0, 20, 6000), "day": np.arange(6000) // 20,
+                      "price": RNG.integers(1, 400, 6000) / 4})
+ITEMS = pd.DataFrame({"item": np.arange(200), "colour": RNG.choice(["red", "green", "blue", "grey", "pink"], 200),
+                      "code": [str(i) if i < 150 else "none" for i in range(200)]})
+SHOPS = pd.DataFrame({"shop": np.arange(20), "town": list("abcde") * 4})
+
+
+@pytest.fixture
+def sales():
+    return dd.from_pandas(SALES, npartitions=6)
+
+
+@pytest.fixture
+def items():
+    return dd.from_pandas(ITEMS, npartitions=2)
+
+
+def without(rules):
+    return cdask.config.set({"optimizer.disabled_rules": rules})
+
+
+def tree(*lazy):
+    """The lines of the optimized plan, without estimates."""
+    text = cdask.explain(*lazy).split("\noptimized\n")[1].split("\nplan\n")[0]
+    return [re.sub(r"  \(~\d+ rows\)", "", line) for line in text.splitlines()]
+
+
+def inputs_of(lines, operator):
+    """The lines below the first one that has `operator`."""
+    at = next(i for i, line in enumerate(lines) if operator in line)
+    depth = len(lines[at]) - len(lines[at].lstrip())
+    end = next((i for i in range(at + 1, len(lines)) if lines[i][depth] != " "), len(lines))
+    return "\n".join(lines[at + 1:end])
+
+
+def checked(lazy):
+    """The plan of `lazy`, whose result is that without the optimizer."""
+    got = lazy.compute()
+    with without("all"):
+        want = lazy.compute()
+    if isinstance(want, pd.DataFrame):
+        pd.testing.assert_frame_equal(got, want, check_exact=True)
+    elif isinstance(want, pd.Series):
+        pd.testing.assert_series_equal(got, want, check_exact=True)
+    else:
+        assert got == want
+    return tree(lazy)
+
+
+# ---- filter pushdown ----
+
+def test_conjuncts_go_to_their_sides_through_assign_sort_and_concat(sales, items):
+    rows = dd.concat([sales, sales[sales.shop > 3]]).sort_values("price").merge(items, on="item")
+    rows = rows.assign(double=rows.price * 2)
+    with without("runtime_filters"):
+        below = inputs_of(checked(rows[(rows.double > 150) & (rows.colour == "red")].day.sum()), "HashJoin")
+    assert inputs_of(below.splitlines(), "concat").count("Filter ((price * 2) > 150)") == 2
+    assert "Filter (colour == 'red')" in below
+
+
+def test_a_filter_stays_above_a_join_whose_index_is_observed(sales, items):
+    rows = sales.merge(items, on="item")
+    red = rows[rows.colour == "red"]
+    assert "Filter" not in inputs_of(checked(red), "HashJoin")
+    assert "Filter (colour == 'red')" in inputs_of(checked(red.reset_index(drop=True)), "HashJoin")
+
+
+def test_predicates_are_derived_across_keys_and_from_ors(sales, items):
+    rows = sales.merge(items, on="item")
+    assert inputs_of(checked(rows[rows["item"] < 9].price.sum()), "HashJoin").count("Filter (item < 9)") == 2
+    either = ((rows.colour == "red") & (rows.day < 5)) | ((rows.colour == "blue") & (rows.day > 290))
+    below = inputs_of(checked(rows[either].price.sum()), "HashJoin")
+    assert "((colour == 'red') | (colour == 'blue'))" in below and "((day < 5) | (day > 290))" in below
+
+
+@pytest.mark.parametrize("how", ["left", "outer"])
+def test_a_side_that_is_padded_with_nulls_is_not_filtered(sales, items, how):
+    rows = sales.merge(items[items["item"] < 100], on="item", how=how)
+    assert "isna" not in inputs_of(checked(rows[rows.colour.isna()].price.sum()), "Join")
+
+
+@pytest.mark.parametrize("keys", [["shop"], ["item", "shop"]])
+def test_a_filter_on_group_keys_precedes_the_aggregation(sales, keys):
+    groups = sales.groupby(keys).price.sum().reset_index()
+    below = inputs_of(checked(groups[(groups.shop == 3) & (groups.price > 50)].reset_index(drop=True)), "Aggregate by")
+    assert "Filter (shop == 3)" in below and "> 50" not in below
+
+
+def test_pushed_predicates_skip_row_groups(tmp_path, items):
+    """Row groups that the predicate excludes are overwritten, so reading them fails."""
+    pq = pytest.importorskip("pyarrow.parquet")
+    path = tmp_path / "sales.parquet"
+    SALES.to_parquet(path, row_group_size=1000)
+    with open(path, "r+b") as file:
+        for column in range(4):
+            chunk = pq.read_metadata(path).row_group(0).column(column)
+            file.seek(chunk.dictionary_page_offset)
+            file.write(b"\xff" * chunk.total_compressed_size)
+    rows = dd.read_parquet(path).merge(items, on="item")
+    total = rows[(rows.shop == 3) & (rows.day >= 60)].price.sum()
+    assert total.compute() == SALES.query("shop == 3 and day >= 60").price.sum()
+    with without("filter_pushdown"), pytest.raises(ValueError, match="sales.parquet"):
+        total.compute()
+
+
+# ---- errors, shared subplans and functions ----
+
+def test_what_can_fail_sees_the_rows_that_it_was_given(sales, items):
+    numeric = sales[sales["item"] < 150].merge(items, on="item")
+    checked(numeric[numeric.code.astype("int64") > 5].price.sum())
+    rows = sales.merge(items, on="item")
+    rows = rows.assign(number=rows.code.astype("int64"))
+    with pytest.raises(ValueError, match="none"):
+        rows[rows["item"] < 150].number.sum().compute()
+
+
+def test_nothing_crosses_validate(sales, items):
+    rows = sales.merge(dd.concat([items, items[items["item"] == 199]]), on="item", validate="m:1")
+    with pytest.raises(ValueError, match="not unique"):
+        rows[rows["item"] < 5].price.sum().compute()
+
+
+def test_a_shared_join_is_computed_once(sales, items):
+    rows = sales.merge(items, on="item")
+    red, total = rows[rows.colour == "red"].price.sum(), rows.price.sum()
+    lines = tree(red, total)
+    assert sum("HashJoin" in line for line in lines) == 1 and "see [1]" in "".join(lines)
+    assert cdask.compute(red, total) == (SALES.merge(ITEMS).query("colour == 'red'").price.sum(), SALES.price.sum())
+
+
+def test_functions_get_the_same_partitions_as_often(sales, items):
+    seen = []
+
+    def note(part):
+        seen.append((len(part), part.index[0], part.price.iloc[0]))
+        return part
+
+    rows = sales.merge(items, on="item").map_partitions(note, meta=SALES.merge(ITEMS)).merge(SHOPS, on="shop")
+    results = rows[(rows.colour == "red") & (rows.town == "a")].price.sum(), rows[rows.price > rows.price.mean()].day.max()
+    calls = []
+    for rules in "", "all":
+        with without(rules):
+            cdask.compute(*results)
+        calls.append(sorted(seen))
+        seen.clear()
+    assert calls[0] == calls[1] and len(calls[0]) == 6
+
+
+def test_categories_keep_their_dictionaries(sales):
+    items = dd.from_pandas(ITEMS, npartitions=40)
+    rows = sales.merge(items.assign(code=items.code.astype("category")), on="item")
+    checked(rows[rows["item"] < 3].reset_index(drop=True))
+
+
+# ---- joins ----
+
+def test_the_smaller_side_is_built_where_order_is_not_observed(sales, items):
+    rows = items.merge(sales, on="item")
+    build = [line for line in checked(rows.groupby("colour").price.sum()) if "build:" in line]
+    assert "colour" in build[0]
+    build = [line for line in checked(rows.groupby("colour").price.first()) if "build:" in line]
+    assert "price" in build[0]
+
+
+def test_the_selective_join_comes_first(sales, items):
+    shops = dd.from_pandas(SHOPS, npartitions=1)
+    rows = items.merge(sales, on="item").merge(shops[shops.town == "a"], on="shop")
+    joins = [line.split("on ")[-1] for line in checked(rows.groupby("colour").price.sum()) if "HashJoin" in line]
+    assert joins == ["item = item", "shop = shop"]
+
+
+@pytest.mark.parametrize("njoins", [9, 20, 70])
+def test_many_joins(sales, njoins):
+    rows, want = sales, SALES
+    for i in range(njoins):
+        key = ["item", "shop", "day"][i % 3]
+        side = pd.DataFrame({key: np.arange(i % 4, 300), f"value{i}": np.arange(i % 4, 300) * i})
+        rows, want = dd.from_pandas(side, npartitions=1).merge(rows, on=key), side.merge(want, on=key)
+    total = (rows.price * rows.value1 + rows[f"value{njoins - 1}"]).sum()
+    assert sum("HashJoin" in line for line in tree(total)) == njoins
+    assert total.compute() == (want.price * want.value1 + want[f"value{njoins - 1}"]).sum()
+
+
+@pytest.mark.parametrize("scheduler", ["threads", "processes"])
+@pytest.mark.parametrize("keys", [
+    pd.array([3, None, 7, 8], dtype="Int64"), np.array([-2**63, 2**63 - 1, 0, 2**40]),
+    np.array([2**64 - 1, 0, 1, 2**63], dtype="uint64"), np.array([0.0, np.nan, -np.inf, 1.5]),
+    pd.to_datetime(["2024-01-01", None, "1970-01-01", "2200-01-01"])])
+def test_runtime_filters_keep_every_match(keys, scheduler):
+    """Null keys match each other. The keys are dense, or need a Bloom filter."""
+    large = pd.DataFrame({"key": keys.take(np.arange(2000) % 4), "value": np.arange(2000)})
+    small = dd.from_pandas(large.iloc[:40], npartitions=2)
+    rows = dd.from_pandas(large, npartitions=3).merge(small[small.value < 2], on="key")
+    assert "runtime_filter" in inputs_of(tree(rows), "HashJoin")
+    want = large.merge(large.iloc[:2], on="key").sort_values("value_x", ignore_index=True)
+    pd.testing.assert_frame_equal(rows.compute(scheduler=scheduler), want)
+
+
+def test_a_runtime_filter_goes_through_other_joins_and_groups(sales, items):
+    groups = sales.merge(SHOPS, on="shop").groupby(["item", "town"]).price.sum().reset_index()
+    rows = groups.merge(items[items["item"] == 5], on="item")
+    assert "runtime_filter" in inputs_of(checked(rows), "HashJoin inner on shop")
+
+
+def test_the_algorithm_is_chosen_for_the_filtered_build_side(sales, items):
+    rows = items.merge(sales, on="item", how="left")
+    with cdask.config.set(memory_budget="100kB"):
+        assert "ShuffleJoin left" in "".join(checked(rows))
+        assert "HashJoin left" in "".join(checked(rows[rows["item"] < 4].price.sum()))
+
+
+# ---- sorts ----
+
+def test_a_sort_that_nobody_observes_is_removed(sales):
+    rows = sales.sort_values("price")
+    assert "Sort" not in "".join(checked(rows.groupby("shop").day.sum()))
+    assert "Sort by price" in "".join(checked(rows.groupby("shop").day.last()))
+
+
+@pytest.mark.parametrize("options", [{}, {"ascending": [False, True], "na_position": "first"}, {"ignore_index": True}])
+@pytest.mark.parametrize("by", [["price", "shop"], ["word", "price"]])
+def test_the_head_of_a_sort_is_a_top_k(by, options):
+    data = SALES.assign(price=SALES.price.mask(SALES.day == 7), word=(SALES["item"] * 7919).astype(str).mask(SALES.day == 9))
+    rows = dd.from_pandas(data, npartitions=5).sort_values(by, **options)
+    for count in 1, 30, 7000:
+        with cdask.diagnostics.Profile() as profile:
+            got = rows.head(count, npartitions=-1)
+        pd.testing.assert_frame_equal(got, data.sort_values(by, kind="stable", **options).head(count))
+        assert "frame.top" in str(profile) and "frame.split" not in str(profile)
+
+
+# ---- the setting, explain() ----
+
+def test_an_unknown_rule_is_refused(sales):
+    with without(["top_k", "pushdown"]), pytest.raises(ValueError, match="'pushdown': expected one of all, .*filter_pushdown"):
+        sales.price.sum().compute()
+    assert sales.price.sum().compute() == SALES.price.sum()
+
+
+def test_estimates_come_from_parquet_footers(tmp_path):
+    SALES.to_parquet(tmp_path / "sales.parquet", row_group_size=1000)
+    sales = dd.read_parquet(tmp_path / "sales.parquet")
+    text = sales[(sales.day >= 100) & (sales.day < 130)].groupby("shop").price.sum().explain()
+    assert [int(rows) for rows in re.findall(r"~(\d+) rows", text)] == [20, 602, 6000]
+
+
+def test_the_example_of_the_manual_prints_its_tree(capsys):
+    page = (pathlib.Path(__file__).parents[2] / "docs/optimizer.md").read_text()
+    program, shown = re.findall(r"^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL)[:2]
+    exec(program, {})  # noqa: S102 - it is our own text
+    assert shown in capsys.readouterr().out

@@ -1,0 +1,65 @@
+"""Random queries give identical results with the optimizer's rules on, with them off, and in pandas.
+
+CDASK_RANDOM_QUERIES=100000 runs that many; CDASK_RANDOM_QUERIES=4711:4712 runs the one with that seed.
+"""
+import os
+import random
+
+import numpy as np
+import pandas as pd
+import pytest
+from random_queries import Query, make_sources
+
+import cdask
+
+RULES = ["unused_sort", "unused_index", "filter_pushdown", "join_order", "runtime_filters", "top_k"]
+SEEDS = range(*map(int, os.environ.get("CDASK_RANDOM_QUERIES", "300").split(":")))
+NBATCHES = 4
+
+
+@pytest.fixture(scope="module")
+def sources(tmp_path_factory):
+    return make_sources(tmp_path_factory.mktemp("sources"))
+
+
+def run(lazy, limit, disabled, **settings):
+    with cdask.config.set({"optimizer.disabled_rules": disabled, **settings}):
+        return lazy.head(limit, npartitions=-1) if limit else lazy.compute()
+
+
+def assert_identical(got, want):
+    pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type=True)
+    for name in want.select_dtypes("float64"):
+        values = want[name].notna().to_numpy()
+        assert np.array_equal(np.signbit(got[name].to_numpy()[values]), np.signbit(want[name].to_numpy()[values]))
+
+
+def assert_like_pandas(got, want):
+    """pandas makes floats of integers as soon as a step has nulls among them; cdask only if the result has."""
+    widened = [name for name in want if name[0] == "i" and want[name].dtype == "float64"]
+    got = got.astype(want.dtypes[widened].to_dict())
+    pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type="equiv" if len(want) else False)
+
+
+def check(seed, sources):
+    query = Query(seed, sources)
+    try:
+        eager, lazy = query.build()
+        chance = random.Random(-seed)
+        limit = chance.choice([None, None, None, 1, 7]) if query.has_rows else None
+        plain = run(lazy, limit, "all")
+        assert_identical(run(lazy, limit, ""), plain)
+        assert_identical(run(lazy, limit, chance.sample(RULES, chance.randint(1, 3))), plain)
+        if seed % 8 == 0:  # joins with a build side of some hundred rows are shuffled
+            assert_identical(run(lazy, limit, "", memory_budget="40kB"), plain)
+        if query.is_like_pandas:
+            assert_like_pandas(plain, eager.head(limit) if limit else eager)
+    except Exception as error:
+        raise AssertionError("\n".join([f"seed {seed}:", *query.steps])) from error
+
+
+@pytest.mark.filterwarnings("ignore:.*memory budget")
+@pytest.mark.parametrize("batch", range(NBATCHES))
+def test_rules_change_no_result(batch, sources):
+    for seed in SEEDS[batch::NBATCHES]:
+        check(seed, sources)
