@@ -675,6 +675,7 @@ functions(
     release,
     dk_frame_divisions=(dk_status, dk_frame, POINTER(table_p), error_p),
     dk_explain=(dk_status, frame_p, c_size_t, text_out, error_p),
+    dk_disable_optimizer_rules=(dk_status, context_p, c_char_p, error_p),
     dk_compute=(dk_status, dk_frame, compute_options_p, POINTER(table_p)),
     dk_compute_many=(dk_status, frame_p, c_size_t, compute_options_p, POINTER(table_p)),
     dk_persist=(dk_status, frame_p, c_size_t, compute_options_p, frame_p),
