@@ -143,6 +143,8 @@ def test_errors_of_replace():
         lazy.n.replace([1, 2], [3])
     with pytest.raises(ValueError, match="must specify either"):
         lazy.n.replace(1)
+    with pytest.raises(TypeError, match="regex"):
+        lazy.s.replace(None, "a")
     with pytest.raises(TypeError, match="must be scalar"):
         lazy.replace({"n": [1]}, [2])
 

@@ -15,24 +15,25 @@ pytestmark = pytest.mark.filterwarnings("ignore:Engine has switched", "ignore:.*
 NSEEDS = int(os.environ.get("CDASK_QUERY_SEEDS", "4"))
 ROWS = mixed_rows()
 VARIABLES = {"k": 2, "half": np.float64(0.5), "word": "a", "few": [1, 2], "words": ("a", "é"), "many": [*range(2, 3000)],
-             "day": pd.Timestamp("2024-02-01"), "date": datetime.date(2024, 3, 1), "hour": pd.Timedelta("1h"), "yes": True}
+             "day": pd.Timestamp("2024-02-01"), "date": datetime.date(2024, 3, 1), "hour": pd.Timedelta("1h"), "yes": True,
+             "set": {1, 2}, "dates": [datetime.date(2024, 3, 1)]}
 CONDITIONS = [
     "n > 1", "0 < n <= 5 != m", "n > 0 & x < 2 | b", "not n > 1 and not b or ~B", "`two words` > n", "n == @k", "x > @half",
-    "n in [1, 2, -3]", "n not in (1, 2,)", "[1, 2] in n", "n == [1, 5]", "n != @few", "n in @many", "m != @many", "s in @words",
-    "s == 'a'", "'a' != s", "S == 'a'", 'S != "a"', "c == @word", "c != 'b'", "s in 'a'", "s < 'b'", "s == S",
-    "s == 'ab c' | s == '&'", r"s != 'it\'s'", "N > 1", "N != 1", "N not in [1]", "B == True", "b == @yes", "B | b", "x == x",
-    "t > '2024-02-01'", "t < @day", "t >= @date", "t + d > @day", "d > @hour", "id > 100", "index < 50", "x < inf", "f > 0.1",
-    "-n ** 2 < -4", "n // 2 == 1", "n % -2 == -1", "(n + 1) * 2 - m / 4 > .5e1", "i32 / 2 > x", "abs(n) == 3", "i8 < -1",
-    "x.isna()", "s.notnull() & n.between(1, @k)", "n.isin(@few)", "x.fillna(0) == 0", "x.round(0) == 2", "s.str.len() > 1",
-    "s.str.contains('^a|b$')", r"S.str.contains(r'\w\s', na=True)", "s.str.contains('A', case=False)", "s.str.upper() == 'A'",
-    "s.str.startswith('a')", "s.str.slice(0, 1) == 'a'", "s.str.replace('a', 'b') == 'b'", "t.dt.month == 3",
-    "t.dt.floor('D') == t", "  n > 1\n"]
+    "n in [1, 2, -3]", "n not in (1, 2,)", "[1, 2] in n", "n == [1, 5]", "n != @few", "n in @set", "t == @date", "n in @many",
+    "m != @many", "s in @words", "s == 'a'", "'a' != s", "S == 'a'", 'S != "a"', "c == @word", "c != 'b'", "s in 'a'",
+    "s < 'b'", "s == S", "s == 'ab c' | s == '&'", r"s != 'it\'s'", "N > 1", "N != 1", "N not in [1]", "B == True", "b == @yes",
+    "B | b", "x == x", "t > '2024-02-01'", "t < @day", "t >= @date", "t + d > @day", "d > @hour", "id > 100", "index < 50",
+    "x < inf", "f > 0.1", "-n ** 2 < -4", "n // 2 == 1", "n % -2 == -1", "(n + 1) * 2 - m / 4 > .5e1", "i32 / 2 > x",
+    "abs(n) == 3", "i8 < -1", "x.isna()", "s.notnull() & n.between(1, @k)", "n.isin(@few)", "x.fillna(0) == 0",
+    "x.round(0) == 2", "s.str.len() > 1", "s.str.contains('^a|b$')", r"S.str.contains(r'\w\s', na=True)",
+    "s.str.contains('A', case=False)", "s.str.upper() == 'A'", "s.str.startswith('a')", "s.str.slice(0, 1) == 'a'",
+    "s.str.replace('a', 'b') == 'b'", "t.dt.month == 3", "t.dt.floor('D') == t", "  n > 1\n"]
 EXPRESSIONS = [
     "n + m", "n", "x * 2", "n / 2 > x", "N + 1", "t.dt.day", "c", "z = n + @k", "n = n * 2", "z = 1",
     "z = n + 1\n\nw = z * x\n  v = w > 2", "z = s == 'a'"]
 BY_PANDAS = [
     "i8 * i8 > 1", "n // m == 0", "sqrt(x) > 1", "n in []", "n in [1, 2.5]", "x // 2 == 1", "n == 'a'", "n > 0x1",
-    "n > 1  # one", "s.str.isalpha()", "s.str[0] == 'a'", "s == '\\x61'", "t == '2024-03-01'"]
+    "n > 1  # one", "s.str.isalpha()", "s.str[0] == 'a'", "s == '\\x61'", "t == '2024-03-01'", "n == @set", "t in @dates"]
 
 
 def check(method, expr, **options):

@@ -82,6 +82,14 @@ def test_errors_are_those_of_pandas(text):
         call(text, dd.from_pandas(column)).compute()
 
 
+def test_an_index_gives_a_mask_or_an_index():
+    df = pd.DataFrame({"n": [1, 2, 3]}, pd.Index(["aa", "b", "ca"], name="s"))
+    lazy = dd.from_pandas(df, npartitions=2)
+    assert natively(lambda: lazy.index.str.contains("a+$")).compute().to_dict() == {"aa": True, "b": False, "ca": True}
+    for text in ("replace('a+', '-', regex=True)", "count('a')", "extract('(.)', expand=False)"):
+        pd.testing.assert_index_equal(natively(lambda: call(text, lazy.index)).compute(), call(text, df.index))  # noqa: B023
+
+
 def test_unused_groups_warn():
     with pytest.warns(UserWarning, match="has match groups"):
         dd.from_pandas(pd.Series(["a"])).str.contains("(a)")

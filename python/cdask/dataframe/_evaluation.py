@@ -26,6 +26,8 @@ def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any
         return None
     given = kwargs.get("local_dict") or {}
     used = {key: given[key] for key in re.findall(r"@(\w+)", expr) if key in given}
+    if any(isinstance(value, (set, frozenset)) for value in used.values()) and re.search("[=!]=", expr):
+        return None  # beside == a set is no list to pandas
     try:
         bound = {key: operands_of(value) for key, value in used.items()}
         variables = (_abi.dk_variable * len(bound))(*(variable(key, used[key], operands) for key, operands in bound.items()))
@@ -54,6 +56,8 @@ def operands_of(value: Any) -> list[Any]:
     members = list(value) if is_list(value) else [value]
     if not all(isinstance(one, SCALARS) and not pd.isna(one) and not (isinstance(one, str) and "\0" in one) for one in members):
         raise TypeError("no literals")
+    if is_list(value) and any(type(one) is datetime.date for one in members):
+        raise TypeError("in a list pandas does not take dates for timestamps")
     return [operand(one) for one in members]
 
 

@@ -7,6 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .. import _abi
 from ._arguments import operand
 from ._native import made_of, parameters_of, signature
 
@@ -24,10 +25,8 @@ def searched(name: str, column: Any, args: tuple[Any, ...], kwargs: dict[str, An
         return None
     # pandas raises its own errors for conflicting arguments, and warns of groups that go unused.
     example = method(pd.Series([""], dtype="str", name=column.name).str, *args, **kwargs)
-    if name != "extract":
-        return made
     if example.ndim == 1:
-        return made if example.name is None else made.rename(example.name)
+        return column._of_values(made.rename(example.name) if name == "extract" else made)
     from ._rowwise import side_by_side
     groups = [called(name, column, {**given, "group": i + 1}) for i in range(example.shape[1])]
     return side_by_side(groups, example.columns)
@@ -54,7 +53,13 @@ def called(name: str, column: Any, given: dict[str, Any]) -> Any:
         values.pop()
     if not all(isinstance(value, (int, float, np.generic)) or isinstance(value, str) and "\0" not in value for value in values):
         raise TypeError("no literals")
-    return made_of(f"str.{name}", column, [operand(value) for value in values])
+    return made_of(f"str.{name}", plain_series(column), [operand(value) for value in values])
+
+
+def plain_series(column: Any) -> Any:
+    """An Index gives a Series here, of which `_of_values` makes what pandas would return."""
+    from ._frames import Series
+    return Series(_abi.dk_rename(column._frame, _abi.dk_frame_column_name(column._frame, 0)))
 
 
 def needs_engine(name: str, arguments: dict[str, Any]) -> bool:

@@ -54,6 +54,8 @@ def pairs_of(old: Any, new: Any) -> Pairs:
         pairs = list(old.items())
     elif isinstance(old, (list, tuple)):
         pairs = list(zip(old, new if isinstance(new, (list, tuple)) else [new] * len(old), strict=True))
+    elif old is None:
+        raise TypeError("pandas takes None for no argument")
     else:
         pairs = [(old, new)]
     if not all(is_string(value) or is_number(value) or is_missing(value) for pair in pairs for value in pair):

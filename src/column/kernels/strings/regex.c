@@ -33,6 +33,7 @@ struct regex_matcher {
     bool needs_groups;
     pcre2_match_data *data;
     pcre2_match_context *limits;
+    uint64_t max_steps; /* of `limits` */
     const PCRE2_SIZE *offsets;
     int *workspace; /* of the DFA, once it is needed */
     size_t nworkspace;
@@ -242,10 +243,13 @@ dk_status regex_begin(struct regex_matcher *matcher, struct word string, bool is
     return DK_OK;
 }
 
+/* The length is rounded up, so that most strings find the limit set already. */
 static void limit_steps(struct regex_matcher *matcher, uint64_t steps, uint64_t per_byte)
 {
-    steps += per_byte * matcher->string.nbytes;
-    pcre2_set_match_limit(matcher->limits, steps < UINT32_MAX ? (uint32_t)steps : UINT32_MAX);
+    steps += per_byte * (matcher->string.nbytes | 63);
+    if (steps != matcher->max_steps)
+        pcre2_set_match_limit(matcher->limits, steps < UINT32_MAX ? (uint32_t)steps : UINT32_MAX);
+    matcher->max_steps = steps;
 }
 
 /* The JIT has 32 KiB of the thread's stack. The interpreter takes over where that is too little:

@@ -4,11 +4,12 @@
 
 /* ---- one string, on which the matcher has begun ---- */
 
-static dk_status append_bytes(struct vec *out, struct word bytes, dk_error *err)
+static inline dk_status append_bytes(struct vec *out, struct word bytes, dk_error *err)
 {
     if (!bytes.nbytes)
         return DK_OK;
-    if (vec_reserve_text(out, bytes.nbytes) != DK_OK)
+    if (bytes.nbytes > out->data_capacity - out->pool_nbytes &&
+        vec_reserve_text(out, bytes.nbytes) != DK_OK)
         return error_nomem(err);
     memcpy((char *)out->data + out->pool_nbytes, bytes.bytes, bytes.nbytes);
     out->pool_nbytes += bytes.nbytes;
