@@ -675,6 +675,7 @@ functions(
     release,
     dk_frame_divisions=(dk_status, dk_frame, POINTER(table_p), error_p),
     dk_explain=(dk_status, frame_p, c_size_t, text_out, error_p),
+    dk_disable_optimizer_rules=(dk_status, context_p, c_char_p, error_p),
     dk_compute=(dk_status, dk_frame, compute_options_p, POINTER(table_p)),
     dk_compute_many=(dk_status, frame_p, c_size_t, compute_options_p, POINTER(table_p)),
     dk_persist=(dk_status, frame_p, c_size_t, compute_options_p, frame_p),
@@ -829,6 +830,25 @@ functions(
     dk_mode=(dk_frame, dk_frame, c_bool),
     dk_nlargest=(dk_frame, dk_frame, c_int64, dk_names, dk_keep),
     dk_nsmallest=(dk_frame, dk_frame, c_int64, dk_names, dk_keep),
+)
+
+# expressions.h
+
+
+class dk_dropna_options(Structure):
+    _fields_ = [("subset", dk_names), ("how", c_char_p), ("thresh", c_int64), ("reserved", c_uint64 * 16)]
+
+
+class dk_variable(Structure):
+    _fields_ = [("name", c_char_p), ("values", POINTER(dk_frame)), ("nvalues", c_size_t), ("is_list", c_bool)]
+
+
+functions(
+    keep,
+    dk_dropna=(dk_frame, dk_frame, POINTER(dk_dropna_options)),
+    dk_isin=(dk_frame, dk_frame, dk_frame),
+    dk_query=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
+    dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
 )
 
 # interrupt.h

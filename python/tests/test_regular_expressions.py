@@ -7,7 +7,7 @@ import unicodedata
 
 import pandas as pd
 import pytest
-from native_plans import natively, pandas_calls, with_damaged_column
+from native_plans import assert_same, natively, pandas_calls, with_damaged_column
 
 import cdask.dataframe as dd
 
@@ -38,10 +38,6 @@ BY_PANDAS = [
     "fullmatch('^a|l$')", "replace('a*', '-', regex=True)", "replace('a', lambda m: m[0].upper(), regex=True)",
     "replace('a', 'b', n=0)", r"replace('a', r'\0\0', regex=True)", "replace('', '-')",
     "contains('ss', case=False, regex=False, flags=re.I)"]
-
-
-def assert_same(found, expected):
-    (pd.testing.assert_frame_equal if expected.ndim == 2 else pd.testing.assert_series_equal)(found, expected)
 
 
 def call(text, column):
@@ -84,6 +80,14 @@ def test_errors_are_those_of_pandas(text):
         call(text, column)
     with pytest.raises(expected.type):
         call(text, dd.from_pandas(column)).compute()
+
+
+def test_an_index_gives_a_mask_or_an_index():
+    df = pd.DataFrame({"n": [1, 2, 3]}, pd.Index(["aa", "b", "ca"], name="s"))
+    lazy = dd.from_pandas(df, npartitions=2)
+    assert natively(lambda: lazy.index.str.contains("a+$")).compute().to_dict() == {"aa": True, "b": False, "ca": True}
+    for text in ("replace('a+', '-', regex=True)", "count('a')", "extract('(.)', expand=False)"):
+        pd.testing.assert_index_equal(natively(lambda: call(text, lazy.index)).compute(), call(text, df.index))  # noqa: B023
 
 
 def test_unused_groups_warn():

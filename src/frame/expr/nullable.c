@@ -33,7 +33,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
         (type_is_carried(inputs[0]->type) || inputs[0]->type == STRING_CATEGORY_TYPE))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
     bool is_nullable = false, is_arrow = false;
-    if (strcmp(function->name, "isin") == 0 &&
+    if (strncmp(function->name, "isin", 4) == 0 &&
         (type_base(inputs[0]->type) == DK_TEXT || type_is_temporal(inputs[0]->type)))
         return found;
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
@@ -53,8 +53,9 @@ dk_type nullable_result(const struct column_function *function, const struct col
 const char *nullable_mend(const struct column_function *function, const struct col *const *inputs,
                           int32_t ninputs, dk_type result)
 {
-    static const char *const whole[] = {"astype", "isin",       "where",      "mask",        "clip",
-                                        "fillna", "missing_of", "missing_or", "missing_and", NULL};
+    static const char *const whole[] = {"astype",     "isin",        "isin_set", "where",
+                                        "mask",       "clip",        "fillna",   "missing_of",
+                                        "missing_or", "missing_and", NULL};
     if (type_without_arrow(result) != type_with_na(DK_BOOL) ||
         has_na_argument(function, inputs, ninputs))
         return NULL;
