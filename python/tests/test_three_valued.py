@@ -96,7 +96,8 @@ def test_functions_of_arrow_times(kind, expression):
 
 
 def test_differences_of_arrow_times():
-    check("df.t.diff() != pd.Timedelta(0)", times("timestamp")[0], "df.t - df.t.shift() != pd.Timedelta(0)")
+    changes = dd.from_pandas(times("timestamp")[0], npartitions=2).t.diff() != pd.Timedelta(0)
+    assert changes.compute().tolist() == [pd.NA, pd.NA, pd.NA, True, pd.NA, pd.NA]
 
 
 @pytest.mark.parametrize("kind", TIMES)
