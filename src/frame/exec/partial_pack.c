@@ -1,8 +1,8 @@
 /* What passes tell of their groups, as a value. */
 #include "base/memory_room.h"
 #include "column/kernels/align.h"
-#include "column/kernels/arrange.h"
 #include "column/kernels/key_parts.h"
+#include "column/kernels/radix_partition.h"
 #include "frame/exec/partials.h"
 #include "graph/value.h"
 
@@ -45,34 +45,23 @@ static dk_status put_tables(const struct groups *groups, bool has_key, struct ve
                                                                           : error_nomem(err);
 }
 
-/* `parts` has room for the rows. */
-static dk_status order_rows(const dk_table *rows, uint32_t *parts, struct vec *starts,
-                            struct vec *order)
+/* Replaces the rows by a copy in which those of each part are neighbours. */
+static dk_status partition_rows(struct vec *starts, dk_value *items)
 {
+    dk_table *rows = items[ITEM_ROWS].as.table, *partitioned = NULL;
+    size_t nbytes = (size_t)rows->nrows * sizeof(uint32_t);
+    DK_TRY(vec_reset(starts, GROUP_PARTS + 1));
+    uint32_t *parts = memory_alloc_bulk(rows->memory, nbytes);
     if (!parts)
         return DK_ENOMEM;
-    DK_TRY(vec_reset(starts, GROUP_PARTS + 1));
-    DK_TRY(vec_reset(order, rows->nrows));
-    DK_TRY(key_parts(rows->memory, &rows->columns[0]->view, GROUP_PARTS, parts));
-    arrange(parts, rows->nrows, GROUP_PARTS, NULL, starts->data, order->data);
-    return DK_OK;
-}
-
-/* Rows stay where they are: where groups are merged by ranges of keys, nobody asks for parts. */
-static dk_status put_rows(const dk_table *rows, struct vec *starts, dk_value *items)
-{
-    size_t nbytes = (size_t)rows->nrows * sizeof(uint32_t);
-    uint32_t *parts = memory_alloc_bulk(rows->memory, nbytes);
-    struct vec order;
-    vec_init(&order, rows->memory, DK_INT64);
-    dk_status status = order_rows(rows, parts, starts, &order);
+    dk_status status = key_parts(rows->memory, &rows->columns[0]->view, GROUP_PARTS, parts);
     if (status == DK_OK)
-        status = wrap_numbers(starts, &items[ITEM_ROW_STARTS]);
-    if (status == DK_OK)
-        status = wrap_numbers(&order, &items[ITEM_ROW_ORDER]);
-    vec_deinit(&order);
+        status = radix_partition(rows, parts, GROUP_PARTS, starts->data, &partitioned);
     memory_free(rows->memory, parts, nbytes);
-    return status;
+    DK_TRY(status);
+    dk_table_unref(rows);
+    items[ITEM_ROWS] = dk_value_table(partitioned);
+    return wrap_numbers(starts, &items[ITEM_ROW_STARTS]);
 }
 
 /* ---- rows and their keys ---- */
@@ -200,7 +189,7 @@ static dk_status put_loose(const struct groups *groups, struct key_numbering *ke
     DK_TRY(sort_rows(groups, items));
     if (items[ITEM_IS_SORTED].kind == DK_KIND_BOOL)
         return DK_OK;
-    return put_rows(items[ITEM_ROWS].as.table, starts, items);
+    return partition_rows(starts, items);
 }
 
 dk_status partial_pack(struct memory *memory, const struct groups *groups, bool has_key,

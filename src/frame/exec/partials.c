@@ -1,7 +1,6 @@
 #include "frame/exec/partials.h"
 
 #include "base/error.h"
-#include "column/collect.h"
 #include "column/kernels/key_parts.h"
 #include "graph/value.h"
 
@@ -88,10 +87,7 @@ static bool read_partial(dk_value value, size_t ntables, dk_table **tables, stru
     out->is_sorted = items[ITEM_IS_SORTED].kind == DK_KIND_BOOL;
     if (!out->starts || items[ITEM_LISTS].kind != DK_KIND_NULL)
         return out->starts && read_lists(items, out);
-    if (out->is_sorted)
-        return true;
-    return out->row_starts &&
-           read_starts(items[ITEM_ROW_ORDER], out->rows->nrows, &out->row_order) && out->row_order;
+    return out->is_sorted || out->row_starts;
 }
 
 static bool read_all(dk_value value, struct partials *out)
@@ -146,21 +142,6 @@ void partials_close(struct partials *partials)
                 partials->count * partials->ntables * sizeof(*partials->tables));
 }
 
-/* The rows of some parts, if they are there. */
-static bool find_rows(const struct partial *partial, int32_t from, int32_t to,
-                      struct table_rows *out)
-{
-    int64_t start = partial->row_starts[from], nrows = partial->row_starts[to] - start;
-    uint64_t most = 0;
-    if (start < 0 || nrows < 0 || start + nrows > partial->rows->nrows)
-        return false;
-    *out = (struct table_rows){
-        .table = partial->rows, .rows = partial->row_order + start, .nrows = nrows};
-    for (int64_t i = 0; i < nrows; i++)
-        most = (uint64_t)out->rows[i] > most ? (uint64_t)out->rows[i] : most;
-    return !nrows || most < (uint64_t)partial->rows->nrows;
-}
-
 static dk_status feed_rows(const dk_table *rows, struct groups *groups, dk_error *err)
 {
     size_t nbytes = (size_t)rows->ncolumns * sizeof(struct view);
@@ -187,10 +168,15 @@ static dk_status add_taken(const dk_table *table, const int64_t *rows, int64_t n
 static dk_status add_rows(const struct partial *partial, int32_t from, int32_t to,
                           struct groups *groups, dk_error *err)
 {
-    struct table_rows rows;
-    if (!find_rows(partial, from, to, &rows))
+    int64_t start = partial->row_starts[from], stop = partial->row_starts[to];
+    dk_table *window = NULL;
+    if (start < 0 || stop < start || stop > partial->rows->nrows)
         return error_set(err, DK_EPARSE, "the parts of rows that are grouped are none");
-    return add_taken(rows.table, rows.rows, rows.nrows, groups, err);
+    if (table_window(partial->rows, start, stop - start, &window) != DK_OK)
+        return error_nomem(err);
+    dk_status status = feed_rows(window, groups, err);
+    dk_table_unref(window);
+    return status;
 }
 
 /* ---- rows whose parts nobody has found ---- */

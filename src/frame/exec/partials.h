@@ -13,9 +13,8 @@
 enum {
     ITEM_STARTS,     /* where the parts begin in the tables */
     ITEM_ROWS,       /* the key of each row, and its values */
-    ITEM_ROW_STARTS, /* where the parts begin in the next */
-    ITEM_ROW_ORDER,  /* the numbers of the rows, part after part */
-    /* Or instead of both, where keys are numbers (key_lists.h): */
+    ITEM_ROW_STARTS, /* where the parts begin in the rows */
+    /* Or instead, where keys are numbers (key_lists.h): */
     ITEM_LISTS,
     ITEM_LIST_STARTS,
     ITEM_STATE_NUMBERS, /* the keys of the groups */
@@ -34,8 +33,7 @@ struct partial {
     const int64_t *starts;     /* NULL: there is no key */
     dk_table *rows;            /* NULL: none */
     bool is_sorted;            /* with the groups, by their keys, missing ones last */
-    const int64_t *row_starts; /* in the order: rows part after part */
-    const int64_t *row_order;
+    const int64_t *row_starts; /* of the parts; NULL: the rows are not partitioned */
     struct key_lists lists;        /* ncolumns 0: keys are no numbers */
     const uint64_t *state_numbers; /* of the first table */
     struct column *made[2];        /* what partials_number() made these of; NULL: it did not */
