@@ -7,6 +7,8 @@
 /* A code of the dictionary whose word has not been looked up yet. */
 #define CODE_UNSEEN (GROUP_NONE - 1)
 #define GROUPS_MAX  CODE_UNSEEN
+/* So many keys get a slot even if they ascend: few groups are found faster there. */
+#define ALWAYS_PLACED 4096
 
 static bool has_texts(dk_type type)
 {
@@ -48,6 +50,11 @@ static void place(struct group_slot *slots, uint64_t mask, struct group_slot slo
 /* Keys are spread over at most so many times as many numbers to be looked up directly. */
 #define DIRECT_SPREAD 8
 
+static bool is_less(const struct group_index *index, uint64_t a, uint64_t b)
+{
+    return type_is_unsigned(index->type) ? a < b : (int64_t)a < (int64_t)b;
+}
+
 /* The least and the greatest of the keys, as 64 bits. */
 static void find_range(const struct group_index *index, uint64_t *least, uint64_t *greatest)
 {
@@ -84,7 +91,7 @@ static dk_status renew_direct(struct group_index *index)
     return DK_OK;
 }
 
-/* `count`, a power of two, is more than there are. */
+/* `count`, a power of two, is at least as many as there are. */
 static dk_status grow_slots(struct group_index *index, uint64_t count)
 {
     uint64_t old = index->slots ? index->mask + 1 : 0;
@@ -117,7 +124,7 @@ static dk_status grow_words(struct group_index *index, size_t capacity)
 
 dk_status group_index_init(struct group_index *index, struct memory *memory, dk_type type)
 {
-    *index = (struct group_index){.memory = memory, .type = type};
+    *index = (struct group_index){.memory = memory, .type = type, .ascends = !type_is_float(type)};
     return has_texts(type) ? text_index_init(&index->texts, memory) : grow_slots(index, SLOTS_MIN);
 }
 
@@ -132,22 +139,25 @@ static bool is_large(const struct group_index *index)
 static dk_status make_room(struct group_index *index)
 {
     uint64_t share = is_large(index) ? 2 : 4;
-    if (index->count >= GROUPS_MAX)
-        return DK_EOVERFLOW;
     if (share * ((uint64_t)index->count + 1) > index->mask)
         return grow_slots(index, 2 * (index->mask + 1));
     return DK_OK;
+}
+
+static uint64_t count_slots(const struct group_index *index, uint32_t ngroups)
+{
+    uint64_t count = index->mask + 1;
+    while (count < 2 * (uint64_t)ngroups)
+        count *= 2;
+    return count;
 }
 
 dk_status group_index_reserve(struct group_index *index, uint32_t ngroups)
 {
     if (has_texts(index->type))
         return text_index_reserve(&index->texts, ngroups);
-    uint64_t count = index->mask + 1;
-    while (count < 2 * (uint64_t)ngroups)
-        count *= 2;
-    if (count > index->mask + 1)
-        DK_TRY(grow_slots(index, count));
+    if (!index->nunplaced && count_slots(index, ngroups) > index->mask + 1)
+        DK_TRY(grow_slots(index, count_slots(index, ngroups)));
     return ngroups <= index->words_capacity ? DK_OK : grow_words(index, ngroups);
 }
 
@@ -161,19 +171,64 @@ static inline uint32_t find_word(const struct group_index *index, uint64_t word)
     }
 }
 
-/* Gives a new word its number. Out of the way of the loops: groups are few, rows are many. */
-__attribute__((noinline)) static dk_status insert_word(struct group_index *index, uint64_t word,
-                                                       uint32_t *number)
+static dk_status append_word(struct group_index *index, uint64_t word, uint32_t *number)
 {
-    DK_TRY(make_room(index));
+    if (index->count >= GROUPS_MAX)
+        return DK_EOVERFLOW;
     if (index->count == index->words_capacity)
         DK_TRY(grow_words(index, index->count ? 2 * (size_t)index->count : SLOTS_MIN));
-    place(index->slots, index->mask, (struct group_slot){word, index->count});
     index->words[index->count] = word;
-    if (word - index->least < index->ndirect)
-        index->direct[word - index->least] = index->count;
     *number = index->count++;
     return DK_OK;
+}
+
+static dk_status insert_word(struct group_index *index, uint64_t word, uint32_t *number)
+{
+    DK_TRY(make_room(index));
+    DK_TRY(append_word(index, word, number));
+    place(index->slots, index->mask, (struct group_slot){word, *number});
+    if (word - index->least < index->ndirect)
+        index->direct[word - index->least] = *number;
+    return DK_OK;
+}
+
+static dk_status place_remaining(struct group_index *index)
+{
+    if (!index->nunplaced)
+        return DK_OK;
+    DK_TRY(grow_slots(index, count_slots(index, index->count)));
+    for (uint32_t i = index->count - index->nunplaced; i < index->count; i++)
+        place(index->slots, index->mask, (struct group_slot){index->words[i], i});
+    index->nunplaced = 0;
+    return DK_OK;
+}
+
+static dk_status number_while_ascending(struct group_index *index, uint64_t word, uint32_t *number)
+{
+    uint64_t last = index->words[index->count - 1];
+    if (word == last) {
+        *number = index->count - 1;
+        return DK_OK;
+    }
+    if (is_less(index, word, last)) {
+        DK_TRY(place_remaining(index));
+        index->ascends = false;
+        *number = find_word(index, word);
+        return *number == GROUP_NONE ? insert_word(index, word, number) : DK_OK;
+    }
+    if (index->count < ALWAYS_PLACED)
+        return insert_word(index, word, number);
+    DK_TRY(append_word(index, word, number));
+    index->nunplaced++;
+    return DK_OK;
+}
+
+/* Numbers a word that no slot has. Out of the way of the loops: groups are few, rows are many. */
+__attribute__((noinline)) static dk_status number_unplaced(struct group_index *index, uint64_t word,
+                                                           uint32_t *number)
+{
+    return index->ascends && index->count ? number_while_ascending(index, word, number)
+                                          : insert_word(index, word, number);
 }
 
 static bool keeps_all(const uint32_t *keep, int64_t n)

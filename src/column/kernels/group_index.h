@@ -20,6 +20,10 @@ struct group_index {
     struct group_slot *slots;
     uint64_t *words; /* keys of fixed width by number */
     size_t words_capacity;
+    /* A key above all others is known to be new. So while integer keys ascend, all but the first
+     * few thousand stay out of the slots, until a smaller key has to be looked up among them. */
+    bool ascends;
+    uint32_t nunplaced; /* the last words */
     /* Whole numbers that lie close together are looked up here first: key `least` + i has number
      * direct[i], or GROUP_NONE, and then the slots say. NULL: they do not. */
     uint32_t *direct;

@@ -45,8 +45,8 @@ static dk_status NAME(number)(struct group_index *index, T value, uint32_t *out)
         return DK_OK;
     }
     uint64_t word = WORD(value);
-    *out = find_word(index, word);
-    return *out == GROUP_NONE ? insert_word(index, word, out) : DK_OK;
+    *out = index->nunplaced ? GROUP_NONE : find_word(index, word);
+    return *out == GROUP_NONE ? number_unplaced(index, word, out) : DK_OK;
 }
 
 /* Looks every run up once, and closes the gaps that runs of missing keys leave. */

@@ -12,6 +12,11 @@ bool groups_take_any_order(const struct groups *groups)
     return groups->key_type != DK_CATEGORY && groups_npartials(groups) == 1;
 }
 
+bool groups_ascend(const struct groups *groups)
+{
+    return groups->index.nunplaced > 0;
+}
+
 /* Writes the group of each row, and the first row of each group, and returns how many there are. */
 static int64_t number_groups(const struct view *keys, uint32_t *numbers, int64_t *firsts)
 {

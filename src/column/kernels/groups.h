@@ -105,6 +105,10 @@ dk_status groups_merge_numbered(struct groups *groups, const uint32_t *numbers, 
 /* Whether that is possible: all functions give the same whatever order rows come in. */
 bool groups_take_any_order(const struct groups *groups);
 
+/* Whether there are thousands of groups, and their integer or time keys have come in ascending
+ * order. Such groups are found without hashing, and groups_partial() writes them sorted. */
+bool groups_ascend(const struct groups *groups);
+
 /* How many groups there are so far. */
 int64_t groups_count(const struct groups *groups);
 /* How many different values column `i` of their keys has, which came by groups_update_by(). */

@@ -75,7 +75,7 @@ static dk_status collect_rows(const struct origins *origins, struct range_rows *
     if (!rows->order || !rows->values || !rows->taken || !rows->views)
         return error_nomem(err);
     DK_TRY(origins_keys(origins, &rows->keys, err));
-    for (size_t i = 0; i < nvalues; i++)
+    for (size_t i = 0; nloose && i < nvalues; i++)
         DK_TRY(column_collect(rows->memory, loose, nloose, (int32_t)i + 1, &rows->values[i], err));
     if (rows->nstates)
         DK_TRY(table_collect(rows->memory, origins->parts, origins->nstates, &rows->states, err));
@@ -95,6 +95,8 @@ static dk_status feed_values(const struct range_rows *rows, const struct numbere
 {
     size_t nvalues = count_values(rows), count = 0;
     dk_status status = DK_OK;
+    if (!some->count)
+        return DK_OK;
     while (count < nvalues && status == DK_OK) {
         status = column_take(rows->memory, &rows->values[count]->view, some->rows, some->count,
                              &rows->taken[count], err);

@@ -48,8 +48,8 @@ static dk_status are_apart(const struct program *program, const struct sink *sin
     *out = false;
     if (sink->key == NO_REGISTER || partials->nrows < SHARED_MIN)
         return DK_OK;
-    if (partials->nsorted) { /* their parts would have to be looked for in all that is on disk */
-        *out = true;
+    if (partials->nsorted) { /* they have no parts */
+        *out = partials_count_overlapping(partials) < nrepeats;
         return DK_OK;
     }
     DK_TRY(pass_groups(program, sink, &sample, err));

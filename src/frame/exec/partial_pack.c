@@ -28,6 +28,21 @@ static dk_status wrap_numbers(struct vec *numbers, dk_value *out)
     return wrap_column(column, out);
 }
 
+/* Groups whose keys ascend stay in that order, all in the first part: they are merged by ranges. */
+static dk_status put_sorted(const struct groups *groups, struct vec *starts, dk_value *items,
+                            dk_error *err)
+{
+    dk_table *table = NULL;
+    if (vec_reset(starts, GROUP_PARTS + 1) != DK_OK)
+        return error_nomem(err);
+    DK_TRY(groups_partial(groups, &table, err));
+    items[ITEM_TABLES] = dk_value_table(table);
+    items[ITEM_IS_SORTED] = dk_value_bool(true);
+    for (int32_t part = 0; part <= GROUP_PARTS; part++)
+        ((int64_t *)starts->data)[part] = part ? table->nrows : 0;
+    return wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK : error_nomem(err);
+}
+
 static dk_status put_tables(const struct groups *groups, bool has_key, struct vec *starts,
                             dk_table **tables, dk_value *items, dk_error *err)
 {
@@ -202,7 +217,9 @@ dk_status partial_pack(struct memory *memory, const struct groups *groups, bool 
     vec_init(&starts, memory, DK_INT64);
     dk_status status = tables && items ? DK_OK : error_nomem(err);
     if (status == DK_OK)
-        status = put_tables(groups, has_key, &starts, tables, items, err);
+        status = !rows && groups_ascend(groups) && groups_take_any_order(groups)
+                     ? put_sorted(groups, &starts, items, err)
+                     : put_tables(groups, has_key, &starts, tables, items, err);
     if (status == DK_OK && rows && put_loose(groups, keys, rows, &starts, items) != DK_OK)
         status = error_nomem(err);
     if (status == DK_OK) {

@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "column/kernels/key_parts.h"
+#include "column/kernels/sort_keys.h"
 #include "graph/value.h"
 
 /* Rows whose keys are written at a time. */
@@ -81,10 +82,10 @@ static bool read_partial(dk_value value, size_t ntables, dk_table **tables, stru
             return false;
         tables[i] = items[ITEM_TABLES + i].as.table;
     }
+    out->is_sorted = items[ITEM_IS_SORTED].kind == DK_KIND_BOOL;
     if (items[ITEM_ROWS].kind != DK_KIND_TABLE)
         return !out->row_starts;
     out->rows = items[ITEM_ROWS].as.table;
-    out->is_sorted = items[ITEM_IS_SORTED].kind == DK_KIND_BOOL;
     if (!out->starts || items[ITEM_LISTS].kind != DK_KIND_NULL)
         return out->starts && read_lists(items, out);
     return out->is_sorted || out->row_starts;
@@ -140,6 +141,32 @@ void partials_close(struct partials *partials)
     memory_free(partials->memory, partials->all, partials->count * sizeof(*partials->all));
     memory_free(partials->memory, partials->tables,
                 partials->count * partials->ntables * sizeof(*partials->tables));
+}
+
+/* The keys of a partial that has sorted groups and nothing else; NULL: it is another kind. */
+static const struct view *sorted_keys(const struct partial *partial)
+{
+    const dk_table *table = partial->tables[0];
+    if (!partial->is_sorted || partial->rows || !table->ncolumns || !table->nrows)
+        return NULL;
+    const struct view *keys = &table->columns[0]->view;
+    return keys->type == DK_TEXT || keys->type == DK_CATEGORY ? NULL : keys;
+}
+
+int64_t partials_count_overlapping(const struct partials *partials)
+{
+    const struct view *sample = NULL;
+    int64_t count = 0;
+    for (size_t i = 0; i < partials->count && !sample; i++)
+        sample = sorted_keys(&partials->all[i]);
+    if (!sample)
+        return 0;
+    uint64_t key = sort_key_at(sample, sample->nrows / 2);
+    for (size_t i = 0; i < partials->count; i++) {
+        const struct view *keys = sorted_keys(&partials->all[i]);
+        count += !keys || (sort_key_at(keys, 0) <= key && key <= sort_key_at(keys, keys->nrows - 1));
+    }
+    return count;
 }
 
 static dk_status feed_rows(const dk_table *rows, struct groups *groups, dk_error *err)

@@ -49,7 +49,7 @@ struct partials {
     int64_t nrows;    /* all that there is to merge */
     int64_t nloose;   /* those of them that are rows as they are */
     size_t nnumbered; /* partials whose keys are numbers */
-    size_t nsorted;   /* partials whose rows are in order */
+    size_t nsorted;   /* partials whose rows and groups are in order */
 };
 
 /* Finds them in `values`, or in item `in_list` of each of them unless that is negative. Borrows the
@@ -59,6 +59,9 @@ dk_status partials_open(struct memory *memory, const struct groups *like, const 
                         size_t nvalues, int64_t in_list, struct partials *out,
                         dk_error *err) DK_NODISCARD;
 void partials_close(struct partials *partials);
+/* How many partials may have a typical key of one whose groups came in ascending order; 0: none
+ * did. */
+int64_t partials_count_overlapping(const struct partials *partials);
 /* Gives numbers to those without rows as they are, which are few groups, where others have them:
  * then all do. `joined` is the step that makes their keys.   Errors: DK_ENOMEM, DK_EPARSE. */
 dk_status partials_number(struct partials *partials, const struct program *program,
