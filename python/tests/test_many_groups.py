@@ -3,6 +3,7 @@
 Their keys are sorted as numbers where the columns have few different values, and else as they are."""
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from typing import Any
 
@@ -107,3 +108,50 @@ def test_with_little_memory(keys: list[str]) -> None:
     with config.set(memory_budget="1MB"):
         df = dd.from_pandas(data, npartitions=5)
         same(df.groupby(keys).agg(asked).compute(), data.groupby(keys).agg(asked))
+
+
+def sorted_keys(shape: str) -> np.ndarray:
+    """Keys of 18 partitions of 20,000 rows, which is more than are merged at once."""
+    random, nrows = np.random.default_rng(5), 18 * 20_000
+    ascending = np.cumsum(random.integers(0, 3, nrows) // 2 * 5) - 200_000
+    if shape == "late":  # rows that look up an earlier key, or a new one among the earlier ones
+        ascending[17_000::30_000] -= np.resize([9_000, 9_001], 12)
+    if shape == "mixed":
+        random.shuffle(ascending[40_000:100_000])
+    return np.tile(ascending[:20_000], 18) if shape == "repeated" else ascending
+
+
+@pytest.mark.parametrize(("shape", "dtype"), [("ascending", "int32"), ("ascending", "uint64"), ("ascending", "datetime64[ns]"),
+                                              ("late", "int64"), ("mixed", "int64"), ("repeated", "int64")])
+def test_sorted_keys(shape: str, dtype: str) -> None:
+    """Keys that ascend are not hashed. Groups span partitions, and the order may end anywhere."""
+    keys = sorted_keys(shape).astype(dtype)  # unsigned ones wrap around in the middle
+    data = pd.DataFrame({"k": keys, "j": np.arange(len(keys)) % 2, "x": np.arange(len(keys)) % 1000 / 8})
+    df = dd.from_pandas(data, npartitions=18)
+    for ask in (lambda x: x.groupby("k").x.agg(["sum", "min", "size"]), lambda x: x.groupby("k").x.agg(["first", "nunique"]),
+                lambda x: x.groupby(["k", "j"]).x.max()):
+        same(ask(df).compute(), ask(data))
+    same(df.groupby("k").x.sum().compute(scheduler="processes"), data.groupby("k").x.sum())
+    assert df.k.nunique().compute() == data.k.nunique()
+
+
+@pytest.mark.parametrize("key", ["id", "name"])
+def test_skewed_keys(key: str) -> None:
+    """Rows that are passed on are partitioned with their nulls, and keep their order within a group."""
+    random = np.random.default_rng(6)
+    data = lacking(random, table(random, 3 * NROWS))
+    data["id"] = (60_000 * random.random(len(data)) ** 3).astype("int64") * 7919
+    data["name"] = data.id.astype("str").where(data.id % 11 != 3)
+    asked = {"text": ["first", "last", "nunique"], "day": ["last", "count"], "word": "count", "tiny": "sum", "flag": "first"}
+    same(dd.from_pandas(data, npartitions=3).groupby(key).agg(asked).compute(), data.groupby(key).agg(asked))
+
+
+def test_few_groups_have_the_sums_of_many() -> None:
+    """Floats of few groups are added slice by slice, and the sums are still exact."""
+    random = np.random.default_rng(7)
+    data = pd.DataFrame({"k": random.choice([0.0, 1.0, 2.0, np.nan], 30_000), "n": pd.array([1, None, 3] * 10_000, "Int64"),
+                         "x": random.normal(size=30_000) * 10.0 ** random.integers(-3, 3, 30_000)})
+    data.loc[::17, "x"] = np.nan
+    found = dd.from_pandas(data, npartitions=2).groupby("k").agg({"n": "sum", "x": ["sum", "std"]}).compute()
+    assert list(found["x", "sum"]) == [math.fsum(group.dropna()) for _, group in data.groupby("k").x]
+    same(found, data.groupby("k").agg({"n": "sum", "x": ["sum", "std"]}))
