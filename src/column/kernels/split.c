@@ -7,6 +7,8 @@
 
 #define SLOTS      4096
 #define BLOCK_ROWS 512
+/* With so many bounds for each row, searching for the rows costs less than a look at each bound. */
+#define MANY_BOUNDS 16
 
 struct splitter {
     const struct ordering *ordering;
@@ -21,7 +23,8 @@ struct splitter {
     uint64_t least;
     int shift;
     int32_t slots[SLOTS + 1];
-    bool is_exact; /* equal numbers are equal rows */
+    bool is_exact;     /* equal numbers are equal rows */
+    bool has_few_rows; /* beside the bounds, which have no numbers then */
 };
 
 /* How many of the bounds [low, high) are not behind the row, and `low`. */
@@ -193,6 +196,19 @@ dk_status order_by_part(struct memory *memory, const int32_t *parts, int64_t nro
     return status;
 }
 
+static void find_parts(const struct splitter *splitter, int64_t nrows, int32_t *parts)
+{
+    if (splitter->has_few_rows) {
+        for (int64_t row = 0; row < nrows; row++)
+            parts[row] = (int32_t)search_rows(splitter, row, 0, splitter->bounds->count);
+        return;
+    }
+    for (int64_t start = 0; start < nrows; start += BLOCK_ROWS) {
+        int64_t left = nrows - start;
+        number_parts(splitter, start, left < BLOCK_ROWS ? left : BLOCK_ROWS, parts + start);
+    }
+}
+
 static dk_status distribute(const struct splitter *splitter, const dk_table *table, int64_t *starts,
                             struct column **rows, dk_error *err)
 {
@@ -200,10 +216,7 @@ static dk_status distribute(const struct splitter *splitter, const dk_table *tab
     int32_t *parts = memory_alloc_bulk(table->memory, nbytes);
     if (!parts)
         return error_nomem(err);
-    for (int64_t start = 0; start < table->nrows; start += BLOCK_ROWS) {
-        int64_t left = table->nrows - start;
-        number_parts(splitter, start, left < BLOCK_ROWS ? left : BLOCK_ROWS, parts + start);
-    }
+    find_parts(splitter, table->nrows, parts);
     dk_status status = order_by_part(table->memory, parts, table->nrows,
                                      splitter->bounds->count + 1, starts, rows);
     memory_free(table->memory, parts, nbytes);
@@ -215,21 +228,23 @@ static dk_status split_by(const struct ordering *ordering, const dk_table *table
                           struct column *const *keys, const struct bounds *bounds, int64_t ordinal,
                           int64_t *starts, struct column **rows, dk_error *err)
 {
-    size_t nbytes = (size_t)bounds->count * sizeof(uint64_t);
     struct splitter splitter = {.ordering = ordering,
                                 .keys = keys,
                                 .bounds = bounds,
                                 .ordinal = ordinal,
-                                .numbers = memory_alloc(table->memory, nbytes)};
-    if (!splitter.numbers)
-        return error_nomem(err);
-    dk_status status = DK_OK;
+                                .has_few_rows = table->nrows < bounds->count / MANY_BOUNDS};
+    if (splitter.has_few_rows)
+        return distribute(&splitter, table, starts, rows, err);
     if (ordering_is_kept(ordering, keys, table->nrows)) {
         cut(&splitter, table->nrows, starts);
-    } else {
-        number_bounds(&splitter);
-        status = distribute(&splitter, table, starts, rows, err);
+        return DK_OK;
     }
+    size_t nbytes = (size_t)bounds->count * sizeof(uint64_t);
+    splitter.numbers = memory_alloc(table->memory, nbytes);
+    if (!splitter.numbers)
+        return error_nomem(err);
+    number_bounds(&splitter);
+    dk_status status = distribute(&splitter, table, starts, rows, err);
     memory_free(table->memory, splitter.numbers, nbytes);
     return status;
 }

@@ -5,6 +5,19 @@
 
 #define NITEMS 5
 
+/* The part of each row. Small partitions leave most parts empty, and these are passed in strides. */
+static void write_parts(const int64_t *starts, int64_t nparts, int32_t *parts)
+{
+    enum { STRIDE = 64 };
+    for (int64_t row = 0, part = 0; row < starts[nparts]; row++) {
+        while (part + STRIDE < nparts && starts[part + STRIDE] <= row)
+            part += STRIDE;
+        while (starts[part + 1] <= row)
+            part++;
+        parts[row] = (int32_t)part;
+    }
+}
+
 dk_status shares_widen(struct shares *shares, int64_t nparts, int64_t width)
 {
     struct vec parts, starts;
@@ -15,10 +28,8 @@ dk_status shares_widen(struct shares *shares, int64_t nparts, int64_t width)
     dk_status status = vec_reset(&parts, all[nparts]);
     if (status == DK_OK)
         status = vec_reset(&starts, nshares + 1);
-    for (int64_t part = 0; part < nparts && status == DK_OK; part++) {
-        for (int64_t i = all[part]; i < all[part + 1]; i++)
-            ((int32_t *)parts.data)[i] = (int32_t)part;
-    }
+    if (status == DK_OK)
+        write_parts(all, nparts, parts.data);
     for (int64_t i = 0; i <= nshares && status == DK_OK; i++)
         ((int64_t *)starts.data)[i] = all[i < nshares ? i * width : nparts];
     if (status == DK_OK)
