@@ -6,6 +6,7 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
+from parquet_thrift import edited_footer
 
 import cdask
 import cdask.dataframe as dd
@@ -60,7 +61,7 @@ def test_damage_is_told_with_its_place(tmp_path: Path) -> None:
     table(4).to_parquet(tmp_path / "a.parquet", index=False, compression=None, use_dictionary=False)
     spoil_values(tmp_path / "a.parquet", 3)
     with pytest.raises(ValueError, match=r"a\.parquet: column 'c3'"):
-        dd.read_parquet(tmp_path / "a.parquet").count().compute()
+        dd.read_parquet(tmp_path / "a.parquet")[["c0", "c1", "c2", "c3"]].sum().compute()
 
 
 def test_bounds_are_not_read(tmp_path: Path) -> None:
@@ -75,6 +76,34 @@ def test_bounds_are_not_read(tmp_path: Path) -> None:
     for damaged in (lazy.c0.sum(), lazy[lazy.c1 > 5].c0.max(), (lazy.c0 + 1).max(), lazy.c0.head(3, compute=False)):
         with pytest.raises(ValueError, match="column 'c0'"):
             damaged.compute()
+
+
+def test_counts_are_not_read(tmp_path: Path) -> None:
+    """Null counts answer count(), except for floats: these may be NaN without being null."""
+    some = np.arange(NROWS) % 7 == 0
+    columns = {"n": pa.array(np.arange(NROWS), mask=some), "s": pa.array(np.arange(NROWS).astype(str), mask=~some),
+               "x": pa.array(np.where(some, np.nan, 1.5), from_pandas=False), "k": pa.array(some),
+               "late": pa.array(np.arange(NROWS), mask=np.arange(NROWS) < 30_000)}
+    path, df = tmp_path / "a.parquet", pa.table(columns).to_pandas()
+    pq.write_table(pa.table(columns), path, row_group_size=20_000, compression=None, use_dictionary=False)
+    spoil_values(path, 0)
+    spoil_values(path, 1)
+    lazy = dd.read_parquet(path, split_row_groups=2)
+    pd.testing.assert_series_equal(lazy.count().compute(), df.count())
+    counted, size, total, groups = cdask.compute(lazy.s.count(), lazy.s.size, lazy.x.sum(), lazy.groupby("k").late.count())
+    assert (counted, size, total, list(groups)) == (df.s.count(), NROWS, df.x.sum(), list(df.groupby("k").late.count()))
+    for damaged in (lazy[lazy.k].n.count(), lazy.groupby("k").n.count(), lazy.n.count() + lazy.n.sum()):
+        with pytest.raises(ValueError, match="column 'n'"):
+            damaged.compute()
+
+
+@pytest.mark.parametrize("writer", [b"parquet-cpp-arrow version 5.0.0", b"fastparquet-python version 2024.5.0", b"unheard"])
+def test_doubtful_counts_are_read(tmp_path: Path, writer: bytes) -> None:
+    pq.write_table(pa.table({"s": ["a", None, "b", None]}), tmp_path / "a.parquet")
+    with edited_footer(tmp_path / "a.parquet") as footer:
+        footer[6] = writer  # created_by
+        footer[4][0][1][0][3][12][3] = 0  # the null count of the first column chunk
+    assert dd.read_parquet(tmp_path / "a.parquet").s.count().compute() == 2
 
 
 def test_bounds_of_odd_values(tmp_path: Path) -> None:

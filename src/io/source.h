@@ -131,6 +131,8 @@ struct source_type {
     /* Gives two rows, the least and the greatest value that a column has in the next rows, as far
      * as pass() goes. False: this is not known without reading them.   NULL: it never is. */
     bool (*bounds)(struct source_scan *scan, int32_t column, struct vec *out);
+    /* The same for the number of values that are not missing in these rows. */
+    bool (*count)(struct source_scan *scan, int32_t column, int64_t *nvalues);
     /* Passes over these rows, and returns how many. */
     int64_t (*pass)(struct source_scan *scan);
     /* Begins with the partition again, for columns that have not been loaded yet, and lets go of

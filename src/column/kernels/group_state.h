@@ -77,6 +77,9 @@ struct group_state *group_pairs_new(struct memory *memory, dk_type type,
 /* Median and quantiles of all but words. */
 struct group_state *group_values_new(struct memory *memory, dk_type type) DK_NODISCARD;
 
+/* Adds to the count of the first group. */
+void group_count_add(struct group_state *state, int64_t count);
+
 /* The value below which part `part` of each group lies. Between two values it is interpolated as
  * pandas does it for groups or, unless `is_group`, for whole columns. */
 struct group_quantile {

@@ -118,6 +118,11 @@ static dk_status count_update(struct group_state *state, const struct group_rows
     return DK_OK;
 }
 
+void group_count_add(struct group_state *state, int64_t count)
+{
+    *(uint64_t *)((struct tally_state *)state)->tallies.data += (uint64_t)count;
+}
+
 static dk_status tally_merge(struct group_state *state, const struct group_rows *rows,
                              const struct view *columns)
 {

@@ -228,3 +228,12 @@ dk_status groups_update_some(struct groups *groups, const struct view *values, i
     }
     return DK_OK;
 }
+
+void groups_add_counts(struct groups *groups, const struct view *values, int64_t nrows)
+{
+    for (int32_t i = 0; i < groups->nstates; i++) {
+        const struct group_input *input = &groups->states[i];
+        if (input->kind == AGG_SIZE || input->kind == AGG_COUNT)
+            group_count_add(input->state, input->input < 0 ? nrows : values[input->input].nrows);
+    }
+}

@@ -82,7 +82,11 @@ dk_status groups_update(struct groups *groups, const struct view *key, const str
 dk_status groups_update_some(struct groups *groups, const struct view *values, int64_t nrows,
                              bool with_size, dk_error *err) DK_NODISCARD;
 
-/* The same of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more. Keys are
+/* Without a key: adds the number of rows of values[i], whose values are not looked at, to the count
+ * of column i, and `nrows` to the size. */
+void groups_add_counts(struct groups *groups, const struct view *values, int64_t nrows);
+
+/* groups_update() of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more. Keys are
  * written once for each group, not for each row. All rows of such groups have to come this way. */
 dk_status groups_update_by(struct groups *groups, const struct view *keys, int32_t nkeys,
                            bool keeps_missing, const struct view *values, int64_t nrows,

@@ -224,8 +224,7 @@ static dk_status keep_rows(struct group_sink *groups, const struct morsel *morse
     return DK_OK;
 }
 
-/* Without a key, columns are aggregated one by one. */
-static dk_status feed_strip(struct group_sink *groups, const struct morsel *morsel, dk_error *err)
+static void find_strip_values(struct group_sink *groups, const struct morsel *morsel)
 {
     const struct sink *sink = groups->sink;
     struct view nothing = {0};
@@ -233,8 +232,21 @@ static dk_status feed_strip(struct group_sink *groups, const struct morsel *mors
         int32_t reg = vector_int(&sink->registers, i);
         groups->values[i] = morsel_keeps(morsel, reg) ? *morsel_view(morsel, reg) : nothing;
     }
-    groups->nfed += morsel->strip ? 0 : morsel->nrows;
+}
+
+/* Without a key, columns are aggregated one by one. */
+static dk_status feed_strip(struct group_sink *groups, const struct morsel *morsel, dk_error *err)
+{
+    find_strip_values(groups, morsel);
     return groups_update_some(groups->groups, groups->values, morsel->nrows, !morsel->strip, err);
+}
+
+void group_sink_feed_counts(struct group_sink *groups, const struct morsel *morsel)
+{
+    if (groups->sink->key != NO_REGISTER) /* its rows are in another strip */
+        return;
+    find_strip_values(groups, morsel);
+    groups_add_counts(groups->groups, groups->values, morsel->strip ? 0 : morsel->nrows);
 }
 
 /* Groups rows by the columns that `joined` would make their key of. */

@@ -12,6 +12,8 @@ dk_status group_sink_open(const struct program *program, const struct sink *sink
 void group_sink_close(struct group_sink *groups);
 dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel,
                           dk_error *err) DK_NODISCARD;
+/* Feeds what morsel_show_counts() has shown. */
+void group_sink_feed_counts(struct group_sink *groups, const struct morsel *morsel);
 /* What partial_pack() makes of all that was fed. */
 dk_status group_sink_result(struct group_sink *groups, dk_value *out, dk_error *err) DK_NODISCARD;
 

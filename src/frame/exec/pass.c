@@ -46,6 +46,18 @@ static int64_t rows_wanted(const struct walk *walk)
     return walk->limit < MORSEL_ROWS ? walk->limit : MORSEL_ROWS;
 }
 
+/* Feeds the sinks the statistics of the next `*nrows` rows, if that is all they need. */
+static dk_status reduce_statistics(struct walk *walk, int64_t *nrows, dk_error *err)
+{
+    *nrows = morsel_show_bounds(&walk->morsel);
+    if (*nrows)
+        return keep_all(walk, err);
+    *nrows = morsel_show_counts(&walk->morsel);
+    for (size_t i = 0; *nrows && i < walk->program->sinks.count; i++)
+        group_sink_feed_counts(walk->kept[i].groups, &walk->morsel);
+    return DK_OK;
+}
+
 static dk_status walk_rows(struct walk *walk, const struct source_type *type,
                            struct source_scan *scan, dk_error *err)
 {
@@ -55,11 +67,11 @@ static dk_status walk_rows(struct walk *walk, const struct source_type *type,
     struct source_condition conditions[CONDITIONS_MAX];
     int32_t count = skip_conditions(walk->program, morsel->input->source, conditions);
     while (!has_enough(walk)) {
-        int64_t begin_ns = task_kernel_begin(walk->task), npassed = morsel_show_bounds(morsel);
+        int64_t begin_ns = task_kernel_begin(walk->task), npassed = 0;
+        DK_TRY(reduce_statistics(walk, &npassed, err));
         if (npassed) {
             task_kernel_end(walk->task, type->name, begin_ns, npassed, 0);
             morsel->first_row += npassed;
-            DK_TRY(keep_all(walk, err));
             continue;
         }
         if (count)

@@ -409,6 +409,33 @@ dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err)
     return DK_OK;
 }
 
+static void show_loads(struct morsel *morsel)
+{
+    for (size_t i = 0; i < morsel->program->steps.count; i++) {
+        const struct step *step = &program_steps(morsel->program)[i];
+        if (step->kind == STEP_LOAD && is_wanted(morsel, step))
+            morsel->views[step->out] = morsel->seen[step->number];
+    }
+}
+
+int64_t morsel_show_counts(struct morsel *morsel)
+{
+    const struct source_type *type = morsel->input->source->type;
+    const struct strips *strips = &morsel->strips;
+    if (!strips->of_loads || !strips->by_counts[morsel->strip] || !type->count)
+        return 0;
+    for (size_t i = 0; i < strips->nloads; i++) {
+        if (strips->of_loads[i] != morsel->strip)
+            continue;
+        morsel->seen[i] = (struct view){0};
+        if (!type->count(morsel->scan, (int32_t)i, &morsel->seen[i].nrows))
+            return 0;
+    }
+    show_loads(morsel);
+    morsel->nrows = type->pass(morsel->scan);
+    return morsel->nrows;
+}
+
 int64_t morsel_show_bounds(struct morsel *morsel)
 {
     const struct source_type *type = morsel->input->source->type;
@@ -422,11 +449,7 @@ int64_t morsel_show_bounds(struct morsel *morsel)
             return 0;
         morsel->seen[i] = vec_view(&morsel->loads[i]);
     }
-    for (size_t i = 0; i < morsel->program->steps.count; i++) {
-        const struct step *step = &program_steps(morsel->program)[i];
-        if (step->kind == STEP_LOAD && is_wanted(morsel, step))
-            morsel->views[step->out] = morsel->seen[step->number];
-    }
+    show_loads(morsel);
     morsel->nrows = 2;
     return type->pass(morsel->scan);
 }

@@ -45,6 +45,10 @@ dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err) 
  */
 int64_t morsel_show_bounds(struct morsel *morsel);
 
+/* The same where only counts are wanted: the views of the columns at hand have no values, and as
+ * many rows as the columns have values. Returns the number of rows, as `morsel->nrows` does. */
+int64_t morsel_show_counts(struct morsel *morsel);
+
 static inline const struct view *morsel_view(const struct morsel *morsel, int32_t reg)
 {
     return &morsel->views[reg];

@@ -125,37 +125,46 @@ static int32_t strip_of(const struct strips *strips, int32_t reg)
     return strips->of_registers[reg] < 0 ? 0 : strips->of_registers[reg];
 }
 
+static void needs_values(struct strips *strips, int32_t strip)
+{
+    strips->by_bounds[strip] = strips->by_counts[strip] = false;
+}
+
 static void look_at_reduction(const struct sink *sink, struct strips *out)
 {
     const struct agg_spec *specs = sink->specs.data;
     for (size_t i = 0; i < sink->specs.count; i++) {
-        int32_t reg = specs[i].agg == AGG_SIZE
-                          ? NO_REGISTER
-                          : vector_int(&sink->registers, (size_t)specs[i].input);
-        bool is_bound = reg != NO_REGISTER && out->of_registers[reg] >= 0 &&
-                        (specs[i].agg == AGG_MIN || specs[i].agg == AGG_MAX);
-        if (!is_bound)
-            out->by_bounds[reg == NO_REGISTER ? 0 : strip_of(out, reg)] = false;
+        if (specs[i].agg == AGG_SIZE) {
+            out->by_bounds[0] = false;
+            continue;
+        }
+        int32_t reg = vector_int(&sink->registers, (size_t)specs[i].input);
+        int32_t strip = strip_of(out, reg);
+        bool is_loaded = out->of_registers[reg] >= 0;
+        out->by_bounds[strip] &= is_loaded && (specs[i].agg == AGG_MIN || specs[i].agg == AGG_MAX);
+        out->by_counts[strip] &= is_loaded && specs[i].agg == AGG_COUNT;
     }
 }
 
-/* Finds the strips of which reductions want bounds, as they were loaded, and nobody wants more. */
-static void find_by_bounds(const struct program *program, struct strips *out)
+/* Finds the strips for which statistics are enough: reductions want the bounds or the counts of
+ * their columns, as they were loaded, and nobody wants more. */
+static void find_by_statistics(const struct program *program, struct strips *out)
 {
     memset(out->by_bounds, true, sizeof(out->by_bounds));
+    memset(out->by_counts, true, sizeof(out->by_counts));
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
         if (step->kind != STEP_LOAD)
-            out->by_bounds[strip_of(out, step->out)] = false;
+            needs_values(out, strip_of(out, step->out));
     }
     for (size_t i = 0; i < program->sinks.count; i++) {
         const struct sink *sink = program_sink(program, i);
         if (sink->grouped && sink->key == NO_REGISTER)
             look_at_reduction(sink, out);
         else if (sink->grouped)
-            out->by_bounds[strips_of_groups(out, sink)] = false;
-        else
-            memset(out->by_bounds, false, sizeof(out->by_bounds)); /* it collects rows */
+            needs_values(out, strips_of_groups(out, sink));
+        for (int32_t strip = 0; !sink->grouped && strip < STRIPS_MAX; strip++)
+            needs_values(out, strip); /* it collects rows */
     }
 }
 
@@ -186,7 +195,7 @@ dk_status strips_find(const struct program *program, const struct source *source
         join_steps(program, next, are_loaded);
         join_sinks(program, next, are_loaded);
         number_strips(program, next, are_loaded, out);
-        find_by_bounds(program, out);
+        find_by_statistics(program, out);
     }
     memory_free(out->memory, next, nregisters * sizeof(*next));
     memory_free(out->memory, are_loaded, nregisters * sizeof(*are_loaded));

@@ -16,6 +16,7 @@ struct strips {
     struct memory *memory;
     int32_t count;
     bool by_bounds[STRIPS_MAX]; /* only the least and greatest values of its columns are wanted */
+    bool by_counts[STRIPS_MAX]; /* only the numbers of their values, and of rows */
     int32_t *of_loads; /* the strip of each of the program's loads; NULL: all are read together */
     int32_t *of_registers; /* and of each register; -1: it needs no load, and is the same in all */
     size_t nloads;

@@ -9,6 +9,7 @@
 #include "io/parquet/reader.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/index.h"
+#include "io/parquet/statistics_trust.h"
 
 #define TEXTS_AHEAD_NBYTES ((size_t)32 << 20)
 
@@ -332,20 +333,36 @@ static bool is_float_zero(dk_type type, const void *bound)
     return value == 0;
 }
 
-/* Those of a whole group. */
+/* The next row group, if its statistics can stand for the column's values: all its rows belong to
+ * the partition, and their order need not be checked. */
+static const struct parquet_group *find_whole_group(struct parquet_scan *scan, int32_t column)
+{
+    bool is_checked = scan->source->is_ordered && scan->columns[column] == scan->source->labels;
+    if (scan->row >= scan->end || !scan->readers[column].element || is_checked)
+        return NULL;
+    const struct parquet_group *group = find_next_group(scan);
+    return scan->row == group->first_row && scan->row + group->nrows <= scan->end ? group : NULL;
+}
+
+bool parquet_scan_count(struct source_scan *self, int32_t column, int64_t *nvalues)
+{
+    struct parquet_scan *scan = (struct parquet_scan *)self;
+    const struct parquet_reader *reader = &scan->readers[column];
+    const struct parquet_group *group = find_whole_group(scan, column);
+    return group && parquet_trust_count(scan->footer->writer_faults, reader->element, group->nrows,
+                                        &group->chunks[reader->place], nvalues);
+}
+
 bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *out)
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
     const struct parquet_reader *reader = &scan->readers[column];
-    bool is_checked = scan->source->is_ordered && scan->columns[column] == scan->source->labels;
-    if (scan->row >= scan->end || !reader->element || is_checked || reader->type == DK_TEXT ||
-        reader->type == DK_CATEGORY)
+    const struct parquet_group *group = find_whole_group(scan, column);
+    if (!group || reader->type == DK_TEXT || reader->type == DK_CATEGORY)
         return false;
-    const struct parquet_group *group = find_next_group(scan);
     const struct parquet_chunk *chunk = &group->chunks[reader->place];
     const struct parquet_bytes known[] = {chunk->statistics.min, chunk->statistics.max};
-    if (!chunk->has_exact_bounds || scan->row != group->first_row ||
-        group->first_row + group->nrows > scan->end || vec_reset(out, 2) != DK_OK)
+    if (!chunk->has_exact_bounds || vec_reset(out, 2) != DK_OK)
         return false;
     for (size_t i = 0; i < 2; i++) {
         int64_t bound = 0;

@@ -20,6 +20,7 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
                                    const int32_t *rows, int64_t nrows, struct vec *vec,
                                    dk_error *err);
 bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *out);
+bool parquet_scan_count(struct source_scan *self, int32_t column, int64_t *nvalues);
 int64_t parquet_scan_pass(struct source_scan *self);
 dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t nrows,
                               struct vec *vec, dk_error *err) DK_NODISCARD;

@@ -275,6 +275,7 @@ const struct source_type parquet_files = {
     .load_beside = parquet_scan_load_beside,
     .append = parquet_scan_append,
     .bounds = parquet_scan_bounds,
+    .count = parquet_scan_count,
     .pass = parquet_scan_pass,
     .again = parquet_scan_again,
     .nbytes = parquet_scan_nbytes,

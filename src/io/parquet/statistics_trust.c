@@ -16,7 +16,8 @@ enum fault {
     WRONG_MERGE = 1 << 3,       /* page bounds are right, but merged wrongly for those three */
     WRONG_DICTIONARY = 1 << 4,  /* bounds of dictionary-encoded chunks */
     UNSTATED_ORDER = 1 << 5,    /* uses the type's order, but writes no column_orders */
-    UNSTATED_EXACTNESS = 1 << 6 /* may be inexact without saying so */
+    UNSTATED_EXACTNESS = 1 << 6, /* may be inexact without saying so */
+    WRONG_DICTIONARY_NULLS = 1 << 7 /* null counts of dictionary-encoded chunks */
 };
 
 #define VERSION(major, minor) ((major)*1000 + (minor))
@@ -35,9 +36,12 @@ static const struct {
      * leading NaN hides all other values (PARQUET-1246). */
     {"parquet-mr", VERSION(1, 10), WRONG_UNLESS_SIGNED},
     {"parquet-mr", ANY_VERSION, 0},
-    {"parquet-cpp", VERSION(1, 3), WRONG_UNLESS_SIGNED},
-    {"parquet-cpp", VERSION(1, 5), WRONG_FLOATS}, /* NaN (PARQUET-1225) */
-    {"parquet-cpp", ANY_VERSION, 0}, /* and parquet-cpp-arrow, which began at version 4 */
+    /* parquet-cpp-arrow began at version 4. Before 6, dictionary arrays have a null count of 0
+     * (ARROW-12513). */
+    {"parquet-cpp", VERSION(1, 3), WRONG_UNLESS_SIGNED | WRONG_DICTIONARY_NULLS},
+    {"parquet-cpp", VERSION(1, 5), WRONG_FLOATS | WRONG_DICTIONARY_NULLS}, /* NaN (PARQUET-1225) */
+    {"parquet-cpp", VERSION(6, 0), WRONG_DICTIONARY_NULLS},
+    {"parquet-cpp", ANY_VERSION, 0},
     {"parquet-rs", ANY_VERSION, 0},
     /* Merging leaves out pages with a NaN, compares unsigned integers as signed, and takes a string
      * for equal to its prefixes. Version 0, which has the same created_by as version 1,
@@ -228,6 +232,20 @@ void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *e
         statistics->null_count = -1;
     chunk->has_exact_bounds =
         statistics->min.data && are_bounds_exact(writer_faults, element, statistics);
+}
+
+bool parquet_trust_count(uint32_t writer_faults, const struct parquet_element *element,
+                         int64_t nrows, const struct parquet_chunk *chunk, int64_t *nvalues)
+{
+    int64_t null_count = chunk->statistics.null_count;
+    uint32_t doubts =
+        UNSTATED_EXACTNESS | (chunk->has_dictionary ? WRONG_DICTIONARY | WRONG_DICTIONARY_NULLS : 0);
+    bool may_have_nans = fault_of_type(element) == WRONG_FLOATS || element->meaning == MEANS_HALF;
+    /* Some writers count all rows as null when they have no bounds. Such a chunk is soon read. */
+    if (may_have_nans || (writer_faults & doubts) || null_count < 0 || null_count >= nrows)
+        return false;
+    *nvalues = nrows - null_count;
+    return true;
 }
 
 /* ---- pages ---- */

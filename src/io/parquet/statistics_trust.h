@@ -7,7 +7,7 @@
 
 #include "io/parquet/index.h"
 
-/* What a writer is known to get wrong, as a set of bits for the two functions below. */
+/* What a writer is known to get wrong, as a set of bits for the functions below. */
 uint32_t parquet_writer_faults(struct parquet_bytes created_by);
 
 /* Removes the bounds and null count of a column chunk with `nrows` rows unless they can be
@@ -15,7 +15,12 @@ uint32_t parquet_writer_faults(struct parquet_bytes created_by);
 void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *element,
                          int64_t nrows, struct parquet_chunk *chunk);
 
-/* Does the same for the pages of that chunk. An index that
+/* Whether the statistics that parquet_trust_chunk() has left tell how many values are neither null
+ * nor NaN. */
+bool parquet_trust_count(uint32_t writer_faults, const struct parquet_element *element,
+                         int64_t nrows, const struct parquet_chunk *chunk, int64_t *nvalues);
+
+/* Does what parquet_trust_chunk() does for the pages of that chunk. An index that
  * contradicts itself, the schema or the chunk loses all pages. */
 void parquet_trust_pages(uint32_t writer_faults, const struct parquet_element *element,
                          int64_t nrows, const struct parquet_chunk *chunk,
