@@ -376,7 +376,13 @@ static dk_status scatter_codes(struct group_index *index, const struct view *key
 {
     const struct view *words = &keys->dictionary->view;
     const int32_t *codes = keys->data;
-    for (int64_t i = 0; i < keys->nrows; i++) {
+    const uint32_t *known = index->codes;
+    uint64_t nknown = keep || keys->validity ? 0 : (uint64_t)words->nrows;
+    for (int64_t i = 0, nrows = keys->nrows; i < nrows; i++) {
+        if ((uint32_t)codes[i] < nknown && known[codes[i]] != CODE_UNSEEN) {
+            groups[i] = known[codes[i]];
+            continue;
+        }
         bool skipped = (keep && keep[i] == GROUP_NONE) || view_is_null(keys, i);
         groups[i] = GROUP_NONE;
         if (!skipped)
@@ -398,7 +404,7 @@ static const struct numbering numberings[DK_TYPE_COUNT] = {
 
 dk_status group_index_begin(struct group_index *index, const struct view *keys)
 {
-    if (index->type != DK_CATEGORY || keys->type != DK_CATEGORY)
+    if (keys->type != DK_CATEGORY)
         return DK_OK;
     size_t ncodes = (size_t)keys->dictionary->view.nrows;
     if (ncodes > index->codes_capacity) {

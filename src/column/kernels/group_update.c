@@ -43,7 +43,8 @@ static dk_status check_input(const struct groups *groups, const struct fed *fed,
         return error_set(err, DK_EINVAL,
                          "groupby: rows came with their keys joined and in columns");
     for (int32_t i = 0; i < fed->nkeys; i++) {
-        dk_type type = fed->nkeys > 1 ? fed->keys[i].type : groups->key_type;
+        bool is_encoded = groups->key_type == DK_TEXT && fed->keys[i].type == DK_CATEGORY;
+        dk_type type = fed->nkeys > 1 || is_encoded ? fed->keys[i].type : groups->key_type;
         DK_TRY(check_view(&fed->keys[i], type, fed->nrows, "key", i, err));
     }
     return check_values(groups, fed, err);

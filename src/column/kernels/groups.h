@@ -73,7 +73,8 @@ dk_status groups_new(struct memory *memory, bool has_key, dk_type key_type,
                      int32_t nspecs, struct groups **out, dk_error *err) DK_NODISCARD;
 void groups_free(struct groups *groups);
 
-/* Feeds rows. `key` is NULL without a key; values[i] has the rows of `key` (or `nrows`). */
+/* Feeds rows. `key` is NULL without a key; values[i] has the rows of `key` (or `nrows`). String
+ * keys may come as categories. */
 dk_status groups_update(struct groups *groups, const struct view *key, const struct view *values,
                         int64_t nrows, dk_error *err) DK_NODISCARD;
 

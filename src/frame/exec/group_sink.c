@@ -169,26 +169,27 @@ static void find_key_columns(const struct morsel *morsel, const struct step *joi
 }
 
 /* Keys of several columns are numbers where each column seems to have few different values. */
-static dk_status begin_numbering(struct group_sink *groups, const struct morsel *morsel,
-                                 const struct step *joined)
+static dk_status begin_numbering(struct group_sink *groups, const struct step *joined)
 {
-    struct key_columns columns;
+    struct view columns[FUNCTION_INPUTS_MAX];
     int64_t nleft = groups->nrows - groups->nfed;
     if (!groups_take_any_order(groups->groups))
         return DK_OK;
     for (int32_t i = 0; i < joined->ninputs; i++)
         if (!key_numbering_suits(groups->nfed, groups_key_values(groups->groups, i), nleft))
             return DK_OK;
-    find_key_columns(morsel, joined, &columns);
-    return key_numbering_new(groups->program->memory, columns.views, joined->ninputs,
+    for (int32_t i = 0; i < joined->ninputs; i++)
+        columns[i] = (struct view){.type = program_type(groups->program, joined->inputs[i])};
+    return key_numbering_new(groups->program->memory, columns, joined->ninputs,
                              joined->function->op, nleft, &groups->numbered);
 }
 
-static dk_status begin_keeping(struct group_sink *groups, const struct morsel *morsel,
+static dk_status begin_keeping(struct group_sink *groups, struct morsel *morsel,
                                const struct step *joined)
 {
     const struct sink *sink = groups->sink;
     struct memory *memory = groups->program->memory;
+    morsel->wants_strings = true;
     groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
     if (!groups->kept)
         return DK_ENOMEM;
@@ -196,7 +197,7 @@ static dk_status begin_keeping(struct group_sink *groups, const struct morsel *m
     for (size_t i = 0; i < sink->registers.count; i++)
         vec_init(&groups->kept[i + 1], memory,
                  program_type(groups->program, vector_int(&sink->registers, i)));
-    return joined ? begin_numbering(groups, morsel, joined) : DK_OK;
+    return joined ? begin_numbering(groups, joined) : DK_OK;
 }
 
 /* Else they are written where they stay. */

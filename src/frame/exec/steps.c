@@ -4,6 +4,7 @@
 
 #include "column/kernels/elementwise.h"
 #include "column/table.h"
+#include "frame/exec/dictionary_codes.h"
 
 _Static_assert(TASK_LANES <= SOURCE_LANES, "each thread that helps has a lane of the scan");
 
@@ -96,6 +97,24 @@ static void find_joined(struct morsel *morsel, bool *ones)
     }
 }
 
+static dk_status init_codes(struct morsel *morsel)
+{
+    const struct program *program = morsel->program;
+    morsel->codes = memory_calloc(program->memory, program->loads.count * sizeof(*morsel->codes));
+    if (!morsel->codes)
+        return DK_ENOMEM;
+    if (!program->is_reading || !morsel->input->source->type->load_codes)
+        return DK_OK;
+    for (size_t i = 0; i < program->loads.count; i++)
+        vec_init(&morsel->codes[i], program->memory, DK_CATEGORY);
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_LOAD && !codes_suit(morsel, step->out))
+            morsel->codes[step->number] = (struct vec){0};
+    }
+    return DK_OK;
+}
+
 dk_status morsel_init(struct morsel *morsel, const struct program *program,
                       const struct pass_input *input, dk_error *err)
 {
@@ -113,7 +132,7 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
         find_joined(morsel, ones);
     memory_free(memory, ones, nregisters(morsel) * sizeof(*ones));
     if (!morsel->views || !morsel->wholes || !morsel->vecs || !morsel->loads || !morsel->seen ||
-        !morsel->keepers || !morsel->joined || !ones ||
+        !morsel->keepers || !morsel->joined || !ones || init_codes(morsel) != DK_OK ||
         strips_find(program, input->source, &morsel->strips) != DK_OK)
         return error_nomem(err);
     find_wholes(morsel);
@@ -139,6 +158,9 @@ void morsel_deinit(struct morsel *morsel)
         vec_deinit(&morsel->vecs[i]);
     for (size_t i = 0; morsel->loads && i < nloads; i++)
         vec_deinit(&morsel->loads[i]);
+    for (size_t i = 0; morsel->codes && i < nloads; i++)
+        if (morsel->codes[i].memory)
+            vec_deinit(&morsel->codes[i]);
     for (size_t i = 0; morsel->selections && i < ndomains; i++) {
         memory_free(memory, morsel->selections[i].rows, MORSEL_ROWS * sizeof(int32_t));
     }
@@ -146,6 +168,7 @@ void morsel_deinit(struct morsel *morsel)
     memory_free(memory, morsel->chosen, MORSEL_ROWS * sizeof(int32_t));
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
     memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
+    memory_free(memory, morsel->codes, nloads * sizeof(*morsel->codes));
     memory_free(memory, morsel->keepers, nloads * sizeof(struct vec *));
     memory_free(memory, morsel->seen, nloads * sizeof(*morsel->seen));
     memory_free(memory, morsel->joined, nregisters(morsel) * sizeof(*morsel->joined));
@@ -213,6 +236,19 @@ static const int32_t *chosen_rows(struct morsel *morsel, int32_t domain)
     return morsel->chosen;
 }
 
+/* Reads a column of a source that has load_beside(), and shows it. */
+static dk_status read_column(struct morsel *morsel, int32_t lane, int32_t load, const int32_t *rows,
+                             int64_t nrows, dk_error *err)
+{
+    const struct source_type *type = morsel->input->source->type;
+    struct vec *vec = &morsel->loads[load], *codes = &morsel->codes[load];
+    bool takes_codes = codes->memory && !morsel->wants_strings;
+    DK_TRY(takes_codes ? type->load_codes(morsel->scan, lane, load, rows, nrows, vec, codes, err)
+                       : type->load_beside(morsel->scan, lane, load, rows, nrows, vec, err));
+    morsel->seen[load] = vec_view(takes_codes && codes->nrows ? codes : vec);
+    return DK_OK;
+}
+
 /* Reads the columns of the strip at hand. */
 static dk_status read_strip(struct morsel *morsel, const dk_task *task, dk_error *err)
 {
@@ -222,6 +258,10 @@ static dk_status read_strip(struct morsel *morsel, const dk_task *task, dk_error
         if (morsel->strips.of_loads[i] != morsel->strip)
             continue;
         struct vec *keeper = morsel->keepers[i];
+        if (morsel->codes[i].memory) {
+            DK_TRY(read_column(morsel, 0, (int32_t)i, NULL, morsel->nrows, err));
+            continue;
+        }
         DK_TRY(keeper ? type->append(morsel->scan, (int32_t)i, morsel->nrows, keeper, err)
                       : type->load(morsel->scan, (int32_t)i, 1, NULL, morsel->nrows,
                                    &morsel->loads[i], err));
@@ -234,29 +274,32 @@ static dk_status read_strip(struct morsel *morsel, const dk_task *task, dk_error
 
 /* The columns of a domain, some of which may be read by other threads. */
 struct reading {
-    const struct source_type *type;
-    struct source_scan *scan;
+    struct morsel *morsel;
     int32_t first;
     const int32_t *rows;
     int64_t nrows;
-    struct vec *vecs;
 };
 
 static dk_status read_one(void *self, size_t i, int32_t lane, dk_error *err)
 {
     const struct reading *reading = self;
-    return reading->type->load_beside(reading->scan, lane, reading->first + (int32_t)i,
-                                      reading->rows, reading->nrows, &reading->vecs[i], err);
+    return read_column(reading->morsel, lane, reading->first + (int32_t)i, reading->rows,
+                       reading->nrows, err);
 }
 
 static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_task *task,
                           dk_error *err)
 {
+    struct morsel *morsel = reading->morsel;
+    const struct source_type *type = morsel->input->source->type;
     const struct task_parts parts = {(size_t)ncolumns, reading->nrows, read_one, reading};
-    if (reading->type->load_beside)
+    if (type->load_beside)
         return task_share(task, &parts, err);
-    return reading->type->load(reading->scan, reading->first, ncolumns, reading->rows,
-                               reading->nrows, reading->vecs, err);
+    DK_TRY(type->load(morsel->scan, reading->first, ncolumns, reading->rows, reading->nrows,
+                      &morsel->loads[reading->first], err));
+    for (int32_t i = reading->first; i < reading->first + ncolumns; i++)
+        morsel->seen[i] = vec_view(&morsel->loads[i]);
+    return DK_OK;
 }
 
 /* Reads the columns of a domain. The rows have been counted when they were found. */
@@ -270,17 +313,13 @@ static dk_status read_columns(struct morsel *morsel, int32_t domain, const dk_ta
         return read_strip(morsel, task, err);
     const struct source_type *type = morsel->input->source->type;
     const int32_t *rows = chosen_rows(morsel, domain);
-    struct vec *vecs = &morsel->loads[wanted->first_load];
     struct view *views = &morsel->seen[wanted->first_load];
     int64_t begin_ns = task_kernel_begin(task);
     if (type->show && !rows) {
         DK_TRY(type->show(morsel->scan, wanted->first_load, wanted->nloads, views, err));
     } else {
-        struct reading reading = {
-            type, morsel->scan, wanted->first_load, rows, domain_nrows(morsel, domain), vecs};
+        struct reading reading = {morsel, wanted->first_load, rows, domain_nrows(morsel, domain)};
         DK_TRY(read_all(&reading, wanted->nloads, task, err));
-        for (int32_t i = 0; i < wanted->nloads; i++)
-            views[i] = vec_view(&vecs[i]);
     }
     task_kernel_end(task, type->name, begin_ns, 0, 0);
     return DK_OK;
@@ -308,19 +347,29 @@ static dk_status spread(struct morsel *morsel, const struct step *step, struct v
 static dk_status take(struct morsel *morsel, const struct step *step, struct vec *out)
 {
     const struct selection *selection = &morsel->selections[step->domain];
-    return take_rows(morsel_view(morsel, step->inputs[0]), selection->rows, selection->nrows, out);
+    const struct view *in = morsel_view(morsel, step->inputs[0]);
+    if (codes_are_in(morsel, step->inputs[0]))
+        return codes_take(in, selection->rows, selection->nrows, out);
+    return take_rows(in, selection->rows, selection->nrows, out);
+}
+
+dk_status morsel_call(const struct morsel *morsel, const struct step *step,
+                      const struct view *first, struct vec *out, dk_error *err)
+{
+    const struct view *inputs[FUNCTION_INPUTS_MAX] = {first};
+    if (step->state)
+        return step->function->prepared->run(step->state, first, out, err);
+    for (int32_t i = 1; i < step->ninputs; i++)
+        inputs[i] = morsel_view(morsel, step->inputs[i]);
+    return step->function->kernel(step->function, inputs, step->ninputs, out, err);
 }
 
 static dk_status call(const struct morsel *morsel, const struct step *step, struct vec *out,
                       dk_error *err)
 {
-    const struct view *inputs[FUNCTION_INPUTS_MAX];
-    if (step->state)
-        return step->function->prepared->run(step->state, morsel_view(morsel, step->inputs[0]), out,
-                                             err);
-    for (int32_t i = 0; i < step->ninputs; i++)
-        inputs[i] = morsel_view(morsel, step->inputs[i]);
-    return step->function->kernel(step->function, inputs, step->ninputs, out, err);
+    if (codes_are_in(morsel, step->inputs[0]))
+        return codes_call(morsel, step, out, err);
+    return morsel_call(morsel, step, morsel_view(morsel, step->inputs[0]), out, err);
 }
 
 static dk_status run_step(struct morsel *morsel, const struct step *step, dk_error *err)

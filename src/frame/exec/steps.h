@@ -28,6 +28,9 @@ struct morsel {
     struct vec *loads;            /* one a column that is read, in the order of program->loads */
     struct vec **keepers;         /* one a column that is read: the sink's vec, if that alone wants
                                    * it and all its rows; NULL: it is read for the morsel */
+    struct vec *codes;            /* one a column that is read, for dictionary_codes.h; zeros: it is
+                                   * always read as strings */
+    bool wants_strings;           /* a sink takes no more codes */
     struct view *seen;            /* one a column that is read: its rows, there or in the source */
     struct selection *selections; /* one a domain */
     int32_t *chosen;              /* scratch: rows of a domain as rows of the morsel */
@@ -38,6 +41,10 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
 void morsel_deinit(struct morsel *morsel);
 /* Runs all steps on its rows, which have been found or are the table's. */
 dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err) DK_NODISCARD;
+
+/* Runs the function of a call, with `first` in place of its first input. */
+dk_status morsel_call(const struct morsel *morsel, const struct step *step,
+                      const struct view *first, struct vec *out, dk_error *err) DK_NODISCARD;
 
 /* In place of running it: shows two rows that have the least and greatest values of the next ones
  * in the columns at hand, and passes over these; 0: the source does not know them, or more is

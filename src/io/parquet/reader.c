@@ -5,6 +5,9 @@
 #include "io/parquet/dictionary.h"
 #include "io/parquet/fill.h"
 
+/* With fewer rows for each entry of the dictionary, codes save no work. */
+#define ROWS_PER_ENTRY 4
+
 void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, const char *name,
                          dk_type type, const struct parquet_field *field)
 {
@@ -308,6 +311,28 @@ static dk_status fill_texts(struct parquet_reader *reader, const struct part *pa
     return DK_OK;
 }
 
+/* Appends to `reader->codes`. At the first part that cannot be given so, the rows before it are
+ * decoded, and all others are loaded as strings. */
+static dk_status fill_codes(struct parquet_reader *reader, const struct part *part, int64_t nthere,
+                            struct vec *out, int64_t at, dk_error *err)
+{
+    const struct parquet_dictionary *dictionary = &reader->dictionary;
+    struct vec *codes = reader->codes;
+    if (reader->values.is_coded && !part->there &&
+        dictionary->count <= codes->nrows / ROWS_PER_ENTRY) {
+        DK_TRY(take_codes(reader, part, nthere, err));
+        memcpy((uint32_t *)codes->data + at, reader->room->codes,
+               (size_t)part->nrows * sizeof(uint32_t));
+        return DK_OK;
+    }
+    const struct word *words = (const struct word *)(const void *)dictionary->words.data;
+    if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
+        return error_nomem(err);
+    codes->nrows = 0;
+    reader->codes = NULL;
+    return fill_texts(reader, part, nthere, out, err);
+}
+
 /* Numbers the texts of a page without a dictionary. */
 static dk_status number_words(struct parquet_reader *reader, const struct part *part,
                               int64_t nthere, int32_t *out, dk_error *err)
@@ -353,6 +378,8 @@ static dk_status fill_part(struct parquet_reader *reader, struct part *part, str
     choose(reader->room, part, nthere);
     reader->left -= part->n;
     reader->row += part->n;
+    if (reader->codes)
+        return fill_codes(reader, part, nthere, out, at, err);
     if (reader->type == DK_TEXT)
         return fill_texts(reader, part, nthere, out, err);
     if (reader->type == DK_CATEGORY)
@@ -435,5 +462,23 @@ dk_status parquet_reader_load(struct parquet_reader *reader, int64_t first, cons
         return DK_OK;
     column_unref(out->dictionary);
     out->dictionary = column_ref(reader->categories);
+    return DK_OK;
+}
+
+dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first,
+                                    const int32_t *rows, int64_t nrows, struct vec *out,
+                                    struct vec *codes, dk_error *err)
+{
+    if (vec_reset(codes, nrows) != DK_OK)
+        return error_nomem(err);
+    reader->codes = codes;
+    dk_status status = parquet_reader_load(reader, first, rows, nrows, out, err);
+    reader->codes = NULL;
+    if (status != DK_OK || !codes->nrows)
+        return status;
+    if (parquet_dictionary_make_strings(reader) != DK_OK)
+        return error_nomem(err);
+    column_unref(codes->dictionary);
+    codes->dictionary = column_ref(reader->dictionary.strings);
     return DK_OK;
 }

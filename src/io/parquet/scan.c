@@ -491,6 +491,21 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
+dk_status parquet_scan_load_codes(struct source_scan *self, int32_t lane, int32_t column,
+                                  const int32_t *rows, int64_t nrows, struct vec *vec,
+                                  struct vec *codes, dk_error *err)
+{
+    struct parquet_scan *scan = (struct parquet_scan *)self;
+    struct parquet_reader *reader = &scan->readers[column];
+    codes->nrows = 0;
+    if (!reader->element || tells_order(scan, column))
+        return parquet_scan_load_beside(self, lane, column, rows, nrows, vec, err);
+    DK_TRY(take_lane(scan, lane, reader, err));
+    dk_status status =
+        parquet_reader_load_codes(reader, first_of_batch(scan), rows, nrows, vec, codes, err);
+    return with_place(scan, reader, status, err);
+}
+
 dk_status parquet_scan_load(struct source_scan *self, int32_t first, int32_t ncolumns,
                             const int32_t *rows, int64_t nrows, struct vec *vecs, dk_error *err)
 {

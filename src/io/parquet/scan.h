@@ -22,6 +22,9 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
 bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *out);
 bool parquet_scan_count(struct source_scan *self, int32_t column, int64_t *nvalues);
 int64_t parquet_scan_pass(struct source_scan *self);
+dk_status parquet_scan_load_codes(struct source_scan *self, int32_t lane, int32_t column,
+                                  const int32_t *rows, int64_t nrows, struct vec *vec,
+                                  struct vec *codes, dk_error *err);
 dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t nrows,
                               struct vec *vec, dk_error *err) DK_NODISCARD;
 void parquet_scan_again(struct source_scan *self);

@@ -273,6 +273,7 @@ const struct source_type parquet_files = {
     .next = parquet_scan_next,
     .load = parquet_scan_load,
     .load_beside = parquet_scan_load_beside,
+    .load_codes = parquet_scan_load_codes,
     .append = parquet_scan_append,
     .bounds = parquet_scan_bounds,
     .count = parquet_scan_count,

@@ -1,0 +1,64 @@
+"""Strings that stay dictionary-encoded in a pass give what they give in pandas, whatever the pages of the file are."""
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from partitioned import same
+
+import cdask
+import cdask.dataframe as dd
+
+NROWS = 90_000
+
+
+@pytest.fixture(scope="module")
+def file(tmp_path_factory):
+    """Each row group has another dictionary. `grows` outgrows its own in the middle of a batch, and `holes` has a few nulls."""
+    random, row = np.random.default_rng(0), np.arange(NROWS)
+    few = np.array(["", "a", "ab", "b\0c", "ü", "long " * 9, "7"], dtype=object)[(random.integers(0, 5, NROWS) + row // 60_000 * 2)]
+    df = pd.DataFrame({"few": few, "one": "same", "holes": np.where(row % 25_000 == 9_000, None, few),
+                       "grows": np.where(row % 60_000 < 20_000, few, row.astype(str)),
+                       "digits": np.where(row % 1000 == 0, "none", (row % 50).astype(str)),
+                       "id": random.integers(0, 10**9, NROWS), "n": row % 1000})
+    path = tmp_path_factory.mktemp("codes") / "a.parquet"
+    pq.write_table(pa.Table.from_pandas(df), path, row_group_size=60_000, data_page_size=500, write_batch_size=1000,
+                   dictionary_pagesize_limit=5000)
+    return path, pd.read_parquet(path)
+
+
+QUERIES = {
+    "equal": lambda df, c: df[df[c] == "ab"].n,
+    "filtered and kept": lambda df, c: df[df[c].isin(["a", "ü", "same"]) | (df[c] > "b")][[c, "n"]],
+    "after a filter": lambda df, c: df[df.n % 3 > 0][c].str.len(),
+    "missing": lambda df, c: df[c].isna(),
+    "to strings": lambda df, c: df[c].str.upper(),
+    "with a column": lambda df, c: (df[c] == df.few) & (df[c] != ""),
+    "one key": lambda df, c: df.groupby(c).n.sum(),
+    "two keys": lambda df, c: df[df.n > 10].groupby([c, "digits"], dropna=False).n.max().reset_index(),
+    "rows passed on": lambda df, c: df.groupby([c, "id"]).n.sum().reset_index(),
+    "rows numbered": lambda df, c: df.assign(m=df.id % 500).groupby([c, "n", "m"]).size().rename("rows").reset_index(),
+    "key and value": lambda df, c: df.groupby(c)[c].max(),
+}
+
+
+@pytest.mark.parametrize("column", ["few", "one", "holes", "grows"])
+@pytest.mark.parametrize("name", QUERIES)
+def test_as_pandas(file, name, column):
+    path, df = file
+    same(QUERIES[name](dd.read_parquet(path), column).compute(), QUERIES[name](df, column))
+
+
+def test_one_column_with_several_users(file):
+    path, df = file
+    lazy = dd.read_parquet(path)
+    for found, query in zip(cdask.compute(*(query(lazy, "few") for query in QUERIES.values())), QUERIES.values()):
+        same(found, query(df, "few"))
+
+
+def test_only_entries_in_use_can_fail(file):
+    path, df = file
+    lazy = dd.read_parquet(path)
+    assert lazy[lazy.n > 0].digits.astype("int64").sum().compute() == df[df.n > 0].digits.astype("int64").sum()
+    with pytest.raises(ValueError, match="none"):
+        lazy.digits.astype("int64").sum().compute()
