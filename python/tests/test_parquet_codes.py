@@ -16,7 +16,8 @@ NROWS = 90_000
 def file(tmp_path_factory):
     """Each row group has another dictionary. `grows` outgrows its own in the middle of a batch, and `holes` has a few nulls."""
     random, row = np.random.default_rng(0), np.arange(NROWS)
-    few = np.array(["", "a", "ab", "b\0c", "ü", "long " * 9, "7"], dtype=object)[(random.integers(0, 5, NROWS) + row // 60_000 * 2)]
+    words = np.array(["", "a", "ab", "b\0c", "ü", "long " * 9, "7"], dtype=object)
+    few = words[random.integers(0, 5, NROWS) + row // 60_000 * 2]
     df = pd.DataFrame({"few": few, "one": "same", "holes": np.where(row % 25_000 == 9_000, None, few),
                        "grows": np.where(row % 60_000 < 20_000, few, row.astype(str)),
                        "digits": np.where(row % 1000 == 0, "none", (row % 50).astype(str)),

@@ -95,8 +95,7 @@ static bool sums_slices(const struct groups *groups, const struct group_input *i
                         const struct view *values, const struct group_rows *rows)
 {
     return rows->scattered && input->kind == AGG_MEAN && input->state->type == DK_FLOAT64 &&
-           !values[input->input].validity &&
-           rows->nrows >= SLICE_ROWS * groups_count(groups);
+           !values[input->input].validity && rows->nrows >= SLICE_ROWS * groups_count(groups);
 }
 
 /* Returns the rows of the sorted block, as runs in `groups->value_rows`. */

@@ -87,8 +87,9 @@ dk_status groups_update_some(struct groups *groups, const struct view *values, i
  * of column i, and `nrows` to the size. */
 void groups_add_counts(struct groups *groups, const struct view *values, int64_t nrows);
 
-/* groups_update() of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more. Keys are
- * written once for each group, not for each row. All rows of such groups have to come this way. */
+/* groups_update() of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more.
+ * Keys are written once for each group, not for each row. All rows of such groups have to come this
+ * way. */
 dk_status groups_update_by(struct groups *groups, const struct view *keys, int32_t nkeys,
                            bool keeps_missing, const struct view *values, int64_t nrows,
                            dk_error *err) DK_NODISCARD;

@@ -136,7 +136,7 @@ static bool should_keep_rows(struct group_sink *groups, const struct morsel *mor
 {
     groups->nrows = expect_rows(groups, morsel);
     bool should = groups->looked.nfed && groups->nfed < groups->nrows &&
- !groups_ascend(groups->groups) &&
+                  !groups_ascend(groups->groups) &&
                   (are_mostly_new(groups) || are_too_many(groups));
     groups->looked.nfed = groups->nfed;
     groups->looked.ngroups = groups_count(groups->groups);

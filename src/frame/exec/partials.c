@@ -164,7 +164,8 @@ int64_t partials_count_overlapping(const struct partials *partials)
     uint64_t key = sort_key_at(sample, sample->nrows / 2);
     for (size_t i = 0; i < partials->count; i++) {
         const struct view *keys = sorted_keys(&partials->all[i]);
-        count += !keys || (sort_key_at(keys, 0) <= key && key <= sort_key_at(keys, keys->nrows - 1));
+        count +=
+            !keys || (sort_key_at(keys, 0) <= key && key <= sort_key_at(keys, keys->nrows - 1));
     }
     return count;
 }

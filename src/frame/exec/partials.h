@@ -30,10 +30,10 @@ dk_status partial_pack(struct memory *memory, const struct groups *groups, bool 
 
 struct partial {
     dk_table *const *tables;
-    const int64_t *starts;     /* NULL: there is no key */
-    dk_table *rows;            /* NULL: none */
-    bool is_sorted;            /* with the groups, by their keys, missing ones last */
-    const int64_t *row_starts; /* of the parts; NULL: the rows are not partitioned */
+    const int64_t *starts;         /* NULL: there is no key */
+    dk_table *rows;                /* NULL: none */
+    bool is_sorted;                /* with the groups, by their keys, missing ones last */
+    const int64_t *row_starts;     /* of the parts; NULL: the rows are not partitioned */
     struct key_lists lists;        /* ncolumns 0: keys are no numbers */
     const uint64_t *state_numbers; /* of the first table */
     struct column *made[2];        /* what partials_number() made these of; NULL: it did not */

@@ -13,10 +13,10 @@ enum fault {
     WRONG_UNSIGNED = 1 << 0, /* of 32 and 64 bits */
     WRONG_FLOATS = 1 << 1,
     WRONG_STRINGS = 1 << 2,
-    WRONG_MERGE = 1 << 3,       /* page bounds are right, but merged wrongly for those three */
-    WRONG_DICTIONARY = 1 << 4,  /* bounds of dictionary-encoded chunks */
-    UNSTATED_ORDER = 1 << 5,    /* uses the type's order, but writes no column_orders */
-    UNSTATED_EXACTNESS = 1 << 6, /* may be inexact without saying so */
+    WRONG_MERGE = 1 << 3,           /* page bounds are right, but merged wrongly for those three */
+    WRONG_DICTIONARY = 1 << 4,      /* bounds of dictionary-encoded chunks */
+    UNSTATED_ORDER = 1 << 5,        /* uses the type's order, but writes no column_orders */
+    UNSTATED_EXACTNESS = 1 << 6,    /* may be inexact without saying so */
     WRONG_DICTIONARY_NULLS = 1 << 7 /* null counts of dictionary-encoded chunks */
 };
 
@@ -238,8 +238,8 @@ bool parquet_trust_count(uint32_t writer_faults, const struct parquet_element *e
                          int64_t nrows, const struct parquet_chunk *chunk, int64_t *nvalues)
 {
     int64_t null_count = chunk->statistics.null_count;
-    uint32_t doubts =
-        UNSTATED_EXACTNESS | (chunk->has_dictionary ? WRONG_DICTIONARY | WRONG_DICTIONARY_NULLS : 0);
+    uint32_t doubts = UNSTATED_EXACTNESS |
+                      (chunk->has_dictionary ? WRONG_DICTIONARY | WRONG_DICTIONARY_NULLS : 0);
     bool may_have_nans = fault_of_type(element) == WRONG_FLOATS || element->meaning == MEANS_HALF;
     /* Some writers count all rows as null when they have no bounds. Such a chunk is soon read. */
     if (may_have_nans || (writer_faults & doubts) || null_count < 0 || null_count >= nrows)

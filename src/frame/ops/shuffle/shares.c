@@ -5,7 +5,8 @@
 
 #define NITEMS 5
 
-/* The part of each row. Small partitions leave most parts empty, and these are passed in strides. */
+/* The part of each row. Small partitions leave most parts empty, and these are passed in strides.
+ */
 static void write_parts(const int64_t *starts, int64_t nparts, int32_t *parts)
 {
     enum { STRIDE = 64 };
