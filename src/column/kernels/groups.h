@@ -73,7 +73,8 @@ dk_status groups_new(struct memory *memory, bool has_key, dk_type key_type,
                      int32_t nspecs, struct groups **out, dk_error *err) DK_NODISCARD;
 void groups_free(struct groups *groups);
 
-/* Feeds rows. `key` is NULL without a key; values[i] has the rows of `key` (or `nrows`). */
+/* Feeds rows. `key` is NULL without a key; values[i] has the rows of `key` (or `nrows`). String
+ * keys may come as categories. */
 dk_status groups_update(struct groups *groups, const struct view *key, const struct view *values,
                         int64_t nrows, dk_error *err) DK_NODISCARD;
 
@@ -82,8 +83,13 @@ dk_status groups_update(struct groups *groups, const struct view *key, const str
 dk_status groups_update_some(struct groups *groups, const struct view *values, int64_t nrows,
                              bool with_size, dk_error *err) DK_NODISCARD;
 
-/* The same of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more. Keys are
- * written once for each group, not for each row. All rows of such groups have to come this way. */
+/* Without a key: adds the number of rows of values[i], whose values are not looked at, to the count
+ * of column i, and `nrows` to the size. */
+void groups_add_counts(struct groups *groups, const struct view *values, int64_t nrows);
+
+/* groups_update() of groups whose key is the row key (row_key.h) of `nkeys` columns, two or more.
+ * Keys are written once for each group, not for each row. All rows of such groups have to come this
+ * way. */
 dk_status groups_update_by(struct groups *groups, const struct view *keys, int32_t nkeys,
                            bool keeps_missing, const struct view *values, int64_t nrows,
                            dk_error *err) DK_NODISCARD;
@@ -104,6 +110,10 @@ dk_status groups_merge_numbered(struct groups *groups, const uint32_t *numbers, 
                                 dk_error *err) DK_NODISCARD;
 /* Whether that is possible: all functions give the same whatever order rows come in. */
 bool groups_take_any_order(const struct groups *groups);
+
+/* Whether there are thousands of groups, and their integer or time keys have come in ascending
+ * order. Such groups are found without hashing, and groups_partial() writes them sorted. */
+bool groups_ascend(const struct groups *groups);
 
 /* How many groups there are so far. */
 int64_t groups_count(const struct groups *groups);

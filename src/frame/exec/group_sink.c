@@ -136,6 +136,7 @@ static bool should_keep_rows(struct group_sink *groups, const struct morsel *mor
 {
     groups->nrows = expect_rows(groups, morsel);
     bool should = groups->looked.nfed && groups->nfed < groups->nrows &&
+                  !groups_ascend(groups->groups) &&
                   (are_mostly_new(groups) || are_too_many(groups));
     groups->looked.nfed = groups->nfed;
     groups->looked.ngroups = groups_count(groups->groups);
@@ -168,26 +169,27 @@ static void find_key_columns(const struct morsel *morsel, const struct step *joi
 }
 
 /* Keys of several columns are numbers where each column seems to have few different values. */
-static dk_status begin_numbering(struct group_sink *groups, const struct morsel *morsel,
-                                 const struct step *joined)
+static dk_status begin_numbering(struct group_sink *groups, const struct step *joined)
 {
-    struct key_columns columns;
+    struct view columns[FUNCTION_INPUTS_MAX];
     int64_t nleft = groups->nrows - groups->nfed;
     if (!groups_take_any_order(groups->groups))
         return DK_OK;
     for (int32_t i = 0; i < joined->ninputs; i++)
         if (!key_numbering_suits(groups->nfed, groups_key_values(groups->groups, i), nleft))
             return DK_OK;
-    find_key_columns(morsel, joined, &columns);
-    return key_numbering_new(groups->program->memory, columns.views, joined->ninputs,
+    for (int32_t i = 0; i < joined->ninputs; i++)
+        columns[i] = (struct view){.type = program_type(groups->program, joined->inputs[i])};
+    return key_numbering_new(groups->program->memory, columns, joined->ninputs,
                              joined->function->op, nleft, &groups->numbered);
 }
 
-static dk_status begin_keeping(struct group_sink *groups, const struct morsel *morsel,
+static dk_status begin_keeping(struct group_sink *groups, struct morsel *morsel,
                                const struct step *joined)
 {
     const struct sink *sink = groups->sink;
     struct memory *memory = groups->program->memory;
+    morsel->wants_strings = true;
     groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
     if (!groups->kept)
         return DK_ENOMEM;
@@ -195,7 +197,7 @@ static dk_status begin_keeping(struct group_sink *groups, const struct morsel *m
     for (size_t i = 0; i < sink->registers.count; i++)
         vec_init(&groups->kept[i + 1], memory,
                  program_type(groups->program, vector_int(&sink->registers, i)));
-    return joined ? begin_numbering(groups, morsel, joined) : DK_OK;
+    return joined ? begin_numbering(groups, joined) : DK_OK;
 }
 
 /* Else they are written where they stay. */
@@ -223,8 +225,7 @@ static dk_status keep_rows(struct group_sink *groups, const struct morsel *morse
     return DK_OK;
 }
 
-/* Without a key, columns are aggregated one by one. */
-static dk_status feed_strip(struct group_sink *groups, const struct morsel *morsel, dk_error *err)
+static void find_strip_values(struct group_sink *groups, const struct morsel *morsel)
 {
     const struct sink *sink = groups->sink;
     struct view nothing = {0};
@@ -232,8 +233,21 @@ static dk_status feed_strip(struct group_sink *groups, const struct morsel *mors
         int32_t reg = vector_int(&sink->registers, i);
         groups->values[i] = morsel_keeps(morsel, reg) ? *morsel_view(morsel, reg) : nothing;
     }
-    groups->nfed += morsel->strip ? 0 : morsel->nrows;
+}
+
+/* Without a key, columns are aggregated one by one. */
+static dk_status feed_strip(struct group_sink *groups, const struct morsel *morsel, dk_error *err)
+{
+    find_strip_values(groups, morsel);
     return groups_update_some(groups->groups, groups->values, morsel->nrows, !morsel->strip, err);
+}
+
+void group_sink_feed_counts(struct group_sink *groups, const struct morsel *morsel)
+{
+    if (groups->sink->key != NO_REGISTER) /* its rows are in another strip */
+        return;
+    find_strip_values(groups, morsel);
+    groups_add_counts(groups->groups, groups->values, morsel->strip ? 0 : morsel->nrows);
 }
 
 /* Groups rows by the columns that `joined` would make their key of. */

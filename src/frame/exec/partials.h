@@ -13,9 +13,8 @@
 enum {
     ITEM_STARTS,     /* where the parts begin in the tables */
     ITEM_ROWS,       /* the key of each row, and its values */
-    ITEM_ROW_STARTS, /* where the parts begin in the next */
-    ITEM_ROW_ORDER,  /* the numbers of the rows, part after part */
-    /* Or instead of both, where keys are numbers (key_lists.h): */
+    ITEM_ROW_STARTS, /* where the parts begin in the rows */
+    /* Or instead, where keys are numbers (key_lists.h): */
     ITEM_LISTS,
     ITEM_LIST_STARTS,
     ITEM_STATE_NUMBERS, /* the keys of the groups */
@@ -31,11 +30,10 @@ dk_status partial_pack(struct memory *memory, const struct groups *groups, bool 
 
 struct partial {
     dk_table *const *tables;
-    const int64_t *starts;     /* NULL: there is no key */
-    dk_table *rows;            /* NULL: none */
-    bool is_sorted;            /* with the groups, by their keys, missing ones last */
-    const int64_t *row_starts; /* in the order: rows part after part */
-    const int64_t *row_order;
+    const int64_t *starts;         /* NULL: there is no key */
+    dk_table *rows;                /* NULL: none */
+    bool is_sorted;                /* with the groups, by their keys, missing ones last */
+    const int64_t *row_starts;     /* of the parts; NULL: the rows are not partitioned */
     struct key_lists lists;        /* ncolumns 0: keys are no numbers */
     const uint64_t *state_numbers; /* of the first table */
     struct column *made[2];        /* what partials_number() made these of; NULL: it did not */
@@ -51,7 +49,7 @@ struct partials {
     int64_t nrows;    /* all that there is to merge */
     int64_t nloose;   /* those of them that are rows as they are */
     size_t nnumbered; /* partials whose keys are numbers */
-    size_t nsorted;   /* partials whose rows are in order */
+    size_t nsorted;   /* partials whose rows and groups are in order */
 };
 
 /* Finds them in `values`, or in item `in_list` of each of them unless that is negative. Borrows the
@@ -61,6 +59,9 @@ dk_status partials_open(struct memory *memory, const struct groups *like, const 
                         size_t nvalues, int64_t in_list, struct partials *out,
                         dk_error *err) DK_NODISCARD;
 void partials_close(struct partials *partials);
+/* How many partials may have a typical key of one whose groups came in ascending order; 0: none
+ * did. */
+int64_t partials_count_overlapping(const struct partials *partials);
 /* Gives numbers to those without rows as they are, which are few groups, where others have them:
  * then all do. `joined` is the step that makes their keys.   Errors: DK_ENOMEM, DK_EPARSE. */
 dk_status partials_number(struct partials *partials, const struct program *program,
