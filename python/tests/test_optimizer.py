@@ -215,6 +215,21 @@ def test_a_runtime_filter_goes_through_other_joins_and_groups(sales, items):
     assert "runtime_filter" in inputs_of(checked(rows), "HashJoin inner on shop")
 
 
+def test_no_runtime_filter_makes_a_second_pass_over_csv(tmp_path):
+    SALES.to_csv(tmp_path / "sales.csv", index=False)
+    sales = dd.read_csv(tmp_path / "sales.csv")
+    total = sales.merge(sales[sales.day == 3], on="item").price_x.sum()
+    assert total.explain().count("over the files") == 1
+    assert total.compute() == SALES.merge(SALES[SALES.day == 3], on="item").price_x.sum()
+
+
+def test_a_join_that_multiplies_rows_keeps_its_many_partitions():
+    few = dd.from_pandas(pd.DataFrame({"key": np.arange(400) % 2, "a": np.arange(400)}), npartitions=20)
+    many = dd.from_pandas(pd.DataFrame({"key": np.arange(600) % 2, "b": np.arange(600)}), npartitions=1)
+    rows = few.merge(many, on="key")
+    assert "probe: Scan from_table: key, a" in "".join(checked((rows.a * rows.b).sum()))
+
+
 def test_the_algorithm_is_chosen_for_the_filtered_build_side(sales, items):
     rows = items.merge(sales, on="item", how="left")
     with cdask.config.set(memory_budget="100kB"):

@@ -214,7 +214,7 @@ void rule_filter_pushdown(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        if (node->rows->kind == ROWS_FILTER)
+        if (node->rows->kind == ROWS_FILTER && rowset_source(node->rows)->kind != ROWS_SOURCE)
             push_conjuncts(dag, node);
     }
 }

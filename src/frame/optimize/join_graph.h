@@ -47,6 +47,7 @@ struct join_tree {
     double nrows;
     double width; /* bytes a row */
     double cost;
+    int32_t npartitions;
     const struct join_tree *probe; /* both NULL: one input */
     const struct join_tree *build;
 };

@@ -89,7 +89,10 @@ static bool add_leaves(struct search *search)
         double nrows = estimate_rows(graph->dag, join_input_rows(graph, i));
         if (isnan(nrows))
             return false;
-        search->leaves[i] = (struct join_tree){.inputs = input_bit(i), .nrows = nrows};
+        search->leaves[i] =
+            (struct join_tree){.inputs = input_bit(i),
+                               .nrows = nrows,
+                               .npartitions = join_input_rows(graph, i)->npartitions};
         search->base_rows[i] = nrows;
         search->factors[search->nfactors++] = (struct factor){input_bit(i), log(nrows)};
     }
@@ -138,26 +141,31 @@ static bool are_connected(const struct search *search, uint64_t a, uint64_t b)
     return false;
 }
 
-static double cost_of_sides(const struct join_tree *probe, const struct join_tree *build)
+/* The result has the partitions of the probe side. If these are few, it is made by few threads and
+ * in large pieces. */
+static double cost_of_join(const struct join_tree *probe, const struct join_tree *build,
+                           double nrows)
 {
-    return probe->nrows * PROBE_COST + build->nrows * (BUILD_COST + build->width);
+    double output = nrows * (OUTPUT_COST + probe->width + build->width);
+    return probe->nrows * PROBE_COST + build->nrows * (BUILD_COST + build->width) + output +
+           output / probe->npartitions;
 }
 
 /* With the cheaper build side; `b` if they are equal. */
 static struct join_tree join_trees(const struct join_tree *a, const struct join_tree *b,
                                    double nrows)
 {
-    bool swaps = cost_of_sides(b, a) < cost_of_sides(a, b);
-    struct join_tree tree = {
+    double cost = cost_of_join(a, b, nrows), swapped = cost_of_join(b, a, nrows);
+    const struct join_tree *probe = swapped < cost ? b : a;
+    return (struct join_tree){
         .inputs = a->inputs | b->inputs,
         .nrows = nrows,
         .width = a->width + b->width,
-        .probe = swaps ? b : a,
-        .build = swaps ? a : b,
+        .cost = a->cost + b->cost + fmin(cost, swapped),
+        .npartitions = probe->npartitions,
+        .probe = probe,
+        .build = swapped < cost ? a : b,
     };
-    tree.cost = a->cost + b->cost + cost_of_sides(tree.probe, tree.build) +
-                nrows * (OUTPUT_COST + tree.width);
-    return tree;
 }
 
 /* `best` has the trees of all smaller sets; those that are not connected have no inputs. */

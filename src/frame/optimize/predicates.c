@@ -21,9 +21,9 @@ bool is_call_of(const struct col *col, const char *function)
 
 static bool has_temporal_values(const struct col *call)
 {
-    bool found = type_is_temporal(call->type);
+    bool found = type_is_temporal(type_plain(call->type));
     for (int32_t i = 0; i < call->ninputs; i++)
-        found |= type_is_temporal(call->inputs[i]->type);
+        found |= type_is_temporal(type_plain(call->inputs[i]->type));
     return found;
 }
 
@@ -68,7 +68,7 @@ enum call_mobility call_mobility(const struct col *call)
         "add", "sub", "mul", "div", "neg", "abs", "where", "mask", "fillna", NULL};
     /* clang-format on */
     const char *name = call->function->name;
-    if (call->type == DK_CATEGORY)
+    if (type_plain(call->type) == DK_CATEGORY)
         return CALL_MAY_FAIL;
     if (call->function->prepared && strncmp(name, "str.", 4) == 0)
         return mobility_of_pattern(call);

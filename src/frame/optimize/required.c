@@ -1,5 +1,6 @@
 #include "frame/optimize/required.h"
 
+#include "column/nullable.h"
 #include "frame/ops/join/join.h"
 #include "frame/optimize/predicates.h"
 
@@ -133,7 +134,7 @@ static void visit_inputs(struct dag *dag, struct dag_node *node)
     }
     if (rows->column)
         use_column(dag, rows->column);
-    if (rows->index_type == DK_CATEGORY)
+    if (type_plain(rows->index_type) == DK_CATEGORY)
         note_categories(dag, node);
 }
 
@@ -167,7 +168,7 @@ static void use_output(struct dag *dag, struct dag_node *node, const struct col 
 /* Notes what `col` means for its own rows and for those that it takes values from. */
 static void note_column(struct dag *dag, struct dag_node *node, const struct col *col)
 {
-    if (col->type == DK_CATEGORY)
+    if (type_plain(col->type) == DK_CATEGORY)
         note_categories(dag, node);
     switch (col->kind) {
     case COL_SOURCE:

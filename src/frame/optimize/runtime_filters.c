@@ -82,6 +82,21 @@ static bool may_filter(const struct dag_node *node, const struct join *join, int
     return !(node->required & REQUIRES_PARTITIONS);
 }
 
+/* A side that waits for a filter no longer shares its pass with other consumers, and reads its
+ * files again. That is cheap only for formats that skip what is not needed. */
+static bool would_parse_twice(const struct dag *dag, const struct rowset *rows)
+{
+    if (dag_node_of(dag, rows)->nconsumers > 1) {
+        const struct source *source = rowset_source(rows)->source;
+        return source && source_is_read(source) && !source->type->skip;
+    }
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++) {
+        if (would_parse_twice(dag, rowset_input(rows, i)))
+            return true;
+    }
+    return false;
+}
+
 /* The smaller side filters the larger one. */
 static void add_runtime_filters(struct dag *dag, struct dag_node *node)
 {
@@ -91,7 +106,8 @@ static void add_runtime_filters(struct dag *dag, struct dag_node *node)
     int32_t side = nrows[1] <= nrows[0], target = 1 - side;
     if (join.validates || join.is_shuffled || join.has_ranges || node->has_categories ||
         !may_filter(node, &join, target) ||
-        !(nrows[target] >= TARGET_ROWS_MIN && nrows[side] <= SOURCE_ROWS_MAX))
+        !(nrows[target] >= TARGET_ROWS_MIN && nrows[side] <= SOURCE_ROWS_MAX) ||
+        would_parse_twice(dag, rowset_input(node->rows, target)))
         return;
     for (int32_t i = 0; i < join.nkeys; i++) {
         const struct col *key = join.keys[side][i], *other = join.keys[target][i];

@@ -2,9 +2,9 @@
 #include "frame/plan/explain.h"
 
 #include "column/levels.h"
-#include "frame/plan/job.h"
-#include "frame/ops/operator.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/operator.h"
+#include "frame/plan/job.h"
 
 /* ---- as written ---- */
 

@@ -2,11 +2,11 @@
 #include <string.h>
 
 #include "column/nullable.h"
-#include "frame/plan/emission.h"
-#include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/index/number.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/index/number.h"
+#include "frame/ops/shuffle/exchange.h"
+#include "frame/plan/emission.h"
 #include "graph/value.h"
 
 static bool is_right(enum join_how how)
@@ -23,8 +23,8 @@ static bool are_composite(const struct col *left, const struct col *right)
         return false;
     for (int32_t i = 0; i < left->ninputs; i++) {
         const struct col *a = left->inputs[i], *b = right->inputs[i];
-        if (type_plain(a->type) != type_plain(b->type) || a->type == DK_CATEGORY || !a->rows ||
-            !b->rows || a->kind == COL_SCALAR || b->kind == COL_SCALAR)
+        if (type_plain(a->type) != type_plain(b->type) || type_plain(a->type) == DK_CATEGORY ||
+            !a->rows || !b->rows || a->kind == COL_SCALAR || b->kind == COL_SCALAR)
             return false;
     }
     return true;

@@ -2,12 +2,12 @@
  * exchange, and then the rows back to the partitions and the order that they would have had. */
 #include "column/kernels/split.h"
 #include "column/vec.h"
-#include "frame/plan/emission.h"
-#include "frame/ops/shuffle/exchange.h"
-#include "frame/ops/make_table.h"
-#include "frame/ops/join/join.h"
 #include "frame/ops/index/number.h"
+#include "frame/ops/join/join.h"
+#include "frame/ops/make_table.h"
+#include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/tasks.h"
+#include "frame/plan/emission.h"
 
 /* ---- frame.places() ---- */
 

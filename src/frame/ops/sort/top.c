@@ -4,12 +4,12 @@
 
 #include "column/kernels/ordering.h"
 #include "column/kernels/top_k.h"
+#include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
-#include "frame/ops/tasks.h"
-#include "frame/ops/distinct/thin.h"
-#include "column/nullable.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/distinct/thin.h"
+#include "frame/ops/tasks.h"
 
 /* ---- the task ---- */
 
