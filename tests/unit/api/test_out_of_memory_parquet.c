@@ -5,8 +5,9 @@
 
 /* What is read: files that were written when there was memory. `sorted` has two groups, `flat` the
  * labels "at" and all types in groups of two rows, and `summarised` a file _metadata, which says
- * other things than its a.parquet. `paged` is of another writer. */
-static char sorted[64], flat[64], summarised[64], paged[64];
+ * other things than its a.parquet. `paged` is of another writer, and `coded` has strings with a
+ * small dictionary. */
+static char sorted[64], flat[64], summarised[64], paged[64], coded[64];
 
 static void path_in(char path[96], const char *folder, const char *name)
 {
@@ -152,6 +153,16 @@ static dk_status skipping_pages(dk_context *dk, struct trial *trial)
     return compute_checked(dk_filter(frame, above), check_last_page, NULL);
 }
 
+/* The strings stay codes in a function, behind a filter and as the key of groups. */
+static dk_status using_codes(dk_context *dk, struct trial *trial)
+{
+    const char *path = coded;
+    dk_frame frame = dk_read_parquet(dk, (dk_names){&path, 1}, NULL);
+    (void)trial;
+    DK_TRY(compute_rows(dk_filter(frame, dk_eq(dk_col(frame, "s"), dk_text(dk, "yes"))), 20));
+    return compute_rows(dk_size(dk_groupby_column(frame, "s")), 2);
+}
+
 static dk_status refusing(dk_context *dk, struct trial *trial)
 {
     const char *path = trial->days.glob;
@@ -162,10 +173,15 @@ static dk_status refusing(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"writing_a_table", writing_a_table},     {"writing_a_frame", writing_a_frame},
-    {"reading_groups", reading_groups},       {"reading_folders", reading_folders},
-    {"finding_divisions", finding_divisions}, {"reading_a_summary", reading_a_summary},
-    {"skipping_pages", skipping_pages},       {"refusing", refusing},
+    {"writing_a_table", writing_a_table},
+    {"writing_a_frame", writing_a_frame},
+    {"reading_groups", reading_groups},
+    {"reading_folders", reading_folders},
+    {"finding_divisions", finding_divisions},
+    {"reading_a_summary", reading_a_summary},
+    {"skipping_pages", skipping_pages},
+    {"using_codes", using_codes},
+    {"refusing", refusing},
 };
 
 static void make_folder(char folder[64], const char *name, const char *index)
@@ -177,6 +193,20 @@ static void make_folder(char folder[64], const char *name, const char *index)
     path_in(path, folder, "a.parquet");
     assert_int_equal(write_table(dk, path, index, &(dk_to_parquet_options){.row_group_size = 2}),
                      DK_OK);
+    dk_close(dk);
+}
+
+static void make_coded(void)
+{
+    char path[96], csv[256] = "s\n";
+    dk_context *dk = dk_open(NULL);
+    size_t nbytes = strlen(csv);
+    for (int i = 0; i < 20; i++)
+        nbytes += (size_t)snprintf(csv + nbytes, sizeof(csv) - nbytes, "yes\nno\n");
+    make_folder(coded, "coded", "count");
+    path_in(path, coded, "a.parquet");
+    dk_frame frame = dk_read_csv_bytes(dk, "coded", csv, nbytes, NULL);
+    assert_int_equal(dk_to_file(frame, path, NULL, NULL, NULL, NULL), DK_OK);
     dk_close(dk);
 }
 
@@ -206,6 +236,7 @@ int main(void)
     make_folder(flat, "flat", "at");
     make_folder(summarised, "summarised", "count");
     make_folder(paged, "paged", "count");
+    make_coded();
     write_bytes(summarised, "_metadata", summary, sizeof(summary) - 1);
     write_bytes(paged, "a.parquet", pages, sizeof(pages) - 1);
     int failed = run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
@@ -213,5 +244,6 @@ int main(void)
     remove_folder(flat);
     remove_folder(summarised);
     remove_folder(paged);
+    remove_folder(coded);
     return failed;
 }
