@@ -12,6 +12,32 @@ enum { LITERAL, COPY_1, COPY_2, COPY_4 };
 #define COPY_MAX          64
 /* Short elements are moved in blocks of this size, whatever their length. */
 #define BLOCK 16
+/* Room for the blocks of a literal and a copy. */
+#define MARGIN 128
+
+/* What a tag says of a copy. A table takes half the instructions of computing it. Other elements
+ * than COPY_1 and COPY_2 get the offset 0, which is below `least`. */
+struct copy {
+    uint16_t length;
+    uint16_t mask;  /* of the offset's bits in the two bytes after the tag */
+    uint16_t high;  /* the offset's bits in the tag */
+    uint16_t least; /* offset with which whole blocks can be moved */
+};
+
+#define LENGTH_OF(tag) (((tag)&3) == COPY_1 ? (((tag) >> 2) & 7) + 4 : ((tag) >> 2) + 1)
+#define MASK_OF(tag)   (((tag)&3) == COPY_1 ? 0xff : ((tag)&3) == COPY_2 ? 0xffff : 0)
+#define HIGH_OF(tag)   (((tag)&3) == COPY_1 ? ((tag) >> 5) << 8 : 0)
+#define COPY(tag)                                                                                  \
+    {                                                                                              \
+        LENGTH_OF(tag), MASK_OF(tag), HIGH_OF(tag),                                                \
+            LENGTH_OF(tag) < BLOCK ? LENGTH_OF(tag) : BLOCK                                        \
+    }
+#define COPIES_4(tag)  COPY(tag), COPY((tag) + 1), COPY((tag) + 2), COPY((tag) + 3)
+#define COPIES_16(tag) COPIES_4(tag), COPIES_4((tag) + 4), COPIES_4((tag) + 8), COPIES_4((tag) + 12)
+#define COPIES_64(tag)                                                                             \
+    COPIES_16(tag), COPIES_16((tag) + 16), COPIES_16((tag) + 32), COPIES_16((tag) + 48)
+static const struct copy COPIES[256] = {COPIES_64(0), COPIES_64(64), COPIES_64(128),
+                                        COPIES_64(192)};
 
 struct decoder {
     struct cursor in;
@@ -39,32 +65,35 @@ static inline void move_blocks(char *to, const char *from, size_t length)
         move_block(to + done, from + done);
 }
 
-/* Decodes the common elements while both buffers have room for whole blocks, and stops before any
- * other element, valid or not. */
+/* Decodes copies, each perhaps after a short literal, while both buffers have room for whole
+ * blocks. Stops before any other element, valid or not. */
 static void decode_fast(struct decoder *decoder)
 {
     const char *in = decoder->in.at, *in_end = decoder->in.end;
     char *out = decoder->at, *out_begin = decoder->begin, *out_end = decoder->end;
-    while (in_end - in > COPY_MAX && out_end - out >= COPY_MAX) {
-        size_t tag = (uint8_t)in[0], length = (tag >> 2) + 1;
+    if (in_end - in <= MARGIN || out_end - out <= MARGIN)
+        return;
+    const char *in_last = in_end - MARGIN, *out_last = out_end - MARGIN;
+    while (in < in_last && out < out_last) {
+        size_t tag = (uint8_t)in[0];
         if ((tag & 3) == LITERAL) {
+            size_t length = (tag >> 2) + 1;
             if (length > SHORT_LITERAL_MAX)
                 break;
             move_blocks(out, in + 1, length);
             in += 1 + length;
             out += length;
-            continue;
+            tag = (uint8_t)in[0];
         }
-        /* Both kinds of copies come in no order, so a mask chooses between them. */
-        size_t low = (uint8_t)in[1], high = (uint8_t)in[2], is_short = 0 - (tag & 1);
-        size_t offset = low | (((tag >> 5) & is_short) | (high & ~is_short)) << 8;
-        length = ((((tag >> 2) & 7) + 4) & is_short) | (length & ~is_short);
-        if ((tag & 3) == COPY_4 || offset > (size_t)(out - out_begin) ||
-            offset < (length < BLOCK ? length : BLOCK))
+        const struct copy *copy = &COPIES[tag];
+        uint16_t bytes;
+        memcpy(&bytes, in + 1, sizeof(bytes));
+        size_t offset = (size_t)(bytes & copy->mask) | copy->high;
+        if (offset < copy->least || offset > (size_t)(out - out_begin))
             break;
-        move_blocks(out, out - offset, length);
+        move_blocks(out, out - offset, copy->length);
         in += 1 + (tag & 3);
-        out += length;
+        out += copy->length;
     }
     decoder->in.at = in;
     decoder->at = out;
