@@ -24,6 +24,13 @@ static dk_status read_word(struct key_reader *reader, struct vec *out)
         return DK_EPARSE;
     DK_TRY(vec_reserve_text(out, (size_t)(reader->end - reader->at)));
     unsigned char *start = (unsigned char *)out->data + out->pool_nbytes, *to = start;
+    const unsigned char *stop = memchr(reader->at, 0, (size_t)(reader->end - reader->at));
+    size_t nbytes = stop ? (size_t)(stop - reader->at) : 0;
+    if (nbytes && !memchr(reader->at, 1, nbytes)) { /* nothing is escaped */
+        memcpy(to, reader->at, nbytes);
+        to += nbytes;
+        reader->at = stop;
+    }
     while (reader->at < reader->end && *reader->at) {
         unsigned char byte = *reader->at++;
         if (byte == 1) {
