@@ -33,7 +33,8 @@ EXPRESSIONS = [
     "z = n + 1\n\nw = z * x\n  v = w > 2", "z = s == 'a'"]
 BY_PANDAS = [
     "i8 * i8 > 1", "n // m == 0", "sqrt(x) > 1", "n in []", "n in [1, 2.5]", "x // 2 == 1", "n == 'a'", "n > 0x1",
-    "n > 1  # one", "s.str.isalpha()", "s.str[0] == 'a'", "s == '\\x61'", "t == '2024-03-01'", "n == @set", "t in @dates"]
+    "n > 1  # one", "s.str.isalpha()", "s.str[0] == 'a'", "s == '\\x61'", "t == '2024-03-01'", "i32 * (2 + 2) > 0", "n == @set",
+    "c == @words", "1 < 2 < N", "t in @dates"]
 
 
 def check(method, expr, **options):

@@ -26,8 +26,9 @@ def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any
         return None
     given = kwargs.get("local_dict") or {}
     used = {key: given[key] for key in re.findall(r"@(\w+)", expr) if key in given}
-    if any(isinstance(value, (set, frozenset)) for value in used.values()) and re.search("[=!]=", expr):
-        return None  # beside == a set is no list to pandas
+    compared = re.findall(r"[=!]=[\s(]*@(\w+)|@(\w+)[\s)]*[=!]=", expr)
+    if any(isinstance(used.get(after or before), (tuple, set, frozenset)) for after, before in compared):
+        return None  # only beside a real list does == mean `in` to pandas
     try:
         bound = {key: operands_of(value) for key, value in used.items()}
         variables = (_abi.dk_variable * len(bound))(*(variable(key, used[key], operands) for key, operands in bound.items()))

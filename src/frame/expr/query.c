@@ -45,6 +45,12 @@ static bool is_literal(dk_frame series)
     return series.expression->columns[0]->kind == COL_LITERAL;
 }
 
+/* A literal, or what is computed of literals alone. */
+static bool is_constant(dk_frame series)
+{
+    return !series.expression->columns[0]->rows;
+}
+
 static bool is_one_of(const char *name, const char *const *names)
 {
     while (*names && strcmp(*names, name) != 0)
@@ -149,7 +155,7 @@ static dk_frame apply_logic(const char *function, const dk_frame *inputs, size_t
 {
     for (size_t i = 0; i < ninputs; i++)
         if (!has_failed(inputs[i]) &&
-            (type_plain(type_of(inputs[i])) != DK_BOOL || is_literal(inputs[i])))
+            (type_plain(type_of(inputs[i])) != DK_BOOL || is_constant(inputs[i])))
             return unsupported(inputs[i], "and, or, not of anything but boolean columns");
     return call_function(function, inputs, ninputs);
 }
@@ -175,7 +181,11 @@ static dk_frame apply_arithmetic(const char *function, const dk_frame *inputs, s
     bool is_same = is_wide(type_of(result));
     for (size_t i = 0; i < ninputs; i++) {
         dk_type type = type_of(inputs[i]);
-        is_same &= (is_wide(type) || type_plain(type) == DK_INT32) && !type_is_carried(type);
+        /* To pandas, what is computed of literals is a literal again, which widens nothing. */
+        dk_frame other = inputs[ninputs - 1 - i];
+        bool is_widened =
+            type_plain(type) == DK_INT32 && (is_literal(other) || !is_constant(other));
+        is_same &= (is_wide(type) || is_widened) && !type_is_carried(type);
     }
     if (!is_same)
         return unsupported(result, "arithmetic on types of less than 64 bits, strings or dates");
@@ -213,6 +223,8 @@ static dk_frame compare(const struct scope *scope, const char *function, struct 
 {
     if (has_failed(left.value) || has_failed(right.value))
         return has_failed(left.value) ? left.value : right.value;
+    if (is_constant(left.value) && is_constant(right.value))
+        return unsupported(left.value, "a comparison without a column");
     if (IS_ONE_OF(function, "lt", "le", "gt", "ge"))
         return left.is_list || right.is_list ? unsupported(left.value, "ordering a list")
                                              : call_two(function, left.value, right.value);
