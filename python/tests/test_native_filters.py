@@ -65,6 +65,12 @@ def test_isin_compares_long_integers_with_floats_exactly():
     assert dd.from_pandas(floats).isin(dd.from_pandas(integers[1:])).compute().tolist() == [False, False, True, False]
 
 
+def test_missing_values_of_arrow_backed_numbers_match():
+    column = pd.Series([1, None, 3], dtype="int64[pyarrow]")
+    lazy = dd.from_pandas(column)
+    assert natively(lambda: lazy.isin(lazy[lazy.index < 2])).compute().tolist() == column.isin(column[:2]).tolist()
+
+
 def test_a_lazy_isin_keeps_partitions_and_travels_to_processes():
     lazy = dd.from_pandas(ROWS, npartitions=4)
     assert lazy[lazy.s.isin(lazy.S[lazy.n == 7])].divisions == lazy.divisions

@@ -74,8 +74,8 @@ static dk_frame set_scalar(dk_frame values, dk_type type)
 static bool are_comparable(dk_type type, dk_type members)
 {
     if (type_is_carried(type) || type_is_carried(members))
-        return type == DATE_TYPE && members == DATE_TYPE;
-    return !(type == DK_CATEGORY && members == DK_CATEGORY) &&
+        return type_is_date(type) && type_is_date(members);
+    return !(type_plain(type) == DK_CATEGORY && type_plain(members) == DK_CATEGORY) &&
            member_set_accepts(type_plain(type), type_plain(members));
 }
 
@@ -92,7 +92,7 @@ static dk_frame semi_join(dk_frame series, dk_frame values)
         return frame_fail(series.dk, DK_ETYPE,
                           "isin cannot compare %s with %s: convert one with astype",
                           dk_type_name(type), dk_type_name(members));
-    if (type_is_nullable(type) && type_is_number(type_plain(type)))
+    if (type_is_nullable(type) && !type_is_arrow(type) && type_is_number(type_plain(type)))
         values = unheld(dk_dropna(values, NULL));
     if (values.expression->error)
         return values;
