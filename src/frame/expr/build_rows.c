@@ -129,6 +129,17 @@ static const struct col *column_for(const struct rowset *rows, dk_frame series)
     return col_intern(expressions, &wanted);
 }
 
+/* `series` in the rows that remain, if `rows` are its own after some filters; else as it is. */
+static dk_frame filter_like(dk_frame series, const struct rowset *rows)
+{
+    const struct col *column = NULL;
+    if (series.expression->shape != SHAPE_SERIES || series.expression->rows == rows ||
+        rows->kind != ROWS_FILTER)
+        return series;
+    dk_frame before = filter_like(series, rows->left);
+    return before.expression->rows == rows->left ? take_columns(before, rows, &column) : before;
+}
+
 static dk_frame assign(dk_frame frame, const char *name, dk_frame series)
 {
     const struct dk_expression *expression = frame.expression;
@@ -142,6 +153,9 @@ static dk_frame assign(dk_frame frame, const char *name, dk_frame series)
         return frame_fail(frame.dk, DK_EINVAL, "assign '%s': needs a frame and a series", name);
     }
     const struct rowset *rows = expression->rows;
+    series = filter_like(series, rows);
+    if (series.expression->error)
+        return series;
     if (series.expression->shape == SHAPE_SERIES)
         rows = beside_rows(rows, series.expression->rows);
     if (!rows) {
