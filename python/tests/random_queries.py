@@ -187,7 +187,10 @@ class Query:
         kinds = ["sum", "min", "max", "count", "nunique"] * 3 + ["first", "last"]
         chosen = [(name, self.random.choice(kinds)) for name in values]
         named = {self.name("i" if kind in ("count", "nunique") else name[0]): (name, kind) for name, kind in chosen}
-        return self.both(rows, lambda df: df.groupby(keys).agg(**named).reset_index(), f"group {keys} {named}")
+        groups = self.both(rows, lambda df: df.groupby(keys).agg(**named).reset_index(), f"group {keys} {named}")
+        # The sum of int32 is int64 here. pandas narrows it again if the values fit.
+        sums = [name for name, (_, kind) in named.items() if kind == "sum" and groups.eager[name].dtype == "int32"]
+        return Rows(groups.eager.astype(dict.fromkeys(sums, "int64")), groups.lazy)
 
     def total(self, rows, _):
         names = self.columns(rows, "if", 3)

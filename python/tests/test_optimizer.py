@@ -237,6 +237,23 @@ def test_the_algorithm_is_chosen_for_the_filtered_build_side(sales, items):
         assert "HashJoin left" in "".join(checked(rows[rows["item"] < 4].price.sum()))
 
 
+@pytest.mark.parametrize("how", ["inner", "left", "right", "outer", "left_anti"])
+@pytest.mark.parametrize("keys", [{"left_on": "name", "right_index": True}, {"left_index": True, "right_on": "name"},
+                                  {"left_index": True, "right_index": True}])
+def test_joins_on_an_index_of_strings(keys, how):
+    """The index is dropped, kept and used as a column, in hash joins and in shuffles."""
+    large, small = (data.assign(name=data["item"].astype(str)).set_axis(data["item"].astype(str).to_numpy())
+                    for data in (SALES.iloc[:1200], ITEMS.iloc[20:]))
+    small = dd.from_pandas(small, npartitions=2, sort=False)
+    rows = dd.from_pandas(large, npartitions=3, sort=False).merge(small[small.colour == "red"], how=how, **keys)
+    rows = rows[rows.price > 30]
+    both = dd.concat([rows.sort_values("day"), rows.nlargest(3, "price")])
+    for lazy in rows, both.groupby("shop").price.sum(), both.reset_index(drop=True), rows.index.to_series().nunique():
+        checked(lazy)
+    with cdask.config.set(memory_budget="60kB"):
+        checked(rows)
+
+
 # ---- sorts ----
 
 def test_a_sort_that_nobody_observes_is_removed(sales):
