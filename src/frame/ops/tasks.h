@@ -43,7 +43,7 @@ dk_status order_by_list(dk_task *task, const dk_value *args, size_t nargs, dk_va
 dk_status count_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;
 /* frame.places(partition, at, table) -> the table with one more column, at `at`, that says where
- * each row is among all rows (merge_large.c) */
+ * each row is among all rows (join/restore_order.c) */
 dk_status add_places(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;
 /* frame.key_filter(keys...) -> a table with the runtime filter of these tables of one column */
