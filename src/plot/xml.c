@@ -26,8 +26,11 @@ size_t xml_put_character(struct text *text, const char *bytes, size_t nbytes)
 
 void xml_put(struct text *text, const char *string)
 {
-    for (const char *end = string + strlen(string); string < end;) {
-        const char *entity = *string == '<' ? "&lt;" : *string == '>' ? "&gt;" : NULL;
+    const char *start = string, *end = string + strlen(string);
+    while (string < end) {
+        /* Character data may hold ">", but not "]]>". */
+        bool ends_section = string - start >= 2 && memcmp(string - 2, "]]>", 3) == 0;
+        const char *entity = *string == '<' ? "&lt;" : ends_section ? "&gt;" : NULL;
         if (entity)
             text_puts(text, entity);
         string += entity ? 1 : xml_put_character(text, string, (size_t)(end - string));
