@@ -17,8 +17,8 @@ static int refuse_entry(void *self, const struct fs_entry *entry)
     if (!*entry->relative)
         return 0;
     return !staging_is_no_data(entry->relative) ? ENOTEMPTY
-           : entry->info.kind == FS_FOLDER       ? FS_SKIP
-                                                 : 0;
+           : entry->info.kind == FS_FOLDER      ? FS_SKIP
+                                                : 0;
 }
 
 bool convert_is_empty(const char *folder)

@@ -8,19 +8,34 @@
 /* ---- as bytes ---- */
 
 /* The plan's members by kind, so that putting and getting cannot disagree. */
-#define PLAN_STRINGS(X)                                                                            \
-    X(target)                                                                                      \
-    X(id)                                                                                          \
-    X(nullables)                                                                                   \
-    X(precisions) X(index_name) X(file.format) X(file.compression) X(file.na_rep)                  \
-        X(file.date_unit) X(file.mode) X(file.encoder)
-#define PLAN_NUMBERS(X)                                                                            \
-    X(kind, enum write_kind)                                                                       \
-    X(is_numbered, bool)                                                                           \
-    X(append, bool)                                                                                \
-    X(overwrite, bool) X(summary, dk_summary) X(first_number, int64_t) X(file.no_index, bool)      \
-        X(file.group_rows, int64_t) X(file.sep, char) X(file.no_header, bool)                      \
-            X(file.double_precision, int32_t) X(file.force_ascii, bool) X(file.make_folders, bool)
+/* clang-format off */
+#define PLAN_STRINGS(X) \
+    X(target) \
+    X(id) \
+    X(nullables) \
+    X(precisions) \
+    X(index_name) \
+    X(file.format) \
+    X(file.compression) \
+    X(file.na_rep) \
+    X(file.date_unit) \
+    X(file.mode) \
+    X(file.encoder)
+#define PLAN_NUMBERS(X) \
+    X(kind, enum write_kind) \
+    X(is_numbered, bool) \
+    X(append, bool) \
+    X(overwrite, bool) \
+    X(summary, dk_summary) \
+    X(first_number, int64_t) \
+    X(file.no_index, bool) \
+    X(file.group_rows, int64_t) \
+    X(file.sep, char) \
+    X(file.no_header, bool) \
+    X(file.double_precision, int32_t) \
+    X(file.force_ascii, bool) \
+    X(file.make_folders, bool)
+/* clang-format on */
 
 #define PUT_STRING(member)       writer_text(&bytes, plan->member);
 #define PUT_NUMBER(member, type) writer_i64(&bytes, (int64_t)plan->member);
