@@ -192,11 +192,11 @@ static dk_status read_column(struct reading *reading, const struct json_value *o
     if (!field_name)
         return reading->text.failed ? DK_ENOMEM : DK_OK;
     const struct parquet_field *field = parquet_footer_find(footer, field_name, place);
+    /* describe() reuses the buffer of `field_name`. */
+    bool is_index = footer->labels.column && strcmp(footer->labels.column, field_name) == 0;
     if (field)
         DK_TRY(describe(reading, &footer->elements[field->element - footer->elements], &column));
-    if (footer->labels.column && strcmp(footer->labels.column, field_name) == 0)
-        return keep_text(reading, &column.name, &footer->labels.name);
-    return DK_OK;
+    return is_index ? keep_text(reading, &column.name, &footer->labels.name) : DK_OK;
 }
 
 static dk_status read_columns(struct reading *reading, const struct json_value *columns)
