@@ -14,6 +14,7 @@
 #define DK_NODISCARD
 #define DK_NO_INDEX INT64_MIN
 #define DK_NUMBERS(...)
+#define DK_PARQUET_KEYS_MAX 64
 #define DK_PRINTF(fmt,args)
 #define DK_REPORT_TEXT_MAX 256
 #define DK_STATUS_LIST(X)
@@ -521,7 +522,11 @@ typedef struct dk_file_options {
     const char *date_unit;
     void (*progress)(void *self, int32_t done, int32_t npartitions);
     void *progress_self;
-    uint64_t reserved[16];
+    const char *mode;
+    const char *encoder;
+    dk_value encoder_argument;
+    bool make_folders;
+    uint64_t reserved[11];
 } dk_file_options;
 typedef struct dk_json_options {
     const dk_column_type *dtype;
@@ -544,8 +549,17 @@ typedef struct dk_parquet_options {
     bool aggregate_files;
     bool ignore_metadata;
     dk_names folders;
-    uint64_t reserved[16];
+    dk_names key_types;
+    dk_names key_folders;
+    bool keys_off;
+    dk_names files;
+    uint64_t reserved[9];
 } dk_parquet_options;
+typedef enum dk_summary {
+    DK_SUMMARY_KEEP = 0,
+    DK_SUMMARY_WRITE = 1,
+    DK_SUMMARY_NONE = 2,
+} dk_summary;
 typedef struct dk_to_parquet_options {
     const char *compression;
     bool no_index;
@@ -553,7 +567,16 @@ typedef struct dk_to_parquet_options {
     dk_names names;
     int32_t first_number;
     dk_names metadata;
-    uint64_t reserved[16];
+    dk_names partition_on;
+    bool append;
+    bool overwrite;
+    bool ignore_divisions;
+    dk_summary summary;
+    dk_status (*name_function)(void *self, int64_t number, void *name, size_t room);
+    void *name_self;
+    const char *encoder;
+    dk_value encoder_argument;
+    uint64_t reserved[8];
 } dk_to_parquet_options;
 typedef struct dk_frame {
     dk_context *dk;
@@ -566,6 +589,9 @@ dk_frame dk_read_csv_bytes(dk_context *dk, const char *name, const void *bytes, 
 dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_options *options);
 dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_options *options);
 dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *options);
+dk_status dk_list_files(dk_context *dk, dk_names paths, dk_names extensions, void (*found)(void *self, const char *path), void *self, dk_error *err);
+dk_status dk_parquet_keys(dk_context *dk, dk_names paths, const dk_parquet_options *options, dk_table **out, dk_type *types, dk_error *err);
+const char *dk_frame_partition_file(dk_frame frame, int32_t partition, int64_t *first_row, int64_t *nrows);
 dk_frame dk_from_table(dk_context *dk, dk_table *table, int32_t npartitions);
 dk_frame dk_bool(dk_context *dk, bool value);
 dk_frame dk_int(dk_context *dk, int64_t value);
@@ -655,6 +681,7 @@ dk_type dk_frame_index_type(dk_frame frame);
 dk_type dk_frame_index_dtype(dk_frame frame);
 dk_status dk_frame_format(dk_frame frame, char **out, dk_error *err);
 dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_error *err);
+dk_status dk_disable_optimizer_rules(dk_context *dk, const char *rules, dk_error *err);
 typedef struct dk_compute_options {
     const char *scheduler;
     dk_get get;
@@ -679,6 +706,8 @@ dk_status dk_to_file(dk_frame frame, const char *path, const dk_file_options *op
 dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *options);
 dk_status dk_table_to_file(dk_table *table, const char *path, const dk_file_options *options, dk_error *err);
 dk_status dk_table_to_csv(const dk_table *table, const char *path, const dk_to_csv_options *options, dk_error *err);
+dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const char *begin, char **out, dk_error *err);
+dk_status dk_commit_file(dk_context *dk, const char *path, const char *id, bool publish, dk_error *err);
 dk_frame dk_cumsum(dk_frame x);
 dk_frame dk_cumprod(dk_frame x);
 dk_frame dk_cummax(dk_frame x);
@@ -862,6 +891,22 @@ dk_status dk_client_unpublish(dk_client *client, const char *name, dk_error *err
 dk_status dk_client_datasets(dk_client *client, dk_value *out, dk_error *err);
 dk_status dk_client_dataset(dk_client *client, const char *name, dk_future **out, size_t room, size_t *count, dk_error *err);
 dk_status dk_get_distributed(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+typedef struct dk_dropna_options {
+    dk_names subset;
+    const char *how;
+    int64_t thresh;
+    uint64_t reserved[16];
+} dk_dropna_options;
+dk_frame dk_dropna(dk_frame frame, const dk_dropna_options *options);
+dk_frame dk_isin(dk_frame series, dk_frame values);
+typedef struct dk_variable {
+    const char *name;
+    const dk_frame *values;
+    size_t nvalues;
+    bool is_list;
+} dk_variable;
+dk_frame dk_query(dk_frame frame, const char *condition, const dk_variable *variables, size_t nvariables);
+dk_frame dk_eval(dk_frame frame, const char *expression, const dk_variable *variables, size_t nvariables);
 dk_frame dk_cumcount(dk_frame groups, bool from_end);
 dk_frame dk_may_be_top(dk_frame groups, int64_t count);
 dk_frame dk_transform(dk_frame groups, dk_frame aggregates);
