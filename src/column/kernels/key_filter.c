@@ -122,7 +122,7 @@ dk_status key_filter_apply(const struct view *keys, const struct view *filter, s
             uint64_t offset = block[i].key - header.min;
             bool is_in_range = offset <= header.span;
             uint64_t bit = bit_of(&header, is_in_range ? offset : 0);
-            passes[block[i].row] = is_in_range & bits[bit / 8] >> bit % 8;
+            passes[block[i].row] = (uint8_t)(is_in_range & bits[bit / 8] >> bit % 8);
         }
     }
     return DK_OK;
