@@ -10,6 +10,7 @@
 #include <cdask/diagnostics.h>
 #include <cdask/distinct.h>
 #include <cdask/distributed.h>
+#include <cdask/expressions.h>
 #include <cdask/files.h>
 #include <cdask/frame.h>
 #include <cdask/graph.h>
