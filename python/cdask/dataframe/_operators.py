@@ -176,7 +176,7 @@ def or_by_pandas(operation, method):
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
         problem = None
-        if isinstance(other, Delayed) or is_dask_collection(other) and hasattr(type(other), "expr") and not is_dask_array(other):
+        if type(other) is Delayed or is_dask_collection(other) and hasattr(type(other), "expr") and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         try:
             made = method(self, other, *args, **kwargs)
