@@ -227,4 +227,4 @@ def test_written_page_of_nulls(tmp_path):
     path = write_frame(tmp_path, pd.DataFrame({"a": pd.Series([None] * 32768 + ["x"] * 9, dtype="str")}))
     assert 11 in chunks(read_footer(path))[0][3]
     assert polars.read_parquet(path)["a"].count() == 9
-    assert duckdb.execute("select count(*) from read_parquet(?) where a = 'x' or a is null", [str(path)]).fetchone() == (32777,)
+    assert duckdb.execute("select count(*) from read_parquet(?) where a = 'x' or a is null", [str(path)]).fetchall() == [(32777,)]
