@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "column/kernels/split.h"
+#include "column/kernels/sort/split.h"
 
 /* Of a core, so that it does not matter what else the machine does. */
 static double core_seconds(void)

@@ -13,8 +13,8 @@ target_link_libraries(cdask_fuzzed PUBLIC ${libraries})
 
 # What fuzzers spend no time in is compiled in half the time without optimisation: connections, where they wait for the
 # system, and kernels that readers do not run.
-file(GLOB kernels CONFIGURE_DEPENDS src/column/kernels/*.c src/column/format/*.c src/column/functions/*.c)
-list(FILTER kernels EXCLUDE REGEX "/kernels/(date_[a-z]+|timestamp|zone|category|unite|convert)[.]c$")
+file(GLOB_RECURSE kernels CONFIGURE_DEPENDS src/column/kernels/*.c src/column/format/*.c src/column/functions/*.c)
+list(FILTER kernels EXCLUDE REGEX "/kernels/[a-z]+/(date_[a-z]+|timestamp|zone|category|unite|convert|regex[a-z_]*)[.]c$")
 set_source_files_properties(${connections} ${kernels} PROPERTIES COMPILE_OPTIONS -O0)
 
 cdask_programs(fuzz fuzz cdask_fuzzed -fsanitize=fuzzer)

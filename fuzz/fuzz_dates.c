@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "column/kernels/date_format.h"
-#include "column/kernels/date_numbers.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_format.h"
+#include "column/kernels/temporal/date_numbers.h"
+#include "column/kernels/temporal/datetime.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 

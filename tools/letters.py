@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes src/column/kernels/text_case.inc.h: which letter is the small or capital one of which, by Unicode's simple mappings,
+"""Writes src/column/kernels/strings/text_case.inc.h: which letter is the small or capital one of which, by Unicode's simple mappings,
 as pyarrow (and so pandas) has them. Run it by the Python of build/venv when a new version of Unicode matters, then `make fmt`.
 """
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any
 import pyarrow as pa
 import pyarrow.compute as pc
 
-TARGET = Path(__file__).parent.parent / "src/column/kernels/text_case.inc.h"
+TARGET = Path(__file__).parent.parent / "src/column/kernels/strings/text_case.inc.h"
 LETTERS = [code for code in range(0x80, 0x110000) if not 0xd800 <= code < 0xe000]
 
 

@@ -1,7 +1,7 @@
 """Categories that are intervals, as those of pandas.cut(), periods or times of day, as the library's words for them.
 
 Each word has what is needed to make the value again, in the order of the values, and behind that how people read it:
-src/column/kernels/category.h describes such words.
+src/column/kernels/cast/category.h describes such words.
 """
 from __future__ import annotations
 

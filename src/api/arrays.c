@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "column/vec.h"
 #include "graph/context.h"

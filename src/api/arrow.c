@@ -2,7 +2,7 @@
 #include "io/arrow.h"
 
 #include "base/error.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "graph/context.h"
 
 dk_status dk_table_from_arrow_exact(dk_context *dk, struct ArrowSchema *schema,

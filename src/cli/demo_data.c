@@ -2,7 +2,7 @@
 
 #include "base/error.h"
 #include "base/plain.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 #include <dirent.h>
 #include <errno.h>

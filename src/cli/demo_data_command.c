@@ -2,7 +2,7 @@
 
 #include "base/time.h"
 #include "cli/demo_data.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 #include <errno.h>
 #include <getopt.h>

@@ -1,6 +1,6 @@
 #include "cli/demo_prices.h"
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 #include <string.h>
 

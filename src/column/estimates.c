@@ -3,8 +3,8 @@
 #include <math.h>
 
 #include "base/hash.h"
-#include "column/kernels/convert.h"
-#include "column/kernels/words.h"
+#include "column/kernels/cast/convert.h"
+#include "column/kernels/strings/words.h"
 
 #define SAMPLE_ROWS  256
 #define SAMPLE_SLOTS (4 * SAMPLE_ROWS)

@@ -7,7 +7,7 @@
 #define COLUMN_LEVEL_CATEGORIES_H
 
 #include "base/text.h"
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 
 /* Appends the encoding of `dictionary`, which may be NULL. Appends nothing for unordered categories
  * that are sorted, as the values of the rows give the same order. */

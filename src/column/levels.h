@@ -1,6 +1,6 @@
 /* The levels of an index that rows got from several keys.
  *
- * Such an index is one text column of row keys (kernels/row_key.h), so it is aligned, sorted,
+ * Such an index is one text column of row keys (kernels/sort/row_key.h), so it is aligned, sorted,
  * joined and sent as any other. Its name tells the levels: byte 1, then for each one the letter of
  * its type
  * ('a' + dk_type), the length of its name or nothing if it has none, a colon, and the name. Users
@@ -11,8 +11,8 @@
 #define COLUMN_LEVELS_H
 
 #include "base/text.h"
-#include "column/kernels/row_key.h"
-#include "column/kernels/words.h"
+#include "column/kernels/sort/row_key.h"
+#include "column/kernels/strings/words.h"
 #include "column/table.h"
 
 struct level {

@@ -1,6 +1,6 @@
 /* Sorted tables as one. */
-#include "column/kernels/align.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
 
 static int label_compare(const struct view *a, int64_t i, const struct view *b, int64_t j)

@@ -3,7 +3,7 @@
 
 #include <cdask/arrays.h>
 
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "column/table.h"
 
 /* The index of numbered rows has no column; its labels are the row numbers. */

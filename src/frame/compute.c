@@ -1,5 +1,5 @@
 /* Computing frames: lower, run, hand out. */
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
 #include "frame/ops/operator.h"

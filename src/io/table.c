@@ -1,7 +1,7 @@
 #include <inttypes.h>
 
 #include "column/estimates.h"
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 #include "io/table.h"
 
 struct table_source {

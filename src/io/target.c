@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/plain.h"
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "io/csv.h"
 
 const struct target_type bytes_target = {.name = "an encoder's bytes", .is_text = true};

@@ -11,7 +11,7 @@
 
 #include "base/text.h"
 #include "base/writer.h"
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "io/fs/fs.h"
 #include "io/text_codec.h"

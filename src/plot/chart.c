@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "column/kernels/align.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/sort/sort_keys.h"
 
 /* ---- which columns ---- */
 

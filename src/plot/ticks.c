@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/plain.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "plot/label.h"
 #include "plot/steps.h"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "plot/steps.h"
 #include "plot/ticks.h"
 

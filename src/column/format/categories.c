@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 
 #define MAX_CATEGORIES 8 /* pandas display.max_categories */
 

@@ -1,9 +1,9 @@
 /* A frame without rows or columns: its labels in two lists.   Source: pandas pprint_thing. */
 #include "column/format/format.h"
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
-#include "column/kernels/number_text.h"
+#include "column/kernels/cast/number_text.h"
 
 #define MAX_ITEMS 100 /* pandas display.max_seq_items */
 

@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "column/kernels/datetime.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/zone.h"
 
 #define DAYS_ONLY (-1)
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "column/levels.h"
 
 const char *format_dtype(const struct view *view)

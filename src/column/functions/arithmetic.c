@@ -1,7 +1,7 @@
 /* Arithmetic, element by element. Also of timestamps and durations; + joins texts. */
 #include "column/functions/rules.h"
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 
 #define ARITHMETIC(called, written, number, says)                                                  \
     {                                                                                              \

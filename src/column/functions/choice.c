@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/binary.h"
-#include "column/kernels/choose.h"
+#include "column/kernels/elementwise/binary.h"
+#include "column/kernels/elementwise/choose.h"
 
 static dk_status refuse(const struct function_use *use, const struct function_input *other,
                         dk_error *err)

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/date_text.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/elementwise.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_text.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/elementwise/elementwise.h"
+#include "column/kernels/temporal/zone.h"
 
 /* What cannot be read as a timestamp equals none of them, as a missing one does. */
 static bool is_nothing(enum binary_op op, const char *text, size_t nbytes)

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/cast.h"
-#include "column/kernels/row_key.h"
-#include "column/kernels/unite.h"
-#include "column/kernels/words.h"
+#include "column/kernels/cast/cast.h"
+#include "column/kernels/sort/row_key.h"
+#include "column/kernels/cast/unite.h"
+#include "column/kernels/strings/words.h"
 #include "column/level_categories.h"
 #include "column/nullable.h"
 

@@ -1,8 +1,8 @@
 /* Bools joined and turned round; of integers bit by bit. */
 #include "column/functions/rules.h"
 
-#include "column/kernels/elementwise.h"
-#include "column/kernels/key_filter.h"
+#include "column/kernels/elementwise/elementwise.h"
+#include "column/kernels/join/key_filter.h"
 
 static dk_status runtime_filter_rule(struct function_use *use, dk_error *err)
 {

@@ -2,8 +2,8 @@
 #include "column/functions/rules.h"
 
 #include "base/error.h"
-#include "column/kernels/member_set.h"
-#include "column/kernels/members.h"
+#include "column/kernels/hash/member_set.h"
+#include "column/kernels/hash/members.h"
 
 /* ---- a list of literals ---- */
 

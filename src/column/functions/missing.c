@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/nullable.h"
 
 /* A bool that was computed as if missing inputs were false is missing itself, unless the others

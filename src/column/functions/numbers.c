@@ -2,8 +2,8 @@
 #include "column/functions/rules.h"
 
 #include "base/error.h"
-#include "column/kernels/choose.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/choose.h"
+#include "column/kernels/elementwise/elementwise.h"
 
 /* What has no decimals stays as it is. */
 static dk_status round_rule(struct function_use *use, dk_error *err)

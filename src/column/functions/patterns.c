@@ -6,9 +6,9 @@
 #include "column/functions/rules.h"
 
 #include "base/error.h"
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "column/kernels/strings/regex_apply.h"
-#include "column/kernels/text.h"
+#include "column/kernels/strings/text.h"
 
 enum method { CONTAINS, MATCH, FULLMATCH, COUNT, EXTRACT, REPLACE };
 

@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "base/error.h"
-#include "column/kernels/replace_values.h"
+#include "column/kernels/elementwise/replace_values.h"
 
 /* The type in which the kernel takes the list for a column; DK_TYPE_COUNT: it takes no such one. */
 static dk_type list_type(dk_type column)

@@ -1,6 +1,6 @@
 #include "column/functions/rules.h"
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 
 /* Gives a literal the type that it takes beside `column`. */
 static dk_status adapt(enum binary_op op, dk_type column, struct function_input *literal,

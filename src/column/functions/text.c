@@ -2,7 +2,7 @@
 #include "column/functions/rules.h"
 
 #include "base/error.h"
-#include "column/kernels/text.h"
+#include "column/kernels/strings/text.h"
 
 static dk_status check_text(const struct function_use *use, dk_error *err)
 {

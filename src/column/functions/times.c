@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/validity.h"
-#include "column/kernels/words.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/elementwise/validity.h"
+#include "column/kernels/strings/words.h"
+#include "column/kernels/temporal/zone.h"
 
 static dk_status not_a_time(const struct function_use *use, dk_error *err)
 {

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "graph/context.h"
 #include "graph/task.h"

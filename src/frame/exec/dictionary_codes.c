@@ -1,6 +1,6 @@
 #include "frame/exec/dictionary_codes.h"
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 
 static bool is_literal(const struct program *program, int32_t reg)
 {

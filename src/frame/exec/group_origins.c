@@ -1,7 +1,7 @@
 #include "frame/exec/group_origins.h"
 
-#include "column/kernels/align.h"
-#include "column/kernels/key_range.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/join/key_range.h"
 
 /* So many keys tell where the ranges begin. */
 #define SAMPLE_ROWS 4096

@@ -1,7 +1,7 @@
 /* Rows of partial results, copied in the order of their keys where memory is short. */
 #include "frame/exec/group_origins.h"
 
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 
 /* The keys of the rows of a part as a column; `numbers` is scratch for its view. */
 static const struct view *view_keys(const struct origins *origins, size_t i, struct view *numbers)

@@ -1,7 +1,7 @@
 #include "frame/exec/group_ranges.h"
 
-#include "column/kernels/align.h"
-#include "column/kernels/key_range.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/join/key_range.h"
 #include "frame/exec/group_origins.h"
 #include "frame/exec/pass.h"
 

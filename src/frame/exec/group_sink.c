@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "base/memory_room.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
 

@@ -1,8 +1,8 @@
 /* What passes tell of their groups, as a value. */
 #include "base/memory_room.h"
-#include "column/kernels/align.h"
-#include "column/kernels/key_parts.h"
-#include "column/kernels/radix_partition.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/hash/key_parts.h"
+#include "column/kernels/hash/radix_partition.h"
 #include "frame/exec/partials.h"
 #include "graph/value.h"
 

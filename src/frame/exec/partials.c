@@ -1,8 +1,8 @@
 #include "frame/exec/partials.h"
 
 #include "base/error.h"
-#include "column/kernels/key_parts.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/hash/key_parts.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "graph/value.h"
 
 /* Rows whose keys are written at a time. */

@@ -4,8 +4,8 @@
 #ifndef FRAME_EXEC_PARTIALS_H
 #define FRAME_EXEC_PARTIALS_H
 
-#include "column/kernels/groups.h"
-#include "column/kernels/key_numbering.h"
+#include "column/kernels/aggregate/groups.h"
+#include "column/kernels/hash/key_numbering.h"
 #include "frame/exec/program.h"
 #include "graph/task.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "frame/exec/dictionary_codes.h"
 

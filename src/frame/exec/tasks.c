@@ -1,5 +1,5 @@
 /* The task functions that graphs of frames are made of. */
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 #include "column/table.h"
 #include "frame/exec/conform.h"
 #include "frame/delayed.h"

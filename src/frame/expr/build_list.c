@@ -1,6 +1,6 @@
 /* Literals in one: how a function gets a list, such as the members that "isin" looks for. */
 #include "base/text.h"
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "frame/expr/build.h"
 
 /* The type in which two values meet; DK_TYPE_COUNT: none. */

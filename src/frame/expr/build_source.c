@@ -5,8 +5,8 @@
 
 #include "base/plain.h"
 #include "base/text.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/number_text.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/cast/number_text.h"
 #include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/expr/build_source.h"

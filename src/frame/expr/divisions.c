@@ -1,6 +1,6 @@
 /* Divisions: the index bounds of a frame's partitions, where they are known without reading
  * anything. */
-#include "column/kernels/labels.h"
+#include "column/kernels/select/labels.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/operator.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "frame/ops/operator.h"
 

@@ -5,7 +5,7 @@
 #include <cdask/distinct.h>
 #include <cdask/expressions.h>
 
-#include "column/kernels/member_set.h"
+#include "column/kernels/hash/member_set.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"

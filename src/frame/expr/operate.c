@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 #include "column/levels.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/nullable.h"

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "column/kernels/number_text.h"
+#include "column/kernels/cast/number_text.h"
 
 #define DEPTH_MAX 100
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/arena.h"
-#include "column/kernels/binary.h"
-#include "column/kernels/ordering.h"
+#include "column/kernels/elementwise/binary.h"
+#include "column/kernels/sort/ordering.h"
 #include "column/levels.h"
 #include "column/table.h"
 #include "frame/expr/beside.h"

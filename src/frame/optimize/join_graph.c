@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 #include "frame/ops/join/join.h"
 #include "frame/optimize/predicates.h"
 #include "frame/optimize/rewrite.h"

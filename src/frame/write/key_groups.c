@@ -1,7 +1,7 @@
 #include "frame/write/key_groups.h"
 
 #include "column/dictionary.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 
 /* Rows whose keys are packed at a time, which stay in the caches. */
 #define BLOCK_ROWS 4096

@@ -6,7 +6,7 @@
 #include <cdask/parquet.h>
 
 #include "base/arena.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 #include "frame/expr/expression.h"
 #include "io/commit/staging.h"
 #include "io/parquet/hive.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "column/vec.h"
 #include "graph/task.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "column/bits.h"
-#include "column/kernels/half.h"
+#include "column/kernels/cast/half.h"
 #include "column/vec.h"
 #include "io/arrow/import.h"
 

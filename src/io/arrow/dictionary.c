@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "column/dictionary.h"
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "column/nullable.h"
 #include "io/arrow/import.h"
 

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "column/bits.h"
-#include "column/kernels/category.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/cast/category.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
 #include "column/nullable.h"
 #include "io/arrow.h"

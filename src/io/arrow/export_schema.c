@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "column/kernels/category.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/cast/category.h"
+#include "column/kernels/temporal/zone.h"
 #include "column/nullable.h"
 #include "io/arrow/metadata.h"
 

@@ -1,7 +1,7 @@
 /* The format strings of the Arrow C data interface that have an equal here. */
 #include <string.h>
 
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/arrow/import.h"
 
 #define SECOND INT64_C(1000000000)

@@ -60,7 +60,7 @@ dk_status arrow_import_column(struct arrow_source *source, struct column **out) 
 dk_status arrow_import_dictionary(const struct arrow_source *source,
                                   struct column **out) DK_NODISCARD;
 /* The words of values that are no texts and came in `format`, which are in the order of the values
- * (kernels/category.h).   Errors: DK_ENOMEM. */
+ * (kernels/cast/category.h).   Errors: DK_ENOMEM. */
 dk_status arrow_write_words(struct column *values, const char *format,
                             struct column **out) DK_NODISCARD;
 /* The words of a dictionary, each once and none missing. `numbers[code]` is the number that the

@@ -1,6 +1,6 @@
 #include "io/arrow/schema_message.h"
 
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/arrow/flat.h"
 
 enum { VERSION_5 = 4, TYPE_LARGE_UTF8 = 20 };

@@ -2,8 +2,8 @@
 #ifndef IO_CSV_CELLS_H
 #define IO_CSV_CELLS_H
 
-#include "column/kernels/date_numbers.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_numbers.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/vec.h"
 #include "io/csv/charset.h"
 #include "io/csv/words.h"

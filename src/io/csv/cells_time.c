@@ -3,8 +3,8 @@
  * is parsed. */
 #include <string.h>
 
-#include "column/kernels/date_format.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_format.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
 

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/plain.h"
-#include "column/kernels/date_format.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_format.h"
+#include "column/kernels/temporal/datetime.h"
 #include "io/csv/dates.h"
 #include "io/csv/error.h"
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/plain.h"
-#include "column/kernels/date_format.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_format.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/csv/error.h"
 
 /* ---- options ---- */

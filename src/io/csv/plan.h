@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "base/error.h"
-#include "column/kernels/date_text.h"
+#include "column/kernels/temporal/date_text.h"
 #include "io/csv.h"
 #include "io/csv/charset.h"
 #include "io/csv/structure.h"

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "column/levels.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "io/csv.h"
 #include "io/csv/float_repr.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "column/kernels/unite.h"
+#include "column/kernels/cast/unite.h"
 #include "column/table.h"
 #include "io/arrow/import.h"
 #include "io/csv/name_map.h"

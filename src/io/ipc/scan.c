@@ -2,8 +2,8 @@
 
 #include <unistd.h>
 
-#include "column/kernels/elementwise.h"
-#include "column/kernels/unite.h"
+#include "column/kernels/elementwise/elementwise.h"
+#include "column/kernels/cast/unite.h"
 #include "column/vec.h"
 #include "io/ipc/batch.h"
 

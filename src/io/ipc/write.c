@@ -5,7 +5,7 @@
 
 #include "column/bits.h"
 #include "column/dictionary.h"
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "io/arrow/flat.h"
 #include "io/arrow/schema_message.h"
 #include "io/parquet/compress.h"

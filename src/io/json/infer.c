@@ -4,8 +4,8 @@
 
 #include "base/plain.h"
 #include "base/utf8.h"
-#include "column/kernels/date_text.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_text.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/csv/error.h"
 #include "io/json/plan.h"
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/warnings.h"
-#include "column/kernels/date_text.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_text.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/csv/error.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.

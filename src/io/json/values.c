@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "column/kernels/date_text.h"
+#include "column/kernels/temporal/date_text.h"
 #include "io/csv/float.h"
 #include "io/json/plan.h"
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/plain.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
 #include "column/time_type.h"
 #include "io/csv/float_repr.h"

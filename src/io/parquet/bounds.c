@@ -1,6 +1,6 @@
 #include "io/parquet/bounds.h"
 
-#include "column/kernels/convert.h"
+#include "column/kernels/cast/convert.h"
 #include "io/parquet/convert.h"
 
 /* -1, 0 or 1 as the value is less than the literal, perhaps equal, or greater. Whole numbers that

@@ -2,7 +2,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "column/kernels/unite.h"
+#include "column/kernels/cast/unite.h"
 #include "io/csv/name_map.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/plan.h"

@@ -2,10 +2,10 @@
 
 #include <math.h>
 
-#include "column/kernels/convert.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/half.h"
-#include "column/kernels/unite.h"
+#include "column/kernels/cast/convert.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/cast/half.h"
+#include "column/kernels/cast/unite.h"
 
 /* Values are converted this many at a time, in a place where they are aligned. */
 #define BLOCK              512

@@ -2,7 +2,7 @@
 #ifndef IO_PARQUET_CONVERT_H
 #define IO_PARQUET_CONVERT_H
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "io/parquet/footer.h"
 
 /* The type of a column with such values. */

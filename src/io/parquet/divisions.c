@@ -1,5 +1,5 @@
 /* Divisions, by what each group of rows says of its least and greatest label. */
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/convert.h"

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/parquet/hive.h"
 
 /* The fewest bytes that these take, so that a count that lies claims no memory. */

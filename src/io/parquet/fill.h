@@ -2,7 +2,7 @@
 #ifndef IO_PARQUET_FILL_H
 #define IO_PARQUET_FILL_H
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 
 /* Rows `at` to `at + n - 1` of `vec`, which has them: the bits of `there` tell those that have a
  * value, and `values` are these, one after another, with one more readable behind them. */

@@ -10,7 +10,7 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "base/writer.h"
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 
 #define HIVE_KEYS_MAX  64
 #define HIVE_MISSING   "__HIVE_DEFAULT_PARTITION__"

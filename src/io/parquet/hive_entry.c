@@ -1,6 +1,6 @@
 /* The footer entry that records the names and types of the keys. */
 #include "column/dictionary.h"
-#include "column/kernels/category.h"
+#include "column/kernels/cast/category.h"
 #include "column/nullable.h"
 #include "io/json/line.h"
 #include "io/parquet/hive.h"

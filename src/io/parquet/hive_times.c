@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 /* ---- parts: each takes from `*at` on, and moves it ---- */
 

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 
 #include "base/plain.h"
-#include "column/kernels/cast.h"
-#include "column/kernels/category.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/cast/cast.h"
+#include "column/kernels/cast/category.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/nullable.h"
 #include "io/parquet/hive.h"
 #include "io/parquet/hive_times.h"

@@ -2,7 +2,7 @@
 
 #include <xxhash.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "io/parquet/pages.h"
 #include "io/parquet/statistics_trust.h"
 #include "io/parquet/thrift.h"

@@ -1,5 +1,5 @@
 /* The values of Hive keys as rows: those of a scan, and one for each file. */
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "io/parquet/plan.h"
 

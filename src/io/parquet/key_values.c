@@ -1,8 +1,8 @@
 #include "io/parquet/key_values.h"
 
 #include "column/dictionary.h"
-#include "column/kernels/category.h"
-#include "column/kernels/unite.h"
+#include "column/kernels/cast/category.h"
+#include "column/kernels/cast/unite.h"
 #include "column/nullable.h"
 
 #define DIGITS_MAX 18 /* that always fit into an int64 */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/pandas_dtype.h"
 #include "io/json/line.h"
 #include "io/parquet/elements.h"

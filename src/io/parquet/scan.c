@@ -3,8 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "column/kernels/convert.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/cast/convert.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/reader.h"
 #include "io/parquet/bounds.h"

@@ -1,6 +1,6 @@
 /* Whether the files of a dataset agree in their columns. */
 #include "base/text.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "io/parquet/dataset.h"
 
 /* ---- strictly ---- */

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 
 /* ---- writers ---- */
 

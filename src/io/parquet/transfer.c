@@ -1,7 +1,7 @@
 /* Sources on their way to another process. The plan travels, and footers are read again there. */
 #include <string.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "io/parquet/plan.h"
 
 #define NPARTITIONS_MAX (1 << 24) /* of what is read */

@@ -5,7 +5,7 @@
 #ifndef IO_PARQUET_VALUES_H
 #define IO_PARQUET_VALUES_H
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "io/parquet/pages.h"
 
 struct parquet_values {

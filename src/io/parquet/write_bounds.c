@@ -1,7 +1,7 @@
 /* The least and greatest value of a page and of a chunk, by which readers pass over them. */
 #include <math.h>
 
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 #include "column/time_type.h"
 #include "io/parquet/write.h"
 

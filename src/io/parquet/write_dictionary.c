@@ -1,7 +1,7 @@
 /* Texts of which there are few different ones are written once, and rows by their places. So are
  * whole numbers that lie close together, which takes a fraction of their bytes. */
 #include "column/dictionary.h"
-#include "column/kernels/convert.h"
+#include "column/kernels/cast/convert.h"
 #include "io/parquet/write.h"
 
 #define SAMPLE_ROWS 4096

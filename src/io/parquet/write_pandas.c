@@ -1,6 +1,6 @@
 #include "io/parquet/write_pandas.h"
 
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/zone.h"
 #include "column/nullable.h"
 
 static void put_text(struct text *out, const char *text)

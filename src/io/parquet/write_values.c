@@ -1,7 +1,7 @@
 /* Rows as the bytes of a page: which of them have a value, then the values. */
 #include "column/bits.h"
-#include "column/kernels/convert.h"
-#include "column/kernels/words.h"
+#include "column/kernels/cast/convert.h"
+#include "column/kernels/strings/words.h"
 #include "column/time_type.h"
 #include "io/parquet/write.h"
 

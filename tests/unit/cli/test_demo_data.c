@@ -1,6 +1,6 @@
 #include "cli/demo_data.h"
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 #include <ftw.h>
 #include <setjmp.h>

@@ -15,7 +15,7 @@
 
 #include <cmocka.h>
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/vec.h"
 
 #include "support/failing.h"

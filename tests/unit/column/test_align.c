@@ -1,4 +1,4 @@
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX    40

@@ -1,5 +1,5 @@
-#include "column/kernels/align.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX 700

@@ -3,8 +3,8 @@
 
 #include "column_support.h"
 
-#include "column/kernels/bins.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/bins.h"
+#include "column/kernels/temporal/datetime.h"
 
 static void check_range(struct memory *memory, struct bins bins, dk_type type, const int64_t *keys,
                         int64_t nkeys, const char *labels, const char *taken)

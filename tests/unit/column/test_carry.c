@@ -3,7 +3,7 @@
 
 #include "column_support.h"
 
-#include "column/kernels/carry.h"
+#include "column/kernels/window/carry.h"
 
 #define ROWS_MAX   24
 #define PIECES_MAX 8

@@ -3,8 +3,8 @@
 #include "column_support.h"
 #include "elementwise_support.h"
 
-#include "column/kernels/category.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/cast/category.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/nullable.h"
 
 static const dk_type types[] = {DK_BOOL,     DK_INT8,    DK_UINT64,

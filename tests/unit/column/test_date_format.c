@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "column/kernels/date_format.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_format.h"
+#include "column/kernels/temporal/datetime.h"
 
 /* Proves that each directive reads what pandas 3.1.1 reads with it. */
 static void test_directives(void **state)

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "column/kernels/date_span.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_span.h"
+#include "column/kernels/temporal/datetime.h"
 
 static const struct {
     const char *text, *first, *behind; /* the next moment after the last one */

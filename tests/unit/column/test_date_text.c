@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "column/kernels/date_numbers.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/date_numbers.h"
+#include "column/kernels/temporal/datetime.h"
 
 static struct date_guess guess(const char *const *texts, size_t count)
 {

@@ -2,7 +2,7 @@
 #include "elementwise_support.h"
 
 #include "column/functions/functions.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 /* Noons of even and odd days before and after 1970, and a nanosecond off them. */
 static const char instants[] =

@@ -1,4 +1,4 @@
-#include "column/kernels/distinct.h"
+#include "column/kernels/hash/distinct.h"
 #include <inttypes.h>
 
 #include "kernels_support.h"

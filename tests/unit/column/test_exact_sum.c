@@ -1,4 +1,4 @@
-#include "column/kernels/exact_sum.h"
+#include "column/kernels/aggregate/exact_sum.h"
 #include "kernels_support.h"
 
 #define VALUES_MAX 10

@@ -1,7 +1,7 @@
 /* Frequencies: pandas' names and refusals. */
 #include "elementwise_support.h"
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 /* `message` NULL: accepted, as `ns` nanoseconds. */
 struct example {

@@ -3,7 +3,7 @@
 #include "elementwise_support.h"
 
 #include "column/functions/functions.h"
-#include "column/kernels/text.h"
+#include "column/kernels/strings/text.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions, comparison_functions, logic_functions,      number_functions,

@@ -1,4 +1,4 @@
-#include "column/kernels/group_order.h"
+#include "column/kernels/aggregate/group_order.h"
 #include "kernels_support.h"
 
 #define NROWS 700

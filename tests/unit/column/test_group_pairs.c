@@ -2,7 +2,7 @@
  * the rows are cut. */
 #include "kernels_support.h"
 
-#include "column/kernels/groups.h"
+#include "column/kernels/aggregate/groups.h"
 
 #define NROWS   3000
 #define NGROUPS 3

@@ -1,4 +1,4 @@
-#include "column/kernels/group_rows.h"
+#include "column/kernels/aggregate/group_rows.h"
 #include "kernels_support.h"
 
 #define BITS_MAX 600

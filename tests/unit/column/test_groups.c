@@ -1,4 +1,4 @@
-#include "column/kernels/groups.h"
+#include "column/kernels/aggregate/groups.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX 9000

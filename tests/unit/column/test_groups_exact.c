@@ -1,5 +1,5 @@
 /* Group-by where bits, limits and mistakes matter. */
-#include "column/kernels/groups.h"
+#include "column/kernels/aggregate/groups.h"
 #include "kernels_support.h"
 
 static const char *const names[] = {"a", "b", "c", "d", "e", "f"};

@@ -1,5 +1,5 @@
 /* Joins part by part, with the rows of frequent keys spread, give what a join of all rows gives. */
-#include "column/kernels/hot_keys.h"
+#include "column/kernels/join/hot_keys.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX       300

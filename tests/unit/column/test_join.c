@@ -1,6 +1,6 @@
 /* Joins find the same rows as a loop inside a loop. */
-#include "column/kernels/join.h"
-#include "column/kernels/ordering.h"
+#include "column/kernels/join/join.h"
+#include "column/kernels/sort/ordering.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX  60

@@ -1,7 +1,7 @@
 /* Row keys as numbers are in the order of the keys, and become the same keys again. */
 #include "kernels_support.h"
 
-#include "column/kernels/key_numbering.h"
+#include "column/kernels/hash/key_numbering.h"
 
 #define ROWS_MAX 3000
 #define KEYS_MAX 4

@@ -2,7 +2,7 @@
 #include "column_support.h"
 #include "elementwise_support.h"
 
-#include "column/kernels/member_set.h"
+#include "column/kernels/hash/member_set.h"
 
 /* Probes with each byte of the set changed, and with each of its prefixes. */
 static void probe_damaged(struct memory *memory, const struct view *values)

@@ -1,4 +1,4 @@
-#include "column/kernels/ordering.h"
+#include "column/kernels/sort/ordering.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX 9000

@@ -2,8 +2,8 @@
  * numbers whether or not they have slots. Both survive every failed allocation. */
 #include "kernels_support.h"
 
-#include "column/kernels/group_index.h"
-#include "column/kernels/radix_partition.h"
+#include "column/kernels/aggregate/group_index.h"
+#include "column/kernels/hash/radix_partition.h"
 
 #define NROWS  60
 #define NPARTS 7

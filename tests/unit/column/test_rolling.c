@@ -1,7 +1,7 @@
 /* Moving windows have what a look at each window by itself finds. */
 #include "kernels_support.h"
 
-#include "column/kernels/rolling.h"
+#include "column/kernels/window/rolling.h"
 
 #define ROWS_MAX 30
 

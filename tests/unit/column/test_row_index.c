@@ -1,8 +1,8 @@
 /* Groups by several columns are those by the row keys of these columns, which are not written. */
 #include "kernels_support.h"
 
-#include "column/kernels/groups.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/aggregate/groups.h"
+#include "column/kernels/sort/row_key.h"
 
 #define ROWS_MAX 9000
 #define KEYS_MAX 4

@@ -3,9 +3,9 @@
 
 #include <float.h>
 
-#include "column/kernels/ordering.h"
-#include "column/kernels/row_key.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/sort/ordering.h"
+#include "column/kernels/sort/row_key.h"
+#include "column/kernels/sort/sort_keys.h"
 
 #define ROWS_MAX 700
 #define KEYS_MAX 4

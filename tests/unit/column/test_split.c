@@ -1,6 +1,6 @@
 /* Sorting over partitions, as the tasks of an exchange do it: facts, bounds, splitting, gathering.
  */
-#include "column/kernels/key_facts.h"
+#include "column/kernels/sort/key_facts.h"
 #include "kernels_support.h"
 
 #define ROWS_MAX       3000

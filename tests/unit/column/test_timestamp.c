@@ -1,7 +1,7 @@
 /* Timestamps as text: pandas' values, and what is not a timestamp. */
 #include "elementwise_support.h"
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 
 /* Made by pandas 3.1.1: Timestamp(text) in nanoseconds of UTC. */
 static const struct {

@@ -1,8 +1,8 @@
 /* Clocks of time zones: the rules by which they change, and times that they show twice or never. */
 #include "kernels_support.h"
 
-#include "column/kernels/datetime.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/zone.h"
 
 static int64_t time_of(const char *text)
 {

@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "io/csv/plan.h"
 #include "io/csv/float_repr.h"
 

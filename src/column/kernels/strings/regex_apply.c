@@ -1,6 +1,6 @@
 #include "column/kernels/strings/regex_apply.h"
 
-#include "column/kernels/elementwise.h"
+#include "column/kernels/elementwise/elementwise.h"
 
 /* ---- one string, on which the matcher has begun ---- */
 

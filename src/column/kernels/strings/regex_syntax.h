@@ -5,7 +5,7 @@
 #define KERNELS_STRINGS_REGEX_SYNTAX_H
 
 #include "base/text.h"
-#include "column/kernels/words.h"
+#include "column/kernels/strings/words.h"
 
 #define REGEX_GROUPS_MAX 99
 

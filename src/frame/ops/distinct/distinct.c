@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "column/kernels/distinct.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/hash/distinct.h"
+#include "column/kernels/sort/row_key.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/distinct/distinct.h"

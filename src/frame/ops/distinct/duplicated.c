@@ -1,5 +1,5 @@
 /* Which rows have equal ones: all but those that dk_drop_duplicates() keeps. */
-#include "column/kernels/split.h"
+#include "column/kernels/sort/split.h"
 #include "column/vec.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"

@@ -2,8 +2,8 @@
 #ifndef FRAME_OPS_INDEX_LOC_H
 #define FRAME_OPS_INDEX_LOC_H
 
-#include "column/kernels/labels.h"
-#include "column/kernels/words.h"
+#include "column/kernels/select/labels.h"
+#include "column/kernels/strings/words.h"
 #include "frame/ops/operator.h"
 
 /* What is looked for: all labels from `first` to `last`. Its text is as the user wrote it. */

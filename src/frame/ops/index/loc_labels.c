@@ -3,10 +3,10 @@
 #include <math.h>
 #include <string.h>
 
-#include "column/kernels/zone.h"
-#include "column/kernels/date_span.h"
-#include "column/kernels/date_text.h"
-#include "column/kernels/elementwise.h"
+#include "column/kernels/temporal/zone.h"
+#include "column/kernels/temporal/date_span.h"
+#include "column/kernels/temporal/date_text.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/shuffle/facts.h"

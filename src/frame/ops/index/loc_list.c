@@ -1,5 +1,5 @@
 /* The rows with the labels of a list, in its order. */
-#include "column/kernels/ordering.h"
+#include "column/kernels/sort/ordering.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"

@@ -1,5 +1,5 @@
 /* Choosing the rows of a partition by label. */
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
 #include "frame/ops/index/loc.h"
 #include "frame/ops/tasks.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 #include "frame/expr/build.h"
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"

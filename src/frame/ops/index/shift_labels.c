@@ -5,7 +5,7 @@
 #include <cdask/series.h>
 #include <cdask/sorting.h>
 
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/unset.h"
 

@@ -4,7 +4,7 @@
 
 #include <cdask/value.h>
 
-#include "column/kernels/hot_keys.h"
+#include "column/kernels/join/hot_keys.h"
 #include "frame/ops/operator.h"
 
 /* Adds the tasks that choose bounds for both inputs, whose order is that of one key. `ours` is the

@@ -1,7 +1,7 @@
 /* Joins by labels of two frames that are sorted by them: which partitions of the other side each
  * partition can meet. */
-#include "column/kernels/ordering.h"
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/sort/ordering.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
 #include "frame/ops/index/loc.h"
 #include "frame/ops/join/merge.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/warnings.h"
-#include "column/kernels/join_asof.h"
+#include "column/kernels/join/join_asof.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/joined_table.h"
 #include "frame/ops/tasks.h"

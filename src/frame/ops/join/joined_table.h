@@ -4,7 +4,7 @@
 
 #include <cdask/value.h>
 
-#include "column/kernels/join.h"
+#include "column/kernels/join/join.h"
 #include "column/table.h"
 
 /* What join_plan() wrote, see ops/join/join.h. */

@@ -1,5 +1,6 @@
-/* The operator that makes the runtime filter of a join's keys (column/kernels/key_filter.h). */
-#include "column/kernels/key_filter.h"
+/* The operator that makes the runtime filter of a join's keys (column/kernels/join/key_filter.h).
+ */
+#include "column/kernels/join/key_filter.h"
 
 #include "column/table.h"
 #include "frame/ops/join/join.h"

@@ -5,7 +5,7 @@
 #include <cdask/joins.h>
 
 #include "base/arena.h"
-#include "column/kernels/row_key.h"
+#include "column/kernels/sort/row_key.h"
 #include "frame/ops/join/join.h"
 
 #define MERGE_KEYS_MAX ROW_KEY_MAX

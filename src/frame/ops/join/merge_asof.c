@@ -1,9 +1,9 @@
 /* Each row with the nearest one of another frame. */
 #include <string.h>
 
-#include "column/kernels/datetime.h"
-#include "column/kernels/join_asof.h"
-#include "column/kernels/number_text.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/join/join_asof.h"
+#include "column/kernels/cast/number_text.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"

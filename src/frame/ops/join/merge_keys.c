@@ -1,7 +1,7 @@
 /* The keys of a join: which columns they are, and in which type they are compared. */
 #include <string.h>
 
-#include "column/kernels/align.h"
+#include "column/kernels/join/align.h"
 #include "column/levels.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"

@@ -1,6 +1,6 @@
 /* Joins whose other side is too large to be in memory as a whole. Both sides go through the
  * exchange, and then the rows back to the partitions and the order that they would have had. */
-#include "column/kernels/split.h"
+#include "column/kernels/sort/split.h"
 #include "column/vec.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/join/join.h"

@@ -3,7 +3,7 @@
 
 #include <cdask/partitions.h>
 
-#include "column/kernels/sort_keys.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"

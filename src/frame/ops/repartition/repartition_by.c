@@ -4,7 +4,7 @@
 #include <cdask/partitions.h>
 
 #include "base/quantity.h"
-#include "column/kernels/datetime.h"
+#include "column/kernels/temporal/datetime.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/shuffle/facts.h"

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "column/kernels/arrange.h"
-#include "column/kernels/key_parts.h"
+#include "column/kernels/sort/arrange.h"
+#include "column/kernels/hash/key_parts.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"

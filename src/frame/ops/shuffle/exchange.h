@@ -4,7 +4,7 @@
 #ifndef FRAME_OPS_SHUFFLE_EXCHANGE_H
 #define FRAME_OPS_SHUFFLE_EXCHANGE_H
 
-#include "column/kernels/key_facts.h"
+#include "column/kernels/sort/key_facts.h"
 #include "frame/ops/operator.h"
 
 /* An order as tasks are told of it: 'f' or 'l' for missing values first or last, then '+' or '-'

@@ -4,7 +4,7 @@
 
 #include <cdask/value.h>
 
-#include "column/kernels/split.h"
+#include "column/kernels/sort/split.h"
 
 /* Reads what order_text_of() wrote. */
 bool read_order(dk_value value, struct ordering *out);

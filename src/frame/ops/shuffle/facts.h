@@ -2,7 +2,7 @@
 #ifndef FRAME_OPS_SHUFFLE_FACTS_H
 #define FRAME_OPS_SHUFFLE_FACTS_H
 
-#include "column/kernels/key_facts.h"
+#include "column/kernels/sort/key_facts.h"
 #include "frame/expr/expression.h"
 
 /* How labels are sorted: ascending, missing ones last. */

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "column/kernels/ordering.h"
-#include "column/kernels/top_k.h"
+#include "column/kernels/sort/ordering.h"
+#include "column/kernels/sort/top_k.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"

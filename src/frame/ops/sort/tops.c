@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "column/kernels/group_order.h"
+#include "column/kernels/aggregate/group_order.h"
 #include "frame/expr/build.h"
 #include "frame/ops/make_table.h"
 #include "frame/ops/operator.h"

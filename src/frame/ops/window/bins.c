@@ -2,7 +2,7 @@
  * without rows between them. */
 #include <string.h>
 
-#include "column/kernels/bins.h"
+#include "column/kernels/temporal/bins.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/make_table.h"

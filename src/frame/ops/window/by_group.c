@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "column/kernels/group_order.h"
+#include "column/kernels/aggregate/group_order.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/ops/cast.h"

@@ -2,7 +2,7 @@
 #ifndef FRAME_OPS_WINDOW_CARRY_H
 #define FRAME_OPS_WINDOW_CARRY_H
 
-#include "column/kernels/carry.h"
+#include "column/kernels/window/carry.h"
 
 /* An enum cumulation, or one of these. They come with an amount: how many missing values are
  * filled, or by how many rows values are shifted. Where it is negative, rows come from the

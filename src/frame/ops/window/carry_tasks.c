@@ -2,7 +2,7 @@
  * those is the carry: a small table, made of the neighbour and the carry that this one got. */
 #include <stdlib.h>
 
-#include "column/kernels/rolling.h"
+#include "column/kernels/window/rolling.h"
 #include "column/table.h"
 #include "frame/ops/window/carry.h"
 #include "frame/ops/make_table.h"

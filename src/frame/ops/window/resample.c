@@ -6,9 +6,9 @@
 
 #include <cdask/series.h>
 
-#include "column/kernels/date_text.h"
-#include "column/kernels/datetime.h"
-#include "column/kernels/zone.h"
+#include "column/kernels/temporal/date_text.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/zone.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"

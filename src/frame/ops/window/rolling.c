@@ -4,8 +4,8 @@
 
 #include <cdask/series.h>
 
-#include "column/kernels/datetime.h"
-#include "column/kernels/rolling.h"
+#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/window/rolling.h"
 #include "column/nullable.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"

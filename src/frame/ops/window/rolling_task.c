@@ -1,5 +1,5 @@
 /* Moving windows of a partition and of the rows next to it. */
-#include "column/kernels/rolling.h"
+#include "column/kernels/window/rolling.h"
 #include "frame/ops/make_table.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"

@@ -1,0 +1,164 @@
+#include "column/kernels/aggregate/group_order.h"
+
+#include <string.h>
+
+#include "base/error.h"
+#include "column/kernels/sort/arrange.h"
+#include "column/kernels/aggregate/group_index.h"
+
+static dk_status number_groups(struct group_index *index, const struct view *keys, uint32_t *groups)
+{
+    DK_TRY(group_index_begin(index, keys));
+    for (int64_t start = 0; start < keys->nrows; start += GROUP_BLOCK) {
+        int64_t left = keys->nrows - start;
+        struct view block = view_slice(keys, start, left < GROUP_BLOCK ? left : GROUP_BLOCK);
+        DK_TRY(group_index_scatter(index, &block, NULL, groups + start));
+        for (int64_t i = 0; i < block.nrows && block.validity; i++)
+            if (view_is_null(&block, i))
+                groups[start + i] = GROUP_NONE;
+    }
+    return DK_OK;
+}
+
+static dk_status arrange_rows(struct group_order *order, const uint32_t *groups)
+{
+    order->rows = memory_alloc_bulk(order->memory, (size_t)order->nrows * sizeof(*order->rows));
+    order->starts =
+        memory_alloc(order->memory, ((size_t)order->ngroups + 1) * sizeof(*order->starts));
+    if (!order->rows || !order->starts)
+        return DK_ENOMEM;
+    arrange(groups, order->nrows, order->ngroups, NULL, order->starts, (uint64_t *)order->rows);
+    return DK_OK;
+}
+
+dk_status group_numbers(struct memory *memory, const struct view *keys, uint32_t *groups,
+                        int64_t *ngroups)
+{
+    struct group_index index;
+    dk_status status = group_index_init(&index, memory, keys->type);
+    if (status == DK_OK)
+        status = number_groups(&index, keys, groups);
+    *ngroups = index.count;
+    group_index_deinit(&index);
+    return status;
+}
+
+dk_status group_order_init(struct group_order *order, struct memory *memory,
+                           const struct view *keys)
+{
+    size_t nbytes = (size_t)keys->nrows * sizeof(uint32_t);
+    *order = (struct group_order){.memory = memory, .nrows = keys->nrows};
+    uint32_t *groups = memory_alloc_bulk(memory, nbytes);
+    dk_status status = groups ? group_numbers(memory, keys, groups, &order->ngroups) : DK_ENOMEM;
+    if (status == DK_OK)
+        status = arrange_rows(order, groups);
+    memory_free(memory, groups, nbytes);
+    return status;
+}
+
+void group_order_deinit(struct group_order *order)
+{
+    memory_free(order->memory, order->rows, (size_t)order->nrows * sizeof(*order->rows));
+    memory_free(order->memory, order->starts,
+                ((size_t)order->ngroups + 1) * sizeof(*order->starts));
+}
+
+dk_status group_order_count(const struct group_order *order, bool from_end, struct column **out)
+{
+    struct vec counts;
+    vec_init(&counts, order->memory, DK_INT64);
+    dk_status status = vec_reset(&counts, order->nrows);
+    if (status == DK_OK) {
+        int64_t *data = counts.data;
+        for (int64_t i = 0; i < order->nrows; i++)
+            data[i] = -1;
+        for (int64_t group = 0; group < order->ngroups; group++) {
+            int64_t start = order->starts[group], stop = order->starts[group + 1];
+            for (int64_t i = start; i < stop; i++)
+                data[order->rows[i]] = from_end ? stop - 1 - i : i - start;
+        }
+        for (int64_t i = 0; i < order->nrows && order->starts[order->ngroups] < order->nrows; i++)
+            if (data[i] < 0)
+                vec_set_null(&counts, i);
+        status = vec_freeze(&counts, out);
+    }
+    vec_deinit(&counts);
+    return status;
+}
+
+/* ---- values of other rows ---- */
+
+/* Which row each gets its value from; -1: none. */
+static int64_t *new_sources(const struct group_order *order)
+{
+    int64_t *sources = memory_alloc_bulk(order->memory, (size_t)order->nrows * sizeof(*sources));
+    if (sources && order->nrows)
+        memset(sources, 0xff, (size_t)order->nrows * sizeof(*sources));
+    return sources;
+}
+
+/* Frees `sources`. */
+static dk_status take_sources(const struct group_order *order, const struct view *values,
+                              int64_t *sources, struct column **out, dk_error *err)
+{
+    dk_status status = column_take(order->memory, values, sources, order->nrows, out, err);
+    memory_free(order->memory, sources, (size_t)order->nrows * sizeof(*sources));
+    return status;
+}
+
+dk_status group_order_shift(const struct group_order *order, int64_t periods,
+                            const struct view *values, struct column **out, dk_error *err)
+{
+    int64_t *sources = new_sources(order);
+    if (!sources)
+        return error_nomem(err);
+    for (int64_t group = 0; group < order->ngroups; group++) {
+        int64_t start = order->starts[group], stop = order->starts[group + 1];
+        for (int64_t i = start; i < stop; i++) {
+            bool is_there = periods < 0 ? periods >= i - stop + 1 : periods <= i - start;
+            if (is_there)
+                sources[order->rows[i]] = order->rows[i - periods];
+        }
+    }
+    return take_sources(order, values, sources, out, err);
+}
+
+dk_status group_order_fill(const struct group_order *order, struct filling how,
+                           const struct view *values, struct column **out, dk_error *err)
+{
+    int64_t *sources = new_sources(order);
+    if (!sources)
+        return error_nomem(err);
+    for (int64_t group = 0; group < order->ngroups; group++) {
+        int64_t start = order->starts[group], stop = order->starts[group + 1];
+        int64_t last = -1, age = 0;
+        for (int64_t i = 0; i < stop - start; i++) {
+            int64_t row = order->rows[how.backward ? stop - 1 - i : start + i];
+            bool is_there = view_is_valid(values, row);
+            last = is_there ? row : last;
+            age = is_there ? 0 : age + 1;
+            sources[row] = age <= how.limit ? last : -1;
+        }
+    }
+    return take_sources(order, values, sources, out, err);
+}
+
+dk_status group_order_cumulate(const struct group_order *order, enum cumulation how,
+                               const struct view *values, struct column **out, dk_error *err)
+{
+    struct column *arranged = NULL, *made = NULL;
+    DK_TRY(column_take(order->memory, values, order->rows, order->starts[order->ngroups], &arranged,
+                       err));
+    dk_status status = cumulate_parts(order->memory, how, &arranged->view, order->starts,
+                                      order->ngroups, &made, err);
+    column_unref(arranged);
+    DK_TRY(status);
+    int64_t *places = new_sources(order);
+    if (places) {
+        for (int64_t i = 0; i < order->starts[order->ngroups]; i++)
+            places[order->rows[i]] = i;
+        status = take_sources(order, &made->view, places, out, err);
+    }
+    column_unref(made);
+    return places ? status : error_nomem(err);
+}

@@ -1,0 +1,75 @@
+#include "column/kernels/cast/unite.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/error.h"
+#include "column/bits.h"
+#include "column/kernels/elementwise/elementwise.h"
+
+dk_type unite_types(dk_type a, dk_type b)
+{
+    dk_type both = DK_TYPE_COUNT;
+    if (a == b)
+        return a;
+    if (times_are_alike(a, b))
+        return type_of_times(a, b);
+    if ((a == DK_TEXT && b == DK_CATEGORY) || (a == DK_CATEGORY && b == DK_TEXT))
+        return DK_TEXT;
+    if (!type_is_number(a) || !type_is_number(b) ||
+        binary_type(OP_ADD, (struct operand_type){a, false}, (struct operand_type){b, false}, &both,
+                    NULL) != DK_OK)
+        return DK_TYPE_COUNT;
+    return both;
+}
+
+bool unite_rounds(dk_type type, const void *values, int64_t row)
+{
+    if (type == DK_UINT64) {
+        uint64_t value = ((const uint64_t *)values)[row];
+        return (double)value >= 0x1p64 || (uint64_t)(double)value != value;
+    }
+    int64_t value = ((const int64_t *)values)[row];
+    return (double)value >= 0x1p63 || (int64_t)(double)value != value;
+}
+
+static dk_status refuse(dk_type type, const void *values, int64_t row, dk_error *err)
+{
+    char text[32];
+    if (type == DK_UINT64)
+        snprintf(text, sizeof(text), "%" PRIu64, ((const uint64_t *)values)[row]);
+    else
+        snprintf(text, sizeof(text), "%" PRId64, ((const int64_t *)values)[row]);
+    return error_set(err, DK_EOVERFLOW,
+                     "has the integer %s, which would be rounded, because other files have another "
+                     "type of numbers in this column: read the files of each type by themselves, "
+                     "and make the types equal by astype()",
+                     text);
+}
+
+dk_status unite_check(dk_type from, const void *values, const uint8_t *validity, int64_t offset,
+                      int64_t nrows, dk_type to, dk_error *err)
+{
+    if (!type_is_float(to) || (from != DK_INT64 && from != DK_UINT64))
+        return DK_OK;
+    for (int64_t i = 0; i < nrows; i++) {
+        if (unite_rounds(from, values, i) && (!validity || bit_get(validity, offset + i)))
+            return refuse(from, values, i, err);
+    }
+    return DK_OK;
+}
+
+dk_status unite_cast(struct memory *memory, const struct column *column, dk_type type,
+                     struct column **out, dk_error *err)
+{
+    const struct view *view = &column->view;
+    struct vec vec;
+    DK_TRY(unite_check(view->type, view->data, view->validity, view->validity_offset, view->nrows,
+                       type, err));
+    vec_init(&vec, memory, type);
+    dk_status status = cast_apply(view, &vec, err);
+    if (status == DK_OK && vec_freeze(&vec, out) != DK_OK)
+        status = error_nomem(err);
+    vec_deinit(&vec);
+    return status;
+}

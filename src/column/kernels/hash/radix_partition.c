@@ -1,0 +1,119 @@
+#include "column/kernels/hash/radix_partition.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "column/vec.h"
+
+/* A position for each part, which moves on as the part is written. */
+struct cursors {
+    int64_t at[RADIX_PARTS_MAX + 1];
+};
+
+/* `at[p + 1]` is the size of part p before, and `at[p]` its start after. */
+static void sizes_to_starts(struct cursors *cursors)
+{
+    for (int32_t part = 0; part < RADIX_PARTS_MAX; part++)
+        cursors->at[part + 1] += cursors->at[part];
+}
+
+/* With a constant `width` each copy is one instruction. */
+static inline void scatter_values(const struct view *view, size_t width, const uint32_t *parts,
+                                  struct cursors rows, char *to)
+{
+    const char *from = view->data;
+    for (int64_t i = 0, nrows = view->nrows; i < nrows; i++)
+        memcpy(to + (size_t)rows.at[parts[i]]++ * width, from + (size_t)i * width, width);
+}
+
+static dk_status scatter_fixed(const struct view *view, const uint32_t *parts,
+                               const struct cursors *starts, struct vec *out)
+{
+    DK_TRY(vec_reset(out, view->nrows));
+    out->dictionary = column_ref(view->dictionary);
+    size_t width = type_nbytes(view->type);
+    if (width == 8)
+        scatter_values(view, 8, parts, *starts, out->data);
+    else if (width == 4)
+        scatter_values(view, 4, parts, *starts, out->data);
+    else
+        scatter_values(view, width, parts, *starts, out->data);
+    return DK_OK;
+}
+
+static dk_status scatter_strings(const struct view *view, const uint32_t *parts,
+                                 struct cursors rows, struct vec *out)
+{
+    const int64_t *offsets = view->offsets;
+    struct cursors bytes = {{0}};
+    for (int64_t i = 0; i < view->nrows; i++)
+        bytes.at[parts[i] + 1] += offsets[i + 1] - offsets[i];
+    sizes_to_starts(&bytes);
+    int64_t total = bytes.at[RADIX_PARTS_MAX];
+    DK_TRY(vec_reserve(out, view->nrows));
+    DK_TRY(vec_reserve_text(out, (size_t)total));
+    for (int64_t i = 0; i < view->nrows; i++) {
+        int64_t nbytes = offsets[i + 1] - offsets[i], at = bytes.at[parts[i]];
+        out->offsets[rows.at[parts[i]]++] = at;
+        if (nbytes)
+            memcpy((char *)out->data + at, (const char *)view->data + offsets[i], (size_t)nbytes);
+        bytes.at[parts[i]] = at + nbytes;
+    }
+    if (view->nrows)
+        out->offsets[view->nrows] = total;
+    out->nrows = view->nrows;
+    out->pool_nbytes = (size_t)total;
+    return DK_OK;
+}
+
+static void scatter_nulls(const struct view *view, const uint32_t *parts, struct cursors rows,
+                          struct vec *out)
+{
+    for (int64_t i = 0; i < view->nrows; i++) {
+        int64_t row = rows.at[parts[i]]++;
+        if (view_is_null(view, i))
+            vec_set_null(out, row);
+    }
+}
+
+static dk_status scatter_column(struct memory *memory, const struct view *view,
+                                const uint32_t *parts, const struct cursors *starts,
+                                struct column **out)
+{
+    struct vec vec;
+    vec_init(&vec, memory, view->type);
+    dk_status status = view->type == DK_TEXT ? scatter_strings(view, parts, *starts, &vec)
+                                             : scatter_fixed(view, parts, starts, &vec);
+    if (status == DK_OK && view->validity)
+        scatter_nulls(view, parts, *starts, &vec);
+    if (status == DK_OK)
+        status = vec_freeze(&vec, out);
+    vec_deinit(&vec);
+    return status;
+}
+
+dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t nparts,
+                          int64_t *starts, dk_table **out)
+{
+    struct memory *memory = table->memory;
+    struct cursors rows = {{0}};
+    assert(nparts <= RADIX_PARTS_MAX);
+    for (int64_t i = 0; i < table->nrows; i++)
+        rows.at[parts[i] + 1]++;
+    sizes_to_starts(&rows);
+    memcpy(starts, rows.at, ((size_t)nparts + 1) * sizeof(*starts));
+    size_t nbytes = (size_t)table->ncolumns * sizeof(struct column *);
+    struct column **columns = memory_calloc(memory, nbytes);
+    if (!columns)
+        return DK_ENOMEM;
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
+        status = scatter_column(memory, &table->columns[i]->view, parts, &rows, &columns[i]);
+    if (status == DK_OK)
+        status =
+            table_new(memory, table->nrows, table->ncolumns, NULL, columns, NULL, NULL, false, out);
+    for (int32_t i = 0; i < table->ncolumns; i++)
+        column_unref(columns[i]);
+    memory_free(memory, columns, nbytes);
+    return status;
+}

@@ -1,0 +1,185 @@
+#include "column/kernels/sort/row_key.h"
+
+#include "base/error.h"
+#include "column/kernels/cast/convert.h"
+#include "column/kernels/sort/row_key_number.h"
+#include "column/kernels/elementwise/validity.h"
+#include "column/kernels/strings/words.h"
+
+/* Rows that are written at a time: their numbers are made column by column, their texts row by row.
+ */
+#define CHUNK 256
+
+struct part {
+    const struct view *view;
+    convert_fn convert; /* to int64 or double; NULL: words */
+    int64_t step;       /* 0: one row stands for all */
+    struct key_cell cells[CHUNK];
+};
+
+static void load_numbers(struct part *part, int64_t start, int64_t n)
+{
+    union {
+        int64_t whole[CHUNK];
+        double floats[CHUNK];
+    } values;
+    uint8_t valid[CHUNK];
+    dk_type type = part->view->type;
+    const char *data = part->view->data;
+    part->convert(data + (size_t)start * type_nbytes(type), &values, n);
+    if (type_is_float(type)) {
+        for (int64_t i = 0; i < n; i++) {
+            part->cells[i] = key_of_float(values.floats[i]);
+            if (values.floats[i] != values.floats[i])
+                part->cells[i] = (struct key_cell){{KEY_MISSING}, 1};
+        }
+        return;
+    }
+    for (int64_t i = 0; i < n; i++) {
+        bool is_negative = values.whole[i] < 0 && type != DK_UINT64;
+        uint64_t value = (uint64_t)values.whole[i];
+        key_of_whole(is_negative ? ~value : value, is_negative, &part->cells[i]);
+    }
+    if (!part->view->validity)
+        return;
+    validity_bytes(part->view, start, n, valid);
+    for (int64_t i = 0; i < n; i++)
+        if (!valid[i])
+            part->cells[i] = (struct key_cell){{KEY_MISSING}, 1};
+}
+
+static bool has_low_byte(uint64_t bytes) /* 0 or 1 */
+{
+    return (bytes - 0x0202020202020202) & ~bytes & 0x8080808080808080;
+}
+
+static unsigned char *write_word(unsigned char *to, struct word word)
+{
+    size_t i = 0;
+    *to++ = KEY_WORD;
+    while (i < word.nbytes) {
+        uint64_t eight;
+        size_t stop = word.nbytes;
+        if (word.nbytes - i >= sizeof eight) {
+            memcpy(&eight, word.bytes + i, sizeof eight);
+            stop = i + sizeof eight;
+            if (!has_low_byte(eight)) {
+                memcpy(to, &eight, sizeof eight);
+                to += sizeof eight;
+                i = stop;
+                continue;
+            }
+        }
+        for (; i < stop; i++) {
+            unsigned char byte = (unsigned char)word.bytes[i];
+            if (byte <= 1)
+                *to++ = 1;
+            *to++ = (unsigned char)(byte <= 1 ? byte + 1 : byte);
+        }
+    }
+    *to++ = 0;
+    return to;
+}
+
+/* Writes the text of row `i` of a chunk; NULL: it is missing. */
+static unsigned char *write_row(const struct part *parts, int32_t nparts, int64_t start, int64_t i,
+                                bool keeps_missing, unsigned char *to)
+{
+    for (int32_t k = 0; k < nparts; k++) {
+        const struct part *part = &parts[k];
+        bool is_missing;
+        if (part->convert) {
+            const struct key_cell *cell = &part->cells[i * part->step];
+            memcpy(to, cell, sizeof *cell);
+            to += cell->nbytes;
+            is_missing = cell->bytes[0] == KEY_MISSING;
+        } else {
+            int64_t row = (start + i) * part->step;
+            is_missing = view_is_null(part->view, row);
+            if (is_missing)
+                *to++ = KEY_MISSING;
+            else
+                to = write_word(to, word_at(part->view, row));
+        }
+        if (is_missing && !keeps_missing)
+            return NULL;
+    }
+    return to;
+}
+
+/* No more than this is written for rows [start, start + n). */
+static size_t chunk_nbytes(const struct part *parts, int32_t nparts, int64_t start, int64_t n)
+{
+    size_t nbytes = sizeof(struct key_cell);
+    for (int32_t k = 0; k < nparts; k++) {
+        const struct part *part = &parts[k];
+        nbytes += (size_t)n * sizeof(struct key_cell);
+        for (int64_t i = 0; !part->convert && i < n; i++) {
+            int64_t row = (start + i) * part->step;
+            nbytes += view_is_null(part->view, row) ? 0 : 2 * word_at(part->view, row).nbytes;
+        }
+    }
+    return nbytes;
+}
+
+/* Appends the texts of rows [start, start + n), for which there is room. */
+static dk_status pack_chunk(struct part *parts, int32_t nparts, int64_t start, int64_t n,
+                            bool keeps_missing, struct vec *out)
+{
+    DK_TRY(vec_reserve_text(out, chunk_nbytes(parts, nparts, start, n)));
+    for (int32_t k = 0; k < nparts; k++)
+        if (parts[k].convert)
+            load_numbers(&parts[k], start * parts[k].step, parts[k].step ? n : 1);
+    unsigned char *pool = out->data, *at = pool + out->pool_nbytes;
+    for (int64_t i = 0; i < n; i++) {
+        unsigned char *end = write_row(parts, nparts, start, i, keeps_missing, at);
+        if (!end)
+            vec_set_null(out, out->nrows + i);
+        at = end ? end : at;
+        out->offsets[out->nrows + i + 1] = at - pool;
+    }
+    out->nrows += n;
+    out->pool_nbytes = (size_t)(at - pool);
+    return DK_OK;
+}
+
+static int64_t count_rows(const struct view *const *columns, int32_t ncolumns)
+{
+    for (int32_t k = 0; k < ncolumns; k++)
+        if (columns[k]->nrows != 1)
+            return columns[k]->nrows;
+    return 1;
+}
+
+dk_status row_key_pack(const struct view *const *columns, int32_t ncolumns, bool keeps_missing,
+                       struct vec *out, dk_error *err)
+{
+    if (vec_reset(out, 0) != DK_OK)
+        return error_nomem(err);
+    return row_key_append(columns, ncolumns, keeps_missing, out, err);
+}
+
+dk_status row_key_append(const struct view *const *columns, int32_t ncolumns, bool keeps_missing,
+                         struct vec *out, dk_error *err)
+{
+    int64_t nrows = count_rows(columns, ncolumns);
+    size_t nbytes = (size_t)ncolumns * sizeof(struct part);
+    struct part *parts = memory_alloc(out->memory, nbytes);
+    if (!parts)
+        return error_nomem(err);
+    for (int32_t k = 0; k < ncolumns; k++) {
+        dk_type type = columns[k]->type;
+        bool is_words = type == DK_TEXT || type == DK_CATEGORY;
+        parts[k].view = columns[k];
+        parts[k].convert =
+            is_words ? NULL : convert_find(type, type_is_float(type) ? DK_FLOAT64 : DK_INT64);
+        parts[k].step = columns[k]->nrows != 1;
+    }
+    dk_status status = vec_reserve(out, out->nrows + nrows);
+    for (int64_t start = 0; start < nrows && status == DK_OK; start += CHUNK) {
+        int64_t n = nrows - start < CHUNK ? nrows - start : CHUNK;
+        status = pack_chunk(parts, ncolumns, start, n, keeps_missing, out);
+    }
+    memory_free(out->memory, parts, nbytes);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}

@@ -1,0 +1,140 @@
+#include "base/error.h"
+#include "column/kernels/cast/cast.h"
+#include "column/kernels/sort/row_key.h"
+#include "column/kernels/sort/row_key_number.h"
+
+static void store_whole(struct vec *out, int64_t row, int64_t value)
+{
+    size_t width = type_nbytes(out->type);
+    value = out->type == DK_BOOL ? value != 0 : value;
+    memcpy((char *)out->data + (size_t)row * width, &value, width); /* little end first */
+}
+
+static void store_float(struct vec *out, int64_t row, double value)
+{
+    if (out->type == DK_FLOAT64)
+        ((double *)out->data)[row] = value;
+    else
+        ((float *)out->data)[row] = (float)value;
+}
+
+static dk_status read_word(struct key_reader *reader, struct vec *out)
+{
+    if (*reader->at++ != KEY_WORD)
+        return DK_EPARSE;
+    DK_TRY(vec_reserve_text(out, (size_t)(reader->end - reader->at)));
+    unsigned char *start = (unsigned char *)out->data + out->pool_nbytes, *to = start;
+    const unsigned char *stop = memchr(reader->at, 0, (size_t)(reader->end - reader->at));
+    size_t nbytes = stop ? (size_t)(stop - reader->at) : 0;
+    if (nbytes && !memchr(reader->at, 1, nbytes)) { /* nothing is escaped */
+        memcpy(to, reader->at, nbytes);
+        to += nbytes;
+        reader->at = stop;
+    }
+    while (reader->at < reader->end && *reader->at) {
+        unsigned char byte = *reader->at++;
+        if (byte == 1) {
+            if (reader->at == reader->end || *reader->at < 1 || *reader->at > 2)
+                return DK_EPARSE;
+            byte = (unsigned char)(*reader->at++ - 1);
+        }
+        *to++ = byte;
+    }
+    if (reader->at == reader->end)
+        return DK_EPARSE;
+    reader->at++;
+    out->pool_nbytes += (size_t)(to - start);
+    return vec_append_text(out, "", 0); /* the bytes are there */
+}
+
+/* Reads one part into the next row of `out`. */
+static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t row)
+{
+    int64_t whole;
+    double number;
+    if (reader->at == reader->end)
+        return DK_EPARSE;
+    if (*reader->at == KEY_MISSING) {
+        reader->at++;
+        if (out->type == DK_TEXT)
+            return vec_append_null(out);
+        store_whole(out, row, 0);
+        vec_set_null(out, row);
+        return DK_OK;
+    }
+    if (out->type == DK_TEXT)
+        return read_word(reader, out);
+    if (type_is_float(out->type)) {
+        if (!key_read_float(reader, &number))
+            return DK_EPARSE;
+        store_float(out, row, number);
+    } else {
+        if (!key_read_whole(reader, &whole))
+            return DK_EPARSE;
+        store_whole(out, row, whole);
+    }
+    return DK_OK;
+}
+
+static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t nparts)
+{
+    unsigned char missing[ROW_KEY_MAX];
+    memset(missing, KEY_MISSING, sizeof missing);
+    for (int64_t row = 0; row < keys->nrows; row++) {
+        const unsigned char *pool = keys->data;
+        struct key_reader reader = {pool + keys->offsets[row], pool + keys->offsets[row + 1]};
+        if (view_is_null(keys, row))
+            reader = (struct key_reader){missing, missing + nparts};
+        for (int32_t k = 0; k < nparts; k++)
+            DK_TRY(read_part(&reader, &parts[k], row));
+        if (reader.at != reader.end)
+            return DK_EPARSE;
+    }
+    return DK_OK;
+}
+
+static dk_status freeze_part(struct vec *part, dk_type type, struct column **out)
+{
+    if (type != DK_CATEGORY)
+        return vec_freeze(part, out);
+    struct vec codes;
+    struct view words = vec_view(part);
+    vec_init(&codes, part->memory, DK_CATEGORY);
+    dk_status status = cast_to_category(&words, &codes, NULL);
+    if (status == DK_OK)
+        status = vec_freeze(&codes, out);
+    vec_deinit(&codes);
+    return status;
+}
+
+static dk_status unpack(const struct view *keys, const dk_type *types, int32_t ntypes,
+                        struct vec *parts, struct column **out)
+{
+    for (int32_t k = 0; k < ntypes; k++)
+        DK_TRY(vec_reset(&parts[k], keys->nrows));
+    DK_TRY(read_rows(keys, parts, ntypes));
+    for (int32_t k = 0; k < ntypes; k++)
+        DK_TRY(freeze_part(&parts[k], types[k], &out[k]));
+    return DK_OK;
+}
+
+dk_status row_key_unpack(struct memory *memory, const struct view *keys, const dk_type *types,
+                         int32_t ntypes, struct column **out, dk_error *err)
+{
+    struct vec parts[ROW_KEY_MAX];
+    for (int32_t k = 0; k < ntypes; k++) {
+        vec_init(&parts[k], memory, types[k] == DK_CATEGORY ? DK_TEXT : types[k]);
+        out[k] = NULL;
+    }
+    dk_status status = unpack(keys, types, ntypes, parts, out);
+    for (int32_t k = 0; k < ntypes; k++) {
+        vec_deinit(&parts[k]);
+        if (status != DK_OK) {
+            column_unref(out[k]);
+            out[k] = NULL;
+        }
+    }
+    if (status == DK_EPARSE)
+        return error_set(err, status, "these are no keys of %d columns", (int)ntypes);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}

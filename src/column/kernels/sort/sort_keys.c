@@ -1,0 +1,215 @@
+#include "column/kernels/sort/sort_keys.h"
+
+#include <math.h>
+#include <string.h>
+
+#define SIGN (UINT64_C(1) << 63)
+
+static uint64_t signed_key(int64_t value)
+{
+    return (uint64_t)value ^ SIGN;
+}
+
+/* The bits of positive floats ascend with their value, those of negative ones descend. */
+static uint64_t float_key(double value)
+{
+    uint64_t bits;
+    value += 0.0;
+    memcpy(&bits, &value, sizeof bits);
+    return bits & SIGN ? ~bits : bits | SIGN;
+}
+
+int text_compare(const struct view *left, int64_t a, const struct view *right, int64_t b)
+{
+    int64_t a_start = left->offsets[a], a_n = left->offsets[a + 1] - a_start;
+    int64_t b_start = right->offsets[b], b_n = right->offsets[b + 1] - b_start;
+    int64_t shorter = a_n < b_n ? a_n : b_n;
+    int order = shorter ? memcmp((const char *)left->data + a_start,
+                                 (const char *)right->data + b_start, (size_t)shorter)
+                        : 0;
+    return order ? order : (a_n > b_n) - (a_n < b_n);
+}
+
+#define NEVER(value) false
+
+#define T              uint8_t
+#define NAME(function) function##_u8
+#define KEY(value)     (value)
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              uint16_t
+#define NAME(function) function##_u16
+#define KEY(value)     (value)
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              uint32_t
+#define NAME(function) function##_u32
+#define KEY(value)     (value)
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              int8_t
+#define NAME(function) function##_i8
+#define KEY            signed_key
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              int16_t
+#define NAME(function) function##_i16
+#define KEY            signed_key
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              int32_t
+#define NAME(function) function##_i32
+#define KEY            signed_key
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              int64_t
+#define NAME(function) function##_i64
+#define KEY            signed_key
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              uint64_t
+#define NAME(function) function##_u64
+#define KEY(value)     (value)
+#define MISSING        NEVER
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              float
+#define NAME(function) function##_f32
+#define KEY(value)     float_key((double)(value))
+#define MISSING        isnan
+#include "column/kernels/sort/sort_keys.inc.h"
+
+#define T              double
+#define NAME(function) function##_f64
+#define KEY            float_key
+#define MISSING        isnan
+#include "column/kernels/sort/sort_keys.inc.h"
+
+static int64_t keys_text(const struct view *view, struct sort_key *out)
+{
+    int64_t n = 0;
+    for (int64_t i = 0; i < view->nrows; i++)
+        if (!view_is_null(view, i))
+            out[n++] = (struct sort_key){text_word_at(view, i, 0), i};
+    return n;
+}
+
+static int64_t keys_category(const struct view *view, const uint64_t *ranks, struct sort_key *out)
+{
+    const int32_t *codes = view->data;
+    int64_t n = 0;
+    for (int64_t i = 0; i < view->nrows; i++)
+        if (!view_is_null(view, i))
+            out[n++] = (struct sort_key){ranks ? ranks[codes[i]] : (uint64_t)codes[i], i};
+    return n;
+}
+
+int64_t sort_keys_of(const struct view *view, const uint64_t *ranks, struct sort_key *out)
+{
+    switch (view->type) {
+    case DK_BOOL:
+    case DK_UINT8:
+        return keys_u8(view, out);
+    case DK_UINT16:
+        return keys_u16(view, out);
+    case DK_UINT32:
+        return keys_u32(view, out);
+    case DK_INT8:
+        return keys_i8(view, out);
+    case DK_INT16:
+        return keys_i16(view, out);
+    case DK_INT32:
+        return keys_i32(view, out);
+    case DK_UINT64:
+        return keys_u64(view, out);
+    case DK_FLOAT32:
+        return keys_f32(view, out);
+    case DK_FLOAT64:
+        return keys_f64(view, out);
+    case DK_TEXT:
+        return keys_text(view, out);
+    case DK_CATEGORY:
+        return keys_category(view, ranks, out);
+    default:
+        return keys_i64(view, out);
+    }
+}
+
+uint64_t sort_key_at(const struct view *view, int64_t row)
+{
+    switch (view->type) {
+    case DK_BOOL:
+    case DK_UINT8:
+        return ((const uint8_t *)view->data)[row];
+    case DK_UINT16:
+        return ((const uint16_t *)view->data)[row];
+    case DK_UINT32:
+        return ((const uint32_t *)view->data)[row];
+    case DK_INT8:
+        return signed_key(((const int8_t *)view->data)[row]);
+    case DK_INT16:
+        return signed_key(((const int16_t *)view->data)[row]);
+    case DK_INT32:
+        return signed_key(((const int32_t *)view->data)[row]);
+    case DK_UINT64:
+        return ((const uint64_t *)view->data)[row];
+    case DK_FLOAT32:
+        return float_key((double)((const float *)view->data)[row]);
+    case DK_FLOAT64:
+        return float_key(((const double *)view->data)[row]);
+    case DK_TEXT:
+        return text_word_at(view, row, 0);
+    case DK_CATEGORY:
+        return (uint64_t)((const int32_t *)view->data)[row];
+    default:
+        return signed_key(((const int64_t *)view->data)[row]);
+    }
+}
+
+static bool ascends_text(const struct view *view)
+{
+    for (int64_t i = 1; i < view->nrows; i++)
+        if (text_compare(view, i - 1, view, i) > 0)
+            return false;
+    return true;
+}
+
+bool view_ascends(const struct view *view)
+{
+    if (view->validity)
+        return false;
+    switch (view->type) {
+    case DK_BOOL:
+    case DK_UINT8:
+        return ascends_u8(view);
+    case DK_UINT16:
+        return ascends_u16(view);
+    case DK_UINT32:
+        return ascends_u32(view);
+    case DK_INT8:
+        return ascends_i8(view);
+    case DK_INT16:
+        return ascends_i16(view);
+    case DK_INT32:
+        return ascends_i32(view);
+    case DK_UINT64:
+        return ascends_u64(view);
+    case DK_FLOAT32:
+        return ascends_f32(view);
+    case DK_FLOAT64:
+        return ascends_f64(view);
+    case DK_TEXT:
+        return ascends_text(view);
+    case DK_CATEGORY:
+        return false;
+    default:
+        return ascends_i64(view);
+    }
+}

@@ -1,0 +1,256 @@
+#include "column/kernels/window/rolling.h"
+
+#include <math.h>
+
+#include "base/error.h"
+#include "column/kernels/aggregate/variance.h"
+
+/* ---- which rows ---- */
+
+int64_t window_rows_before(const struct window *window)
+{
+    int64_t before = window->length - 1 + window->has_first;
+    return before > 0 ? before : 0;
+}
+
+int64_t window_rows_behind(const struct window *window)
+{
+    return window->is_centered && window->length > 0 ? (window->length - 1) / 2 : 0;
+}
+
+/* 0 where times rise, -1 where they fall: times ^ way rise in any case, as far from each other. */
+static int64_t way_of(const struct view *labels)
+{
+    const int64_t *times = labels->data;
+    return labels->nrows && times[0] > times[labels->nrows - 1] ? -1 : 0;
+}
+
+/* The last time that is too long ago for the window of `label`. */
+static int64_t time_before(const struct window *window, int64_t label)
+{
+    int64_t before;
+    bool is_out = __builtin_sub_overflow(label, window->length + window->has_first, &before);
+    return is_out ? INT64_MIN : before;
+}
+
+int64_t window_rows_since(const struct window *window, const struct view *labels)
+{
+    const int64_t *times = labels->data;
+    int64_t begin = labels->nrows, way = way_of(labels);
+    if (!begin)
+        return 0;
+    int64_t last = times[begin - 1], before = time_before(window, last ^ way);
+    while (begin > 0 && (times[begin - 1] ^ way) > before)
+        begin--;
+    while (window->has_way && begin > 0 && (begin == labels->nrows || times[begin] == last))
+        begin--;
+    return labels->nrows - begin;
+}
+
+int64_t window_rows_until(const struct window *window, const struct view *labels)
+{
+    const int64_t *times = labels->data;
+    int64_t end = 0, after, way = way_of(labels);
+    if (!labels->nrows || __builtin_add_overflow(times[0] ^ way, window->length, &after))
+        return labels->nrows;
+    while (end < labels->nrows && (times[end] ^ way) < after)
+        end++;
+    return end;
+}
+
+static int64_t clamp(int64_t row, int64_t total)
+{
+    if (row < 0)
+        return 0;
+    return row < total ? row : total;
+}
+
+static void span_rows(const struct window *window, int64_t first, int64_t nrows, int64_t total,
+                      struct span *out)
+{
+    int64_t behind = window_rows_behind(window);
+    for (int64_t i = 0; i < nrows; i++) {
+        int64_t end = first + i + 1 + behind;
+        int64_t begin = clamp(end - window->length - window->has_first, total);
+        end = clamp(end - window->lacks_last, total);
+        out[i] = (struct span){begin, end > begin ? end : begin};
+    }
+}
+
+static bool are_sorted_times(const struct view *labels, int64_t way)
+{
+    const int64_t *times = labels->data;
+    for (int64_t i = 1; i < labels->nrows; i++) {
+        if ((times[i] ^ way) < (times[i - 1] ^ way))
+            return false;
+    }
+    return view_count_missing(labels) == 0;
+}
+
+static void span_times(const struct window *window, const int64_t *times, int64_t way,
+                       int64_t first, int64_t nrows, struct span *out)
+{
+    int64_t begin = 0, same = 0; /* the first row of the same time */
+    for (int64_t i = 0; i < nrows; i++) {
+        int64_t row = first + i, before = time_before(window, times[row] ^ way);
+        while (begin < row && (times[begin] ^ way) <= before)
+            begin++;
+        while (times[same] != times[row])
+            same++;
+        out[i] = (struct span){begin, window->lacks_last ? same : row + 1};
+    }
+}
+
+dk_status window_spans(const struct window *window, const struct view *labels, int64_t first,
+                       int64_t nrows, int64_t total, struct span *out, dk_error *err)
+{
+    if (!window->is_time) {
+        span_rows(window, first, nrows, total, out);
+        return DK_OK;
+    }
+    int64_t way = way_of(labels);
+    if (!are_sorted_times(labels, way))
+        return error_set(err, DK_EINVAL,
+                         "rolling: the index is not sorted, or has missing labels: windows of a "
+                         "length of time need one that is, as sort_index() gives it");
+    span_times(window, labels->data, way, first, nrows, out);
+    return DK_OK;
+}
+
+/* ---- what is in the window ---- */
+
+struct rolling {
+    struct memory *memory;
+    enum agg agg;
+    const double *values;
+    struct span span; /* the rows that are in it */
+    int64_t count;    /* of those, the values that are there */
+    struct exact_sum sum;
+    struct exact_sum squares;
+    int64_t nhuge; /* values whose squares are out of range, and are not among them */
+    /* min, max: the rows that will be the least or greatest one when those before them have gone.
+     */
+    int64_t *rows;
+    int64_t head, tail;
+};
+
+static bool has_squares(enum agg agg)
+{
+    return agg == AGG_STD || agg == AGG_VAR;
+}
+
+static bool is_extreme(enum agg agg)
+{
+    return agg == AGG_MIN || agg == AGG_MAX;
+}
+
+static void queue_row(struct rolling *of, int64_t row)
+{
+    const double *values = of->values;
+    while (of->tail > of->head) {
+        double last = values[of->rows[of->tail - 1]];
+        if (of->agg == AGG_MIN ? last < values[row] : last > values[row])
+            break;
+        of->tail--;
+    }
+    of->rows[of->tail++] = row;
+}
+
+/* Adds the value, or takes it out again with the sign -1. */
+static dk_status add_value(struct rolling *of, double value, int sign)
+{
+    if (!exact_sum_add_quick(&of->sum, sign * value))
+        DK_TRY(exact_sum_add(&of->sum, sign * value, of->memory));
+    if (!has_squares(of->agg))
+        return DK_OK;
+    if (!isfinite(value * value)) {
+        of->nhuge += sign;
+        return DK_OK;
+    }
+    return exact_sum_add_product(&of->squares, sign * value, value, of->memory);
+}
+
+static dk_status move_to(struct rolling *of, struct span span)
+{
+    for (; of->span.end < span.end; of->span.end++) {
+        double value = of->values[of->span.end];
+        if (!isfinite(value))
+            continue;
+        of->count++;
+        if (is_extreme(of->agg))
+            queue_row(of, of->span.end);
+        else
+            DK_TRY(add_value(of, value, 1));
+    }
+    for (; of->span.begin < span.begin; of->span.begin++) {
+        double value = of->values[of->span.begin];
+        if (!isfinite(value))
+            continue;
+        of->count--;
+        if (!is_extreme(of->agg))
+            DK_TRY(add_value(of, value, -1));
+        else if (of->head < of->tail && of->rows[of->head] == of->span.begin)
+            of->head++;
+    }
+    return DK_OK;
+}
+
+static dk_status result_of(const struct rolling *of, double *out)
+{
+    switch (of->agg) {
+    case AGG_SUM:
+        *out = exact_sum_round(&of->sum);
+        return DK_OK;
+    case AGG_MEAN:
+        *out = of->count ? exact_sum_round(&of->sum) / (double)of->count : NAN;
+        return DK_OK;
+    case AGG_MIN:
+    case AGG_MAX:
+        *out = of->count ? of->values[of->rows[of->head]] : NAN;
+        return DK_OK;
+    default:
+        break;
+    }
+    *out = INFINITY;
+    if (!of->nhuge || of->count < 2)
+        DK_TRY(variance(&of->sum, &of->squares, of->count, of->memory, out));
+    *out = of->agg == AGG_STD ? sqrt(*out) : *out;
+    return DK_OK;
+}
+
+static dk_status roll(struct rolling *of, const struct span *spans, int64_t nrows,
+                      int64_t min_periods, double *out)
+{
+    for (int64_t i = 0; i < nrows; i++) {
+        DK_TRY(move_to(of, spans[i]));
+        out[i] = NAN;
+        if (of->count >= min_periods)
+            DK_TRY(result_of(of, &out[i]));
+    }
+    return DK_OK;
+}
+
+dk_status rolling_apply(struct memory *memory, enum agg agg, const struct view *values,
+                        const struct span *spans, int64_t nrows, int64_t min_periods,
+                        struct column **out, dk_error *err)
+{
+    struct rolling of = {.memory = memory, .agg = agg, .values = values->data};
+    size_t nbytes = is_extreme(agg) ? (size_t)values->nrows * sizeof(int64_t) : 0;
+    struct vec vec;
+    vec_init(&vec, memory, DK_FLOAT64);
+    if (nrows)
+        of.span = (struct span){spans[0].begin, spans[0].begin};
+    of.rows = memory_alloc(memory, nbytes);
+    dk_status status = of.rows ? vec_reset(&vec, nrows) : DK_ENOMEM;
+    bool is_sum = agg == AGG_SUM || agg == AGG_MEAN;
+    if (status == DK_OK &&
+        (!is_sum || !rolling_sums(values, spans, nrows, min_periods, agg == AGG_MEAN, vec.data)))
+        status = roll(&of, spans, nrows, min_periods, vec.data);
+    if (status == DK_OK)
+        status = vec_freeze(&vec, out);
+    vec_deinit(&vec);
+    memory_free(memory, of.rows, nbytes);
+    exact_sum_deinit(&of.sum, memory);
+    exact_sum_deinit(&of.squares, memory);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}

@@ -1,0 +1,54 @@
+/* Aggregates of windows that move over the rows.
+ *
+ * Sums are exact and rounded once, so a value depends on its window alone: not on the rows that
+ * were in the window before, nor on where a partition begins. Missing values and infinities are
+ * left out.   Source: pandas Series.rolling. */
+#ifndef KERNELS_ROLLING_H
+#define KERNELS_ROLLING_H
+
+#include "column/kernels/aggregate/groups.h"
+
+/* Which rows the window of a row has: the last `length` ones up to it, or those up to it that are
+ * less than `length` nanoseconds away, whether times rise or fall. */
+struct window {
+    int64_t length;
+    bool is_time;
+    bool is_centered; /* the row is in the middle; not of times */
+    bool has_first;   /* also what is `length` away */
+    bool lacks_last;  /* not the row itself, nor those of its time */
+    bool has_way;     /* also so many rows that one has another time; for window_rows_since() */
+};
+
+/* The rows [begin, end) that each row's window has. */
+struct span {
+    int64_t begin, end;
+};
+
+/* How many rows before and behind a partition its windows may have; not of times. */
+int64_t window_rows_before(const struct window *window);
+int64_t window_rows_behind(const struct window *window);
+/* The same of times: how many of the last of these rows the windows of later ones may have. */
+int64_t window_rows_since(const struct window *window, const struct view *labels);
+/* How many of the first ones are less than the window's length behind the very first. */
+int64_t window_rows_until(const struct window *window, const struct view *labels);
+
+/* The windows of the rows [first, first + nrows) among `total` ones. `labels` are the times of all
+ * of these, NULL for windows of rows.
+ * Errors: DK_EINVAL (times are missing, or neither rise nor fall). */
+dk_status window_spans(const struct window *window, const struct view *labels, int64_t first,
+                       int64_t nrows, int64_t total, struct span *out, dk_error *err) DK_NODISCARD;
+
+/* The sums of the spans of the float64 `values`, or their means, as rolling_apply() has them.
+ * False: these values need more than two doubles for an exact sum, and nothing is said of `out`.
+ * Neither end of a span is before that of the one above. */
+bool rolling_sums(const struct view *values, const struct span *spans, int64_t nrows,
+                  int64_t min_periods, bool is_mean, double *out);
+
+/* The aggregate of each span of the float64 `values`; missing where fewer than `min_periods` of
+ * them are there. sum, mean, min, max, std and var.
+ * Errors: DK_ENOMEM. */
+dk_status rolling_apply(struct memory *memory, enum agg agg, const struct view *values,
+                        const struct span *spans, int64_t nrows, int64_t min_periods,
+                        struct column **out, dk_error *err) DK_NODISCARD;
+
+#endif
