@@ -18,23 +18,20 @@
 #include "frame/expr/unset.h"
 #include "column/nullable.h"
 
-/* What the operator is told. */
-enum { CONCAT_RENUMBERS, CONCAT_RELABELS, CONCAT_NUMBERS };
-
 static dk_status emit_concat(struct regroup_job *job)
 {
-    const int64_t *numbers = job->regroup->numbers;
+    const struct concat_parameters *concat = &job->regroup->concat;
     int32_t count = 0;
     for (int32_t input = 0; input < job->regroup->ninputs; input++) {
         for (int32_t i = 0; i < job->inputs[input].ntasks; i++, count++) {
             job->out[count] = job->inputs[input].tasks[i];
-            if (!numbers[CONCAT_RELABELS])
+            if (!concat->has_index_column)
                 continue;
             DK_TRY(regroup_push(job, dk_value_task(job->out[count])));
             DK_TRY(regroup_add(job, "label", count, "frame.label", &job->out[count]));
         }
     }
-    return numbers[CONCAT_RENUMBERS] ? number_partitions(job, job->out) : DK_OK;
+    return concat->ignores_index ? number_partitions(job, job->out) : DK_OK;
 }
 
 static void explain_concat(const struct regroup *regroup, struct text *text)
@@ -44,7 +41,12 @@ static void explain_concat(const struct regroup *regroup, struct text *text)
 
 static bool concat_numbers_rows(const struct regroup *regroup)
 {
-    return regroup->numbers[CONCAT_RENUMBERS];
+    return regroup->concat.ignores_index;
+}
+
+static struct token concat_token(const struct regroup *regroup)
+{
+    return TOKEN_OF_FIELDS(regroup->concat.ignores_index, regroup->concat.has_index_column);
 }
 
 static const struct row_operator concat_operator = {
@@ -53,6 +55,7 @@ static const struct row_operator concat_operator = {
     .explain = explain_concat,
     .kind = OPERATOR_CONCAT,
     .numbers_rows = concat_numbers_rows,
+    .token = concat_token,
 };
 
 /* ---- the columns ---- */
@@ -217,8 +220,8 @@ static const struct regroup *joined_before(const struct dk_expression *frame)
         return NULL;
     const struct regroup *regroup = frame->rows->regroup;
     const struct row_operator *how = regroup->operator;
-    if (how != &concat_operator || regroup->numbers[CONCAT_RENUMBERS] ||
-        regroup->numbers[CONCAT_RELABELS])
+    if (how != &concat_operator || regroup->concat.ignores_index ||
+        regroup->concat.has_index_column)
         return NULL;
     for (int32_t i = 0; i < frame->ncolumns; i++) {
         if (frame->columns[i]->kind != COL_SOURCE || frame->columns[i]->rows != frame->rows)
@@ -372,14 +375,12 @@ static dk_status find_divisions(struct concat *concat, dk_table **out)
 static dk_frame concat_inputs(struct concat *concat, const struct dk_expression *const *inputs,
                               int32_t ninputs)
 {
-    const int64_t numbers[CONCAT_NUMBERS] = {concat->options->ignore_index, concat->relabels};
     struct regroup regroup = {
         .operator= & concat_operator,
         .inputs = inputs,
         .ninputs = ninputs,
         .nkeys = concat->relabels,
-        .numbers = numbers,
-        .nnumbers = CONCAT_NUMBERS,
+        .concat = {concat->options->ignore_index, concat->relabels},
     };
     struct rowset wanted = {
         .kind = ROWS_REGROUPED,

@@ -49,8 +49,16 @@ struct token regroup_token(const struct regroup *regroup)
     token = token_mix(
         token, token_of(regroup->places, (size_t)regroup->nplaces * sizeof(*regroup->places)));
     token = token_mix(token, token_of_text(regroup->text));
+    if (regroup->operator->token)
+        token = token_mix(token, regroup->operator->token(regroup));
     token = token_mix(token, token_of(&regroup->drops_index, sizeof(regroup->drops_index)));
     return token_mix(token, regroup->table ? table_token(regroup->table) : token_none());
+}
+
+struct token ordering_token(const struct ordering *ordering)
+{
+    return token_mix(TOKEN_OF_FIELDS(ordering->missing_first),
+                     token_of(ordering->descends, (size_t)ordering->nkeys));
 }
 
 int32_t regroup_place(const struct regroup *regroup, int32_t column, int32_t input)
@@ -102,9 +110,8 @@ dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
     return rows ? frame_of_results(dk, rows, like) : frame_nomem(dk);
 }
 
-dk_frame regroup_beside(const struct rowset *rows, const struct row_operator *operator,
-                        const dk_frame sides[2], int of, const struct dk_expression *like,
-                        const int64_t *numbers, size_t nnumbers)
+dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const dk_frame sides[2],
+                        int of, const struct dk_expression *like)
 {
     dk_context *dk = sides[0].dk;
     size_t nplaces = 2 * (size_t)like->ncolumns;
@@ -120,25 +127,20 @@ dk_frame regroup_beside(const struct rowset *rows, const struct row_operator *op
     for (size_t i = 0; i < nplaces; i++)
         places[i] = (int)(i % 2) == of ? (int32_t)(i / 2) : NOT_OF_INPUT;
     const struct dk_expression *inputs[] = {sides[0].expression, sides[1].expression};
-    struct regroup regroup = {
-        .operator= operator,
-        .inputs = inputs,
-        .ninputs = 2,
-        .nkeys = 1,
-        .places = places,
-        .nplaces = (int32_t)nplaces,
-        .numbers = numbers,
-        .nnumbers = nnumbers,
-    };
-    struct rowset wanted = {
+    wanted.inputs = inputs;
+    wanted.ninputs = 2;
+    wanted.nkeys = 1;
+    wanted.places = places;
+    wanted.nplaces = (int32_t)nplaces;
+    struct rowset beside = {
         .npartitions = rows->npartitions,
         .index_type = rows->index_type,
         .index_name = rows->index_name,
         .is_beside = true,
         .left = rows,
-        .regroup = &regroup,
+        .regroup = &wanted,
     };
-    dk_frame made = regroup_frame(dk, &wanted, like);
+    dk_frame made = regroup_frame(dk, &beside, like);
     memory_free(dk->memory, places, nplaces * sizeof(*places));
     return made;
 }

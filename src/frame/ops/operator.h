@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "base/vector.h"
 #include "frame/expr/expression.h"
+#include "frame/ops/parameters.h"
 
 struct regroup_job;
 
@@ -17,7 +18,7 @@ struct regroup_job;
 enum operator_kind {
     OPERATOR_BARRIER, /* nothing: it may observe index, order and partitions of its inputs */
     OPERATOR_JOIN,    /* see join_of() */
-    OPERATOR_SORT,    /* its `text` is an order_text */
+    OPERATOR_SORT,
     OPERATOR_CONCAT,
     OPERATOR_RESET_INDEX,
     OPERATOR_KEY_FILTER, /* sees its keys as a set */
@@ -35,6 +36,8 @@ struct row_operator {
     enum operator_kind kind;
     /* Whether the index of the result counts its rows from 0.   NULL: it never does. */
     bool (*numbers_rows)(const struct regroup *regroup);
+    /* Of its member of the union of parameters.   NULL: it has none. */
+    struct token (*token)(const struct regroup *regroup);
 };
 
 /* A use of an operator, which is part of its rowset and of its token.
@@ -53,7 +56,14 @@ struct regroup {
      * the result is made of; NOT_OF_INPUT: none. */
     const int32_t *places;
     int32_t nplaces;
-    /* What the operator is told. */
+    union {
+        struct join_parameters join;
+        struct sort_parameters sort;
+        struct top_k_parameters top_k;
+        struct distinct_parameters distinct;
+        struct concat_parameters concat;
+    };
+    /* Lists, such as the numbers of partitions, and the parameters of other operators. */
     const int64_t *numbers;
     size_t nnumbers;
     const char *text; /* NULL: none */
@@ -64,6 +74,11 @@ struct regroup {
 /* The column of `input`, counted behind its keys, that `column` of the result is made of, or
  * NOT_OF_INPUT. */
 int32_t regroup_place(const struct regroup *regroup, int32_t column, int32_t input);
+
+/* The token of some integers. That of a whole structure would depend on its padding. */
+#define TOKEN_OF_FIELDS(...)                                                                       \
+    token_of((const int64_t[]){__VA_ARGS__}, sizeof((int64_t[]){__VA_ARGS__}))
+struct token ordering_token(const struct ordering *ordering);
 
 /* ---- building ---- */
 
@@ -79,10 +94,9 @@ dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
                        const struct dk_expression *like);
 
 /* The rows `rows` with the columns of `sides[of]`, which are like those of `like`. Both sides come
- * from regroup_input() with one key, and `numbers` are what the operator is told. */
-dk_frame regroup_beside(const struct rowset *rows, const struct row_operator *operator,
-                        const dk_frame sides[2], int of, const struct dk_expression *like,
-                        const int64_t *numbers, size_t nnumbers);
+ * from regroup_input() with one key. `wanted` has the operator and its parameters. */
+dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const dk_frame sides[2],
+                        int of, const struct dk_expression *like);
 
 /* Some of the divisions, `numbers[0 .. count)`, as those of the result; NULL stays NULL. */
 dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int64_t count,

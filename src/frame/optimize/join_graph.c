@@ -329,8 +329,6 @@ static const struct dk_expression *join_side(const struct relation sides[2], int
 
 static void join_relations(const struct relation sides[2], struct relation *out)
 {
-    static const int64_t numbers[JOIN_NUMBERS] = {
-        [JOIN_HOW] = HOW_INNER, [JOIN_LABELS] = LABELS_NUMBERS};
     struct dag *dag = out->graph->dag;
     int32_t ncolumns = out->graph->ncolumns;
     int32_t *places = dag_alloc(dag, 2 * (size_t)ncolumns * sizeof(*places));
@@ -345,8 +343,7 @@ static void join_relations(const struct relation sides[2], struct relation *out)
         .nkeys = 1,
         .places = places,
         .nplaces = 2 * ncolumns,
-        .numbers = numbers,
-        .nnumbers = JOIN_NUMBERS,
+        .join = {.how = HOW_INNER, .labels = LABELS_NUMBERS},
         .drops_index = true,
     };
     out->rows = dag_operator(dag, &regroup, sides[0].rows->npartitions, NULL);

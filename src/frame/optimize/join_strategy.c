@@ -74,9 +74,6 @@ static const struct rowset *shuffle_join(struct dag *dag, struct dag_node *node,
     if (!places || !inputs[0] || !inputs[1])
         return NULL;
     int32_t left = inputs[0]->rows->npartitions, right = inputs[1]->rows->npartitions;
-    int64_t numbers[JOIN_NUMBERS];
-    for (int i = 0; i < JOIN_NUMBERS; i++)
-        numbers[i] = i == JOIN_EXCHANGES ? true : regroup.numbers[i];
     for (int32_t i = 0; i < regroup.nplaces; i++)
         places[i] = regroup.places[i];
     if (has_positions) {
@@ -91,7 +88,7 @@ static const struct rowset *shuffle_join(struct dag *dag, struct dag_node *node,
     regroup.inputs = inputs;
     regroup.nkeys = 2;
     regroup.places = places;
-    regroup.numbers = numbers;
+    regroup.join.is_shuffled = true;
     bool has_index = !node->rows->numbered && !operator_numbers_rows(node->rows);
     return dag_operator(dag, &regroup, left > right ? left : right, has_index ? node->rows : NULL);
 }

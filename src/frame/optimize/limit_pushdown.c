@@ -9,20 +9,12 @@ static const struct rowset *replace_by_top_k(struct dag *dag, struct dag_node *n
     const struct plan_root *root = node->detail;
     const struct regroup *sort = node->rows->regroup;
     const struct dk_expression *input = rewrite_input(dag, node, 0);
-    int64_t numbers[TOP_NUMBERS] = {[TOP_N] = root->limit,
-                                    [TOP_KEEP] = DK_KEEP_FIRST,
-                                    [TOP_NKEYS] = sort->nkeys,
-                                    [TOP_MISSING_FIRST] = sort->text[0] == 'f',
-                                    [TOP_RENUMBERS] = operator_numbers_rows(node->rows)};
-    for (int32_t i = 0; i < sort->nkeys; i++)
-        numbers[TOP_DESCENDING] |= (int64_t)(sort->text[i + 1] == '-') << i;
     struct regroup top = {
         .operator= & top_operator,
         .inputs = &input,
         .ninputs = 1,
         .nkeys = sort->nkeys,
-        .numbers = numbers,
-        .nnumbers = TOP_NUMBERS,
+        .top_k = {sort->sort.ordering, root->limit, DK_KEEP_FIRST, sort->sort.ignores_index},
         .drops_index = sort->drops_index,
     };
     const struct rowset *rows =

@@ -47,15 +47,13 @@ static void put_join(struct text *text, const struct regroup *regroup)
     }
 }
 
-static void put_sort_keys(struct text *text, const struct regroup *regroup)
+static void put_sort_keys(struct text *text, const struct regroup *regroup,
+                          const struct ordering *ordering)
 {
     for (int32_t i = 0; i < regroup->nkeys; i++) {
-        bool descends = regroup->operator== & top_operator
-                            ? (uint64_t)regroup->numbers[TOP_DESCENDING] >> i & 1
-                            : regroup->text[i + 1] == '-';
         text_puts(text, i ? ", " : " by ");
         explain_column(text, regroup->inputs[0]->columns[i]);
-        text_puts(text, descends ? " descending" : "");
+        text_puts(text, ordering->descends[i] ? " descending" : "");
     }
 }
 
@@ -66,10 +64,10 @@ static void put_operator(struct text *text, const struct regroup *regroup)
         put_join(text, regroup);
     } else if (operator->kind == OPERATOR_SORT) {
         text_puts(text, "Sort");
-        put_sort_keys(text, regroup);
+        put_sort_keys(text, regroup, &regroup->sort.ordering);
     } else if (operator== & top_operator) {
-        text_printf(text, "TopK %lld", (long long)regroup->numbers[TOP_N]);
-        put_sort_keys(text, regroup);
+        text_printf(text, "TopK %lld", (long long)regroup->top_k.limit);
+        put_sort_keys(text, regroup, &regroup->top_k.ordering);
     } else if (operator->kind == OPERATOR_KEY_FILTER) {
         text_puts(text, "RuntimeFilter of ");
         explain_column(text, regroup->inputs[0]->columns[0]);

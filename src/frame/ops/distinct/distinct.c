@@ -271,8 +271,7 @@ static dk_status add_by_columns(struct regroup_job *job, int32_t ncolumns, int64
                                 dk_task_id *out)
 {
     for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
-        DK_TRY(
-            regroup_push(job, dk_value_bool(job->regroup->numbers[DISTINCT_KEEP] == DK_KEEP_LAST)));
+        DK_TRY(regroup_push(job, dk_value_bool(job->regroup->distinct.keep == DK_KEEP_LAST)));
         DK_TRY(regroup_push(job, dk_value_int(ncolumns)));
         DK_TRY(regroup_push(job, dk_value_int(counted < 0 ? -1 : ncolumns + counted)));
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
@@ -281,18 +280,18 @@ static dk_status add_by_columns(struct regroup_job *job, int32_t ncolumns, int64
     return DK_OK;
 }
 
-/* What it is told: the same, but the column that counts is one of the result. */
 static dk_status emit_distinct(struct regroup_job *job)
 {
-    const int64_t *told = job->regroup->numbers;
-    int32_t ncolumns = job->regroup->nkeys - (int32_t)told[DISTINCT_NKEYS] + 1;
-    int64_t numbers[DISTINCT_NUMBERS];
-    for (int i = 0; i < DISTINCT_NUMBERS; i++)
-        numbers[i] = told[i];
-    numbers[DISTINCT_COUNTS] = told[DISTINCT_KEEP] == DK_KEEP_NONE ? 1 : -1;
+    const struct distinct_parameters *distinct = &job->regroup->distinct;
+    int32_t nkeys = distinct->keep == DK_KEEP_NONE ? 2 : 1; /* the second counts duplicates */
+    int32_t ncolumns = job->regroup->nkeys - nkeys + 1;
+    int64_t numbers[DISTINCT_NUMBERS] = {[DISTINCT_KEEP] = distinct->keep,
+                                         [DISTINCT_NKEYS] = nkeys,
+                                         [DISTINCT_COUNTS] = nkeys == 2 ? 1 : -1,
+                                         [DISTINCT_RENUMBERS] = distinct->ignores_index};
     for (int32_t i = 0; i < job->ncolumns; i++)
-        if (job->columns[i] == told[DISTINCT_COUNTS])
-            numbers[DISTINCT_COUNTS] = told[DISTINCT_NKEYS] + i;
+        if (job->columns[i] == distinct->count_column)
+            numbers[DISTINCT_COUNTS] = nkeys + i;
     if (ncolumns == 1)
         return thin_partitions(job, "frame.distinct", numbers, DISTINCT_NUMBERS);
     int32_t ntasks = job->inputs[0].ntasks;
@@ -307,7 +306,13 @@ static dk_status emit_distinct(struct regroup_job *job)
 
 static bool distinct_numbers_rows(const struct regroup *regroup)
 {
-    return regroup->numbers[DISTINCT_RENUMBERS];
+    return regroup->distinct.ignores_index;
+}
+
+static struct token distinct_token(const struct regroup *regroup)
+{
+    const struct distinct_parameters *distinct = &regroup->distinct;
+    return TOKEN_OF_FIELDS(distinct->keep, distinct->count_column, distinct->ignores_index);
 }
 
 static const struct row_operator distinct_operator = {
@@ -316,6 +321,7 @@ static const struct row_operator distinct_operator = {
     .needs_all = true,
     .kind = OPERATOR_SELECT,
     .numbers_rows = distinct_numbers_rows,
+    .token = distinct_token,
 };
 
 const struct col *ones_beside(dk_frame frame)
@@ -357,14 +363,12 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
     dk_frame input = regroup_input(frame, keys, nkeys);
     if (input.expression->error)
         return input;
-    const int64_t numbers[DISTINCT_NUMBERS] = {keep, 1 + nones, counts, ignore_index};
     struct regroup regroup = {
         .operator= & distinct_operator,
         .inputs = &input.expression,
         .ninputs = 1,
         .nkeys = nkeys,
-        .numbers = numbers,
-        .nnumbers = DISTINCT_NUMBERS,
+        .distinct = {keep, counts, ignore_index},
     };
     struct rowset wanted = {
         .npartitions = 1,

@@ -32,15 +32,14 @@ static bool are_composite(const struct col *left, const struct col *right)
 
 struct join join_of(const struct regroup *regroup)
 {
-    const int64_t *numbers = regroup->numbers;
-    enum join_how how = (enum join_how)numbers[JOIN_HOW];
+    enum join_how how = regroup->join.how;
     struct join join = {
         .how = how,
-        .labels = (enum join_labels)numbers[JOIN_LABELS],
+        .labels = regroup->join.labels,
         .probe = is_right(how),
-        .validates = numbers[JOIN_LEFT_ONCE] || numbers[JOIN_RIGHT_ONCE],
-        .is_shuffled = numbers[JOIN_EXCHANGES],
-        .has_ranges = regroup->nnumbers > JOIN_NUMBERS,
+        .validates = regroup->join.is_unique[0] || regroup->join.is_unique[1],
+        .is_shuffled = regroup->join.is_shuffled,
+        .has_ranges = regroup->nnumbers > 0,
         .only_tests_keys = how == HOW_LEFT_SEMI || how == HOW_LEFT_ANTI || how == HOW_RIGHT_ANTI,
         .nkeys = 1,
         .keys = {regroup->inputs[0]->columns, regroup->inputs[1]->columns},
@@ -87,14 +86,13 @@ dk_status join_plan(const struct regroup_job *job, dk_value *out)
         [HOW_OUTER] = PLAN_OUTER,     [HOW_LEFT_SEMI] = PLAN_SEMI, [HOW_LEFT_ANTI] = PLAN_ANTI,
         [HOW_RIGHT_ANTI] = PLAN_ANTI,
     };
-    const int64_t *numbers = job->regroup->numbers;
-    enum join_how how = (enum join_how)numbers[JOIN_HOW];
+    enum join_how how = job->regroup->join.how;
     size_t length = (size_t)job->ncolumns + 2;
     char *text = arena_alloc(&job->emission->lowering->arena, length);
     if (!text)
         return DK_ENOMEM;
     text[0] = kinds[how];
-    text[1] = letter_of_labels((enum join_labels)numbers[JOIN_LABELS], how);
+    text[1] = letter_of_labels(job->regroup->join.labels, how);
     for (int32_t i = 0; i < job->ncolumns; i++)
         text[i + 2] = letter_of_column(job->regroup, job->columns[i], how);
     return value_text(job->emission->lowering->memory, text, length, out);
@@ -114,7 +112,7 @@ static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_
 {
     *count = 0;
     for (int32_t side = 0; side < 2; side++) {
-        if (!job->regroup->numbers[JOIN_LEFT_ONCE + side])
+        if (!job->regroup->join.is_unique[side])
             continue;
         DK_TRY(regroup_push(job, dk_value_bool(side == 0)));
         DK_TRY(push_tables(job, side));
@@ -156,7 +154,7 @@ static dk_status push_theirs(struct regroup_job *job, int32_t ours)
  * are between its divisions. */
 static dk_status push_range(struct regroup_job *job, int32_t ours, int32_t i)
 {
-    const int64_t *range = job->regroup->numbers + JOIN_NUMBERS + 2 * (size_t)i;
+    const int64_t *range = job->regroup->numbers + 2 * (size_t)i;
     int32_t ntheirs = job->inputs[1 - ours].ntasks;
     dk_task_id *rows =
         arena_alloc(&job->emission->lowering->arena, (size_t)ntheirs * sizeof(*rows));
@@ -176,7 +174,7 @@ static dk_status push_range(struct regroup_job *job, int32_t ours, int32_t i)
 /* Makes the index in which our partition `i` finds its rows: one for all, or each has its own. */
 static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_task_id *index)
 {
-    bool has_ranges = job->regroup->nnumbers > JOIN_NUMBERS;
+    bool has_ranges = job->regroup->nnumbers > 0;
     if (i > 0 && !has_ranges)
         return DK_OK;
     DK_TRY(has_ranges ? push_range(job, ours, i) : push_theirs(job, ours));
@@ -185,7 +183,7 @@ static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_
 
 static dk_status add_joins(struct regroup_job *job, dk_value plan)
 {
-    int32_t ours = is_right((enum join_how)job->regroup->numbers[JOIN_HOW]) ? 1 : 0;
+    int32_t ours = is_right(job->regroup->join.how) ? 1 : 0;
     dk_task_id index = {0}, checks[2] = {{0}};
     size_t nchecks = 0;
     DK_TRY(add_checks(job, checks, &nchecks));
@@ -217,10 +215,10 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
 {
     static const struct ordering by_key = {.nkeys = 1};
     struct order_text order = order_text_of(&by_key);
-    enum join_labels labels = (enum join_labels)job->regroup->numbers[JOIN_LABELS];
+    enum join_labels labels = job->regroup->join.labels;
     bool has_labels = labels == LABELS_LEFT || labels == LABELS_RIGHT;
     int32_t nparts = job->rows->npartitions;
-    enum join_how how = (enum join_how)job->regroup->numbers[JOIN_HOW];
+    enum join_how how = job->regroup->join.how;
     int32_t ours = is_right(how) ? nparts : 0;
     dk_task_id bounds = {0}, checks[2] = {{0}};
     dk_task_id *parts =
@@ -246,13 +244,13 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
 
 static dk_status emit_join(struct regroup_job *job)
 {
-    const int64_t *numbers = job->regroup->numbers;
+    const struct join_parameters *join = &job->regroup->join;
     dk_value plan = dk_value_null();
     DK_TRY(join_plan(job, &plan));
-    dk_status status = numbers[JOIN_EXCHANGES] ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    dk_status status = join->is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
     dk_value_unref(plan);
     DK_TRY(status);
-    return numbers[JOIN_LABELS] == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
+    return join->labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
 }
 
 static void explain_join(const struct regroup *regroup, struct text *text)
@@ -266,11 +264,11 @@ static void explain_join(const struct regroup *regroup, struct text *text)
         [HOW_LEFT_ANTI] = "anti, the keys of the right side go to all partitions of the left one",
         [HOW_RIGHT_ANTI] = "anti, the keys of the left side go to all partitions of the right one",
     };
-    const char *word = words[regroup->numbers[JOIN_HOW]];
-    if (regroup->nnumbers > JOIN_NUMBERS)
+    const char *word = words[regroup->join.how];
+    if (regroup->nnumbers > 0)
         text_printf(text, ": %.*s, partitions meet those with the same labels",
                     (int)strcspn(word, ","), word);
-    else if (!regroup->numbers[JOIN_EXCHANGES])
+    else if (!regroup->join.is_shuffled)
         text_printf(text, ": %s", word);
     else
         text_printf(text, ": %.*s, both sides are sorted by their keys", (int)strcspn(word, ","),
@@ -279,7 +277,14 @@ static void explain_join(const struct regroup *regroup, struct text *text)
 
 static bool join_numbers_rows(const struct regroup *regroup)
 {
-    return regroup->numbers[JOIN_LABELS] == LABELS_NUMBERS;
+    return regroup->join.labels == LABELS_NUMBERS;
+}
+
+struct token join_token(const struct regroup *regroup)
+{
+    const struct join_parameters *join = &regroup->join;
+    return TOKEN_OF_FIELDS(join->how, join->labels, join->is_unique[0], join->is_unique[1],
+                           join->is_shuffled);
 }
 
 const struct row_operator join_operator = {
@@ -288,6 +293,7 @@ const struct row_operator join_operator = {
     .explain = explain_join,
     .kind = OPERATOR_JOIN,
     .numbers_rows = join_numbers_rows,
+    .token = join_token,
 };
 
 const struct row_operator exchange_join_operator = {
@@ -297,4 +303,5 @@ const struct row_operator exchange_join_operator = {
     .needs_all = true,
     .kind = OPERATOR_JOIN,
     .numbers_rows = join_numbers_rows,
+    .token = join_token,
 };

@@ -8,36 +8,9 @@
 
 #include "frame/ops/operator.h"
 
-enum join_how {
-    HOW_INNER,
-    HOW_LEFT,
-    HOW_RIGHT,
-    HOW_OUTER,
-    HOW_LEFT_SEMI,
-    HOW_LEFT_ANTI,
-    HOW_RIGHT_ANTI,
-    HOW_COUNT
-};
-
-/* What the operator is told. Its inputs are the left and the right side; places that are
- * NOT_OF_INPUT for both are the column that tells where rows are from. */
-enum {
-    JOIN_HOW,
-    JOIN_LABELS,
-    JOIN_LEFT_ONCE, /* no key is there twice on the left side */
-    JOIN_RIGHT_ONCE,
-    JOIN_EXCHANGES, /* both sides are sorted by their keys */
-    JOIN_NUMBERS    /* for each of our partitions the first and last of theirs that it can meet may
-                       follow */
-};
-
-/* What rows are labelled with. */
-enum join_labels {
-    LABELS_NUMBERS, /* from 0, over all partitions */
-    LABELS_LEFT,    /* the labels of the left row */
-    LABELS_RIGHT,
-    LABELS_KEY
-};
+/* The inputs of the operator are the left and the right side; places that are NOT_OF_INPUT for both
+ * are the indicator column. Where partitions are paired by their divisions, its `numbers` are the
+ * first and last partition of the build side that each one of the probe side can match. */
 
 /* A join as the optimizer sees it. */
 struct join {
@@ -71,9 +44,11 @@ struct join join_of(const struct regroup *regroup);
 #define TELLS_LEFT  'l'
 #define TELLS_RIGHT 'r'
 
-/* The plan of a job, whose operator is told at least JOIN_HOW and JOIN_LABELS.
+/* The plan of a job, whose operator has the parameters of a join.
  * Ownership: the caller's. */
 dk_status join_plan(const struct regroup_job *job, dk_value *out) DK_NODISCARD;
+
+struct token join_token(const struct regroup *regroup);
 
 extern const struct row_operator join_operator;
 /* The same, through the exchange. */

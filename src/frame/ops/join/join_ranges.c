@@ -87,12 +87,10 @@ dk_status join_find_ranges(struct merge *merge, int theirs, const int64_t **numb
     bool are_known = false;
     dk_status status = find_divisions(merge, divisions, &are_known);
     if (status == DK_OK && are_known) {
-        size_t count = JOIN_NUMBERS + 2 * (size_t)(divisions[1 - theirs]->nrows - 1);
+        size_t count = 2 * (size_t)(divisions[1 - theirs]->nrows - 1);
         int64_t *all = arena_alloc(&merge->arena, count * sizeof(*all));
-        for (size_t i = 0; all && i < JOIN_NUMBERS; i++)
-            all[i] = (*numbers)[i];
         if (all)
-            find_ranges(divisions[1 - theirs], divisions[theirs], all + JOIN_NUMBERS);
+            find_ranges(divisions[1 - theirs], divisions[theirs], all);
         status = all ? DK_OK : DK_ENOMEM;
         *numbers = all;
         *nnumbers = count;

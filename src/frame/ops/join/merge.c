@@ -28,7 +28,7 @@ static dk_status read_how(const char *how, enum join_how *out, dk_error *err)
 }
 
 /* Whether the keys of the left and of the right side have to be unique. */
-static dk_status read_validate(const char *validate, int64_t once[2], dk_error *err)
+static dk_status read_validate(const char *validate, bool once[2], dk_error *err)
 {
     static const struct {
         const char *words[2];
@@ -149,8 +149,7 @@ static dk_frame frame_of_fields(struct merge *merge, const struct rowset *rows)
     return frame_of_schema(merge->dk, rows, true, merge->nfields, names, types);
 }
 
-dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
-                    struct rowset * wanted, const int64_t *numbers, size_t nnumbers)
+dk_frame merge_join(struct merge *merge, struct regroup regroup, struct rowset *wanted)
 {
     dk_frame left = input_of(merge, 0), right = input_of(merge, 1);
     int32_t *places =
@@ -162,16 +161,11 @@ dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
     for (int32_t i = 0; i < 2 * merge->nfields; i++)
         places[i] = merge->fields[i / 2].places[i % 2];
     const struct dk_expression *inputs[2] = {left.expression, right.expression};
-    struct regroup regroup = {
-        .operator= operator,
-        .inputs = inputs,
-        .ninputs = 2,
-        .nkeys = merge->nfront,
-        .places = places,
-        .nplaces = 2 * merge->nfields,
-        .numbers = numbers,
-        .nnumbers = nnumbers,
-    };
+    regroup.inputs = inputs;
+    regroup.ninputs = 2;
+    regroup.nkeys = merge->nfront;
+    regroup.places = places;
+    regroup.nplaces = 2 * merge->nfields;
     wanted->kind = ROWS_REGROUPED;
     wanted->regroup = &regroup;
     const struct rowset *rows = rowset_intern(merge->dk->expressions, wanted);
@@ -180,15 +174,15 @@ dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
 }
 
 /* The exchange takes a key away, so that there have to be two. */
-static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
-                           const int64_t once[2])
+static dk_frame join_sides(struct merge *merge, const dk_merge_options *options, const bool once[2])
 {
     bool exchanges = is_exchanged(merge, options);
     struct rowset wanted;
     enum join_labels labels = choose_labels(merge, options, &wanted);
-    const int64_t told[JOIN_NUMBERS] = {merge->how, labels, once[0], once[1], exchanges};
-    const int64_t *numbers = told;
-    size_t nnumbers = JOIN_NUMBERS;
+    struct regroup regroup = {
+        .operator= exchanges ? &exchange_join_operator : & join_operator,
+        .join = {merge->how, labels, {once[0], once[1]}, exchanges},
+    };
     for (int side = 0; side < 2; side++)
         merge->front[side][0] = merge->front[side][1] = merge->compared[side];
     merge->nfront = exchanges ? 2 : 1;
@@ -196,12 +190,12 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
     if (!exchanges && keep_divisions(merge, labels, &wanted.table) != DK_OK)
         return frame_nomem(merge->dk);
     int theirs = is_right(merge) ? 0 : 1;
-    if (!exchanges && join_find_ranges(merge, theirs, &numbers, &nnumbers) != DK_OK) {
+    if (!exchanges &&
+        join_find_ranges(merge, theirs, &regroup.numbers, &regroup.nnumbers) != DK_OK) {
         dk_table_unref(wanted.table);
         return frame_nomem(merge->dk);
     }
-    return merge_join(merge, exchanges ? &exchange_join_operator : &join_operator, &wanted, numbers,
-                      nnumbers);
+    return merge_join(merge, regroup, &wanted);
 }
 
 /* ---- building ---- */
@@ -209,7 +203,7 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
 static dk_frame merge_sides(struct merge *merge, const dk_merge_options *options)
 {
     dk_error err = {0};
-    int64_t once[2] = {0};
+    bool once[2] = {false, false};
     dk_status status = read_how(options->how, &merge->how, &err);
     if (status == DK_OK)
         status = read_validate(options->validate, once, &err);

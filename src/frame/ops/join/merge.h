@@ -59,13 +59,12 @@ dk_status merge_find_fields(struct merge *merge, const dk_merge_options *options
 dk_status merge_add_key(struct merge *merge, const char *left, const char *right,
                         dk_error *err) DK_NODISCARD;
 
-/* The frame that `operator` makes of both sides. `wanted` has the number of partitions, the index
- * and the divisions, which are taken. */
-dk_frame merge_join(struct merge *merge, const struct row_operator *operator,
-                    struct rowset * wanted, const int64_t *numbers, size_t nnumbers);
+/* The frame that an operator makes of both sides. `regroup` has the operator and its parameters;
+ * `wanted` has the number of partitions, the index and the divisions, which are taken. */
+dk_frame merge_join(struct merge *merge, struct regroup regroup, struct rowset *wanted);
 
-/* Where both sides are known to be sorted by the labels that are joined, puts the partitions of
- * side `theirs` that each of ours can meet behind `*numbers`, the JOIN_NUMBERS of the operator.
+/* Where both sides are known to be sorted by the labels that are joined, gives the `numbers` of the
+ * operator: the partitions of side `theirs` that each of ours can meet.
  * (join_ranges.c)   Errors: DK_ENOMEM. */
 dk_status join_find_ranges(struct merge *merge, int theirs, const int64_t **numbers,
                            size_t *nnumbers) DK_NODISCARD;

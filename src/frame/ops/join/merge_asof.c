@@ -10,9 +10,9 @@
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
 
-/* What the operator is told behind JOIN_HOW and JOIN_LABELS. */
+/* What the operator is told beside the parameters of a join. */
 enum {
-    NEAREST_DIRECTION = JOIN_LABELS + 1,
+    NEAREST_DIRECTION,
     NEAREST_NO_EXACT,
     NEAREST_HAS_TOLERANCE,
     NEAREST_TOLERANCE,
@@ -52,7 +52,7 @@ static dk_status add_nearest(struct regroup_job *job, dk_value plan)
         DK_TRY(regroup_push(job, dk_value_task(right)));
         DK_TRY(regroup_add(job, "asof", i, "frame.asof", &job->out[i]));
     }
-    return numbers[JOIN_LABELS] == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
+    return job->regroup->join.labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
 }
 
 static dk_status emit_nearest(struct regroup_job *job)
@@ -73,6 +73,7 @@ static void explain_nearest(const struct regroup *regroup, struct text *text)
 static const struct row_operator nearest_operator = {
     .name = "merge_asof",
     .emit = emit_nearest,
+    .token = join_token,
     .explain = explain_nearest,
 };
 
@@ -187,15 +188,12 @@ static dk_status prepare(struct merge *merge, const dk_merge_asof_options *optio
     const dk_merge_options names = {.left_suffix = options->left_suffix,
                                     .right_suffix = options->right_suffix};
     dk_type type = DK_INT64;
-    bool has_labels = options->left_index || options->right_index;
     DK_TRY(read_direction(options->direction, &numbers[NEAREST_DIRECTION], err));
     DK_TRY(add_groups(merge, options, err));
     numbers[NEAREST_HAS_GROUPS] = merge->nfront;
     DK_TRY(add_search(merge, options, &type, err));
     if (options->tolerance)
         DK_TRY(read_tolerance(options->tolerance, type, &numbers[NEAREST_TOLERANCE], err));
-    numbers[JOIN_HOW] = HOW_LEFT;
-    numbers[JOIN_LABELS] = has_labels ? LABELS_LEFT : LABELS_NUMBERS;
     numbers[NEAREST_NO_EXACT] = options->no_exact_matches;
     numbers[NEAREST_HAS_TOLERANCE] = options->tolerance != NULL;
     return merge_find_fields(merge, &names, err);
@@ -208,7 +206,13 @@ static dk_frame join_nearest_rows(struct merge *merge, const dk_merge_asof_optio
     if (prepare(merge, options, numbers, &err) != DK_OK)
         return frame_error(merge->dk, &err);
     const struct rowset *left = merge->sides[0].expression->rows;
-    bool has_labels = numbers[JOIN_LABELS] == LABELS_LEFT;
+    bool has_labels = options->left_index || options->right_index;
+    const struct regroup regroup = {
+        .operator= & nearest_operator,
+        .join = {.how = HOW_LEFT, .labels = has_labels ? LABELS_LEFT : LABELS_NUMBERS},
+        .numbers = numbers,
+        .nnumbers = NEAREST_NUMBERS,
+    };
     struct rowset wanted = {
         .npartitions = left->npartitions,
         .index_type = has_labels ? left->index_type : DK_INT64,
@@ -216,7 +220,7 @@ static dk_frame join_nearest_rows(struct merge *merge, const dk_merge_asof_optio
     };
     if (has_labels && dk_frame_divisions(merge->sides[0], &wanted.table, NULL) != DK_OK)
         return frame_nomem(merge->dk);
-    return merge_join(merge, &nearest_operator, &wanted, numbers, NEAREST_NUMBERS);
+    return merge_join(merge, regroup, &wanted);
 }
 
 dk_frame dk_merge_asof(dk_frame left, dk_frame right, const dk_merge_asof_options *options)

@@ -293,7 +293,7 @@ dk_frame return_rows(dk_frame made, const struct rowset *rows)
     if (!places || !labels || none.expression->error)
         return frame_nomem(dk);
     const dk_frame sides[] = {regroup_input(made, &places, 1), regroup_input(none, &labels, 1)};
-    return regroup_beside(rows, &return_operator, sides, 0, made.expression, NULL, 0);
+    return regroup_beside(rows, (struct regroup){.operator= &return_operator}, sides, 0, made.expression);
 }
 
 static dk_frame check_rows(dk_frame frame, const char *what)

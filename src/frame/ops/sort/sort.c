@@ -7,22 +7,20 @@
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
 
-/* What the operator is told. */
-enum { SORT_RENUMBERS, SORT_KEEPS_GROUPS, SORT_NUMBERS };
-
 static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels labels)
 {
-    const char *order = job->regroup->text;
+    const struct order_text encoded = order_text_of(&job->regroup->sort.ordering);
+    const char *order = encoded.text;
     if (job->inputs[0].ntasks == 1 && job->rows->npartitions == 1)
         return exchange_sort(job, order, labels, 0, &job->out[0]);
     dk_task_id bounds = {0};
-    DK_TRY(exchange_choose(job, order, job->regroup->numbers[SORT_KEEPS_GROUPS], &bounds));
+    DK_TRY(exchange_choose(job, order, job->regroup->sort.keeps_groups, &bounds));
     return exchange_emit(job, 0, order, labels, dk_value_task(bounds), job->out);
 }
 
 static dk_status emit_sort(struct regroup_job *job)
 {
-    if (!job->regroup->numbers[SORT_RENUMBERS])
+    if (!job->regroup->sort.ignores_index)
         return sort_partitions(job, SORTED_LABELS);
     DK_TRY(sort_partitions(job, SORTED_NUMBERED));
     return number_partitions(job, job->out);
@@ -35,7 +33,14 @@ static void explain_sort(const struct regroup *regroup, struct text *text)
 
 static bool sort_numbers_rows(const struct regroup *regroup)
 {
-    return regroup->numbers[SORT_RENUMBERS];
+    return regroup->sort.ignores_index;
+}
+
+static struct token sort_token(const struct regroup *regroup)
+{
+    const struct sort_parameters *sort = &regroup->sort;
+    return token_mix(ordering_token(&sort->ordering),
+                     TOKEN_OF_FIELDS(sort->ignores_index, sort->keeps_groups));
 }
 
 static const struct row_operator sort_operator = {
@@ -45,6 +50,7 @@ static const struct row_operator sort_operator = {
     .needs_all = true,
     .kind = OPERATOR_SORT,
     .numbers_rows = sort_numbers_rows,
+    .token = sort_token,
 };
 
 /* `keeps_groups`: rows with equal keys are in one partition. */
@@ -52,11 +58,9 @@ static dk_frame sort_by(dk_frame frame, const struct col *const *keys, int32_t n
                         bool keeps_groups, const dk_sort_options *options)
 {
     const struct dk_expression *expression = frame.expression;
-    const int64_t numbers[SORT_NUMBERS] = {options->ignore_index, keeps_groups};
     struct ordering ordering = {.nkeys = nkeys, .missing_first = options->missing_first};
     for (int32_t i = 0; i < nkeys && options->descending; i++)
         ordering.descends[i] = options->descending[i];
-    struct order_text order = order_text_of(&ordering);
     dk_frame input = regroup_input(frame, keys, nkeys);
     if (input.expression->error)
         return input;
@@ -65,9 +69,7 @@ static dk_frame sort_by(dk_frame frame, const struct col *const *keys, int32_t n
         .inputs = &input.expression,
         .ninputs = 1,
         .nkeys = nkeys,
-        .numbers = numbers,
-        .nnumbers = SORT_NUMBERS,
-        .text = order.text,
+        .sort = {ordering, options->ignore_index, keeps_groups},
     };
     struct rowset wanted = {
         .npartitions = options->npartitions ? options->npartitions : expression->rows->npartitions,

@@ -57,6 +57,17 @@ static int compare_rows(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
+/* The integer arguments of frame.top(). */
+enum {
+    TOP_N,
+    TOP_KEEP, /* which of equal rows: a dk_keep */
+    TOP_NKEYS,
+    TOP_DESCENDING, /* one bit a key */
+    TOP_MISSING_FIRST,
+    TOP_RENUMBERS, /* the index of the result counts its rows */
+    TOP_NUMBERS
+};
+
 static struct ordering ordering_of_top(const int64_t *numbers)
 {
     struct ordering ordering = {.nkeys = (int32_t)numbers[TOP_NKEYS],
@@ -126,12 +137,27 @@ dk_status keep_top(dk_task *task, const dk_value *args, size_t nargs, dk_value *
 
 static dk_status emit_top(struct regroup_job *job)
 {
-    return thin_partitions(job, "frame.top", job->regroup->numbers, TOP_NUMBERS);
+    const struct top_k_parameters *top_k = &job->regroup->top_k;
+    int64_t numbers[TOP_NUMBERS] = {[TOP_N] = top_k->limit,
+                                    [TOP_KEEP] = top_k->keep,
+                                    [TOP_NKEYS] = top_k->ordering.nkeys,
+                                    [TOP_MISSING_FIRST] = top_k->ordering.missing_first,
+                                    [TOP_RENUMBERS] = top_k->ignores_index};
+    for (int32_t i = 0; i < top_k->ordering.nkeys; i++)
+        numbers[TOP_DESCENDING] |= (int64_t)top_k->ordering.descends[i] << i;
+    return thin_partitions(job, "frame.top", numbers, TOP_NUMBERS);
 }
 
 static bool top_numbers_rows(const struct regroup *regroup)
 {
-    return regroup->numbers[TOP_RENUMBERS];
+    return regroup->top_k.ignores_index;
+}
+
+static struct token top_token(const struct regroup *regroup)
+{
+    const struct top_k_parameters *top_k = &regroup->top_k;
+    return token_mix(ordering_token(&top_k->ordering),
+                     TOKEN_OF_FIELDS(top_k->limit, top_k->keep, top_k->ignores_index));
 }
 
 const struct row_operator top_operator = {
@@ -140,12 +166,14 @@ const struct row_operator top_operator = {
     .needs_all = true,
     .kind = OPERATOR_SELECT,
     .numbers_rows = top_numbers_rows,
+    .token = top_token,
 };
 
-static dk_frame top_by(dk_frame frame, const struct col *const *keys, const int64_t *numbers)
+static dk_frame top_by(dk_frame frame, const struct col *const *keys,
+                       const struct top_k_parameters *top_k)
 {
     const struct dk_expression *expression = frame.expression;
-    int32_t nkeys = (int32_t)numbers[TOP_NKEYS];
+    int32_t nkeys = top_k->ordering.nkeys;
     dk_frame input = regroup_input(frame, keys, nkeys);
     if (input.expression->error)
         return input;
@@ -154,8 +182,7 @@ static dk_frame top_by(dk_frame frame, const struct col *const *keys, const int6
         .inputs = &input.expression,
         .ninputs = 1,
         .nkeys = nkeys,
-        .numbers = numbers,
-        .nnumbers = TOP_NUMBERS,
+        .top_k = *top_k,
     };
     struct rowset wanted = {
         .npartitions = 1,
@@ -204,7 +231,10 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
                               what, key.expression->names[0] ? key.expression->names[0] : "",
                               dk_type_name(keys[i]->type));
     }
-    return top_by(frame, keys, (const int64_t[TOP_NUMBERS]){n, keep, nkeys, descends ? -1 : 0});
+    struct top_k_parameters top_k = {.ordering = {.nkeys = nkeys}, .limit = n, .keep = keep};
+    for (int32_t i = 0; i < nkeys; i++)
+        top_k.ordering.descends[i] = descends;
+    return top_by(frame, keys, &top_k);
 }
 
 dk_frame dk_nlargest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)

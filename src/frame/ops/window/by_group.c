@@ -184,13 +184,13 @@ dk_frame dk_cumcount(dk_frame groups, bool from_end)
 static dk_frame look_up(dk_frame aggregates, const struct col *label, const struct rowset *rows,
                         const struct col *key)
 {
-    static const int64_t numbers[JOIN_NUMBERS] = {HOW_LEFT, LABELS_LEFT};
+    const struct regroup join = {.operator= & join_operator,
+                                 .join = {.how = HOW_LEFT, .labels = LABELS_LEFT}};
     dk_frame none = frame_new(aggregates.dk, SHAPE_FRAME, rows, 0, NULL, NULL);
     if (none.expression->error)
         return none;
     const dk_frame sides[] = {regroup_input(none, &key, 1), regroup_input(aggregates, &label, 1)};
-    return regroup_beside(rows, &join_operator, sides, 1, aggregates.expression, numbers,
-                          JOIN_NUMBERS);
+    return regroup_beside(rows, join, sides, 1, aggregates.expression);
 }
 
 /* The aggregates may have been labelled anew, so the key is brought to where they are. */

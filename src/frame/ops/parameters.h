@@ -1,0 +1,60 @@
+/* The parameters of the relational operators, which the optimizer reads and rewrites. A
+ * `struct regroup` holds those of its operator. */
+#ifndef FRAME_OPS_PARAMETERS_H
+#define FRAME_OPS_PARAMETERS_H
+
+#include <cdask/distinct.h>
+
+#include "column/kernels/sort/ordering.h"
+
+enum join_how {
+    HOW_INNER,
+    HOW_LEFT,
+    HOW_RIGHT,
+    HOW_OUTER,
+    HOW_LEFT_SEMI,
+    HOW_LEFT_ANTI,
+    HOW_RIGHT_ANTI,
+    HOW_COUNT
+};
+
+/* The index of a join's result. */
+enum join_labels {
+    LABELS_NUMBERS, /* from 0, over all partitions */
+    LABELS_LEFT,    /* the index value of the left row */
+    LABELS_RIGHT,
+    LABELS_KEY
+};
+
+struct join_parameters {
+    enum join_how how;
+    enum join_labels labels;
+    bool is_unique[2]; /* a duplicate key on the left or right side is an error */
+    bool is_shuffled;  /* else the build side is broadcast */
+};
+
+struct sort_parameters {
+    struct ordering ordering;
+    bool ignores_index;
+    bool keeps_groups; /* rows with equal keys end in one partition */
+};
+
+struct top_k_parameters {
+    struct ordering ordering;
+    int64_t limit;
+    dk_keep keep; /* which of equal rows */
+    bool ignores_index;
+};
+
+struct distinct_parameters {
+    dk_keep keep;
+    int32_t count_column; /* of the result: how many rows each stands for; -1: none */
+    bool ignores_index;
+};
+
+struct concat_parameters {
+    bool ignores_index;
+    bool has_index_column; /* the key of each input is its new index */
+};
+
+#endif
