@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Writes src/column/kernels/strings/text_case.inc.h: which letter is the small or capital one of which, by Unicode's simple mappings,
+"""Writes src/column/kernels/strings/text_case.inc.h: which letter is the small or capital one of which, by Unicode's
+simple mappings,
 as pyarrow (and so pandas) has them. Run it by the Python of build/venv when a new version of Unicode matters, then `make fmt`.
 """
 from __future__ import annotations
