@@ -74,11 +74,31 @@ OTHER_VALUES = {  # for names that only columns of such values have
     "Series": ["df.s", "df.t", "df.c"], "Index": [f"df.set_index('{name}').index" for name in "stc"],
     "Series.dt": ["(df.t - df.t.min()).dt", "df.t.dt.to_period('D').dt"]}
 
-HEAD = """# Names of Dask's dataframes
+# What dir() finds in Dask beside its API: submodules, and the machinery of its expressions.
+INTERNAL = set("""accessor annotations backends categorical core dask dask_expr demo dispatch get_collection_type hyperloglog io
+    methods multi partitionquantiles expr lower_once kwargs""".split())
+MODULES = {"groupby", "rolling", "shuffle"}  # of dask.dataframe; the methods of these names are API
 
-What `cdask.dataframe` has of each of them. "Through pandas" means that pandas computes it, partition by partition or for whole
-groups, so it needs Python on workers and is slower; some of these are native with fewer arguments. This page is written by
-`tools/names.py`, which calls them all.
+HEAD = """# API coverage of dask.dataframe
+
+```python
+import pandas as pd
+import cdask.dataframe as dd
+
+s = dd.from_pandas(pd.Series(["a b"]), npartitions=1)
+print("map_partitions" in s.str.upper().explain())  # native
+print("map_partitions" in s.str.title().explain())  # through pandas
+```
+
+```text
+False
+True
+```
+
+This page lists the public names of `dask.dataframe`. "Through pandas" means that pandas computes the method on each
+partition or group, which is slower and needs Python on the workers. Some of these are native with fewer arguments, and a
+native method may fall back to pandas for an unusual argument. [File formats](formats.md) says which readers are native.
+`tools/names.py` generates the page.
 """
 
 
@@ -117,9 +137,10 @@ def section(title: str, kinds: dict[str, str]) -> str:
     for name, kind in kinds.items():
         if kind.startswith("absent: "):
             absent.setdefault(kind.removeprefix("absent: "), []).append(name)
-    texts = [listed("Native", [name for name, kind in kinds.items() if kind == "native"]),
+    present = "Available" if title == "Functions" else "Native"
+    texts = [listed(present, [name for name, kind in kinds.items() if kind == "native"]),
              listed("Through pandas", [name for name, kind in kinds.items() if kind == "pandas"]),
-             *(listed(f"Not there ({instead or 'it belongs to the inside of Dask'})", names)
+             *(listed(f"Missing ({instead})", names)
                for instead, names in absent.items())]
     return f"## {title}\n\n" + "\n".join(text for text in texts if text)
 
@@ -128,7 +149,8 @@ def page() -> str:
     """The page as it should be today."""
     warnings.simplefilter("ignore")
     ours, theirs = dd.from_pandas(TABLE, npartitions=2), dask.dataframe.from_pandas(TABLE, npartitions=2)
-    sections = [section("Functions", {name: kind_of_function(name) for name in names_of(dask.dataframe)})]
+    functions = [name for name in names_of(dask.dataframe) if name not in MODULES]
+    sections = [section("Functions", {name: kind_of_function(name) for name in functions})]
     for title, made in OBJECTS.items():
         thing, like = eval(made, {"df": ours}), eval(made, {"df": theirs})
         sections.append(section(title, {name: kind_of(title, thing, name, ours) for name in names_of(type(like))}))
@@ -136,7 +158,7 @@ def page() -> str:
 
 
 def names_of(thing: Any) -> list[str]:
-    return sorted(name for name in dir(thing) if not name.startswith("_"))
+    return sorted(name for name in dir(thing) if not name.startswith("_") and name not in INTERNAL)
 
 
 def kind_of_function(name: str) -> str:
