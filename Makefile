@@ -27,6 +27,12 @@ quick:   ## build, then the static checks and the tests that matter most
 	@tools/bootstrap.sh check --no-python
 	@python3 tools/check.py --quick
 
+docs:    ## build the manual and the API reference as a site in build/docs/html
+	@tools/bootstrap.sh docs
+	@cmake --preset release --log-level=WARNING
+	@cmake --build --preset release --target cdask_shared
+	@build/venv-docs/bin/python tools/docs_site.py
+
 baseline: ## record additions to the public surface in baseline/; refuses a break
 	@tools/bootstrap.sh check
 	@$(MAKE) --no-print-directory build
@@ -72,9 +78,9 @@ install: ## install under PREFIX (/usr/local), staged under DESTDIR
 
 clean:   ## remove what was built; the Python environment stays
 	@rm -rf build/dev build/asan build/tsan build/fuzz build/release build/wheel \
-	    build/check
+	    build/check build/docs
 
 help:    ## this list
 	@sed -n 's/^\([a-z]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-.PHONY: build demo check quick baseline bench fuzz chaos sim differential fmt install clean help
+.PHONY: build demo check quick docs baseline bench fuzz chaos sim differential fmt install clean help

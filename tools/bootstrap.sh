@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz [--no-python]
+# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz|docs [--no-python]
 # Prints nothing and touches nothing when all is there. With --no-python only the system's packages
 # are installed: tools/check.py asks for Python's while it builds.
 set -euo pipefail
@@ -23,7 +23,8 @@ build) packages=$build ;;
 check) packages="$build $check" ;;
 bench) packages="$build $check $bench" ;;
 fuzz)  packages="$build $fuzz" ;;
-*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz [--no-python]" >&2; exit 2 ;;
+docs)  packages="$build python3 python3-venv" ;;
+*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz|docs [--no-python]" >&2; exit 2 ;;
 esac
 
 # Those of $packages that dpkg does not have.
@@ -71,10 +72,13 @@ find_python() {
     return 1
 }
 
-# install_into VENV WHAT...: by the pip of build/venv. Python compiles a module when it is first
-# imported, and most never are: pip would take as long for all of them as for the rest of its work.
+# install_into VENV WHAT...: by VENV's own pip, or else by that of build/venv. Python compiles
+# a module when it is first imported, and most never are: pip would take as long for all of them as
+# for the rest of its work.
 install_into() {
-    build/venv/bin/python -m pip --python "$1/bin/python" install -q --disable-pip-version-check \
+    local pip=build/venv/bin/python
+    [ ! -e "$1/bin/pip" ] || pip=$1/bin/python
+    "$pip" -m pip --python "$1/bin/python" install -q --disable-pip-version-check \
         --no-compile --retries 1 --timeout 30 "${@:2}" >>build/pip.log 2>&1
 }
 
@@ -94,6 +98,8 @@ install_python() {
         : >build/pip.log
         # It reads the index in half the time of Debian's, which does the work if it cannot be had.
         install_into "$venv" "$(grep '^pip==' "$file")" || true
+    elif [ "$venv" = build/venv-docs ]; then # `make docs` needs no build/venv
+        "$python" -m venv --clear "$venv"
     else
         "$python" -m venv --clear --without-pip "$venv"
     fi
@@ -113,6 +119,10 @@ check|bench)
     ;;&
 check)
     install_python tests/requirements-2022.txt build/venv-2022 "tests with Dask 2022.12 are skipped"
+    ;;
+docs)
+    mkdir -p build
+    install_python docs/requirements.txt build/venv-docs "the manual cannot be built"
     ;;
 bench)
     # So that no peer is timed while Python compiles it. Some packages have files that are no Python.

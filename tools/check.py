@@ -333,6 +333,16 @@ def check_wheel():
         return count({"wheel": "" if ok and output == right else f"wheel: {output}"})
 
 
+def check_manual():
+    """`make docs` builds the site without a warning."""
+    ok, output = run(ROOT / "tools/bootstrap.sh", "docs")
+    if ok and not files("build/venv-docs/*.installed"):
+        return Outcome(0, 0, skipped=["the manual's site (no Sphinx in build/venv-docs)"])
+    if ok:
+        ok, output = run(BUILD / "venv-docs/bin/python", ROOT / "tools/docs_site.py")
+    return count({"site": "" if ok else output})
+
+
 # The run
 
 def prepare_python():
@@ -373,6 +383,7 @@ def tests_that_compute():
         "public functions out of memory": [lambda: count(out_of_memory.complaints(BUILD / "release"))],
         "examples": [run_examples],
         "public surface": [check_surface],
+        "manual": [check_manual],
         "wheel": [check_wheel],
     }
 
