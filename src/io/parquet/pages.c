@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "io/parquet/elements.h"
+#include "io/parquet/snappy.h"
 
 /* What is read ahead with a page, as long as it belongs to the chunk. With the head of one it is
  * little, unless the chunk is small: the page may be passed over, or be a dictionary that is wanted
@@ -244,6 +245,12 @@ dk_status parquet_pages_load(struct parquet_pages *pages, const struct parquet_p
     *out = (struct parquet_bytes){bytes, (size_t)page->nbytes};
     if (codec == PARQUET_PLAIN)
         return DK_OK;
+    const char *literal =
+        codec == PARQUET_SNAPPY && !nlevels ? parquet_snappy_literal(bytes, nfrom, nto) : NULL;
+    if (literal) {
+        *out = (struct parquet_bytes){literal, nto};
+        return DK_OK;
+    }
     if (parquet_buffer_reserve(&pages->expanded, pages->memory, nlevels + nto) != DK_OK)
         return error_nomem(err);
     char *to = pages->expanded.data;

@@ -3,6 +3,11 @@
 #include <string.h>
 
 #include "base/cursor.h"
+#include "column/kernels/cpu.h"
+
+#if CPU_X86
+#include <immintrin.h>
+#endif
 
 /* The two low bits of the tag that begins an element. A copy has 1, 2 or 4 bytes of offset. */
 enum { LITERAL, COPY_1, COPY_2, COPY_4 };
@@ -14,6 +19,8 @@ enum { LITERAL, COPY_1, COPY_2, COPY_4 };
 #define BLOCK 16
 /* Room for the blocks of a literal and a copy. */
 #define MARGIN 128
+/* A copy of 7 bytes, which with the offset 8 is left to decode_run(). */
+#define RUN_TAG (3 << 2 | COPY_1)
 
 /* What a tag says of a copy. A table takes half the instructions of computing it. Other elements
  * than COPY_1 and COPY_2 get the offset 0, which is below `least`. */
@@ -27,10 +34,10 @@ struct copy {
 #define LENGTH_OF(tag) (((tag)&3) == COPY_1 ? (((tag) >> 2) & 7) + 4 : ((tag) >> 2) + 1)
 #define MASK_OF(tag)   (((tag)&3) == COPY_1 ? 0xff : ((tag)&3) == COPY_2 ? 0xffff : 0)
 #define HIGH_OF(tag)   (((tag)&3) == COPY_1 ? ((tag) >> 5) << 8 : 0)
+#define LEAST_OF(tag)  ((tag) == RUN_TAG ? 9 : LENGTH_OF(tag) < BLOCK ? LENGTH_OF(tag) : BLOCK)
 #define COPY(tag)                                                                                  \
     {                                                                                              \
-        LENGTH_OF(tag), MASK_OF(tag), HIGH_OF(tag),                                                \
-            LENGTH_OF(tag) < BLOCK ? LENGTH_OF(tag) : BLOCK                                        \
+        LENGTH_OF(tag), MASK_OF(tag), HIGH_OF(tag), LEAST_OF(tag)                                  \
     }
 #define COPIES_4(tag)  COPY(tag), COPY((tag) + 1), COPY((tag) + 2), COPY((tag) + 3)
 #define COPIES_16(tag) COPIES_4(tag), COPIES_4((tag) + 4), COPIES_4((tag) + 8), COPIES_4((tag) + 12)
@@ -59,7 +66,7 @@ static inline void move_block(char *to, const char *from)
 static inline void move_blocks(char *to, const char *from, size_t length)
 {
     move_block(to, from);
-    if (length <= BLOCK)
+    if (__builtin_expect(length <= BLOCK, 1))
         return;
     for (size_t done = BLOCK; done < COPY_MAX; done += BLOCK)
         move_block(to + done, from + done);
@@ -99,6 +106,142 @@ static void decode_fast(struct decoder *decoder)
     decoder->at = out;
 }
 
+/* Sorted 64-bit values mostly differ from the previous one in their low byte only. Copies would
+ * each wait for the stores of the one before, so the value stays in a register. */
+static void decode_run(struct decoder *decoder)
+{
+    const uint32_t pattern = 8U << 24 | RUN_TAG << 16, literal_byte = 0xff00;
+    const char *in = decoder->in.at;
+    char *out = decoder->at;
+    uint64_t value;
+    if (out - decoder->begin < 8)
+        return;
+    memcpy(&value, out - 8, 8);
+    for (; decoder->in.end - in >= 4 && decoder->end - out >= 8; in += 4, out += 8) {
+        uint32_t elements;
+        memcpy(&elements, in, 4);
+        if ((elements & ~literal_byte) != pattern)
+            break;
+        value = (value & ~UINT64_C(0xff)) | (elements & literal_byte) >> 8;
+        memcpy(out, &value, 8);
+    }
+    decoder->in.at = in;
+    decoder->at = out;
+}
+
+#if CPU_X86
+/* decode_fast() waits for two dependent loads to find each next tag. Here a literal and the copy
+ * after it are parsed beforehand at every position of a window of the input, 64 at a time, which
+ * leaves one load and half the instructions. */
+#define WINDOW 1024
+/* No element gives more output for each byte of input. */
+#define EXPANSION_MAX 22
+
+struct window {
+    _Alignas(64) uint16_t offset[WINDOW];
+    uint8_t literal[WINDOW]; /* its length; 0: there is none */
+    uint8_t length[WINDOW];  /* of the copy */
+    uint8_t step[WINDOW];    /* input bytes of both; 0: they cannot be moved in blocks */
+    const char *begin;
+    const char *end;
+};
+
+#define BYTES(x) _mm512_set1_epi8(x)
+
+CPU_AVX512_VBMI static inline __m512i shift_bytes_right(__m512i bytes, unsigned count)
+{
+    return _mm512_and_si512(_mm512_srli_epi16(bytes, count), BYTES((char)(0xff >> count)));
+}
+
+/* Fills positions `at` to `at + 63`, and reads 128 bytes from there. */
+CPU_AVX512_VBMI static inline void parse_positions(struct window *window, size_t at,
+                                                   __m512i positions, __m512i interleaving)
+{
+    const __m512i one = BYTES(1);
+    __m512i near = _mm512_loadu_si512(window->begin + at);
+    __m512i far = _mm512_loadu_si512(window->begin + at + 64);
+    __m512i size = shift_bytes_right(near, 2);
+    __mmask64 has_literal =
+        _mm512_mask_cmplt_epu8_mask(_mm512_testn_epi8_mask(near, BYTES(3)), size, BYTES(BLOCK));
+    __m512i copy_at = _mm512_maskz_add_epi8(has_literal, size, BYTES(2));
+    __m512i index = _mm512_add_epi8(positions, copy_at);
+    __m512i tag = _mm512_permutex2var_epi8(near, index, far);
+    __m512i low = _mm512_permutex2var_epi8(near, _mm512_add_epi8(index, one), far);
+    __m512i high = _mm512_permutex2var_epi8(near, _mm512_add_epi8(index, BYTES(2)), far);
+    __m512i kind = _mm512_and_si512(tag, BYTES(3)), upper = shift_bytes_right(tag, 2);
+    __mmask64 is_copy_1 = _mm512_cmpeq_epi8_mask(kind, one);
+    __m512i length = _mm512_mask_add_epi8(_mm512_add_epi8(upper, one), is_copy_1,
+                                          _mm512_and_si512(upper, BYTES(7)), BYTES(4));
+    high = _mm512_mask_mov_epi8(high, is_copy_1, shift_bytes_right(tag, 5));
+    __m512i least = _mm512_mask_mov_epi8(_mm512_min_epu8(length, BYTES(BLOCK)),
+                                         _mm512_cmpeq_epi8_mask(tag, BYTES(RUN_TAG)), BYTES(9));
+    __mmask64 is_far = _mm512_test_epi8_mask(high, high) | _mm512_cmpge_epu8_mask(low, least);
+    __mmask64 is_simple =
+        _mm512_mask_cmplt_epu8_mask(is_far, _mm512_sub_epi8(kind, one), BYTES(COPY_2));
+    _mm512_store_si512(window->literal + at, _mm512_maskz_add_epi8(has_literal, size, one));
+    _mm512_store_si512(window->length + at, length);
+    _mm512_store_si512(window->offset + at, _mm512_permutex2var_epi8(low, interleaving, high));
+    _mm512_store_si512(
+        window->offset + at + 32,
+        _mm512_permutex2var_epi8(low, _mm512_add_epi8(interleaving, BYTES(32)), high));
+    _mm512_store_si512(window->step + at,
+                       _mm512_maskz_add_epi8(is_simple, copy_at, _mm512_add_epi8(kind, one)));
+}
+
+/* `in` has more than MARGIN bytes. */
+CPU_AVX512_VBMI static void parse_window(struct window *window, const struct cursor *in)
+{
+    uint8_t positions[64], interleaving[64];
+    for (uint8_t i = 0; i < 64; i++) {
+        positions[i] = i;
+        interleaving[i] = (uint8_t)(i / 2 + i % 2 * 64);
+    }
+    size_t nbytes = (cursor_left(in) - 64) / 64 * 64;
+    nbytes = nbytes < WINDOW ? nbytes : WINDOW;
+    window->begin = in->at;
+    window->end = in->at + nbytes;
+    for (size_t at = 0; at < nbytes; at += 64)
+        parse_positions(window, at, _mm512_loadu_si512(positions),
+                        _mm512_loadu_si512(interleaving));
+}
+
+/* Decodes what begins before position `end`. False: it stopped at an element that it cannot. */
+static bool decode_window(struct decoder *decoder, const struct window *window, size_t end)
+{
+    const char *in = window->begin;
+    char *out = decoder->begin;
+    size_t i = (size_t)(decoder->in.at - in), done = (size_t)(decoder->at - out);
+    while (i < end) {
+        size_t step = window->step[i], copy_to = done + window->literal[i];
+        size_t length = window->length[i], offset = window->offset[i];
+        if (__builtin_expect(!step || offset > copy_to, 0))
+            break;
+        move_block(out + done, in + i + 1);
+        move_blocks(out + copy_to, out + copy_to - offset, length);
+        done = copy_to + length;
+        i += step;
+    }
+    decoder->in.at = in + i;
+    decoder->at = out + done;
+    return i >= end;
+}
+
+/* As decode_fast(). The window stays valid from call to call. */
+static void decode_windows(struct decoder *decoder, struct window *window)
+{
+    while (cursor_left(&decoder->in) > MARGIN && decoder->end - decoder->at > 2 * MARGIN) {
+        if (decoder->in.at >= window->end)
+            parse_window(window, &decoder->in);
+        size_t room = (size_t)(decoder->end - decoder->at - MARGIN) / EXPANSION_MAX;
+        size_t left = (size_t)(window->end - decoder->in.at);
+        size_t at = (size_t)(decoder->in.at - window->begin);
+        if (!decode_window(decoder, window, at + (room < left ? room : left)))
+            return;
+    }
+    decode_fast(decoder);
+}
+#endif
+
 static uint64_t take_little_endian(struct cursor *in, size_t nbytes)
 {
     uint64_t value = 0;
@@ -107,17 +250,40 @@ static uint64_t take_little_endian(struct cursor *in, size_t nbytes)
     return value;
 }
 
+static uint64_t take_literal_length(struct cursor *in, size_t tag)
+{
+    size_t length = (tag >> 2) + 1;
+    return length > SHORT_LITERAL_MAX ? take_little_endian(in, length - SHORT_LITERAL_MAX) + 1
+                                      : length;
+}
+
 static bool decode_literal(struct decoder *decoder, size_t tag)
 {
-    uint64_t length = (tag >> 2) + 1;
-    if (length > SHORT_LITERAL_MAX)
-        length = take_little_endian(&decoder->in, length - SHORT_LITERAL_MAX) + 1;
+    uint64_t length = take_literal_length(&decoder->in, tag);
     const char *bytes = cursor_skip(&decoder->in, length);
     if (decoder->in.overrun || length > (size_t)(decoder->end - decoder->at))
         return false;
-    memcpy(decoder->at, bytes, length);
+    if (length <= BLOCK && cursor_left(&decoder->in) >= BLOCK &&
+        decoder->end - decoder->at >= BLOCK)
+        move_block(decoder->at, bytes);
+    else
+        memcpy(decoder->at, bytes, length);
     decoder->at += length;
     return true;
+}
+
+/* Repeats the 1, 2 or 4 bytes before `to`, as equal codes and integers make it. Writes up to
+ * COPY_MAX bytes. */
+static void repeat_value(char *to, size_t width, size_t length)
+{
+    static const uint64_t spread[] = {
+        [1] = 0x0101010101010101, [2] = 0x0001000100010001, [4] = 0x0000000100000001};
+    uint32_t bytes;
+    memcpy(&bytes, to - width, sizeof(bytes));
+    uint64_t word = (bytes & UINT32_MAX >> (32 - 8 * width)) * spread[width],
+             block[] = {word, word};
+    for (size_t done = 0; done < length; done += BLOCK)
+        memcpy(to + done, block, BLOCK);
 }
 
 static bool decode_copy(struct decoder *decoder, size_t tag)
@@ -129,6 +295,11 @@ static bool decode_copy(struct decoder *decoder, size_t tag)
     if (decoder->in.overrun || !offset || offset > (size_t)(decoder->at - decoder->begin) ||
         length > (size_t)(decoder->end - decoder->at))
         return false;
+    if (offset <= 4 && offset != 3 && decoder->end - decoder->at >= COPY_MAX) {
+        repeat_value(decoder->at, offset, length);
+        decoder->at += length;
+        return true;
+    }
     /* A copy that is longer than its offset repeats a pattern, which doubles with each round. */
     for (const char *pattern = decoder->at - offset; length;) {
         size_t known = (size_t)(decoder->at - pattern), part = known < length ? known : length;
@@ -145,11 +316,32 @@ bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t 
     decoder.begin = decoder.at = to;
     if (cursor_varint(&decoder.in) != nto || decoder.in.overrun)
         return false;
+#if CPU_X86
+    struct window window;
+    window.end = from;
+#endif
     while (cursor_left(&decoder.in)) {
-        decode_fast(&decoder); /* which leaves at least a byte */
+#if CPU_X86
+        if (cpu_has_avx512_vbmi())
+            decode_windows(&decoder, &window);
+        else
+#endif
+            decode_fast(&decoder); /* both leave at least a byte */
         size_t tag = cursor_u8(&decoder.in);
         if (!((tag & 3) == LITERAL ? decode_literal(&decoder, tag) : decode_copy(&decoder, tag)))
             return false;
+        if (tag == RUN_TAG)
+            decode_run(&decoder);
     }
     return decoder.at == decoder.end;
+}
+
+const char *parquet_snappy_literal(const char *from, size_t nfrom, size_t nto)
+{
+    struct cursor in = {from, from + nfrom, false};
+    if (cursor_varint(&in) != nto)
+        return NULL;
+    size_t tag = cursor_u8(&in);
+    bool is_all = (tag & 3) == LITERAL && take_literal_length(&in, tag) == nto;
+    return is_all && !in.overrun && cursor_left(&in) == nto ? in.at : NULL;
 }

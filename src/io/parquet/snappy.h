@@ -12,5 +12,8 @@
 /* Whether `from` is a valid block of exactly `nto` bytes, which are then in `to`. Any bytes may be
  * given: nothing outside of the two buffers is read or written. */
 bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t nto);
+/* Where the `nto` bytes lie in a block that is a single literal, as incompressible pages are; NULL:
+ * it is none. */
+const char *parquet_snappy_literal(const char *from, size_t nfrom, size_t nto);
 
 #endif

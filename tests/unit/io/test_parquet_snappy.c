@@ -32,6 +32,11 @@ static bool compare(const char *bytes, size_t nblock, size_t nbytes)
     assert_int_equal(parquet_snappy_decompress(block, nblock, ours, nbytes), is_valid);
     if (is_valid)
         assert_memory_equal(ours, expected, nbytes);
+    const char *literal = parquet_snappy_literal(block, nblock, nbytes);
+    if (literal) {
+        assert_true(is_valid);
+        assert_memory_equal(literal, expected, nbytes);
+    }
     free(block);
     free(ours);
     free(expected);
@@ -107,11 +112,29 @@ static void test_damaged_blocks(void **state)
     assert_true(nrefused > 500);
 }
 
+/* Numbers as pages have them: sorted ones give runs, random ones short literals and copies. */
+static void test_compressed_numbers(void **state)
+{
+    (void)state;
+    static uint64_t numbers[NBYTES];
+    static char block[12 * NBYTES];
+    for (size_t round = 0; round < 300; round++) {
+        size_t count = 1 + random_below(NBYTES), nblock = sizeof(block);
+        for (size_t i = 0; i < count; i++)
+            numbers[i] = round % 3 ? 70000 + i * (round % 7) : random_below(1000000);
+        assert_int_equal(snappy_compress((char *)numbers, count * 8, block, &nblock), SNAPPY_OK);
+        assert_true(compare(block, nblock, count * 8));
+        block[random_below(nblock)] = (char)random_below(255);
+        (void)compare(block, nblock, count * 8);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_valid_blocks),
         cmocka_unit_test(test_damaged_blocks),
+        cmocka_unit_test(test_compressed_numbers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
