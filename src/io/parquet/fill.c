@@ -75,9 +75,11 @@ void parquet_fill_take(void *out, const void *values, size_t width, const uint32
     const char *from = values;
     char *to = out;
     if (width == 8) {
+#pragma GCC unroll 8
         for (int64_t i = 0; i < n; i++)
             memcpy(to + i * 8, from + (size_t)places[i] * 8, 8);
     } else if (width == 4) {
+#pragma GCC unroll 8
         for (int64_t i = 0; i < n; i++)
             memcpy(to + i * 4, from + (size_t)places[i] * 4, 4);
     } else {

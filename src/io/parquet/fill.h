@@ -9,7 +9,8 @@
 void parquet_fill_spread(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
                          const void *values);
 
-/* Values by their places: `out[i] = values[places[i]]`, of `width` bytes. */
+/* Values by their places: `out[i] = values[places[i]]`, of `width` bytes. `out` may be
+ * `values` if the places ascend. */
 void parquet_fill_take(void *out, const void *values, size_t width, const uint32_t *places,
                        int64_t n);
 

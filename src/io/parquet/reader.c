@@ -7,6 +7,8 @@
 
 /* With fewer rows for each entry of the dictionary, codes save no work. */
 #define ROWS_PER_ENTRY 4
+/* Where fewer than one in so many rows are chosen, their codes are unpacked one by one. */
+#define SPARSE_RATIO 6
 
 void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, const char *name,
                          dk_type type, const struct parquet_field *field)
@@ -160,8 +162,9 @@ struct part {
 
 static void choose_all_there(struct parquet_room *room, struct part *part)
 {
-    for (int64_t i = 0; i < part->nrows; i++)
-        room->places[i] = (uint32_t)(part->rows[i] - part->shift);
+    const int32_t *restrict rows = part->rows;
+    for (int64_t i = 0, n = part->nrows, shift = part->shift; i < n; i++)
+        room->places[i] = (uint32_t)rows[i] - (uint32_t)shift;
     part->nthere = part->nrows;
 }
 
@@ -188,33 +191,34 @@ static void choose(struct parquet_room *room, struct part *part, int64_t nthere)
     bool has_all = nthere == part->n;
     part->there = has_all ? NULL : room->there;
     part->nthere = nthere;
-    part->is_picked = part->rows != NULL;
-    if (part->rows && has_all)
+    part->is_picked = part->nrows < part->n;
+    if (part->is_picked && has_all)
         choose_all_there(room, part);
-    else if (part->rows)
+    else if (part->is_picked)
         choose_some_there(room, part);
 }
 
-static bool are_codes_known(const uint32_t *codes, int64_t n, uint32_t count)
+/* Puts the codes of the chosen rows, among the next `nthere`, into `out`. */
+static dk_status take_codes_to(struct parquet_reader *reader, const struct part *part,
+                               int64_t nthere, uint32_t *out, dk_error *err)
 {
-    /* A difference below 0 has the highest bit, as codes beyond any count have. */
-    uint32_t last = count - 1, all = 0;
-    for (int64_t i = 0; i < n; i++)
-        all |= codes[i] | (last - codes[i]);
-    return !n || (count && !(all >> 31));
+    struct parquet_room *room = reader->room;
+    struct parquet_runs *runs = &reader->values.codes;
+    bool is_sparse = part->is_picked && part->nthere < nthere / SPARSE_RATIO;
+    if (is_sparse ? !parquet_runs_pick(runs, nthere, room->places, part->nthere, out)
+                  : !parquet_runs_take(runs, part->is_picked ? room->codes : out, nthere))
+        return too_short(err);
+    if (part->is_picked && !is_sparse)
+        parquet_fill_take(out, room->codes, sizeof(*out), room->places, part->nthere);
+    if (part->nthere && runs->greatest >= reader->dictionary.count)
+        return error_set(err, DK_EPARSE, "a page of it has values that its dictionary lacks");
+    return DK_OK;
 }
 
 static dk_status take_codes(struct parquet_reader *reader, const struct part *part, int64_t nthere,
                             dk_error *err)
 {
-    struct parquet_room *room = reader->room;
-    if (!parquet_runs_take(&reader->values.codes, room->codes, nthere))
-        return too_short(err);
-    for (int64_t i = 0; part->is_picked && i < part->nthere; i++)
-        room->codes[i] = room->codes[room->places[i]];
-    if (!are_codes_known(room->codes, part->nthere, reader->dictionary.count))
-        return error_set(err, DK_EPARSE, "a page of it has values that its dictionary lacks");
-    return DK_OK;
+    return take_codes_to(reader, part, nthere, reader->room->codes, err);
 }
 
 static dk_status take_words(struct parquet_reader *reader, const struct part *part, int64_t nthere,
@@ -259,8 +263,11 @@ static dk_status take_numbers(struct parquet_reader *reader, const struct part *
     if (!parquet_values_fixed(&reader->values, nthere, room->fixed, &from))
         return too_short(err);
     if (part->is_picked) {
-        parquet_fill_take(room->gathered, from, parquet_width(reader->element), room->places,
-                          part->nthere);
+        bool is_copied = parquet_is_copied(reader->element, reader->type);
+        parquet_fill_take(is_copied ? to : room->gathered, from, parquet_width(reader->element),
+                          room->places, part->nthere);
+        if (is_copied)
+            return DK_OK;
         from = room->gathered;
     }
     return parquet_convert(reader->element, from, part->nthere, reader->type, to, err);
@@ -319,12 +326,8 @@ static dk_status fill_codes(struct parquet_reader *reader, const struct part *pa
     const struct parquet_dictionary *dictionary = &reader->dictionary;
     struct vec *codes = reader->codes;
     if (reader->values.is_coded && !part->there &&
-        dictionary->count <= codes->nrows / ROWS_PER_ENTRY) {
-        DK_TRY(take_codes(reader, part, nthere, err));
-        memcpy((uint32_t *)codes->data + at, reader->room->codes,
-               (size_t)part->nrows * sizeof(uint32_t));
-        return DK_OK;
-    }
+        dictionary->count <= codes->nrows / ROWS_PER_ENTRY)
+        return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
     if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
         return error_nomem(err);

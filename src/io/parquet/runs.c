@@ -1,6 +1,11 @@
 #include "io/parquet/runs.h"
 
 #include "column/bits.h"
+#include "column/kernels/cpu.h"
+
+#if CPU_X86
+#include <immintrin.h>
+#endif
 
 void parquet_runs_open(struct parquet_runs *runs, const char *bytes, size_t nbytes, int width)
 {
@@ -100,17 +105,86 @@ static bool unpack_quickly(const uint8_t *from, int width, uint32_t *out, int64_
     }
 }
 
-void parquet_unpack(const uint8_t *from, int64_t bit, int width, uint32_t *out, int64_t n)
+static inline uint32_t unpack_one(const uint8_t *from, int64_t bit, int width)
 {
-    const uint64_t mask = (UINT64_C(1) << width) - 1;
-    int64_t i = 0;
-    if (!(bit & 7) && unpack_quickly(from + (bit >> 3), width, out, n / 8))
-        i = n / 8 * 8;
-    for (bit += i * width; i < n; i++, bit += width) {
-        uint64_t word;
-        memcpy(&word, from + (bit >> 3), sizeof(word));
-        out[i] = (uint32_t)(word >> (bit & 7) & mask);
+    uint64_t word;
+    memcpy(&word, from + (bit >> 3), sizeof(word));
+    return (uint32_t)(word >> (bit & 7) & ((UINT64_C(1) << width) - 1));
+}
+
+static uint32_t greater_of(uint32_t a, uint32_t b)
+{
+    return a > b ? a : b;
+}
+
+#if CPU_X86
+/* With its shift of up to 7 bits, a number has to fit into a lane. */
+#define LANE_WIDTH_MAX 25
+
+/* As unpack_groups(), and returns the greatest number. Each half of a vector takes four. */
+CPU_AVX2 static uint32_t unpack_groups_avx2(const uint8_t *from, int width, uint32_t *out,
+                                            int64_t ngroups)
+{
+    int half = width / 2, odd = width % 2 * 4;
+    __m256i bits = _mm256_setr_epi32(0, width, 2 * width, 3 * width, odd, odd + width,
+                                     odd + 2 * width, odd + 3 * width);
+    __m256i shifts = _mm256_and_si256(bits, _mm256_set1_epi32(7));
+    __m256i bytes = _mm256_add_epi32(
+        _mm256_mullo_epi32(_mm256_srli_epi32(bits, 3), _mm256_set1_epi32(0x01010101)),
+        _mm256_set1_epi32(0x03020100));
+    __m256i mask = _mm256_set1_epi32((1 << width) - 1), greatest = _mm256_setzero_si256();
+    for (int64_t i = 0; i < ngroups; i++, from += width, out += 8) {
+        __m256i group = _mm256_loadu2_m128i((const void *)(from + half), (const void *)from);
+        group =
+            _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(group, bytes), shifts), mask);
+        greatest = _mm256_max_epu32(greatest, group);
+        _mm256_storeu_si256((void *)out, group);
     }
+    uint32_t lanes[8], found = 0;
+    _mm256_storeu_si256((void *)lanes, greatest);
+    for (int i = 0; i < 8; i++)
+        found = greater_of(found, lanes[i]);
+    return found;
+}
+#endif
+
+/* Returns the greatest number. */
+static uint32_t unpack_whole_groups(const uint8_t *from, int width, uint32_t *out, int64_t ngroups)
+{
+    uint32_t greatest = 0;
+#if CPU_X86
+    if (width <= LANE_WIDTH_MAX && cpu_has_avx2())
+        return unpack_groups_avx2(from, width, out, ngroups);
+#endif
+    if (!unpack_quickly(from, width, out, ngroups))
+        unpack_groups(from, width, out, ngroups);
+    for (int64_t i = 0; i < ngroups * 8; i++)
+        greatest = greater_of(greatest, out[i]);
+    return greatest;
+}
+
+/* The next `n` numbers of a packed run. */
+static void unpack(struct parquet_runs *runs, uint32_t *out, int64_t n)
+{
+    int width = runs->width;
+    int64_t bit = runs->bit, i = 0;
+    uint32_t greatest = runs->greatest;
+    for (; i < n && bit & 7; i++, bit += width)
+        greatest = greater_of(greatest, out[i] = unpack_one(runs->packed, bit, width));
+    int64_t ngroups = (n - i) / 8;
+    greatest =
+        greater_of(greatest, unpack_whole_groups(runs->packed + bit / 8, width, out + i, ngroups));
+    for (i += ngroups * 8, bit += ngroups * 8 * width; i < n; i++, bit += width)
+        greatest = greater_of(greatest, out[i] = unpack_one(runs->packed, bit, width));
+    runs->greatest = greatest;
+}
+
+static void repeat(struct parquet_runs *runs, uint32_t *out, int64_t n)
+{
+    uint32_t value = runs->value;
+    for (int64_t i = 0; i < n; i++)
+        out[i] = value;
+    runs->greatest = greater_of(runs->greatest, value);
 }
 
 bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n)
@@ -120,12 +194,34 @@ bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n)
         if (!part)
             return false;
         if (runs->packed)
-            parquet_unpack(runs->packed, runs->bit, runs->width, out, part);
-        for (int64_t i = 0; !runs->packed && i < part; i++)
-            out[i] = runs->value;
+            unpack(runs, out, part);
+        else
+            repeat(runs, out, part);
         pass(runs, part);
         out += part;
         n -= part;
+    }
+    return true;
+}
+
+bool parquet_runs_pick(struct parquet_runs *runs, int64_t n, const uint32_t *positions,
+                       int64_t count, uint32_t *out)
+{
+    for (int64_t done = 0, i = 0; done < n;) {
+        int64_t part = next_part(runs, n - done);
+        if (!part)
+            return false;
+        const struct parquet_runs run = *runs;
+        int64_t bit = run.bit - done * run.width;
+        uint32_t greatest = run.greatest;
+        for (done += part; i < count && positions[i] < done; i++) {
+            out[i] = run.packed ? unpack_one(run.packed, bit + (int64_t)positions[i] * run.width,
+                                             run.width)
+                                : run.value;
+            greatest = greater_of(greatest, out[i]);
+        }
+        runs->greatest = greatest;
+        pass(runs, part);
     }
     return true;
 }

@@ -16,18 +16,19 @@ struct parquet_runs {
     const uint8_t *packed; /* NULL: the run has one value, */
     uint32_t value;        /* which is this */
     int64_t bit;           /* of the next packed value */
+    uint32_t greatest;     /* of the numbers that were taken or picked */
 };
 
 void parquet_runs_open(struct parquet_runs *runs, const char *bytes, size_t nbytes, int width);
 /* The next `n` numbers. False: there are fewer. */
 bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n);
+/* Of the next `n` numbers, only those at `positions[0 .. count)`, which ascend. */
+bool parquet_runs_pick(struct parquet_runs *runs, int64_t n, const uint32_t *positions,
+                       int64_t count, uint32_t *out);
 bool parquet_runs_skip(struct parquet_runs *runs, int64_t n);
 /* The same of numbers of one bit, as bits `start` to `start + n - 1` of `bits`; `*nones` is how
  * many of them are set. */
 bool parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t start, int64_t n,
                             int64_t *nones);
-
-/* Unpacks `n` numbers of `width` bits from bit `bit` on. */
-void parquet_unpack(const uint8_t *from, int64_t bit, int width, uint32_t *out, int64_t n);
 
 #endif

@@ -61,6 +61,18 @@ static bool take_word(struct cursor *in, struct word *out)
     return true;
 }
 
+/* A copy of the cursor stays in registers, as the words cannot alias it. */
+static bool take_words(struct cursor *in, int64_t n, struct word *out)
+{
+    struct cursor own = *in;
+    for (int64_t i = 0; i < n; i++) {
+        if (!take_word(&own, &out[i]))
+            return false;
+    }
+    *in = own;
+    return true;
+}
+
 static bool is_fixed(const struct parquet_values *values)
 {
     return values->element->physical == PARQUET_FIXED && values->element->meaning != MEANS_UUID;
@@ -69,11 +81,9 @@ static bool is_fixed(const struct parquet_values *values)
 bool parquet_values_words(struct parquet_values *values, int64_t n, struct word *out)
 {
     size_t length = is_fixed(values) ? (size_t)values->element->length : 0;
+    if (!length)
+        return take_words(&values->in, n, out);
     for (int64_t i = 0; i < n; i++) {
-        if (!length && !take_word(&values->in, &out[i]))
-            return false;
-        if (!length)
-            continue;
         out[i] = (struct word){cursor_skip(&values->in, length), length};
         if (!out[i].bytes)
             return false;
