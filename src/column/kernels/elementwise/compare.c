@@ -1,13 +1,14 @@
 /* Comparisons of numbers, timestamps and durations. */
 #include <string.h>
 
+#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/elementwise/validity.h"
 
 /* out[i] = 1 where the comparison holds for row i, else 0; nothing overlaps. */
-typedef void (*test_fn)(const void *restrict left, const void *restrict right,
-                        uint8_t *restrict out, int64_t n);
+typedef void (*test_fn)(enum binary_op op, const void *left, const void *right, uint8_t *out,
+                        int64_t n);
 
 #define EQUAL(x, y)      ((x) == (y))
 #define LESS(x, y)       ((x) < (y))
@@ -79,11 +80,11 @@ typedef void (*test_fn)(const void *restrict left, const void *restrict right,
 #define NAME(operation)  operation##_unsigned_signed
 #include "column/kernels/elementwise/compare.inc.h"
 
-static const test_fn *const bodies[DK_TYPE_COUNT] = {
-    [DK_BOOL] = bodies_bool,       [DK_INT8] = bodies_int8,       [DK_INT16] = bodies_int16,
-    [DK_INT32] = bodies_int32,     [DK_INT64] = bodies_int64,     [DK_UINT64] = bodies_uint64,
-    [DK_UINT8] = bodies_uint8,     [DK_UINT16] = bodies_uint16,   [DK_UINT32] = bodies_uint32,
-    [DK_FLOAT32] = bodies_float32, [DK_FLOAT64] = bodies_float64,
+static const test_fn bodies[DK_TYPE_COUNT] = {
+    [DK_BOOL] = compare_bool,       [DK_INT8] = compare_int8,       [DK_INT16] = compare_int16,
+    [DK_INT32] = compare_int32,     [DK_INT64] = compare_int64,     [DK_UINT64] = compare_uint64,
+    [DK_UINT8] = compare_uint8,     [DK_UINT16] = compare_uint16,   [DK_UINT32] = compare_uint32,
+    [DK_FLOAT32] = compare_float32, [DK_FLOAT64] = compare_float64,
 };
 
 /* How one comparison is carried out: each side's type, and the loop. */
@@ -100,15 +101,15 @@ static bool fits_int64(dk_type type)
 
 /* Integers are compared by value, whatever their widths; floats in the type arithmetic would use.
  */
-static struct plan choose_plan(enum binary_op op, const struct view *a, const struct view *b)
+static struct plan choose_plan(const struct view *a, const struct view *b)
 {
     dk_type left = storage_type(a->type), right = storage_type(b->type);
     if (left == DK_UINT64 && fits_int64(right))
-        return (struct plan){left, DK_INT64, bodies_unsigned_signed[op - OP_EQ]};
+        return (struct plan){left, DK_INT64, compare_unsigned_signed};
     if (fits_int64(left) && right == DK_UINT64)
-        return (struct plan){DK_INT64, right, bodies_signed_unsigned[op - OP_EQ]};
+        return (struct plan){DK_INT64, right, compare_signed_unsigned};
     dk_type common = binary_common(left, right);
-    return (struct plan){common, common, bodies[common][op - OP_EQ]};
+    return (struct plan){common, common, bodies[common]};
 }
 
 /* What a missing value on either side makes of a row: false, for != true. */
@@ -136,7 +137,8 @@ static void compare_values(enum binary_op op, struct plan plan, struct operand *
     uint8_t *result = out->data;
     for (int64_t start = 0; start < out->nrows; start += BLOCK_ROWS) {
         int64_t n = out->nrows - start < BLOCK_ROWS ? out->nrows - start : BLOCK_ROWS;
-        plan.body(operand_block(left, start, n), operand_block(right, start, n), result + start, n);
+        plan.body(op, operand_block(left, start, n), operand_block(right, start, n), result + start,
+                  n);
         settle_missing(op, left->view, start, n, result + start);
         settle_missing(op, right->view, start, n, result + start);
     }
@@ -163,7 +165,7 @@ dk_status compare_apply(enum binary_op op, const struct view *a, const struct vi
         compare_nothing(op, out);
         return DK_OK;
     }
-    struct plan plan = choose_plan(op, a, b);
+    struct plan plan = choose_plan(a, b);
     struct operand left, right;
     DK_TRY(operand_open(&left, a, plan.left, nrows, err));
     DK_TRY(operand_open(&right, b, plan.right, nrows, err));

@@ -2,48 +2,41 @@
  *  LESS(x, y), LESS_EQUAL(x, y), EQUAL(x, y)  on one value of each
  *  NAME  (operation) -> function name */
 
-static void NAME(eq)(const void *restrict left, const void *restrict right, uint8_t *restrict out,
-                     int64_t n)
+__attribute__((always_inline)) static inline void NAME(loops)(enum binary_op op,
+                                                              const A *restrict a,
+                                                              const B *restrict b,
+                                                              uint8_t *restrict out, int64_t n)
 {
-    const A *restrict a = left;
-    const B *restrict b = right;
-    for (int64_t i = 0; i < n; i++)
+    for (int64_t i = 0; op == OP_EQ && i < n; i++)
         out[i] = EQUAL(a[i], b[i]);
-}
-
-static void NAME(ne)(const void *restrict left, const void *restrict right, uint8_t *restrict out,
-                     int64_t n)
-{
-    const A *restrict a = left;
-    const B *restrict b = right;
-    for (int64_t i = 0; i < n; i++)
+    for (int64_t i = 0; op == OP_NE && i < n; i++)
         out[i] = !EQUAL(a[i], b[i]);
-}
-
-static void NAME(lt)(const void *restrict left, const void *restrict right, uint8_t *restrict out,
-                     int64_t n)
-{
-    const A *restrict a = left;
-    const B *restrict b = right;
-    for (int64_t i = 0; i < n; i++)
+    for (int64_t i = 0; op == OP_LT && i < n; i++)
         out[i] = LESS(a[i], b[i]);
-}
-
-static void NAME(le)(const void *restrict left, const void *restrict right, uint8_t *restrict out,
-                     int64_t n)
-{
-    const A *restrict a = left;
-    const B *restrict b = right;
-    for (int64_t i = 0; i < n; i++)
+    for (int64_t i = 0; op == OP_LE && i < n; i++)
         out[i] = LESS_EQUAL(a[i], b[i]);
 }
 
-static const test_fn NAME(bodies)[] = {
-    [OP_EQ - OP_EQ] = NAME(eq),
-    [OP_NE - OP_EQ] = NAME(ne),
-    [OP_LT - OP_EQ] = NAME(lt),
-    [OP_LE - OP_EQ] = NAME(le),
-};
+#if CPU_X86
+/* SSE2 cannot compare 64-bit integers. */
+CPU_AVX2 static void NAME(avx2)(enum binary_op op, const void *left, const void *right,
+                                uint8_t *out, int64_t n)
+{
+    NAME(loops)(op, left, right, out, n);
+}
+#endif
+
+static void NAME(compare)(enum binary_op op, const void *left, const void *right, uint8_t *out,
+                          int64_t n)
+{
+#if CPU_X86
+    if (cpu_has_avx2()) {
+        NAME(avx2)(op, left, right, out, n);
+        return;
+    }
+#endif
+    NAME(loops)(op, left, right, out, n);
+}
 
 #undef A
 #undef B

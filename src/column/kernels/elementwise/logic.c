@@ -58,9 +58,12 @@ dk_status logic_apply(enum binary_op op, const struct view *a, const struct view
     convert_fn finish = convert_find(type, out->type);
     for (int64_t start = 0; start < nrows; start += BLOCK_ROWS) {
         int64_t n = nrows - start < BLOCK_ROWS ? nrows - start : BLOCK_ROWS;
+        uint8_t *rows = (uint8_t *)out->data + (size_t)start * type_nbytes(out->type);
         combine(op, without_nulls(&left, a, start, n, copy_a),
-                without_nulls(&right, b, start, n, copy_b), (uint8_t *)result, (size_t)n * width);
-        finish(result, (char *)out->data + (size_t)start * type_nbytes(out->type), n);
+                without_nulls(&right, b, start, n, copy_b),
+                type == out->type ? rows : (uint8_t *)result, (size_t)n * width);
+        if (type != out->type)
+            finish(result, rows, n);
     }
     return DK_OK;
 }

@@ -1,9 +1,14 @@
 /* Choosing rows: the positions a mask selects, and the values at positions. */
 #include <string.h>
 
+#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/words.h"
+
+#if CPU_X86
+#include <immintrin.h>
+#endif
 
 /* Without a branch per row: the position is always written, and kept only when the row is chosen.
  * The write stays inside `rows`, as no more rows are chosen than were seen. */
@@ -16,10 +21,36 @@ static int64_t choose(const uint8_t *mask, int64_t start, int64_t n, int32_t *ro
     return count;
 }
 
+#if CPU_X86
+CPU_AVX512_VBMI static int64_t choose_avx512(const uint8_t *mask, int64_t start, int64_t n,
+                                             int32_t *rows, int64_t count)
+{
+    __m512i positions =
+        _mm512_add_epi32(_mm512_set1_epi32((int32_t)start),
+                         _mm512_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15));
+    int64_t i = 0;
+    for (; i + 64 <= n; i += 64) {
+        __m512i bytes = _mm512_loadu_si512(mask + i);
+        uint64_t chosen = _mm512_test_epi8_mask(bytes, bytes);
+        for (int quarter = 0; quarter < 4; quarter++, chosen >>= 16) {
+            _mm512_storeu_si512(
+                rows + count, _mm512_mask_compress_epi32(positions, (__mmask16)chosen, positions));
+            count += __builtin_popcount((uint16_t)chosen);
+            positions = _mm512_add_epi32(positions, _mm512_set1_epi32(16));
+        }
+    }
+    return choose(mask + i, start + i, n - i, rows, count);
+}
+#endif
+
 /* Eight rows at a time: all or none of them is what sorted data nearly always gives. */
 static int64_t choose_block(const uint8_t *mask, int64_t start, int64_t n, int32_t *rows,
                             int64_t count)
 {
+#if CPU_X86
+    if (cpu_has_avx512_vbmi())
+        return choose_avx512(mask, start, n, rows, count);
+#endif
     int64_t i = 0;
     for (; i + 8 <= n; i += 8) {
         uint64_t eight;
@@ -61,6 +92,7 @@ typedef uint64_t __attribute__((may_alias)) value_64;
 static void gather_1(const uint8_t *restrict in, const int32_t *restrict rows, int64_t n,
                      uint8_t *restrict out)
 {
+#pragma GCC unroll 8
     for (int64_t i = 0; i < n; i++)
         out[i] = in[rows[i]];
 }
@@ -68,6 +100,7 @@ static void gather_1(const uint8_t *restrict in, const int32_t *restrict rows, i
 static void gather_2(const value_16 *restrict in, const int32_t *restrict rows, int64_t n,
                      value_16 *restrict out)
 {
+#pragma GCC unroll 8
     for (int64_t i = 0; i < n; i++)
         out[i] = in[rows[i]];
 }
@@ -75,6 +108,7 @@ static void gather_2(const value_16 *restrict in, const int32_t *restrict rows, 
 static void gather_4(const value_32 *restrict in, const int32_t *restrict rows, int64_t n,
                      value_32 *restrict out)
 {
+#pragma GCC unroll 8
     for (int64_t i = 0; i < n; i++)
         out[i] = in[rows[i]];
 }
@@ -82,6 +116,7 @@ static void gather_4(const value_32 *restrict in, const int32_t *restrict rows, 
 static void gather_8(const value_64 *restrict in, const int32_t *restrict rows, int64_t n,
                      value_64 *restrict out)
 {
+#pragma GCC unroll 8
     for (int64_t i = 0; i < n; i++)
         out[i] = in[rows[i]];
 }
