@@ -202,6 +202,7 @@ static dk_status compile(struct search *search, bool uses_jit, dk_error *err)
     if (arguments->method == REPLACE)
         DK_TRY(parse_replacement(search, &traits, err));
     DK_TRY(check_supported(arguments, &traits, err));
+    search->kernel.required = traits.required;
     bool uses_re = always_uses_re(arguments, &traits);
     /* With \w, \d or \b, pandas turns to `re` for strings that are not ASCII. */
     pattern.folds_dotted_i = uses_re || traits.has_word_classes;

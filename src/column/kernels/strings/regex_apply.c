@@ -1,6 +1,10 @@
 #include "column/kernels/strings/regex_apply.h"
 
 #include "column/kernels/elementwise/elementwise.h"
+#include "column/kernels/strings/substring.h"
+
+/* A shorter substring is in too many strings to save work. */
+#define REQUIRED_NBYTES_MIN 3
 
 /* ---- one string, on which the matcher has begun ---- */
 
@@ -107,10 +111,17 @@ static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matc
     bool is_ascii = is_all_ascii(in);
     if (vec_reset(out, in->nrows) != DK_OK)
         return error_nomem(err);
+    /* Only strings that have the required substring are candidates; the others stay false. */
+    uint8_t *is_candidate = is_ascii && kernel->operation == REGEX_TEST &&
+                                    kernel->required.nbytes >= REQUIRED_NBYTES_MIN
+                                ? out->data
+                                : NULL;
+    if (is_candidate)
+        substring_find(in, kernel->required, is_candidate);
     for (int64_t row = 0; row < in->nrows; row++) {
         if (view_is_null(in, row)) {
             put_missing(kernel, row, out);
-        } else {
+        } else if (!is_candidate || is_candidate[row]) {
             struct word string = word_at(in, row);
             string.bytes = string.nbytes ? string.bytes : "";
             DK_TRY(regex_begin(matcher, string, is_ascii, err));

@@ -16,6 +16,7 @@ enum regex_operation {
 struct regex_kernel {
     enum regex_operation operation;
     struct regex *regex;
+    struct word required; /* a substring of every match; may be empty */
     bool if_missing;      /* the test's result for a missing string; all others are missing */
     int32_t group;        /* to extract */
     struct vector pieces; /* struct regex_piece: the replacement */

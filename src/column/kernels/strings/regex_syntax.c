@@ -364,15 +364,29 @@ static dk_status translate_item(struct regex_parser *parser, struct bounds *widt
     return translate_quantifier(parser, width);
 }
 
+/* `run` has the plain characters before `item`, which has just been translated. An item of one byte
+ * has no quantifier. */
+static void note_required(struct regex_parser *parser, const char *item, struct word *run)
+{
+    bool is_plain = parser->at == item + 1 && !regex_is_one_of(*item, ".^$") && !parser->depth &&
+                    !(parser->flags & (REGEX_IGNORECASE | REGEX_VERBOSE));
+    *run = is_plain ? (struct word){item - run->nbytes, run->nbytes + 1} : (struct word){NULL, 0};
+    if (run->nbytes > parser->traits->required.nbytes)
+        parser->traits->required = *run;
+}
+
 static dk_status translate_sequence(struct regex_parser *parser, struct bounds *width)
 {
+    struct word run = {NULL, 0};
     *width = (struct bounds){0, 0};
     for (;;) {
         struct bounds item;
         skip_verbose(parser);
         if (parser->at == parser->end || regex_is_one_of(regex_peek(parser, 0), "|)"))
             return DK_OK;
+        const char *start = parser->at;
         DK_TRY(translate_item(parser, &item));
+        note_required(parser, start, &run);
         *width = (struct bounds){capped(width->min + item.min), capped(width->max + item.max)};
     }
 }
@@ -415,6 +429,8 @@ static dk_status translate_whole(struct regex_parser *parser)
         return regex_malformed(parser, "unbalanced parenthesis");
     text_puts(parser->out, pattern->anchoring == REGEX_FULLMATCH ? ")\\z" : ")");
     parser->traits->can_be_empty = !width.min;
+    if (parser->traits->has_alternatives)
+        parser->traits->required.nbytes = 0;
     if (parser->has_non_boundary && !width.min) /* Python 3.14 changed it for empty strings */
         return regex_unsupported(parser, "\\B in a pattern that can be empty");
     return DK_OK;

@@ -39,6 +39,7 @@ enum regex_target {
 struct regex_traits {
     int32_t ngroups;
     struct word names[REGEX_GROUPS_MAX + 1]; /* by number; without bytes: unnamed */
+    struct word required;                    /* a substring of every match; may be empty */
     bool can_be_empty;
     bool has_alternatives;  /* outside of all groups */
     bool has_non_ascii;     /* characters */

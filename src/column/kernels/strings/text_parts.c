@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "column/kernels/strings/substring.h"
 #include "column/kernels/strings/text.h"
 #include "column/kernels/elementwise/validity.h"
 
@@ -184,26 +185,6 @@ static bool is_in(enum text_place place, struct word word, struct word pattern)
     return memcmp(word.bytes + first, pattern.bytes, pattern.nbytes) == 0;
 }
 
-/* Searches all texts as one, so that those without the pattern are not looked at one by one. */
-static void find_anywhere(const struct view *texts, struct word pattern, uint8_t *found)
-{
-    const char *pool = texts->data;
-    const int64_t *offsets = texts->offsets;
-    int64_t row = 0, at = offsets[0], end = offsets[texts->nrows], n = (int64_t)pattern.nbytes;
-    memset(found, 0, (size_t)texts->nrows);
-    while (end - at >= n) {
-        const char *match = memmem(pool + at, (size_t)(end - at), pattern.bytes, pattern.nbytes);
-        if (!match)
-            return;
-        at = match - pool;
-        while (offsets[row + 1] <= at)
-            row++;
-        found[row] =
-            at + n <= offsets[row + 1]; /* else it begins in one text and ends in another */
-        at = found[row] ? offsets[row + 1] : at + 1;
-    }
-}
-
 dk_status text_find_apply(enum text_place place, const struct view *in, struct word pattern,
                           bool missing, struct vec *out, dk_error *err)
 {
@@ -211,7 +192,7 @@ dk_status text_find_apply(enum text_place place, const struct view *in, struct w
         return error_nomem(err);
     uint8_t *found = out->data;
     if (place == PLACE_ANYWHERE && pattern.nbytes && in->type == DK_TEXT) {
-        find_anywhere(in, pattern, found);
+        substring_find(in, pattern, found);
         for (int64_t i = 0; in->validity && i < in->nrows; i++)
             found[i] = view_is_null(in, i) ? missing : found[i];
         return DK_OK;
