@@ -210,11 +210,29 @@ static void push_conjuncts(struct dag *dag, struct dag_node *filter)
         filter->conjuncts = kept;
 }
 
+/* A columnar reader decodes the column of each conjunct only in the rows that passed the others. */
+static void chain_conjuncts(struct dag *dag, struct dag_node *filter)
+{
+    struct col_list *conjuncts = dag_alloc(dag, sizeof(*conjuncts));
+    if (!conjuncts)
+        return;
+    predicate_split(dag, filter->rows->column, conjuncts);
+    if (conjuncts->count < 2)
+        return;
+    filter->conjuncts = conjuncts;
+    dag->is_edited = true;
+}
+
 void rule_filter_pushdown(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        if (node->rows->kind == ROWS_FILTER && rowset_source(node->rows)->kind != ROWS_SOURCE)
+        if (node->rows->kind != ROWS_FILTER)
+            continue;
+        const struct rowset *base = rowset_source(node->rows);
+        if (base->kind != ROWS_SOURCE)
             push_conjuncts(dag, node);
+        else if (base->source->type->skip)
+            chain_conjuncts(dag, node);
     }
 }

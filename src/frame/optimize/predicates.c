@@ -120,11 +120,58 @@ const struct col *const *predicate_operands(const struct col *mask, const char *
 #define SPLITS_MAX 64
 
 static void split_conjuncts(struct dag *dag, const struct col *mask, int *nsplits,
+                            struct col_list *out);
+
+static bool col_list_has(const struct col_list *list, const struct col *col)
+{
+    for (int32_t i = 0; i < list->count; i++) {
+        if (list->items[i] == col)
+            return true;
+    }
+    return false;
+}
+
+/* The AND of the conjuncts that `others` lacks; NULL: there are none. */
+static const struct col *conjuncts_without(struct dag *dag, const struct col_list *conjuncts,
+                                           const struct col_list *others)
+{
+    const struct col *rest = NULL;
+    for (int32_t i = 0; i < conjuncts->count; i++) {
+        const struct col *conjunct = conjuncts->items[i];
+        if (!col_list_has(others, conjunct))
+            rest = rest ? predicate_combine(dag, "and", rest, conjunct) : conjunct;
+    }
+    return rest;
+}
+
+/* `(a & b) | (a & c)` is `a` and `b | c`. Returns the last conjunct, and appends the others. */
+static const struct col *factor_or(struct dag *dag, const struct col *mask, int *nsplits,
+                                   struct col_list *out)
+{
+    const struct col *const *operands = predicate_operands(mask, "or");
+    struct col_list left = {0}, right = {0}, common = {0};
+    if (!operands || ++*nsplits > SPLITS_MAX)
+        return mask;
+    split_conjuncts(dag, operands[0], nsplits, &left);
+    split_conjuncts(dag, operands[1], nsplits, &right);
+    for (int32_t i = 0; i < left.count; i++) {
+        if (col_list_has(&right, left.items[i]))
+            dag_append(dag, &common, left.items[i]);
+    }
+    if (!common.count || common.count == left.count || common.count == right.count)
+        return mask;
+    for (int32_t i = 0; i < common.count; i++)
+        dag_add_once(dag, out, common.items[i]);
+    return predicate_combine(dag, "or", conjuncts_without(dag, &left, &common),
+                             conjuncts_without(dag, &right, &common));
+}
+
+static void split_conjuncts(struct dag *dag, const struct col *mask, int *nsplits,
                             struct col_list *out)
 {
     const struct col *const *operands = predicate_operands(mask, "and");
     if (!operands || ++*nsplits > SPLITS_MAX) {
-        dag_add_once(dag, out, mask);
+        dag_add_once(dag, out, factor_or(dag, mask, nsplits, out));
         return;
     }
     split_conjuncts(dag, operands[0], nsplits, out);
