@@ -198,7 +198,8 @@ def test_many_joins(sales, njoins):
 @pytest.mark.parametrize("keys", [
     pd.array([3, None, 7, 8], dtype="Int64"), np.array([-2**63, 2**63 - 1, 0, 2**40]),
     np.array([2**64 - 1, 0, 1, 2**63], dtype="uint64"), np.array([0.0, np.nan, -np.inf, 1.5]),
-    pd.to_datetime(["2024-01-01", None, "1970-01-01", "2200-01-01"])])
+    pd.to_datetime(["2024-01-01", None, "1970-01-01", "2200-01-01"]),
+    pd.array(["", None, "x" * 60 + "a", "x" * 60], dtype="str"), pd.array(["x" * 60 + "a", "é", "x" * 60, None], dtype="str")])
 def test_runtime_filters_keep_every_match(keys, scheduler):
     """Null keys match each other. The keys are dense, or need a Bloom filter."""
     large = pd.DataFrame({"key": keys.take(np.arange(2000) % 4), "value": np.arange(2000)})

@@ -25,8 +25,9 @@ struct source_scan; /* whatever the source's open() makes */
 /* No more threads than these load columns of one scan. */
 #define SOURCE_LANES 8
 
-/* What a value is compared with: less (or equal), greater (or equal), or equal. */
-enum source_comparison { SOURCE_LESS, SOURCE_GREATER, SOURCE_EQUAL };
+/* What a value is compared with: less (or equal), greater (or equal), equal, or among the keys of a
+ * runtime filter (column/kernels/join/key_filter.h). */
+enum source_comparison { SOURCE_LESS, SOURCE_GREATER, SOURCE_EQUAL, SOURCE_AMONG };
 
 /* What holds in all rows that are needed. */
 struct source_condition {

@@ -2,11 +2,11 @@
 
 #include "column/kernels/elementwise/elementwise.h"
 
-static bool is_literal(const struct program *program, int32_t reg)
+static bool is_constant(const struct program *program, int32_t reg)
 {
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
-        if (step->kind == STEP_LITERAL && step->out == reg)
+        if ((step->kind == STEP_LITERAL || step->kind == STEP_SCALAR) && step->out == reg)
             return true;
     }
     return false;
@@ -20,7 +20,7 @@ static bool step_takes_codes(const struct morsel *morsel, const struct step *ste
     if (morsel->joined[step->out])
         return true;
     for (int32_t i = 1; i < step->ninputs; i++)
-        if (!is_literal(morsel->program, step->inputs[i]))
+        if (!is_constant(morsel->program, step->inputs[i]))
             return false;
     return program_type(morsel->program, step->out) != DK_CATEGORY;
 }

@@ -65,7 +65,7 @@ static dk_status walk_rows(struct walk *walk, const struct source_type *type,
     /* Seen before this morsel; opening has read the first already. */
     int64_t nbytes = morsel->strip ? type->nbytes(scan) : 0;
     struct source_condition conditions[CONDITIONS_MAX];
-    int32_t count = skip_conditions(walk->program, morsel->input->source, conditions);
+    int32_t count = skip_conditions(walk->program, morsel->input, conditions);
     while (!has_enough(walk)) {
         int64_t begin_ns = task_kernel_begin(walk->task), npassed = 0;
         DK_TRY(reduce_statistics(walk, &npassed, err));

@@ -1,11 +1,15 @@
 /* The rows of a pass whose sinks are all behind some filters fulfil what their masks compare: a
- * column of the source with a literal, and several of these joined by "and". */
+ * column of the source with a literal or a runtime filter, and several of these joined by "and". */
 #include "frame/exec/skip.h"
 
 #include <string.h>
 
+#include "column/kernels/join/key_filter.h"
+#include "column/table.h"
+
 struct search {
     const struct program *program;
+    const struct pass_input *input;
     struct source_condition *out;
     int32_t count;
 };
@@ -49,17 +53,33 @@ static void add_comparison(struct search *search, const struct step *call)
     }
 }
 
+/* Statistics describe the values that are not null, so null keys must not pass. */
+static void add_runtime_filter(struct search *search, const struct step *call)
+{
+    const struct step *column = step_of(search->program, call->inputs[0]);
+    const struct step *keys = step_of(search->program, call->inputs[1]);
+    if (!column || !keys || column->kind != STEP_LOAD || keys->kind != STEP_SCALAR ||
+        search->count == CONDITIONS_MAX)
+        return;
+    const struct view *filter = &search->input->scalars[keys->number]->columns[0]->view;
+    if (key_filter_drops_nulls(filter))
+        search->out[search->count++] =
+            (struct source_condition){column->number, SOURCE_AMONG, filter};
+}
+
 static void add_conditions(struct search *search, int32_t mask, int depth)
 {
     const struct step *step = step_of(search->program, mask);
     if (!step || step->kind != STEP_CALL || step->ninputs != 2 || depth == CONDITIONS_MAX)
         return;
-    if (strcmp(step->function->name, "and") != 0) {
+    if (strcmp(step->function->name, "and") == 0) {
+        add_conditions(search, step->inputs[0], depth + 1);
+        add_conditions(search, step->inputs[1], depth + 1);
+    } else if (strcmp(step->function->name, "runtime_filter") == 0) {
+        add_runtime_filter(search, step);
+    } else {
         add_comparison(search, step);
-        return;
     }
-    add_conditions(search, step->inputs[0], depth + 1);
-    add_conditions(search, step->inputs[1], depth + 1);
 }
 
 static bool is_within(const struct program *program, int32_t domain, int32_t outer)
@@ -89,10 +109,11 @@ static bool has_categories(const struct program *program, const struct source *s
     return false;
 }
 
-int32_t skip_conditions(const struct program *program, const struct source *source,
+int32_t skip_conditions(const struct program *program, const struct pass_input *input,
                         struct source_condition *out)
 {
-    struct search search = {program, out, 0};
+    const struct source *source = input->source;
+    struct search search = {program, input, out, 0};
     const struct step *steps = program_steps(program);
     if (!source->type->skip || has_categories(program, source))
         return 0;

@@ -2,13 +2,13 @@
 #ifndef FRAME_EXEC_SKIP_H
 #define FRAME_EXEC_SKIP_H
 
-#include "frame/exec/program.h"
+#include "frame/exec/pass.h"
 
 #define CONDITIONS_MAX 8
 
 /* What has to hold in every row that the program needs of a source; returns how many conditions
  * there are. 0: nobody knows, or all rows are needed. */
-int32_t skip_conditions(const struct program *program, const struct source *source,
+int32_t skip_conditions(const struct program *program, const struct pass_input *input,
                         struct source_condition *out);
 
 #endif

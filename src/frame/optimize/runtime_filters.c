@@ -111,7 +111,7 @@ static void add_runtime_filters(struct dag *dag, struct dag_node *node)
         return;
     for (int32_t i = 0; i < join.nkeys; i++) {
         const struct col *key = join.keys[side][i], *other = join.keys[target][i];
-        if (type_plain(key->type) != DK_TEXT &&
+        if ((type_plain(key->type) == DK_TEXT) == (type_plain(other->type) == DK_TEXT) &&
             estimate_matching(dag, key, other) <= SELECTIVITY_MAX)
             filter_by_key(dag, (struct key_source){node, side, key}, other);
     }

@@ -1,6 +1,7 @@
 #include "io/parquet/bounds.h"
 
 #include "column/kernels/cast/convert.h"
+#include "column/kernels/join/key_filter.h"
 #include "io/parquet/convert.h"
 
 /* -1, 0 or 1 as the value is less than the literal, perhaps equal, or greater. Whole numbers that
@@ -44,10 +45,31 @@ static int compare_bound(const struct parquet_element *element, dk_type type,
     return compare_numbers(type, &value, literal);
 }
 
+static bool may_be_among(const struct parquet_element *element, dk_type type,
+                         struct parquet_bytes min, struct parquet_bytes max,
+                         const struct view *filter)
+{
+    int64_t least = 0, greatest = 0, bounds[2];
+    if (type == DK_TEXT)
+        return element->physical != PARQUET_BYTES || !min.data || !max.data ||
+               key_filter_overlaps_strings(filter, (struct word){min.data, min.nbytes},
+                                           (struct word){max.data, max.nbytes});
+    if (type == DK_CATEGORY || !parquet_read_bound(element, type, min, &least) ||
+        !parquet_read_bound(element, type, max, &greatest))
+        return true;
+    size_t width = type_nbytes(type);
+    memcpy(bounds, &least, width);
+    memcpy((char *)bounds + width, &greatest, width);
+    return key_filter_overlaps_numbers(filter,
+                                       &(struct view){.type = type, .nrows = 2, .data = bounds});
+}
+
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition)
 {
+    if (condition->comparison == SOURCE_AMONG)
+        return may_be_among(element, type, min, max, condition->literal);
     int least = compare_bound(element, type, min, condition->literal);
     int greatest = compare_bound(element, type, max, condition->literal);
     if (condition->comparison != SOURCE_GREATER && least > 0)

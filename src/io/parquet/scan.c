@@ -203,11 +203,11 @@ static bool may_fulfil(const struct parquet_scan *scan, const struct parquet_gro
     return true;
 }
 
-/* Whether a group may have all values that are asked for. Its filters are read once. */
+/* Whether a group may have all values that are asked for. */
 static bool may_have_all(struct parquet_scan *scan, const struct parquet_group *group,
                          const struct source_condition *conditions, int32_t count)
 {
-    for (int32_t i = 0; i < count && scan->asked != scan->group; i++) {
+    for (int32_t i = 0; i < count; i++) {
         const struct parquet_reader *reader = &scan->readers[conditions[i].column];
         if (conditions[i].comparison == SOURCE_EQUAL && reader->element &&
             !parquet_may_have(scan->fd, reader->element, &group->chunks[reader->place],
@@ -268,8 +268,9 @@ int64_t parquet_scan_skip(struct source_scan *self, const struct source_conditio
     while (scan->row < scan->end) {
         const struct parquet_group *group = &scan->footer->groups[scan->group];
         int64_t end = group->first_row + group->nrows, next = end;
-        if (scan->row < end && may_fulfil(scan, group, conditions, count) &&
-            may_have_all(scan, group, conditions, count))
+        if (scan->row < end &&
+            (scan->asked == scan->group || (may_fulfil(scan, group, conditions, count) &&
+                                            may_have_all(scan, group, conditions, count))))
             next = pass_pages(scan, group, conditions, count);
         if (scan->row < end && next == scan->row)
             break;

@@ -1,5 +1,7 @@
 #include "column/kernels/join/key_filter.h"
 
+#include "base/hash.h"
+#include "column/kernels/cast/convert.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/kernels/strings/words.h"
 
@@ -10,13 +12,22 @@
 #define EXACT_BITS_PER_KEY 256
 #define EXACT_BITS_ALWAYS  ((uint64_t)1 << 23)
 #define BITS_MAX           ((uint64_t)1 << 28)
+/* A range of keys is looked up in an exact bitmap for at most so many bytes. */
+#define SEARCHED_NBYTES_MAX ((uint64_t)1 << 18)
+#define PREFIX_NBYTES       48
 
-/* The bitmap follows it. Keys are those of sort_keys.h. */
+/* The first bytes of a string, padded with zeros. Prefixes are in the order of their strings. */
+struct prefix {
+    char bytes[PREFIX_NBYTES];
+};
+
+/* The bitmap follows it. Keys are those of sort_keys.h, or the hashes of strings. */
 struct header {
     uint64_t min;
     uint64_t span;  /* the greatest key less `min` */
     uint64_t shift; /* of a hash, which leaves the number of a bit; 0: the bitmap is exact */
     uint64_t has_null;
+    struct prefix first, last; /* of the least and the greatest string */
 };
 
 static uint64_t bit_of(const struct header *header, uint64_t offset)
@@ -34,7 +45,43 @@ static int64_t read_block(const struct view *view, int64_t start, struct sort_ke
 {
     int64_t left = view->nrows - start;
     struct view block = view_slice(view, start, left < BLOCK_ROWS ? left : BLOCK_ROWS);
-    return sort_keys_of(&block, NULL, keys);
+    if (view->type != DK_TEXT)
+        return sort_keys_of(&block, NULL, keys);
+    int64_t count = 0;
+    for (int64_t i = 0; i < block.nrows; i++) {
+        if (view_is_null(&block, i))
+            continue;
+        struct word word = word_at(&block, i);
+        keys[count++] = (struct sort_key){hash_bytes(word.bytes, word.nbytes), i};
+    }
+    return count;
+}
+
+static struct prefix prefix_of(struct word word)
+{
+    struct prefix prefix = {{0}};
+    if (word.nbytes)
+        memcpy(prefix.bytes, word.bytes, word.nbytes < PREFIX_NBYTES ? word.nbytes : PREFIX_NBYTES);
+    return prefix;
+}
+
+static bool precedes(struct prefix a, struct prefix b)
+{
+    return memcmp(a.bytes, b.bytes, PREFIX_NBYTES) < 0;
+}
+
+static void measure_strings(const struct view *views, size_t nviews, struct header *header)
+{
+    memset(header->first.bytes, 0xff, PREFIX_NBYTES);
+    for (const struct view *view = views; view < views + nviews; view++) {
+        for (int64_t i = 0; view->type == DK_TEXT && i < view->nrows; i++) {
+            if (view_is_null(view, i))
+                continue;
+            struct prefix prefix = prefix_of(word_at(view, i));
+            header->first = precedes(prefix, header->first) ? prefix : header->first;
+            header->last = precedes(header->last, prefix) ? prefix : header->last;
+        }
+    }
 }
 
 static struct header measure_keys(const struct view *views, size_t nviews)
@@ -53,6 +100,7 @@ static struct header measure_keys(const struct view *views, size_t nviews)
         }
     }
     struct header header = {.min = min, .span = nvalid ? max - min : 0, .has_null = nvalid < nrows};
+    measure_strings(views, nviews, &header);
     if (header.span < EXACT_BITS_ALWAYS ||
         (header.span < BITS_MAX && header.span / EXACT_BITS_PER_KEY < nvalid))
         return header;
@@ -103,6 +151,23 @@ static const uint8_t *read_filter(const struct view *filter, struct header *head
     return fits ? (const uint8_t *)word.bytes + sizeof(*header) : NULL;
 }
 
+static inline uint8_t has_key(const struct header *header, const uint8_t *bits, uint64_t key)
+{
+    uint64_t offset = key - header->min, in_range = 0 - (uint64_t)(offset <= header->span);
+    uint64_t bit = bit_of(header, offset & in_range);
+    return (uint8_t)(in_range & 1 & (unsigned)bits[bit / 8] >> bit % 8);
+}
+
+/* The usual keys, without the detour over blocks. */
+static void test_int64(struct header header, const uint8_t *bits, const int64_t *keys, int64_t n,
+                       uint8_t *restrict passes)
+{
+    header.min ^= UINT64_C(1) << 63; /* as sort keys are to their integers */
+#pragma GCC unroll 4
+    for (int64_t i = 0; i < n; i++)
+        passes[i] = has_key(&header, bits, (uint64_t)keys[i]);
+}
+
 dk_status key_filter_apply(const struct view *keys, const struct view *filter, struct vec *out,
                            dk_error *err)
 {
@@ -113,17 +178,62 @@ dk_status key_filter_apply(const struct view *keys, const struct view *filter, s
         return error_set(err, DK_EINVAL, "runtime_filter: only the optimizer makes such filters");
     if (vec_reset(out, keys->nrows) != DK_OK)
         return error_nomem(err);
+    if (storage_type(keys->type) == DK_INT64 && !keys->validity) {
+        test_int64(header, bits, keys->data, keys->nrows, out->data);
+        return DK_OK;
+    }
     if (keys->nrows)
         memset(out->data, header.has_null != 0, (size_t)keys->nrows);
     for (int64_t start = 0; start < keys->nrows; start += BLOCK_ROWS) {
         uint8_t *passes = (uint8_t *)out->data + start;
         int64_t count = read_block(keys, start, block);
-        for (int64_t i = 0; i < count; i++) {
-            uint64_t offset = block[i].key - header.min;
-            bool is_in_range = offset <= header.span;
-            uint64_t bit = bit_of(&header, is_in_range ? offset : 0);
-            passes[block[i].row] = (uint8_t)(is_in_range & bits[bit / 8] >> bit % 8);
-        }
+        for (int64_t i = 0; i < count; i++)
+            passes[block[i].row] = has_key(&header, bits, block[i].key);
     }
     return DK_OK;
+}
+
+/* ---- ranges ---- */
+
+bool key_filter_drops_nulls(const struct view *filter)
+{
+    struct header header;
+    return read_filter(filter, &header) && !header.has_null;
+}
+
+/* Whether one of the bits `first` to `last` may be set. */
+static bool may_have_bits(const uint8_t *bits, uint64_t first, uint64_t last)
+{
+    uint64_t begin = first / 8, end = last / 8;
+    unsigned head = 0xffU << first % 8, tail = 0xffU >> (7 - last % 8);
+    if (begin == end)
+        return bits[begin] & head & tail;
+    if (bits[begin] & head || bits[end] & tail || end - begin > SEARCHED_NBYTES_MAX)
+        return true;
+    const uint8_t *between = bits + begin + 1;
+    size_t nbytes = end - begin - 1;
+    return nbytes && (between[0] || memcmp(between, between + 1, nbytes - 1) != 0);
+}
+
+bool key_filter_overlaps_numbers(const struct view *filter, const struct view *bounds)
+{
+    struct sort_key keys[3];
+    struct header header;
+    const uint8_t *bits = read_filter(filter, &header);
+    if (!bits || sort_keys_of(bounds, NULL, keys) < 2 || keys[0].key > keys[1].key)
+        return true;
+    if (keys[1].key < header.min)
+        return false;
+    uint64_t first = keys[0].key > header.min ? keys[0].key - header.min : 0;
+    uint64_t last = keys[1].key - header.min;
+    if (first > header.span)
+        return false;
+    return header.shift || may_have_bits(bits, first, last < header.span ? last : header.span);
+}
+
+bool key_filter_overlaps_strings(const struct view *filter, struct word min, struct word max)
+{
+    struct header header;
+    return !read_filter(filter, &header) ||
+           (!precedes(prefix_of(max), header.first) && !precedes(header.last, prefix_of(min)));
 }

@@ -4,7 +4,7 @@
 #ifndef KERNELS_KEY_FILTER_H
 #define KERNELS_KEY_FILTER_H
 
-#include "column/vec.h"
+#include "column/kernels/strings/words.h"
 
 /* `keys` have one type, which is not DK_CATEGORY.   Errors: DK_ENOMEM. */
 dk_status key_filter_build(struct memory *memory, const struct view *keys, size_t nviews,
@@ -14,5 +14,11 @@ dk_status key_filter_build(struct memory *memory, const struct view *keys, size_
  * Errors: DK_EINVAL (`filter` is none), DK_ENOMEM. */
 dk_status key_filter_apply(const struct view *keys, const struct view *filter, struct vec *out,
                            dk_error *err) DK_NODISCARD;
+
+/* Whether it is a filter, and none of its keys is null. */
+bool key_filter_drops_nulls(const struct view *filter);
+/* False: no key of the filter lies between the two rows of `bounds`, or between these strings. */
+bool key_filter_overlaps_numbers(const struct view *filter, const struct view *bounds);
+bool key_filter_overlaps_strings(const struct view *filter, struct word min, struct word max);
 
 #endif
