@@ -3,6 +3,7 @@
 #include "frame/write/commit_task.h"
 
 #include "io/output.h"
+#include "io/parquet/dataset.h"
 
 dk_status committing_add(struct committing *committing, enum commit_action action, const char *path,
                          const char *staged, dk_error *err)
@@ -51,11 +52,12 @@ static dk_status publish(struct committing *committing, dk_error *err)
         return DK_OK;
     if (dk_task_is_cancelled(committing->job.task))
         return error_set(err, DK_ECANCELED, "%s", dk_status_text(DK_ECANCELED));
-    const struct commit commit = {.files = committing->files.data,
-                                  .count = committing->files.count,
-                                  .clears = plan->overwrite,
-                                  .is_dataset = plan->kind == WRITE_DATASET,
-                                  .receipt = committing->receipt};
+    const struct commit commit = {
+        .files = committing->files.data,
+        .count = committing->files.count,
+        .clears = plan->overwrite,
+        .is_member = plan->kind == WRITE_DATASET ? parquet_is_dataset_member : NULL,
+        .receipt = committing->receipt};
     return commit_publish(&committing->staging, &commit, committing->files.memory, err);
 }
 

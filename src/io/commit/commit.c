@@ -9,8 +9,6 @@
 #include "io/commit/swap.h"
 
 #define APPEND_COPY_NBYTES ((int64_t)16 << 20)
-/* Beyond this many files one call syncs the whole file system. */
-#define SYNC_EACH_MAX 100
 
 struct planning {
     const struct staging *staging;
@@ -191,14 +189,13 @@ int64_t commit_receipt(const struct staging *staging)
 
 static int sync_staged(const struct staging *staging, const struct commit_steps *steps)
 {
-    int error = 0, nsynced = 0;
+    struct fs_sync_batch batch = {0};
+    int error = 0;
     for (size_t i = 0; i < steps->count && !error; i++) {
-        if (steps->all[i].kind == STEP_ADD && ++nsynced > SYNC_EACH_MAX)
-            return fs_sync_all(staging->run.text);
         if (steps->all[i].kind == STEP_ADD)
-            error = fs_sync(steps->all[i].staged);
+            error = fs_sync_batch_add(&batch, steps->all[i].staged);
     }
-    return error;
+    return error ? error : fs_sync_batch_end(&batch, staging->run.text);
 }
 
 /* Whether one file is added or replaced, which a rename does atomically. A dataset's new folder has
@@ -265,7 +262,7 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
     vector_init(&planning.steps, memory, sizeof(struct commit_step));
     dk_status status = plan(&planning, commit, err);
     struct commit_steps steps = {staging->id, planning.steps.data, planning.steps.count,
-                                 commit->clears, commit->is_dataset};
+                                 commit->clears, commit->is_member};
     if (status == DK_OK) {
         int error = sync_staged(staging, &steps);
         if (!error)

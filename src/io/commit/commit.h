@@ -23,8 +23,10 @@ struct commit_file {
 struct commit {
     const struct commit_file *files;
     size_t count;
-    bool clears;     /* all else in the folder goes, links too */
-    bool is_dataset; /* the Parquet files of the folder belong together, replaced or not */
+    bool clears; /* all else in the folder goes, links too */
+    /* Whether a file or folder of this name is part of the same dataset, replaced or not. NULL: the
+     * files form none. */
+    bool (*is_member)(const char *name, bool is_folder);
     /* Positive: a second attempt must not repeat this commit, and commit_receipt() gives it. */
     int64_t receipt;
 };

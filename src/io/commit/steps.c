@@ -5,9 +5,6 @@
 
 #include "io/commit/staging.h"
 
-/* Beyond this many steps one call for the whole file system is faster than one for each folder. */
-#define SYNC_EACH_MAX 100
-
 /* It shows the old name to whoever has to restore it by hand. */
 static const char *hidden_name(const struct commit_steps *steps, size_t i, const char *path,
                                struct fs_path *out)
@@ -51,32 +48,37 @@ int steps_publish(const char *id, const char *staged, const char *path, bool rep
     return error == EXDEV ? publish_copy(id, staged, path, replaces) : error;
 }
 
-int steps_sync_names(const char *folder, const char *path)
+static int add_names(struct fs_sync_batch *batch, const char *folder, const char *path)
 {
     struct fs_path above;
-    int error = fs_sync(fs_parent(&above, path));
+    int error = fs_sync_batch_add(batch, fs_parent(&above, path));
     while (!error && fs_below(folder, above.text))
-        error = fs_sync(fs_parent(&above, above.text));
+        error = fs_sync_batch_add(batch, fs_parent(&above, above.text));
     return error;
+}
+
+int steps_sync_names(const char *folder, const char *path)
+{
+    struct fs_sync_batch batch = {0};
+    int error = add_names(&batch, folder, path);
+    return error ? error : fs_sync_batch_end(&batch, folder);
 }
 
 /* Syncs the folders of the steps that hide, or of the others. */
 static int sync_steps(const struct commit_steps *steps, const char *folder, bool hiding)
 {
     struct fs_path path, parent, last = {""};
-    int nsynced = 0;
+    struct fs_sync_batch batch = {0};
     for (size_t i = 0; i < steps->count; i++) {
         fs_parent(&parent, fs_join(&path, folder, steps->all[i].path));
         if ((steps->all[i].kind == STEP_HIDE) != hiding || strcmp(parent.text, last.text) == 0)
             continue;
-        if (++nsynced > SYNC_EACH_MAX)
-            return fs_sync_all(folder);
-        int error = steps_sync_names(folder, path.text);
+        int error = add_names(&batch, folder, path.text);
         if (error && error != ENOENT)
             return error;
         last = parent;
     }
-    return 0;
+    return fs_sync_batch_end(&batch, folder);
 }
 
 static int extend(const char *staged, const char *path)

@@ -22,8 +22,8 @@ struct commit_steps {
     const char *id;                /* of the run */
     const struct commit_step *all; /* sorted by path */
     size_t count;
-    bool clears;     /* folders that become empty go, too */
-    bool is_dataset; /* as of struct commit */
+    bool clears;                                         /* folders that become empty go, too */
+    bool (*is_member)(const char *name, bool is_folder); /* as of struct commit */
 };
 
 /* These return 0 or an errno value, and leave the path that it is about in `failed`. */

@@ -5,16 +5,12 @@
 #include <string.h>
 
 #include "base/vector.h"
-#include "io/parquet/dataset.h"
-
-/* Beyond this many folders one call syncs the whole file system. */
-#define SYNC_EACH_MAX 100
 
 struct snapshot {
     const char *folder;
     const char *copy;
     const struct commit_steps *steps;
-    int64_t nfolders;
+    struct fs_sync_batch folders;
     struct vector inodes; /* of uint64_t: the files that it was made of */
 };
 
@@ -30,13 +26,12 @@ static int compare_step(const void *path, const void *step)
 static bool belongs_to_write(const struct commit_steps *steps, const struct fs_entry *entry)
 {
     const char *name = fs_name(entry->relative), *ending = strrchr(name, '.');
-    if (steps->clears || !*name)
+    bool is_folder = entry->info.kind == FS_FOLDER;
+    if (steps->clears || !*name || (steps->is_member && steps->is_member(name, is_folder)))
         return true;
-    if (entry->info.kind == FS_FOLDER)
-        return steps->is_dataset && strchr(name, '=');
+    if (is_folder)
+        return false;
     if (strncmp(name, "README", 6) == 0 || *name == '_' || (ending && strcmp(ending, ".crc") == 0))
-        return true;
-    if (steps->is_dataset && ending && parquet_is_ending(ending))
         return true;
     return steps->count &&
            bsearch(entry->relative, steps->all, steps->count, sizeof(*steps->all), compare_step);
@@ -47,7 +42,7 @@ static int copy_folder(struct snapshot *snapshot, const struct fs_entry *entry, 
     if (!entry->is_left)
         return fs_make_folder(to, true);
     fs_copy_access(entry->path, to);
-    return ++snapshot->nfolders <= SYNC_EACH_MAX ? fs_sync(to) : 0;
+    return fs_sync_batch_add(&snapshot->folders, to);
 }
 
 static int copy_entry(void *self, const struct fs_entry *entry)
@@ -76,7 +71,7 @@ static int take_snapshot(struct snapshot *snapshot)
     int error = fs_walk(snapshot->folder, copy_entry, snapshot);
     if (inodes->count)
         qsort(inodes->data, inodes->count, sizeof(uint64_t), compare_inodes);
-    return error || snapshot->nfolders <= SYNC_EACH_MAX ? error : fs_sync_all(snapshot->copy);
+    return error ? error : fs_sync_batch_end(&snapshot->folders, snapshot->copy);
 }
 
 /* Moves to the folder what other programs have put into the snapshot while it stood in. */

@@ -93,8 +93,16 @@ int fs_truncate(const char *path, int64_t nbytes);
 void fs_copy_access(const char *from, const char *to);
 /* Returns when a file's bytes, or a folder's names, are on the disk. */
 int fs_sync(const char *path);
-/* The same for the whole file system: one call instead of thousands. */
-int fs_sync_all(const char *path);
+
+/* Syncs any number of paths of one file system. Beyond the first hundred, one call for all of it
+ * is faster: they are on the disk after fs_sync_batch_end(). It starts as zeros. */
+struct fs_sync_batch {
+    int64_t count;
+};
+
+int fs_sync_batch_add(struct fs_sync_batch *batch, const char *path);
+/* `folder` is any on that file system. */
+int fs_sync_batch_end(const struct fs_sync_batch *batch, const char *folder);
 
 /* ---- writing a file (local_file.c) ---- */
 

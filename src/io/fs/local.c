@@ -14,7 +14,8 @@
 
 #include "io/fs/fs.h"
 
-#define LINKS_MAX 40 /* as in Linux */
+#define LINKS_MAX     40 /* as in Linux */
+#define SYNC_EACH_MAX 100
 
 static int checked(long result)
 {
@@ -264,7 +265,12 @@ int fs_sync(const char *path)
     return sync_with(path, fsync);
 }
 
-int fs_sync_all(const char *path)
+int fs_sync_batch_add(struct fs_sync_batch *batch, const char *path)
 {
-    return sync_with(path, syncfs);
+    return ++batch->count <= SYNC_EACH_MAX ? fs_sync(path) : 0;
+}
+
+int fs_sync_batch_end(const struct fs_sync_batch *batch, const char *folder)
+{
+    return batch->count <= SYNC_EACH_MAX ? 0 : sync_with(folder, syncfs);
 }

@@ -9,17 +9,20 @@
 #include "io/fs/fs.h"
 #include "io/glob.h"
 
-bool parquet_is_ending(const char *ending)
+bool parquet_is_dataset_member(const char *name, bool is_folder)
 {
-    return !strcmp(ending, ".parquet") || !strcmp(ending, ".parq") || !strcmp(ending, ".pq");
+    const char *ending = strrchr(name, '.');
+    if (is_folder)
+        return strchr(name, '=') != NULL;
+    return ending &&
+           (!strcmp(ending, ".parquet") || !strcmp(ending, ".parq") || !strcmp(ending, ".pq"));
 }
 
 /* A file with the ending counts even if it is damaged, which reading its footer then reports. */
 static bool is_parquet(const char *path)
 {
     char mark[4];
-    const char *ending = strrchr(fs_name(path), '.');
-    if (ending && parquet_is_ending(ending))
+    if (parquet_is_dataset_member(fs_name(path), false))
         return true;
     return fs_stat(path).kind != FS_STREAM && fs_read(path, 0, mark, sizeof(mark)) == 0 &&
            memcmp(mark, "PAR1", sizeof(mark)) == 0;

@@ -11,8 +11,8 @@
 #define PARQUET_SUMMARY        "_metadata"
 #define PARQUET_COMMON_SUMMARY "_common_metadata"
 
-/* ".parquet" and the like. */
-bool parquet_is_ending(const char *ending);
+/* Whether the name is that of a Parquet file, by its ending, or of a Hive folder. */
+bool parquet_is_dataset_member(const char *name, bool is_folder);
 
 struct dataset_file {
     const char *name; /* relative to the folder */
