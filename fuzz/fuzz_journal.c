@@ -9,7 +9,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 /* The input follows a valid beginning, which no fuzzer would find soon. */
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
 {
-    static const char front[] = "cdask journal 1\n\20\0\0\0"
+    static const char front[] = "cdask journal 2\n\20\0\0\0"
                                 "0123456789abcdef";
     struct memory *memory = memory_new(NULL, 0);
     char *all = malloc(sizeof(front) + nbytes);
@@ -19,6 +19,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
         abort();
     arena_init(&arena, memory);
     memcpy(all, front, sizeof(front));
+    if (nbytes % 2)
+        all[strlen("cdask journal ")] = '1';
     if (nbytes)
         memcpy(all + sizeof(front), bytes, nbytes);
     (void)!journal_decode(&arena, all + sizeof(front), nbytes, &journal);

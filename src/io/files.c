@@ -193,6 +193,7 @@ static dk_status add_path(const struct listing *listing, const char *path)
  * folder up to its dataset. */
 static dk_status recover_from(struct fs_path folder, dk_error *err)
 {
+    DK_TRY(staging_recover_swap(folder.text, err));
     DK_TRY(journal_recover(folder.text, false, err));
     while (strchr(fs_name(folder.text), '='))
         DK_TRY(journal_recover(fs_parent(&folder, folder.text), false, err));

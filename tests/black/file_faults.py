@@ -5,6 +5,7 @@ prints how that ended."""
 import ctypes
 import mmap
 import os
+import select
 import subprocess
 import sys
 import warnings
@@ -60,7 +61,8 @@ def write_new(format, mode, out):
 
 class Control(ctypes.Structure):
     _fields_ = [("count", ctypes.c_int), ("at", ctypes.c_int), ("action", ctypes.c_int), ("lacks", ctypes.c_int),
-                ("victim", ctypes.c_int), ("root", ctypes.c_char * 1024), ("log", ctypes.c_char * 4096)]
+                ("victim", ctypes.c_int), ("waits_at", ctypes.c_int), ("nexchanges", ctypes.c_int),
+                ("root", ctypes.c_char * 1024), ("log", ctypes.c_char * 4096)]
 
 
 class Faults:
@@ -91,9 +93,14 @@ class Writer(Faults):
         self.process = subprocess.Popen([sys.executable, __file__], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                                         env={**os.environ, **self.environment})
 
-    def write(self, format, mode, out):
-        """Returns "done", "killed", or the name of the exception."""
+    def write(self, format, mode, out, exchange=0, intrude=None):
+        """Returns "done", "killed", or the name of the exception. intrude() is called before the first or second exchange."""
+        self.control.waits_at = exchange
         print(format, mode, out, sep="\t", file=self.process.stdin, flush=True)
+        while self.control.waits_at and not select.select([self.process.stdout], [], [], 0.001)[0]:
+            if self.control.nexchanges == exchange:
+                intrude()
+                self.control.waits_at = 0
         return self.process.stdout.readline().strip()
 
     def close(self):

@@ -214,7 +214,7 @@ def test_synced_before_published(writer, tmp_path, format, mode, order):
     writer.arm(scene.root, 0)
     assert writer.write(format, mode, scene.out) == "done"
     log = writer.control.log.decode()
-    assert re.search(order, log) and "w" not in log[log.index("s"):], log
+    assert re.search(order, log) and "w" not in re.sub("cwwls", "", log[log.index("s"):], count=1), log  # but a swap's manifest
 
 
 @pytest.fixture(scope="module")

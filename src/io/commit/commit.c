@@ -95,7 +95,7 @@ static int plan_file(struct planning *planning, const struct commit_file *file,
                                     : EEXIST;
     if (error)
         return error;
-    if (step.kind == STEP_ADD && fs_stat(path->text).kind == FS_FILE)
+    if (fs_stat(path->text).kind == FS_FILE)
         fs_copy_access(path->text, step.staged);
     step.nbytes = step.old_nbytes + fs_stat(step.staged).nbytes;
     return add_step(planning, step, path->text);
@@ -164,8 +164,8 @@ static int write_receipt(const struct staging *staging, const struct commit_step
     if (!i || value <= 0)
         return 0;
     const struct commit_step *witness = &steps->all[i - 1];
-    struct receipt receipt = {.value = value, .nbytes = witness->nbytes};
-    receipt.mtime_ns = witness->kind == STEP_ADD ? fs_stat(witness->staged).mtime_ns : 0;
+    struct receipt receipt = {
+        .value = value, .nbytes = witness->nbytes, .mtime_ns = witness->mtime_ns};
     fs_format(&receipt.path, "%s", witness->path);
     (void)fs_remove(fs_join(&path, staging->run.text, "receipt"));
     int error = fs_create(&file, path.text);
@@ -192,10 +192,22 @@ static int sync_staged(const struct staging *staging, const struct commit_steps 
     struct fs_sync_batch batch = {0};
     int error = 0;
     for (size_t i = 0; i < steps->count && !error; i++) {
-        if (steps->all[i].kind == STEP_ADD)
+        if (steps->all[i].kind != STEP_HIDE)
             error = fs_sync_batch_add(&batch, steps->all[i].staged);
     }
     return error ? error : fs_sync_batch_end(&batch, staging->run.text);
+}
+
+/* After the sync, as a file server may set the modification time only then. */
+static int fingerprint_staged(struct vector *steps)
+{
+    struct commit_step *all = steps->data;
+    int error = 0;
+    for (size_t i = 0; i < steps->count && !error; i++) {
+        if (all[i].kind == STEP_ADD)
+            error = steps_fingerprint(&all[i]);
+    }
+    return error;
 }
 
 /* Whether one file is added or replaced, which a rename does atomically. A dataset's new folder has
@@ -261,10 +273,15 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
     arena_init(&planning.arena, memory);
     vector_init(&planning.steps, memory, sizeof(struct commit_step));
     dk_status status = plan(&planning, commit, err);
-    struct commit_steps steps = {staging->id, planning.steps.data, planning.steps.count,
-                                 commit->clears, commit->is_member};
+    struct commit_steps steps = {.id = staging->id,
+                                 .all = planning.steps.data,
+                                 .count = planning.steps.count,
+                                 .clears = commit->clears,
+                                 .is_member = commit->is_member};
     if (status == DK_OK) {
         int error = sync_staged(staging, &steps);
+        if (!error)
+            error = fingerprint_staged(&planning.steps);
         if (!error)
             error = write_receipt(staging, &steps, commit->receipt);
         status = error ? error_errno(err, error, staging->target.text)

@@ -6,7 +6,8 @@
 #include "base/plain.h"
 #include "base/writer.h"
 
-#define MAGIC           "cdask journal 1\n"
+#define MAGIC           "cdask journal 2\n"
+#define MAGIC_1         "cdask journal 1\n" /* its steps have no fingerprints */
 #define COMMITTED       'C'
 #define STEP_NBYTES_MIN 22
 
@@ -24,17 +25,24 @@ static void encode(const struct commit_steps *steps, uint64_t inode, struct writ
         writer_text(out, steps->all[i].path);
         writer_i64(out, steps->all[i].nbytes);
         writer_i64(out, steps->all[i].old_nbytes);
+        writer_i64(out, steps->all[i].mtime_ns);
+        writer_u32(out, steps->all[i].checksum);
     }
 }
 
-static void decode_step(struct cursor *in, struct commit_step *out)
+static void decode_step(struct cursor *in, bool has_sizes_only, struct commit_step *out)
 {
     uint8_t kind = cursor_u8(in);
     out->kind = kind <= STEP_EXTEND ? (enum step_kind)kind : STEP_HIDE;
     out->path = cursor_text(in);
     out->nbytes = cursor_i64(in);
     out->old_nbytes = cursor_i64(in);
-    in->overrun |= kind > STEP_EXTEND || !out->path || !*out->path || out->old_nbytes < 0;
+    if (!has_sizes_only) {
+        out->mtime_ns = cursor_i64(in);
+        out->checksum = cursor_u32(in);
+    }
+    in->overrun |= kind > STEP_EXTEND || !out->path || !*out->path || out->old_nbytes < 0 ||
+                   out->nbytes < out->old_nbytes;
 }
 
 dk_status journal_decode(struct arena *arena, const char *bytes, size_t nbytes, struct journal *out)
@@ -45,15 +53,17 @@ dk_status journal_decode(struct arena *arena, const char *bytes, size_t nbytes, 
     out->inode = cursor_u64(&in);
     out->steps.clears = cursor_u8(&in);
     uint64_t count = cursor_u64(&in);
-    if (!magic || memcmp(magic, MAGIC, strlen(MAGIC)) != 0 || !staging_is_id(out->steps.id) ||
-        count > cursor_left(&in) / STEP_NBYTES_MIN)
+    out->steps.has_sizes_only = magic && memcmp(magic, MAGIC_1, strlen(MAGIC)) == 0;
+    bool is_known =
+        out->steps.has_sizes_only || (magic && memcmp(magic, MAGIC, strlen(MAGIC)) == 0);
+    if (!is_known || !staging_is_id(out->steps.id) || count > cursor_left(&in) / STEP_NBYTES_MIN)
         return DK_EPARSE;
     struct commit_step *all = arena_calloc(arena, count * sizeof(*all));
     if (!all)
         return DK_ENOMEM;
     for (size_t i = 0; i < count; i++)
-        decode_step(&in, &all[i]);
-    out->steps.all = all;
+        decode_step(&in, out->steps.has_sizes_only, &all[i]);
+    out->steps.all = out->all = all;
     out->steps.count = count;
     out->is_committed = cursor_left(&in) > 0 && *in.at == COMMITTED;
     return in.overrun ? DK_EPARSE : DK_OK;
@@ -178,13 +188,18 @@ static dk_status replay(struct arena *arena, const char *folder, const char *pat
     dk_status status = journal_decode(arena, bytes, (size_t)info.nbytes, &journal);
     if (status != DK_OK)
         return status == DK_ENOMEM ? error_nomem(err) : refuse(folder, path, "it is damaged", err);
-    bool is_original = info.is_ours && journal.inode == fs_stat(folder).inode;
-    if (!is_original && !stays_inside(&journal.steps, folder))
+    bool is_copy = journal.inode != fs_stat(folder).inode;
+    if ((is_copy || !info.is_ours) && !stays_inside(&journal.steps, folder))
         return refuse(folder, path, "it names files outside of the folder", err);
+    for (size_t i = 0; is_copy && i < journal.steps.count; i++)
+        journal.all[i].mtime_ns = 0; /* which a copy need not keep */
     if (journal.is_committed)
         steps_finish(&journal.steps, folder);
     else if ((error = steps_undo(&journal.steps, folder, &failed)))
-        return refuse(folder, failed.text, plain_strerror(error), err);
+        return refuse(folder, failed.text,
+                      error == EEXIST ? "another program has written to it since"
+                                      : plain_strerror(error),
+                      err);
     error = fs_remove(path);
     return error ? refuse(folder, path, plain_strerror(error), err) : DK_OK;
 }

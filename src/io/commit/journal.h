@@ -23,7 +23,8 @@ dk_status journal_recover(const char *folder, bool is_writer, dk_error *err) DK_
 
 struct journal {
     struct commit_steps steps;
-    uint64_t inode; /* of the folder: a copy of it has another */
+    struct commit_step *all; /* of `steps` */
+    uint64_t inode;          /* of the folder: a copy of it has another */
     bool is_committed;
 };
 

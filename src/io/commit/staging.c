@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "base/time.h"
 #include "io/commit/journal.h"
+#include "io/commit/rescue.h"
 
 #define OWNER_SUFFIX    ".owner"
 #define UNOWNED_SECONDS (24 * 3600)
@@ -101,10 +102,15 @@ dk_status staging_find(struct staging *staging, const char *path, bool is_folder
     return DK_OK;
 }
 
-static const char *in_area(const struct staging *staging, const char *name, struct fs_path *out)
+const char *staging_in_area(const struct staging *staging, const char *name, struct fs_path *out)
 {
     struct fs_path area;
     return fs_join(out, fs_parent(&area, staging->run.text), name);
+}
+
+const char *staging_home(const struct staging *staging, struct fs_path *out)
+{
+    return fs_parent(out, fs_parent(out, staging->run.text));
 }
 
 static const char *owner_of(const char *run, struct fs_path *out)
@@ -115,7 +121,7 @@ static const char *owner_of(const char *run, struct fs_path *out)
 static int make_area(const struct staging *staging)
 {
     struct fs_path area, home;
-    int error = fs_make_folder(in_area(staging, "", &area), true);
+    int error = fs_make_folder(staging_in_area(staging, "", &area), true);
     if (error != EEXIST)
         return error;
     /* In a folder like /tmp anybody may have taken the name. */
@@ -163,9 +169,23 @@ static int lock_area(struct staging *staging)
     int error = ENOENT;
     for (int i = 0; i < ATTEMPTS && error == ENOENT; i++) {
         if (!(error = make_area(staging)))
-            error = fs_lock(in_area(staging, "lock", &path), FS_LOCK_CREATE, &staging->lock);
+            error =
+                fs_lock(staging_in_area(staging, "lock", &path), FS_LOCK_CREATE, &staging->lock);
     }
     return error == ENOLCK ? 0 : error;
+}
+
+static dk_status recover(const struct staging *staging, dk_error *err)
+{
+    DK_TRY(rescue_recover(staging, true, err));
+    return journal_recover(staging->folder.text, true, err);
+}
+
+dk_status staging_recover_swap(const char *folder, dk_error *err)
+{
+    struct staging staging;
+    bool is_found = staging_find(&staging, folder, true, "0000000000000000", NULL) == DK_OK;
+    return is_found && staging.is_beside ? rescue_recover(&staging, false, err) : DK_OK;
 }
 
 dk_status staging_lock(struct staging *staging, dk_error *err)
@@ -173,7 +193,7 @@ dk_status staging_lock(struct staging *staging, dk_error *err)
     int error = lock_area(staging);
     if (error)
         return error_errno(err, error, staging->target.text);
-    dk_status status = journal_recover(staging->folder.text, true, err);
+    dk_status status = recover(staging, err);
     if (status != DK_OK)
         staging_unlock(staging);
     return status;
@@ -182,8 +202,7 @@ dk_status staging_lock(struct staging *staging, dk_error *err)
 bool staging_lock_home(const struct staging *staging, int *lock)
 {
     struct fs_path home;
-    fs_parent(&home, in_area(staging, "", &home));
-    return fs_lock_folder(home.text, HOME_LOCK_MS, lock) != EWOULDBLOCK;
+    return fs_lock_folder(staging_home(staging, &home), HOME_LOCK_MS, lock) != EWOULDBLOCK;
 }
 
 void staging_unlock(struct staging *staging)
@@ -223,6 +242,8 @@ static int remove_if_dead(void *self, const struct fs_entry *entry)
     (void)self;
     if (!*entry->relative || (!suffix && entry->info.kind != FS_FOLDER))
         return 0;
+    if (!suffix && !staging_is_id(entry->relative))
+        return FS_SKIP;
     fs_format(&run, "%.*s", (int)(strlen(entry->path) - (suffix ? strlen(suffix) : 0)),
               entry->path);
     int error = probe_owner(run.text);
@@ -235,7 +256,7 @@ static int remove_if_dead(void *self, const struct fs_entry *entry)
 static void remove_dead_runs(const struct staging *staging)
 {
     struct fs_path area;
-    (void)fs_walk(in_area(staging, "", &area), remove_if_dead, NULL);
+    (void)fs_walk(staging_in_area(staging, "", &area), remove_if_dead, NULL);
 }
 
 dk_status staging_own(struct staging *staging, dk_error *err)
@@ -256,15 +277,15 @@ void staging_remove(struct staging *staging)
 {
     struct fs_path path;
     /* Without the lock, as on a full disk, no commit can be running either. */
-    if (fs_stat(in_area(staging, "", &path)).kind == FS_FOLDER) {
+    if (fs_stat(staging_in_area(staging, "", &path)).kind == FS_FOLDER) {
         (void)lock_area(staging);
-        dk_status ignored = journal_recover(staging->folder.text, true, NULL);
+        dk_status ignored = recover(staging, NULL);
         (void)ignored; /* the next write or read reports it */
         fs_unlock(&staging->owner);
         remove_run(staging->run.text);
         remove_dead_runs(staging);
-        (void)fs_remove(in_area(staging, "lock", &path));
-        (void)fs_remove(in_area(staging, "", &path));
+        (void)fs_remove(staging_in_area(staging, "lock", &path));
+        (void)fs_remove(staging_in_area(staging, "", &path));
     }
     fs_unlock(&staging->owner);
     staging_unlock(staging);

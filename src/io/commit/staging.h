@@ -2,6 +2,7 @@
  *
  *     .cdask-HASH/           the area: one for each file or dataset, and user
  *         lock               held during a commit, and while runs are made or removed
+ *         swap/              during a swap (rescue.h)
  *         ID/                the files of one run
  *         ID.owner           locked as long as the process lives that started the run
  *
@@ -41,6 +42,10 @@ bool staging_is_no_data(const char *name);
 dk_status staging_find(struct staging *staging, const char *path, bool is_folder, const char *id,
                        dk_error *err) DK_NODISCARD;
 
+/* These return `out->text`: a name in the area, and the folder that has the area. */
+const char *staging_in_area(const struct staging *staging, const char *name, struct fs_path *out);
+const char *staging_home(const struct staging *staging, struct fs_path *out);
+
 /* A new name in the run's folder, which is made if need be. Each attempt of a task has its own.
  * Errors: DK_EIO, DK_ENOFILE. */
 dk_status staging_new_file(const struct staging *staging, struct fs_path *out,
@@ -50,12 +55,15 @@ dk_status staging_file(const struct staging *staging, const char *name, struct f
                        dk_error *err) DK_NODISCARD;
 
 /* Waits for other commits to the target, and undoes an interrupted one.   Errors: those of
- * journal_recover(). There is nothing to unlock then. */
+ * journal_recover() and rescue_end(). There is nothing to unlock then. */
 dk_status staging_lock(struct staging *staging, dk_error *err) DK_NODISCARD;
 void staging_unlock(struct staging *staging);
 /* Other users have their own areas: this lock of the folder that has them all keeps their commits
  * apart, until fs_unlock(). False: it stays taken. */
 bool staging_lock_home(const struct staging *staging, int *lock);
+
+/* What a reader of `folder` does about an interrupted swap.   Errors: those of rescue_end(). */
+dk_status staging_recover_swap(const char *folder, dk_error *err) DK_NODISCARD;
 
 /* Marks the run as alive until staging_remove(), and removes the runs of dead processes. A run
  * without an owner counts as dead after a day.   Errors: DK_EIO, DK_ENOFILE. */

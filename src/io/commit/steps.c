@@ -3,7 +3,12 @@
 #include <errno.h>
 #include <string.h>
 
+#include <zlib.h>
+
 #include "io/commit/staging.h"
+
+#define FINGERPRINT_NBYTES 4096  /* at either end of a file */
+#define COMPARED_NBYTES    16384 /* at a time */
 
 /* It shows the old name to whoever has to restore it by hand. */
 static const char *hidden_name(const struct commit_steps *steps, size_t i, const char *path,
@@ -19,6 +24,31 @@ static const char *landing_name(const char *id, const char *path, struct fs_path
 {
     struct fs_path folder;
     return fs_format(out, "%s/" STAGING_PREFIX "%s.new", fs_parent(&folder, path), id);
+}
+
+/* Where the bytes of a STEP_EXTEND are until the commit has ended. */
+static const char *added_name(const struct commit_steps *steps, size_t i, const char *folder,
+                              struct fs_path *out)
+{
+    return fs_format(out, "%s/" STAGING_PREFIX "%.8s-%zu.added", folder, steps->id, i);
+}
+
+static int checksum_of(const char *path, int64_t nbytes, uint32_t *out)
+{
+    unsigned char ends[2 * FINGERPRINT_NBYTES];
+    size_t n = nbytes < FINGERPRINT_NBYTES ? (size_t)nbytes : FINGERPRINT_NBYTES;
+    int error = fs_read(path, 0, ends, n);
+    if (!error)
+        error = fs_read(path, nbytes - (int64_t)n, ends + n, n);
+    *out = error ? 0 : (uint32_t)crc32_z(0, ends, 2 * n);
+    return error;
+}
+
+int steps_fingerprint(struct commit_step *step)
+{
+    step->mtime_ns = fs_stat(step->staged).mtime_ns;
+    int error = checksum_of(step->staged, step->nbytes, &step->checksum);
+    return error == EACCES ? 0 : error; /* it has the mode of a file that may only be written */
 }
 
 static int publish_copy(const char *id, const char *staged, const char *path, bool replaces)
@@ -81,12 +111,18 @@ static int sync_steps(const struct commit_steps *steps, const char *folder, bool
     return fs_sync_batch_end(&batch, folder);
 }
 
-static int extend(const char *staged, const char *path)
+static int extend(const struct commit_steps *steps, size_t i, const char *folder, const char *path)
 {
+    struct fs_path added;
     struct fs_file file;
-    int error = fs_open_end(&file, path);
+    int error =
+        steps_publish(steps->id, steps->all[i].staged, added_name(steps, i, folder, &added), true);
     if (!error)
-        error = fs_close(&file, path, fs_write_file(&file, staged));
+        error = fs_sync(folder);
+    if (!error)
+        error = fs_open_end(&file, path);
+    if (!error)
+        error = fs_close(&file, path, fs_write_file(&file, added.text));
     return error ? error : fs_sync(path);
 }
 
@@ -106,7 +142,7 @@ int steps_apply(const struct commit_steps *steps, const char *folder, struct fs_
         const char *path = fs_join(failed, folder, step->path);
         if (step->kind != STEP_HIDE)
             error = step->kind == STEP_ADD ? steps_publish(steps->id, step->staged, path, false)
-                                           : extend(step->staged, path);
+                                           : extend(steps, i, folder, path);
     }
     return error ? error : sync_steps(steps, folder, false);
 }
@@ -133,20 +169,84 @@ static void remove_empty_parents(const char *folder, const char *path)
         fs_parent(&above, above.text);
 }
 
-/* A file of another size is not the one that the step wrote, and stays. */
-static int take_back(const char *id, const struct commit_step *step, const char *folder,
-                     const char *path)
+static int is_added_file(const struct commit_steps *steps, size_t i, const char *path, bool *out)
+{
+    const struct commit_step *step = &steps->all[i];
+    const struct fs_info info = fs_stat(path);
+    uint32_t checksum = 0;
+    *out = info.kind == FS_FILE && info.nbytes == step->nbytes &&
+           (!step->mtime_ns || info.mtime_ns == step->mtime_ns);
+    if (!*out || steps->has_sizes_only)
+        return 0;
+    int error = checksum_of(path, info.nbytes, &checksum);
+    *out = error || checksum == step->checksum;
+    return error == EACCES ? 0 : error;
+}
+
+/* A file that the step has not written stays. */
+static int take_back_file(const struct commit_steps *steps, size_t i, const char *folder,
+                          const char *path)
 {
     struct fs_path landing;
-    struct fs_info info = fs_stat(path);
-    if (step->kind == STEP_EXTEND) {
-        bool is_ours = info.nbytes > step->old_nbytes && info.nbytes <= step->nbytes;
-        int error = is_ours ? fs_truncate(path, step->old_nbytes) : 0;
-        return error || !is_ours ? error : fs_sync(path);
-    }
-    int error = info.kind == FS_FILE && info.nbytes == step->nbytes ? fs_remove(path) : 0;
-    (void)fs_remove(landing_name(id, path, &landing));
+    bool is_ours = false;
+    int error = is_added_file(steps, i, path, &is_ours);
+    if (!error && is_ours)
+        error = fs_remove(path);
+    (void)fs_remove(landing_name(steps->id, path, &landing));
     remove_empty_parents(folder, path);
+    return error;
+}
+
+/* How many of the `nbytes` bytes from `offset` on are the first ones of the file `added`. */
+static int count_same(const char *path, int64_t offset, const char *added, int64_t nbytes,
+                      int64_t *nsame)
+{
+    char found[COMPARED_NBYTES], wanted[COMPARED_NBYTES];
+    for (*nsame = 0; *nsame < nbytes;) {
+        size_t n = nbytes - *nsame < COMPARED_NBYTES ? (size_t)(nbytes - *nsame) : COMPARED_NBYTES;
+        size_t same = 0;
+        int error = fs_read(path, offset + *nsame, found, n);
+        if (error || (error = fs_read(added, *nsame, wanted, n)))
+            return error;
+        while (same < n && found[same] == wanted[same])
+            same++;
+        *nsame += (int64_t)same;
+        if (same < n)
+            break;
+    }
+    return 0;
+}
+
+/* Whether all bytes behind the old ones are the step's. If other bytes follow those, they cannot be
+ * cut off; that is fine only if the whole commit is there. */
+static int has_added_bytes(const struct commit_steps *steps, size_t i, const char *added,
+                           const char *path, bool *out)
+{
+    const struct commit_step *step = &steps->all[i];
+    int64_t nmore = fs_stat(path).nbytes - step->old_nbytes, nsame = 0;
+    int64_t nadded = step->nbytes - step->old_nbytes;
+    *out = nmore > 0 && nmore <= nadded;
+    if (steps->has_sizes_only || nmore <= 0)
+        return 0;
+    int error = fs_stat(added).kind == FS_NONE
+                    ? 0
+                    : count_same(path, step->old_nbytes, added, *out ? nmore : nadded, &nsame);
+    if (error)
+        return error == EACCES ? 0 : error;
+    *out = nsame == nmore;
+    return *out || !nsame || (nsame == nadded && steps->count == 1) ? 0 : EEXIST;
+}
+
+static int take_back_bytes(const struct commit_steps *steps, size_t i, const char *folder,
+                           const char *path)
+{
+    struct fs_path added;
+    bool is_ours = false;
+    int error = has_added_bytes(steps, i, added_name(steps, i, folder, &added), path, &is_ours);
+    if (!error && is_ours && !(error = fs_truncate(path, steps->all[i].old_nbytes)))
+        error = fs_sync(path);
+    if (!error)
+        (void)fs_remove(added.text);
     return error;
 }
 
@@ -158,7 +258,8 @@ int steps_undo(const struct commit_steps *steps, const char *folder, struct fs_p
     for (size_t i = 0; has_added && i < steps->count && !error; i++) {
         const char *path = fs_join(failed, folder, steps->all[i].path);
         if (steps->all[i].kind != STEP_HIDE)
-            error = take_back(steps->id, &steps->all[i], folder, path);
+            error = (steps->all[i].kind == STEP_ADD ? take_back_file
+                                                    : take_back_bytes)(steps, i, folder, path);
     }
     if (!error)
         error = sync_steps(steps, folder, false);
@@ -191,6 +292,8 @@ void steps_finish(const struct commit_steps *steps, const char *folder)
         if (steps->all[i].kind == STEP_HIDE)
             (void)fs_remove(
                 hidden_name(steps, i, fs_join(&path, folder, steps->all[i].path), &hidden));
+        if (steps->all[i].kind == STEP_EXTEND)
+            (void)fs_remove(added_name(steps, i, folder, &hidden));
     }
     if (steps->clears)
         (void)fs_walk(folder, remove_if_empty, NULL);

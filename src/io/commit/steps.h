@@ -2,7 +2,8 @@
  *
  * First every old file is renamed to a hidden name beside it. Then the new files get their names,
  * while the staged ones stay for a retry. So the folder itself tells how far a killed process got:
- * as long as one hidden name is missing, nothing new is there. */
+ * as long as one hidden name is missing, nothing new is there. Bytes for an append in place get a
+ * hidden name, too, so that they can be told from those of other programs. */
 #ifndef IO_COMMIT_STEPS_H
 #define IO_COMMIT_STEPS_H
 
@@ -16,20 +17,28 @@ struct commit_step {
     const char *staged; /* not needed to undo it */
     int64_t nbytes;     /* that the file has afterwards */
     int64_t old_nbytes; /* of STEP_EXTEND */
+    /* Of STEP_ADD, to tell its file from another program's. Unlike an inode number, these survive a
+     * copy to another file system, and change when the file is rewritten in place. */
+    int64_t mtime_ns;  /* 0: any */
+    uint32_t checksum; /* of the first and last bytes */
 };
 
 struct commit_steps {
     const char *id;                /* of the run */
     const struct commit_step *all; /* sorted by path */
     size_t count;
-    bool clears;                                         /* folders that become empty go, too */
+    bool has_sizes_only; /* to recognize files by, as in journals of version 1 */
+    bool clears;         /* folders that become empty go, too */
     bool (*is_member)(const char *name, bool is_folder); /* as of struct commit */
 };
+
+/* Sets what recognizes the staged file, which must be on the disk. Returns an errno value. */
+int steps_fingerprint(struct commit_step *step);
 
 /* These return 0 or an errno value, and leave the path that it is about in `failed`. */
 int steps_apply(const struct commit_steps *steps, const char *folder, struct fs_path *failed);
 /* After any part of steps_apply() or of itself. EEXIST: somebody has put a file where an old one
- * belongs. */
+ * belongs, or has appended to a file behind the bytes of a step. */
 int steps_undo(const struct commit_steps *steps, const char *folder, struct fs_path *failed);
 /* Removes the old files, after which there is no way back. */
 void steps_finish(const struct commit_steps *steps, const char *folder);

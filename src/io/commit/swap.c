@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/vector.h"
+#include "io/commit/rescue.h"
 
 struct snapshot {
     const char *folder;
-    const char *copy;
+    struct fs_path copy;
     const struct commit_steps *steps;
     struct fs_sync_batch folders;
-    struct vector inodes; /* of uint64_t: the files that it was made of */
+    struct vector known; /* of struct known_file: the files that it is made of, and the new ones */
 };
 
 /* ---- the snapshot ---- */
@@ -45,48 +45,57 @@ static int copy_folder(struct snapshot *snapshot, const struct fs_entry *entry, 
     return fs_sync_batch_add(&snapshot->folders, to);
 }
 
+/* Where the names of one file have different inode numbers, no file could be recognized. */
+static int link_file(struct snapshot *snapshot, const struct fs_entry *entry, const char *to)
+{
+    int error = fs_link(entry->path, to);
+    if (error)
+        return error;
+    const struct fs_info linked = fs_stat(to);
+    return linked.inode == entry->info.inode ? rescue_add_known(&snapshot->known, &linked, true)
+                                             : EOPNOTSUPP;
+}
+
 static int copy_entry(void *self, const struct fs_entry *entry)
 {
     struct snapshot *snapshot = self;
     struct fs_path to;
     if (entry->info.is_mount_point || !belongs_to_write(snapshot->steps, entry))
         return EOPNOTSUPP;
-    fs_join(&to, snapshot->copy, entry->relative);
-    if (entry->info.kind == FS_FOLDER)
-        return copy_folder(snapshot, entry, to.text);
-    if (vector_append(&snapshot->inodes, &entry->info.inode, 1) != DK_OK)
-        return ENOMEM;
-    return fs_link(entry->path, to.text);
-}
-
-static int compare_inodes(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a, right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
+    fs_join(&to, snapshot->copy.text, entry->relative);
+    return (entry->info.kind == FS_FOLDER ? copy_folder : link_file)(snapshot, entry, to.text);
 }
 
 static int take_snapshot(struct snapshot *snapshot)
 {
-    struct vector *inodes = &snapshot->inodes;
-    int error = fs_walk(snapshot->folder, copy_entry, snapshot);
-    if (inodes->count)
-        qsort(inodes->data, inodes->count, sizeof(uint64_t), compare_inodes);
-    return error ? error : fs_sync_batch_end(&snapshot->folders, snapshot->copy);
+    const struct commit_steps *steps = snapshot->steps;
+    int error = fs_make_parents(snapshot->copy.text);
+    if (!error)
+        error = fs_walk(snapshot->folder, copy_entry, snapshot);
+    for (size_t i = 0; i < steps->count && !error; i++) {
+        if (steps->all[i].kind != STEP_ADD)
+            continue;
+        const struct fs_info added = fs_stat(steps->all[i].staged);
+        error =
+            added.kind == FS_NONE ? added.error : rescue_add_known(&snapshot->known, &added, false);
+    }
+    return error ? error : fs_sync_batch_end(&snapshot->folders, snapshot->copy.text);
 }
 
-/* Moves to the folder what other programs have put into the snapshot while it stood in. */
-static int rescue_entry(void *self, const struct fs_entry *entry)
+/* Whether the snapshot has every file that the steps remove. Another program may have replaced one
+ * since, which a crash would then lose. */
+static bool has_old_files(const struct snapshot *snapshot, const char *hidden)
 {
-    const struct snapshot *snapshot = self;
-    const struct vector *inodes = &snapshot->inodes;
-    struct fs_path to;
-    if (entry->info.kind == FS_FOLDER ||
-        (inodes->count && bsearch(&entry->info.inode, inodes->data, inodes->count, sizeof(uint64_t),
-                                  compare_inodes)))
-        return 0;
-    if (fs_make_parents(fs_join(&to, snapshot->folder, entry->relative)) == 0)
-        (void)fs_rename(entry->path, to.text, true);
-    return 0;
+    struct fs_path path;
+    for (size_t i = 0; i < snapshot->steps->count; i++) {
+        const struct commit_step *step = &snapshot->steps->all[i];
+        if (step->kind != STEP_HIDE)
+            continue;
+        const struct fs_info old = fs_stat(fs_join(&path, hidden, step->path));
+        if (!rescue_is_known(&snapshot->known, &old))
+            return false;
+    }
+    return true;
 }
 
 /* ---- committing ---- */
@@ -99,44 +108,64 @@ static dk_status fail(const char *folder, const char *hidden, const struct fs_pa
     return error_errno(err, error, fs_join(&shown, folder, relative ? relative : ""));
 }
 
-/* The folder is at `snapshot->copy` now. If it cannot be put back, the snapshot takes over. */
-static dk_status change_out_of_sight(struct snapshot *snapshot, const struct commit_steps *steps,
+/* The folder is at `hidden` now. If it cannot be put back, the snapshot takes over. */
+static dk_status change_out_of_sight(const struct snapshot *snapshot, const char *hidden,
                                      dk_error *err)
 {
-    const char *folder = snapshot->folder, *hidden = snapshot->copy;
+    const struct commit_steps *steps = snapshot->steps;
+    const char *folder = snapshot->folder;
     struct fs_path parent, failed = {""}, ignored;
     int error = fs_sync(fs_parent(&parent, folder));
-    if (!error)
-        error = steps_apply(steps, hidden, &failed);
-    if (error && steps_undo(steps, hidden, &ignored) != 0)
+    bool applies = !error && has_old_files(snapshot, hidden);
+    if (applies && (error = steps_apply(steps, hidden, &failed)) &&
+        steps_undo(steps, hidden, &ignored) != 0)
         return fail(folder, hidden, &failed, error, err);
-    if (!error)
+    if (applies && !error)
         steps_finish(steps, hidden);
     int swapped = fs_exchange(hidden, folder);
-    if (swapped == 0) {
-        (void)fs_walk(hidden, rescue_entry, snapshot);
+    if (swapped == 0)
         swapped = fs_sync(parent.text);
-    }
-    return error || swapped ? fail(folder, hidden, &failed, error ? error : swapped, err) : DK_OK;
+    if (error || swapped)
+        return fail(folder, hidden, &failed, error ? error : swapped, err);
+    return applies ? DK_OK : DK_ENOTSUP;
 }
 
-static dk_status swap_folder(const char *folder, const char *hidden,
-                             const struct commit_steps *steps, struct memory *memory, dk_error *err)
+static dk_status exchange_twice(const struct staging *staging, const struct snapshot *snapshot,
+                                dk_error *err)
 {
-    struct snapshot snapshot = {.folder = folder, .copy = hidden, .steps = steps};
-    vector_init(&snapshot.inodes, memory, sizeof(uint64_t));
+    struct fs_path hidden, area;
+    staging_in_area(staging, RESCUE_HIDDEN, &hidden);
+    bool is_hidden = fs_sync(staging_in_area(staging, "", &area)) == 0 &&
+                     fs_exchange(hidden.text, snapshot->folder) == 0;
+    dk_status status = is_hidden ? change_out_of_sight(snapshot, hidden.text, err) : DK_ENOTSUP;
+    /* Unless the commit has happened, its own error counts, and the next read or write has this. */
+    dk_status rescued = rescue_end(staging, status == DK_OK ? err : NULL);
+    return status == DK_OK ? rescued : status;
+}
+
+static dk_status swap_folder(const struct staging *staging, const struct commit_steps *steps,
+                             struct memory *memory, dk_error *err)
+{
+    struct snapshot snapshot = {.folder = staging->folder.text, .steps = steps};
+    int lock = -1;
+    fs_join(&snapshot.copy, staging->run.text, RESCUE_HIDDEN);
+    vector_init(&snapshot.known, memory, sizeof(struct known_file));
     int error = take_snapshot(&snapshot);
-    dk_status status = error == ENOMEM ? error_nomem(err) : DK_ENOTSUP;
-    if (!error && fs_exchange(hidden, folder) == 0)
-        status = change_out_of_sight(&snapshot, steps, err);
-    vector_deinit(&snapshot.inodes);
+    if (!error)
+        error = rescue_begin(staging, &snapshot.known, &lock);
+    dk_status status = !error            ? exchange_twice(staging, &snapshot, err)
+                       : error == ENOMEM ? error_nomem(err)
+                                         : DK_ENOTSUP;
+    fs_unlock(&lock);
+    vector_deinit(&snapshot.known);
     return status;
 }
 
-static dk_status create_folder(const char *folder, const char *hidden,
+static dk_status create_folder(const struct staging *staging, const char *hidden,
                                const struct commit_steps *steps, dk_error *err)
 {
-    struct fs_path failed = {""};
+    const char *folder = staging->folder.text;
+    struct fs_path home, failed = {""};
     int error = fs_make_folder(hidden, false);
     if (!error)
         error = steps_apply(steps, hidden, &failed);
@@ -144,11 +173,8 @@ static dk_status create_folder(const char *folder, const char *hidden,
         error = fs_make_parents(folder);
     if (!error)
         error = fs_rename(hidden, folder, false);
-    if (!error) {
-        struct fs_path home;
-        fs_parent(&home, fs_parent(&home, fs_parent(&home, hidden))); /* run, area, home */
-        error = steps_sync_names(home.text, folder);
-    }
+    if (!error)
+        error = steps_sync_names(staging_home(staging, &home), folder);
     return error ? fail(folder, hidden, &failed, error, err) : DK_OK;
 }
 
@@ -165,13 +191,12 @@ static bool can_be_hidden(const struct commit_steps *steps)
 dk_status swap_commit(const struct staging *staging, const struct commit_steps *steps,
                       struct memory *memory, dk_error *err)
 {
-    const char *folder = staging->folder.text;
     struct fs_path hidden;
-    fs_join(&hidden, staging->run.text, "folder");
+    fs_join(&hidden, staging->run.text, RESCUE_NAME);
     /* An earlier attempt of this commit may have left one. */
     if (!can_be_hidden(steps) || fs_remove_tree(hidden.text) != 0)
         return DK_ENOTSUP;
-    if (fs_stat(folder).kind == FS_NONE)
-        return create_folder(folder, hidden.text, steps, err);
-    return swap_folder(folder, hidden.text, steps, memory, err);
+    if (fs_stat(staging->folder.text).kind == FS_NONE)
+        return create_folder(staging, hidden.text, steps, err);
+    return swap_folder(staging, steps, memory, err);
 }

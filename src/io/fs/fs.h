@@ -43,6 +43,7 @@ struct fs_info {
     int error; /* why it is FS_NONE */
     int64_t nbytes;
     int64_t mtime_ns;
+    int64_t birth_ns; /* 0: the file system does not say */
     uint64_t inode;
     uint64_t device;
     bool is_mount_point;
@@ -78,6 +79,8 @@ int fs_walk(const char *root, int (*visit)(void *self, const struct fs_entry *en
 int fs_make_folder(const char *path, bool is_private);
 /* The missing folders above `path`. */
 int fs_make_parents(const char *path);
+/* Lets the owner of a read-only folder remove its entries. */
+void fs_make_writable(const char *folder);
 /* A file, a link or an empty folder. */
 int fs_remove(const char *path);
 /* All below `path` too, except in what is mounted there. A missing path is no error. */

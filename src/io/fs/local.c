@@ -32,16 +32,22 @@ static enum fs_kind kind_of(unsigned mode)
                            : FS_STREAM;
 }
 
+/* Wraps for absurd times. */
+static int64_t nanoseconds_of(struct statx_timestamp time)
+{
+    return (int64_t)((uint64_t)time.tv_sec * 1000000000U + time.tv_nsec);
+}
+
 struct fs_info fs_stat(const char *path)
 {
     struct statx found;
-    if (statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, &found) < 0)
+    if (statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME, &found) < 0)
         return (struct fs_info){.kind = FS_NONE, .error = errno};
     return (struct fs_info){
         .kind = kind_of(found.stx_mode),
         .nbytes = (int64_t)found.stx_size,
-        .mtime_ns = (int64_t)((uint64_t)found.stx_mtime.tv_sec * 1000000000U +
-                              found.stx_mtime.tv_nsec), /* wraps for absurd times */
+        .mtime_ns = nanoseconds_of(found.stx_mtime),
+        .birth_ns = found.stx_mask & STATX_BTIME ? nanoseconds_of(found.stx_btime) : 0,
         .inode = found.stx_ino,
         .device = makedev(found.stx_dev_major, found.stx_dev_minor),
         .is_mount_point = found.stx_attributes & STATX_ATTR_MOUNT_ROOT,
@@ -177,6 +183,12 @@ int fs_make_parents(const char *path)
     return 0;
 }
 
+void fs_make_writable(const char *folder)
+{
+    if (fs_may_write(folder) != 0)
+        (void)chmod(folder, 0700);
+}
+
 int fs_remove(const char *path)
 {
     return checked(fs_stat(path).kind == FS_FOLDER ? rmdir(path) : unlink(path));
@@ -189,8 +201,7 @@ static int remove_entry(void *self, const struct fs_entry *entry)
         return fs_remove(entry->path);
     if (entry->info.is_mount_point)
         return FS_SKIP;
-    if (fs_may_write(entry->path) != 0)
-        (void)chmod(entry->path, 0700);
+    fs_make_writable(entry->path);
     return 0;
 }
 

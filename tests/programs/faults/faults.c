@@ -26,8 +26,10 @@ struct control {
     atomic_int count;
     int at; /* the operation that goes wrong, from 1; 0: none */
     int action;
-    int lacks;    /* of the file system */
-    pid_t victim; /* the process that has reached `at` */
+    int lacks;           /* of the file system */
+    pid_t victim;        /* the process that has reached `at` */
+    atomic_int waits_at; /* the exchange, from 1, that waits until the test resets this */
+    atomic_int nexchanges;
     char root[1024];
     char log[4096]; /* a letter for each operation */
 };
@@ -161,6 +163,9 @@ EXPORTED int rename(const char *from, const char *to)
 
 EXPORTED int renameat2(int from_at, const char *from, int to_at, const char *to, unsigned flags)
 {
+    int number = is_watched(to) && (flags & RENAME_EXCHANGE) ? ++control->nexchanges : 0;
+    while (number && number == control->waits_at)
+        usleep(200);
     return lacks(NO_EXCHANGE, to) || fails(flags & RENAME_EXCHANGE ? 'x' : 'r', to, false)
                ? -1
                : REAL(renameat2)(from_at, from, to_at, to, flags);
