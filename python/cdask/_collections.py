@@ -97,6 +97,8 @@ def frames_of(args):
         collect(arg, lazies, is_collection)
     if not lazies:
         raise TypeError("nothing lazy among the arguments")
+    _context.settle_memory()  # the plan depends on both
+    _context.settle_optimizer()
     return (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies)), len(lazies)
 
 
@@ -113,8 +115,6 @@ def explain(*args):
     str
     """
     frames, count = frames_of(args)
-    _context.settle_memory()
-    _context.settle_optimizer()
     return _shown.Text(_errors.text(_abi.dk_explain, frames, count))
 
 

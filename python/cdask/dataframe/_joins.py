@@ -11,7 +11,6 @@ import pandas as pd
 from pandas.errors import MergeError
 
 from .. import _abi, _labels
-from .._context import settle_memory
 from ._arguments import label_list, operand, refuse, refuse_lazy
 from ._categories import as_values, as_values_unless_equal, is_ordered
 from ._collections import Collection
@@ -134,7 +133,6 @@ class Joining(Collection):
         if how == "outer" and left_index and right_index:
             ours, other = with_exact_indexes([ours, other])
         ours, other = with_values_beside_labels(ours, other, left_on, right_on, left_index, right_index)
-        settle_memory()  # whether a side is large depends on it
         try:
             made = self._like(_abi.dk_merge(ours._frame, other._frame, ctypes.byref(options)))
         except ValueError as error:
