@@ -217,7 +217,7 @@ STRING_CATEGORY = _abi.DK_CATEGORY | NULLABLE_MARK
 
 
 def unmarked(kind):
-    """A dk_type without the marks that its dtype does not show (dataframe/_marks.py)."""
+    """A dk_type without the marks that its dtype does not show (dataframe/_arrow_backed.py)."""
     return _abi.DK_CATEGORY if kind == STRING_CATEGORY else kind & ~ARROW_BACKED
 
 

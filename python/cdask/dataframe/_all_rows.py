@@ -16,10 +16,10 @@ import pandas as pd
 from .. import _abi
 from .._lifetime import Lazy
 from ._arguments import NO_ROWS
+from ._arrow_backed import among_arrow_values
 from ._by_column import by_column
 from ._categories import dtype_of, is_ordered
 from ._collections import Collection
-from ._marks import among_arrow_values
 from ._query import queried
 
 LOOKED_UP = "isin map replace"  # methods that may find a value in any row of a lazy argument

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from .. import _arrow
-from ._marks import kinds_of
+from ._arrow_backed import kinds_of
 
 if TYPE_CHECKING:
     from ._frames import Series

@@ -10,9 +10,9 @@ import pandas as pd
 
 from .. import _abi, _labels
 from ._arguments import operand, refuse, refuse_lazy
+from ._arrow_backed import kinds_of
 from ._categories import as_values_unless_equal
 from ._integers import with_exact_columns, with_exact_indexes
-from ._marks import kinds_of
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,

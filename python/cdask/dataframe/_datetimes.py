@@ -5,7 +5,7 @@ import pandas as pd
 from .. import _abi, _absent, _arrow, _carried, _zones
 from ._arguments import operand
 from ._by_pandas import TIMES, Method, define_methods
-from ._marks import with_marks_of
+from ._arrow_backed import with_marks_of
 from ._native import made_of
 
 

@@ -7,8 +7,8 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels
+from ._arrow_backed import with_marks
 from ._carried_labels import with_type_of_labels
-from ._marks import with_marks
 from ._native import made_of
 from ._nullable import with_types
 from ._sorting import with_levels

@@ -30,7 +30,7 @@ from ._joins import Joining
 from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
 from ._mapped import Overlapping, is_delayed
-from ._marks import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
+from ._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
 from ._meta import (
     as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
     types_behind_object, without_words)

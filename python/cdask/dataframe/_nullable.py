@@ -11,8 +11,8 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels, _tasks
+from ._arrow_backed import dtype_of_name, has_mark, is_arrow_time, marked
 from ._carried_labels import type_of_labels, with_plain_labels
-from ._marks import dtype_of_name, has_mark, is_arrow_time, marked
 
 NULLABLE, DATE = 0x8000, 0x4000  # in the number of a type
 

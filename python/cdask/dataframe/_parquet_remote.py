@@ -19,9 +19,9 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _carried, _tasks
+from ._arrow_backed import with_marks_of
 from ._listing import list_files
 from ._mapped import divided
-from ._marks import with_marks_of
 from ._meta import example, example_index
 from ._nullable import is_restored
 from ._parquet_pyarrow import open_parquet

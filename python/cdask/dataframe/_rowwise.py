@@ -15,11 +15,11 @@ from .. import _abi, _labels, _tasks
 from ..delayed import collect
 from ._all_rows import whole
 from ._arguments import label_list
+from ._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from ._categories import with_real_categories
 from ._collections import Collection
 from ._exact_results import with_exact_integers
 from ._frames import DataFrame, Rows
-from ._marks import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._nullable import restoring
 from ._scalars import Row

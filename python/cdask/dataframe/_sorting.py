@@ -27,8 +27,8 @@ def with_levels(rows: Any, others: list[Any], drop: bool, append: bool) -> Any:
     if missing:
         raise KeyError(f"None of {missing} are in the columns")
     called = [one._names()[0] if isinstance(one, Collection) else name for one, name in zip(others, names)]
+    from ._arrow_backed import with_marked_levels
     from ._group_keys import levels_of
-    from ._marks import with_marked_levels
     from ._rowwise import rowwise
     given = rows._assigned(keys)
     columns = [given[name].rename(label) for name, label in zip(names, called)]

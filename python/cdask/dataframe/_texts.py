@@ -7,10 +7,10 @@ import pandas as pd
 
 from .._absent import missing
 from .._arrow import STRING_CATEGORY
+from ._arrow_backed import kinds_of
 from ._by_pandas import TEXTS, Method, define_methods
 from ._categories import dtype_of
 from ._lists import Cutting, lists
-from ._marks import kinds_of
 
 if TYPE_CHECKING:
     from ._frames import DataFrame, Series

@@ -1,7 +1,7 @@
 """Maps a user's function that comes with `meta`. The function gets each real partition once, and no other rows.
 
 An expression needs exact types, but `meta` may leave some open: `object` means strings or any objects, float32 is often written
-for float64, and names and dtypes alone say nothing of the index. Then the result is pending (_pending.py). compute() runs the
+for float64, and names and dtypes alone say nothing of the index. Then the result is pending (_deferred_schema.py). compute() runs the
 function everywhere and takes the types from the results. Selections, arithmetic and simple reductions stay pending. Any other
 operation computes the first partition for the types, and keeps it.
 """
@@ -19,9 +19,9 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _tasks
+from ._deferred_schema import Plan, pending
 from ._fitting import Fitted, as_rows, fitted, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
-from ._pending import Plan, pending
 from ._typed import nullable
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
