@@ -183,7 +183,7 @@ static dk_status recover(const struct staging *staging, dk_error *err)
 
 dk_status staging_recover_swap(const char *folder, dk_error *err)
 {
-    struct staging staging;
+    struct staging staging = {0};
     bool is_found = staging_find(&staging, folder, true, "0000000000000000", NULL) == DK_OK;
     return is_found && staging.is_beside ? rescue_recover(&staging, false, err) : DK_OK;
 }
