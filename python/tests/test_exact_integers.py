@@ -1,4 +1,6 @@
 """Integers keep every digit. The reference computes with Python's integers, as pandas rounds some of these."""
+import sys
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -132,3 +134,19 @@ def test_key_of_a_right_join(key, dtype):
     left, right = pd.DataFrame({"k": [1]}), pd.DataFrame({"k": np.array([1, key], "uint64")})
     found = dd.from_pandas(left).merge(right, how="right", on="k").k.compute()
     assert (found.dtype, found.tolist()) == (dtype, [1, key])
+
+
+@pytest.mark.parametrize("values", [[1, 2, 3], [0.5, None, 2.0], ["a", None, "b"], [True, False, True]])
+@pytest.mark.parametrize("result", [lambda v: 1, lambda v: 0.5, lambda v: v == v, lambda v: repr(v), lambda v: 2**63,
+                                    lambda v: None if v in (1, "a", 0.5) else 3, lambda v: pd.Timestamp("2020")])
+def test_map_calls_the_function_directly(values, result):
+    """No wrapper is called for each value, and the results are those of pandas."""
+    def function(value):
+        callers.add(sys._getframe(1).f_code.co_name)
+        return result(value)
+    callers, table = set(), pd.DataFrame({"v": values})
+    for call in (lambda df, f, **m: df.v.map(f, **m), lambda df, f, **m: df.v.apply(f, **m), lambda df, f, **m: df.map(f, **m),
+                 lambda df, f, **m: df.v.map(f, na_action="ignore", **m)):
+        want = call(table, result)
+        dd.utils.assert_eq(call(dd.from_pandas(table, npartitions=1), function, meta=want).compute(), want)
+    assert callers <= {"<listcomp>", "mapped_in_loop"}

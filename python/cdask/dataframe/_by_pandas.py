@@ -161,10 +161,13 @@ class WithIntegers:
         self.needs_all, self.keeps_rows = function.needs_all, function.keeps_rows
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
+        return self.function(self.prepared(thing), *args, **kwargs)
+
+    def prepared(self, thing: Any) -> Any:
         if isinstance(thing, pd.Series):
-            return self.function(self.whole(thing), *args, **kwargs)
+            return self.whole(thing)
         whole = {i: self.whole(column) if name in self.columns else column for i, (name, column) in enumerate(thing.items())}
-        return self.function(pd.DataFrame(whole, thing.index).set_axis(thing.columns, axis=1), *args, **kwargs)
+        return pd.DataFrame(whole, thing.index).set_axis(thing.columns, axis=1)
 
     def whole(self, column: pd.Series) -> pd.Series:
         if column.dtype.kind in "iu" and not isinstance(column.dtype, pd.api.extensions.ExtensionDtype):

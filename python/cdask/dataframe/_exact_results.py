@@ -2,6 +2,8 @@
 missing values."""
 from __future__ import annotations
 
+import contextlib
+import functools
 from collections.abc import Callable
 from typing import Any
 
@@ -10,6 +12,7 @@ import pandas as pd
 
 EXACT_IN_FLOAT = 2**53
 INTEGERS = frozenset((int, np.int64, np.uint64))
+PLAIN: dict[type, Any] = {bool: "bool", int: "int64", float: "float64", str: "str"}
 
 
 class Long:
@@ -48,6 +51,28 @@ def unwrapped(column: pd.Series) -> pd.Series:
     return made.infer_objects()
 
 
+def is_boxed_as_objects(dtype: Any) -> bool:
+    """Whether map() passes the values that astype(object) gives."""
+    return dtype.kind in "biufO" if isinstance(dtype, np.dtype) else dtype == "str"
+
+
+def mapped_in_loop(column: pd.Series, name: str, func: Callable, args: tuple = (), **kwargs: Any) -> Any:
+    """Calls the function directly, and looks at its results afterwards: a wrapper would double the calls."""
+    values = (column.dropna() if kwargs.get("na_action") else column).to_numpy(object).tolist()
+    results = [func(value, *args) for value in values] if args else [func(value) for value in values]
+    classes = set(map(type, results))
+    if len(results) == len(column) and len(classes) == 1 and (dtype := PLAIN.get(type(results[0]))):
+        with contextlib.suppress(OverflowError):
+            made = results if dtype == "str" else np.fromiter(results, dtype, len(results))
+            return pd.Series(made, column.index, dtype=dtype, name=column.name, copy=False)
+    has_long = not INTEGERS.isdisjoint(classes) and any(
+        type(one) in INTEGERS and not -EXACT_IN_FLOAT <= one <= EXACT_IN_FLOAT for one in results)
+    if has_long:
+        results = [Long(one) if type(one) in INTEGERS and abs(int(one)) > EXACT_IN_FLOAT else one for one in results]
+    made = getattr(column, name)(functools.partial(next, iter(results)), **kwargs)  # pandas infers the type
+    return by_column(unwrapped, made) if has_long else made
+
+
 class ExactIntegers:
     """Calls pandas' map() or apply() with a user's function."""
 
@@ -57,6 +82,18 @@ class ExactIntegers:
         self.runs_user_code = getattr(method, "runs_user_code", False)
 
     def __call__(self, rows: Any, func: Callable, *args: Any, **kwargs: Any) -> Any:
+        is_by_value = rows.ndim == 1 or self.__name__ == "map"
+        dtypes = [rows.dtype] if rows.ndim == 1 else rows.dtypes
+        if is_by_value and not args and rows.size and all(map(is_boxed_as_objects, dtypes)):
+            prepared = getattr(self.method, "prepared", lambda same: same)
+            if self.__name__ == "map" and kwargs.keys() <= {"na_action"} and kwargs.get("na_action") in (None, "ignore"):
+                return by_column(lambda column: mapped_in_loop(column, "map", func, **kwargs), prepared(rows))
+            if self.__name__ == "apply" and kwargs.keys() <= {"args"}:
+                return mapped_in_loop(prepared(rows), "apply", func, **kwargs)
+        return self.wrapped(rows, func, is_by_value, args, kwargs)
+
+    def wrapped(self, rows: Any, func: Callable, is_by_value: bool, args: tuple, kwargs: dict[str, Any]) -> Any:
+        """For rows and timestamps, which take pandas much longer to make than this call takes."""
         has_long = False
 
         def wrapping(*given: Any, **named: Any) -> Any:
@@ -67,7 +104,6 @@ class ExactIntegers:
             has_long = True
             return Long(value)
 
-        is_by_value = rows.ndim == 1 or self.__name__ == "map"
         made = self.method(by_column(as_objects, rows) if is_by_value else rows, wrapping, *args, **kwargs)
         return by_column(unwrapped, made) if has_long else made
 
