@@ -156,7 +156,7 @@ def scheduler_name(chosen):
     return name
 
 
-def joined(lazies):
+def joined(lazies, options):
     """The same results, where objects that are parts of one whole, such as the files of a write, have become that whole."""
     places = {}
     for i, lazy in enumerate(lazies):
@@ -164,7 +164,7 @@ def joined(lazies):
             places.setdefault(lazy._whole, []).append(i)
     lazies = list(lazies)
     for whole, some in places.items():
-        for i, lazy in zip(some, whole.join([lazies[i] for i in some])):
+        for i, lazy in zip(some, whole.join([lazies[i] for i in some], options, len(some) == len(lazies))):
             lazies[i] = lazy
     return lazies
 
@@ -172,7 +172,7 @@ def joined(lazies):
 def compute(lazies, **options):
     """Computes lazy objects and returns a list of results. Work that they share is done once."""
     with Told():
-        lazies = joined(lazies)
+        lazies = joined(lazies, options)
         things = _values.taken(_results(lazies, options))
         return [lazy._finish(thing) for lazy, thing in zip(lazies, things)]
 

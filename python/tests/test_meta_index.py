@@ -5,6 +5,7 @@ from pandas.testing import assert_frame_equal, assert_series_equal
 
 import cdask
 import cdask.dataframe as dd
+from cdask.callbacks import Callback
 
 TABLE = pd.DataFrame({"k": list("abcabc"), "x": range(1, 7)})
 INDEXES = [pd.Index([7, 8], name="id"), pd.Index(["a", "b"]), pd.to_datetime(["2020", "2021"]),
@@ -75,3 +76,86 @@ def test_categories_cost_no_second_call(tmp_path):
     rows = dd.from_pandas(table, npartitions=2).map_partitions(lambda part: seen.extend(part.x) or part, meta=table[:0])
     rows.to_csv(tmp_path / "rows.csv", single_file=True)
     assert sorted(seen) == list(TABLE.x)
+
+
+def relabelled(part):
+    """The rows get an index whose type no draft has, with duplicates across partitions."""
+    return part.set_axis(pd.Index(part.k.tolist(), name="id"))
+
+
+LAZY = {
+    "groups": lambda df: df.groupby("k").x.sum(), "agg": lambda df: df.groupby(["k"]).agg({"x": ["min", "size"]}),
+    "named": lambda df: df[df.x > 1].groupby("k", sort=False).agg(top=("x", "max")).top * 2,
+    "group methods": lambda df: df.groupby("k").x.first() + 1, "group nunique": lambda df: df.groupby("k").x.nunique(),
+    "sizes": lambda df: df.groupby(by="k").size(), "counts": lambda df: df.k.value_counts(),
+    "nunique": lambda df: df.k.nunique(), "centered": lambda df: (df.x - df.x.mean()).abs().round(1).max(),
+    "types": lambda df: df.astype({"x": float}).fillna(0).dropna(subset=["x"]).x.sum(),
+    "names": lambda df: df.rename(columns={"x": "y"}).drop(columns=["k"]).sum(),
+    "masks": lambda df: df[df.k.isin(["a", "b"]) & df.x.between(2, 5) & df.x.notna()].x.to_frame().count(),
+    "operators": lambda df: (df.x // 2 % 2 + 2 ** df.x).std()}
+
+
+@pytest.mark.parametrize("program", LAZY.values(), ids=list(LAZY))
+def test_one_computation_without_the_index(program):
+    seen, computations = [], []
+    rows = dd.from_pandas(TABLE, npartitions=3).map_partitions(lambda part: seen.extend(part.x) or relabelled(part),
+                                                               meta={"k": str, "x": int})
+    made, want = program(rows), program(relabelled(TABLE))
+    assert not seen
+    with Callback(start=computations.append):
+        dd.utils.assert_eq(made.compute(), want)
+    assert sorted(seen) == list(TABLE.x) and len(computations) == 1
+    seen.clear()
+    found, whole = cdask.compute(made, rows)
+    dd.utils.assert_eq(found, want)
+    assert_frame_equal(whole, relabelled(TABLE))
+    assert sorted(seen) == list(TABLE.x)
+
+
+@pytest.mark.parametrize("program", [
+    lambda df: (df[df.x > 2].x + df.x).sum(), lambda df: df.groupby("id").x.sum(), lambda df: df.groupby("k").x.idxmax(),
+    lambda df: df.groupby("k").agg(at=("x", "idxmin")), lambda df: df.groupby("k").x.cumsum(), lambda df: df[["x"]].sum(axis=1),
+    lambda df: df.drop(index=[10]).x.sum(), lambda df: df.assign(y=df.x[df.x > 3]).y.sum(), lambda df: df.x.fillna(0) * 2])
+def test_operations_that_see_the_index(program):
+    def indexed(part):
+        return part.set_axis(pd.Index(part.x * 10, name="id"))
+    rows = dd.from_pandas(TABLE, npartitions=3).map_partitions(indexed, meta={"k": str, "x": int})
+    dd.utils.assert_eq(program(rows).compute(), program(indexed(TABLE)))
+
+
+class Unpicklable(pd.DataFrame):
+    """A result whose rows, unlike a sample of them, cannot be pickled."""
+
+    @property
+    def _constructor(self):
+        return Unpicklable
+
+    def __reduce_ex__(self, protocol):
+        assert len(self) < 2
+        return pd.DataFrame, (pd.DataFrame(self),)
+
+
+@pytest.mark.parametrize("strings", [str, object])
+def test_threads_pickle_no_results(tmp_path, strings):
+    def make():
+        return dd.from_pandas(TABLE, npartitions=2).map_partitions(lambda part: Unpicklable(relabelled(part)),
+                                                                   meta={"k": strings, "x": int})
+    assert_frame_equal(make().compute(), relabelled(TABLE))
+    assert_frame_equal(make().reset_index().compute(), relabelled(TABLE).reset_index())
+    make().to_parquet(tmp_path)
+    assert_frame_equal(pd.read_parquet(tmp_path), relabelled(TABLE))
+
+
+@pytest.mark.parametrize("scheduler", ["sync", "threads", "processes"])
+def test_writes_call_once(tmp_path, scheduler):
+    def noted(part):
+        with open(tmp_path / "calls", "a") as file:
+            print(*part.x, file=file)
+        return relabelled(part)
+    rows = dd.from_pandas(TABLE, npartitions=6).map_partitions(noted, meta={"k": str, "x": int})
+    rows.to_parquet(tmp_path / "a", compute_kwargs={"scheduler": scheduler})
+    rows.to_csv(tmp_path / "b.csv", single_file=True, index=False, scheduler=scheduler)
+    assert_frame_equal(rows.compute(scheduler=scheduler), relabelled(TABLE))
+    assert len(rows) == 6 and sorted(map(int, (tmp_path / "calls").read_text().split())) == sorted(4 * list(TABLE.x))
+    assert_frame_equal(pd.read_parquet(tmp_path / "a"), relabelled(TABLE))
+    assert_frame_equal(pd.read_csv(tmp_path / "b.csv"), TABLE)

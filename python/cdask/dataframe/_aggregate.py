@@ -12,7 +12,8 @@ from ._meta import as_described, is_scalar_meta
 from ._reductions import one_row, reduced
 from ._scalars import Scalar
 from ._statistics import NamedRow, with_all_rows
-from ._user_meta import is_narrow, mapped, mapping_of, unpickled
+from ._untyped_results import ResultStore, unpickled
+from ._user_meta import is_narrow, mapped, mapping_of
 
 
 def name_of(func: Any) -> str:
@@ -178,7 +179,7 @@ class Aggregating(Collection):
 
 def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     """The results of `chunk` in one partition. `meta` does not describe them, so they travel as pickles."""
-    return mapping_of(rows, as_rows, chunk, options).untyped()["result"].repartition(npartitions=1)
+    return mapping_of(rows, as_rows, chunk, options).untyped(ResultStore())["result"].repartition(npartitions=1)
 
 
 def reduced_with_meta(chunks: Any, aggregate: Callable, options: dict[str, Any], meta: Any) -> Any:

@@ -38,6 +38,10 @@ def as_rows(result: Any) -> Any:
     return result.to_series() if isinstance(result, pd.Index) else pd.Series([result])
 
 
+def columns_of(rows: Any) -> list[pd.Series]:
+    return [rows] if isinstance(rows, pd.Series) else [column for _, column in rows.items()]
+
+
 def is_numeric(dtype: Any) -> bool:
     return dtype.kind in "biuf"
 

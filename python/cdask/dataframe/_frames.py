@@ -279,8 +279,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             An example of what `func` returns, which may be empty. Default: `func` is called with two rows of made-up
             values of the right types. Names and types will do: ("x", "float64") is a Series, {"x": "float64"} a DataFrame.
             With `meta`, `func` gets each real partition once and nothing else. If `meta` leaves a type open (`object`, float32,
-            or the index), the first operation on the result that is not a selection, arithmetic or a simple reduction
-            computes the first partition and keeps it.
+            or the index), the first operation on the result that is not row-wise, a simple reduction or an aggregation
+            of groups computes the first partition and keeps it.
         enforce_metadata, transform_divisions, clear_divisions, align_dataframes
             Ignored: the types are always those of `meta`, and the divisions are not known afterwards.
         **kwargs

@@ -1,28 +1,29 @@
 """Maps a user's function that comes with `meta`. The function gets each real partition once, and no other rows.
 
 An expression needs exact types, but `meta` may leave some open: `object` means strings or any objects, float32 is often written
-for float64, and names and dtypes alone say nothing of the index. Then the result is pending (_deferred_schema.py). compute() runs the
-function everywhere and takes the types from the results. Selections, arithmetic and simple reductions stay pending. Any other
-operation computes the first partition for the types, and keeps it.
+for float64, and names and dtypes alone say nothing of the index. Then the schema is deferred (_deferred_schema.py). compute()
+runs the function everywhere and takes the types from the results. What does not depend on the open types needs none of them. Any
+other operation computes the first partition for the types, and keeps it.
 """
 from __future__ import annotations
 
-import binascii
 import ctypes
 import dataclasses
 import functools
-import pickle
-from collections.abc import Callable, Sequence
+import itertools
+import sys
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _tasks
-from ._deferred_schema import Plan, pending
-from ._fitting import Fitted, as_rows, fitted, is_numeric, numpy_dtype
+from .. import _abi, _arrow, _compute, _tasks, config
+from ._deferred_schema import Calls, Plan, deferred
+from ._fitting import Fitted, columns_of, fitted, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
 from ._typed import nullable
+from ._untyped_results import ResultStore, Untyped, concatenated, unpickled
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
 
@@ -33,48 +34,12 @@ def is_users(function: Any) -> bool:
     return bool(vars(function).get("runs_user_code", not own)) if hasattr(function, "__dict__") else not own
 
 
-def columns_of(rows: Any) -> list[pd.Series]:
-    return [rows] if isinstance(rows, pd.Series) else [column for _, column in rows.items()]
-
-
 def is_unknown(column: pd.Series) -> bool:
     return column.dtype == object and bool(column.isna().all())
 
 
 def is_narrow(meta: Any) -> bool:
     return any(column.dtype == np.float32 for column in columns_of(meta))
-
-
-def pickled(result: Any) -> str:
-    return binascii.b2a_base64(pickle.dumps(result, 5)).decode()
-
-
-def unpickled(cells: pd.Series) -> Any:
-    """The results in `cells`, under each other."""
-    results = [pickle.loads(binascii.a2b_base64(cell)) for cell in cells]
-    results = [one for one in results if len(one)] or results[:1]  # without rows, dtypes are often arbitrary
-    return pd.concat(results) if len(results) > 1 else results[0]
-
-
-def sample_of(result: Any) -> Any:
-    """A few rows that show the types: the first value of each column, and of an object column the first of each class."""
-    positions = {0} if len(result) else set()
-    for column in columns_of(result):
-        valid = np.flatnonzero(column.notna())
-        is_first = ~column.iloc[valid].map(type).duplicated().to_numpy() if column.dtype == object else slice(1)
-        positions.update(valid[is_first])
-    return result.iloc[sorted(positions)]
-
-
-class Pickled:
-    """Runs a call. Its result, whatever its types, becomes one row of strings: the pickles of a sample and of all of it."""
-
-    def __init__(self, call: _tasks.Call) -> None:
-        self.call = call
-
-    def __call__(self, *parts: Any) -> pd.DataFrame:
-        result = as_rows(self.call.run(list(parts)))
-        return pd.DataFrame({"sample": [pickled(sample_of(result))], "result": [pickled(result)]}, dtype="str")
 
 
 class Numbered(Fitted):
@@ -107,10 +72,11 @@ class Mapping:
     def typed(self, meta: Any) -> Any:
         return self.run_by(Fitted(self.call, meta), meta)
 
-    def untyped(self) -> Any:
-        """The pickled result of each partition."""
+    def untyped(self, store: ResultStore) -> Any:
+        """A row of strings for the result of each partition."""
         build = _abi.dk_map_partitions if self.build is _abi.dk_map_rows else self.build
-        return dataclasses.replace(self, build=build).run_by(Pickled(self.call), as_described({"sample": str, "result": str}))
+        meta = as_described({"sample": str, "result": str})
+        return dataclasses.replace(self, build=build).run_by(Untyped(self.call, store), meta)
 
 
 def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
@@ -129,16 +95,18 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
 
     complete = functools.partial(with_index_of if has_values else completed, meta)
 
-    def resolve_for(options: dict[str, Any]) -> Any:
-        return finish(from_all_results(mapping, complete, options))
+    def from_all(options: dict[str, Any]) -> Any:
+        # Tables can spill, and the store cannot.
+        return finish(from_all_results(mapping, complete, options, ResultStore(config.get("memory_budget", None) is None)))
 
-    def resolve() -> Any:
-        made = from_all_results(mapping, complete, {}) if keeps_all else from_first_results(mapping, complete, has_values)
+    def from_first(options: dict[str, Any] | None) -> Any:
+        made = (from_all_results(mapping, complete, options or {}, ResultStore()) if keeps_all
+                else from_first_results(mapping, complete, has_values, options))
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
 
     numbered = meta.reset_index(drop=True)
     draft = mapping.run_by(Numbered(mapping.call, numbered), numbered) if has_values else finish(mapping.typed(meta))
-    return pending(Plan(draft, resolve, resolve_for, has_values))
+    return deferred(Plan(Calls(from_first, from_all, has_values), draft))
 
 
 def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
@@ -156,22 +124,42 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     return mapped(mapping, described, is_open=True, has_values=is_settled)
 
 
-def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any]) -> Any:
-    kept = mapping.untyped().persist(**options)
-    return mapping_of(kept["result"], unpickled).typed(complete(unpickled(kept["sample"].compute(**options))))
+def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any], store: ResultStore) -> Any:
+    kept = mapping.untyped(store).persist(**options)
+    return mapping_of(kept["result"], store.take).typed(complete(unpickled(kept["sample"].compute(**options))))
 
 
-def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool) -> Any:
+def count_at_once(options: dict[str, Any] | None) -> int:
+    """How many partitions to compute first. If all are about to be computed, one for each thread: none stays idle then."""
+    from ._csv_rows import has_default_client
+    chosen = None if options is None else _compute.Options(**options)
+    if chosen is None or not chosen.is_threads or chosen.name is None and "cdask.distributed" in sys.modules and (
+            has_default_client()):
+        return 1
+    return chosen.filled.run.num_workers or _abi.dk_cpu_count()
+
+
+def first_results(mapping: Mapping, options: dict[str, Any] | None, results: list[Any]) -> Iterator[Any]:
+    """Yields a sample of each partition, from the first on. `results` gets those of all that have been computed."""
+    store, count = ResultStore(True), count_at_once(options)
+    untyped = mapping.untyped(store)
+    for start in range(0, untyped.npartitions, count):
+        cells = untyped.partitions[start:start + count].compute(**options or {})
+        rows = [cells.iloc[i:i + 1] for i in range(len(cells))]
+        results += [store.take(row["result"]) for row in rows]
+        yield from (unpickled(row["sample"]) for row in rows)
+
+
+def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool, options: dict[str, Any] | None) -> Any:
     from ._io import from_pandas
-    untyped, kept = mapping.untyped(), []
-    for i in range(min(untyped.npartitions, LOOKED_AT_MAX)):
-        kept.append(untyped.partitions[i].compute())
-        sample = unpickled(pd.concat(kept)["sample"])
+    kept: list[Any] = []
+    samples = itertools.islice(first_results(mapping, options, kept), LOOKED_AT_MAX)
+    for sample in itertools.accumulate(samples, lambda before, one: concatenated([before, one])):
         if len(sample) and (has_values or not any(map(is_unknown, columns_of(sample)))):
             break
-    meta = complete(sample)
-    parts = [mapping_of(from_pandas(one["result"], npartitions=1), unpickled).typed(meta) for one in kept]
-    if len(kept) < untyped.npartitions:
+    meta, one_row = complete(sample), from_pandas(pd.Series([0]), npartitions=1)
+    parts = [mapping_of(one_row, second_argument, result).typed(meta) for result in kept]
+    if len(kept) < mapping.rows.npartitions:
         parts.append(mapping.typed(meta).partitions[len(kept):])
     if len(parts) == 1:
         return parts[0]
