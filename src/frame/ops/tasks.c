@@ -1,6 +1,7 @@
 #include "frame/ops/tasks.h"
 
 #include "base/error.h"
+#include "frame/exec/join_build.h"
 
 static const struct {
     const char *name;
@@ -32,7 +33,7 @@ static const struct {
     {"frame.between", rows_between},
     {"frame.sample", sample_rows},
     {"frame.memory", measure_partition},
-    {"frame.index", index_side},
+    {JOIN_BUILD_TASK, build_hash_join},
     {"frame.key_filter", build_key_filter},
     {"frame.near", rows_near},
     {"frame.few", index_few},

@@ -138,17 +138,15 @@ dk_status compute_rolling(dk_task *task, const dk_value *args, size_t nargs, dk_
 dk_status complete_range(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err) DK_NODISCARD;
 
-/* Of a join (join_tasks.c). The first column of each table is its key.
+/* Of a join (join_tasks.c). The first columns of each table are its keys, and an index is what
+ * frame.hash_build() gives (exec/join_build.h).
  *
- * frame.index(table, ...) -> a list: the rows of all, and the parts of their struct join_index */
-dk_status index_side(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                     dk_error *err) DK_NODISCARD;
-/* frame.near(divisions, partition, table) -> the rows that have labels from one division to the
+ * frame.near(divisions, partition, table) -> the rows that have labels from one division to the
  * next, both included, and perhaps others: a table that is not sorted comes as it is
  * (join_ranges.c) */
 dk_status rows_near(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err) DK_NODISCARD;
-/* frame.few(count, table, ...) -> what frame.index() gives for the first `count` tables, if they
+/* frame.few(nkeys, count, table, ...) -> an index of the first `count` tables, if they
  * have far fewer rows than the others; null: they have not */
 dk_status index_few(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err) DK_NODISCARD;
@@ -156,7 +154,7 @@ dk_status index_few(dk_task *task, const dk_value *args, size_t nargs, dk_value 
  * there are no few, or most are */
 dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
-/* frame.once(is_left, table, ...) -> true
+/* frame.once(nkeys, is_left, table, ...) -> true
  * Errors: DK_EINVAL (a key is there twice). */
 dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;

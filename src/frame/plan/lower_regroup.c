@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "frame/plan/emission.h"
-#include "frame/ops/operator.h"
+#include "frame/ops/join/join.h"
 
 /* ---- lowering ---- */
 
@@ -33,13 +33,20 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
                                int32_t input, const struct vector *wanted, struct place *place)
 {
     const struct dk_expression *frame = regroup->inputs[input];
-    size_t room = (size_t)regroup->nkeys + wanted->count + 1;
+    const struct col *const *keys = frame->columns;
+    int32_t nkeys = regroup->nkeys;
+    if (regroup->operator== & join_operator) { /* which hashes the parts of a key directly */
+        struct join join = join_of(regroup);
+        keys = join.keys[input];
+        nkeys = join.nkeys;
+    }
+    size_t room = (size_t)nkeys + wanted->count + 1;
     const struct col **columns = arena_alloc(&lowering->arena, room * sizeof(struct col *));
     if (!columns)
         return DK_ENOMEM;
     int32_t count = 0;
-    for (; count < regroup->nkeys; count++)
-        columns[count] = frame->columns[count];
+    for (; count < nkeys; count++)
+        columns[count] = keys[count];
     for (size_t i = 0; i < wanted->count; i++) {
         int32_t number = regroup_place(regroup, vector_int(wanted, i), input);
         if (number != NOT_OF_INPUT)

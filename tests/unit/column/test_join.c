@@ -6,6 +6,8 @@
 #define ROWS_MAX  60
 #define PAIRS_MAX (ROWS_MAX * ROWS_MAX + 2 * ROWS_MAX)
 
+static const struct join_build_options defaults;
+
 struct side {
     int64_t nrows;
     int64_t numbers[ROWS_MAX];
@@ -73,9 +75,9 @@ static void check_pairs(const struct joined *found, const struct pairs *wanted)
 
 static void check_probe(const struct side *ours, const struct side *theirs, struct pairs *pairs)
 {
-    struct join_index index;
-    assert_int_equal(join_index_build(theirs->keys->memory, theirs->keys, &index), DK_OK);
-    assert_true(join_index_fits(&index));
+    struct join_table index;
+    assert_int_equal(join_table_build(theirs->keys->memory, &theirs->keys, 1, &defaults, &index, NULL), DK_OK);
+    assert_true(join_table_is_sound(&index));
     for (int kind = 0; kind < JOIN_OUTER; kind++) {
         struct joined joined;
         assert_int_equal(join_probe(&index, &ours->keys->view, (enum join_kind)kind, &joined, NULL),
@@ -84,7 +86,7 @@ static void check_probe(const struct side *ours, const struct side *theirs, stru
         check_pairs(&joined, pairs);
         joined_deinit(&joined);
     }
-    join_index_deinit(&index);
+    join_table_deinit(&index);
 }
 
 static void test_probing_is_a_nested_loop(void **state)
@@ -198,12 +200,12 @@ static void test_sorted_sides_give_all_rows_in_order(void **state)
 static dk_status join_all(struct memory *memory, void *context)
 {
     struct column *keys = context;
-    struct join_index index = {0};
+    struct join_table index = {0};
     struct joined joined = {0};
-    dk_status status = join_index_build(memory, keys, &index);
+    dk_status status = join_table_build(memory, &keys, 1, &defaults, &index, NULL);
     if (status == DK_OK) {
         status = join_probe(&index, &keys->view, JOIN_INNER, &joined, NULL);
-        join_index_deinit(&index);
+        join_table_deinit(&index);
     }
     if (status == DK_OK) {
         joined_deinit(&joined);
@@ -236,13 +238,13 @@ static void test_too_many_rows_are_counted_first(void **state)
     int64_t *zeros = memory_calloc(memory, (size_t)nrows * sizeof(*zeros));
     struct buffer *buffer = buffer_adopt(memory, zeros, (size_t)nrows * sizeof(*zeros));
     struct column *keys = column_new(memory, DK_INT64, nrows, buffer, NULL, NULL, NULL);
-    struct join_index index;
+    struct join_table index;
     struct joined joined;
     dk_error err = {0};
-    assert_int_equal(join_index_build(memory, keys, &index), DK_OK);
+    assert_int_equal(join_table_build(memory, &keys, 1, &defaults, &index, NULL), DK_OK);
     assert_int_equal(join_probe(&index, &keys->view, JOIN_INNER, &joined, &err), DK_ENOMEM);
     assert_non_null(strstr(err.message, "16000000000000 rows"));
-    join_index_deinit(&index);
+    join_table_deinit(&index);
     column_unref(keys);
     memory_close(memory);
 }

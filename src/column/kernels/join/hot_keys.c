@@ -104,13 +104,22 @@ dk_status hot_keys_find(const struct hot_join *join, const struct key_facts *fac
     return status;
 }
 
+#define IDS_BLOCK 1024
+
 /* Writes the number of each row's hot key, or -1. */
 static dk_status number_keys(struct column *hot, struct column *keys, int64_t *numbers)
 {
-    struct join_index index;
-    DK_TRY(join_index_build(keys->memory, hot, &index));
-    join_index_find(&index, &keys->view, numbers);
-    join_index_deinit(&index);
+    struct join_table table;
+    int32_t ids[IDS_BLOCK];
+    DK_TRY(join_table_build(keys->memory, &hot, 1, &(struct join_build_options){0}, &table, NULL));
+    for (int64_t start = 0, nrows = keys->view.nrows; start < nrows; start += IDS_BLOCK) {
+        struct view block =
+            view_slice(&keys->view, start, nrows - start < IDS_BLOCK ? nrows - start : IDS_BLOCK);
+        join_table_find(&table, &block, ids);
+        for (int64_t i = 0; i < block.nrows; i++)
+            numbers[start + i] = join_table_first_row(&table, ids[i]);
+    }
+    join_table_deinit(&table);
     return DK_OK;
 }
 

@@ -18,13 +18,14 @@ dk_status asof_check(const struct view *keys, const char *side, dk_error *err)
 /* The rows in which a partner is looked for. */
 struct candidates {
     const struct view *keys;
-    const int64_t *rows; /* NULL: all, in their order */
+    const struct join_table *groups; /* NULL: all rows, in their order */
+    int32_t first;                   /* the position of the group there */
     int64_t count;
 };
 
 static int64_t row_of(const struct candidates *in, int64_t i)
 {
-    return in->rows ? in->rows[i] : i;
+    return in->groups ? join_table_row(in->groups, in->first + (int32_t)i) : i;
 }
 
 /* How many candidates have a key before `key`, or (`or_equal`) also that one. */
@@ -85,27 +86,26 @@ static int64_t find_nearest(const struct asof_search *search, const struct view 
 }
 
 dk_status join_asof(const struct asof_search *search, const struct view *ours,
-                    const struct view *theirs, const struct join_index *groups,
+                    const struct view *theirs, const struct join_table *groups,
                     const struct view *ours_group, struct memory *memory, struct joined *out,
                     dk_error *err)
 {
     int64_t nrows = ours->nrows;
-    if (groups && !join_index_names_rows(groups))
-        return error_set(err, DK_EPARSE, "the index of a join is broken");
-    struct candidates all = {.keys = theirs, .count = theirs->nrows};
+    struct candidates in = {.keys = theirs, .groups = groups, .count = theirs->nrows};
+    size_t ids_nbytes = groups ? (size_t)nrows * sizeof(int32_t) : 0;
+    int32_t *ids = memory_alloc(memory, ids_nbytes);
     *out = (struct joined){.memory = memory, .nrows = nrows};
-    out->theirs = memory_alloc(memory, (size_t)nrows * sizeof(int64_t));
-    if (!out->theirs)
-        return error_nomem(err);
-    if (groups)
-        join_index_find(groups, ours_group, out->theirs);
-    for (int64_t i = 0; i < nrows; i++) {
-        struct candidates in = all;
-        if (groups && !join_index_group(groups, &out->theirs[i], &in.rows, &in.count)) {
-            joined_deinit(out);
-            return error_set(err, DK_EPARSE, "the index of a join is broken");
+    out->theirs = ids ? memory_alloc(memory, (size_t)nrows * sizeof(int64_t)) : NULL;
+    if (out->theirs && groups)
+        join_table_find(groups, ours_group, ids);
+    for (int64_t i = 0; out->theirs && i < nrows; i++) {
+        if (groups) {
+            struct match_range range = join_table_matches(groups, ids[i]);
+            in.first = range.begin;
+            in.count = range.end - range.begin;
         }
         out->theirs[i] = find_nearest(search, ours, i, &in);
     }
-    return DK_OK;
+    memory_free(memory, ids, ids_nbytes);
+    return out->theirs ? DK_OK : error_nomem(err);
 }

@@ -18,11 +18,10 @@ struct asof_search {
 dk_status asof_check(const struct view *keys, const char *side, dk_error *err) DK_NODISCARD;
 
 /* Finds for each of `ours` the row of `theirs` with the nearest key; both are sorted and of one
- * type, int64, float64 or a time. With `groups`, which is an index of `theirs`, only rows of the
- * group are looked at that `ours_group` says.
- * Errors: DK_ENOMEM, DK_EPARSE (the index names rows that it has not got). */
+ * type, int64, float64 or a time. With `groups`, which is a hash table of `theirs`, only rows of
+ * the group are looked at that `ours_group` says. Errors: DK_ENOMEM. */
 dk_status join_asof(const struct asof_search *search, const struct view *ours,
-                    const struct view *theirs, const struct join_index *groups,
+                    const struct view *theirs, const struct join_table *groups,
                     const struct view *ours_group, struct memory *memory, struct joined *out,
                     dk_error *err) DK_NODISCARD;
 

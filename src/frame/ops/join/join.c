@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/nullable.h"
+#include "frame/exec/join_build.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
@@ -107,6 +108,22 @@ static dk_status push_tables(struct regroup_job *job, int32_t input)
     return DK_OK;
 }
 
+static dk_status push_nkeys(struct regroup_job *job)
+{
+    struct join join = join_of(job->regroup);
+    return regroup_push(job, dk_value_int(join.is_shuffled ? 1 : join.nkeys));
+}
+
+/* The arguments of the build's task before its tables. */
+static dk_status push_build_options(struct regroup_job *job)
+{
+    struct join join = join_of(job->regroup);
+    bool has_index = join.labels == (join.probe ? LABELS_LEFT : LABELS_RIGHT);
+    DK_TRY(push_nkeys(job));
+    return regroup_push(job, dk_value_int(BUILD_KEEPS_ROWS | BUILD_KEEPS_KEYS |
+                                          (has_index ? BUILD_KEEPS_INDEX : 0)));
+}
+
 /* Adds a task for each side whose keys have to differ, which fails if they do not. */
 static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_t *count)
 {
@@ -114,6 +131,7 @@ static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_
     for (int32_t side = 0; side < 2; side++) {
         if (!job->regroup->join.is_unique[side])
             continue;
+        DK_TRY(push_nkeys(job));
         DK_TRY(regroup_push(job, dk_value_bool(side == 0)));
         DK_TRY(push_tables(job, side));
         DK_TRY(regroup_add(job, "once", side, "frame.once", &checks[(*count)++]));
@@ -130,12 +148,15 @@ static dk_status push_theirs(struct regroup_job *job, int32_t ours)
 {
     const struct regroup_input *theirs = &job->inputs[1 - ours];
     dk_task_id few = {0};
-    if (job->inputs[ours].ntasks > FEW_PARTITIONS)
+    if (job->inputs[ours].ntasks > FEW_PARTITIONS) {
+        DK_TRY(push_build_options(job));
         return push_tables(job, 1 - ours);
+    }
     dk_task_id *thin =
         arena_alloc(&job->emission->lowering->arena, (size_t)theirs->ntasks * sizeof(*thin));
     if (!thin)
         return DK_ENOMEM;
+    DK_TRY(push_nkeys(job));
     DK_TRY(regroup_push(job, dk_value_int(job->inputs[ours].ntasks)));
     DK_TRY(push_tables(job, ours));
     DK_TRY(push_tables(job, 1 - ours));
@@ -145,6 +166,7 @@ static dk_status push_theirs(struct regroup_job *job, int32_t ours)
         DK_TRY(regroup_push(job, dk_value_task(theirs->tasks[i])));
         DK_TRY(regroup_add(job, "meeting", i, "frame.meeting", &thin[i]));
     }
+    DK_TRY(push_build_options(job));
     for (int32_t i = 0; i < theirs->ntasks; i++)
         DK_TRY(regroup_push(job, dk_value_task(thin[i])));
     return DK_OK;
@@ -166,6 +188,7 @@ static dk_status push_range(struct regroup_job *job, int32_t ours, int32_t i)
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[1 - ours].tasks[k])));
         DK_TRY(regroup_add(job, "near", (int64_t)i * ntheirs + k, "frame.near", &rows[k]));
     }
+    DK_TRY(push_build_options(job));
     for (int64_t k = range[0]; k <= range[1]; k++)
         DK_TRY(regroup_push(job, dk_value_task(rows[k])));
     return DK_OK;
@@ -178,7 +201,7 @@ static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_
     if (i > 0 && !has_ranges)
         return DK_OK;
     DK_TRY(has_ranges ? push_range(job, ours, i) : push_theirs(job, ours));
-    return regroup_add(job, "index", i, "frame.index", index);
+    return regroup_add(job, "build", i, JOIN_BUILD_TASK, index);
 }
 
 static dk_status add_joins(struct regroup_job *job, dk_value plan)

@@ -1,15 +1,13 @@
 /* What the tasks of a join do. */
 #include <string.h>
 
-#include "base/warnings.h"
 #include "column/kernels/join/join_asof.h"
+#include "frame/exec/join_build.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/joined_table.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
 #include "graph/value.h"
-
-/* ---- the index of a side ---- */
 
 static bool are_tables(const dk_value *args, size_t nargs)
 {
@@ -37,90 +35,6 @@ static dk_status concat_tables(struct memory *memory, const dk_value *args, size
     return status;
 }
 
-/* Takes the column, which may be NULL. */
-static dk_status wrap_column(struct column *column, dk_value *out)
-{
-    dk_table *table = NULL;
-    if (!column)
-        return DK_OK;
-    dk_status status =
-        table_new(column->memory, column->view.nrows, 1, NULL, &column, NULL, NULL, true, &table);
-    column_unref(column);
-    if (status == DK_OK)
-        *out = dk_value_table(table);
-    return status;
-}
-
-/* The table and the parts of the index, whose keys are the table's first column. */
-static dk_status pack_index(dk_table *table, struct join_index *index, dk_value *result)
-{
-    dk_value items[3] = {dk_value_table(table), dk_value_null(), dk_value_null()};
-    dk_status status = wrap_column(index->slots, &items[1]);
-    index->slots = NULL;
-    if (status == DK_OK) {
-        status = wrap_column(index->places, &items[2]);
-        index->places = NULL;
-    }
-    if (status == DK_OK)
-        return value_list(table->memory, items, 3, result);
-    dk_value_unref(items[0]);
-    dk_value_unref(items[1]);
-    return status;
-}
-
-/* What is looked up in an index comes from all over it, and would be read from disk each time. */
-static void warn_of_large_side(const dk_task *task, dk_table *table)
-{
-    int64_t nbytes = dk_value_nbytes(dk_value_table(table));
-    int64_t budget = memory_use(table->memory).budget;
-    if (budget && nbytes > budget)
-        warnings_tell(&task->context->warnings,
-                      "a join needs one side in memory as a whole, which takes %.0f MB, and the "
-                      "memory budget is "
-                      "%.0f MB. This is going to be slow: merge() with broadcast=False (in C: "
-                      ".exchange = true) "
-                      "sorts both sides by their keys instead.",
-                      (double)nbytes / 1e6, (double)budget / 1e6);
-}
-
-dk_status index_side(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                     dk_error *err)
-{
-    struct memory *memory = task->context->memory;
-    struct join_index index;
-    dk_table *table = NULL;
-    if (!are_tables(args, nargs) || args[0].as.table->columns[0]->view.type == DK_CATEGORY)
-        return task_wrong_arguments("frame.index", err);
-    DK_TRY(concat_tables(memory, args, nargs, &table, err));
-    warn_of_large_side(task, table);
-    if (join_index_build(memory, table->columns[0], &index) != DK_OK) {
-        dk_table_unref(table);
-        return error_nomem(err);
-    }
-    dk_status status = pack_index(table, &index, result);
-    join_index_deinit(&index);
-    return status == DK_OK ? DK_OK : error_nomem(err);
-}
-
-static struct column *column_in(dk_value value)
-{
-    bool is_one = value.kind == DK_KIND_TABLE && value.as.table->ncolumns == 1;
-    return is_one ? value.as.table->columns[0] : NULL;
-}
-
-/* Borrows what index_side() gave. */
-static bool read_index(dk_value value, dk_table **table, struct join_index *index)
-{
-    size_t count = 0;
-    const dk_value *items = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
-    if (count != 3 || !are_tables(items, 1))
-        return false;
-    *table = items[0].as.table;
-    *index = (struct join_index){(*table)->columns[0], column_in(items[1]), column_in(items[2])};
-    return index->slots && (index->places || items[2].kind == DK_KIND_NULL) &&
-           join_index_fits(index);
-}
-
 /* ---- the larger side, thinned out ---- */
 
 /* Rows of the one side for each of the other, from which on the other is few. */
@@ -137,28 +51,33 @@ static int64_t count_rows_of(const dk_value *tables, size_t count)
 dk_status index_few(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err)
 {
-    uint64_t count = nargs && args[0].kind == DK_KIND_INT ? (uint64_t)args[0].as.integer : 0;
-    if (!count || count >= nargs || !are_tables(args + 1, nargs - 1))
+    uint64_t count = nargs > 2 && args[1].kind == DK_KIND_INT ? (uint64_t)args[1].as.integer : 0;
+    if (!count || count > nargs - 2 || !are_join_inputs(args[0], args + 2, nargs - 2))
         return task_wrong_arguments("frame.few", err);
-    int64_t nfew = count_rows_of(args + 1, count);
-    int64_t nothers = count_rows_of(args + 1 + count, nargs - 1 - count);
+    int64_t nfew = count_rows_of(args + 2, count);
+    int64_t nothers = count_rows_of(args + 2 + count, nargs - 2 - count);
     *result = dk_value_null();
-    return nfew > nothers / FEW_TIMES ? DK_OK : index_side(task, args + 1, count, result, err);
+    if (nfew > nothers / FEW_TIMES)
+        return DK_OK;
+    return build_side_of_tables(task, args + 2, count, (int32_t)args[0].as.integer, 0, result, err);
 }
 
 dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err)
 {
-    struct join_index index;
+    struct build_side side;
+    struct view keys[JOIN_KEYS_MAX];
     struct joined joined;
-    dk_table *few = NULL, *taken = NULL;
+    dk_table *taken = NULL;
+    bool few = nargs && args[0].kind != DK_KIND_NULL;
     (void)task;
     if (nargs != 2 || !are_tables(args + 1, 1) ||
-        (args[0].kind != DK_KIND_NULL && !read_index(args[0], &few, &index)))
+        (few && !(build_side_of_value(args[0], &side) &&
+                  build_side_accepts(&side, args[1].as.table, keys))))
         return task_wrong_arguments("frame.meeting", err);
     dk_table *table = args[1].as.table;
     if (few)
-        DK_TRY(join_probe(&index, &table->columns[0]->view, JOIN_SEMI, &joined, err));
+        DK_TRY(join_probe(&side.table, keys, JOIN_SEMI, &joined, err));
     dk_status status = DK_OK;
     if (!few || 2 * joined.nrows >= table->nrows)
         taken = dk_table_ref(table);
@@ -177,30 +96,21 @@ dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_val
 dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err)
 {
-    struct memory *memory = task->context->memory;
-    size_t count = nargs ? nargs - 1 : 0;
-    if (!count || args[0].kind != DK_KIND_BOOL || !are_tables(args + 1, count))
+    dk_value built = dk_value_null();
+    struct build_side side;
+    if (nargs < 2 || args[1].kind != DK_KIND_BOOL || !are_join_inputs(args[0], args + 2, nargs - 2))
         return task_wrong_arguments("frame.once", err);
-    struct column **keys = memory_alloc(memory, count * sizeof(*keys)), *all = NULL;
-    struct join_index index = {0};
-    if (!keys)
-        return error_nomem(err);
-    for (size_t i = 0; i < count; i++)
-        keys[i] = args[i + 1].as.table->columns[0];
-    dk_status status = column_concat(memory, keys, count, &all, err);
-    memory_free(memory, keys, count * sizeof(*keys));
-    if (status == DK_OK && join_index_build(memory, all, &index) != DK_OK)
-        status = error_nomem(err);
-    if (status == DK_OK && index.places)
-        status = error_set(err, DK_EINVAL,
-                           "Merge keys are not unique in %s dataset, and each was to meet one row: "
-                           "remove rows whose key or label is there already",
-                           args[0].as.boolean ? "left" : "right");
-    join_index_deinit(&index);
-    column_unref(all);
-    if (status == DK_OK)
-        *result = dk_value_bool(true);
-    return status;
+    DK_TRY(build_side_of_tables(task, args + 2, nargs - 2, (int32_t)args[0].as.integer,
+                                BUILD_KEEPS_ROWS, &built, err));
+    bool is_unique = build_side_of_value(built, &side) && !side.table.starts;
+    dk_value_unref(built);
+    if (!is_unique)
+        return error_set(err, DK_EINVAL,
+                         "Merge keys are not unique in %s dataset, and each was to meet one row: "
+                         "remove rows whose key or label is there already",
+                         args[1].as.boolean ? "left" : "right");
+    *result = dk_value_bool(true);
+    return DK_OK;
 }
 
 /* ---- joining ---- */
@@ -225,17 +135,18 @@ static enum join_kind kind_of(char letter)
 dk_status join_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err)
 {
-    struct join_index index;
+    struct build_side side;
+    struct view keys[JOIN_KEYS_MAX];
     struct joined joined;
     struct plan plan;
-    dk_table *theirs = NULL;
     (void)task;
-    if (nargs < 3 || !are_tables(args + 1, 1) || !read_index(args[2], &theirs, &index) ||
-        !plan_read(args[0], 1, args[1].as.table, theirs, &plan) || plan.kind == PLAN_OUTER)
+    if (nargs < 3 || !are_tables(args + 1, 1) || !build_side_of_value(args[2], &side) ||
+        !build_side_accepts(&side, args[1].as.table, keys) ||
+        !plan_read(args[0], join_table_nkeys(&side.table), args[1].as.table, side.rows, &plan) ||
+        plan.kind == PLAN_OUTER)
         return task_wrong_arguments("frame.join", err);
-    dk_table *ours = args[1].as.table;
-    DK_TRY(join_probe(&index, &ours->columns[0]->view, kind_of(plan.kind), &joined, err));
-    dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
+    DK_TRY(join_probe(&side.table, keys, kind_of(plan.kind), &joined, err));
+    dk_status status = joined_table(&plan, args[1].as.table, side.rows, &joined, result, err);
     joined_deinit(&joined);
     return status;
 }
@@ -292,7 +203,8 @@ static bool read_search(const dk_value *args, struct asof_search *out)
 dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err)
 {
-    struct join_index index;
+    struct build_side side;
+    struct view groups[JOIN_KEYS_MAX];
     struct asof_search search;
     struct joined joined;
     struct plan plan;
@@ -302,13 +214,14 @@ dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_val
     bool has_groups = args[5].kind == DK_KIND_LIST;
     dk_table *ours = args[4].as.table,
              *theirs = args[5].kind == DK_KIND_TABLE ? args[5].as.table : NULL;
-    if ((has_groups && !read_index(args[5], &theirs, &index)) || !theirs ||
-        !plan_read(args[0], 1 + has_groups, ours, theirs, &plan))
+    if (has_groups && build_side_of_value(args[5], &side) &&
+        build_side_accepts(&side, ours, groups))
+        theirs = side.rows;
+    if (!theirs || !plan_read(args[0], 1 + has_groups, ours, theirs, &plan))
         return task_wrong_arguments("frame.asof", err);
     DK_TRY(asof_check(&ours->columns[has_groups]->view, "left", err));
     DK_TRY(join_asof(&search, &ours->columns[has_groups]->view, &theirs->columns[has_groups]->view,
-                     has_groups ? &index : NULL, &ours->columns[0]->view, ours->memory, &joined,
-                     err));
+                     has_groups ? &side.table : NULL, groups, ours->memory, &joined, err));
     dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
     joined_deinit(&joined);
     return status;

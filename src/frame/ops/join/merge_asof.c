@@ -4,6 +4,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/join/join_asof.h"
 #include "column/kernels/cast/number_text.h"
+#include "frame/exec/join_build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
@@ -32,8 +33,10 @@ static dk_status add_right_side(struct regroup_job *job, dk_task_id *out)
     DK_TRY(regroup_add(job, "ascending", 0, "frame.ascending", out));
     if (!has_groups)
         return DK_OK;
+    DK_TRY(regroup_push(job, dk_value_int(1)));
+    DK_TRY(regroup_push(job, dk_value_int(BUILD_KEEPS_ROWS | BUILD_KEEPS_KEYS)));
     DK_TRY(regroup_push(job, dk_value_task(*out)));
-    return regroup_add(job, "index", 0, "frame.index", out);
+    return regroup_add(job, "build", 0, JOIN_BUILD_TASK, out);
 }
 
 static dk_status add_nearest(struct regroup_job *job, dk_value plan)

@@ -1,0 +1,240 @@
+#include "frame/exec/join_build.h"
+
+#include "base/warnings.h"
+#include "graph/context.h"
+#include "graph/value.h"
+
+/* ---- the rows of all partitions ---- */
+
+struct partitions {
+    dk_table **tables;
+    size_t ntables;
+    struct column **columns; /* of the result */
+};
+
+static dk_status concat_column(void *self, size_t number, int32_t lane, dk_error *err)
+{
+    const struct partitions *partitions = self;
+    struct memory *memory = partitions->tables[0]->memory;
+    size_t nbytes = partitions->ntables * sizeof(struct column *);
+    struct column **pieces = memory_alloc(memory, nbytes);
+    (void)lane;
+    if (!pieces)
+        return error_nomem(err);
+    for (size_t i = 0; i < partitions->ntables; i++)
+        pieces[i] = partitions->tables[i]->columns[number];
+    dk_status status =
+        column_concat(memory, pieces, partitions->ntables, &partitions->columns[number], err);
+    memory_free(memory, pieces, nbytes);
+    return status;
+}
+
+static dk_status concat_columns(const dk_task *task, struct partitions *partitions, dk_table **out,
+                                dk_error *err)
+{
+    const dk_table *first = partitions->tables[0];
+    struct memory *memory = first->memory;
+    size_t count = (size_t)first->ncolumns;
+    struct task_parts parts = {count, 0, concat_column, partitions};
+    for (size_t i = 0; i < partitions->ntables; i++) {
+        DK_TRY(table_check_alike(first, partitions->tables[i], err));
+        parts.nrows += partitions->tables[i]->nrows;
+    }
+    partitions->columns = memory_calloc(memory, count * sizeof(struct column *));
+    if (!partitions->columns)
+        return error_nomem(err);
+    dk_status status = task_share(task, &parts, err);
+    if (status == DK_OK && table_new(memory, parts.nrows, first->ncolumns, NULL,
+                                     partitions->columns, NULL, NULL, false, out) != DK_OK)
+        status = error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        column_unref(partitions->columns[i]);
+    memory_free(memory, partitions->columns, count * sizeof(struct column *));
+    return status;
+}
+
+/* Partitions without rows are left out, so that what comes from one alone is not copied. */
+static dk_status concat_partitions(const dk_task *task, const dk_value *tables, size_t ntables,
+                                   bool keeps_index, dk_table **out, dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct partitions partitions = {.tables = memory_alloc(memory, ntables * sizeof(dk_table *))};
+    if (!partitions.tables)
+        return error_nomem(err);
+    for (size_t i = 0; i < ntables; i++) {
+        if (tables[i].as.table->nrows || (i + 1 == ntables && !partitions.ntables))
+            partitions.tables[partitions.ntables++] = tables[i].as.table;
+    }
+    dk_status status = keeps_index || partitions.ntables == 1
+                           ? table_concat(memory, partitions.tables, partitions.ntables, out, err)
+                           : concat_columns(task, &partitions, out, err);
+    memory_free(memory, partitions.tables, ntables * sizeof(dk_table *));
+    return status;
+}
+
+/* ---- the hash table ---- */
+
+struct shared_part {
+    void (*part)(void *arg, size_t i);
+    void *arg;
+};
+
+static dk_status run_part(void *self, size_t i, int32_t lane, dk_error *err)
+{
+    const struct shared_part *shared = self;
+    (void)lane;
+    (void)err;
+    shared->part(shared->arg, i);
+    return DK_OK;
+}
+
+static void share_parts(const void *task, size_t nparts, void (*part)(void *arg, size_t i),
+                        void *arg)
+{
+    struct shared_part shared = {part, arg};
+    const struct task_parts parts = {nparts, INT64_MAX, run_part, &shared};
+    dk_status status = task_share(task, &parts, NULL);
+    (void)status; /* no part fails */
+}
+
+/* Probes read from all over the build side, which would be read from disk each time. */
+static void warn_of_large_side(const dk_task *task, dk_table *table)
+{
+    int64_t nbytes = dk_value_nbytes(dk_value_table(table));
+    int64_t budget = memory_use(table->memory).budget;
+    if (budget && nbytes > budget)
+        warnings_tell(&task->context->warnings,
+                      "a join needs one side in memory as a whole, which takes %.0f MB, and the "
+                      "memory budget is %.0f MB. This is going to be slow: merge() with "
+                      "broadcast=False (in C: .exchange = true) sorts both sides by their keys "
+                      "instead.",
+                      (double)nbytes / 1e6, (double)budget / 1e6);
+}
+
+/* A part that the hash table does without is a table without columns. */
+static dk_status pack_side(const struct build_side *side, int32_t first_column, bool keeps_index,
+                           dk_value *result)
+{
+    struct memory *memory = side->rows->memory;
+    struct column *parts[] = {side->table.directory, side->table.starts, side->table.rows};
+    dk_table *tables[BUILD_SIDE_TABLES] = {NULL};
+    dk_value items[BUILD_SIDE_TABLES];
+    dk_status status = table_relabel(side->rows, first_column, NULL,
+                                     keeps_index ? side->rows->index : NULL, &tables[0]);
+    for (size_t i = 1; i < BUILD_SIDE_TABLES && status == DK_OK; i++) {
+        struct column **part = &parts[i - 1];
+        status = table_new(memory, *part ? (*part)->view.nrows : 0, *part != NULL, NULL, part, NULL,
+                           NULL, false, &tables[i]);
+    }
+    for (size_t i = 0; i < BUILD_SIDE_TABLES; i++) {
+        if (status == DK_OK)
+            items[i] = dk_value_table(tables[i]);
+        else
+            dk_table_unref(tables[i]);
+    }
+    return status == DK_OK ? value_list(memory, items, BUILD_SIDE_TABLES, result) : status;
+}
+
+/* Takes `rows`. */
+static dk_status build_side_of_rows(const dk_task *task, dk_table *rows, int32_t nkeys,
+                                    unsigned keeps, dk_value *result, dk_error *err)
+{
+    const struct build_threads threads = {share_parts, task};
+    const struct join_build_options options = {!(keeps & BUILD_KEEPS_ROWS), &threads};
+    struct build_side side = {.rows = rows};
+    warn_of_large_side(task, rows);
+    dk_status status =
+        join_table_build(rows->memory, rows->columns, nkeys, &options, &side.table, err);
+    if (status == DK_OK) {
+        bool keeps_keys = keeps & BUILD_KEEPS_KEYS || join_table_compares_keys(&side.table);
+        if (pack_side(&side, keeps_keys ? 0 : nkeys, keeps & BUILD_KEEPS_INDEX, result) != DK_OK)
+            status = error_nomem(err);
+        join_table_deinit(&side.table);
+    }
+    dk_table_unref(rows);
+    return status;
+}
+
+dk_status build_side_of_tables(dk_task *task, const dk_value *tables, size_t ntables, int32_t nkeys,
+                               unsigned keeps, dk_value *result, dk_error *err)
+{
+    dk_table *rows = NULL;
+    DK_TRY(concat_partitions(task, tables, ntables, keeps & BUILD_KEEPS_INDEX, &rows, err));
+    return build_side_of_rows(task, rows, nkeys, keeps, result, err);
+}
+
+bool are_join_inputs(dk_value nkeys, const dk_value *tables, size_t ntables)
+{
+    if (nkeys.kind != DK_KIND_INT || nkeys.as.integer < 1 || nkeys.as.integer > JOIN_KEYS_MAX)
+        return false;
+    for (size_t i = 0; i < ntables; i++) {
+        if (tables[i].kind != DK_KIND_TABLE || tables[i].as.table->ncolumns < nkeys.as.integer)
+            return false;
+        for (int64_t k = 0; k < nkeys.as.integer; k++) {
+            if (tables[i].as.table->columns[k]->view.type == DK_CATEGORY)
+                return false;
+        }
+    }
+    return ntables > 0;
+}
+
+dk_status build_hash_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err)
+{
+    dk_table *rows = NULL;
+    if (nargs < 2 || args[1].kind != DK_KIND_INT || !are_join_inputs(args[0], args + 2, nargs - 2))
+        return task_wrong_arguments(JOIN_BUILD_TASK, err);
+    int32_t nkeys = (int32_t)args[0].as.integer;
+    unsigned keeps = (unsigned)(args[1].as.integer & BUILD_KEEPS_MASK);
+    DK_TRY(concat_partitions(task, args + 2, nargs - 2, keeps & BUILD_KEEPS_INDEX, &rows, err));
+    for (size_t i = 2; i < nargs; i++)
+        task_let_go(task, i);
+    return build_side_of_rows(task, rows, nkeys, keeps, result, err);
+}
+
+/* ---- reading it ---- */
+
+static struct column *only_column(const dk_table *table)
+{
+    return table->ncolumns ? table->columns[0] : NULL;
+}
+
+bool build_side_read(dk_table *const tables[BUILD_SIDE_TABLES], struct build_side *out)
+{
+    dk_table *rows = tables[0];
+    struct join_table table = {only_column(tables[1]), only_column(tables[2]),
+                               only_column(tables[3]), rows->columns};
+    *out = (struct build_side){rows, table};
+    return join_table_is_sound(&table) &&
+           (!rows->ncolumns || rows->nrows == join_table_nrows(&table)) &&
+           (!join_table_compares_keys(&table) || rows->ncolumns >= join_table_nkeys(&table));
+}
+
+bool build_side_of_value(dk_value value, struct build_side *out)
+{
+    dk_table *tables[BUILD_SIDE_TABLES];
+    size_t count = 0;
+    const dk_value *items = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
+    if (count != BUILD_SIDE_TABLES)
+        return false;
+    for (size_t i = 0; i < count; i++) {
+        if (items[i].kind != DK_KIND_TABLE)
+            return false;
+        tables[i] = items[i].as.table;
+    }
+    return build_side_read(tables, out);
+}
+
+bool build_side_accepts(const struct build_side *side, const dk_table *probe,
+                        struct view keys[JOIN_KEYS_MAX])
+{
+    dk_type types[JOIN_KEYS_MAX];
+    int32_t nkeys = join_table_nkeys(&side->table);
+    if (probe->ncolumns < nkeys)
+        return false;
+    for (int32_t k = 0; k < nkeys; k++) {
+        keys[k] = probe->columns[k]->view;
+        types[k] = keys[k].type;
+    }
+    return join_table_accepts(&side->table, types, nkeys);
+}
