@@ -66,6 +66,12 @@ static void add_offsets(const struct table_rows *part, const struct view *texts,
 static void copy_texts(const struct table_rows *part, const struct view *texts,
                        const int64_t *offsets, char *pool)
 {
+    if (!part->rows) {
+        if (offsets[part->nrows] > offsets[0])
+            memcpy(pool + offsets[0], (const char *)texts->data + texts->offsets[part->start],
+                   (size_t)(offsets[part->nrows] - offsets[0]));
+        return;
+    }
     for (int64_t i = 0; i < part->nrows; i++) {
         size_t nbytes = (size_t)(offsets[i + 1] - offsets[i]);
         if (nbytes)

@@ -211,3 +211,19 @@ int64_t first_row_of_part(int64_t nrows, int32_t i, int32_t nparts)
     int64_t longer = nrows % nparts;
     return nrows / nparts * i + (i < longer ? i : longer);
 }
+
+dk_status table_prepend(const dk_table *table, struct column *const *first, int32_t count,
+                        dk_table **out)
+{
+    int32_t ncolumns = count + table->ncolumns;
+    size_t nbytes = (size_t)ncolumns * sizeof(struct column *);
+    struct column **columns = memory_alloc(table->memory, nbytes);
+    if (!columns)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < ncolumns; i++)
+        columns[i] = i < count ? first[i] : table->columns[i - count];
+    dk_status status =
+        table_new(table->memory, table->nrows, ncolumns, NULL, columns, NULL, NULL, false, out);
+    memory_free(table->memory, columns, nbytes);
+    return status;
+}

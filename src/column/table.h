@@ -58,6 +58,9 @@ dk_status table_take(const dk_table *table, int32_t first_column, const int64_t 
  * are numbered from 0. */
 dk_status table_relabel(dk_table *table, int32_t first_column, const char *index_name,
                         struct column *index, dk_table **out) DK_NODISCARD;
+/* `table` without names and index, and with `count` more columns in front, which are borrowed. */
+dk_status table_prepend(const dk_table *table, struct column *const *first, int32_t count,
+                        dk_table **out) DK_NODISCARD;
 /* The first row of part `i` of `nrows` rows cut into `nparts`: where they do not divide, the first
  * parts have a row more. */
 int64_t first_row_of_part(int64_t nrows, int32_t i, int32_t nparts);

@@ -3,7 +3,8 @@
 #include <math.h>
 
 #include "base/memory_room.h"
-#include "column/kernels/sort/row_key.h"
+#include "column/kernels/cast/cast.h"
+#include "column/kernels/hash/hash_table.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
 
@@ -16,10 +17,15 @@
 #define NROWS_UNKNOWN 1000000
 /* The states of more groups than that are in no cache: it is cheaper to sort the rows. */
 #define GROUPS_CACHED 150000
+/* So many rows of the first morsel tell whether to aggregate at all. */
+#define SAMPLE_ROWS     4096
+#define SAMPLE_ROWS_MIN 256
 
 struct group_sink {
     const struct program *program;
     const struct sink *sink;
+    struct sink_keys keys;
+    bool sorts_all;
     struct groups *groups;
     struct view *values; /* scratch for groups_update() */
     int64_t npartition;  /* rows of the partition, before filters; 0: not known */
@@ -29,7 +35,7 @@ struct group_sink {
         int64_t nfed;
         int64_t ngroups;
     } looked;         /* at the last look */
-    struct vec *kept; /* the key and the values of rows that are kept as they are; NULL: none yet */
+    struct vec *kept; /* the keys and values of rows that are kept as they are; NULL: none yet */
     int64_t nkept;
     struct key_numbering *numbered; /* their keys, if these are numbers; the first vec is empty */
 };
@@ -76,6 +82,8 @@ dk_status group_sink_open(const struct program *program, const struct sink *sink
     *out = groups; /* which sink_close() frees */
     groups->program = program;
     groups->sink = sink;
+    groups->keys = sink_keys_of(program, sink);
+    groups->sorts_all = aggregation_sorts_all(&sink->grouped->aggregation);
     groups->npartition = nrows;
     groups->values = memory_calloc(memory, sink->registers.count * sizeof(*groups->values));
     if (!groups->values)
@@ -85,7 +93,7 @@ dk_status group_sink_open(const struct program *program, const struct sink *sink
 
 static size_t count_kept(const struct group_sink *groups)
 {
-    return groups->sink->registers.count + 1;
+    return groups->sink->registers.count + (size_t)groups->keys.count;
 }
 
 void group_sink_close(struct group_sink *groups)
@@ -103,17 +111,24 @@ void group_sink_close(struct group_sink *groups)
 }
 
 /* Whether grouping the partition would leave so many rows that passing them on is cheaper: a group
- * costs about three times what a row does. The rate at which new groups came since the last look
- * tells how many are still unseen, if all were equally frequent. */
-static bool are_mostly_new(const struct group_sink *groups)
+ * costs about three times what a row does. `nseen` rows had `count` groups. The `rate` at which
+ * the last of them made new ones tells how many are still unseen, if all were equally frequent. */
+static bool would_stay_many(const struct group_sink *groups, int64_t nseen, double count,
+                            double rate)
 {
-    double count = (double)groups_count(groups->groups), nexpected = (double)groups->nrows;
-    double rate =
-        (count - (double)groups->looked.ngroups) / (double)(groups->nfed - groups->looked.nfed + 1);
-    double nunseen = count * rate / (1 - rate), nleft = nexpected - (double)groups->nfed;
+    double nexpected = (double)groups->nrows;
+    double nunseen = count * rate / (1 - rate), nleft = nexpected - (double)nseen;
     if (nunseen > 0)
         count += nunseen * (1 - exp(-nleft * rate / nunseen));
     return 3 * count > (memory_wants_room(groups->program->memory) ? 2 : 1) * nexpected;
+}
+
+static bool are_mostly_new(const struct group_sink *groups)
+{
+    int64_t count = groups_count(groups->groups);
+    return would_stay_many(groups, groups->nfed, (double)count,
+                           (double)(count - groups->looked.ngroups) /
+                               (double)(groups->nfed - groups->looked.nfed + 1));
 }
 
 /* As many rows as there are have to fit into memory, then. */
@@ -124,23 +139,91 @@ static bool are_too_many(const struct group_sink *groups)
 }
 
 /* Filters are expected to keep the same share of the remaining rows as they have so far. */
-static int64_t expect_rows(const struct group_sink *groups, const struct morsel *morsel)
+static int64_t expect_rows(const struct group_sink *groups, const struct morsel *morsel,
+                           int64_t nfed)
 {
     double factor = (double)groups->npartition / (double)(morsel->first_row + morsel->nrows);
     if (!groups->npartition)
         return NROWS_UNKNOWN;
-    return (int64_t)((double)groups->nfed * fmin(factor, EXPECTED_FACTOR_MAX));
+    return (int64_t)((double)nfed * fmin(factor, EXPECTED_FACTOR_MAX));
 }
 
 static bool should_keep_rows(struct group_sink *groups, const struct morsel *morsel)
 {
-    groups->nrows = expect_rows(groups, morsel);
+    groups->nrows = expect_rows(groups, morsel, groups->nfed);
     bool should = groups->looked.nfed && groups->nfed < groups->nrows &&
                   !groups_ascend(groups->groups) &&
                   (are_mostly_new(groups) || are_too_many(groups));
     groups->looked.nfed = groups->nfed;
     groups->looked.ngroups = groups_count(groups->groups);
     return should;
+}
+
+/* Strings may come dictionary-encoded. */
+static dk_status append_key(struct vec *kept, const struct view *key)
+{
+    if (key->type != DK_CATEGORY)
+        return vec_append_view(kept, key);
+    struct vec strings;
+    vec_init(&strings, kept->memory, DK_TEXT);
+    dk_status status = cast_from_words(key, &strings, NULL);
+    struct view view = vec_view(&strings);
+    if (status == DK_OK)
+        status = vec_append_view(kept, &view);
+    vec_deinit(&strings);
+    return status;
+}
+
+/* Writes how many groups the first `nrows` rows have, and how many of them the first half has.
+ * `columns` is scratch for the keys. */
+static dk_status count_sample(const struct group_sink *groups, const struct morsel *morsel,
+                              int64_t nrows, struct vec *columns, int64_t counts[2])
+{
+    struct view keys[ROW_KEY_MAX];
+    uint32_t numbers[SAMPLE_ROWS];
+    int64_t firsts[SAMPLE_ROWS];
+    struct hashed_groups found = {numbers, firsts, 0};
+    for (int32_t i = 0; i < groups->keys.count; i++) {
+        keys[i] = view_slice(morsel_view(morsel, groups->keys.registers[i]), 0, nrows);
+        DK_TRY(append_key(&columns[i], &keys[i]));
+        keys[i] = vec_view(&columns[i]);
+    }
+    DK_TRY(hash_table_group(groups->program->memory, keys, groups->keys.count,
+                            groups->keys.keeps_missing, &found));
+    counts[0] = counts[1] = found.count;
+    while (counts[1] && firsts[counts[1] - 1] >= nrows / 2)
+        counts[1]--;
+    return DK_OK;
+}
+
+/* One integer key is cheap to try, and may turn out to ascend. Dictionary codes have few values. */
+static bool is_worth_sampling(const struct group_sink *groups, const struct morsel *morsel)
+{
+    bool are_codes = true;
+    for (int32_t i = 0; i < groups->keys.count; i++)
+        are_codes &= morsel_view(morsel, groups->keys.registers[i])->type == DK_CATEGORY;
+    return !are_codes && (groups->keys.count > 1 || groups->keys.types[0] == DK_TEXT);
+}
+
+/* Whether the first rows, which are `nrows` of the morsel, are so diverse that none is aggregated.
+ */
+static dk_status should_keep_all(struct group_sink *groups, const struct morsel *morsel,
+                                 int64_t nrows, bool *out)
+{
+    struct vec columns[ROW_KEY_MAX];
+    int64_t counts[2] = {0}, nsample = nrows < SAMPLE_ROWS ? nrows : SAMPLE_ROWS;
+    *out = false;
+    if (groups->sorts_all || nrows < SAMPLE_ROWS_MIN || !is_worth_sampling(groups, morsel))
+        return DK_OK;
+    for (int32_t i = 0; i < groups->keys.count; i++)
+        vec_init(&columns[i], groups->program->memory, groups->keys.types[i]);
+    dk_status status = count_sample(groups, morsel, nsample, columns, counts);
+    for (int32_t i = 0; i < groups->keys.count; i++)
+        vec_deinit(&columns[i]);
+    groups->nrows = expect_rows(groups, morsel, nrows);
+    *out = would_stay_many(groups, nsample, (double)counts[0],
+                           2 * (double)(counts[0] - counts[1]) / (double)(nsample + 2));
+    return status;
 }
 
 /* Makes room at once for so many more rows like those that are there. */
@@ -193,11 +276,12 @@ static dk_status begin_keeping(struct group_sink *groups, struct morsel *morsel,
     groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
     if (!groups->kept)
         return DK_ENOMEM;
-    vec_init(&groups->kept[0], memory, program_type(groups->program, sink->key));
+    for (int32_t i = 0; i < groups->keys.count; i++)
+        vec_init(&groups->kept[i], memory, groups->keys.types[i]);
     for (size_t i = 0; i < sink->registers.count; i++)
-        vec_init(&groups->kept[i + 1], memory,
+        vec_init(&groups->kept[(size_t)groups->keys.count + i], memory,
                  program_type(groups->program, vector_int(&sink->registers, i)));
-    return joined ? begin_numbering(groups, joined) : DK_OK;
+    return joined && groups->sorts_all ? begin_numbering(groups, joined) : DK_OK;
 }
 
 /* Else they are written where they stay. */
@@ -213,12 +297,16 @@ static dk_status keep_joined(struct group_sink *groups, const struct morsel *mor
 }
 
 static dk_status keep_rows(struct group_sink *groups, const struct morsel *morsel,
-                           const struct view *key, const struct step *joined, int64_t nrows)
+                           const struct step *joined, int64_t nrows)
 {
     bool is_first = !groups->nkept;
-    DK_TRY(joined ? keep_joined(groups, morsel, joined) : vec_append_view(&groups->kept[0], key));
+    const struct sink_keys *keys = &groups->keys;
+    for (int32_t i = 0; i < keys->count; i++)
+        DK_TRY(joined && groups->sorts_all
+                   ? keep_joined(groups, morsel, joined)
+                   : append_key(&groups->kept[i], morsel_view(morsel, keys->registers[i])));
     for (size_t i = 0; i < groups->sink->registers.count; i++)
-        DK_TRY(vec_append_view(&groups->kept[i + 1], &groups->values[i]));
+        DK_TRY(vec_append_view(&groups->kept[(size_t)keys->count + i], &groups->values[i]));
     for (size_t i = 0; is_first && groups->npartition && i < count_kept(groups); i++)
         DK_TRY(reserve_more(&groups->kept[i], groups->nrows - groups->nfed));
     groups->nkept += nrows;
@@ -273,8 +361,13 @@ dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel, dk_e
     const struct view *key = sink->key == NO_REGISTER ? NULL : morsel_view(morsel, sink->key);
     const struct step *joined = key ? morsel->joined[sink->key] : NULL;
     int64_t nrows = sink->domain ? morsel->selections[sink->domain].nrows : morsel->nrows;
+    bool keeps_all = false;
+    if (key && !groups->kept && !groups->nfed &&
+        (should_keep_all(groups, morsel, nrows, &keeps_all) != DK_OK ||
+         (keeps_all && begin_keeping(groups, morsel, joined) != DK_OK)))
+        return error_nomem(err);
     if (groups->kept)
-        return keep_rows(groups, morsel, key, joined, nrows) == DK_OK ? DK_OK : error_nomem(err);
+        return keep_rows(groups, morsel, joined, nrows) == DK_OK ? DK_OK : error_nomem(err);
     DK_TRY(joined ? update_by_columns(groups, morsel, joined, nrows, err)
                   : groups_update(groups->groups, key, groups->values, nrows, err));
     groups->nfed += nrows;
@@ -304,14 +397,36 @@ static dk_status table_of_kept(struct group_sink *groups, dk_table **out)
     return status;
 }
 
+/* The columns of the row keys that the groups have. */
+static dk_status unpack_keys(const struct group_sink *groups, struct column **columns,
+                             struct view *views)
+{
+    struct column *keys = NULL;
+    DK_TRY(groups_keys(groups->groups, &keys));
+    dk_status status = row_key_unpack(groups->program->memory, &keys->view, groups->keys.types,
+                                      groups->keys.count, columns, NULL);
+    column_unref(keys);
+    for (int32_t i = 0; status == DK_OK && i < groups->keys.count; i++)
+        views[i] = columns[i]->view;
+    return status;
+}
+
 dk_status group_sink_result(struct group_sink *groups, dk_value *out, dk_error *err)
 {
-    dk_table *rows = NULL;
-    if (groups->kept && table_of_kept(groups, &rows) != DK_OK)
-        return error_nomem(err);
-    dk_status status =
-        partial_pack(groups->program->memory, groups->groups, groups->sink->key != NO_REGISTER,
-                     groups->numbered, rows, out, err);
-    dk_table_unref(rows);
+    struct column *columns[ROW_KEY_MAX] = {NULL};
+    struct view views[ROW_KEY_MAX];
+    struct partial_input input = {.groups = groups->groups,
+                                  .nkeys = groups->keys.count,
+                                  .group_keys = groups->keys.count > 1 ? views : NULL,
+                                  .numbered = groups->numbered,
+                                  .may_sort = groups->sorts_all};
+    dk_status status = groups->kept ? table_of_kept(groups, &input.rows) : DK_OK;
+    if (status == DK_OK && input.group_keys)
+        status = unpack_keys(groups, columns, views);
+    status = status == DK_OK ? partial_pack(groups->program->memory, &input, out, err)
+                             : error_nomem(err);
+    for (int32_t i = 0; i < groups->keys.count; i++)
+        column_unref(columns[i]);
+    dk_table_unref(input.rows);
     return status;
 }

@@ -3,19 +3,19 @@
 #include "base/memory_room.h"
 #include "column/table.h"
 #include "frame/exec/group_ranges.h"
+#include "frame/exec/hash_aggregate.h"
 #include "frame/exec/pass.h"
 #include "graph/context.h"
 #include "graph/value.h"
 
 /* Fewer rows of partials are merged by one task. */
 #define SHARED_MIN 65536
-/* About so many are merged at a time, so that their groups stay in the caches. */
-#define CACHED_ROWS 32768
 /* With fewer rows for each group than this, most groups are in one partial only. */
 #define APART_REPEATS 2
-/* frame.combine merges into one table that no cache holds, and its groups are merged once more.
- * With fewer rows for each group than this, that only pays where memory is short. */
+/* frame.combine makes groups that are merged once more. With fewer rows for each group than this,
+ * that only pays where memory is short or keys are long. */
 #define COMBINED_REPEATS 6
+#define LONG_KEY_NBYTES  48
 
 static const struct program *program_of(dk_value value)
 {
@@ -40,11 +40,13 @@ static dk_status open_sink(const char *what, const dk_value *args, size_t nargs,
 
 /* Whether the partials have fewer than `nrepeats` rows for each group, which their first part
  * tells. */
-static dk_status are_apart(const struct program *program, const struct sink *sink,
-                           const struct partials *partials, const dk_task *task, int64_t nrepeats,
-                           bool *out, dk_error *err)
+static dk_status are_apart(const struct hash_aggregate *aggregate, int64_t nrepeats, bool *out,
+                           dk_error *err)
 {
+    const struct partials *partials = aggregate->partials;
+    const struct sink *sink = aggregate->sink;
     struct groups *sample = NULL;
+    int64_t ngroups = 0;
     *out = false;
     if (sink->key == NO_REGISTER || partials->nrows < SHARED_MIN)
         return DK_OK;
@@ -52,8 +54,13 @@ static dk_status are_apart(const struct program *program, const struct sink *sin
         *out = partials_count_overlapping(partials) < nrepeats;
         return DK_OK;
     }
-    DK_TRY(pass_groups(program, sink, &sample, err));
-    dk_status status = partials_merge(partials, task, 0, 1, sample, err);
+    if (partials_are_partitioned(partials, sink)) {
+        DK_TRY(hash_aggregate_estimate(aggregate, &ngroups, err));
+        *out = ngroups > partials->nrows / nrepeats;
+        return DK_OK;
+    }
+    DK_TRY(pass_groups(aggregate->program, sink, &sample, err));
+    dk_status status = partials_merge(partials, aggregate->task, 0, 1, sample, err);
     *out = groups_count(sample) * GROUP_PARTS > partials->nrows / nrepeats;
     groups_free(sample);
     return status;
@@ -76,29 +83,51 @@ static dk_status forward(struct memory *memory, const dk_value *values, size_t c
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
+static bool has_long_keys(const struct hash_aggregate *aggregate)
+{
+    const struct partial *partial = aggregate->partials->all;
+    const dk_table *table = partial->rows ? partial->rows : partial->tables[0];
+    int32_t nkeys = sink_keys_of(aggregate->program, aggregate->sink).count;
+    int64_t nbytes = 0;
+    for (int32_t i = 0; i < nkeys && i < table->ncolumns && table->nrows; i++) {
+        const struct view *key = &table->columns[i]->view;
+        nbytes += key->type == DK_TEXT ? key->offsets[key->nrows] - key->offsets[0] : 0;
+    }
+    return nbytes > LONG_KEY_NBYTES * table->nrows;
+}
+
+/* `groups` is an empty state. */
+static dk_status merge_partials(const struct hash_aggregate *aggregate, struct groups *groups,
+                                dk_value *result, dk_error *err)
+{
+    struct partial_input input = {.groups = groups, .nkeys = aggregate->sink->key != NO_REGISTER};
+    if (partials_are_partitioned(aggregate->partials, aggregate->sink))
+        return hash_aggregate_combine(aggregate, result, err);
+    DK_TRY(partials_merge(aggregate->partials, aggregate->task, 0, GROUP_PARTS, groups, err));
+    return partial_pack(aggregate->program->memory, &input, result, err);
+}
+
 dk_status combine_groups(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err)
 {
-    const struct sink *sink = NULL;
     struct groups *groups = NULL;
     struct partials partials;
+    struct hash_aggregate aggregate = {.task = task, .partials = &partials};
     bool apart = false;
-    DK_TRY(open_sink("frame.combine", args, nargs, &sink, &groups, err));
-    const struct program *program = program_of(args[0]);
+    DK_TRY(open_sink("frame.combine", args, nargs, &aggregate.sink, &groups, err));
+    aggregate.program = program_of(args[0]);
+    struct memory *memory = aggregate.program->memory;
     int64_t begin_ns = task_kernel_begin(task), in_list = args[2].as.integer;
-    dk_status status =
-        partials_open(program->memory, groups, args + 3, nargs - 3, in_list, &partials, err);
+    dk_status status = partials_open(memory, groups, args + 3, nargs - 3, in_list, &partials, err);
+    if (status == DK_OK) {
+        bool saves_memory = memory_wants_room(memory) || has_long_keys(&aggregate);
+        status =
+            are_apart(&aggregate, saves_memory ? APART_REPEATS : COMBINED_REPEATS, &apart, err);
+    }
     if (status == DK_OK)
-        status = are_apart(program, sink, &partials, task,
-                           memory_wants_room(program->memory) ? APART_REPEATS : COMBINED_REPEATS,
-                           &apart, err);
-    if (status == DK_OK && !apart)
-        status = partials_merge(&partials, task, 0, GROUP_PARTS, groups, err);
+        status = apart ? forward(memory, args + 3, nargs - 3, in_list, result, err)
+                       : merge_partials(&aggregate, groups, result, err);
     partials_close(&partials);
-    if (status == DK_OK)
-        status = apart ? forward(program->memory, args + 3, nargs - 3, in_list, result, err)
-                       : partial_pack(program->memory, groups, sink->key != NO_REGISTER, NULL, NULL,
-                                      result, err);
     groups_free(groups);
     task_kernel_end(task, "merge", begin_ns, (int64_t)nargs - 3, 0);
     return status;
@@ -119,95 +148,36 @@ static dk_status value_of_tables(struct memory *memory, dk_table *const *tables,
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
-/* The parts that a task merges, some at a time. */
-struct share {
-    const dk_task *task;
-    const struct program *program;
-    const struct sink *sink;
-    const struct partials *partials;
-    int32_t from;
-    int32_t to;
-    int32_t nsteps;
-};
-
-static dk_status merge_step(const struct share *share, int32_t step, dk_table **out, dk_error *err)
+/* Few sorted groups are all in the first share, and the others give null. */
+static dk_status finish_by_hash(const struct hash_aggregate *aggregate, int64_t number,
+                                int64_t nshares, dk_value *result, dk_error *err)
 {
-    struct groups *groups = NULL;
-    int32_t nparts = share->to - share->from;
-    int32_t from = share->from + nparts * step / share->nsteps;
-    int32_t to = share->from + nparts * (step + 1) / share->nsteps;
-    DK_TRY(pass_groups(share->program, share->sink, &groups, err));
-    dk_status status = partials_merge(share->partials, share->task, from, to, groups, err);
-    if (status == DK_OK)
-        status = pass_groups_table(share->program, share->sink, groups, out, err);
-    groups_free(groups);
-    return status;
-}
-
-static dk_status merge_share(const struct share *share, dk_table **out, dk_error *err)
-{
-    struct memory *memory = share->program->memory;
-    size_t nbytes = (size_t)share->nsteps * sizeof(dk_table *);
-    dk_table **tables = memory_calloc(memory, nbytes);
-    if (!tables)
-        return error_nomem(err);
-    dk_status status = DK_OK;
-    for (int32_t i = 0; i < share->nsteps && status == DK_OK; i++)
-        status = merge_step(share, i, &tables[i], err);
-    if (status == DK_OK)
-        status = table_unite(memory, tables, (size_t)share->nsteps, out, err);
-    for (int32_t i = 0; i < share->nsteps; i++)
-        dk_table_unref(tables[i]);
-    memory_free(memory, tables, nbytes);
-    return status;
-}
-
-static int32_t count_steps(int64_t nrows, int64_t nshares)
-{
-    int64_t nsteps = nrows / nshares / CACHED_ROWS + 1, nparts = GROUP_PARTS / nshares;
-    return (int32_t)(nsteps < nparts ? nsteps : nparts);
-}
-
-/* Null: another share has all there is. */
-static dk_status merge_by_parts(struct share *share, int64_t number, int64_t nshares,
-                                dk_value *result, dk_error *err)
-{
-    int64_t nrows = share->partials->nrows;
-    bool is_small = nrows < SHARED_MIN || share->sink->key == NO_REGISTER;
     dk_table *table = NULL;
     *result = dk_value_null();
-    nshares = is_small ? 1 : nshares;
+    if (aggregate->partials->nrows < SHARED_MIN &&
+        !aggregate->sink->grouped->aggregation.is_unordered)
+        nshares = 1;
     if (number >= nshares)
         return DK_OK;
-    share->from = (int32_t)(GROUP_PARTS * number / nshares);
-    share->to = (int32_t)(GROUP_PARTS * (number + 1) / nshares);
-    share->nsteps = is_small ? 1 : count_steps(nrows, nshares);
-    DK_TRY(merge_share(share, &table, err));
+    DK_TRY(hash_aggregate_finish(aggregate, (int32_t)(GROUP_PARTS * number / nshares),
+                                 (int32_t)(GROUP_PARTS * (number + 1) / nshares), &table, err));
     *result = dk_value_table(table);
     return DK_OK;
 }
 
-/* The step that makes the key of groups by several columns; NULL: there is one column. */
-static const struct step *find_joined(const struct program *program, const struct sink *sink)
-{
-    for (size_t i = 0; i < program->steps.count; i++) {
-        const struct step *step = &program_steps(program)[i];
-        if (step->kind == STEP_CALL && step->out == sink->key && step->function->joins_keys)
-            return step;
-    }
-    return NULL;
-}
-
 /* Tables that are going to be united with others stay as they are: their rows are copied once. */
-static dk_status merge_by_range(const struct share *share, int64_t number, int64_t nshares,
-                                dk_value *result, dk_error *err)
+static dk_status finish_by_range(const struct hash_aggregate *aggregate, int64_t number,
+                                 int64_t nshares, dk_value *result, dk_error *err)
 {
-    struct memory *memory = share->program->memory;
+    const struct aggregation *aggregation = &aggregate->sink->grouped->aggregation;
+    struct memory *memory = aggregate->program->memory;
     struct group_tables tables;
     dk_table *table = NULL;
-    dk_status status = merge_range(share->program, share->sink, share->partials, share->task,
-                                   number, nshares, &tables, err);
-    if (status == DK_OK && nshares == 1) {
+    dk_status status = merge_range(aggregate->program, aggregate->sink, aggregate->partials,
+                                   aggregate->task, number, nshares, &tables, err);
+    for (size_t i = 0; status == DK_OK && i < tables.count; i++)
+        status = aggregates_keep_top(aggregation, &tables.all[i], err);
+    if (status == DK_OK && (nshares == 1 || aggregation->is_unordered)) {
         status = table_unite(memory, tables.all, tables.count, &table, err);
         *result = status == DK_OK ? dk_value_table(table) : dk_value_null();
     } else if (status == DK_OK) {
@@ -217,38 +187,68 @@ static dk_status merge_by_range(const struct share *share, int64_t number, int64
     return status;
 }
 
+static dk_status finish_reduction(const struct hash_aggregate *aggregate, struct groups *groups,
+                                  dk_value *result, dk_error *err)
+{
+    dk_table *table = NULL;
+    DK_TRY(partials_merge(aggregate->partials, aggregate->task, 0, GROUP_PARTS, groups, err));
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, groups, &table, err));
+    *result = dk_value_table(table);
+    return DK_OK;
+}
+
+/* Rows that hardly repeat are sorted at once if all groups would have to be. */
+static dk_status should_sort(const struct hash_aggregate *aggregate, const struct groups *like,
+                             bool *out, dk_error *err)
+{
+    *out = !partials_are_partitioned(aggregate->partials, aggregate->sink);
+    if (*out || !aggregation_sorts_all(&aggregate->sink->grouped->aggregation) ||
+        !ranges_suit(aggregate->partials, like))
+        return DK_OK;
+    return are_apart(aggregate, APART_REPEATS, out, err);
+}
+
+/* `groups` is an empty state. */
+static dk_status finish_share(const struct hash_aggregate *aggregate, struct partials *partials,
+                              struct groups *groups, int64_t number, int64_t nshares,
+                              dk_value *result, dk_error *err)
+{
+    const struct step *row_key = sink_row_key(aggregate->program, aggregate->sink);
+    bool sorts = false;
+    if (aggregate->sink->key == NO_REGISTER)
+        return finish_reduction(aggregate, groups, result, err);
+    DK_TRY(should_sort(aggregate, groups, &sorts, err));
+    if (!sorts)
+        return finish_by_hash(aggregate, number, nshares, result, err);
+    if (!ranges_suit(partials, groups))
+        return task_wrong_arguments("frame.finish", err);
+    if (row_key)
+        DK_TRY(partials_number(partials, aggregate->program, row_key, err));
+    return finish_by_range(aggregate, number, nshares, result, err);
+}
+
 dk_status finish_groups(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err)
 {
-    struct share share = {.task = task};
-    struct groups *like = NULL;
+    struct groups *groups = NULL;
     struct partials partials;
-    if (nargs < 6 || args[3].kind != DK_KIND_INT || args[4].kind != DK_KIND_INT ||
+    struct hash_aggregate aggregate = {.task = task, .partials = &partials};
+    if (nargs < 5 || args[3].kind != DK_KIND_INT || args[4].kind != DK_KIND_INT ||
         args[4].as.integer < 1 || args[4].as.integer > GROUP_PARTS || args[3].as.integer < 0 ||
         args[3].as.integer >= args[4].as.integer)
         return task_wrong_arguments("frame.finish", err);
     if (dk_task_is_cancelled(task))
         return error_set(err, DK_ECANCELED, "the computation was cancelled");
-    int64_t number = args[3].as.integer, nshares = args[4].as.integer;
-    DK_TRY(open_sink("frame.finish", args, nargs, &share.sink, &like, err));
-    share.program = program_of(args[0]);
+    DK_TRY(open_sink("frame.finish", args, nargs, &aggregate.sink, &groups, err));
+    aggregate.program = program_of(args[0]);
     int64_t begin_ns = task_kernel_begin(task);
-    dk_status status = partials_open(share.program->memory, like, args + 5, nargs - 5,
+    dk_status status = partials_open(aggregate.program->memory, groups, args + 5, nargs - 5,
                                      args[2].as.integer, &partials, err);
-    bool by_range = status == DK_OK && ranges_suit(&partials, like);
-    groups_free(like);
-    DK_TRY(status);
-    share.partials = &partials;
-    const struct step *joined = find_joined(share.program, share.sink);
-    if (by_range && joined)
-        status = partials_number(&partials, share.program, joined, err);
-    if (status == DK_OK && by_range && !partials.nnumbered && !partials.nsorted)
-        status =
-            are_apart(share.program, share.sink, &partials, task, APART_REPEATS, &by_range, err);
     if (status == DK_OK)
-        status = by_range ? merge_by_range(&share, number, nshares, result, err)
-                          : merge_by_parts(&share, number, nshares, result, err);
+        status = finish_share(&aggregate, &partials, groups, args[3].as.integer, args[4].as.integer,
+                              result, err);
     partials_close(&partials);
+    groups_free(groups);
     task_kernel_end(task, "merge", begin_ns, (int64_t)nargs - 5, 0);
     return status;
 }

@@ -9,7 +9,8 @@
 dk_status combine_groups(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err) DK_NODISCARD;
 /* frame.finish(program, sink, in_list, share, shares, partials...) -> the table of its share of the
- * groups, sorted by key; a list of tables that follow one another; null: another share has them */
+ * groups, in the form of `struct aggregation`. If these are sorted, it may also be a list of tables
+ * that follow one another, or null: another share has them. */
 dk_status finish_groups(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
 /* frame.unite(shares...) -> the table of all groups */

@@ -1,7 +1,7 @@
 /* What passes tell of their groups, as a value. */
 #include "base/memory_room.h"
 #include "column/kernels/join/align.h"
-#include "column/kernels/hash/key_parts.h"
+#include "column/kernels/hash/hash_table.h"
 #include "column/kernels/hash/radix_partition.h"
 #include "frame/exec/partials.h"
 #include "graph/value.h"
@@ -43,35 +43,45 @@ static dk_status put_sorted(const struct groups *groups, struct vec *starts, dk_
     return wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK : error_nomem(err);
 }
 
-static dk_status put_tables(const struct groups *groups, bool has_key, struct vec *starts,
+static dk_status partition_groups(const struct partial_input *input, struct vec *starts,
+                                  dk_table **tables, dk_error *err)
+{
+    const struct groups *groups = input->groups;
+    struct column *key = NULL;
+    if (vec_reset(starts, (int64_t)groups_npartials(groups) * (GROUP_PARTS + 1)) != DK_OK ||
+        (!input->group_keys && groups_keys(groups, &key) != DK_OK))
+        return error_nomem(err);
+    dk_status status = groups_partial_by_part(groups, key ? &key->view : input->group_keys,
+                                              input->nkeys, starts->data, tables, err);
+    column_unref(key);
+    return status;
+}
+
+static dk_status put_tables(const struct partial_input *input, struct vec *starts,
                             dk_table **tables, dk_value *items, dk_error *err)
 {
-    int32_t count = groups_npartials(groups);
-    if (!has_key) {
-        DK_TRY(groups_partial(groups, tables, err));
-    } else {
-        if (vec_reset(starts, (int64_t)count * (GROUP_PARTS + 1)) != DK_OK)
-            return error_nomem(err);
-        DK_TRY(groups_partial_by_part(groups, starts->data, tables, err));
-    }
-    for (int32_t i = 0; i < count; i++)
+    DK_TRY(input->nkeys ? partition_groups(input, starts, tables, err)
+                        : groups_partial(input->groups, tables, err));
+    for (int32_t i = 0; i < groups_npartials(input->groups); i++)
         items[ITEM_TABLES + i] = dk_value_table(tables[i]);
-    return !has_key || wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK
-                                                                          : error_nomem(err);
+    return !input->nkeys || wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK
+                                                                               : error_nomem(err);
 }
 
 /* Replaces the rows by a copy in which those of each part are neighbours. */
-static dk_status partition_rows(struct vec *starts, dk_value *items)
+static dk_status partition_rows(int32_t nkeys, struct vec *starts, dk_value *items)
 {
     dk_table *rows = items[ITEM_ROWS].as.table, *partitioned = NULL;
+    struct view keys[ROW_KEY_MAX];
     size_t nbytes = (size_t)rows->nrows * sizeof(uint32_t);
     DK_TRY(vec_reset(starts, GROUP_PARTS + 1));
     uint32_t *parts = memory_alloc_bulk(rows->memory, nbytes);
     if (!parts)
         return DK_ENOMEM;
-    dk_status status = key_parts(rows->memory, &rows->columns[0]->view, GROUP_PARTS, parts);
-    if (status == DK_OK)
-        status = radix_partition(rows, parts, GROUP_PARTS, starts->data, &partitioned);
+    for (int32_t i = 0; i < nkeys; i++)
+        keys[i] = rows->columns[i]->view;
+    hash_partitions(keys, nkeys, GROUP_PARTS, parts);
+    dk_status status = radix_partition(rows, parts, GROUP_PARTS, starts->data, &partitioned);
     memory_free(rows->memory, parts, nbytes);
     DK_TRY(status);
     dk_table_unref(rows);
@@ -81,28 +91,12 @@ static dk_status partition_rows(struct vec *starts, dk_value *items)
 
 /* ---- rows and their keys ---- */
 
-/* `rows` with `key`, which is borrowed, before its columns. */
-static dk_status with_key(const dk_table *rows, struct column *key, dk_table **out)
-{
-    size_t count = (size_t)rows->ncolumns + 1;
-    struct column **columns = memory_alloc(rows->memory, count * sizeof(*columns));
-    if (!columns)
-        return DK_ENOMEM;
-    columns[0] = key;
-    for (size_t i = 1; i < count; i++)
-        columns[i] = rows->columns[i - 1];
-    dk_status status =
-        table_new(rows->memory, rows->nrows, (int32_t)count, NULL, columns, NULL, NULL, false, out);
-    memory_free(rows->memory, columns, count * sizeof(*columns));
-    return status;
-}
-
 /* The numbers of the rows, and behind them those of the groups. */
 static dk_status put_numbers(struct column *numbers, const dk_table *rows, dk_value *items)
 {
     dk_table *table = NULL;
     struct column *own = column_slice(numbers, 0, rows->nrows);
-    dk_status status = own ? with_key(rows, own, &table) : DK_ENOMEM;
+    dk_status status = own ? table_prepend(rows, &own, 1, &table) : DK_ENOMEM;
     column_unref(own);
     DK_TRY(status);
     items[ITEM_ROWS] = dk_value_table(table);
@@ -143,7 +137,7 @@ static dk_status write_keys(const struct key_numbering *keys, const dk_table *ro
     if (status == DK_OK)
         status = vec_freeze(&texts, &key);
     if (status == DK_OK)
-        status = with_key(rows, key, out);
+        status = table_prepend(rows, &key, 1, out);
     column_unref(key);
     vec_deinit(&texts);
     return status;
@@ -188,9 +182,11 @@ static dk_status sort_rows(const struct groups *groups, dk_value *items)
     return DK_OK;
 }
 
-static dk_status put_loose(const struct groups *groups, struct key_numbering *keys, dk_table *rows,
-                           struct vec *starts, dk_value *items)
+static dk_status put_loose(const struct partial_input *input, struct vec *starts, dk_value *items)
 {
+    const struct groups *groups = input->groups;
+    struct key_numbering *keys = input->numbered;
+    dk_table *rows = input->rows;
     const struct view *states = &items[ITEM_TABLES].as.table->columns[0]->view;
     dk_table *table = NULL;
     bool done = false;
@@ -201,15 +197,17 @@ static dk_status put_loose(const struct groups *groups, struct key_numbering *ke
     if (keys)
         DK_TRY(write_keys(keys, rows, &table));
     items[ITEM_ROWS] = dk_value_table(table ? table : dk_table_ref(rows));
-    DK_TRY(sort_rows(groups, items));
+    if (input->may_sort)
+        DK_TRY(sort_rows(groups, items));
     if (items[ITEM_IS_SORTED].kind == DK_KIND_BOOL)
         return DK_OK;
-    return partition_rows(starts, items);
+    return partition_rows(input->nkeys, starts, items);
 }
 
-dk_status partial_pack(struct memory *memory, const struct groups *groups, bool has_key,
-                       struct key_numbering *keys, dk_table *rows, dk_value *out, dk_error *err)
+dk_status partial_pack(struct memory *memory, const struct partial_input *input, dk_value *out,
+                       dk_error *err)
 {
+    const struct groups *groups = input->groups;
     size_t ntables = (size_t)groups_npartials(groups), count = ITEM_TABLES + ntables;
     dk_table **tables = memory_calloc(memory, ntables * sizeof(*tables));
     dk_value *items = memory_calloc(memory, count * sizeof(*items));
@@ -217,10 +215,10 @@ dk_status partial_pack(struct memory *memory, const struct groups *groups, bool 
     vec_init(&starts, memory, DK_INT64);
     dk_status status = tables && items ? DK_OK : error_nomem(err);
     if (status == DK_OK)
-        status = !rows && groups_ascend(groups) && groups_take_any_order(groups)
+        status = !input->rows && groups_ascend(groups) && groups_take_any_order(groups)
                      ? put_sorted(groups, &starts, items, err)
-                     : put_tables(groups, has_key, &starts, tables, items, err);
-    if (status == DK_OK && rows && put_loose(groups, keys, rows, &starts, items) != DK_OK)
+                     : put_tables(input, &starts, tables, items, err);
+    if (status == DK_OK && input->rows && put_loose(input, &starts, items) != DK_OK)
         status = error_nomem(err);
     if (status == DK_OK) {
         status = value_list(memory, items, count, out) == DK_OK ? DK_OK : error_nomem(err);

@@ -1,7 +1,7 @@
 #include "frame/exec/partials.h"
 
 #include "base/error.h"
-#include "column/kernels/hash/key_parts.h"
+#include "column/kernels/hash/hash_table.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "graph/value.h"
 
@@ -236,8 +236,7 @@ static dk_status add_parts(const dk_table *table, int32_t from, int32_t to, uint
                            int64_t *rows, struct groups *groups, dk_error *err)
 {
     int64_t count = 0;
-    if (key_parts(table->memory, &table->columns[0]->view, GROUP_PARTS, parts) != DK_OK)
-        return error_nomem(err);
+    hash_partitions(&table->columns[0]->view, 1, GROUP_PARTS, parts);
     for (int64_t i = 0; i < table->nrows; i++)
         if (parts[i] >= (uint32_t)from && parts[i] < (uint32_t)to)
             rows[count++] = i;
@@ -274,7 +273,7 @@ static dk_status merge_one(const struct partial *partial, int32_t from, int32_t 
                            struct groups *groups, struct memory *memory, dk_error *err)
 {
     DK_TRY(partial->starts
-               ? groups_merge_parts(groups, partial->tables, partial->starts, from, to, err)
+               ? groups_merge_parts(groups, NULL, partial->tables, partial->starts, from, to, err)
                : groups_merge(groups, partial->tables, err));
     if (partial->rows && !partial->row_starts)
         return add_chunks(partial, from, to, groups, memory, err);

@@ -6,13 +6,13 @@
 
 #include "column/kernels/aggregate/groups.h"
 #include "column/kernels/hash/key_numbering.h"
-#include "frame/exec/program.h"
+#include "frame/exec/program_keys.h"
 #include "graph/task.h"
 
 /* The items of a value, null where there is none. Behind them are the tables of the groups. */
 enum {
     ITEM_STARTS,     /* where the parts begin in the tables */
-    ITEM_ROWS,       /* the key of each row, and its values */
+    ITEM_ROWS,       /* the keys of each row, and its values */
     ITEM_ROW_STARTS, /* where the parts begin in the rows */
     /* Or instead, where keys are numbers (key_lists.h): */
     ITEM_LISTS,
@@ -22,10 +22,17 @@ enum {
     ITEM_TABLES
 };
 
-/* Makes the value. `rows` has the key and the values that are aggregated; NULL: none. With `keys`,
- * which are those of the rows, it has only the values. */
-dk_status partial_pack(struct memory *memory, const struct groups *groups, bool has_key,
-                       struct key_numbering *keys, dk_table *rows, dk_value *out,
+struct partial_input {
+    const struct groups *groups;
+    int32_t nkeys;                 /* 0: a reduction */
+    const struct view *group_keys; /* a row for each group; NULL: its one key is that of `groups` */
+    dk_table *rows;                /* keys and values that are not aggregated yet; NULL: none */
+    struct key_numbering *numbered; /* the keys of `rows`, which then has only values; or NULL */
+    bool may_sort;                  /* the rows, instead of radix-partitioning them */
+};
+
+/* Makes the value. */
+dk_status partial_pack(struct memory *memory, const struct partial_input *input, dk_value *out,
                        dk_error *err) DK_NODISCARD;
 
 struct partial {
@@ -59,6 +66,14 @@ dk_status partials_open(struct memory *memory, const struct groups *like, const 
                         size_t nvalues, int64_t in_list, struct partials *out,
                         dk_error *err) DK_NODISCARD;
 void partials_close(struct partials *partials);
+
+/* Whether all have a key and are radix-partitioned, as hash_aggregate.h needs them. */
+static inline bool partials_are_partitioned(const struct partials *partials,
+                                            const struct sink *sink)
+{
+    return sink->key != NO_REGISTER && !partials->nsorted && !partials->nnumbered;
+}
+
 /* How many partials may have a typical key of one whose groups came in ascending order; 0: none
  * did. */
 int64_t partials_count_overlapping(const struct partials *partials);
@@ -66,7 +81,8 @@ int64_t partials_count_overlapping(const struct partials *partials);
  * then all do. `joined` is the step that makes their keys.   Errors: DK_ENOMEM, DK_EPARSE. */
 dk_status partials_number(struct partials *partials, const struct program *program,
                           const struct step *joined, dk_error *err) DK_NODISCARD;
-/* Adds the parts [from, to) of all of them; without a key there is only one. */
+/* Adds the parts [from, to) of all of them to one table of groups; without a key there is only one
+ * part. */
 dk_status partials_merge(const struct partials *partials, const dk_task *task, int32_t from,
                          int32_t to, struct groups *groups, dk_error *err) DK_NODISCARD;
 

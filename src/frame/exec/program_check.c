@@ -2,6 +2,7 @@
 #include "column/table.h"
 #include "frame/exec/program.h"
 #include "column/nullable.h"
+#include "frame/exec/program_keys.h"
 
 #define NO_DOMAIN (-1)
 
@@ -210,6 +211,17 @@ static bool specs_are_sound(const struct check *check, const struct sink *sink)
     return true;
 }
 
+static bool aggregation_is_sound(const struct check *check, const struct sink *sink)
+{
+    const struct aggregation *aggregation = &sink->grouped->aggregation;
+    struct sink_keys keys = sink_keys_of(check->program, sink);
+    for (int32_t i = 0; i < keys.count; i++) {
+        if (!has_rows(check, keys.registers[i], sink->domain))
+            return false;
+    }
+    return !aggregation->limit || (aggregation->limit > 0 && sink->specs.count);
+}
+
 static bool sink_is_sound(const struct check *check, const struct sink *sink)
 {
     if (!is_domain(check, sink->domain) || !check->selected[sink->domain])
@@ -222,7 +234,7 @@ static bool sink_is_sound(const struct check *check, const struct sink *sink)
     if (labels != NO_REGISTER && !has_rows(check, labels, sink->domain))
         return false;
     if (sink->grouped)
-        return specs_are_sound(check, sink);
+        return specs_are_sound(check, sink) && aggregation_is_sound(check, sink);
     return sink->names.count == sink->registers.count &&
            (!sink->is_series || sink->registers.count == 1);
 }

@@ -5,7 +5,7 @@
 #include "graph/value.h"
 #include "column/nullable.h"
 
-#define MAGIC 0x34676b64u /* of this form of the bytes */
+#define MAGIC 0x35676b64u /* of this form of the bytes */
 
 /* ---- out ---- */
 
@@ -48,12 +48,22 @@ static void put_domain(struct writer *out, const struct domain *domain)
     writer_u32(out, (uint32_t)domain->nloads);
 }
 
+static void put_aggregation(struct writer *out, const struct aggregation *aggregation)
+{
+    writer_put(out, &aggregation->limit, sizeof(aggregation->limit));
+    writer_u8(out, aggregation->is_unordered);
+    writer_u8(out, aggregation->descends);
+    writer_u8(out, aggregation->missing_first);
+}
+
 static void put_sink(struct writer *out, const struct sink *sink)
 {
     const char *const *names = sink->names.data;
     const struct agg_spec *specs = sink->specs.data;
     writer_u8(out, sink->grouped != NULL);
     writer_text(out, sink->grouped ? sink->grouped->index_name : sink->index_name);
+    if (sink->grouped)
+        put_aggregation(out, &sink->grouped->aggregation);
     writer_u32(out, (uint32_t)sink->domain);
     writer_u32(out, (uint32_t)sink->index);
     writer_u32(out, (uint32_t)sink->key);
@@ -262,6 +272,10 @@ static dk_status get_grouped(struct reader *reader, struct sink *sink, const cha
     if (!grouped)
         return nomem(reader);
     grouped->index_name = index_name;
+    cursor_take(&reader->cursor, &grouped->aggregation.limit, sizeof(grouped->aggregation.limit));
+    grouped->aggregation.is_unordered = cursor_u8(&reader->cursor);
+    grouped->aggregation.descends = cursor_u8(&reader->cursor);
+    grouped->aggregation.missing_first = cursor_u8(&reader->cursor);
     sink->grouped = grouped;
     return DK_OK;
 }

@@ -34,6 +34,7 @@ dk_frame sort_groups(dk_frame frame, const struct col *key);
 bool has_finer_labels(dk_frame frame, const dk_table *divisions, int64_t unit_ns);
 
 dk_frame group_rows_by(dk_frame frame, dk_frame key);
+dk_frame group_by_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing);
 /* The rowset with a row for each group; NULL: out of memory. */
 const struct rowset *aggregated_rows(dk_frame x) DK_NODISCARD;
 dk_frame index_series(dk_frame frame);

@@ -30,7 +30,7 @@ static dk_frame name_key(dk_frame key, const dk_frame *keys, size_t nkeys)
     return key;
 }
 
-static dk_frame group_by_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing)
+dk_frame group_by_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing)
 {
     if (frame.expression->error)
         return frame;

@@ -39,9 +39,10 @@ static bool has_own_table(const struct rowset *rows)
 static struct token rowset_token(const struct rowset *rows)
 {
     struct {
-        struct token left, right, column, source, table, index_name, regroup;
+        struct token left, right, column, source, table, index_name, regroup, ranked;
         uint64_t call;
         int64_t kind, npartitions, is_rewritten, is_numbered;
+        int64_t is_unordered, limit, descends, missing_first;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
         .right = rows->right ? rows->right->node.token : token_none(),
@@ -55,6 +56,11 @@ static struct token rowset_token(const struct rowset *rows)
         .npartitions = rows->npartitions,
         .is_rewritten = rows->is_rewritten,
         .is_numbered = rows->is_rewritten && rows->numbered,
+        .ranked = rows->ranked ? rows->ranked->node.token : token_none(),
+        .is_unordered = rows->aggregation.is_unordered,
+        .limit = rows->aggregation.limit,
+        .descends = rows->aggregation.descends,
+        .missing_first = rows->aggregation.missing_first,
     };
     struct token token = token_of(&parts, sizeof(parts));
     for (size_t i = 0; rows->call && i < rows->call->nlazy; i++)
@@ -157,6 +163,8 @@ static void parts_of_rowset(struct nodes *nodes, const struct node *node, node_v
         visit(nodes, &rows->right->node);
     if (rows->column)
         visit(nodes, &rows->column->node);
+    if (rows->ranked)
+        visit(nodes, &rows->ranked->node);
     for (size_t i = 0; rows->call && i < rows->call->nlazy; i++)
         visit(nodes, &rows->call->lazy[i]->node);
     for (int32_t i = 0; rows->regroup && i < rows->regroup->ninputs; i++)

@@ -42,6 +42,23 @@ enum rowset_kind {
     ROWS_REGROUPED /* what the row operator of `regroup` makes of its inputs */
 };
 
+/* The form of the result of a ROWS_GROUP, which the optimizer chooses. All zero: one table that is
+ * indexed and sorted by the key. */
+struct aggregation {
+    /* Several partitions in no order. Several keys are the first columns, and there is no index. */
+    bool is_unordered;
+    /* Groups may be left out unless they are among, or tie with, the first `limit` by their first
+     * aggregate. */
+    int64_t limit;
+    bool descends;
+    bool missing_first;
+};
+
+static inline bool aggregation_sorts_all(const struct aggregation *aggregation)
+{
+    return !aggregation->is_unordered && !aggregation->limit;
+}
+
 struct rowset {
     struct node node;
     enum rowset_kind kind;
@@ -63,6 +80,8 @@ struct rowset {
     dk_table *table;
     const struct call *call;
     const struct regroup *regroup;
+    struct aggregation aggregation;
+    const struct col *ranked; /* the aggregate of its limit, over the same groups without one */
 };
 
 enum col_kind {

@@ -32,7 +32,8 @@ struct dag_node {
     /* ---- from the analysis ---- */
     unsigned required; /* by all consumers together */
     int32_t nconsumers;
-    struct col_list outputs; /* its COL_SOURCE and COL_INDEX expressions that are used */
+    struct col_list outputs;    /* its COL_SOURCE and COL_INDEX expressions that are used */
+    struct col_list aggregates; /* the same of COL_AGGREGATE */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
     bool is_pinned;
     /* Dictionaries are results, too, and depend on all rows and their partitions. */

@@ -18,7 +18,9 @@ static const struct {
     {"join_order", rule_join_order},
     {"runtime_filters", rule_runtime_filters},
     {"top_k", rule_top_k},
+    {"distinct_aggregate", rule_distinct_aggregate},
     {NULL, rule_join_strategy},
+    {"hash_aggregate", rule_hash_aggregate},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
 

@@ -179,6 +179,7 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
         node->is_pinned |= call_mobility(col) == CALL_MAY_FAIL;
         break;
     case COL_AGGREGATE:
+        dag_append(dag, &node->aggregates, col);
         require(dag, col->rows->left, required_by_aggregate((enum agg)col->number));
         break;
     case COL_CARRIED:

@@ -69,6 +69,12 @@ static const struct col *copy_column(struct dag *dag, const struct col *col,
     return is_same ? col : dag_col(dag, &copy);
 }
 
+const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
+                                    const struct rowset *groups)
+{
+    return groups ? copy_column(dag, col, groups) : NULL;
+}
+
 const struct col *rewrite_column(struct dag *dag, const struct col *col)
 {
     if (dag->status != DK_OK)

@@ -12,6 +12,13 @@ void rule_runtime_filters(struct dag *dag); /* runtime_filters.c */
 void rule_top_k(struct dag *dag);           /* limit_pushdown.c */
 /* No optimization but the DAGner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
+void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
+/* The last rule: it relies on the depths of expressions, which others change. (hash_aggregate.c) */
+void rule_hash_aggregate(struct dag *dag);
+
+/* Whether the key of groups, or each column of it, is no category and no scalar.
+ * (hash_aggregate.c) */
+bool key_can_be_hashed(const struct col *key);
 
 /* Lets the rows that an operator or groups get from `input` pass `predicate`, which is over that
  * input and moves, as early as possible. (filter_pushdown.c) */

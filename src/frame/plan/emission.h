@@ -18,6 +18,16 @@ void emission_drop(struct vector *args);
 dk_status emission_add(struct emission *emission, dk_key key, const char *function,
                        struct vector *args, dk_task_id *out) DK_NODISCARD;
 
+/* The name in the keys of some tasks of a pass; NULL: out of memory. */
+const char *emission_label(struct emission *emission, const struct pass *pass, const char *part,
+                           size_t sink, int level) DK_NODISCARD;
+
+/* Adds the tasks that make the result of a grouped sink of its `partials`, which are dk_task_id and
+ * get overwritten. (lower_groups.c) */
+dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value program,
+                          size_t sink, struct vector *partials, struct vector *args,
+                          dk_task_id *out) DK_NODISCARD;
+
 /* Adds the tasks of the row operator whose rows `pass` goes through, unless another pass had them
  * added: one a partition, which gives its table. (lower_regroup.c) */
 dk_status emission_regroup(struct emission *emission, const struct pass *pass,

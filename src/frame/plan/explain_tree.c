@@ -98,6 +98,10 @@ static void put_label(struct text *text, const struct dag_node *node)
         break;
     case ROWS_GROUP:
         put_group_key(text, rows->column);
+        if (rows->aggregation.is_unordered)
+            text_puts(text, ", unordered");
+        if (rows->aggregation.limit)
+            text_printf(text, ", top %lld", (long long)rows->aggregation.limit);
         break;
     case ROWS_REDUCE:
         text_puts(text, "Aggregate");

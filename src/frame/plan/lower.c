@@ -286,6 +286,30 @@ static dk_status add_spec(struct lowering *lowering, struct place place, const s
     return vector_append(&sink->columns, &col, 1);
 }
 
+static dk_status need_group_sink(struct lowering *lowering, const struct rowset *grouped,
+                                 int32_t depth, struct place *place)
+{
+    int32_t number = 0;
+    DK_TRY(lower_pass(lowering, rowset_source(grouped->left), depth, &place->pass));
+    if (find_group_sink(lowering, grouped, place))
+        return DK_OK;
+    DK_TRY(add_group_sink(lowering, grouped, place));
+    return grouped->ranked ? add_spec(lowering, *place, grouped->ranked, &number) : DK_OK;
+}
+
+dk_status lower_groups(struct lowering *lowering, const struct rowset *grouped, struct place *place)
+{
+    return need_group_sink(lowering, grouped, grouped->depth - 1, place);
+}
+
+int32_t lower_key_columns(const struct rowset *rows)
+{
+    const struct col *key = rows->column;
+    bool has_columns = rows->aggregation.is_unordered && key->kind == COL_CALL &&
+                       key->function->joins_keys && key->ninputs > 1;
+    return has_columns ? key->ninputs : 0;
+}
+
 dk_status lower_aggregate(struct lowering *lowering, const struct col *col, struct place *place,
                           int32_t *number)
 {
@@ -295,10 +319,7 @@ dk_status lower_aggregate(struct lowering *lowering, const struct col *col, stru
         depth = larger(depth, col->a->depth);
     if (col->ninputs)
         depth = larger(depth, col->inputs[0]->depth);
-    DK_TRY(lower_pass(lowering, rowset_source(grouped->left), depth, &place->pass));
-    if (!find_group_sink(lowering, grouped, place)) {
-        DK_TRY(add_group_sink(lowering, grouped, place));
-    }
+    DK_TRY(need_group_sink(lowering, grouped, depth, place));
     const struct sink *sink = sink_at(lowering, *place);
     const struct col *const *known = sink->columns.data;
     for (size_t i = 0; i < sink->columns.count; i++) {

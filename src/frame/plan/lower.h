@@ -20,7 +20,9 @@ struct pass {
     struct vector given;   /* struct place: further arguments of a function that is mapped */
     struct vector tasks;   /* dk_task_id, one a partition, once emitted */
     struct vector results; /* dk_task_id, one a sink, once emitted */
-    const char *label;     /* of its keys */
+    /* One a sink, once emitted: the tasks of the partitions of unordered groups, or NULL. */
+    const dk_task_id **partitions;
+    const char *label; /* of its keys */
 };
 
 #define NO_PASS (-1)
@@ -101,6 +103,11 @@ dk_status lower_pass(struct lowering *lowering, const struct rowset *source, int
  * table. */
 dk_status lower_aggregate(struct lowering *lowering, const struct col *col, struct place *place,
                           int32_t *number) DK_NODISCARD;
+/* The sink of unordered groups, whether or not an aggregate is wanted. */
+dk_status lower_groups(struct lowering *lowering, const struct rowset *grouped,
+                       struct place *place) DK_NODISCARD;
+/* How many key columns the tables of `rows` begin with (struct aggregation). */
+int32_t lower_key_columns(const struct rowset *rows);
 /* The sink that collects `columns` of `rows` (with the index), with names or (NULL) without. One
  * that does so already will do. */
 dk_status lower_collect(struct lowering *lowering, const struct rowset *rows,

@@ -1,4 +1,6 @@
 /* Compiling column expressions to the steps of a pass. Each expression is computed once a pass. */
+#include <string.h>
+
 #include "column/nullable.h"
 #include "frame/plan/lower.h"
 
@@ -101,6 +103,75 @@ static dk_status want_regrouped(struct lowering *lowering, const struct col *col
     return vector_append(columns, &col->number, 1);
 }
 
+/* ---- unordered groups, whose keys may be columns ---- */
+
+static dk_status need_groups(struct lowering *lowering, int32_t pass)
+{
+    struct place place = {0};
+    int32_t input = 0;
+    DK_TRY(lower_groups(lowering, lowering_pass(lowering, pass)->source, &place));
+    return number_of(&lowering_pass(lowering, pass)->inputs, place, &input);
+}
+
+static bool is_index_of_key_columns(const struct col *col)
+{
+    while (col->kind == COL_TAKE)
+        col = col->a;
+    return col->kind == COL_INDEX && lower_key_columns(col->rows);
+}
+
+/* Key column `number` in the rows of such an `index`; NULL: out of memory. */
+static const struct col *key_column(struct lowering *lowering, const struct col *index,
+                                    int32_t number)
+{
+    struct col key = {.kind = COL_TAKE, .rows = index->rows};
+    if (index->kind == COL_TAKE) {
+        key.a = key_column(lowering, index->a, number);
+        if (!key.a)
+            return NULL;
+        key.type = key.a->type;
+    } else {
+        key.kind = COL_SOURCE;
+        key.type = type_plain(index->rows->column->inputs[number]->type);
+        key.number = number;
+        key.text = "key";
+    }
+    return col_intern(lowering->dk->expressions, &key);
+}
+
+/* The row key is only made of the rows for which it is wanted. */
+static dk_status join_key_columns(struct lowering *lowering, int32_t pass, const struct col *index,
+                                  int32_t *reg)
+{
+    const struct col *inputs[FUNCTION_INPUTS_MAX];
+    struct col call = *rowset_source(index->rows)->column;
+    for (int32_t i = 0; i < call.ninputs; i++) {
+        inputs[i] = key_column(lowering, index, i);
+        if (!inputs[i])
+            return DK_ENOMEM;
+    }
+    call.node = (struct node){0};
+    call.rows = index->rows;
+    call.inputs = inputs;
+    const struct col *key = col_intern(lowering->dk->expressions, &call);
+    return key ? lower_column(lowering, pass, key, reg) : DK_ENOMEM;
+}
+
+/* The number of the key column that `col` would unpack; -1: it is something else. */
+static int32_t unpacked_key_column(const struct col *col)
+{
+    if (col->kind != COL_CALL || strcmp(col->function->name, "row_key_part") != 0 ||
+        !is_index_of_key_columns(col->inputs[0]) || !col->inputs[1]->literal)
+        return -1;
+    const struct col *key = rowset_source(col->rows)->column;
+    int64_t number = view_int(&col->inputs[1]->literal->view, 0);
+    return number < key->ninputs && type_plain(key->inputs[number]->type) == col->type
+               ? (int32_t)number
+               : -1;
+}
+
+/* ---- columns ---- */
+
 static dk_status load_source(struct lowering *lowering, int32_t pass, const struct col *col,
                              int32_t *reg)
 {
@@ -109,6 +180,8 @@ static dk_status load_source(struct lowering *lowering, int32_t pass, const stru
     struct step step = {.kind = STEP_LOAD, .col = col, .number = col->number};
     if (col->rows->kind == ROWS_REGROUPED)
         DK_TRY(want_regrouped(lowering, col, &step.number));
+    if (col->rows->kind == ROWS_GROUP)
+        DK_TRY(need_groups(lowering, pass));
     return add_step(lowering, pass, step, reg);
 }
 
@@ -132,6 +205,7 @@ static dk_status load_aggregate(struct lowering *lowering, int32_t pass, const s
     struct step step = {.kind = STEP_LOAD, .col = col};
     struct place place = {0};
     DK_TRY(lower_aggregate(lowering, col, &place, &step.number));
+    step.number += lower_key_columns(col->rows);
     struct vector *inputs = &lowering_pass(lowering, pass)->inputs;
     DK_TRY(number_of(inputs, place, &step.input));
     return add_step(lowering, pass, step, reg);
@@ -229,6 +303,12 @@ dk_status lower_column(struct lowering *lowering, int32_t pass, const struct col
 {
     if (known_register(program_of(lowering, pass), col, reg))
         return DK_OK;
+    if (is_index_of_key_columns(col))
+        return join_key_columns(lowering, pass, col, reg);
+    if (unpacked_key_column(col) >= 0) {
+        const struct col *key = key_column(lowering, col->inputs[0], unpacked_key_column(col));
+        return key ? lower_column(lowering, pass, key, reg) : DK_ENOMEM;
+    }
     switch (col->kind) {
     case COL_SOURCE:
         return load_source(lowering, pass, col, reg);
@@ -277,6 +357,8 @@ dk_status lower_input(struct lowering *lowering, int32_t pass)
         DK_TRY(need_labels(lowering, pass, true));
         return need_labels(lowering, pass, false);
     }
+    if (source->aggregation.is_unordered)
+        return need_groups(lowering, pass);
     const struct col *size = size_column(lowering->dk->expressions, source);
     int32_t reg = NO_REGISTER;
     return size ? lower_column(lowering, pass, size, &reg) : DK_ENOMEM;

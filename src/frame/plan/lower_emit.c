@@ -11,13 +11,6 @@
 #include "graph/graph.h"
 #include "graph/value.h"
 
-/* Partials are merged this many at a time. */
-#define SPLIT_EVERY 16
-/* So many tasks merge the groups of all partitions, a share of them each. */
-#define GROUP_SHARES 8
-/* Results are taken out of a pass's list unless they come from a combination. */
-#define NOT_IN_A_LIST (-1)
-
 /* ---- names ---- */
 
 static struct token sink_token(const struct sink *sink)
@@ -28,6 +21,8 @@ static struct token sink_token(const struct sink *sink)
     const char *const *names = sink->names.data;
     struct token token = token_of(parts, sizeof(parts));
     token = token_mix(token, token_of(registers->data, registers->count * sizeof(int32_t)));
+    if (sink->grouped)
+        token = token_mix(token, sink->grouped->node.token);
     for (size_t i = 0; i < sink->columns.count; i++)
         token = token_mix(token, aggregates[i]->node.token);
     for (size_t i = 0; i < sink->names.count; i++)
@@ -101,8 +96,8 @@ static const char *label_of(struct lowering *lowering, const struct pass *pass)
     return label;
 }
 
-static const char *part_label(struct emission *emission, const struct pass *pass, const char *part,
-                              size_t sink, int level)
+const char *emission_label(struct emission *emission, const struct pass *pass, const char *part,
+                           size_t sink, int level)
 {
     char text[192];
     snprintf(text, sizeof(text), "%s-%zu-%d-%s", part, sink, level, pass->label);
@@ -145,7 +140,7 @@ static dk_status add_align(struct emission *emission, const struct pass *pass, s
         DK_TRY(emission_push(args, dk_value_bool(inputs[i].right)));
         DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, inputs[i]))));
     }
-    const char *label = part_label(emission, pass, "align", 0, 0);
+    const char *label = emission_label(emission, pass, "align", 0, 0);
     if (!label)
         return DK_ENOMEM;
     return emission_add(emission, dk_key_text(label), "frame.align", args, out);
@@ -161,9 +156,9 @@ struct map_labels {
 static dk_status label_map(struct emission *emission, const struct pass *pass,
                            struct map_labels *out)
 {
-    out->partition = part_label(emission, pass, "partition", 0, 0);
-    out->call = part_label(emission, pass, "map", 0, 0);
-    out->conform = part_label(emission, pass, "conform", 0, 0);
+    out->partition = emission_label(emission, pass, "partition", 0, 0);
+    out->call = emission_label(emission, pass, "map", 0, 0);
+    out->conform = emission_label(emission, pass, "conform", 0, 0);
     return out->partition && out->call && out->conform ? DK_OK : DK_ENOMEM;
 }
 
@@ -177,7 +172,7 @@ static dk_status push_given(struct emission *emission, const struct pass *pass, 
     if (lazy->shape == SHAPE_SCALAR)
         return emission_push(args, dk_value_task(lower_task(emission->lowering, place)));
     const dk_task_id *tasks = lowering_pass(emission->lowering, place.pass)->tasks.data;
-    const char *label = part_label(emission, pass, "given", number, 0);
+    const char *label = emission_label(emission, pass, "given", number, 0);
     dk_value taken[2] = {dk_value_int(place.sink), dk_value_task(tasks[partition])};
     dk_task_id task = {0};
     if (!label)
@@ -248,7 +243,7 @@ static dk_status push_carried(struct emission *emission, const struct pass *pass
     for (size_t i = 1; i < pass->inputs.count; i++) {
         const dk_task_id *tasks = lowering_pass(emission->lowering, inputs[i].pass)->tasks.data;
         dk_value taken[2] = {dk_value_int(inputs[i].sink), dk_value_task(tasks[partition])};
-        const char *label = part_label(emission, pass, "carried", i, 0);
+        const char *label = emission_label(emission, pass, "carried", i, 0);
         dk_task_id task = {0};
         if (!label)
             return DK_ENOMEM;
@@ -279,7 +274,7 @@ static dk_status push_file(struct memory *memory, const struct rowset *source, i
 static dk_status add_result_of_cluster(struct emission *emission, const struct pass *pass,
                                        int32_t partition, dk_value *rows)
 {
-    const char *label = part_label(emission, pass, "result", 0, 0);
+    const char *label = emission_label(emission, pass, "result", 0, 0);
     dk_value result = *rows;
     dk_task_id task = {0};
     *rows = dk_value_null();
@@ -355,6 +350,10 @@ static dk_status add_partitions(struct emission *emission, struct pass *pass, dk
     dk_task_id gives = {0};
     if (pass->source->kind == ROWS_REGROUPED)
         DK_TRY(emission_regroup(emission, pass, &regrouped));
+    if (pass->source->aggregation.is_unordered) {
+        const struct place *groups = pass->inputs.data;
+        regrouped = lowering_pass(emission->lowering, groups->pass)->partitions[groups->sink];
+    }
     if (is_align)
         DK_TRY(add_align(emission, pass, args, &gives));
     if (is_map)
@@ -372,78 +371,11 @@ static dk_status add_partitions(struct emission *emission, struct pass *pass, dk
     return DK_OK;
 }
 
-/* One level of a tree: merges groups of SPLIT_EVERY until there are no more than that. `from` is
- * replaced. */
-static dk_status combine(struct emission *emission, const struct pass *pass, dk_value program,
-                         size_t sink, struct vector *from, int32_t *in_list, struct vector *args)
-{
-    for (int level = 1; from->count > SPLIT_EVERY; level++) {
-        const char *label = part_label(emission, pass, "combine", sink, level);
-        if (!label)
-            return DK_ENOMEM;
-        dk_task_id *tasks = from->data;
-        size_t made = 0;
-        for (size_t start = 0; start < from->count; start += SPLIT_EVERY, made++) {
-            size_t end = start + SPLIT_EVERY < from->count ? start + SPLIT_EVERY : from->count;
-            DK_TRY(emission_push(args, dk_value_ref(program)));
-            DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
-            DK_TRY(emission_push(args, dk_value_int(*in_list)));
-            for (size_t i = start; i < end; i++)
-                DK_TRY(emission_push(args, dk_value_task(tasks[i])));
-            DK_TRY(emission_add(emission, dk_key_at(label, (int64_t)made), "frame.combine", args,
-                                &tasks[made]));
-        }
-        from->count = made;
-        *in_list = NOT_IN_A_LIST;
-    }
-    return DK_OK;
-}
-
-/* Adds the task that merges a share of the groups; `from` are the partials. */
-static dk_status add_finish(struct emission *emission, const struct pass *pass, dk_value program,
-                            size_t sink, const struct vector *from, int32_t in_list, int64_t share,
-                            int64_t nshares, struct vector *args, dk_task_id *out)
-{
-    const dk_task_id *tasks = from->data;
-    const char *label = part_label(emission, pass, "finish", sink, 0);
-    if (!label)
-        return DK_ENOMEM;
-    DK_TRY(emission_push(args, dk_value_ref(program)));
-    DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
-    DK_TRY(emission_push(args, dk_value_int(in_list)));
-    DK_TRY(emission_push(args, dk_value_int(share)));
-    DK_TRY(emission_push(args, dk_value_int(nshares)));
-    for (size_t i = 0; i < from->count; i++)
-        DK_TRY(emission_push(args, dk_value_task(tasks[i])));
-    return emission_add(emission, nshares > 1 ? dk_key_at(label, share) : dk_key_text(label),
-                        "frame.finish", args, out);
-}
-
-/* The table of all groups. On a cluster one task makes it, to which each partial travels once. */
-static dk_status add_groups(struct emission *emission, struct pass *pass, dk_value program,
-                            size_t sink, struct vector *from, struct vector *args, dk_task_id *out)
-{
-    int32_t in_list = (int32_t)sink;
-    bool is_shared = program_sink(pass->program, sink)->key != NO_REGISTER &&
-                     pass->tasks.count > 1 && !emission->lowering->results_travel;
-    dk_task_id shares[GROUP_SHARES];
-    DK_TRY(combine(emission, pass, program, sink, from, &in_list, args));
-    if (!is_shared)
-        return add_finish(emission, pass, program, sink, from, in_list, 0, 1, args, out);
-    for (int64_t i = 0; i < GROUP_SHARES; i++)
-        DK_TRY(add_finish(emission, pass, program, sink, from, in_list, i, GROUP_SHARES, args,
-                          &shares[i]));
-    for (int64_t i = 0; i < GROUP_SHARES; i++)
-        DK_TRY(emission_push(args, dk_value_task(shares[i])));
-    const char *label = part_label(emission, pass, "unite", sink, 0);
-    return label ? emission_add(emission, dk_key_text(label), "frame.unite", args, out) : DK_ENOMEM;
-}
-
 static dk_status add_collection(struct emission *emission, struct pass *pass, size_t sink,
                                 struct vector *args, dk_task_id *out)
 {
     const dk_task_id *tasks = pass->tasks.data;
-    const char *label = part_label(emission, pass, "concat", sink, 0);
+    const char *label = emission_label(emission, pass, "concat", sink, 0);
     if (!label)
         return DK_ENOMEM;
     DK_TRY(emission_push(args, dk_value_int((int64_t)sink)));
@@ -458,7 +390,7 @@ static dk_status add_result(struct emission *emission, struct pass *pass, dk_val
     dk_task_id task = {0};
     DK_TRY(vector_append(from, pass->tasks.data, pass->tasks.count));
     DK_TRY(program_sink(pass->program, sink)->grouped
-               ? add_groups(emission, pass, program, sink, from, args, &task)
+               ? emission_groups(emission, pass, program, sink, from, args, &task)
                : add_collection(emission, pass, sink, args, &task));
     return vector_append(&pass->results, &task, 1);
 }
@@ -466,6 +398,10 @@ static dk_status add_result(struct emission *emission, struct pass *pass, dk_val
 static dk_status add_results(struct emission *emission, struct pass *pass, dk_value program,
                              struct vector *args)
 {
+    pass->partitions = arena_calloc(&emission->lowering->arena,
+                                    pass->program->sinks.count * sizeof(*pass->partitions));
+    if (!pass->partitions)
+        return DK_ENOMEM;
     for (size_t sink = 0; sink < pass->program->sinks.count; sink++) {
         struct vector from;
         vector_init(&from, emission->lowering->memory, sizeof(dk_task_id));

@@ -20,7 +20,7 @@ static dk_status merge_state(struct groups *groups, struct group_state *state,
 static dk_status merge_states(struct groups *groups, const dk_table *table, int64_t start,
                               const struct group_rows *rows)
 {
-    int32_t column = groups->has_key;
+    int32_t column = table->ncolumns - groups_state_columns(groups);
     for (int32_t i = 0; i < groups->nstates; i++) {
         struct group_state *state = groups->states[i].state;
         if (state->ops->ncolumns)
@@ -53,6 +53,17 @@ static dk_status merge_groups(struct groups *groups, const dk_table *table, uint
     for (int64_t start = 0; start < table->nrows; start += GROUP_BLOCK) {
         int64_t left = table->nrows - start;
         DK_TRY(merge_block(groups, table, start, left < GROUP_BLOCK ? left : GROUP_BLOCK, numbers));
+    }
+    return DK_OK;
+}
+
+static dk_status merge_numbered(struct groups *groups, const dk_table *table,
+                                const uint32_t *numbers)
+{
+    for (int64_t start = 0; start < table->nrows; start += GROUP_BLOCK) {
+        int64_t left = table->nrows - start, n = left < GROUP_BLOCK ? left : GROUP_BLOCK;
+        struct group_rows rows = {.nrows = n, .scattered = true, .groups = numbers + start};
+        DK_TRY(merge_states(groups, table, start, &rows));
     }
     return DK_OK;
 }
@@ -113,12 +124,13 @@ static dk_status check_column(const dk_table *table, int32_t i, dk_type type, dk
                      dk_type_name(type));
 }
 
+/* The keys of numbered groups are not looked at. */
 static dk_status check_tables(const struct groups *groups, dk_table *const *tables, dk_error *err)
 {
-    int32_t column = groups->has_key, table = 1;
-    dk_type key = stored_type(groups->key_type);
-    if (groups->has_key)
-        DK_TRY(check_column(tables[0], 0, key, err));
+    int32_t column = tables[0]->ncolumns - groups_state_columns(groups), table = 1;
+    column = column < groups->has_key ? groups->has_key : column;
+    if (groups->has_key && !groups->sorted)
+        DK_TRY(check_column(tables[0], 0, stored_type(groups->key_type), err));
     for (int32_t i = 0; i < groups->nstates; i++) {
         const struct group_state *state = groups->states[i].state;
         for (int32_t k = 0; k < state->ops->ncolumns; k++)
@@ -132,26 +144,37 @@ static dk_status check_tables(const struct groups *groups, dk_table *const *tabl
     return DK_OK;
 }
 
-/* `numbers` has room for the rows of the first table; NULL: there are no pairs. */
-static dk_status merge_tables(struct groups *groups, dk_table *const *partial, int64_t first,
-                              uint32_t *numbers)
+static dk_status merge_all_pairs(struct groups *groups, dk_table *const *partial, int64_t first,
+                                 const uint32_t *numbers)
 {
     struct merged_rows merged = {first, partial[0]->nrows, numbers};
-    groups->nbefore = groups_count(groups);
-    DK_TRY(merge_groups(groups, *partial++, numbers));
     for (int32_t i = 0; i < groups->nstates; i++) {
         struct group_state *state = groups->states[i].state;
         if (state->ops->pairs)
-            DK_TRY(merge_pairs(groups, state, *partial++, &merged));
+            DK_TRY(merge_pairs(groups, state, *++partial, &merged));
     }
     return DK_OK;
 }
 
-/* The row that the pairs of the tables call the first one is `first`. */
-static dk_status merge_from(struct groups *groups, dk_table *const *partial, int64_t first,
-                            dk_error *err)
+/* `numbers` has room for the rows of the first table; NULL: there are no pairs. */
+static dk_status merge_tables(struct groups *groups, dk_table *const *partial, int64_t first,
+                              uint32_t *numbers)
+{
+    groups->nbefore = groups_count(groups);
+    DK_TRY(merge_groups(groups, *partial, numbers));
+    return merge_all_pairs(groups, partial, first, numbers);
+}
+
+/* The row that the pairs of the tables call the first one is `first`. `known` are the groups of
+ * the rows; NULL: they are looked up. */
+static dk_status merge_from(struct groups *groups, const uint32_t *known, dk_table *const *partial,
+                            int64_t first, dk_error *err)
 {
     DK_TRY(check_tables(groups, partial, err));
+    if (known) {
+        DK_TRY(groups_error(merge_numbered(groups, *partial, known), err));
+        return groups_error(merge_all_pairs(groups, partial, first, known), err);
+    }
     if (groups_npartials(groups) == 1)
         return groups_error(merge_tables(groups, partial, first, NULL), err);
     size_t nbytes = (size_t)partial[0]->nrows * sizeof(uint32_t);
@@ -165,23 +188,18 @@ static dk_status merge_from(struct groups *groups, dk_table *const *partial, int
 
 dk_status groups_merge(struct groups *groups, dk_table *const *partial, dk_error *err)
 {
-    return merge_from(groups, partial, 0, err);
+    return merge_from(groups, NULL, partial, 0, err);
 }
 
 dk_status groups_merge_numbered(struct groups *groups, const uint32_t *numbers, dk_table *partial,
                                 dk_error *err)
 {
-    DK_TRY(check_tables(groups, &partial, err));
-    for (int64_t start = 0; start < partial->nrows; start += GROUP_BLOCK) {
-        int64_t left = partial->nrows - start, n = left < GROUP_BLOCK ? left : GROUP_BLOCK;
-        struct group_rows rows = {.nrows = n, .scattered = true, .groups = numbers + start};
-        DK_TRY(groups_error(merge_states(groups, partial, start, &rows), err));
-    }
-    return DK_OK;
+    return merge_from(groups, numbers, &partial, 0, err);
 }
 
-dk_status groups_merge_parts(struct groups *groups, dk_table *const *partial, const int64_t *starts,
-                             int32_t from, int32_t to, dk_error *err)
+dk_status groups_merge_parts(struct groups *groups, const uint32_t *numbers,
+                             dk_table *const *partial, const int64_t *starts, int32_t from,
+                             int32_t to, dk_error *err)
 {
     int32_t count = groups_npartials(groups), made = 0;
     dk_table **windows = memory_calloc(groups->memory, (size_t)count * sizeof(*windows));
@@ -193,7 +211,7 @@ dk_status groups_merge_parts(struct groups *groups, dk_table *const *partial, co
         else
             status = table_window(partial[made], at[from], at[to] - at[from], &windows[made]);
     }
-    status = status == DK_OK ? merge_from(groups, windows, starts[from], err)
+    status = status == DK_OK ? merge_from(groups, numbers, windows, starts[from], err)
                              : groups_error(status, err);
     for (int32_t i = 0; windows && i < count; i++)
         dk_table_unref(windows[i]);

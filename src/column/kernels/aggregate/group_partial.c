@@ -3,7 +3,7 @@
 
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/aggregate/groups_private.h"
-#include "column/kernels/hash/key_parts.h"
+#include "column/kernels/hash/hash_table.h"
 
 #define NAME_MAX_BYTES 32
 
@@ -62,9 +62,9 @@ int32_t groups_npartials(const struct groups *groups)
     return count;
 }
 
-static int32_t count_columns(const struct groups *groups)
+int32_t groups_state_columns(const struct groups *groups)
 {
-    int32_t count = groups->has_key;
+    int32_t count = 0;
     for (int32_t i = 0; i < groups->nstates; i++)
         count += groups->states[i].state->ops->ncolumns;
     return count;
@@ -85,6 +85,8 @@ static int32_t count_rounds(const struct groups *groups, int64_t group)
 /* Which rows the table of groups has. */
 struct row_plan {
     struct memory *memory;
+    const struct view *keys; /* a row for each group */
+    int32_t nkeys;
     int64_t ngroups;
     int64_t nrows;
     uint32_t *parts; /* of each group; NULL: they are in the order of their numbers */
@@ -104,28 +106,23 @@ static void row_plan_deinit(struct row_plan *plan)
     memory_free(plan->memory, plan->rounds, nrows * sizeof(*plan->rounds));
 }
 
-static dk_status order_by_part(const struct groups *groups, struct row_plan *plan)
+static dk_status order_by_part(struct row_plan *plan)
 {
     int64_t starts[GROUP_PARTS + 1];
-    struct column *keys = NULL;
     plan->parts = memory_alloc(plan->memory, (size_t)plan->ngroups * sizeof(*plan->parts));
     plan->order = memory_alloc(plan->memory, (size_t)plan->ngroups * sizeof(*plan->order));
     if (!plan->parts || !plan->order)
         return DK_ENOMEM;
-    DK_TRY(groups_keys(groups, &keys));
-    dk_status status = key_parts(plan->memory, &keys->view, GROUP_PARTS, plan->parts);
-    column_unref(keys);
-    if (status == DK_OK)
-        arrange(plan->parts, plan->ngroups, GROUP_PARTS, NULL, starts, (uint64_t *)plan->order);
-    return status;
+    hash_partitions(plan->keys, plan->nkeys, GROUP_PARTS, plan->parts);
+    arrange(plan->parts, plan->ngroups, GROUP_PARTS, NULL, starts, (uint64_t *)plan->order);
+    return DK_OK;
 }
 
 /* `starts` gets where the rows of each part begin; NULL: nobody asks for parts. */
 static dk_status plan_rows(const struct groups *groups, int64_t *starts, struct row_plan *plan)
 {
-    *plan = (struct row_plan){.memory = groups->memory, .ngroups = groups_count(groups)};
     if (starts)
-        DK_TRY(order_by_part(groups, plan));
+        DK_TRY(order_by_part(plan));
     for (int64_t group = 0; group < plan->ngroups; group++)
         plan->nrows += count_rounds(groups, group);
     plan->first = memory_alloc(plan->memory, (size_t)plan->ngroups * sizeof(*plan->first));
@@ -150,16 +147,14 @@ static dk_status plan_rows(const struct groups *groups, int64_t *starts, struct 
     return DK_OK;
 }
 
-static dk_status add_key(const struct groups *groups, const int64_t *row_groups, int64_t nrows,
-                         struct parts *parts)
+static dk_status add_keys(const struct row_plan *plan, struct parts *parts)
 {
-    struct column *keys, *column;
-    DK_TRY(groups_keys(groups, &keys));
-    dk_status status = column_take(groups->memory, &keys->view, row_groups, nrows, &column, NULL);
-    column_unref(keys);
-    if (status == DK_OK)
+    for (int32_t i = 0; i < plan->nkeys; i++) {
+        struct column *column = NULL;
+        DK_TRY(column_take(plan->memory, &plan->keys[i], plan->groups, plan->nrows, &column, NULL));
         add_column(parts, column, -1, "key");
-    return status;
+    }
+    return DK_OK;
 }
 
 /* Lets a state fill its columns and adds them. */
@@ -191,8 +186,6 @@ static dk_status add_state(const struct groups *groups, int32_t i, const struct 
 static dk_status fill_table(const struct groups *groups, const struct partial_rows *rows,
                             struct parts *parts)
 {
-    if (groups->has_key)
-        DK_TRY(add_key(groups, rows->groups, rows->nrows, parts));
     for (int32_t i = 0; i < groups->nstates; i++)
         DK_TRY(add_state(groups, i, rows, parts));
     return DK_OK;
@@ -204,7 +197,10 @@ static dk_status write_groups(const struct groups *groups, const struct row_plan
     struct parts parts;
     struct partial_rows rows = {plan->nrows, plan->groups,
                                 plan->nrows > plan->ngroups ? plan->rounds : NULL};
-    dk_status status = parts_init(&parts, groups->memory, count_columns(groups));
+    dk_status status =
+        parts_init(&parts, groups->memory, plan->nkeys + groups_state_columns(groups));
+    if (status == DK_OK)
+        status = add_keys(plan, &parts);
     if (status == DK_OK)
         status = fill_table(groups, &rows, &parts);
     if (status == DK_OK)
@@ -306,11 +302,12 @@ static dk_status write_tables(const struct groups *groups, const struct row_plan
     return DK_OK;
 }
 
-dk_status groups_partial_by_part(const struct groups *groups, int64_t *starts, dk_table **out,
-                                 dk_error *err)
+dk_status groups_partial_by_part(const struct groups *groups, const struct view *keys,
+                                 int32_t nkeys, int64_t *starts, dk_table **out, dk_error *err)
 {
     int32_t npartials = groups_npartials(groups);
-    struct row_plan plan;
+    struct row_plan plan = {
+        .memory = groups->memory, .keys = keys, .nkeys = nkeys, .ngroups = groups_count(groups)};
     for (int32_t i = 0; i < npartials; i++)
         out[i] = NULL;
     dk_status status = plan_rows(groups, starts, &plan);
@@ -328,5 +325,11 @@ dk_status groups_partial_by_part(const struct groups *groups, int64_t *starts, d
 
 dk_status groups_partial(const struct groups *groups, dk_table **out, dk_error *err)
 {
-    return groups_partial_by_part(groups, NULL, out, err);
+    struct column *keys = NULL;
+    if (groups->has_key)
+        DK_TRY(groups_error(groups_keys(groups, &keys), err));
+    dk_status status =
+        groups_partial_by_part(groups, keys ? &keys->view : NULL, keys != NULL, NULL, out, err);
+    column_unref(keys);
+    return status;
 }

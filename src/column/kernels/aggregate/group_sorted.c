@@ -2,6 +2,7 @@
  * the result is in order. */
 #include "base/error.h"
 #include "column/kernels/aggregate/groups_private.h"
+#include "column/kernels/hash/key_words.h"
 #include "column/kernels/join/key_range.h"
 
 bool groups_take_any_order(const struct groups *groups)
@@ -29,17 +30,6 @@ static int64_t number_groups(const struct view *keys, uint32_t *numbers, int64_t
     return count;
 }
 
-/* Zeros of both signs are one key, which is the positive one. */
-static void make_zeros_positive(struct column *keys)
-{
-    for (int64_t i = 0; i < keys->view.nrows; i++) {
-        if (keys->view.type == DK_FLOAT64)
-            ((double *)keys->data->data)[i] += 0.0;
-        else
-            ((float *)keys->data->data)[i] += 0.0F;
-    }
-}
-
 static dk_status keep_keys(struct groups *groups, struct column *keys, const int64_t *firsts,
                            int64_t count)
 {
@@ -49,8 +39,7 @@ static dk_status keep_keys(struct groups *groups, struct column *keys, const int
         return DK_OK;
     }
     DK_TRY(column_take(groups->memory, &keys->view, firsts, count, &groups->sorted, NULL));
-    if (is_float)
-        make_zeros_positive(groups->sorted);
+    key_zeros_make_positive(groups->sorted);
     return DK_OK;
 }
 

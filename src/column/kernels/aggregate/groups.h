@@ -117,6 +117,8 @@ bool groups_ascend(const struct groups *groups);
 
 /* How many groups there are so far. */
 int64_t groups_count(const struct groups *groups);
+/* The key of each group, with a reference of the caller's. */
+dk_status groups_keys(const struct groups *groups, struct column **out) DK_NODISCARD;
 /* How many different values column `i` of their keys has, which came by groups_update_by(). */
 int64_t groups_key_values(const struct groups *groups, int32_t i);
 /* Number of tables that carry the state: one, and one more for each input of nunique. */
@@ -126,16 +128,18 @@ dk_status groups_partial(const struct groups *groups, dk_table **out, dk_error *
 /* Adds the state that groups_partial() of equal specs wrote; borrows the tables. */
 dk_status groups_merge(struct groups *groups, dk_table *const *partial, dk_error *err) DK_NODISCARD;
 
-/* The same of groups with a key, whose rows are arranged by the part of it (key_parts.h). Where
- * those of part p begin in table i is written to starts[i * (GROUP_PARTS + 1) + p]; p may be
- * GROUP_PARTS.
- */
+/* The same of groups with a key, radix-partitioned by `keys` (hash_table.h), which have a row for
+ * each group and are the first columns of the first table. Where partition p begins in table i is
+ * written to starts[i * (GROUP_PARTS + 1) + p]; p may be GROUP_PARTS. */
 #define GROUP_PARTS 128
-dk_status groups_partial_by_part(const struct groups *groups, int64_t *starts, dk_table **out,
+dk_status groups_partial_by_part(const struct groups *groups, const struct view *keys,
+                                 int32_t nkeys, int64_t *starts, dk_table **out,
                                  dk_error *err) DK_NODISCARD;
-/* Adds the parts [from, to) of such tables.   Errors: DK_EPARSE (the starts are none). */
-dk_status groups_merge_parts(struct groups *groups, dk_table *const *partial, const int64_t *starts,
-                             int32_t from, int32_t to, dk_error *err) DK_NODISCARD;
+/* Adds the partitions [from, to) of such tables. `numbers` has the group of each of these rows of
+ * the first table; NULL: its one key is looked up.   Errors: DK_EPARSE (the starts are none). */
+dk_status groups_merge_parts(struct groups *groups, const uint32_t *numbers,
+                             dk_table *const *partial, const int64_t *starts, int32_t from,
+                             int32_t to, dk_error *err) DK_NODISCARD;
 
 /* Between merges: makes room at once for the groups that `npartials` more will bring if each has as
  * many new ones as the last. */
@@ -145,5 +149,8 @@ dk_status groups_expect(struct groups *groups, size_t npartials, dk_error *err) 
  * `key_name`). Without a key: one row. */
 dk_status groups_result(const struct groups *groups, const char *const *names, const char *key_name,
                         bool is_series, dk_table **out, dk_error *err) DK_NODISCARD;
+
+/* Stores the text of a status that a kernel without `err` gave. */
+dk_status groups_error(dk_status status, dk_error *err);
 
 #endif

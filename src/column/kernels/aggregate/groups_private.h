@@ -55,9 +55,7 @@ dk_status groups_reserve_states(struct groups *groups) DK_NODISCARD;
 /* Feeds a block to one state; nulls in `values` (NULL: no values) are left out. */
 dk_status groups_feed(struct groups *groups, struct group_state *state,
                       const struct group_rows *rows, const struct view *values) DK_NODISCARD;
-/* The key of each group, with a reference of the caller's. */
-dk_status groups_keys(const struct groups *groups, struct column **out) DK_NODISCARD;
-/* Stores the text of a status that one of these gave. */
-dk_status groups_error(dk_status status, dk_error *err);
+/* The columns of all states, which are the last ones of a partial table. */
+int32_t groups_state_columns(const struct groups *groups);
 
 #endif

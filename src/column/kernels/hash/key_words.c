@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "base/hash.h"
+#include "column/kernels/hash/text_index.h"
 
 #define WIDEN(T)                                                                                   \
     for (int64_t i = 0; i < nrows; i++)                                                            \
@@ -24,11 +24,10 @@ static void read_floats(const struct view *keys, int64_t start, int64_t nrows,
 
 static void read_texts(const struct view *keys, int64_t start, int64_t nrows, struct key_words *out)
 {
-    const char *pool = keys->data;
-    for (int64_t i = 0; i < nrows; i++) {
-        const int64_t *at = keys->offsets + start + i;
-        out->words[i] = hash_bytes(pool + at[0], (size_t)(at[1] - at[0]));
-    }
+    struct text_words words[KEY_BLOCK];
+    text_words_read(keys, start, nrows, words);
+    for (int64_t i = 0; i < nrows; i++)
+        out->words[i] = key_word_mix(words[i].low) ^ words[i].high;
 }
 
 void key_words_read(const struct view *keys, int64_t start, int64_t nrows, struct key_words *out)
@@ -49,4 +48,12 @@ void key_words_read(const struct view *keys, int64_t start, int64_t nrows, struc
     } else {
         WIDEN(uint64_t);
     }
+}
+
+void key_zeros_make_positive(struct column *keys)
+{
+    for (int64_t i = 0; keys->view.type == DK_FLOAT64 && i < keys->view.nrows; i++)
+        ((double *)keys->data->data)[i] += 0.0;
+    for (int64_t i = 0; keys->view.type == DK_FLOAT32 && i < keys->view.nrows; i++)
+        ((float *)keys->data->data)[i] += 0.0F;
 }

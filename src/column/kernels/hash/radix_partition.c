@@ -5,6 +5,9 @@
 
 #include "column/vec.h"
 
+/* Short strings are copied with the bytes after them, which the next string overwrites. */
+#define SHORT_NBYTES 32
+
 /* A position for each part, which moves on as the part is written. */
 struct cursors {
     int64_t at[RADIX_PARTS_MAX + 1];
@@ -52,11 +55,18 @@ static dk_status scatter_strings(const struct view *view, const uint32_t *parts,
     int64_t total = bytes.at[RADIX_PARTS_MAX];
     DK_TRY(vec_reserve(out, view->nrows));
     DK_TRY(vec_reserve_text(out, (size_t)total));
-    for (int64_t i = 0; i < view->nrows; i++) {
+    const struct cursors starts = bytes;
+    const char *from = view->data;
+    char *to = out->data;
+    int64_t *to_offsets = out->offsets;
+    for (int64_t i = 0, nrows = view->nrows; i < nrows; i++) {
         int64_t nbytes = offsets[i + 1] - offsets[i], at = bytes.at[parts[i]];
-        out->offsets[rows.at[parts[i]]++] = at;
-        if (nbytes)
-            memcpy((char *)out->data + at, (const char *)view->data + offsets[i], (size_t)nbytes);
+        to_offsets[rows.at[parts[i]]++] = at;
+        if (nbytes <= SHORT_NBYTES && at + SHORT_NBYTES <= starts.at[parts[i] + 1] &&
+            offsets[i] + SHORT_NBYTES <= offsets[nrows])
+            memcpy(to + at, from + offsets[i], SHORT_NBYTES);
+        else if (nbytes)
+            memcpy(to + at, from + offsets[i], (size_t)nbytes);
         bytes.at[parts[i]] = at + nbytes;
     }
     if (view->nrows)

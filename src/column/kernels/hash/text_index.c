@@ -122,9 +122,9 @@ static bool is_large(const struct text_index *index)
     return slots_nbytes(index) > (size_t)1 << 18;
 }
 
-/* Writes what is looked up for rows [start, start + n). Short texts are read as 16 bytes, where the
- * pool has so many, and what lies behind them is cut off. */
-static void read_chunk(const struct view *texts, int64_t start, int64_t n, struct text_words *words)
+/* Short texts are read as 16 bytes, where the pool has so many, and what lies behind them is cut
+ * off. */
+void text_words_read(const struct view *texts, int64_t start, int64_t n, struct text_words *words)
 {
     const char *pool = texts->data;
     const int64_t *offsets = texts->offsets + start;
@@ -165,7 +165,7 @@ static dk_status scatter_chunk(struct text_index *index, const struct view *text
     const char *pool = texts->data;
     struct text_words words[CHUNK];
     int32_t others[CHUNK];
-    read_chunk(texts, start, n, words);
+    text_words_read(texts, start, n, words);
     for (int64_t i = 0; is_large(index) && i < n; i++)
         __builtin_prefetch(&index->slots[text_words_mix(words[i]) >> index->shift]);
     int32_t nothers = find_chunk(index, words, n, numbers, others);
@@ -183,7 +183,7 @@ static dk_status scatter_some(struct text_index *index, const struct view *texts
 {
     const char *pool = texts->data;
     struct text_words words[CHUNK];
-    read_chunk(texts, start, n, words);
+    text_words_read(texts, start, n, words);
     for (int64_t i = 0; i < n; i++)
         __builtin_prefetch(&index->slots[text_words_mix(words[i]) >> index->shift]);
     for (int64_t i = 0; i < n; i++) {

@@ -37,6 +37,9 @@ static inline struct text_words text_words_of(const char *bytes, size_t nbytes)
     return words;
 }
 
+/* The same of rows [start, start + n). */
+void text_words_read(const struct view *texts, int64_t start, int64_t n, struct text_words *words);
+
 /* One number for both words, whose top bits are the good ones. */
 static inline uint64_t text_words_mix(struct text_words words)
 {

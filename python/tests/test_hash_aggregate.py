@@ -1,0 +1,144 @@
+"""Groups that are not all sorted (under a top-k, in no order, counts of distinct values) give what pandas gives."""
+from __future__ import annotations
+
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask
+import cdask.dataframe as dd
+
+NROWS = 90_000
+KEYS = [["user"], ["url"], ["half"], ["user", "url"], ["tiny", "half", "flag", "day", "url"], ["sorted"], ["sorted", "tiny"]]
+AGGREGATES = {"total": ("x", "sum"), "n": ("x", "size"), "least": ("y", "min"), "first": ("y", "first"), "last": ("url", "last"),
+              "middle": ("x", "median"), "kinds": ("y", "nunique")}
+
+
+def make_rows(nrows: int) -> pd.DataFrame:
+    """Skewed keys with nulls. The first third has few values, so partitions differ in whether they aggregate."""
+    random = np.random.default_rng(28)
+
+    def skewed(nvalues: int) -> np.ndarray:
+        return (np.where(np.arange(nrows) < nrows // 3, 50, nvalues) * random.random(nrows) ** 2).astype("int64")
+
+    rows = pd.DataFrame({
+        "user": skewed(nrows) * 7919 - 10**6, "url": pd.Series([f"{'/page' * (i % 24)}\1{i or ''}" for i in skewed(nrows)], dtype="str"),
+        "half": skewed(nrows) / 2 * random.choice([-1, 1], nrows), "tiny": random.integers(-2, 2, nrows).astype("int8"),
+        "flag": random.random(nrows) < 0.1, "day": pd.to_datetime(random.integers(0, 2, nrows), unit="D").as_unit("ns"),
+        "sorted": np.arange(nrows) // 2, "x": random.integers(-400, 400, nrows) / 4, "y": random.integers(0, 9, nrows)})
+    for name in ("url", "half", "day", "x"):
+        rows.loc[random.random(nrows) < 0.05, name] = None
+    return rows
+
+
+ROWS = make_rows(NROWS)
+
+
+def assert_same(got: Any, want: Any) -> None:
+    pd.testing.assert_frame_equal(got.reset_index(), want.reset_index(), check_exact=True)
+
+
+def regrouped(rows: Any, keys: list[str], aggregates: dict[str, Any], dropna: bool = True) -> Any:
+    """Groups whose order is not observed, grouped once more to show each of them and that it came once."""
+    groups = rows.groupby(keys, dropna=dropna).agg(**aggregates).reset_index()
+    return groups.groupby(keys, dropna=False).agg(copies=(keys[0], "size"), **{name: (name, "max") for name in aggregates})
+
+
+@pytest.mark.parametrize("keys", KEYS, ids="-".join)
+@pytest.mark.parametrize("npartitions", [1, 3, 40])
+def test_unordered_groups(keys: list[str], npartitions: int) -> None:
+    dropna = npartitions != 3 or len(keys) == 1
+    aggregates = {name: pair for name, pair in AGGREGATES.items() if name != "last"}
+    if keys == ["sorted"]:  # which leaves keys that ascend in their order
+        aggregates = {name: AGGREGATES[name] for name in ("total", "n", "least")}
+    lazy = regrouped(dd.from_pandas(ROWS, npartitions=npartitions), keys, aggregates, dropna)
+    assert "unordered" in lazy.explain()
+    assert_same(lazy.compute(), regrouped(ROWS, keys, aggregates, dropna))
+
+
+@pytest.mark.parametrize("keys", KEYS, ids="-".join)
+@pytest.mark.parametrize("keep", ["first", "last", "all"])
+def test_top_groups_break_ties_by_key(keys: list[str], keep: str) -> None:
+    def top(rows: Any) -> Any:
+        groups = rows.groupby(keys).agg(n=("x", "size"), most=("x", "max"), least=("y", "min"))
+        return groups.nsmallest(7, ["most", "n"], keep=keep) if keep == "all" else groups.nlargest(300, "n", keep=keep)
+
+    lazy = top(dd.from_pandas(ROWS, npartitions=3))
+    assert ", top " in lazy.explain()
+    with cdask.config.set({"optimizer.disabled_rules": "all"}):
+        want = lazy.compute()
+    assert_same(lazy.compute(), want)
+    assert_same(want.sort_index(), top(ROWS).sort_index())
+
+
+@pytest.mark.parametrize("na_position", ["first", "last"])
+def test_head_of_sorted_groups(na_position: str) -> None:
+    def sort(rows: Any) -> Any:
+        return rows.groupby(["user", "tiny"]).agg(**AGGREGATES).sort_values(["middle", "n"], na_position=na_position)
+
+    assert_same(sort(dd.from_pandas(ROWS, npartitions=3)).head(20, npartitions=-1), sort(ROWS).head(20))
+
+
+def test_groups_with_another_consumer_keep_all_rows() -> None:
+    sizes = dd.from_pandas(ROWS, npartitions=3).groupby("user").size()
+    top, total = cdask.compute(sizes.nlargest(3), sizes.sum())
+    assert total == NROWS
+    pd.testing.assert_series_equal(top, ROWS.groupby("user").size().nlargest(3))
+
+
+def test_aggregates_of_different_passes_stay_aligned() -> None:
+    def spread(rows: Any) -> Any:
+        groups = rows.assign(above=rows.y - rows.y.max()).groupby("user").agg(a=("above", "sum"), b=("y", "sum"))
+        return (groups.a * groups.b).sum()
+
+    assert spread(dd.from_pandas(ROWS, npartitions=3)).compute() == spread(ROWS)
+
+
+def test_filtered_groups_keep_their_index() -> None:
+    def frequent(rows: Any) -> Any:
+        groups = rows.groupby(["user", "url"]).agg(n=("x", "size"))
+        return groups[groups.n > 1].groupby(level=1).n.sum()
+
+    assert_same(frequent(dd.from_pandas(ROWS, npartitions=3)).compute(), frequent(ROWS))
+
+
+@pytest.mark.parametrize("keys", [[], ["tiny"], ["day"], ["user", "day"]], ids="-".join)
+@pytest.mark.parametrize("value", ["user", "url", "half"])
+def test_counts_of_distinct_values(keys: list[str], value: str) -> None:
+    rows = dd.from_pandas(ROWS.assign(value=ROWS[value]), npartitions=3)
+    lazy = rows.groupby(keys, dropna=len(keys) == 1).value.nunique() if keys else rows.value.nunique()
+    assert lazy.explain().split("\noptimized\n")[1].split("\nplan\n")[0].count("Aggregate") == 2
+    if keys:
+        assert_same(lazy.compute(), ROWS.assign(value=ROWS[value]).groupby(keys, dropna=len(keys) == 1).value.nunique())
+    else:
+        assert lazy.compute() == ROWS[value].nunique()
+
+
+def test_no_rows() -> None:
+    rows = dd.from_pandas(ROWS, npartitions=3)
+    none = rows[rows.y * 2 != rows.y + rows.y]
+    assert none.user.nunique().compute() == 0
+    assert none.groupby(["user", "url"]).size().sum().compute() == 0
+    assert none.groupby(["user", "url"]).size().nlargest(3).compute().empty
+
+
+def test_dictionary_encoded_keys(tmp_path: Any) -> None:
+    rows = ROWS.assign(word=ROWS.y.astype("str"))
+    rows.to_parquet(tmp_path / "rows.parquet", row_group_size=NROWS // 3)
+    lazy = dd.read_parquet(tmp_path / "rows.parquet", split_row_groups=True)
+    aggregates = {"total": ("x", "sum")}
+    assert_same(regrouped(lazy, ["word", "user"], aggregates).compute(), regrouped(rows, ["word", "user"], aggregates))
+
+
+@pytest.mark.filterwarnings("ignore:.*memory budget")
+@pytest.mark.parametrize("keys", [["url"], ["user", "url"], ["sorted"]], ids="-".join)
+@pytest.mark.parametrize("settings", [{"memory_budget": "1MB"}, {"scheduler": "processes"}], ids=str)
+def test_small_budgets_and_processes(keys: list[str], settings: dict[str, str]) -> None:
+    aggregates = {"total": ("x", "sum"), "n": ("x", "size")}
+    rows = dd.from_pandas(ROWS, npartitions=18)
+    with cdask.config.set(settings):
+        got, top = cdask.compute(regrouped(rows, keys, aggregates), rows.groupby(keys).y.sum().nlargest(5))
+    assert_same(got, regrouped(ROWS, keys, aggregates))
+    assert_same(top, ROWS.groupby(keys).y.sum().nlargest(5))

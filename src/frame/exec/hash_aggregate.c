@@ -1,0 +1,369 @@
+#include "frame/exec/hash_aggregate.h"
+
+#include "column/collect.h"
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/hash/key_words.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/sort/top_k.h"
+#include "frame/exec/pass.h"
+#include "graph/value.h"
+
+/* About so many rows go through one hash table. */
+#define BATCH_ROWS 32768
+
+/* Some radix partitions of all partials. */
+struct batch {
+    const struct hash_aggregate *aggregate;
+    struct memory *memory;
+    struct sink_keys keys;
+    int32_t from;
+    int32_t to;
+    int64_t nrows; /* of each partial its groups, then its rows */
+    struct column *columns[ROW_KEY_MAX];
+    struct view views[ROW_KEY_MAX];
+    uint32_t *numbers;     /* the group of each row */
+    struct column *firsts; /* the first row of each group */
+    struct groups *groups; /* keyed by `firsts` */
+};
+
+static void batch_close(struct batch *batch)
+{
+    for (int32_t i = 0; i < batch->keys.count; i++)
+        column_unref(batch->columns[i]);
+    memory_free(batch->memory, batch->numbers, (size_t)batch->nrows * sizeof(*batch->numbers));
+    column_unref(batch->firsts);
+    groups_free(batch->groups);
+}
+
+/* ---- grouping ---- */
+
+static bool has_keys(const dk_table *table, const struct sink_keys *keys)
+{
+    bool has = table->ncolumns >= keys->count;
+    for (int32_t i = 0; has && i < keys->count; i++)
+        has = table->columns[i]->view.type == keys->types[i];
+    return has;
+}
+
+/* Partials may have come from anywhere, so their shape is checked. */
+static dk_status add_slice(const struct batch *batch, dk_table *table, const int64_t *starts,
+                           struct table_rows *slices, size_t *count, dk_error *err)
+{
+    if (!starts || starts[batch->from] < 0 || starts[batch->to] < starts[batch->from] ||
+        starts[batch->to] > table->nrows || !has_keys(table, &batch->keys))
+        return error_set(err, DK_EPARSE, "groupby: a partial result is damaged");
+    int64_t nrows = starts[batch->to] - starts[batch->from];
+    if (nrows)
+        slices[(*count)++] = (struct table_rows){table, NULL, starts[batch->from], nrows, 0};
+    return DK_OK;
+}
+
+static dk_status make_empty_keys(struct batch *batch, dk_error *err)
+{
+    for (int32_t i = 0; i < batch->keys.count; i++) {
+        struct vec empty;
+        vec_init(&empty, batch->memory, batch->keys.types[i]);
+        dk_status status = vec_freeze(&empty, &batch->columns[i]);
+        vec_deinit(&empty);
+        if (status != DK_OK)
+            return error_nomem(err);
+    }
+    return DK_OK;
+}
+
+/* `slices` has room for two of each partial. */
+static dk_status gather_keys(struct batch *batch, struct table_rows *slices, dk_error *err)
+{
+    const struct partials *partials = batch->aggregate->partials;
+    size_t count = 0;
+    for (size_t i = 0; i < partials->count; i++) {
+        const struct partial *partial = &partials->all[i];
+        DK_TRY(add_slice(batch, partial->tables[0], partial->starts, slices, &count, err));
+        if (partial->rows)
+            DK_TRY(add_slice(batch, partial->rows, partial->row_starts, slices, &count, err));
+    }
+    if (!count)
+        return make_empty_keys(batch, err);
+    for (int32_t i = 0; i < batch->keys.count; i++)
+        DK_TRY(column_collect(batch->memory, slices, count, i, &batch->columns[i], err));
+    return DK_OK;
+}
+
+static dk_status number_rows(struct batch *batch, struct vec *firsts)
+{
+    for (int32_t i = 0; i < batch->keys.count; i++)
+        batch->views[i] = batch->columns[i]->view;
+    batch->nrows = batch->views[0].nrows;
+    batch->numbers = memory_alloc_bulk(batch->memory, (size_t)batch->nrows * sizeof(uint32_t));
+    if (!batch->numbers)
+        return DK_ENOMEM;
+    DK_TRY(vec_reset(firsts, batch->nrows));
+    struct hashed_groups found = {batch->numbers, firsts->data, 0};
+    DK_TRY(hash_table_group(batch->memory, batch->views, batch->keys.count,
+                            batch->keys.keeps_missing, &found));
+    firsts->nrows = found.count;
+    return vec_freeze(firsts, &batch->firsts);
+}
+
+/* Finds the groups of the radix partitions [from, to). To be followed by batch_close(), also on
+ * failure. */
+static dk_status batch_open(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                            struct batch *batch, dk_error *err)
+{
+    struct memory *memory = aggregate->program->memory;
+    *batch = (struct batch){.aggregate = aggregate, .memory = memory, .from = from, .to = to};
+    batch->keys = sink_keys_of(aggregate->program, aggregate->sink);
+    if (dk_task_is_cancelled(aggregate->task))
+        return error_set(err, DK_ECANCELED, "the computation was cancelled");
+    size_t nbytes = 2 * aggregate->partials->count * sizeof(struct table_rows);
+    struct table_rows *slices = memory_alloc(memory, nbytes);
+    if (!slices)
+        return error_nomem(err);
+    dk_status status = gather_keys(batch, slices, err);
+    memory_free(memory, slices, nbytes);
+    DK_TRY(status);
+    struct vec firsts;
+    vec_init(&firsts, memory, DK_INT64);
+    status = number_rows(batch, &firsts);
+    vec_deinit(&firsts);
+    return groups_error(status, err);
+}
+
+/* ---- aggregating ---- */
+
+/* `values` is scratch. */
+static dk_status update_rows(const struct batch *batch, const dk_table *rows, int64_t start,
+                             int64_t nrows, const uint32_t *numbers, struct view *values,
+                             dk_error *err)
+{
+    int32_t nvalues = (int32_t)batch->aggregate->sink->registers.count;
+    if (rows->ncolumns != batch->keys.count + nvalues)
+        return error_set(err, DK_EPARSE, "groupby: a partial result is damaged");
+    for (int32_t i = 0; i < nvalues; i++)
+        values[i] = view_slice(&rows->columns[batch->keys.count + i]->view, start, nrows);
+    return groups_update_numbered(batch->groups, numbers, values, nrows, err);
+}
+
+/* Partials come in the order of their rows, which first and last depend on. */
+static dk_status update_groups(const struct batch *batch, struct view *values, dk_error *err)
+{
+    const struct partials *partials = batch->aggregate->partials;
+    const uint32_t *numbers = batch->numbers;
+    int32_t from = batch->from, to = batch->to;
+    for (size_t i = 0; i < partials->count; i++) {
+        const struct partial *partial = &partials->all[i];
+        int64_t nstates = partial->starts[to] - partial->starts[from];
+        int64_t nrows = partial->rows ? partial->row_starts[to] - partial->row_starts[from] : 0;
+        if (nstates)
+            DK_TRY(groups_merge_parts(batch->groups, numbers, partial->tables, partial->starts,
+                                      from, to, err));
+        if (nrows)
+            DK_TRY(update_rows(batch, partial->rows, partial->row_starts[from], nrows,
+                               numbers + nstates, values, err));
+        numbers += nstates + nrows;
+    }
+    return DK_OK;
+}
+
+static dk_status aggregate_batch(struct batch *batch, dk_error *err)
+{
+    const struct hash_aggregate *aggregate = batch->aggregate;
+    DK_TRY(pass_groups(aggregate->program, aggregate->sink, &batch->groups, err));
+    DK_TRY(groups_begin_numbered(batch->groups, batch->firsts, err));
+    size_t nbytes = aggregate->sink->registers.count * sizeof(struct view);
+    struct view *values = memory_alloc(batch->memory, nbytes);
+    if (!values)
+        return error_nomem(err);
+    dk_status status = update_groups(batch, values, err);
+    memory_free(batch->memory, values, nbytes);
+    return status;
+}
+
+/* Keeps only the keys of some groups, whose first rows are `firsts`. */
+static dk_status keep_keys(struct batch *batch, const struct view *firsts, dk_error *err)
+{
+    for (int32_t i = 0; i < batch->keys.count; i++) {
+        struct column *taken = NULL;
+        DK_TRY(
+            column_take(batch->memory, &batch->views[i], firsts->data, firsts->nrows, &taken, err));
+        key_zeros_make_positive(taken);
+        column_unref(batch->columns[i]);
+        batch->columns[i] = taken;
+        batch->views[i] = taken->view;
+    }
+    return DK_OK;
+}
+
+/* ---- results ---- */
+
+dk_status aggregates_keep_top(const struct aggregation *aggregation, dk_table **table,
+                              dk_error *err)
+{
+    dk_table *all = *table;
+    if (!aggregation->limit || all->nrows <= aggregation->limit)
+        return DK_OK;
+    struct ordering ordering = {.nkeys = 1, .missing_first = aggregation->missing_first};
+    ordering.descends[0] = aggregation->descends;
+    size_t nbytes = ((size_t)all->nrows + 1) * sizeof(int64_t);
+    int64_t *rows = memory_alloc_bulk(all->memory, nbytes);
+    if (!rows)
+        return error_nomem(err);
+    dk_table *top = NULL;
+    int64_t count = top_k_candidates(&ordering, &all->columns[0]->view, aggregation->limit, rows);
+    dk_status status = table_take(all, 0, rows, count, false, &top, err);
+    memory_free(all->memory, rows, nbytes);
+    DK_TRY(status);
+    dk_table_unref(all);
+    *table = top;
+    return DK_OK;
+}
+
+/* The only key, or the row key of several. */
+static dk_status make_index(const struct batch *batch, struct column **out)
+{
+    const struct view *parts[ROW_KEY_MAX];
+    struct vec keys;
+    if (batch->keys.count == 1) {
+        *out = column_ref(batch->columns[0]);
+        return DK_OK;
+    }
+    for (int32_t i = 0; i < batch->keys.count; i++)
+        parts[i] = &batch->views[i];
+    vec_init(&keys, batch->memory, DK_TEXT);
+    dk_status status =
+        row_key_pack(parts, batch->keys.count, batch->keys.keeps_missing, &keys, NULL);
+    if (status == DK_OK)
+        status = vec_freeze(&keys, out);
+    vec_deinit(&keys);
+    return status;
+}
+
+static dk_status sort_by_index(const dk_table *table, dk_table **out)
+{
+    size_t nbytes = ((size_t)table->nrows + 1) * sizeof(int64_t);
+    int64_t *order = memory_alloc_bulk(table->memory, nbytes);
+    dk_status status = order ? argsort(table->memory, &table->index->view, order) : DK_ENOMEM;
+    if (status == DK_OK)
+        status = table_take(table, 0, order, table->nrows, false, out, NULL);
+    memory_free(table->memory, order, nbytes);
+    return status;
+}
+
+static dk_status add_keys(const struct batch *batch, dk_table *aggregates, dk_table **out)
+{
+    const struct rowset *grouped = batch->aggregate->sink->grouped;
+    struct column *index = NULL;
+    dk_table *indexed = NULL;
+    if (grouped->aggregation.is_unordered && batch->keys.count > 1)
+        return table_prepend(aggregates, batch->columns, batch->keys.count, out);
+    DK_TRY(make_index(batch, &index));
+    dk_status status = table_relabel(aggregates, 0, grouped->index_name, index, &indexed);
+    column_unref(index);
+    DK_TRY(status);
+    if (grouped->aggregation.is_unordered) {
+        *out = indexed;
+        return DK_OK;
+    }
+    status = sort_by_index(indexed, out);
+    dk_table_unref(indexed);
+    return status;
+}
+
+/* Keys are copied last, for the groups that a limit leaves. */
+static dk_status finish_batch(struct batch *batch, dk_value *out, dk_error *err)
+{
+    const struct hash_aggregate *aggregate = batch->aggregate;
+    dk_table *aggregates = NULL, *table = NULL;
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, &aggregates, err));
+    dk_status status =
+        aggregates_keep_top(&aggregate->sink->grouped->aggregation, &aggregates, err);
+    if (status == DK_OK)
+        status = keep_keys(batch, &aggregates->index->view, err);
+    if (status == DK_OK && add_keys(batch, aggregates, &table) != DK_OK)
+        status = error_nomem(err);
+    dk_table_unref(aggregates);
+    if (status == DK_OK)
+        *out = dk_value_table(table);
+    return status;
+}
+
+static dk_status combine_batch(struct batch *batch, dk_value *out, dk_error *err)
+{
+    DK_TRY(keep_keys(batch, &batch->firsts->view, err));
+    struct partial_input input = {
+        .groups = batch->groups, .nkeys = batch->keys.count, .group_keys = batch->views};
+    return partial_pack(batch->memory, &input, out, err);
+}
+
+/* ---- all batches ---- */
+
+typedef dk_status batch_function(struct batch *batch, dk_value *out, dk_error *err);
+
+static int32_t count_batches(const struct partials *partials, int32_t nparts)
+{
+    int64_t count = partials->nrows / GROUP_PARTS * nparts / BATCH_ROWS + 1;
+    return count < nparts ? (int32_t)count : nparts;
+}
+
+/* The list of what `function` makes of each batch. */
+static dk_status map_batches(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                             batch_function *function, dk_value *out, dk_error *err)
+{
+    dk_value items[GROUP_PARTS] = {0};
+    int32_t nparts = to - from, count = count_batches(aggregate->partials, nparts);
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < count && status == DK_OK; i++) {
+        struct batch batch;
+        status = batch_open(aggregate, from + nparts * i / count, from + nparts * (i + 1) / count,
+                            &batch, err);
+        if (status == DK_OK)
+            status = aggregate_batch(&batch, err);
+        if (status == DK_OK)
+            status = function(&batch, &items[i], err);
+        batch_close(&batch);
+    }
+    if (status == DK_OK)
+        return value_list(aggregate->program->memory, items, (size_t)count, out) == DK_OK
+                   ? DK_OK
+                   : error_nomem(err);
+    for (int32_t i = 0; i < count; i++)
+        dk_value_unref(items[i]);
+    return status;
+}
+
+dk_status hash_aggregate_estimate(const struct hash_aggregate *aggregate, int64_t *ngroups,
+                                  dk_error *err)
+{
+    struct batch batch;
+    dk_status status = batch_open(aggregate, 0, 1, &batch, err);
+    *ngroups = status == DK_OK ? batch.firsts->view.nrows * GROUP_PARTS : 0;
+    batch_close(&batch);
+    return status;
+}
+
+dk_status hash_aggregate_combine(const struct hash_aggregate *aggregate, dk_value *out,
+                                 dk_error *err)
+{
+    return map_batches(aggregate, 0, GROUP_PARTS, combine_batch, out, err);
+}
+
+dk_status hash_aggregate_finish(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                                dk_table **out, dk_error *err)
+{
+    struct memory *memory = aggregate->program->memory;
+    struct table_rows parts[GROUP_PARTS];
+    dk_table *tables[GROUP_PARTS];
+    dk_value list;
+    size_t count = 0;
+    DK_TRY(map_batches(aggregate, from, to, finish_batch, &list, err));
+    const dk_value *items = dk_value_items(list, &count);
+    for (size_t i = 0; i < count; i++) {
+        tables[i] = items[i].as.table;
+        parts[i] = (struct table_rows){.table = tables[i], .nrows = tables[i]->nrows};
+    }
+    dk_status status = aggregate->sink->grouped->aggregation.is_unordered
+                           ? table_collect(memory, parts, count, out, err)
+                           : table_unite(memory, tables, count, out, err);
+    dk_value_unref(list);
+    return status;
+}

@@ -1,0 +1,112 @@
+/* A count of distinct values becomes two aggregations: the first groups by the keys and the value,
+ * the second counts these groups. Then all threads share the work, however few keys there are. */
+#include <cdask/frame.h>
+
+#include "column/kernels/sort/row_key.h"
+#include "column/nullable.h"
+#include "frame/expr/build.h"
+#include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
+#include "frame/optimize/statistics.h"
+
+/* Sets of fewer values stay in the caches. */
+#define VALUES_MIN 10000
+
+/* The keys of the first aggregation; the last one is counted. */
+struct distinct_columns {
+    const struct col *items[ROW_KEY_MAX + 1];
+    int32_t count;
+};
+
+static bool has_parts(const struct col *key)
+{
+    return key->kind == COL_CALL && key->function->joins_keys;
+}
+
+static struct distinct_columns list_columns(const struct dag_node *node)
+{
+    struct distinct_columns columns = {.count = 0};
+    const struct col *key = node->rows->column;
+    for (int32_t i = 0; key && i < (has_parts(key) ? key->ninputs : 1); i++)
+        columns.items[columns.count++] = has_parts(key) ? key->inputs[i] : key;
+    columns.items[columns.count++] = node->aggregates.items[0]->a;
+    return columns;
+}
+
+static bool counts_many_values(struct dag *dag, const struct dag_node *node)
+{
+    if (node->aggregates.count != 1 || node->aggregates.items[0]->number != AGG_NUNIQUE)
+        return false;
+    struct distinct_columns columns = list_columns(node);
+    for (int32_t i = 0; i < columns.count; i++) {
+        const struct col *col = columns.items[i];
+        if (type_plain(col->type) != col->type || !key_can_be_hashed(col))
+            return false;
+    }
+    return columns.count <= ROW_KEY_MAX &&
+           !(estimate_column(dag, columns.items[columns.count - 1]).ndistinct < VALUES_MIN) &&
+           !(estimate_rows(dag, node->rows->left) < VALUES_MIN);
+}
+
+/* Replaces `columns` by the same of their distinct combinations. Missing values stay where there
+ * are several columns, since a group that has only such values counts 0. */
+static const struct rowset *group_by_all(struct dag *dag, const struct rowset *rows,
+                                         struct distinct_columns *columns)
+{
+    dk_frame keys[ROW_KEY_MAX];
+    for (int32_t i = 0; i < columns->count; i++)
+        keys[i] = frame_series(dag->dk, rows, NULL, columns->items[i]);
+    dk_frame grouped = group_by_keys(keys[0], keys, (size_t)columns->count, columns->count > 1);
+    if (!dag_checked(dag, grouped))
+        return NULL;
+    const struct rowset *groups = aggregated_rows(grouped);
+    const struct col *index = groups ? dag_index(dag, groups) : NULL;
+    dk_frame series = index ? frame_series(dag->dk, groups, NULL, index) : frame_nomem(dag->dk);
+    for (int32_t i = 0; i < columns->count; i++) {
+        if (!dag_checked(dag, series))
+            return NULL;
+        const struct dk_expression *level = dag_checked(dag, index_level(series, i));
+        if (!level)
+            return NULL;
+        columns->items[i] = level->columns[0];
+    }
+    return groups;
+}
+
+static const struct col *join_key(struct dag *dag, const struct col *like,
+                                  const struct distinct_columns *columns)
+{
+    struct col key = *like;
+    key.rows = columns->items[0]->rows;
+    key.inputs = columns->items;
+    return has_parts(like) ? dag_col(dag, &key) : columns->items[0];
+}
+
+static const struct rowset *replace_by_two_levels(struct dag *dag, struct dag_node *node)
+{
+    struct distinct_columns columns = list_columns(node);
+    const struct rowset *input = rewrite_input_rows(dag, node, 0);
+    for (int32_t i = 0; i < columns.count; i++)
+        columns.items[i] = rewrite_over(dag, columns.items[i], input);
+    struct rowset outer = *node->rows;
+    outer.left = dag->status == DK_OK ? group_by_all(dag, input, &columns) : NULL;
+    if (!outer.left)
+        return NULL;
+    if (outer.column)
+        outer.column = join_key(dag, outer.column, &columns);
+    struct col count = *node->aggregates.items[0];
+    count.rows = dag_rows(dag, &outer);
+    count.number = AGG_COUNT;
+    count.a = columns.items[columns.count - 1];
+    rewrite_output(dag, node->aggregates.items[0], dag_col(dag, &count));
+    return count.rows;
+}
+
+void rule_distinct_aggregate(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        if (counts_many_values(dag, node))
+            edit_replace(dag, node, replace_by_two_levels, NULL);
+    }
+}

@@ -1,0 +1,114 @@
+/* Groups are sorted by key, as in pandas, only where that is observed. Under a top-k only the
+ * candidates are; where the order is not observed none is, and the result has several partitions.
+ */
+#include <math.h>
+
+#include "column/nullable.h"
+#include "frame/ops/sort/top.h"
+#include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
+#include "frame/optimize/statistics.h"
+
+/* Fewer groups are sorted in no time. */
+#define GROUPS_MIN         1000
+#define PARTITION_GROUPS   100000
+#define PARTITIONS_UNKNOWN 8
+#define PARTITIONS_MAX     32
+
+struct strategy {
+    struct aggregation aggregation;
+    const struct col *ranked;
+    int32_t npartitions;
+};
+
+static bool has_value_in_each_row(const struct col *col)
+{
+    if (col->kind != COL_CALL)
+        return col->kind != COL_LITERAL && col->kind != COL_SCALAR;
+    for (int32_t i = 0; i < col->ninputs; i++) {
+        if (has_value_in_each_row(col->inputs[i]))
+            return true;
+    }
+    return false;
+}
+
+bool key_can_be_hashed(const struct col *key)
+{
+    bool has_parts = key->kind == COL_CALL && key->function->joins_keys;
+    for (int32_t i = 0; i < (has_parts ? key->ninputs : 1); i++) {
+        const struct col *part = has_parts ? key->inputs[i] : key;
+        if (type_plain(part->type) == DK_CATEGORY || !has_value_in_each_row(part))
+            return false;
+    }
+    return true;
+}
+
+/* Aggregates of different passes come in tables of their own, whose rows only match when they are
+ * all there and sorted. */
+static bool has_one_pass(const struct dag_node *node)
+{
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        if (node->aggregates.items[i]->depth != node->rows->depth)
+            return false;
+    }
+    return true;
+}
+
+static bool is_candidate(struct dag *dag, const struct dag_node *node)
+{
+    return node->rows->kind == ROWS_GROUP && !node->has_categories && has_one_pass(node) &&
+           key_can_be_hashed(node->rows->column) && !(estimate_rows(dag, node->rows) < GROUPS_MIN);
+}
+
+static const struct rowset *replace_groups(struct dag *dag, struct dag_node *node)
+{
+    const struct strategy *strategy = node->detail;
+    struct rowset groups = *node->rows;
+    groups.left = rewrite_input_rows(dag, node, 0);
+    groups.column = rewrite_over(dag, groups.column, groups.left);
+    if (strategy->ranked)
+        groups.ranked = rewrite_aggregate(dag, strategy->ranked, dag_rows(dag, &groups));
+    groups.aggregation = strategy->aggregation;
+    groups.npartitions = strategy->npartitions;
+    return dag_rows(dag, &groups);
+}
+
+static void choose(struct dag *dag, struct dag_node *node, struct strategy wanted)
+{
+    struct strategy *strategy = dag_alloc(dag, sizeof(*strategy));
+    if (!strategy)
+        return;
+    *strategy = wanted;
+    edit_replace(dag, node, replace_groups, strategy);
+}
+
+static void leave_unordered(struct dag *dag, struct dag_node *node)
+{
+    double count = ceil(estimate_rows(dag, node->rows) / PARTITION_GROUPS);
+    count = isnan(count) ? PARTITIONS_UNKNOWN : fmin(count, PARTITIONS_MAX);
+    choose(dag, node, (struct strategy){{.is_unordered = true}, NULL, (int32_t)count});
+}
+
+/* The top-k stays, and finds among the candidates what it would among all groups. */
+static void push_limit(struct dag *dag, const struct regroup *top)
+{
+    const struct col *key = top->inputs[0]->columns[0];
+    struct dag_node *node = dag_node_of(dag, top->inputs[0]->rows);
+    struct aggregation limited = {.limit = top->top_k.limit,
+                                  .descends = top->top_k.ordering.descends[0],
+                                  .missing_first = top->top_k.ordering.missing_first};
+    if (limited.limit > 0 && key->kind == COL_AGGREGATE && node->nconsumers == 1 &&
+        !node->is_pinned && is_candidate(dag, node))
+        choose(dag, node, (struct strategy){limited, key, 1});
+}
+
+void rule_hash_aggregate(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        if (node->rows->regroup && node->rows->regroup->operator== & top_operator)
+            push_limit(dag, node->rows->regroup);
+        else if (!(node->required & REQUIRES_ORDER) && is_candidate(dag, node))
+            leave_unordered(dag, node);
+    }
+}

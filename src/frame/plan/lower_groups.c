@@ -1,0 +1,114 @@
+/* The tasks of an aggregation after its pass: a tree that combines partials, and tasks that finish
+ * a share of the groups each. */
+#include "frame/plan/emission.h"
+#include "graph/graph.h"
+
+/* Partials are merged this many at a time. */
+#define SPLIT_EVERY 16
+/* So many tasks merge sorted groups, a share of them each. */
+#define GROUP_SHARES 8
+/* Results are taken out of a pass's list unless they come from a combination. */
+#define NOT_IN_A_LIST (-1)
+
+/* The partials of a sink, on their way to its result. */
+struct merging {
+    struct emission *emission;
+    struct pass *pass;
+    dk_value program;
+    size_t sink;
+    struct vector *partials; /* dk_task_id */
+    int32_t in_list;
+    struct vector *args;
+};
+
+static dk_status push_sink(const struct merging *merging)
+{
+    DK_TRY(emission_push(merging->args, dk_value_ref(merging->program)));
+    DK_TRY(emission_push(merging->args, dk_value_int((int64_t)merging->sink)));
+    return emission_push(merging->args, dk_value_int(merging->in_list));
+}
+
+static dk_status push_tasks(const struct merging *merging, const dk_task_id *tasks, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        DK_TRY(emission_push(merging->args, dk_value_task(tasks[i])));
+    return DK_OK;
+}
+
+static const char *label_of_step(const struct merging *merging, const char *step, int level)
+{
+    return emission_label(merging->emission, merging->pass, step, merging->sink, level);
+}
+
+/* Replaces the partials by no more than SPLIT_EVERY, level by level. */
+static dk_status add_combines(struct merging *merging)
+{
+    struct vector *partials = merging->partials;
+    dk_task_id *tasks = partials->data;
+    for (int level = 1; partials->count > SPLIT_EVERY; level++) {
+        const char *label = label_of_step(merging, "combine", level);
+        if (!label)
+            return DK_ENOMEM;
+        size_t made = 0;
+        for (size_t start = 0; start < partials->count; start += SPLIT_EVERY, made++) {
+            size_t left = partials->count - start;
+            DK_TRY(push_sink(merging));
+            DK_TRY(push_tasks(merging, tasks + start, left < SPLIT_EVERY ? left : SPLIT_EVERY));
+            DK_TRY(emission_add(merging->emission, dk_key_at(label, (int64_t)made), "frame.combine",
+                                merging->args, &tasks[made]));
+        }
+        partials->count = made;
+        merging->in_list = NOT_IN_A_LIST;
+    }
+    return DK_OK;
+}
+
+/* Adds `count` tasks, of which the first `nshares` finish the groups and the others get none. */
+static dk_status add_finishes(const struct merging *merging, int32_t count, int32_t nshares,
+                              dk_task_id *out)
+{
+    const char *label = label_of_step(merging, "finish", 0);
+    if (!label)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < count; i++) {
+        DK_TRY(push_sink(merging));
+        DK_TRY(emission_push(merging->args, dk_value_int(i % nshares)));
+        DK_TRY(emission_push(merging->args, dk_value_int(nshares)));
+        if (i < nshares)
+            DK_TRY(push_tasks(merging, merging->partials->data, merging->partials->count));
+        DK_TRY(emission_add(merging->emission, count > 1 ? dk_key_at(label, i) : dk_key_text(label),
+                            "frame.finish", merging->args, &out[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status add_unordered(const struct merging *merging, int32_t npartitions, dk_task_id *out)
+{
+    struct lowering *lowering = merging->emission->lowering;
+    dk_task_id *tasks = arena_alloc(&lowering->arena, (size_t)npartitions * sizeof(*tasks));
+    if (!tasks)
+        return DK_ENOMEM;
+    DK_TRY(add_finishes(merging, npartitions, lowering->results_travel ? 1 : npartitions, tasks));
+    merging->pass->partitions[merging->sink] = tasks;
+    *out = tasks[0];
+    return DK_OK;
+}
+
+/* On a cluster one task finishes all groups, so that each partial travels once. */
+dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value program,
+                          size_t sink, struct vector *partials, struct vector *args,
+                          dk_task_id *out)
+{
+    struct merging merging = {emission, pass, program, sink, partials, (int32_t)sink, args};
+    const struct rowset *grouped = program_sink(pass->program, sink)->grouped;
+    dk_task_id shares[GROUP_SHARES];
+    DK_TRY(add_combines(&merging));
+    if (grouped->aggregation.is_unordered)
+        return add_unordered(&merging, grouped->npartitions, out);
+    if (!grouped->column || pass->tasks.count == 1 || emission->lowering->results_travel)
+        return add_finishes(&merging, 1, 1, out);
+    DK_TRY(add_finishes(&merging, GROUP_SHARES, GROUP_SHARES, shares));
+    DK_TRY(push_tasks(&merging, shares, GROUP_SHARES));
+    const char *label = label_of_step(&merging, "unite", 0);
+    return label ? emission_add(emission, dk_key_text(label), "frame.unite", args, out) : DK_ENOMEM;
+}
