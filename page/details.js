@@ -75,7 +75,7 @@ function addRelative(row, [key, state]) {
 
 function addStacks(parent, stacks) {
   if (stacks.error) {
-    add(parent, "p", "empty", `The worker does not tell what it runs: ${stacks.error}`);
+    add(parent, "p", "empty", `The worker did not report its call stacks: ${stacks.error}`);
     return;
   }
   for (const [key, lines] of Object.entries(stacks)) {
@@ -89,7 +89,7 @@ function addStacks(parent, stacks) {
 function addLog(parent, title, lines) {
   add(parent, "h3", "", title);
   if (lines.error || !lines.length) {
-    add(parent, "p", "empty", lines.error ? `It does not tell: ${lines.error}` : "It has said nothing yet.");
+    add(parent, "p", "empty", lines.error ? `The log is not available: ${lines.error}` : "The log is empty.");
     return;
   }
   const log = add(parent, "pre", "log");
@@ -154,7 +154,7 @@ export class TaskDetails {
       ["Result", task.nbytes >= 0 ? `${bytes(task.nbytes)}${task.type ? ` of ${task.type}` : ""}` : null],
       ["Held by", task.holders?.[0] ? (cell) => addWorkers(cell, task.holders, this.model) : null],
       ["Wanted by", task.clients?.[0] ? task.clients[1].join(", ") : null],
-      ["Tries left", task.retries || null],
+      ["Retries left", task.retries || null],
       ["Workers lost", task.suspicious || null],
     ]));
     this.parts.show("failure", [task.exception, task.traceback], (part, [exception, traceback]) => {
@@ -167,8 +167,8 @@ export class TaskDetails {
       if (shown) addStacks(part, { [task.key]: shown });
     });
     this.parts.show("relatives", [task.needs, task.users], (part, [needs, users]) => {
-      if (needs) addTable(part, "Needs the results of", needs, addRelative);
-      if (users) addTable(part, "Is needed by", users, addRelative);
+      if (needs) addTable(part, "Dependencies", needs, addRelative);
+      if (users) addTable(part, "Dependents", users, addRelative);
     });
     this.parts.show("story", task.story, (part, story) => addTable(part, "What was decided", [story.length, story],
       (row, [at, text]) => {
@@ -217,9 +217,9 @@ export class WorkerDetails {
       ["Threads", count(worker.threads)],
       ["CPU", seen && `${count(seen.cpu)} %`],
       ["Memory", seen && `${bytes(seen.memory)}${worker.limit ? ` of ${bytes(worker.limit)}` : ", without a limit"}`],
-      ["Results", seen && `${bytes(seen.managed)}${seen.spilled ? `, and ${bytes(seen.spilled)} on disk` : ""}`],
+      ["Results", seen && `${bytes(seen.managed)}${seen.spilled ? `, and ${bytes(seen.spilled)} spilled` : ""}`],
       ["Restarted by", worker.nanny],
-      ["Heard of", worker.seen > 5 ? `${duration(worker.seen)} ago` : "just now"],
+      ["Last heartbeat", worker.seen > 5 ? `${duration(worker.seen)} ago` : "just now"],
       ["Clock", isOff ? `${duration(Math.abs(worker.clock))} ${worker.clock > 0 ? "behind" : "ahead"}: times are shown as if it were right` : null],
       ...Object.entries(worker.resources).filter(([name]) => !OWN.includes(name)).map(([name, [used, all]]) => [name, `${used} of ${all} in use`]),
     ]));

@@ -21,7 +21,7 @@ function loopRows({ late, loops }, model) {
 const gpuRows = (of, text) => ({ gpus }, model) => gpus.filter((gpu) => of(gpu) !== null)
   .map((gpu) => [`worker ${place(model.workerName(gpu[0]))}`, of(gpu), "#45bf6f", text(gpu)]);
 
-const NO_GPU = "No worker tells of a GPU.";
+const NO_GPU = "No worker reports a GPU.";
 
 // As shares.js has them: rows of [name, value, colour, text].
 export const EXTRAS = {
@@ -31,17 +31,17 @@ export const EXTRAS = {
     empty: "No worker has measured a transfer by type yet. Dask's workers do; native ones measure it by worker.",
   },
   loops: {
-    title: "How long event loops take for a round", rows: loopRows,
-    note: "Whatever takes a loop longer lets others wait. Of Python's workers it is told how much of the time the "
+    title: "Event loop latency", rows: loopRows,
+    note: "A slow iteration delays all other messages. Python workers also report how much of the time the "
       + "interpreter's lock was held, if they measure it.",
   },
   own: {
-    title: "What the scheduler spends its time for",
+    title: "Scheduler time by message",
     rows: ({ own }) => own.map(([name, seconds, times]) => [
       name, seconds, colourOf(name), times ? `${duration(seconds)}, ${plural(times, "time")}` : duration(seconds),
     ]),
     empty: "Nothing has happened since this page was opened.",
-    note: "Counted while somebody looks: by the messages that have come, and for what was sent.",
+    note: "Measured while the dashboard is open, for received and sent messages.",
   },
   gpuMemory: {
     title: "Memory of GPUs", empty: NO_GPU,
@@ -49,7 +49,7 @@ export const EXTRAS = {
   },
   gpuUse: { title: "Use of GPUs", empty: NO_GPU, most: 100, rows: gpuRows((gpu) => gpu[1], ([, percent]) => `${count(percent)} %`) },
   rmm: {
-    title: "Memory that RMM has on GPUs", empty: "No worker tells of RMM, which manages the memory of GPUs.",
+    title: "Memory that RMM has on GPUs", empty: "No worker reports RMM, which manages the memory of GPUs.",
     rows: gpuRows((gpu) => gpu[4], ([, , , , used, all]) => (all ? `${bytes(used)} of ${bytes(all)}` : bytes(used))),
   },
 };

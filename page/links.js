@@ -24,7 +24,7 @@ export class Links {
     context.fillStyle = theme.faint;
     if (!extras?.links.length) {
       context.textAlign = "center";
-      context.fillText("No worker has got much from another yet.", width / 2, Math.min(40, height / 2));
+      context.fillText("No large transfer between workers yet.", width / 2, Math.min(40, height / 2));
       this.size = 0;
       return;
     }
@@ -55,7 +55,7 @@ export class Links {
     }
     context.fillStyle = theme.faint;
     context.textAlign = "left";
-    context.fillText("columns: who sends; rows: who gets", room, 8);
+    context.fillText("columns: senders; rows: receivers", room, 8);
     context.textAlign = "right";
     const every = Math.ceil(14 / size);
     names.forEach((name, i) => {

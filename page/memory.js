@@ -26,7 +26,7 @@ export function memoryRows(memory) {
   return [
     ["results", bytes(memory.managed)],
     ["other memory", bytes(memory.unmanaged)],
-    ["on disk", bytes(memory.spilled)],
+    ["spilled", bytes(memory.spilled)],
   ];
 }
 

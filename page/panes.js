@@ -45,7 +45,7 @@ function clusterMemory(main, model) {
   const track = add(body, "div", "track");
   const parts = ["managed", "unmanaged", "spilled"].map((part) => add(track, "i", part));
   const legend = add(body, "p", "legend");
-  const texts = ["results", "other", "on disk"].map((text, i) => {
+  const texts = ["results", "other", "spilled"].map((text, i) => {
     const entry = add(legend, "span", ["managed", "unmanaged", "spilled"][i]);
     return (size) => { entry.textContent = `${text} ${bytes(size)}`; };
   });

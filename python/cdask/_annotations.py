@@ -146,7 +146,7 @@ def _whole(name, number):
     if not isinstance(number or 0, Number):
         raise TypeError(f"{name} must be a number, got {number!r}")
     if int(number or 0) != (number or 0):
-        raise ValueError(f"{name} must be a whole number, got {number!r}")
+        raise ValueError(f"{name} must be an integer, got {number!r}")
     return int(number or 0)
 
 

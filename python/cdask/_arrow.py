@@ -43,7 +43,7 @@ def import_batch(batch, index):
     for field in batch.schema:
         if getattr(field.type, "extension_name", "") == "pandas.period":  # whose numbers would be taken for values
             raise TypeError(f"{'the index' if field.name == index else f'column {field.name!r}'} has periods, which are "
-                            "not supported: make timestamps of them by to_timestamp(), or text by astype(str)")
+                            "not supported: make timestamps of them by to_timestamp(), or strings by astype(str)")
     schema, array, out = _abi.ArrowSchema(), _abi.ArrowArray(), _abi.table_p()
     batch._export_to_c(ctypes.addressof(array), ctypes.addressof(schema))
     try:
@@ -78,12 +78,12 @@ def index_text(name):
 def check_times(series, what):
     """Refuses numbers among times, of which Arrow would make times near 1970.   Errors: TypeError."""
     if pd.api.types.infer_dtype(series) not in ("datetime", "datetime64", "date", "timedelta", "timedelta64", "time", "empty"):
-        raise TypeError(f"{what} would have times and other values, and a column is of one type: put times in the place of "
-                        "times, such as pd.Timestamp(0), choose the columns that are meant (df[['x']].fillna(0)), or make text "
-                        "of the times first by astype(str)")
+        raise TypeError(f"{what} would mix timestamps with other values, and a column has one type: replace timestamps with "
+                        "timestamps, such as pd.Timestamp(0), select the intended columns (df[['x']].fillna(0)), or first "
+                        "convert them to strings with astype(str)")
     if len({value.tzinfo is None for value in series.dropna() if hasattr(value, "tzinfo")}) > 1:
-        raise TypeError(f"{what} would have tz-naive and tz-aware times, and a column is of one type: give all of them a zone, or "
-                        "none, such as fillna(pd.Timestamp('2015-03-28', tz='UTC')) for times with a zone")
+        raise TypeError(f"{what} would have tz-naive and tz-aware timestamps, and a column has one type: give all of them a zone, or "
+                        "none, such as fillna(pd.Timestamp('2015-03-28', tz='UTC')) for tz-aware timestamps")
 
 
 def array(series, what):
@@ -94,8 +94,8 @@ def array(series, what):
     except (pa.ArrowInvalid, pa.ArrowTypeError, pa.ArrowNotImplementedError) as problem:
         kinds = sorted({type(value).__name__ for value in series.dropna()})
         if len(kinds) > 1:
-            raise TypeError(f"{what} has values of several types, {', '.join(kinds)}, and a column is of one: make all of them "
-                            "text by astype(str), or choose those that are meant") from None
+            raise TypeError(f"{what} has values of several types, {', '.join(kinds)}, and a column has one: convert all of "
+                            "them to strings with astype(str), or choose those that are meant") from None
         raise TypeError(f"{what} of type {series.dtype}: {problem}") from None
     made = joined(made) if isinstance(made, pa.ChunkedArray) else made
     if series.dtype == object and pa.types.is_temporal(made.type):
@@ -276,7 +276,7 @@ def kind_of(dtype):
     if kind != _abi.DK_TYPE_COUNT:
         return kind
     if isinstance(dtype, pd.DatetimeTZDtype):
-        raise TypeError(f"the time zone {dtype.tz} is not supported: convert the times to one with a name first, such as "
+        raise TypeError(f"the time zone {dtype.tz} is not supported: convert the timestamps to one with a name first, such as "
                         "tz_convert('Europe/Berlin')")
     if str(dtype) in INSTEAD:
         raise TypeError(f"the type {dtype} is not supported: use {INSTEAD[str(dtype)]}, which holds all its values")

@@ -144,7 +144,7 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
 def microseconds(times: pd.Series) -> pd.Series:
     """Times of day as numbers.   Errors: TypeError, there are other values."""
     if not all(map(is_time, times.dropna())):
-        raise TypeError(f"column {times.name!r} has other values among times of day without a zone: make texts of all by "
+        raise TypeError(f"column {times.name!r} has other values among times of day without a zone: convert all to strings with "
                         "astype(str)")
     numbers = pa.array(times.astype(object), pa.time64("us"), from_pandas=True).cast(pa.int64())
     return pd.Series(pd.Int64Dtype().__from_arrow__(numbers), times.index, name=times.name)  # type: ignore[attr-defined]

@@ -143,7 +143,7 @@ def text_of(label: Any) -> str:
     if type(label).__name__ in ("Period", "Interval"):
         return str(label)  # typed() makes them again
     if not isinstance(label, tuple):
-        raise TypeError(f"column names must be strings, numbers or times, not {label!r}: "
+        raise TypeError(f"column names must be strings, numbers or timestamps, not {label!r}: "
                         "rename them with df.columns = df.columns.astype(str)")
     if not all(isinstance(part, str) for part in label):
         raise TypeError(f"the parts of a column's name must be strings, not {label!r}")

@@ -86,5 +86,5 @@ def seconds(time_, default=None):
     unit = found and (found[2].lower() or "s")
     factor = UNITS.get(unit) or UNITS.get((unit or "").removesuffix("s"))
     if not found or not factor:
-        raise ValueError(f"not a time: {time_!r}")
+        raise ValueError(f"not a duration: {time_!r}")
     return float(found[1] or 1) * factor

@@ -181,7 +181,7 @@ def test_numbers_among_times() -> None:
             try:
                 found = make(df).compute()
             except TypeError as refused:
-                assert "a column is of one type: put times in the place of times" in str(refused)
+                assert "a column has one type: replace timestamps with timestamps" in str(refused)
             else:
                 assert found.tolist() == make(data).tolist()
     mixed = pd.DataFrame({"a": [pd.Timestamp(0), 5]})  # which are objects to pandas as well

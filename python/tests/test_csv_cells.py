@@ -208,9 +208,9 @@ def test_advice_for_numbers(tmp_path: pathlib.Path, cell: str, dtype: str, readi
     (["2.5%", "10%"], 12.5)], ids=str)
 def test_advice_for_symbols(tmp_path: pathlib.Path, cells: list[str], total: float) -> None:
     path = write(tmp_path, "a;b\n" + "".join(f"{cell};1\n" for cell in cells))
-    with pytest.raises(ValueError, match="take the rest out of the text") as error:
+    with pytest.raises(ValueError, match="remove the rest from the string") as error:
         dd.read_csv(path, sep=";", dtype={"a": "float64"}).compute()
-    df, advice = dd.read_csv(path, sep=";"), str(error.value).split("out of the text: ")[1].removesuffix(".")
+    df, advice = dd.read_csv(path, sep=";"), str(error.value).split("from the string: ")[1].removesuffix(".")
     assert eval(advice, {"df": df}).sum().compute() == total
 
 

@@ -277,7 +277,7 @@ def test_no_date_among_times_of_a_zone(tmp_path: Path, zone: str, other: str) ->
 
 def test_times_with_and_without_an_offset(tmp_path: Path) -> None:
     """They are text, as in pandas, and a warning says what makes times of them."""
-    with pytest.raises(DataWarning, match="read as text") as caught:
+    with pytest.raises(DataWarning, match="read as strings") as caught:
         read(tmp_path / "a.csv", ["2024-01-31 09:00+01:00", "2024-01-31 09:00"])
     [advice] = re.findall(r"to_datetime\(.*\)", str(caught.value))
     got = eval(advice, {"df": dd.read_csv(tmp_path / "a.csv"), "to_datetime": dd.to_datetime}).compute()
@@ -356,7 +356,7 @@ def as_advised(path: Path, message: object) -> Any:
 @pytest.mark.parametrize("texts", [["20240105", "00000000"], ["20240105", "99991231"], ["20240105", "020"], ["007"]], ids=str)
 def test_advice_to_read_text(tmp_path: Path, texts: list[str]) -> None:
     """It gives the texts, also where they are digits."""
-    with pytest.raises(ParserError, match="read it as text") as caught:
+    with pytest.raises(ParserError, match="read it as strings") as caught:
         read(tmp_path / "a.csv", texts)
     assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == texts
 
@@ -463,7 +463,8 @@ def test_formats_without_directives(tmp_path: Path, pattern: str, text: str, mea
     assert dd.read_csv(path, date_format=pattern).day.compute()[0] == text
 
 
-@pytest.mark.parametrize(("offsets", "cause"), [(["+05:53"], r"no zone .* \+05:53"), (["+01:00", "+02:00"], "several offsets")])
+@pytest.mark.parametrize(("offsets", "cause"), [(["+05:53"], r"no supported time zone .* \+05:53"),
+                                                (["+01:00", "+02:00"], "several UTC offsets")])
 def test_offsets_without_a_zone(tmp_path: Path, offsets: list[str], cause: str) -> None:
     """The warning says why they are text, and its advice gives the times."""
     texts = [f"2024-01-31T10:00:00{offset}" for offset in offsets]

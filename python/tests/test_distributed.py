@@ -463,7 +463,7 @@ def test_required_encryption():
     ({"bogus": 1}, TypeError, "'bogus'"),
     ({"security": True}, NotImplementedError, "security=True"),
     ({"n_workers": -1}, ValueError, "n_workers must be at least 0, got -1"),
-    ({"n_workers": "two"}, TypeError, "n_workers must be a whole number, got 'two'"),
+    ({"n_workers": "two"}, TypeError, "n_workers must be an integer, got 'two'"),
     ({"threads_per_worker": 0}, ValueError, "threads_per_worker must be at least 1, got 0"),
     ({"memory_limit": "bogus"}, ValueError, "Could not interpret 'bogus' as a byte unit"),
     ({"memory_limit": "4 XB"}, ValueError, "Could not interpret '4 XB' as a byte unit"),
@@ -512,7 +512,7 @@ def test_dashboard_behind_a_proxy():
 
 @pytest.mark.parametrize("options, text", [({"maximum": 2.5}, "maximum must be int or inf; got 2.5"),
                                            ({"minimum": 3, "maximum": 2}, "minimum must be from 0 to maximum=2, got 3"),
-                                           ({"interval": "often"}, "not a time: 'often'")])
+                                           ({"interval": "often"}, "not a duration: 'often'")])
 def test_adapt_to_nonsense(options, text):
     with LocalCluster(n_workers=0, dashboard_address=None) as cluster:
         with pytest.raises(ValueError, match=text):

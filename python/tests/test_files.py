@@ -169,7 +169,7 @@ def test_divisions() -> None:
     assert df.divisions == (0, 10, 20, 30, 35)
     read.clear()
     assert df.loc[12:25].compute(scheduler="sync").x.tolist() == [1, 2, 2] and read == [1, 2]
-    with pytest.raises(ValueError, match="4 partitions have 5 labels, not 3"):
+    with pytest.raises(ValueError, match="4 partitions need 5 values, not 3"):
         dd.from_map(part, range(4), meta=part(0), divisions=[0, 10, 35])
     with pytest.raises(ValueError, match="ascending"):
         dd.from_map(part, range(2), meta=part(0), divisions=[0, 20, 10])

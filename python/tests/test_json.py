@@ -116,7 +116,7 @@ def test_given_types(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("line", "message"), [
-    ("[1, 2]", "each line has to hold an object"), ('{"a": 1', "',' or '}'"), ('{"a": 1} {"a": 2}', "behind the object"),
+    ("[1, 2]", "each line has to hold an object"), ('{"a": 1', "',' or '}'"), ('{"a": 1} {"a": 2}', "after the object"),
     ('{"a": "x}', "no closing quote"), ('{"a": [1}', "a bracket is not closed|',' or '}'"), ('{a: 1}', "in double quotes"),
     ('{"a" 1}', "':' is expected"), ('{"a": nil}', "a value is expected"), ('{"a": }', "a value is expected"),
     ('{"a": "x"}', "column 'a': cannot parse 'x' as int64; pass dtype={'a': 'str'}"),
@@ -211,7 +211,7 @@ def test_options_of_pandas(tmp_path: Path) -> None:
 def test_names_that_are_no_text(tmp_path: Path) -> None:
     """The error names file and line."""
     (tmp_path / "a.json").write_bytes(b'{"a": 1}\n{"\xff": 1}\n')
-    with pytest.raises(ValueError, match="a.json:2: the name before this is no text in UTF-8"):
+    with pytest.raises(ValueError, match="a.json:2: the name before this is not a valid UTF-8 string"):
         dd.read_json(tmp_path / "a.json")
 
 

@@ -150,7 +150,7 @@ def test_texts_that_tell_how_far_from_utc_they_are(zone):
     if zone is None:
         with pytest.raises(ValueError, match="must be timezone aware"):
             lazy.truncate(before="2020-03-29T02:00Z")
-        with pytest.raises(TypeError, match="the times have no zone"):
+        with pytest.raises(TypeError, match="cannot compare timezone-naive"):
             lazy.index.to_series().gt("2020-03-29T02:00Z")
 
 
@@ -210,7 +210,7 @@ def test_cluster():
         lazy = dd.from_pandas(table, npartitions=9).persist()
         same(lazy.loc["2015-04-22":"2015-04-24"].compute(), table.loc["2015-04-22":"2015-04-24"])
         same(lazy.loc[table.index[[9, 2]].tolist()].compute(), table.loc[table.index[[9, 2]].tolist()])
-        with pytest.raises(KeyError, match="no row is labelled"):
+        with pytest.raises(KeyError, match="no row has the index value"):
             lazy.map_partitions(lambda part: part).loc["2013"].compute()
 
 
@@ -218,7 +218,7 @@ TIMES = pd.DataFrame({"x": range(9)}, pd.date_range("2015", periods=9, name="t")
 
 
 @pytest.mark.parametrize("wrong, problem, text", [
-    (lambda df: df.loc["nonsense"], KeyError, "'nonsense': the labels of index 't' are datetime64"),
+    (lambda df: df.loc["nonsense"], KeyError, "'nonsense': the values of index 't' are datetime64"),
     (lambda df: df.loc["nonsense":], TypeError, "nonsense"), (lambda df: df.loc[3], KeyError, "3"),
     (lambda df: df.loc[3:5], TypeError, "datetime64"), (lambda df: df.loc[None], KeyError, "None"),
     (lambda df: df.loc["2015", "y"], KeyError, "y"), (lambda df: df.loc["2015", "x", 1], KeyError, "too many"),
@@ -232,7 +232,7 @@ def test_what_is_wrong(wrong, problem, text):
 
 
 def test_mixed_labels():
-    with pytest.raises(TypeError, match="the index has labels of several types: int, str"):
+    with pytest.raises(TypeError, match="the index has values of several types: int, str"):
         dd.from_pandas(pd.DataFrame({"x": [1, 2]}, [1, "a"]))
 
 

@@ -152,12 +152,12 @@ def test_arrow() -> None:
 
 
 @pytest.mark.parametrize(("call", "message"), [
-    (lambda df: df.groupby("list").x.sum(), "groupby 'list': objects of Python have no order"),
-    (lambda df: df.sort_values("any"), "sort_values 'any': objects of Python have no order"),
-    (lambda df: df.set_index("any"), "set_index 'any': objects of Python have no order"),
-    (lambda df: df["list"].nunique().compute(), "nunique: column 'list' has objects of Python, .*unhashable.*: make numbers"),
-    (lambda df: df.words.mean().compute(), "mean: column 'words' has objects of Python"),
-    (lambda df: df["list"].median(), "does not support operation 'median': make numbers or texts"),
+    (lambda df: df.groupby("list").x.sum(), "groupby 'list': Python objects cannot be sorted"),
+    (lambda df: df.sort_values("any"), "sort_values 'any': Python objects cannot be sorted"),
+    (lambda df: df.set_index("any"), "set_index 'any': Python objects cannot be sorted"),
+    (lambda df: df["list"].nunique().compute(), "nunique: column 'list' has Python objects, .*unhashable.*: convert them"),
+    (lambda df: df.words.mean().compute(), "mean: column 'words' has Python objects"),
+    (lambda df: df["list"].median(), "does not support operation 'median': convert the values to numbers or strings"),
     (lambda df: df.map_partitions(lambda part: part.x.map(lambda x: [x]), meta=("x", "str")).compute(),
      "pass an example that has"),
     (lambda df: df[["any"]].to_arrow(), "values of several types, which Arrow does not have")])

@@ -322,7 +322,7 @@ def test_divisions_that_are_enforced():
     data = pd.DataFrame({"x": range(50)})
     lazy = dd.from_pandas(data, npartitions=5)
     pd.testing.assert_frame_equal(lazy.enforce_runtime_divisions().compute(), data)
-    with pytest.raises(RuntimeError, match=r"failed for partition 0: expected labels from 0 up to 9, and there are 0 to 9"):
+    with pytest.raises(RuntimeError, match=r"failed for partition 0: expected index values from 0 up to 9, and there are 0 to 9"):
         divided(lazy, [0, 9, 20, 30, 40, 49]).enforce_runtime_divisions().compute()
     with pytest.raises(ValueError, match="No known divisions"):
         lazy.clear_divisions().enforce_runtime_divisions()

@@ -57,5 +57,5 @@ def test_order_of_parameters():
 def test_labels_of_groups_do_not_move():
     """The labels would have to change, which those of rows that go back to their places do not."""
     lazy = dd.from_pandas(DATA.set_index(pd.date_range("2024", periods=5)), npartitions=2)
-    with pytest.raises(NotImplementedError, match="moves labels"):
+    with pytest.raises(NotImplementedError, match="shifts (only )?the index"):
         lazy.groupby("key").x.shift(1, freq="D")

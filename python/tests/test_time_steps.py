@@ -97,12 +97,12 @@ def test_neighbours_of_missing_rows(method: str) -> None:
 
 
 MISTAKES: dict[str, tuple[Any, type[Exception], str]] = {
-    "rows": (lambda df: df.shift("1h"), TypeError, r"number of rows, not '1h': shift\(freq='1h'\) moves"),
+    "rows": (lambda df: df.shift("1h"), TypeError, r"number of rows, not '1h': shift\(freq='1h'\) shifts"),
     "difference": (lambda df: df.x.diff("1h"), TypeError, r"diff\(\): periods is a number of rows, not '1h'$"),
     "method": (lambda df: df.asfreq("h", method="fill"), ValueError, "Invalid fill method"),
     "words": (lambda df: df.resample("5 minutes"), ValueError, "5 minutes, write for example 15min, 6h, 1D, W"),
     "fixed": (lambda df: df.index.floor("1 day"), ValueError, "1 day, write for example 30s, 15min, 6h or 1D"),
-    "twice": (lambda df: df.loc["2024-10-27 02"], ValueError, r"in a text an offset such as \+01:00: clocks of"),
+    "twice": (lambda df: df.loc["2024-10-27 02"], ValueError, r"an offset such as \+01:00 in the string: it occurs twice in"),
     "repeated": (lambda df: df.reset_index().set_index("x", verify_integrity=True), ValueError, "duplicate keys, such as 0, 0"),
     "unknown": (lambda df: df.index.get_loc("2024"), AttributeError, "Index.get_loc is not in cdask yet"),
 }

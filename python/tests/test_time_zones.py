@@ -180,7 +180,7 @@ TEXTS = [["2015-03-28 10:00:00+01:00", "2015-03-28 11:00:00+01:00", ""], ["2015-
          ["2015-03-28 10:00:00+01:00", "2015-03-30 10:00:00+02:00"], ["2015-03-28 10:00:00+01:00", "2015-03-30 10:00:00"]]
 
 
-@pytest.mark.filterwarnings("ignore:.*is read as text")
+@pytest.mark.filterwarnings("ignore:.*is read as strings")
 @pytest.mark.parametrize("texts", TEXTS)
 def test_csv(tmp_path: Path, texts: list[str]) -> None:
     """Texts with one offset from UTC are times of its zone, others stay texts."""

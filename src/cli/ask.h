@@ -26,9 +26,9 @@ struct ask {
 /* The lines of the options that all have. */
 #define ASK_USAGE                                                                                  \
     "  --timeout SECONDS   how long to wait for an answer (default 10)\n"                          \
-    "  --tls-ca-file FILE  for tls://: the authority that is trusted, in PEM,\n"                   \
-    "  --tls-cert FILE     a certificate of its for us\n"                                          \
-    "  --tls-key FILE      and the key of that (default: it is in the same file)\n"                \
+    "  --tls-ca-file FILE  for tls://: the CA certificate, in PEM\n"                               \
+    "  --tls-cert FILE     our certificate, signed by that CA\n"                                   \
+    "  --tls-key FILE      its private key (default: in the certificate file)\n"                   \
     "  --help              this text\n"
 
 /* Reads the command line, and calls `run`, whose exit status it returns. */

@@ -24,8 +24,8 @@ static const struct {
 } commands[] = {
     {"cluster", cluster_command, "start a scheduler and workers on this machine"},
     {"convert", convert_command, "read files of one format and write another"},
-    {"demo", demo_command, "compute with made-up stock prices, and show what it takes"},
-    {"demo-data", demo_data_command, "write made-up stock prices as CSV files"},
+    {"demo", demo_command, "compute on synthetic stock prices, and show time and memory"},
+    {"demo-data", demo_data_command, "write synthetic stock prices as CSV files"},
     {"info", info_command, "ask a scheduler who it is and which workers it has"},
     {"scheduler", scheduler_command, "run the scheduler of a cluster"},
     {"top", top_command, "show in the terminal what a cluster does"},

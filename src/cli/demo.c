@@ -16,11 +16,11 @@ static const char usage[] =
     "  --symbol NAME     which stock (default GOOG)\n"
     "  --plan            also show the plan: what is read, and what each task does\n"
     "  --profile         also show where the time goes, under each scheduler\n"
-    "  --stacks          also show the functions that were found running, as a tree\n"
-    "  --cluster         compute on a cluster that is started for it, and beside it here\n"
-    "  --address ADDRESS compute on the cluster of the scheduler at ADDRESS, and beside it here\n"
-    "  --dashboard       show live in a browser what runs, until Enter is pressed\n"
-    "  --workers N       threads or processes (default: one a CPU)\n"
+    "  --stacks          also show sampled call stacks, as a tree\n"
+    "  --cluster         compute on a new local cluster, and locally for comparison\n"
+    "  --address ADDRESS compute on the cluster at ADDRESS, and locally for comparison\n"
+    "  --dashboard       serve the dashboard until Enter is pressed\n"
+    "  --workers N       threads or processes (default: one per CPU)\n"
     "  --visualize FILE  also draw the task graph as .svg, .png or .pdf (needs "
     "Graphviz)\n" TLS_USAGE "  --help            this text\n";
 

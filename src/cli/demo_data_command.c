@@ -16,7 +16,7 @@
 
 static const char usage[] =
     "Usage: cdask demo-data [OPTION]...\n"
-    "Write made-up stock prices to DIRECTORY/stocks/SYMBOL/YYYY-MM-DD.csv, one file for each\n"
+    "Write synthetic stock prices to DIRECTORY/stocks/SYMBOL/YYYY-MM-DD.csv, one file for each\n"
     "business day (Monday to Friday), with the columns timestamp,close,high,low,open.\n"
     "\n"
     "  --start DATE         first day (default " DEFAULT_START ")\n"

@@ -21,46 +21,42 @@
 
 static const char usage[] =
     "Usage: cdask scheduler [OPTION]...\n"
-    "Run the scheduler of a cluster, which `cdask worker` and `dask worker` join and clients of\n"
-    "both use. Ctrl-C ends it.\n"
+    "Run the scheduler of a cluster, for the workers and clients of cdask and of Dask.\n"
+    "Ctrl-C stops it.\n"
     "\n"
-    "  --host HOST              listen at this name or number (default 127.0.0.1; \"\" or "
-    "0.0.0.0:\n"
-    "                           reachable from everywhere, by anyone)\n"
-    "  --interface NAME         listen at the address of this network interface\n"
-    "  --protocol tcp|tls       tls asks for the three options of TLS, which imply it\n"
-    "  --port PORT              listen at this port (default 8786; 0: any that is free), or at "
-    "the\n"
-    "                           first that is free of FIRST:LAST\n"
-    "  --scheduler-file FILE    write the address there, for workers and clients; removed at the "
-    "end\n"
-    "  --dashboard-address AT   serve the live page and /metrics there: :8787 (the default), at\n"
-    "                           --host, or HOST:PORT; at another port when that one is in use\n"
-    "  --dashboard-prefix PATH  stands before each of their paths\n"
-    "  --no-dashboard           serve none\n"
-    "  --pid-file FILE          write the process's number there; removed at the end\n"
-    "  --allowed-failures N     give a task up when more than N workers died of it (default 3)\n"
-    "  --worker-saturation X    root tasks given to each thread of a worker at once (default 1.1)\n"
-    "  --worker-ttl TIME        a worker that is silent so long is lost (default 5 minutes)\n"
-    "  --no-workers-timeout TIME  tasks that no worker may run fail after that (default: "
-    "never)\n"
-    "  --idle-timeout TIME      end when there was nothing to do for so long (default: never)\n"
-    "  --unknown-task-duration TIME  what tasks are taken to last until one like them has run\n"
-    "                           (default 500 ms)\n"
-    "  --no-work-stealing       leave tasks where they are\n"
-    "  --work-stealing-interval TIME  so often are they moved to workers with less to do (default "
-    "1 s)\n"
-    "  --no-memory-manager      keep all copies of results until a client starts the active "
-    "memory\n"
+    "  --host HOST              host name or IP address to listen on (default 127.0.0.1;\n"
+    "                           \"\" or 0.0.0.0: reachable from everywhere, by anyone)\n"
+    "  --interface NAME         listen on the address of this network interface\n"
+    "  --protocol tcp|tls       tls needs the --tls-* options, which imply it\n"
+    "  --port PORT              port to listen on (default 8786; 0: any free port), or the\n"
+    "                           first free port of FIRST:LAST\n"
+    "  --scheduler-file FILE    write the address here for workers and clients; removed on exit\n"
+    "  --dashboard-address AT   serve the dashboard and /metrics at :PORT of --host (default\n"
+    "                           :8787) or at HOST:PORT; on another port if that is in use\n"
+    "  --dashboard-prefix PATH  URL prefix of the dashboard's routes\n"
+    "  --no-dashboard           open no HTTP port\n"
+    "  --pid-file FILE          write the process ID here; removed on exit\n"
+    "  --allowed-failures N     fail a task after it killed more than N workers (default 3)\n"
+    "  --worker-saturation X    root tasks assigned to each worker thread (default 1.1)\n"
+    "  --worker-ttl TIME        remove a worker that is silent this long (default 5 minutes)\n"
+    "  --no-workers-timeout TIME\n"
+    "                           fail tasks that no worker can run after TIME (default: never)\n"
+    "  --idle-timeout TIME      exit after being idle this long (default: never)\n"
+    "  --unknown-task-duration TIME\n"
+    "                           assumed duration of a new kind of task (default 500 ms)\n"
+    "  --no-work-stealing       disable work stealing\n"
+    "  --work-stealing-interval TIME\n"
+    "                           interval of work stealing (default 1 s)\n"
+    "  --no-memory-manager      keep all replicas until a client starts the active memory\n"
     "                           manager\n"
-    "  --memory-manager-interval TIME  so often it drops copies that nobody needs (default 2 s)\n"
-    "  --blocked-handlers NAMES  operations that nobody may ask for, separated by commas, such as\n"
-    "                           run_function\n"
-    "  --python PROGRAM         the Python that builds graphs of Dask's arrays and dataframes "
-    "(default:\n"
-    "                           $CDASK_PYTHON, or the first python3 on the PATH that has Dask)\n"
-    "  --python-timeout TIME    give it up when it is silent for so long (default 10 minutes)\n"
-    "  --no-python              do without: such graphs are refused\n"
+    "  --memory-manager-interval TIME\n"
+    "                           interval of dropping unneeded replicas (default 2 s)\n"
+    "  --blocked-handlers NAMES\n"
+    "                           comma-separated operations to refuse, such as run_function\n"
+    "  --python PROGRAM         the Python that builds graphs of Dask's arrays and dataframes\n"
+    "                           (default: $CDASK_PYTHON, or the first python3 that has Dask)\n"
+    "  --python-timeout TIME    stop that Python if it is silent this long (default 10 minutes)\n"
+    "  --no-python              start no Python, and refuse such graphs\n"
     "  --validate               check the whole state after every event, for debugging\n" TLS_USAGE
     "  --version                the version\n"
     "  --help                   this text\n";
@@ -250,8 +246,8 @@ static bool read_time(const char *option, const char *text, double *seconds)
 {
     if (quantity_parse_seconds(text, seconds))
         return true;
-    fprintf(stderr, "cdask scheduler: --%s: expected a time such as 5 minutes, not '%s'\n", option,
-            text);
+    fprintf(stderr, "cdask scheduler: --%s: expected a duration such as 5 minutes, not '%s'\n",
+            option, text);
     return false;
 }
 
@@ -281,8 +277,7 @@ static bool read_saturation(const char *text, double *out)
 
 static bool refuse(const char *name)
 {
-    fprintf(stderr, "cdask scheduler: --%s is not there: this scheduler runs nobody else's code\n",
-            name);
+    fprintf(stderr, "cdask scheduler: --%s is not there: this scheduler runs no user code\n", name);
     return false;
 }
 

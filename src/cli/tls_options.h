@@ -16,9 +16,9 @@
 
 /* Their lines of a command's help. */
 #define TLS_USAGE                                                                                  \
-    "  --tls-ca-file FILE       for tls://: the authority that is trusted, in PEM,\n"              \
-    "  --tls-cert FILE          a certificate of its for us\n"                                     \
-    "  --tls-key FILE           and the key of that (default: it is in the same file)\n"
+    "  --tls-ca-file FILE       for tls://: the CA certificate, in PEM\n"                          \
+    "  --tls-cert FILE          our certificate, signed by that CA\n"                              \
+    "  --tls-key FILE           its private key (default: in the certificate file)\n"
 
 /* Takes option number 0, 1 or 2. */
 void tls_take_option(int number, const char *value, struct tls_files *files);

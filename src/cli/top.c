@@ -10,13 +10,13 @@
 #include "cli/ask.h"
 #include "cli/screen.h"
 
-static const char usage[] = "Usage: cdask top [OPTION]... ADDRESS\n"
-                            "Show in the terminal what the cluster of cdask's scheduler at ADDRESS "
-                            "does: its workers, their\n"
-                            "memory, and how far tasks are. The key q quits. Without a terminal a "
-                            "line is printed each time.\n"
-                            "\n"
-                            "  --interval SECONDS  between two looks (default 1)\n" ASK_USAGE;
+static const char usage[] =
+    "Usage: cdask top [OPTION]... ADDRESS\n"
+    "Show in the terminal what the cluster of cdask's scheduler at ADDRESS does: its workers, "
+    "their\n"
+    "memory, and task progress. The key q quits. Without a terminal a line is printed each time.\n"
+    "\n"
+    "  --interval SECONDS  refresh interval (default 1)\n" ASK_USAGE;
 
 #define NAME_WIDTH   22
 #define BAR_WIDTH    16
@@ -247,7 +247,7 @@ static void draw_worker_titles(struct screen *screen)
     screen_put(screen, SCREEN_FAINT, NAME_WIDTH + 1, "Worker");
     screen_put(screen, SCREEN_FAINT, bar_width(screen) + NUMBER_WIDTH, "CPU");
     screen_put(screen, SCREEN_FAINT, bar_width(screen) + NUMBER_WIDTH, "Memory");
-    screen_put(screen, SCREEN_FAINT, -NUMBER_WIDTH, "On disk");
+    screen_put(screen, SCREEN_FAINT, -NUMBER_WIDTH, "Spilled");
     screen_put(screen, SCREEN_FAINT, -7, "Tasks");
     screen_put(screen, SCREEN_FAINT, -NUMBER_WIDTH, "Left");
     screen_next_line(screen);

@@ -9,7 +9,7 @@ static const char usage[] =
     "Ask cdask's scheduler at ADDRESS why the task KEY waits, runs where it does, was computed "
     "again\n"
     "or is gone: what it waits for, and what was decided about it lately.\n"
-    "KEY is as pages and logs show it: inc-1, or \"('read-csv', 0)\" in quotes.\n"
+    "KEY is as the dashboard and logs show it: inc-1, or \"('read-csv', 0)\" in quotes.\n"
     "\n" ASK_USAGE;
 
 static int show(const struct ask *ask, const struct wire_value *answer)
@@ -17,7 +17,7 @@ static int show(const struct ask *ask, const struct wire_value *answer)
     struct text text;
     struct wire_bytes told;
     if (!wire_read_text(answer, &told))
-        return ask_complain(ask, "the scheduler answers with something else than a text");
+        return ask_complain(ask, "the scheduler answers with something other than a string");
     text_init(&text, ask->memory);
     ask_put_foreign(&text, told, true);
     int failed = text_status(&text) != DK_OK;

@@ -64,7 +64,7 @@ void dk_report_text(const dk_report *report, char out[DK_REPORT_TEXT_MAX])
         snprintf(ntasks, sizeof(ntasks), ", %s task%s", human_count(report->ntasks, count),
                  report->ntasks == 1 ? "" : "s");
     if (report->put_on_disk_nbytes > 0)
-        snprintf(disk, sizeof(disk), ", %s put on disk",
+        snprintf(disk, sizeof(disk), ", %s spilled to disk",
                  human_bytes(report->put_on_disk_nbytes, size));
     snprintf(out, DK_REPORT_TEXT_MAX,
              "wall %s, user %s, sys %s%s, %s read, peak %s RSS, %s on the ledger%s",

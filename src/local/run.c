@@ -307,7 +307,7 @@ static void make_room(struct worker *worker, uint32_t id, dk_value result)
         return;
     int64_t begin_ns = time_now_ns(), nbytes = put_on_disk(result);
     if (worker->run->options->profile)
-        profile_kernel(&worker->profile, "put on disk", time_now_ns() - begin_ns, 0, nbytes);
+        profile_kernel(&worker->profile, "spill to disk", time_now_ns() - begin_ns, 0, nbytes);
 }
 
 static void fetch_args(const dk_value *args, size_t nargs)

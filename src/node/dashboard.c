@@ -28,7 +28,7 @@ dk_status dashboard_place_parse(const char *text, struct dashboard_place *out, d
     if (*text == ':')
         return error_set(err, DK_EINVAL, "'%s' has no port: one is from 0 to 65535", text);
     if (strstr(text, "://") || strchr(text, ',') || strlen(text) > ADDRESS_HOST_MAX)
-        return error_set(err, DK_EINVAL, "'%s' is no place for a dashboard: HOST:8787 or :8787",
+        return error_set(err, DK_EINVAL, "'%s' is not a dashboard address: HOST:8787 or :8787",
                          text);
     if (!strchr(text, ':')) {
         snprintf(out->host, sizeof(out->host), "%s", text);
@@ -36,10 +36,10 @@ dk_status dashboard_place_parse(const char *text, struct dashboard_place *out, d
         return DK_OK;
     }
     if (node_place_parse(text, &address, NULL) != DK_OK)
-        return error_set(err, DK_EINVAL,
-                         "'%s' is no place for a dashboard: HOST:8787 or :8787, with a port from 0 "
-                         "to 65535",
-                         text);
+        return error_set(
+            err, DK_EINVAL,
+            "'%s' is not a dashboard address: HOST:8787 or :8787, with a port from 0 to 65535",
+            text);
     snprintf(out->host, sizeof(out->host), "%s", address.host);
     out->port = (uint16_t)atoi(address.port);
     return DK_OK;

@@ -103,8 +103,8 @@ static dk_status take_pair(struct source *source, const yaml_node_pair_t *pair, 
     const yaml_node_t *key = yaml_document_get_node(&source->document, pair->key);
     char longer[NAME_MAX_NBYTES];
     if (!key || key->type != YAML_SCALAR_NODE)
-        return error_set(source->err, DK_EINVAL, "%s: '%s' has a key that is no word", source->from,
-                         name);
+        return error_set(source->err, DK_EINVAL, "%s: '%s' has a key that is not a string",
+                         source->from, name);
     int length = snprintf(longer, sizeof(longer), "%s%s%s", name, *name ? "." : "",
                           (const char *)key->data.scalar.value);
     if (length >= (int)sizeof(longer))

@@ -176,7 +176,8 @@ static dk_status unpack_map(struct plain_unpacker *unpacker, const struct wire_v
         enum wire_kind kind = map->as.entries[i].key.kind;
         if (kind == WIRE_TEXT)
             continue;
-        return error_set(unpacker->err, DK_ETYPE, "a map with %s as a key: a dk_value has texts",
+        return error_set(unpacker->err, DK_ETYPE,
+                         "a map with %s as a key: a dk_value has string keys",
                          wire_kind_name(kind));
     }
     const struct wire_value *items = (const struct wire_value *)(const void *)map->as.entries;

@@ -189,7 +189,8 @@ static dk_status read_key(struct reader *reader, const struct wire_value *header
 {
     const struct wire_value *key = wire_find(header, "key");
     if (!key || key->kind != WIRE_TEXT)
-        return error_set(reader->err, DK_ETYPE, "a dict with %s as a key: a dk_value has texts",
+        return error_set(reader->err, DK_ETYPE,
+                         "a dict with %s as a key: a dk_value has string keys",
                          key ? wire_kind_name(key->kind) : "nothing");
     return unpack_plain(reader, key, out);
 }

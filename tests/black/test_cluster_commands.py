@@ -23,9 +23,9 @@ def run(*words):
     (["scheduler", "--interface", "nope"], "--interface: there is no 'nope' with an address: there are lo"),
     (["scheduler", "--protocol", "ucx"], "--protocol: expected tcp or tls, not 'ucx'"),
     (["scheduler", "--host", "ucx://127.0.0.1"], "--protocol: expected tcp or tls, not 'ucx'"),
-    (["scheduler", "--worker-ttl", "soon"], "--worker-ttl: expected a time such as 5 minutes, not 'soon'"),
+    (["scheduler", "--worker-ttl", "soon"], "--worker-ttl: expected a duration such as 5 minutes, not 'soon'"),
     (["scheduler", "--worker-ttl", "10 ms"], "--worker-ttl: '10 ms' is not from 1 to 1e9 seconds"),
-    (["scheduler", "--idle-timeout", "soon"], "--idle-timeout: expected a time such as 5 minutes, not 'soon'"),
+    (["scheduler", "--idle-timeout", "soon"], "--idle-timeout: expected a duration such as 5 minutes, not 'soon'"),
     (["scheduler", "--preload", "x.py"], "--preload is not there"),
     (["scheduler", "--jupyter"], "--jupyter is not there"),
     (["worker", "127.0.0.1:1", "--interface", "nope"], "--interface: there is no 'nope'"),
@@ -155,7 +155,7 @@ def test_asked_among_options(command, before):
 
 @pytest.mark.parametrize("command", ["scheduler", "worker"])
 @pytest.mark.parametrize("place, message", [(":99999", "':99999' has no port: one is from 0 to 65535"),
-                                            ("foo:bar", "'foo:bar' is no place for a dashboard: HOST:8787 or :8787")])
+                                            ("foo:bar", "'foo:bar' is not a dashboard address: HOST:8787 or :8787")])
 def test_no_place_for_a_dashboard(command, place, message):
     done = run(command, "--dashboard-address", place)
     assert done.returncode == USAGE and message in done.stderr

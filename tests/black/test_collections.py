@@ -406,7 +406,7 @@ def test_given_up_while_it_imports(client, tmp_path):
 
 
 @pytest.mark.parametrize("options, message", [
-    (["--no-python"], "takes Python to build, which this scheduler does without"),
+    (["--no-python"], "needs a Python helper, which this scheduler lacks"),
     (["--python", "/bin/false"], "beside the scheduler it has ended with status 1. Install them there"),
     (["--python-timeout", "1"], "it has said nothing for 1 s"),
 ])

@@ -219,7 +219,7 @@ def test_graph_groups_and_profile(cluster, browser, scheme, width):
                     tips.append(browser.until(TIP))
                 assert [tip.count("needs1") for tip in tips] == [0, 1, 0] and tips[0] == tips[2], tips
                 browser.press("Enter")
-                browser.until("return document.querySelector('.relatives')?.textContent.includes('Is needed by')")
+                browser.until("return document.querySelector('.relatives')?.textContent.includes('Dependents')")
         browser.point(width // 2, browser.run("return document.querySelector('main canvas').getBoundingClientRect().top") + 90)
         assert "all tasks" in browser.until(TIP)
         browser.run("document.querySelector('main canvas').focus()")

@@ -106,7 +106,7 @@ def test_pause_as_configured(settings):
 def test_wrong_settings(settings, tmp_path, monkeypatch):
     """They end the start, and say where they are."""
     settings("distributed:\n  scheduler:\n    worker-ttl: soon\n")
-    assert "expected a time" in refuse("scheduler") and "distributed.yaml" in refuse("scheduler")
+    assert "expected a duration" in refuse("scheduler") and "distributed.yaml" in refuse("scheduler")
     settings("distributed:\n  scheduler: [\n")
     assert f"{tmp_path}/distributed.yaml, line 3: this is no YAML" in refuse("scheduler")
     settings("- distributed\n")

@@ -132,7 +132,7 @@ def itself():
     (2**64, "an integer beyond 64 bits"),
     (2**63, "an integer beyond 63 bits"),
     (-2**63 - 1, "an integer beyond 64 bits"),
-    ({1: 2}, "a map with an integer as a key: a dk_value has texts"),
+    ({1: 2}, "a map with an integer as a key: a dk_value has string keys"),
     (itself(), "a container that is inside itself"),
 ])
 def test_refused(value, message):

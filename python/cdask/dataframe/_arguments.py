@@ -14,7 +14,7 @@ from .._dask_protocol import is_dask_collection
 from ..delayed import Delayed
 
 
-NO_ROWS = (": how many rows there are is not known before they are computed; use a pandas object with the same labels, or "
+NO_ROWS = (": how many rows there are is not known before they are computed; use a pandas object with the same index, or "
            "compute() first")
 
 

@@ -54,7 +54,7 @@ def only_value(rows: pd.Series, label: Any) -> pd.Series:
     if not len(rows):
         raise KeyError(label)
     if len(rows) > 1:
-        raise ValueError(f"at[...]: {len(rows)} rows have the label {label!r}: loc gives them all")
+        raise ValueError(f"at[...]: {len(rows)} rows have the index value {label!r}: loc gives them all")
     return rows
 
 

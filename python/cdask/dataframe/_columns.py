@@ -298,7 +298,7 @@ class Columns(Collection):
         if column in names:
             raise ValueError(f"cannot insert {column}, already exists")
         if not 0 <= loc <= len(names):
-            raise IndexError(f"there is no place {loc} among {len(names)} columns")
+            raise IndexError(f"there is no position {loc} among {len(names)} columns")
         rows: Any = self
         made = rows._assigned({column: value})
         self._handle = made[[*names[:loc], column, *names[loc:]]]._handle

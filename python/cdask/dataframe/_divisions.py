@@ -60,7 +60,7 @@ def compute_current_divisions(self: Any, col: str | None = None, set_divisions: 
         return labelled_again(self)
     if has_common:
         warnings.warn(f"Partitions have overlapping values of {name}, so divisions are non-unique: set_index() without "
-                      "`divisions` brings rows with equal labels together", stacklevel=2)
+                      "`divisions` brings rows with equal index values together", stacklevel=2)
     least = found.least.reindex(range(self.npartitions)).bfill().fillna(found.greatest.iloc[-1]).astype(found.least.dtype)
     divisions = (*least.tolist(), found.greatest.tolist()[-1])
     return divided(self, divisions) if set_divisions else divisions
@@ -89,8 +89,8 @@ class WithinDivisions:
         least, greatest = part.index.min(), part.index.max()
         is_last = number == len(self.divisions) - 2
         if least < first or greatest > last or (greatest == last and not is_last):
-            raise RuntimeError(f"`enforce_runtime_divisions` failed for partition {number}: expected labels from {first} up to "
-                               f"{last}, and there are {least} to {greatest}")
+            raise RuntimeError(f"`enforce_runtime_divisions` failed for partition {number}: expected index values from "
+                               f"{first} up to {last}, and there are {least} to {greatest}")
         return part
 
 

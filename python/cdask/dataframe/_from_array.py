@@ -93,7 +93,7 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
     if isinstance(x, Array):
         return of_values(x, columns, index)
     if index is not None and not hasattr(index, "npartitions"):
-        raise ValueError(f"the index must be an instance of lazy labels, such as df.index, not {type(index).__name__}")
+        raise ValueError(f"the index must be an instance of a lazy Index, such as df.index, not {type(index).__name__}")
     if x.ndim == 2 and x.shape[1] != x.shape[1]:
         raise ValueError("Shape along axis 1 must be known: compute_chunk_sizes() of the array finds it")
     x = x.rechunk({1: -1}) if x.ndim == 2 and len(x.chunks[1]) > 1 else x

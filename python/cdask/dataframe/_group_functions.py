@@ -485,7 +485,7 @@ def define_functions(of: type) -> None:
             check_keys(self)
             options = {key: value for key, value in options.items() if value is not None}
             if "freq" in options:
-                raise NotImplementedError(f"{name}(freq=...) of groups moves labels alone: df.{name}(periods, freq=...) does")
+                raise NotImplementedError(f"{name}(freq=...) of groups shifts only the index: df.{name}(periods, freq=...) does")
             if options or not isinstance(periods, int):
                 return changed(self, name, (periods,), options)
             return self._beside(function(self._frame, periods))

@@ -69,7 +69,7 @@ def key_of(rows: Any, by: Any) -> Series:
             return level_called(rows, by)
         return rows[by] if isinstance(rows, DataFrame) else level_called(rows, by)  # which says what there is
     raise TypeError(f"groupby: expected names of columns or of the index, lazy series with the same rows, or functions of the "
-                    f"labels, not {by!r}")
+                    f"index, not {by!r}")
 
 
 def keys_of(rows: Any, by: Any, level: Any) -> list[Series]:

@@ -325,7 +325,7 @@ class Index(Series):
         if freq is None and not isinstance(self.dtype, pd.PeriodDtype):
             if self.dtype.kind not in "mM":
                 return super().shift(periods)
-            raise TypeError(f"shift() of an index of {self.dtype} needs freq, the distance of its times, such as 'D'")
+            raise TypeError(f"shift() of an index of {self.dtype} needs freq, the step between its values, such as 'D'")
         if freq is not None and isinstance(self.dtype, pd.PeriodDtype):
             raise TypeError("the freq argument is not supported for periods, which have their own")
         moved = self.to_series().rename("0").shift(periods, freq or self.dtype.freq)

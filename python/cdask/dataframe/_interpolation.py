@@ -21,7 +21,7 @@ def places_of(column: Any, method: str) -> Any:
     if labels.dtype.kind == "M":
         return (labels - pd.Timestamp(0)) // NS
     if labels.dtype.kind not in "iuf":
-        raise TypeError(f"interpolate(method={method!r}) needs labels that are numbers or times, not {labels.dtype}")
+        raise TypeError(f"interpolate(method={method!r}) needs an index of numbers or timestamps, not {labels.dtype}")
     return labels
 
 

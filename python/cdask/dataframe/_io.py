@@ -119,7 +119,7 @@ def check_labels(index):
     """Refuses labels that have no order among each other.   Errors: TypeError."""
     kinds = sorted({type(label).__name__ for label in index if not pd.isna(label)})
     if len(kinds) > 1:
-        raise TypeError(f"the index has labels of several types: {', '.join(kinds)}; make them one, for example by "
+        raise TypeError(f"the index has values of several types: {', '.join(kinds)}; make them one, for example by "
                         "df.index = df.index.astype(str)")
 
 
@@ -175,7 +175,7 @@ def map_partitions(func, *args, meta=None, **kwargs):
     DataFrame or Series
     """
     if not args or not hasattr(args[0], "map_partitions"):
-        raise TypeError("map_partitions(): the first argument behind the function has to be a lazy dataframe or column")
+        raise TypeError("map_partitions(): the first argument after the function has to be a lazy dataframe or column")
     return args[0].map_partitions(func, *args[1:], meta=meta, **kwargs)
 
 

@@ -89,7 +89,7 @@ class Joining(Collection):
         refuse("merge", {"shuffle_method": shuffle_method}, shuffle_method=SHUFFLES)
         if sort:
             if left_index != right_index:
-                raise NotImplementedError("merge(sort=True) of labels with a column: sort_values() sorts the result")
+                raise NotImplementedError("merge(sort=True) of an index with a column: sort_values() sorts the result")
             right = side("right", right)
             joined = self.merge(right, how, on, left_on, right_on, left_index, right_index, suffixes, indicator,
                                 npartitions=npartitions, broadcast=broadcast, validate=validate)

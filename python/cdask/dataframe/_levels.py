@@ -56,7 +56,7 @@ def by_levels(rows: Any, key: Any) -> Any:
     if len(labels) > nlevels:
         raise KeyError(f"Key length ({len(labels)}) exceeds index depth ({nlevels})")
     if any(isinstance(label, slice) or pd.api.types.is_list_like(label) for label in labels):
-        raise NotImplementedError(f"loc[{key!r}]: of several levels loc takes single labels here: use reset_index() and filter "
+        raise NotImplementedError(f"loc[{key!r}]: of several levels loc takes only single values: use reset_index() and filter "
                                   "the rows, or compute() first")
     return labelled(rows, list(range(len(labels))), labels)
 

@@ -35,7 +35,7 @@ class Loc:
             return of_several_levels(rows, key)
         if isinstance(key, tuple):
             if len(key) != (2 if hasattr(rows, "columns") else 1):
-                raise KeyError(f"loc[{key!r}]: too many labels: there is one for the rows, and of dataframes one for the columns")
+                raise KeyError(f"loc[{key!r}]: too many indexers: pass one for the rows, and for a dataframe one for the columns")
             rows = columns_of(rows, key[1]) if len(key) == 2 else rows
             key = key[0]
         return rows_of(rows, key(self._rows) if callable(key) and not isinstance(key, Array) else key)

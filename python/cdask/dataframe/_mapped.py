@@ -232,7 +232,7 @@ def neighbours(rows: Any, width: Any, sign: int) -> Any:
     is_time = isinstance(width, (datetime.timedelta, np.timedelta64, str))
     amount = pd.Timedelta(width).as_unit("ns").value if is_time else operator.index(width)
     if amount < 0:
-        raise ValueError("before and after have to be positive numbers of rows, or lengths of time")
+        raise ValueError("before and after have to be positive numbers of rows, or durations")
     return rows._like(_abi.dk_neighbours(rows._frame, sign * amount, is_time))
 
 

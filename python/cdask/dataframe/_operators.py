@@ -145,7 +145,7 @@ def matched(name, self, other, axis=None, fill_value=None):
     is_column = isinstance(other, pd.Series) or type(other).__name__ in ("Series", "Index")
     of_rows = type(self).__name__ == "DataFrame" and is_column and axis in (0, "index")
     if type(self).__name__ == "DataFrame" and is_column and not of_rows and isinstance(other, Operators):
-        raise ValueError(f"Unable to {name} dd.Series with axis=1: the labels of its rows would be names of columns; axis=0 "
+        raise ValueError(f"Unable to {name} dd.Series with axis=1: its index values would become column names; axis=0 "
                          "combines it with each column")
     if fill_value is None and not of_rows:
         return None

@@ -165,8 +165,8 @@ class Partitioned(Collection):
         if sum(one is not None for one in given.values()) != 1:
             raise ValueError("repartition(): give exactly one of npartitions, divisions, partition_size and freq")
         if divisions is not None and not pd.api.types.is_list_like(divisions):
-            raise TypeError(f"repartition(): the divisions are a list of labels, not {divisions!r}: npartitions= is how many "
-                            "partitions there are to be")
+            raise TypeError(f"repartition(): the divisions are a list of index values, not {divisions!r}: npartitions= sets "
+                            "the number of partitions")
         if npartitions is not None:
             return self._like(_abi.dk_repartition(self._frame, operator.index(npartitions)))
         if divisions is not None and not self.known_divisions:

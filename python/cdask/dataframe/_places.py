@@ -114,7 +114,7 @@ def by_place(rows: Any, place: Any) -> Any:
     """What `iloc[place]` gives.   Errors: NotImplementedError, TypeError."""
     if isinstance(place, slice):
         if not is_place(place.start) or not is_place(place.stop):
-            raise TypeError(f"iloc[{shown(place)}]: places are whole numbers; loc chooses rows by label")
+            raise TypeError(f"iloc[{shown(place)}]: positions are integers; loc selects rows by index value")
         return rows_at(rows, place)
     if isinstance(place, (int, np.integer)) and not isinstance(place, bool):
         if not hasattr(rows, "columns"):
@@ -123,4 +123,4 @@ def by_place(rows: Any, place: Any) -> Any:
         raise NotImplementedError(f"iloc[{place}]: a single row is no lazy object; {end} gives it")
     if pd.api.types.is_list_like(place):
         return rows[place] if hasattr(place, "npartitions") else listed_at(rows, place)
-    raise TypeError(f"iloc[{place!r}]: places are whole numbers; loc chooses rows by label")
+    raise TypeError(f"iloc[{place!r}]: positions are integers; loc selects rows by index value")

@@ -186,7 +186,7 @@ class SeriesProperties(Collection):
         from ._nullable import is_nullable
         from ._statistics import with_all_rows
         if method not in ("average", "min", "max", "dense"):
-            raise NotImplementedError(f"rank(method={method!r}): equal values share a place: 'average', 'min', 'max' or 'dense'")
+            raise NotImplementedError(f"rank(method={method!r}): equal values share a rank: 'average', 'min', 'max' or 'dense'")
         if na_option not in ("keep", "top", "bottom"):
             raise ValueError("na_option must be one of 'keep', 'top', or 'bottom'")
         rows: Any = self

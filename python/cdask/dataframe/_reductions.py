@@ -108,8 +108,8 @@ class OfObjects:
         try:
             found = getattr(column, self.__name__)(**self.options)
         except (TypeError, ValueError) as problem:
-            raise TypeError(f"{self.__name__}: column {column.name!r} has objects of Python, and these do not support it "
-                            f"({problem}): make numbers or texts of them by astype() or map(), or leave the column out") from problem
+            raise TypeError(f"{self.__name__}: column {column.name!r} has Python objects, which do not support it "
+                            f"({problem}): convert them to numbers or strings with astype() or map(), or leave the column out") from problem
         return pd.Series([found], dtype=self.dtype, name=column.name)
 
 
@@ -309,7 +309,7 @@ def place(name: str) -> Callable:
         from ._rowwise import columns_of, side_by_side
         rows = numbers_of(self, numeric_only)
         if _abi.dk_frame_index_nlevels(rows._frame) > 1:
-            raise NotImplementedError(f"{name}(): a label of several levels is no single value here: nlargest(1) and nsmallest(1) "
+            raise NotImplementedError(f"{name}(): a MultiIndex entry is not a scalar: nlargest(1) and nsmallest(1) "
                                       "give the row, or compute() first")
         labels = rows.index.to_series()
         labels = as_values(labels) if labels.dtype == "category" else labels

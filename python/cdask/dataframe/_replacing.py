@@ -9,7 +9,7 @@ from .. import _lifetime
 
 MASKS = ("bool", "boolean")
 HOW = ("loc[...] = ...: rows are chosen by a lazy condition, as in df.loc[df.x > 1, 'x'] = 0, or are all of them, ':'; "
-       "df.index compared with a label makes a condition of it")
+       "df.index compared with a value makes a condition of it")
 
 
 def condition_of(rows: Any, key: Any) -> Any:

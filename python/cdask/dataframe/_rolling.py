@@ -114,7 +114,7 @@ class Rolling:
         self._rows = rows if on is None else rows[[name for name in rows._names() if name != on]]
         self._place = None if on is None else rows._names().index(on)
         if isinstance(window, float):
-            raise ValueError(f"window must be an integer 0 or greater, or a length of time, not {window}")
+            raise ValueError(f"window must be an integer 0 or greater, or a duration, not {window}")
         is_count = hasattr(window, "__index__")
         times = rows.index.to_series() if on is None else rows[on]
         if not is_count and times.dtype.kind == "m":

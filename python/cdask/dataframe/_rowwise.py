@@ -154,7 +154,7 @@ class Matched:
     def __call__(self, labels: pd.Series, column: pd.Series) -> pd.Series:
         if not column.index.is_unique:
             raise ValueError("cannot reindex on an axis with duplicate labels: the column has other rows than the dataframe, and "
-                             "several of them with the same label")
+                             "several of them with the same index value")
         if self.is_mask and not labels.isin(column.index).all():
             raise ValueError("Unalignable boolean Series provided as indexer (index of the boolean Series and of the indexed "
                              "object do not match)")

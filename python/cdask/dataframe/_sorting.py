@@ -392,8 +392,8 @@ def sort_options(ascending: Any, na_position: str, ignore_index: bool, npartitio
 def division_series(divisions: Sequence[Any], dtype: Any) -> pd.Series:
     """Divisions as labels of the type `dtype`.   Errors: TypeError."""
     if not pd.api.types.is_list_like(divisions):
-        raise TypeError(f"set_index(): the divisions are a list of labels, not {divisions!r}")
+        raise TypeError(f"set_index(): the divisions are a list of index values, not {divisions!r}")
     try:
         return pd.Series(list(divisions), dtype=dtype)
     except (TypeError, ValueError) as error:
-        raise TypeError(f"set_index(): the labels are {dtype}, and so must the divisions be: {error}") from None
+        raise TypeError(f"set_index(): the index values are {dtype}, and so must the divisions be: {error}") from None

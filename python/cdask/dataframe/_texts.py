@@ -33,7 +33,7 @@ class Texts(Cutting):
         self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
 
     def __getattr__(self, name: str) -> Any:
-        why = {"columns hold texts, not bytes: compute() and go on with pandas": "encode decode"}
+        why = {"columns hold strings, not bytes: compute() and go on with pandas": "encode decode"}
         raise missing(self, name, why, pd.Series.str)
 
     def __getitem__(self, key: int | slice) -> Series:

@@ -28,7 +28,7 @@ def time_key(times: Any, by: Any) -> Any:
     from ._bins import Bins, bin_labels
     if times.dtype.kind != "M":
         raise TypeError(f"pd.Grouper(freq={by.freq.freqstr!r}) needs timestamps, and {times.name!r} has {times.dtype}: name the "
-                        "column with the times by key=, and read it with parse_dates or to_datetime()")
+                        "column of timestamps with key=, and read it with parse_dates or to_datetime()")
     options = {name: getattr(by, name) for name in ("closed", "label", "origin", "offset")}
     usual = pd.Grouper(freq=by.freq)
     if isinstance(by.freq, (offsets.Tick, offsets.Day)) and all(getattr(usual, name) == one for name, one in options.items()):

@@ -57,7 +57,7 @@ def number_of_rows(method: str, periods: Any) -> int:
     try:
         return operator.index(periods)
     except TypeError:
-        remedy = f": shift(freq={periods!r}) moves the labels by a length of time" if method == "shift" else ""
+        remedy = f": shift(freq={periods!r}) shifts the index by a duration" if method == "shift" else ""
         raise TypeError(f"{method}(): periods is a number of rows, not {periods!r}{remedy}") from None
 
 

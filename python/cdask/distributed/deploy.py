@@ -494,7 +494,7 @@ def _check_count(name, count, least):
     if count is None:
         return
     if not isinstance(count, int):
-        raise TypeError(f"{name} must be a whole number, got {count!r}")
+        raise TypeError(f"{name} must be an integer, got {count!r}")
     if count < least:
         raise ValueError(f"{name} must be at least {least}, got {count}")
 

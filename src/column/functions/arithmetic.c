@@ -10,7 +10,7 @@
     }
 
 const struct column_function arithmetic_functions[] = {
-    ARITHMETIC("add", "+", OP_ADD, "The sum; of texts one behind the other."),
+    ARITHMETIC("add", "+", OP_ADD, "The sum, or the concatenation of strings."),
     ARITHMETIC("sub", "-", OP_SUB, "The difference."),
     ARITHMETIC("mul", "*", OP_MUL, "The product."),
     ARITHMETIC("div", "/", OP_DIV, "The quotient, as a float."),

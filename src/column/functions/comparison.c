@@ -46,10 +46,11 @@ static dk_status read_timestamp(enum binary_op op, dk_type column, struct functi
     if (is_date && (has_zone || !date_find_offset(text, nbytes, &ahead)))
         return settle_zone(form, text, nbytes, err);
     if (is_date && op != OP_EQ && op != OP_NE)
-        return error_set(err, DK_ETYPE,
-                         "the times have no zone, and '%.*s' tells how far its clocks are from "
-                         "UTC: leave that out, or give the times a zone by dt.tz_localize()",
-                         (int)nbytes, text);
+        return error_set(
+            err, DK_ETYPE,
+            "cannot compare timezone-naive timestamps with '%.*s', which has a UTC offset: remove "
+            "the offset, or give the timestamps a time zone with dt.tz_localize()",
+            (int)nbytes, text);
     if (!is_nothing(op, text, nbytes))
         return error_set(err, DK_EPARSE, "cannot read '%.*s' as a timestamp (YYYY-MM-DD HH:MM:SS)",
                          (int)nbytes, text);

@@ -65,7 +65,7 @@ static dk_status strip_rule(struct function_use *use, dk_error *err)
 {
     use->type = DK_TEXT;
     if (use->ninputs == 2 && !is_text(&use->inputs[1]) && !is_left_out(&use->inputs[1]))
-        return refuse(use, "what to strip has to be a text", err);
+        return refuse(use, "to_strip must be a string", err);
     return check_text(use, err);
 }
 
@@ -114,7 +114,7 @@ static dk_status find_rule(struct function_use *use, dk_error *err)
     const struct function_input *na = &use->inputs[2];
     use->type = DK_BOOL;
     if (!is_text(&use->inputs[1]))
-        return refuse(use, "the pattern has to be a text", err);
+        return refuse(use, "the pattern must be a string", err);
     if (use->ninputs > 2 && !is_left_out(na) && !(has_value(na) && na->type == DK_BOOL))
         return refuse(use, "na has to be a bool", err);
     return check_text(use, err);
@@ -142,7 +142,7 @@ static dk_status part_rule(struct function_use *use, dk_error *err)
     const struct function_input *inputs = use->inputs;
     use->type = DK_TEXT;
     if (!is_left_out(&inputs[1]) && !(is_text(&inputs[1]) && word_of(inputs[1].value).nbytes))
-        return refuse(use, "the separator has to be a text, and not empty", err);
+        return refuse(use, "the separator must be a non-empty string", err);
     if (!is_number(&inputs[2]) || (use->ninputs > 3 && !is_number(&inputs[3])))
         return refuse(use, "the part and the number of cuts have to be integers", err);
     return check_text(use, err);
@@ -169,10 +169,10 @@ static dk_status join_rule(struct function_use *use, dk_error *err)
 {
     use->type = DK_TEXT;
     if (!is_text(&use->inputs[0]))
-        return refuse(use, "the separator has to be a text", err);
+        return refuse(use, "the separator must be a string", err);
     for (int32_t i = 1; i < use->ninputs; i++)
         if (use->inputs[i].type != DK_TEXT || use->inputs[i].value)
-            return refuse(use, "all columns have to be texts", err);
+            return refuse(use, "all columns must be strings", err);
     return DK_OK;
 }
 
@@ -201,13 +201,13 @@ static dk_status join_kernel(const struct column_function *function,
     }
 
 const struct column_function text_functions[] = {
-    CASE("lower", CASE_LOWER, "The text in small letters."),
-    CASE("upper", CASE_UPPER, "The text in capital letters."),
+    CASE("lower", CASE_LOWER, "The string in lower case."),
+    CASE("upper", CASE_UPPER, "The string in upper case."),
     STRIP("strip", SIDE_BOTH, "Without white space, or the letters of `to_strip`, at both ends."),
     STRIP("lstrip", SIDE_LEFT, "The same at the beginning."),
     STRIP("rstrip", SIDE_RIGHT, "The same at the end."),
-    FIND("startswith", PLACE_START, "Whether the text begins with `pat`."),
-    FIND("endswith", PLACE_END, "Whether the text ends with `pat`."),
+    FIND("startswith", PLACE_START, "Whether the string begins with `pat`."),
+    FIND("endswith", PLACE_END, "Whether the string ends with `pat`."),
     {.name = "str.len",
      .help = "The number of letters.",
      .least = 1,
@@ -222,14 +222,14 @@ const struct column_function text_functions[] = {
      .rule = slice_rule,
      .kernel = slice_kernel},
     {.name = "str.part",
-     .help = "The part number `part` of the text, cut where `pat` is in it, or at white space.",
+     .help = "The part number `part` of the string, split at `pat` or at whitespace.",
      .parameters = "pat part n",
      .least = 3,
      .most = 4,
      .rule = part_rule,
      .kernel = part_kernel},
     {.name = "str.join",
-     .help = "Texts one after another, with the first one between them.",
+     .help = "The strings joined, with the first as the separator.",
      .parameters = "texts...",
      .least = 2,
      .most = FUNCTION_INPUTS_MAX,

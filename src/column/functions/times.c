@@ -57,7 +57,7 @@ static dk_status round_rule(struct function_use *use, dk_error *err)
     if (has_value(step) && type_base(step->type) == DK_DURATION && step_of(step->value) > 0)
         return step->form && step->type != DK_DURATION ? form_step(step, step_of(step->value), err)
                                                        : DK_OK;
-    return error_set(err, DK_EINVAL, "%s needs a fixed length of time, such as \"1d\" or \"90min\"",
+    return error_set(err, DK_EINVAL, "%s needs a fixed frequency, such as \"1d\" or \"90min\"",
                      use->function->name);
 }
 

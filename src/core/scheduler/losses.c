@@ -35,12 +35,11 @@ void sched_warn_of_loss(struct sched *sched, struct wire_bytes key)
     key_text(key, shown, sizeof(shown));
     if (lost && strcmp(lost, shown) != 0)
         snprintf(text, sizeof(losses->told->text),
-                 "Task '%s' can never run: it needs '%s', which is lost, and nobody can make it "
-                 "again",
+                 "Task '%s' can never run: it needs '%s', which is lost, and cannot be recomputed",
                  shown, lost);
     else
         snprintf(text, sizeof(losses->told->text),
-                 "Task '%s' can never run: nobody has said how to make it", shown);
+                 "Task '%s' can never run: no client has defined it", shown);
     sched_tell_log(sched, text);
 }
 

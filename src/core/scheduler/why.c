@@ -129,7 +129,7 @@ static void put_release(const struct sched *sched, const struct decision *decisi
     case SCHED_RESCHEDULE:
         text_puts(out, "was given back by ");
         put_numbered(sched, decision->culprit, out);
-        text_puts(out, ": it has asked to be run again, perhaps elsewhere (Reschedule)");
+        text_puts(out, ": it has asked to be run again, perhaps on another worker (Reschedule)");
         break;
     case SCHED_STEAL_RESPONSE:
         text_puts(out, "was given back by ");
@@ -143,8 +143,8 @@ static void put_release(const struct sched *sched, const struct decision *decisi
         text_puts(out, "ended with a restart of the cluster");
         break;
     default:
-        text_puts(out, had_result ? "lost its result: nobody needs it any longer"
-                                  : "was stopped: nobody needs it any longer");
+        text_puts(out, had_result ? "lost its result: it is no longer needed"
+                                  : "was stopped: it is no longer needed");
     }
 }
 
@@ -177,7 +177,7 @@ static void put_end(const struct sched *sched, const struct decision *decision, 
         put_numbered(sched, decision->culprit, out);
         text_puts(out, ", which has left");
     } else {
-        text_puts(out, "failed, with something that it needs or because nobody could run it");
+        text_puts(out, "failed, with something that it needs or because no worker could run it");
     }
 }
 
@@ -186,9 +186,9 @@ static void put_loss(const struct sched *sched, const struct decision *decision,
     const char *lost = sched_lost_key(sched, decision->loss);
     text_puts(out, "was given up: ");
     if (lost)
-        text_printf(out, "it needs '%s', which is lost, and nobody can make it again", lost);
+        text_printf(out, "it needs '%s', which is lost, and cannot be recomputed", lost);
     else
-        text_puts(out, "a result that it needs is lost, and nobody can make it again");
+        text_puts(out, "a result that it needs is lost, and cannot be recomputed");
 }
 
 static void put_decision(const struct sched *sched, const struct decision *decision,
@@ -199,7 +199,7 @@ static void put_decision(const struct sched *sched, const struct decision *decis
         put_waiting(sched, decision, out);
         break;
     case SCHED_QUEUED:
-        text_puts(out, "was queued: no worker had a free place");
+        text_puts(out, "was queued: no worker had a free slot");
         break;
     case SCHED_NO_WORKER:
         text_puts(out, "could be run by no worker");
@@ -217,7 +217,7 @@ static void put_decision(const struct sched *sched, const struct decision *decis
         } else if (decision->cause == SCHED_REMOVE_WORKER) {
             text_puts(out, "was lost with ");
             put_numbered(sched, decision->culprit, out);
-            text_puts(out, ", which has left, and nobody can make it again");
+            text_puts(out, ", which has left, and it cannot be recomputed");
         } else {
             text_puts(out, "was forgotten: no client and no other task has a use for it");
         }
@@ -372,7 +372,7 @@ void sched_put_unrunnable(const struct sched *sched, const struct sched_task *ta
         return;
     }
     put_key(sched, task, out);
-    text_puts(out, " could run, but nobody takes it. ");
+    text_puts(out, " could run, but no worker takes it. ");
     if (sched->nrunning)
         text_puts(out, "The workers that could run it are paused, or about to leave.\n");
     else
@@ -387,7 +387,7 @@ static void put_queue(const struct sched *sched, const struct sched_task *task, 
     else
         text_puts(out, " is queued. ");
     if (sched->nrunning)
-        text_puts(out, "It needs no other task, and runs as soon as a worker has a free place.\n");
+        text_puts(out, "It needs no other task, and runs as soon as a worker has a free slot.\n");
     else
         sched_put_idleness(sched, out);
 }
@@ -506,7 +506,7 @@ static void put_state(const struct sched *sched, const struct sched_task *task, 
         put_failure(sched, task, out);
         break;
     default:
-        text_puts(out, "Nobody needs its result now.\n");
+        text_puts(out, "Its result is not needed now.\n");
     }
 }
 

@@ -410,7 +410,8 @@ dk_frame dk_float(dk_context *dk, double value)
 dk_frame text_literal(dk_context *dk, const char *value)
 {
     if (!value)
-        return frame_fail(dk, DK_EINVAL, "NULL is no text: dk_float() with NAN is a missing value");
+        return frame_fail(dk, DK_EINVAL,
+                          "NULL is not a string: dk_float() with NAN is a missing value");
     struct vec vec;
     struct text shown;
     vec_init(&vec, dk->memory, DK_TEXT);

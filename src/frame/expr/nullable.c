@@ -112,11 +112,10 @@ dk_status foreign_check_key(dk_type type, const char *what, const char *name, dk
 {
     if (type != OBJECT_TYPE)
         return DK_OK;
-    return error_set(
-        err, DK_ETYPE,
-        "%s%s%s%s: objects of Python have no order and are not told apart here: make texts "
-        "or numbers of them by astype(), or take what is meant out of them by map()",
-        what, name ? " '" : "", name ? name : "", name ? "'" : "");
+    return error_set(err, DK_ETYPE,
+                     "%s%s%s%s: Python objects cannot be sorted or compared: convert them to "
+                     "strings or numbers with astype(), or extract a key with map()",
+                     what, name ? " '" : "", name ? name : "", name ? "'" : "");
 }
 
 dk_status foreign_aggregate(const char *name, dk_type in, dk_error *err)
@@ -127,7 +126,7 @@ dk_status foreign_aggregate(const char *name, dk_type in, dk_error *err)
         (in != OBJECT_TYPE && is_one_of(name, ordered)))
         return DK_OK;
     return error_set(err, DK_ETYPE,
-                     "dtype '%s' does not support operation '%s': make numbers or texts of the "
-                     "values by astype() or map(), or leave the column out",
+                     "dtype '%s' does not support operation '%s': convert the values to numbers or "
+                     "strings with astype() or map(), or leave the column out",
                      dk_type_name(in), name);
 }

@@ -169,11 +169,11 @@ static dk_status import_float(const struct arrow_source *source, struct column *
 
 static dk_status overflow(const struct arrow_source *source, int64_t row)
 {
-    return error_set(
-        source->err, DK_EOVERFLOW,
-        "column '%s', row %lld: the time does not fit into nanoseconds (1677 to 2262)%s",
-        source->name, (long long)(source->first_row + row),
-        source->far_time ? source->far_time : "");
+    return error_set(source->err, DK_EOVERFLOW,
+                     "column '%s', row %lld: the timestamp or duration does not fit into "
+                     "nanoseconds (1677 to 2262)%s",
+                     source->name, (long long)(source->first_row + row),
+                     source->far_time ? source->far_time : "");
 }
 
 /* What lies under a null is arbitrary and may overflow. */
@@ -226,11 +226,11 @@ dk_status arrow_import_column(struct arrow_source *source, struct column **out)
 {
     const char *format = source->schema->format;
     if (!arrow_format_find(format, &source->format)) {
-        return error_set(source->err, DK_ENOTSUP,
-                         "column '%s': Arrow format '%s' is not supported; cast the column to a "
-                         "number, text, or a timestamp without time zone or in one of the IANA "
-                         "database, or drop it",
-                         source->name, format);
+        return error_set(
+            source->err, DK_ENOTSUP,
+            "column '%s': Arrow format '%s' is not supported; cast the column to a number, a "
+            "string, or a timestamp without time zone or in one of the IANA database, or drop it",
+            source->name, format);
     }
     if (source->schema->dictionary)
         return arrow_import_dictionary(source, out);

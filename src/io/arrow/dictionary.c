@@ -110,10 +110,10 @@ static int64_t code_at(char format, const void *codes, int64_t row)
 static dk_status refuse_code(const struct arrow_source *source, int64_t row, int64_t code,
                              int64_t count)
 {
-    return error_set(source->err, DK_EINVAL,
-                     "column '%s', row %lld: code %lld points outside its dictionary of %lld words",
-                     source->name, (long long)(source->first_row + row), (long long)code,
-                     (long long)count);
+    return error_set(
+        source->err, DK_EINVAL,
+        "column '%s', row %lld: code %lld points outside its dictionary of %lld entries",
+        source->name, (long long)(source->first_row + row), (long long)code, (long long)count);
 }
 
 static dk_status write_codes(const struct arrow_source *source, const struct arrow_words *words,

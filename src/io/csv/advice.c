@@ -217,7 +217,8 @@ static bool advise_symbols(const struct csv_column *column, const char *text, si
         return false;
     const struct marks *marks = found[0].marks;
     (void)snprintf(out, CSV_ADVICE_CELL_NBYTES,
-                   "\nIf it is the number %s, take the rest out of the text: "
+                   "\n"
+                   "If it is the number %s, remove the rest from the string: "
                    "df['%.100s'].str.replace(r'[%s%s]', '', regex=True)%s.astype('float64').",
                    found[0].plain, column->name, symbols, other_mark(marks),
                    marks->decimal == ',' ? ".str.replace(',', '.')" : "");

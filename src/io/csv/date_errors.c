@@ -198,8 +198,8 @@ static dk_status fail_with_digits(dk_error *err, const struct csv_source *source
     if (!number)
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: the digits '%s' do "
-            "not tell their form. Pass the one that is meant: %s. Else " CSV_DATES_AS_TEXT,
+            "column '%s' failed to properly parse as dates: the digits '%s' fit several formats. "
+            "Pass the one that is meant: %s. Else " CSV_DATES_AS_TEXT,
             column->name, shown, offers, column->name);
     return csv_error_at(err, DK_EPARSE, source, file, offset,
                         "column '%s' failed to properly parse as dates: '%s' is a number. "
@@ -237,15 +237,15 @@ static dk_status fail_without_day(dk_error *err, const struct csv_source *source
     char form[DATE_FORM_TEXT_MAX];
     const char *format = format_for_pandas(column, date, form);
     bool needs_order = strcmp(format, "mixed") == 0 && column->date_form.order == DATE_DAY_FIRST;
-    return csv_error_at(
-        err, DK_EPARSE, source, file, offset,
-        "column '%s' failed to properly parse as dates: there is no day '%s'. Set "
-        "na_values to '%s' to read it as missing, or " CSV_DATES_AS_TEXT ": "
-        "to_datetime(df['%s']%s, format='%s'%s%s, errors='coerce') makes all texts missing that "
-        "are no such dates",
-        column->name, shown, shown, column->name, column->name,
-        date.nbytes < cell.nbytes ? ".str.strip()" : "", format,
-        needs_order ? ", dayfirst=True" : "", column->date_form.has_any_offset ? ", utc=True" : "");
+    return csv_error_at(err, DK_EPARSE, source, file, offset,
+                        "column '%s' failed to properly parse as dates: there is no day '%s'. Set "
+                        "na_values to '%s' to read it as missing, or " CSV_DATES_AS_TEXT
+                        ": to_datetime(df['%s']%s, format='%s'%s%s, errors='coerce') makes all "
+                        "other strings missing",
+                        column->name, shown, shown, column->name, column->name,
+                        date.nbytes < cell.nbytes ? ".str.strip()" : "", format,
+                        needs_order ? ", dayfirst=True" : "",
+                        column->date_form.has_any_offset ? ", utc=True" : "");
 }
 
 /* Such a format is no error before a column needs it: it may be given for none. */
@@ -282,10 +282,9 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     if (!has_digit_above_zero(cell))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%s' is none. If it "
-            "stands for a missing one, set na_values to '%s', and if its row is none of the "
-            "data, such as a total, leave that out behind it: df[df['%s'].notna()]. "
-            "Else " CSV_DATES_AS_TEXT,
+            "column '%s' failed to properly parse as dates: '%s' is none. If it stands for a "
+            "missing one, set na_values to '%s', and if its row is none of the data, such as a "
+            "total, filter it out afterwards: df[df['%s'].notna()]. Else " CSV_DATES_AS_TEXT,
             column->name, shown, shown, column->name, column->name);
     if (may_be_digits(source, column, date))
         return fail_with_digits(err, source, file, offset, column, date);
@@ -305,10 +304,10 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     if (has_other_zone(column, date))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%s' has the name of a zone, and "
-            "only UTC and GMT are read, as others may mean several offsets. If all rows have this "
-            "name, write it into date_format in place of the directive, and give the times their "
-            "zone by df['%s'].dt.tz_localize(...). Else " CSV_DATES_AS_TEXT,
+            "column '%s' failed to properly parse as dates: '%s' has the name of a zone, and only "
+            "UTC and GMT are read, as others may mean several offsets. If all rows have this name, "
+            "write it into date_format in place of the directive, and give the timestamps their "
+            "time zone with df['%s'].dt.tz_localize(...). Else " CSV_DATES_AS_TEXT,
             column->name, shown, column->name, column->name);
     int ahead;
     bool has_offset = csv_dates_find_offset(column, date, &ahead);

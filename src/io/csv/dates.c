@@ -223,11 +223,11 @@ static void warn_of_offsets(const struct csv_source *source, const struct csv_co
     if (!guess->offset_varies)
         (void)zone_print_offset(guess->ahead * NS_PER_SECOND, ahead);
     warnings_tell(source->warnings,
-                  "%s: column '%s' is read as text, because %s%s. Take it out of parse_dates and "
-                  "pass dtype={'%s': 'datetime64[us, UTC]'} to read them as times.",
+                  "%s: column '%s' is read as strings, because %s%s. Take it out of parse_dates "
+                  "and pass dtype={'%s': 'datetime64[us, UTC]'} to read them as timestamps.",
                   source->files[0].path, column->name,
-                  guess->offset_varies ? "its times are of several offsets from UTC"
-                                       : "there is no zone here for its times' offset from UTC, ",
+                  guess->offset_varies ? "its timestamps have several UTC offsets"
+                                       : "no supported time zone has its UTC offset, ",
                   ahead, column->name);
 }
 
@@ -248,9 +248,9 @@ static void choose_zone(const struct csv_source *source, struct csv_column *colu
     column->origin = CSV_INFERRED;
     if (guess->lacks_offset)
         warnings_tell(source->warnings,
-                      "%s: column '%s' is read as text, because some of its times have an offset "
-                      "from UTC and others have none. If these are in UTC, to_datetime(df['%s'], "
-                      "format='mixed', utc=True) makes times of all.",
+                      "%s: column '%s' is read as strings, because some of its timestamps have a "
+                      "UTC offset and others have none. If these are in UTC, to_datetime(df['%s'], "
+                      "format='mixed', utc=True) converts all of them.",
                       source->files[0].path, column->name, column->name);
     else
         warn_of_offsets(source, column, guess);

@@ -40,7 +40,7 @@ bool csv_dates_has_nanoseconds(struct csv_slice cell);
 /* Advice, which takes the column's name. Without the type, digits become numbers: these lose their
  * zeros, and to_datetime() takes them for nanoseconds. */
 #define CSV_DATES_AS_TEXT                                                                          \
-    "take the column out of parse_dates and pass dtype={'%s': 'str'} to read it as text"
+    "take the column out of parse_dates and pass dtype={'%s': 'str'} to read it as strings"
 
 #define CSV_DATES_OPTION_NBYTES 256
 /* The advice to give the column a format, and not other columns of dates, which may have others. */

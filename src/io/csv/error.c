@@ -148,7 +148,7 @@ static const char *warn_of_limits(const struct csv_column *column, dk_type found
     if (found == DK_UINT64 && column->type != DK_UINT64)
         return " (or 'str', if there are negative numbers, too)";
     bool may_round = found == DK_FLOAT64 && (column->type == DK_INT64 || column->type == DK_UINT64);
-    return may_round ? " (or 'str': float64 rounds whole numbers beyond 2**53)" : "";
+    return may_round ? " (or 'str': float64 rounds integers beyond 2**53)" : "";
 }
 
 dk_status csv_error_cell(dk_error *err, const struct csv_source *source,

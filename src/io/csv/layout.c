@@ -295,7 +295,7 @@ static const struct quoting {
     {true, false,
      "A blank stands before a quote, which then opens no field: set skipinitialspace to true"},
     {false, true,
-     "If a backslash makes text of the quote or separator behind it, pass escapechar='\\\\'"},
+     "If a backslash escapes the following quote or separator, pass escapechar='\\\\'"},
     {true, true,
      "A blank stands before a quote, and a backslash before another: pass escapechar='\\\\' and "
      "set skipinitialspace to true"},

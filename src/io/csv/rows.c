@@ -182,8 +182,7 @@ static dk_status fail_unterminated(const struct csv_rows *rows, dk_error *err)
     return csv_error_at(
         err, DK_EPARSE, rows->source, rows->file, rows->offset + quote,
         "EOF inside string: the quote opened here is never closed%s",
-        may_escape ? ". If a backslash makes text of the quote behind it, pass escapechar='\\\\'"
-                   : "");
+        may_escape ? ". If a backslash escapes the following quote, pass escapechar='\\\\'" : "");
 }
 
 /* Start of a row of the structure. */

@@ -217,10 +217,10 @@ dk_status csv_zip_find(struct csv_input *input, struct csv_zip_entry *out, dk_er
         return error_set(err, DK_ENOTSUP, "%s: '%s' is encrypted: unpack it", input->file->path,
                          file.name);
     if (file.method != 0 && file.method != 8)
-        return error_set(err, DK_ENOTSUP,
-                         "%s: '%s' is packed by method %d, and only 0 and 8 (deflate) are read: "
-                         "unpack it",
-                         input->file->path, file.name, file.method);
+        return error_set(
+            err, DK_ENOTSUP,
+            "%s: '%s' is compressed by method %d, and only 0 and 8 (deflate) are read: unpack it",
+            input->file->path, file.name, file.method);
     DK_TRY(read_at(input, file.offset, head, HEAD_NBYTES, err));
     uint64_t offset = file.offset + HEAD_NBYTES + get2(head + 26) + get2(head + 28);
     if (memcmp(head, "PK\x03\x04", 4) != 0 || offset > INT64_MAX || file.nbytes > INT64_MAX)

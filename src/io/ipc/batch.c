@@ -293,15 +293,15 @@ static const char *find_fault(const struct ipc_type *type, const struct lent *le
     if (!nrows || !lent->nbuffers) /* what is nested is refused by its type */
         return NULL;
     if (lent->buffers[0] && lent->sizes[0] < (end + 7) / 8)
-        return "it does not tell all missing values";
+        return "its validity bitmap is too short";
     if (nvalues > INT64_MAX / 256 || lent->sizes[1] < (nvalues * (uint64_t)type->width + 7) / 8)
         return "it has fewer values than rows";
     if (type->layout == IPC_TEXT &&
         !are_offsets((const char *)lent->buffers[1] + (uint64_t)first * (uint64_t)type->width / 8,
                      type->width, nrows, lent->sizes[2]))
-        return "texts begin or end at impossible places";
+        return "its string offsets are out of order or range";
     if (type->layout == IPC_VIEWS && !are_views(lent, first, nrows, lent->buffers[0]))
-        return "texts lie at impossible places";
+        return "its string offsets are invalid";
     return NULL;
 }
 
@@ -410,7 +410,7 @@ static dk_status read_part(const struct ipc_dictionary *dictionary, const struct
     int64_t nrows = batch.nnodes ? (int64_t)flat_number(&batch.head.in, batch.nodes, 8) : 0;
     dk_status status =
         nrows < 0 || nrows > INT32_MAX
-            ? damaged(&batch, field->name, "it has an impossible number of words", err)
+            ? damaged(&batch, field->name, "it has an impossible number of dictionary entries", err)
             : ipc_batch_column(&batch, &words, NULL, 0, nrows, out, err);
     ipc_batch_close(&batch);
     if (status != DK_OK || (*out)->view.type == DK_TEXT)

@@ -134,7 +134,7 @@ static dk_status see_line(struct inference *inference, const struct csv_file *fi
                  memchr(inference->name.data, '\0', inference->name.length))
             line->fault = "the name before this has a zero, which no name of a column can have";
         else if (!text_is_utf8(inference->name.data, inference->name.length))
-            line->fault = "the name before this is no text in UTF-8";
+            line->fault = "the name before this is not a valid UTF-8 string";
         struct seen *seen = find_column(inference, &next);
         if (!seen)
             return error_nomem(err);

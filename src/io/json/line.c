@@ -44,7 +44,7 @@ static bool take_text(struct json_line *line, struct json_value *out)
             at++;
         }
     }
-    return fail(line, "a text has no closing quote");
+    return fail(line, "a string has no closing quote");
 }
 
 /* Objects and arrays are passed over up to the bracket that closes them. */
@@ -108,7 +108,7 @@ static bool take_value(struct json_line *line, struct json_value *out)
 static bool end_object(struct json_line *line)
 {
     pass_blanks(line);
-    return line->at == line->end ? false : fail(line, "something stands behind the object");
+    return line->at == line->end ? false : fail(line, "there is more data after the object");
 }
 
 bool json_line_next(struct json_line *line, struct json_value *name, struct json_value *value)

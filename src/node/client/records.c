@@ -68,7 +68,7 @@ dk_status dk_client_save_report(dk_client *client, double start_s, const char *c
     DK_TRY(question_receive(&form, &answer, err));
     dk_status status = wire_read_text(&answer.root, &text)
                            ? write_file(path, text, err)
-                           : error_set(err, DK_EPARSE, "the scheduler's report is no text");
+                           : error_set(err, DK_EPARSE, "the scheduler's report is not a string");
     message_deinit(&answer);
     return status;
 }

@@ -74,8 +74,8 @@ struct python *python_get(struct scheduler_node *node)
 bool python_take_graph(struct peer *peer, const struct wire_value *message, dk_error *err)
 {
     if (!peer->node->options.has_python) {
-        error_prefix(err, "this graph takes Python to build, which this scheduler does without; "
-                          "`cdask scheduler` has it unless it is told --no-python");
+        error_prefix(err, "building this graph needs a Python helper, which this scheduler lacks; "
+                          "use `cdask scheduler` without --no-python");
         return false;
     }
     struct python *python = python_get(peer->node);

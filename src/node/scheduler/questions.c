@@ -293,7 +293,7 @@ static void adaptive_target(void *self, struct request *request)
     asking_begin(&asking, self, request);
     (void)!decode_seconds(wire_find(asking.message, "target_duration"), &seconds, &asking.err);
     if (asking.err.status == DK_OK && !(seconds > 0))
-        (void)error_set(&asking.err, DK_EINVAL, "target_duration must be more than no time");
+        (void)error_set(&asking.err, DK_EINVAL, "target_duration must be positive");
     uint32_t wanted =
         asking.err.status == DK_OK ? sched_wanted_workers(asking.node->sched, seconds) : 0;
     asking_answer(&asking, wire_int(wanted));

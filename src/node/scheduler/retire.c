@@ -78,7 +78,7 @@ static struct leaver *find_leaver(const struct retirement *retirement, uint32_t 
 static void log_that_it_stays(struct scheduler_node *node, uint32_t worker)
 {
     scheduler_log(node, "WARNING",
-                  "Tried retiring worker %s, but nobody can take what it holds: it stays",
+                  "Tried retiring worker %s, but no other worker can take its results: it stays",
                   sched_worker_address(node->sched, worker));
     struct peer *peer = scheduler_peer_of_worker(node, worker);
     if (peer)

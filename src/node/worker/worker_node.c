@@ -221,7 +221,8 @@ static void on_alive(void *self, struct message *answer, const dk_error *why)
     if (answer)
         message_deinit(answer);
     if (why && why->status == DK_ETIMEDOUT && node->status != WORKER_CLOSING) {
-        worker_log(node, "WARNING", "The scheduler does not answer: nobody takes our results");
+        worker_log(node, "WARNING",
+                   "The scheduler does not answer: no worker takes over our results");
         worker_leave(node, node->retire_reason, NULL);
     }
 }

@@ -73,7 +73,7 @@ static void test_errors(void **state)
                  "dt.round takes a column and freq, not 1");
     expect_error(call("dt.round", high, day), DK_ETYPE,
                  "dt.round needs datetime64[ns], not float64");
-    expect_error(call("dt.round", time, time), DK_EINVAL, "needs a fixed length of time");
+    expect_error(call("dt.round", time, time), DK_EINVAL, "needs a fixed frequency");
     expect_error(call("dt.round", time, dk_text(world->dk, "1M")), DK_EINVAL, "MonthEnd");
     expect_error(call("astype", high, dk_text(world->dk, "int63")), DK_ETYPE,
                  "cannot convert float64");

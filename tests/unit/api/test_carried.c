@@ -48,7 +48,7 @@ static void test_objects(void **state)
     expect_refusal(dk_call("str.upper", &object, 1),
                    "does not calculate with values of type object");
     expect_refusal(dk_eq(object, object), "eq: the library does not calculate");
-    expect_refusal(dk_sum(dk_groupby(df, object)), "objects of Python have no order");
+    expect_refusal(dk_sum(dk_groupby(df, object)), "Python objects cannot be sorted");
     expect_refusal(dk_max(object), "dtype 'object' does not support operation 'max'");
     expect_refusal(dk_astype(dk_col(df, "n"), OBJECTS), "do not stand for those of object");
     dk_close(dk);

@@ -74,8 +74,8 @@ static void test_words(void **state)
     struct world *world = *state;
     dk_frame df = world->df, high = dk_col(df, "high"), time = dk_col(df, "timestamp");
     dk_window window = {.rows = 3};
-    refused(dk_text(world->dk, NULL), "NULL is no text");
-    refused(dk_dt_floor(time, NULL), "NULL is no text");
+    refused(dk_text(world->dk, NULL), "NULL is not a string");
+    refused(dk_dt_floor(time, NULL), "NULL is not a string");
     refused(dk_call(NULL, &high, 1), "there is no function ''");
     refused(dk_aggregate(high, NULL), "unknown aggregate ''");
     refused(dk_rolling(high, &window, NULL), "rolling: the aggregate is NULL");

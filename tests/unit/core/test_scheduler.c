@@ -267,7 +267,7 @@ static void test_bad_graphs(void **state)
     assert_int_equal(sched_ntasks(story.sched), 0);
     submit(&story, "d=nowhere; e=d", "e");
     expect_diary(&story, "log: log Task 'e' can never run: it needs 'nowhere', which is lost, "
-                         "and nobody can make it again\n"
+                         "and cannot be recomputed\n"
                          "client: cancelled-keys e\n");
     assert_int_equal(sched_ntasks(story.sched), 0);
     end_story(&story);
@@ -284,8 +284,8 @@ static void test_lost_and_failed(void **state)
     submit_with(&story, "b=a; d=c,nowhere; a; c=b", "a,d", (struct sched_wishes){0}, SCHED_PYTHON);
     expect_diary(
         &story,
-        "log: log Task 'd' can never run: it needs 'nowhere', which is lost, and nobody can "
-        "make it again\n"
+        "log: log Task 'd' can never run: it needs 'nowhere', which is lost, and cannot be "
+        "recomputed\n"
         "client: cancelled-keys d\n"
         "client: task-erred a Task 'a' is a Python callable, and no worker has "
         "Dask: start one with `dask worker`, or with `python -m cdask worker` where dask and "
@@ -483,7 +483,7 @@ static void test_scattered(void **state)
     assert_string_equal(state_of(&story, "d"), "forgotten");
     expect_diary(&story, "client: cancelled-keys d\n"
                          "log: log Task 'a' can never run: it needs 'd', which is lost, and "
-                         "nobody can make it again\n"
+                         "cannot be recomputed\n"
                          "client: cancelled-keys a\n");
     end_story(&story);
 }

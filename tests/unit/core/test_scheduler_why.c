@@ -77,11 +77,11 @@ static void test_loss(void **state)
     remove_worker(&story, "alice");
     if (!strstr(story.diary.data, "Task 'y' can never run: it needs 'data', which is lost"))
         fail_msg("nothing is said in\n%s", story.diary.data);
-    check_told(&story, "y", "was given up: it needs 'data', which is lost, and nobody can");
+    check_told(&story, "y", "was given up: it needs 'data', which is lost, and cannot be");
     check_troubles(&story, "[\"Task 'y' can never run: it needs 'data', which is lost");
     check_told(&story, "data", "was lost with ");
     submit(&story, "z=data", "z");
-    check_told(&story, "z", "was given up: it needs 'data', which is lost, and nobody can");
+    check_told(&story, "z", "was given up: it needs 'data', which is lost, and cannot be");
     end_story(&story);
 }
 

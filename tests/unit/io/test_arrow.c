@@ -375,7 +375,7 @@ static void test_refused(void **state)
     foreign_init(&foreign, "l", 2);
     foreign.buffers[1] = values;
     add_words(&foreign, word_offsets, "abc", 3, NULL);
-    check_refused(&foreign, NULL, DK_EINVAL, "outside its dictionary of 3 words");
+    check_refused(&foreign, NULL, DK_EINVAL, "outside its dictionary of 3 entries");
     foreign_init(&foreign, "l", 2);
     foreign.buffers[1] = values;
     add_words(&foreign, word_offsets, "abc", 3, NULL);

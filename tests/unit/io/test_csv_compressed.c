@@ -302,7 +302,7 @@ static void test_zip_refused(void **state)
     expect_zip_error(*state, several, 2,
                      "f.zip: the archive holds several files, 'a.csv' and 'b.csv'");
     expect_zip_error(*state, several, 0, "f.zip: the archive holds no file");
-    expect_zip_error(*state, other, 1, "f.zip: 'a.csv' is packed by method 9");
+    expect_zip_error(*state, other, 1, "f.zip: 'a.csv' is compressed by method 9");
 }
 
 /* Any byte of an archive may be wrong or missing: an error or the same text, as there is a

@@ -108,7 +108,7 @@ static void test_drift(void **state)
     EXPECT_WORDS(state, make_drift("1", "1.5", "2"), &options, DK_EPARSE, 502,
                  "t.csv:502: column 'x': cannot parse '1.5' as int64",
                  "column 'x', found float64, expected int64", "dtype={'x': 'float64'}",
-                 "float64 rounds whole numbers beyond 2**53", "set infer_all to true");
+                 "float64 rounds integers beyond 2**53", "set infer_all to true");
     EXPECT_WORDS(state, make_drift("1", "abc", "2"), &options, DK_EPARSE, 502,
                  "cannot parse 'abc' as int64", "found str", "dtype={'x': 'str'}");
     EXPECT_WORDS(state, make_drift("1.5", "abc", "2"), &options, DK_EPARSE, 502,

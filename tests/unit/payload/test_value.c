@@ -358,7 +358,7 @@ static void test_refused(void **state)
     header[1] = (struct wire_entry){wire_text("compression"), wire_array(&lz5, 1)};
     assert_refused(&dk, header, 2, none, DK_ENOTSUP, "the compression 'lz5' is not supported");
     assert_refused(&dk, header, 1, (struct wire_bytes){"\x80\x04}K\x01K\x02s.", 9}, DK_ETYPE,
-                   "a map with an integer as a key: a dk_value has texts");
+                   "a map with an integer as a key: a dk_value has string keys");
     header[0].value = wire_text("cdask");
     assert_refused(&dk, header, 1, (struct wire_bytes){"\x81\x00\x00", 3}, DK_EPARSE,
                    "the result of a task inside a value is damaged");

@@ -51,10 +51,9 @@ static const char *hint_of_zones(dk_type a, dk_type b)
 {
     bool are_unlike = type_base(a) == DK_TIMESTAMP && type_base(b) == DK_TIMESTAMP &&
                       !type_zone(a) != !type_zone(b);
-    return are_unlike
-               ? ": tz-naive and tz-aware datetime-like objects do not meet. Give times a zone "
-                 "by dt.tz_localize(), or take it from others by dt.tz_localize(None)"
-               : "";
+    return are_unlike ? ": tz-naive and tz-aware datetime-like objects cannot be combined. Add a "
+                        "time zone with dt.tz_localize(), or remove it with dt.tz_localize(None)"
+                      : "";
 }
 
 /* Both are columns: the narrowest type that holds all values of both. */
@@ -127,7 +126,7 @@ static dk_status compare_type(enum binary_op op, dk_type a, dk_type b, dk_type *
     *out = DK_BOOL;
     bool only_equality = op == OP_EQ || op == OP_NE;
     if ((a == DK_TEXT && type_is_temporal(b)) || (type_is_temporal(a) && b == DK_TEXT))
-        return refuse(op, a, b, "; convert the text with to_datetime or astype", err);
+        return refuse(op, a, b, "; convert the strings with to_datetime or astype", err);
     /* What can never be equal is unequal everywhere, as in pandas; only an order is refused. */
     if (only_equality)
         return DK_OK;

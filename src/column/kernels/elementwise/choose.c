@@ -102,11 +102,11 @@ static dk_status refuse_rounding(const struct view *view, int64_t row, dk_error 
         snprintf(text, sizeof(text), "%" PRIu64, (uint64_t)value);
     else
         snprintf(text, sizeof(text), "%" PRId64, value);
-    return error_set(err, DK_EOVERFLOW,
-                     "the integer %s would be rounded, because the new values make floats of its "
-                     "column: use whole numbers, leave the column out, or convert it first by "
-                     "astype('float64')",
-                     text);
+    return error_set(
+        err, DK_EOVERFLOW,
+        "the integer %s would be rounded, because the new values make floats of its column: use "
+        "integers, leave the column out, or convert it first by astype('float64')",
+        text);
 }
 
 static dk_status check_rounding(const struct view *view, const uint8_t *kept, int64_t start,

@@ -46,8 +46,8 @@ static dk_status fill_range(const struct bins *bins, const struct view *keys, in
         row += is_there;
         if (!bins_label(bins, key, &labels[i]))
             return error_set(err, DK_EOVERFLOW,
-                             "resample: a label is outside of the range of "
-                             "timestamps (1677-09-21 to 2262-04-11)");
+                             "resample: an index value is outside the range of timestamps "
+                             "(1677-09-21 to 2262-04-11)");
     }
     return DK_OK;
 }
@@ -74,9 +74,9 @@ dk_status bins_complete(struct memory *memory, const struct bins *bins, const st
     if (keys->nrows)
         nbins = span / bins->step + 1;
     if (span < 0 || nbins > INT64_MAX / 64)
-        return error_set(err, DK_EOVERFLOW,
-                         "resample: from the first to the last label there are %" PRId64 " bins",
-                         nbins);
+        return error_set(
+            err, DK_EOVERFLOW,
+            "resample: from the first to the last timestamp there are %" PRId64 " bins", nbins);
     size_t nbytes = (size_t)nbins * sizeof(int64_t);
     struct vec vec;
     vec_init(&vec, memory, (dk_type)bins->type);

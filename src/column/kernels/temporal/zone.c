@@ -264,14 +264,13 @@ static dk_status refuse(const struct zone *zone, int64_t local, bool is_twice, d
     char text[40];
     timestamp_format(local, false, local % NS_PER_SECOND ? 9 : 0, text);
     if (is_twice)
-        return error_set(
-            err, DK_EINVAL,
-            "Cannot infer dst time from %s, try using the 'ambiguous' argument, or in a "
-            "text an offset such as +01:00: clocks of %s show it twice",
-            text, zone_name(zone->number));
+        return error_set(err, DK_EINVAL,
+                         "Cannot infer dst time from %s, try using the 'ambiguous' argument, or an "
+                         "offset such as +01:00 in the string: it occurs twice in %s",
+                         text, zone_name(zone->number));
     return error_set(err, DK_EINVAL,
                      "%s is a nonexistent time due to daylight savings time, try using the "
-                     "'nonexistent' argument: clocks of %s never show it",
+                     "'nonexistent' argument: it does not occur in %s",
                      text, zone_name(zone->number));
 }
 

@@ -111,8 +111,8 @@ dk_status window_spans(const struct window *window, const struct view *labels, i
     int64_t way = way_of(labels);
     if (!are_sorted_times(labels, way))
         return error_set(err, DK_EINVAL,
-                         "rolling: the index is not sorted, or has missing labels: windows of a "
-                         "length of time need one that is, as sort_index() gives it");
+                         "rolling: the index is not sorted, or has missing values: time-based "
+                         "windows need a sorted index; use sort_index()");
     span_times(window, labels->data, way, first, nrows, out);
     return DK_OK;
 }

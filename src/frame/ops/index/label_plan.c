@@ -144,8 +144,8 @@ static dk_status check_divisions(const struct planner *planner, const dk_table *
     dk_type given = divisions->ncolumns ? divisions->columns[0]->view.type : DK_TYPE_COUNT;
     if (given != type && !times_are_alike(given, type))
         return error_set(planner->err, DK_ETYPE,
-                         "set_index '%s': the labels are %s, and the divisions are %s",
-                         planner->name, dk_type_name(type), dk_type_name(given));
+                         "set_index '%s': the index is %s, and the divisions are %s", planner->name,
+                         dk_type_name(type), dk_type_name(given));
     DK_TRY(check_ascending(planner, divisions));
     for (int32_t i = 0; i < planner->count; i++) {
         struct column *const *marks = planner->facts[i].marks->columns;
@@ -154,11 +154,11 @@ static dk_status check_divisions(const struct planner *planner, const dk_table *
         if (ordering_compare(&label_ordering, marks, MARK_FIRST, divisions->columns, 0) < 0 ||
             ordering_compare(&label_ordering, marks, MARK_PRESENT, divisions->columns,
                              divisions->nrows - 1) > 0)
-            return error_set(planner->err, DK_EINVAL,
-                             "set_index '%s': rows would be lost, as partition %d has labels "
-                             "outside of the divisions: begin them with the least label, and end "
-                             "them with the greatest",
-                             planner->name, i);
+            return error_set(
+                planner->err, DK_EINVAL,
+                "set_index '%s': rows would be lost, as partition %d has index values outside the "
+                "divisions: begin them with the minimum, and end them with the maximum",
+                planner->name, i);
     }
     return DK_OK;
 }
@@ -195,8 +195,7 @@ static dk_status check_sorted(const struct planner *planner)
         if (i && !key_facts_ascend(&label_ordering, &facts[i - 1], 2, false))
             return error_set(planner->err, DK_EINVAL,
                              "set_index '%s': the rows are not sorted, as partition %d begins "
-                             "with a label before the last one of the partition before: leave out "
-                             "sorted=True",
+                             "before the end of the previous partition: leave out sorted=True",
                              planner->name, i);
     }
     return DK_OK;

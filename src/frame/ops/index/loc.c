@@ -258,7 +258,7 @@ static dk_frame loc_in(dk_frame frame, const struct wanted_labels *wanted,
     int32_t npartitions = frame.expression->rows->npartitions;
     choose_partitions(wanted, npartitions, chosen);
     if (wanted->is_label && chosen->last < chosen->first)
-        return frame_fail(frame.dk, DK_EKEY, "loc: no row is labelled '%s'", wanted->text);
+        return frame_fail(frame.dk, DK_EKEY, "loc: no row has the index value '%s'", wanted->text);
     size_t nbytes = ((size_t)npartitions + NHEAD) * sizeof(int64_t);
     int64_t *numbers = memory_calloc(frame.dk->memory, nbytes);
     dk_frame found = numbers ? choose_rows(frame, wanted, chosen, numbers) : frame_nomem(frame.dk);
@@ -279,7 +279,7 @@ static dk_frame loc(dk_frame frame, dk_frame first, dk_frame last, bool is_label
             frame.dk, DK_ENOTSUP,
             "loc: the index has several levels: use reset_index() and filter the rows");
     if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
-        return frame_fail(frame.dk, DK_EINVAL, "loc: only frames and series have labels");
+        return frame_fail(frame.dk, DK_EINVAL, "loc: only frames and series have an index");
     if (read_labels(expression->rows, first, last, is_label, &wanted, &err) != DK_OK ||
         dk_frame_divisions(frame, &chosen.divisions, &err) != DK_OK)
         return frame_error(frame.dk, &err);

@@ -35,10 +35,10 @@ static dk_status no_such_label(const struct end *end, dk_error *err)
     struct word word = literal_word(end->literal);
     if (end->is_label)
         return error_set(err, DK_EKEY,
-                         "loc: no row is labelled '%.*s': the labels of index '%s' are %s",
+                         "loc: no row has the index value '%.*s': the values of index '%s' are %s",
                          (int)word.nbytes, word.bytes, name, type);
     return error_set(err, DK_ETYPE,
-                     "loc: rows cannot be cut at '%.*s': the labels of index '%s' are %s",
+                     "loc: rows cannot be sliced at '%.*s': the values of index '%s' are %s",
                      (int)word.nbytes, word.bytes, name, type);
 }
 
@@ -104,8 +104,7 @@ static dk_status read_end(const struct end *end, struct label *out, int64_t *uni
     dk_type type = type_plain(end->rows->index_type), given = end->literal->type;
     *out = (struct label){.kind = label_kind_of(type)};
     if (out->kind == LABEL_NONE)
-        return error_set(err, DK_ENOTSUP,
-                         "loc: the labels of index '%s' are categories: make text of them",
+        return error_set(err, DK_ENOTSUP, "loc: index '%s' is categorical: convert it to strings",
                          end->rows->index_name ? end->rows->index_name : "");
     if (type_base(type) == DK_TIMESTAMP && given == DK_TEXT)
         return read_date(end, out, unit_ns, err);
@@ -137,9 +136,9 @@ dk_status read_labels(const struct rowset *rows, dk_frame first, dk_frame last, 
         if (expression->error)
             return err ? (*err = *expression->error).status : expression->error->status;
         if (expression->shape != SHAPE_LITERAL)
-            return error_set(
-                err, DK_EINVAL,
-                "loc: labels are literals, as dk_text() makes them: compute others first");
+            return error_set(err, DK_EINVAL,
+                             "loc: index values must be literals, as dk_text() makes them: compute "
+                             "others first");
         struct end end = {rows, expression->columns[0], i == 0, is_label};
         DK_TRY(read_end(&end, ends[i], &out->unit_ns, err));
     }
@@ -231,9 +230,10 @@ static dk_status convert_labels(const struct view *given, struct vec *out, dk_er
     struct view made = vec_view(out);
     if (status == DK_OK && (!are_numbers || are_same_numbers(given, &made, out->memory)))
         return DK_OK;
-    return error_set(err, DK_EKEY,
-                     "none of the rows has such labels: these are %s, and those of the index %s",
-                     dk_type_name(given->type), dk_type_name(out->type));
+    return error_set(
+        err, DK_EKEY,
+        "none of the rows has such index values: these are %s, and those of the index %s",
+        dk_type_name(given->type), dk_type_name(out->type));
 }
 
 dk_status labels_of_index(dk_frame frame, const struct view *given, dk_table **out, dk_error *err)

@@ -82,7 +82,10 @@ static dk_status not_found(struct column *wanted, int64_t i, dk_error *err)
     struct column *one = column_slice(wanted, i, 1);
     if (one && table_new(wanted->memory, 1, 1, &name, &one, NULL, NULL, false, &table) == DK_OK &&
         dk_table_format(table, NULL, &text, NULL) == DK_OK)
-        error_set(err, DK_EKEY, "loc: no row has this label of the list:\n%s", text);
+        error_set(err, DK_EKEY,
+                  "loc: no row has this index value of the list:\n"
+                  "%s",
+                  text);
     else
         error_nomem(err);
     dk_text_free(text);
@@ -229,9 +232,9 @@ static dk_frame loc_list(dk_frame frame, const dk_table *labels)
             frame.dk, DK_ENOTSUP,
             "loc: the index has several levels: use reset_index() and filter the rows");
     if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
-        return frame_fail(frame.dk, DK_EINVAL, "loc: only frames and series have labels");
+        return frame_fail(frame.dk, DK_EINVAL, "loc: only frames and series have an index");
     if (labels->ncolumns != 1)
-        return frame_fail(frame.dk, DK_EINVAL, "loc: the labels are not a series");
+        return frame_fail(frame.dk, DK_EINVAL, "loc: the index values are not a series");
     if (dk_frame_divisions(frame, &divisions, &err) != DK_OK ||
         labels_of_index(frame, &labels->columns[0]->view, &wanted, &err) != DK_OK) {
         dk_table_unref(divisions);

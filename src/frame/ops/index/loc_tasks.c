@@ -105,7 +105,7 @@ dk_status check_label(dk_task *task, const dk_value *args, size_t nargs, dk_valu
     if (args[3].as.boolean)
         sights |= SIGHT_FINER;
     if (!(sights & SIGHT_FOUND) && (sights & gap) != gap)
-        return error_set(err, DK_EKEY, "loc: no row is labelled '%s'",
+        return error_set(err, DK_EKEY, "loc: no row has the index value '%s'",
                          (const char *)dk_value_data(args[1], NULL));
     *result = dk_value_table(dk_table_ref(args[0].as.table));
     return DK_OK;

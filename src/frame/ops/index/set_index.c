@@ -210,8 +210,8 @@ static dk_frame set_index_checked(dk_frame frame, dk_frame labels,
     const struct rowset *rows = beside_rows(frame.expression->rows, labels.expression->rows);
     if (!rows)
         return frame_fail(frame.dk, DK_EALIGN,
-                          "set_index: the labels have other rows than the frame: make them of the "
-                          "columns of the very frame");
+                          "set_index: the new index has other rows than the frame: compute it from "
+                          "the columns of this frame");
     frame = beside_frame(frame, rows);
     labels = beside_frame(labels, rows);
     if (frame.expression->error || labels.expression->error)

@@ -128,14 +128,14 @@ dk_frame dk_with_divisions(dk_frame frame, dk_table *divisions)
         return hand_out(frame_fail(frame.dk, DK_EINVAL, "only frames and series have divisions"));
     if (divisions->ncolumns != 1 || divisions->nrows != (int64_t)expression->rows->npartitions + 1)
         return hand_out(frame_fail(frame.dk, DK_EINVAL,
-                                   "divisions: %d partitions have %d labels, not %lld",
+                                   "divisions: %d partitions need %d values, not %lld",
                                    expression->rows->npartitions, expression->rows->npartitions + 1,
                                    (long long)divisions->nrows));
     const struct view *labels = &divisions->columns[0]->view;
     if (labels->type != type_plain(expression->rows->index_type))
-        return hand_out(frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the labels %s",
-                                   dk_type_name(labels->type),
-                                   dk_type_name(expression->rows->index_type)));
+        return hand_out(
+            frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the index is %s",
+                       dk_type_name(labels->type), dk_type_name(expression->rows->index_type)));
     if (view_count_missing(labels) || !view_ascends(labels))
         return hand_out(frame_fail(frame.dk, DK_EINVAL, "divisions must be in ascending order"));
     return hand_out(divided(frame, divisions));

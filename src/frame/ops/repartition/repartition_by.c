@@ -116,7 +116,7 @@ static dk_frame use_frequency(dk_frame frame, const dk_table *before, const char
     dk_error err = {0};
     dk_table *after = NULL;
     if (freq_parse(freq, &unit_ns, &err) == DK_OK && unit_ns <= 0)
-        error_set(&err, DK_EINVAL, "repartition: the frequency '%s' is no length of time", freq);
+        error_set(&err, DK_EINVAL, "repartition: the frequency '%s' is not a duration", freq);
     if (err.status || divide_time(before, unit_ns, &after, &err) != DK_OK)
         return frame_error(frame.dk, &err);
     dk_frame moved = repartition_between(frame, before, after);
@@ -184,8 +184,8 @@ static dk_frame repartition_by(dk_frame frame, const dk_repartition_options *opt
         return frame_error(frame.dk, &err);
     if (!before)
         return frame_fail(frame.dk, DK_EINVAL,
-                          "repartition: the divisions are not known, so nobody knows which "
-                          "partition has which labels: set_index() makes them known");
+                          "repartition: the divisions are not known, so the index range of each "
+                          "partition is unknown: set_index() makes them known");
     dk_frame moved = options->freq ? use_frequency(frame, before, options->freq)
                                    : use_divisions(frame, before, options);
     dk_table_unref(before);

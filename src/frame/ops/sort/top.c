@@ -226,7 +226,7 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
         keys[i] = key.expression->columns[0];
         if (type_plain(keys[i]->type) == DK_TEXT || type_plain(keys[i]->type) == DK_CATEGORY)
             return frame_fail(frame.dk, DK_ETYPE,
-                              "%s: column '%s' is %s, and numbers or times are needed: "
+                              "%s: column '%s' is %s, and numbers or timestamps are needed: "
                               "sort_values() sorts by any column",
                               what, key.expression->names[0] ? key.expression->names[0] : "",
                               dk_type_name(keys[i]->type));

@@ -71,7 +71,7 @@ static dk_frame neighbours(dk_frame x, int64_t amount, bool is_time)
         return frame_fail(x.dk, DK_EINVAL, "only series and frames have neighbouring rows");
     if (amount == INT64_MIN || (is_time && type_base(expression->rows->index_type) != DK_TIMESTAMP))
         return frame_fail(x.dk, DK_EINVAL, "neighbours: %s",
-                          is_time ? "a length of time needs an index of timestamps"
+                          is_time ? "a time-based window needs an index of timestamps"
                                   : "so many rows are not possible");
     const struct col *labels = index_column(x.dk->expressions, expression->rows);
     dk_frame input = labels ? regroup_input(x, &labels, 1) : frame_nomem(x.dk);

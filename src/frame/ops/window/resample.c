@@ -340,7 +340,7 @@ static dk_status settle_origin(const char *text, dk_type type, struct wish *wish
     if (!wish->origin && has_zone != (type_zone(type) != 0))
         return error_set(err, DK_EINVAL,
                          "resample: The origin must have the same timezone as the index: the "
-                         "origin '%s' has %s, and the times are %s",
+                         "origin '%s' has %s, and the timestamps are %s",
                          text, has_zone ? "one" : "none", dk_type_name(type));
     if (!type_zone(type) || !wish->origin || strcmp(wish->origin, "epoch") != 0)
         return DK_OK;

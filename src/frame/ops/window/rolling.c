@@ -251,7 +251,7 @@ dk_frame dk_rolling_by(dk_frame x, dk_frame times, const dk_window *window, cons
                                     : NULL;
     if (!rows)
         return hand_out(frame_fail(x.dk, DK_EALIGN,
-                                   "rolling: the times have to be a series with the same rows"));
+                                   "rolling: the timestamps must be a series with the same rows"));
     x = beside_frame(x, rows);
     times = beside_frame(times, rows);
     if (x.expression->error || times.expression->error)
