@@ -318,7 +318,7 @@ bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t 
         return false;
 #if CPU_X86
     struct window window;
-    window.end = from;
+    window.begin = window.end = from;
 #endif
     while (cursor_left(&decoder.in)) {
 #if CPU_X86

@@ -112,16 +112,14 @@ static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matc
     if (vec_reset(out, in->nrows) != DK_OK)
         return error_nomem(err);
     /* Only strings that have the required substring are candidates; the others stay false. */
-    uint8_t *is_candidate = is_ascii && kernel->operation == REGEX_TEST &&
-                                    kernel->required.nbytes >= REQUIRED_NBYTES_MIN
-                                ? out->data
-                                : NULL;
-    if (is_candidate)
-        substring_find(in, kernel->required, is_candidate);
+    bool is_filtered = is_ascii && kernel->operation == REGEX_TEST &&
+                       kernel->required.nbytes >= REQUIRED_NBYTES_MIN;
+    if (is_filtered)
+        substring_find(in, kernel->required, out->data);
     for (int64_t row = 0; row < in->nrows; row++) {
         if (view_is_null(in, row)) {
             put_missing(kernel, row, out);
-        } else if (!is_candidate || is_candidate[row]) {
+        } else if (!is_filtered || ((uint8_t *)out->data)[row]) {
             struct word string = word_at(in, row);
             string.bytes = string.nbytes ? string.bytes : "";
             DK_TRY(regex_begin(matcher, string, is_ascii, err));
