@@ -253,6 +253,11 @@ DK_API dk_frame dk_index_level(dk_frame frame, int32_t i);
  * Errors (carried): DK_EINVAL (there is no such partition; `count` is 0).
  * Source: dask.dataframe DataFrame.partitions. */
 DK_API dk_frame dk_partitions(dk_frame frame, const int32_t *numbers, size_t count);
+/* The first `n` rows of the first `npartitions` partitions, as one partition; INT32_MAX means all.
+ * It is the lazy form of dk_head_partitions(): a scan stops early, and a sort becomes a top-k.
+ * Errors (carried): DK_EINVAL (`n` is negative, or `npartitions` is below 1).
+ * Source: dask.dataframe head(compute=False). */
+DK_API dk_frame dk_limit(dk_frame frame, int64_t n, int32_t npartitions);
 /* The same rows in `npartitions` partitions, in the same order. Neighbours are joined. For more
  * partitions each is cut into equal parts, or, if the divisions are known and are numbers or times,
  * the way between them is, so that they stay known.

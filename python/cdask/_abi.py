@@ -649,6 +649,7 @@ functions(
     dk_index=(dk_frame, dk_frame),
     dk_index_level=(dk_frame, dk_frame, c_int32),
     dk_partitions=(dk_frame, dk_frame, POINTER(c_int32), c_size_t),
+    dk_limit=(dk_frame, dk_frame, c_int64, c_int32),
     dk_repartition=(dk_frame, dk_frame, c_int32),
     dk_loc=of_two_frames,
     dk_loc_range=(dk_frame, dk_frame, dk_frame, dk_frame),

@@ -207,7 +207,8 @@ class Query:
     def top(self, rows, _):
         by, count = self.columns(rows, "i"), self.random.choice([1, 3, 20])
         if not by or rows.eager[by[0]].isna().any():
-            return rows
+            self.steps.append(f"head {count}")
+            return Rows(rows.eager.head(count), rows.lazy.head(count, npartitions=-1, compute=False))
         self.steps.append(f"nlargest {count} {by}")
         return Rows(rows.eager.sort_values(by, ascending=False, kind="stable").head(count), rows.lazy.nlargest(count, by))
 

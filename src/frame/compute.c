@@ -2,7 +2,7 @@
 #include "column/kernels/cast/category.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
-#include "frame/ops/operator.h"
+#include "frame/ops/repartition/limit.h"
 #include "frame/expr/unset.h"
 #include "frame/write/guard.h"
 #include "graph/value.h"
@@ -218,15 +218,6 @@ dk_status dk_head(dk_frame frame, int64_t n, const dk_compute_options *options, 
     return dk_head_partitions(frame, n, 1, options, out);
 }
 
-/* The first partition of sorted rows may be empty, while the others are there at no further cost.
- */
-static bool has_all_at_once(dk_frame frame)
-{
-    const struct rowset *rows = frame.expression->rows;
-    const struct regroup *regroup = rows ? rowset_source(rows)->regroup : NULL;
-    return regroup && regroup->operator->needs_all;
-}
-
 dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
                              const dk_compute_options *options, dk_table **out)
 {
@@ -238,8 +229,7 @@ dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
     DK_TRY(frames_check(&frame, 1, err));
     DK_TRY(check_out(out, err));
     dk_table *table = NULL;
-    if (has_all_at_once(frame))
-        npartitions = INT32_MAX;
+    npartitions = limit_npartitions(frame.expression->rows, npartitions);
     struct wanted_rows wanted = {.nrows = n ? (int32_t)n : 1, .npartitions = npartitions};
     DK_TRY(compute_tables(&frame, 1, wanted, options, &table));
     int64_t nrows = table->nrows < n ? table->nrows : n;

@@ -48,7 +48,7 @@ from ._reshaping import Reshaping
 from ._scalars import Row, Scalar
 from ._shuffling import shuffle
 from ._sorting import Labelling, Sorting
-from ._statistics import FrameStatistics, SeriesStatistics, with_all_rows
+from ._statistics import FrameStatistics, SeriesStatistics
 from ._texts import Texts
 from ._time_keys import bins_of, is_time_grouper
 from ._time_series import TimeSeries, with_method
@@ -204,7 +204,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             raise ValueError(f"only {self.npartitions} partitions, head received {npartitions}")
         npartitions = self.npartitions if npartitions == -1 else npartitions
         if not compute:
-            return with_all_rows(type(self._example()).head, self.partitions[:npartitions], n)
+            return self._like(_abi.dk_limit(self._frame, min(n, 2**63 - 1), npartitions))
         with Told():
             table = _compute.head(self._frame, n, npartitions, **options)
             try:

@@ -1,6 +1,7 @@
 #include "frame/exec/pass.h"
 
 #include "column/table.h"
+#include "frame/exec/scan_statistics.h"
 #include "frame/exec/sinks.h"
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
@@ -46,18 +47,6 @@ static int64_t rows_wanted(const struct walk *walk)
     return walk->limit < MORSEL_ROWS ? walk->limit : MORSEL_ROWS;
 }
 
-/* Feeds the sinks the statistics of the next `*nrows` rows, if that is all they need. */
-static dk_status reduce_statistics(struct walk *walk, int64_t *nrows, dk_error *err)
-{
-    *nrows = morsel_show_bounds(&walk->morsel);
-    if (*nrows)
-        return keep_all(walk, err);
-    *nrows = morsel_show_counts(&walk->morsel);
-    for (size_t i = 0; *nrows && i < walk->program->sinks.count; i++)
-        group_sink_feed_counts(walk->kept[i].groups, &walk->morsel);
-    return DK_OK;
-}
-
 static dk_status walk_rows(struct walk *walk, const struct source_type *type,
                            struct source_scan *scan, dk_error *err)
 {
@@ -68,7 +57,7 @@ static dk_status walk_rows(struct walk *walk, const struct source_type *type,
     int32_t count = skip_conditions(walk->program, morsel->input, conditions);
     while (!has_enough(walk)) {
         int64_t begin_ns = task_kernel_begin(walk->task), npassed = 0;
-        DK_TRY(reduce_statistics(walk, &npassed, err));
+        DK_TRY(scan_statistics_feed(morsel, walk->kept, &npassed, err));
         if (npassed) {
             task_kernel_end(walk->task, type->name, begin_ns, npassed, 0);
             morsel->first_row += npassed;

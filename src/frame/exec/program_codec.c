@@ -54,6 +54,7 @@ static void put_aggregation(struct writer *out, const struct aggregation *aggreg
     writer_u8(out, aggregation->is_unordered);
     writer_u8(out, aggregation->descends);
     writer_u8(out, aggregation->missing_first);
+    writer_u8(out, aggregation->uses_statistics);
 }
 
 static void put_sink(struct writer *out, const struct sink *sink)
@@ -276,6 +277,7 @@ static dk_status get_grouped(struct reader *reader, struct sink *sink, const cha
     grouped->aggregation.is_unordered = cursor_u8(&reader->cursor);
     grouped->aggregation.descends = cursor_u8(&reader->cursor);
     grouped->aggregation.missing_first = cursor_u8(&reader->cursor);
+    grouped->aggregation.uses_statistics = cursor_u8(&reader->cursor);
     sink->grouped = grouped;
     return DK_OK;
 }

@@ -46,16 +46,6 @@ dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err) 
 dk_status morsel_call(const struct morsel *morsel, const struct step *step,
                       const struct view *first, struct vec *out, dk_error *err) DK_NODISCARD;
 
-/* In place of running it: shows two rows that have the least and greatest values of the next ones
- * in the columns at hand, and passes over these; 0: the source does not know them, or more is
- * wanted.
- */
-int64_t morsel_show_bounds(struct morsel *morsel);
-
-/* The same where only counts are wanted: the views of the columns at hand have no values, and as
- * many rows as the columns have values. Returns the number of rows, as `morsel->nrows` does. */
-int64_t morsel_show_counts(struct morsel *morsel);
-
 static inline const struct view *morsel_view(const struct morsel *morsel, int32_t reg)
 {
     return &morsel->views[reg];

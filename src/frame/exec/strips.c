@@ -1,7 +1,5 @@
 #include "frame/exec/strips.h"
 
-#include <string.h>
-
 #include "io/source.h"
 
 /* ---- what belongs together ---- */
@@ -127,22 +125,23 @@ static int32_t strip_of(const struct strips *strips, int32_t reg)
 
 static void needs_values(struct strips *strips, int32_t strip)
 {
-    strips->by_bounds[strip] = strips->by_counts[strip] = false;
+    strips->wanted[strip] |= WANTS_VALUES;
 }
 
 static void look_at_reduction(const struct sink *sink, struct strips *out)
 {
     const struct agg_spec *specs = sink->specs.data;
     for (size_t i = 0; i < sink->specs.count; i++) {
-        if (specs[i].agg == AGG_SIZE) {
-            out->by_bounds[0] = false;
+        enum agg agg = specs[i].agg;
+        if (agg == AGG_SIZE)
             continue;
-        }
         int32_t reg = vector_int(&sink->registers, (size_t)specs[i].input);
-        int32_t strip = strip_of(out, reg);
-        bool is_loaded = out->of_registers[reg] >= 0;
-        out->by_bounds[strip] &= is_loaded && (specs[i].agg == AGG_MIN || specs[i].agg == AGG_MAX);
-        out->by_counts[strip] &= is_loaded && specs[i].agg == AGG_COUNT;
+        bool is_bound = agg == AGG_MIN || agg == AGG_MAX;
+        if (!sink->grouped->aggregation.uses_statistics || out->of_registers[reg] < 0 ||
+            (!is_bound && agg != AGG_COUNT))
+            needs_values(out, strip_of(out, reg));
+        else
+            out->wanted[strip_of(out, reg)] |= is_bound ? WANTS_BOUNDS : WANTS_COUNTS;
     }
 }
 
@@ -150,8 +149,6 @@ static void look_at_reduction(const struct sink *sink, struct strips *out)
  * their columns, as they were loaded, and nobody wants more. */
 static void find_by_statistics(const struct program *program, struct strips *out)
 {
-    memset(out->by_bounds, true, sizeof(out->by_bounds));
-    memset(out->by_counts, true, sizeof(out->by_counts));
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
         if (step->kind != STEP_LOAD)

@@ -12,11 +12,13 @@
 /* Each strip looks at all columns once, so with a limit wide tables take time in proportion. */
 #define STRIPS_MAX 64
 
+/* What is wanted of the columns of a strip. */
+enum strip_wants { WANTS_BOUNDS = 1, WANTS_COUNTS = 2, WANTS_VALUES = 4 };
+
 struct strips {
     struct memory *memory;
     int32_t count;
-    bool by_bounds[STRIPS_MAX]; /* only the least and greatest values of its columns are wanted */
-    bool by_counts[STRIPS_MAX]; /* only the numbers of their values, and of rows */
+    uint8_t wanted[STRIPS_MAX]; /* of enum strip_wants */
     int32_t *of_loads; /* the strip of each of the program's loads; NULL: all are read together */
     int32_t *of_registers; /* and of each register; -1: it needs no load, and is the same in all */
     size_t nloads;

@@ -42,7 +42,7 @@ static struct token rowset_token(const struct rowset *rows)
         struct token left, right, column, source, table, index_name, regroup, ranked;
         uint64_t call;
         int64_t kind, npartitions, is_rewritten, is_numbered;
-        int64_t is_unordered, limit, descends, missing_first;
+        int64_t is_unordered, limit, descends, missing_first, uses_statistics;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
         .right = rows->right ? rows->right->node.token : token_none(),
@@ -61,6 +61,7 @@ static struct token rowset_token(const struct rowset *rows)
         .limit = rows->aggregation.limit,
         .descends = rows->aggregation.descends,
         .missing_first = rows->aggregation.missing_first,
+        .uses_statistics = rows->aggregation.uses_statistics,
     };
     struct token token = token_of(&parts, sizeof(parts));
     for (size_t i = 0; rows->call && i < rows->call->nlazy; i++)
@@ -136,6 +137,8 @@ static int64_t guess_rows(const struct rowset *rows)
         return rows->left->nrows;
     for (int32_t i = 0; i < rows->regroup->ninputs; i++)
         nrows = sum_up_to_max(nrows, rows->regroup->inputs[i]->rows->nrows);
+    if (rows->regroup->operator->kind == OPERATOR_LIMIT && rows->regroup->limit.nrows<nrows)
+        return rows->regroup->limit.nrows;
     return nrows;
 }
 

@@ -52,6 +52,7 @@ struct aggregation {
     int64_t limit;
     bool descends;
     bool missing_first;
+    bool uses_statistics; /* a reduction may take aggregates from the statistics of its scan */
 };
 
 static inline bool aggregation_sorts_all(const struct aggregation *aggregation)

@@ -21,6 +21,7 @@ enum operator_kind {
     OPERATOR_SORT,
     OPERATOR_CONCAT,
     OPERATOR_RESET_INDEX,
+    OPERATOR_LIMIT,
     OPERATOR_KEY_FILTER, /* sees its keys as a set */
     OPERATOR_SELECT      /* picks rows by their keys and order, into one partition */
 };
@@ -60,6 +61,7 @@ struct regroup {
         struct join_parameters join;
         struct sort_parameters sort;
         struct top_k_parameters top_k;
+        struct limit_parameters limit;
         struct distinct_parameters distinct;
         struct concat_parameters concat;
     };

@@ -46,6 +46,12 @@ struct top_k_parameters {
     bool ignores_index;
 };
 
+struct limit_parameters {
+    int64_t nrows;
+    int32_t npartitions; /* the first ones of the input, which have the rows; INT32_MAX: all */
+    bool stops_early;    /* the pass of the input may end with `nrows` rows of each partition */
+};
+
 struct distinct_parameters {
     dk_keep keep;
     int32_t count_column; /* of the result: how many rows each stands for; -1: none */

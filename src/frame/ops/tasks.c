@@ -8,6 +8,7 @@ static const struct {
     dk_function function;
 } functions[] = {
     {"frame.slice", slice_rows},
+    {"frame.limit", keep_first_rows},
     {"frame.loc", loc_rows},
     {"frame.look", look_for_label},
     {"frame.found", check_label},

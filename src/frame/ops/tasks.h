@@ -8,6 +8,10 @@
 dk_status slice_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;
 
+/* frame.limit(is_last, count, tables...) -> the first `count` of their rows */
+dk_status keep_first_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err) DK_NODISCARD;
+
 /* frame.between(divisions, partition, table) -> the rows that belong to that partition */
 dk_status rows_between(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;

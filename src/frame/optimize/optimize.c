@@ -18,6 +18,8 @@ static const struct {
     {"join_order", rule_join_order},
     {"runtime_filters", rule_runtime_filters},
     {"top_k", rule_top_k},
+    {"limit_pushdown", rule_limit_pushdown},
+    {"aggregate_pushdown", rule_aggregate_pushdown},
     {"distinct_aggregate", rule_distinct_aggregate},
     {NULL, rule_join_strategy},
     {"hash_aggregate", rule_hash_aggregate},

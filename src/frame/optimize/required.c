@@ -44,6 +44,9 @@ static unsigned required_by_operator(const struct rowset *rows, unsigned require
         return required;
     case OPERATOR_SELECT:
         return (required & REQUIRES_INDEX) | REQUIRES_ORDER;
+    case OPERATOR_LIMIT:
+        return (required & REQUIRES_INDEX) |
+               (rows->regroup->limit.npartitions == INT32_MAX ? REQUIRES_ORDER : REQUIRES_LAYOUT);
     case OPERATOR_KEY_FILTER:
         return 0;
     case OPERATOR_BARRIER:

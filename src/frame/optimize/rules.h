@@ -4,13 +4,15 @@
 
 #include "frame/optimize/dag.h"
 
-void rule_unused_sort(struct dag *dag);     /* remove_unused.c */
-void rule_unused_index(struct dag *dag);    /* remove_unused.c */
-void rule_filter_pushdown(struct dag *dag); /* filter_pushdown.c */
-void rule_join_order(struct dag *dag);      /* join_order.c */
-void rule_runtime_filters(struct dag *dag); /* runtime_filters.c */
-void rule_top_k(struct dag *dag);           /* limit_pushdown.c */
-/* No optimization but the DAGner's choice, so it cannot be disabled. (join_strategy.c) */
+void rule_unused_sort(struct dag *dag);        /* remove_unused.c */
+void rule_unused_index(struct dag *dag);       /* remove_unused.c */
+void rule_filter_pushdown(struct dag *dag);    /* filter_pushdown.c */
+void rule_join_order(struct dag *dag);         /* join_order.c */
+void rule_runtime_filters(struct dag *dag);    /* runtime_filters.c */
+void rule_top_k(struct dag *dag);              /* limit_pushdown.c */
+void rule_limit_pushdown(struct dag *dag);     /* limit_pushdown.c */
+void rule_aggregate_pushdown(struct dag *dag); /* aggregate_pushdown.c */
+/* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
 /* The last rule: it relies on the depths of expressions, which others change. (hash_aggregate.c) */

@@ -72,7 +72,7 @@ static void put_operator(struct text *text, const struct regroup *regroup)
         text_puts(text, "RuntimeFilter of ");
         explain_column(text, regroup->inputs[0]->columns[0]);
     } else {
-        text_puts(text, operator->name);
+        text_puts(text, operator->kind == OPERATOR_LIMIT ? "Limit" : operator->name);
         if (operator->explain)
             operator->explain(regroup, text);
     }
@@ -104,7 +104,8 @@ static void put_label(struct text *text, const struct dag_node *node)
             text_printf(text, ", top %lld", (long long)rows->aggregation.limit);
         break;
     case ROWS_REDUCE:
-        text_puts(text, "Aggregate");
+        text_puts(text,
+                  rows->aggregation.uses_statistics ? "Aggregate using statistics" : "Aggregate");
         break;
     case ROWS_ALIGN:
         text_puts(text, "Align on the index");

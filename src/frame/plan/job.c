@@ -2,6 +2,7 @@
 
 #include "frame/delayed.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/operator.h"
 
 #include "base/plain.h"
 
@@ -45,24 +46,43 @@ static dk_status add_roots(struct job *job, struct vector *places)
     return DK_OK;
 }
 
+static void limit_pass(struct pass *pass, int64_t nrows, int32_t npartitions)
+{
+    pass->program->limit = nrows ? (int32_t)nrows : 1;
+    if (npartitions < pass->npartitions)
+        pass->npartitions = npartitions;
+}
+
+/* A pass that has other sinks, too, goes on to its end. */
+static void push_limits(struct lowering *lowering)
+{
+    const struct regrouping *regroupings = lowering->regroupings.data;
+    for (size_t i = 0; i < lowering->regroupings.count; i++) {
+        const struct regroup *regroup = regroupings[i].rows->regroup;
+        if (regroup->operator->kind != OPERATOR_LIMIT || !regroup->limit.stops_early)
+            continue;
+        struct pass *pass = lowering_pass(lowering, regroupings[i].inputs[0].pass);
+        if (pass->program->sinks.count == 1)
+            limit_pass(pass, regroup->limit.nrows, regroup->limit.npartitions);
+    }
+}
+
 /* All roots are optimized and lowered together, so that they share their passes. */
 static dk_status lower_roots(struct job *job, struct vector *places)
 {
-    int32_t npartitions = job->wanted.npartitions;
     DK_TRY(add_roots(job, places));
     struct plan_root *roots = job->roots.data;
     DK_TRY(optimize(job->dk, roots, job->roots.count));
     for (size_t i = 0; i < job->roots.count; i++) {
         struct place *place = ((struct place **)places->data)[i];
         DK_TRY(lower_frame(&job->lowering, roots[i].frame, place));
-        struct pass *pass = lowering_pass(&job->lowering, place->pass);
-        if (!roots[i].limit)
-            continue;
-        pass->program->limit = (int32_t)roots[i].limit;
-        if (npartitions < pass->npartitions)
-            pass->npartitions = npartitions;
+        if (roots[i].limit)
+            limit_pass(lowering_pass(&job->lowering, place->pass), roots[i].limit,
+                       job->wanted.npartitions);
     }
-    return lower_finish(&job->lowering);
+    DK_TRY(lower_finish(&job->lowering));
+    push_limits(&job->lowering);
+    return DK_OK;
 }
 
 static dk_status lower_all(struct job *job, dk_error *err)

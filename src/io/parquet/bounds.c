@@ -1,5 +1,6 @@
 #include "io/parquet/bounds.h"
 
+#include "base/utf8.h"
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/join/key_filter.h"
 #include "io/parquet/convert.h"
@@ -75,4 +76,48 @@ bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
     if (condition->comparison != SOURCE_GREATER && least > 0)
         return false;
     return condition->comparison == SOURCE_LESS || greatest >= 0;
+}
+
+/* ---- bounds as values ---- */
+
+/* A bound of zero does not say which sign the values have. */
+static bool is_float_zero(dk_type type, const void *bound)
+{
+    double value = 1;
+    if (type_is_float(type))
+        convert_find(type, DK_FLOAT64)(bound, &value, 1);
+    return value == 0;
+}
+
+static bool append_number(const struct parquet_element *element, struct parquet_bytes bound,
+                          struct vec *out)
+{
+    int64_t value = 0;
+    return parquet_read_bound(element, out->type, bound, &value) &&
+           !is_float_zero(out->type, &value) &&
+           vec_append_view(out, &(struct view){.type = out->type, .nrows = 1, .data = &value}) ==
+               DK_OK;
+}
+
+static bool append_string(const struct parquet_element *element, struct parquet_bytes bound,
+                          struct vec *out)
+{
+    const int64_t offsets[] = {0, (int64_t)bound.nbytes};
+    struct view string = {.type = DK_TEXT, .nrows = 1, .data = bound.data, .offsets = offsets};
+    return element->physical == PARQUET_BYTES && element->meaning == MEANS_TEXT &&
+           text_is_utf8(bound.data, bound.nbytes) && vec_append_view(out, &string) == DK_OK;
+}
+
+bool parquet_exact_bounds(const struct parquet_element *element, const struct parquet_chunk *chunk,
+                          struct vec *out)
+{
+    const struct parquet_statistics *statistics = &chunk->statistics;
+    if (!chunk->has_exact_bounds || out->type == DK_CATEGORY || vec_reset(out, 0) != DK_OK)
+        return false;
+    if (out->type != DK_TEXT)
+        return append_number(element, statistics->min, out) &&
+               append_number(element, statistics->max, out);
+    /* Writers truncated long strings before the format had flags for that. */
+    return statistics->nflags_exact == 2 && append_string(element, statistics->min, out) &&
+           append_string(element, statistics->max, out);
 }

@@ -14,4 +14,9 @@ bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition);
 
+/* Gives two rows of the vec's type, the least and the greatest value of a chunk. False: its
+ * statistics may be other values, or there is no memory. */
+bool parquet_exact_bounds(const struct parquet_element *element, const struct parquet_chunk *chunk,
+                          struct vec *out);
+
 #endif

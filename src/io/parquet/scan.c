@@ -3,7 +3,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "column/kernels/cast/convert.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/reader.h"
@@ -325,15 +324,6 @@ dk_status parquet_scan_next(struct source_scan *self, int64_t max_rows, int64_t 
     return DK_OK;
 }
 
-/* A bound of zero does not say which sign the values have. */
-static bool is_float_zero(dk_type type, const void *bound)
-{
-    double value = 1;
-    if (type_is_float(type))
-        convert_find(type, DK_FLOAT64)(bound, &value, 1);
-    return value == 0;
-}
-
 /* The next row group, if its statistics can stand for the column's values: all its rows belong to
  * the partition, and their order need not be checked. */
 static const struct parquet_group *find_whole_group(struct parquet_scan *scan, int32_t column)
@@ -359,21 +349,7 @@ bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *o
     struct parquet_scan *scan = (struct parquet_scan *)self;
     const struct parquet_reader *reader = &scan->readers[column];
     const struct parquet_group *group = find_whole_group(scan, column);
-    if (!group || reader->type == DK_TEXT || reader->type == DK_CATEGORY)
-        return false;
-    const struct parquet_chunk *chunk = &group->chunks[reader->place];
-    const struct parquet_bytes known[] = {chunk->statistics.min, chunk->statistics.max};
-    if (!chunk->has_exact_bounds || vec_reset(out, 2) != DK_OK)
-        return false;
-    for (size_t i = 0; i < 2; i++) {
-        int64_t bound = 0;
-        if (!parquet_read_bound(reader->element, reader->type, known[i], &bound) ||
-            is_float_zero(reader->type, &bound))
-            return false;
-        size_t width = type_nbytes(reader->type);
-        memcpy((char *)out->data + i * width, &bound, width);
-    }
-    return true;
+    return group && parquet_exact_bounds(reader->element, &group->chunks[reader->place], out);
 }
 
 int64_t parquet_scan_pass(struct source_scan *self)

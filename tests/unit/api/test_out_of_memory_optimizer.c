@@ -76,6 +76,18 @@ static dk_status first_sorted(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+/* A top-k below one limit, and a pass that stops early below the other. */
+static dk_status limited(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame rows = numbers(dk, "key", "value", 100, 7, &status);
+    (void)trial;
+    DK_TRY(status);
+    rows = dk_sort_values(dk_limit(rows, 20, 1), DK_NAMES("key"), NULL);
+    return compute_checked(dk_sum(dk_col(dk_limit(rows, 4, INT32_MAX), "value")), check_first_value,
+                           &(int64_t){0 + 7 + 14 + 1});
+}
+
 static dk_status check_plan(dk_frame frame, bool has_sort)
 {
     char *text = NULL;
@@ -102,9 +114,8 @@ static dk_status switching(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"three_joined", three_joined},
-    {"shuffled_in_order", shuffled_in_order},
-    {"first_sorted", first_sorted},
+    {"three_joined", three_joined}, {"shuffled_in_order", shuffled_in_order},
+    {"first_sorted", first_sorted}, {"limited", limited},
     {"switching", switching},
 };
 

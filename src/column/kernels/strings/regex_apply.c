@@ -34,9 +34,10 @@ static dk_status extract_group(const struct regex_kernel *kernel, struct regex_m
     bool is_found = false;
     DK_TRY(regex_next(matcher, &is_found, err));
     struct word group = is_found ? regex_group(matcher, kernel->group) : (struct word){NULL, 0};
-    if (!group.bytes)
-        vec_set_null(out, row);
-    return append_bytes(out, group, err);
+    if (group.bytes)
+        return append_bytes(out, group, err);
+    vec_set_null(out, row);
+    return DK_OK;
 }
 
 static dk_status append_replacement(const struct regex_kernel *kernel,
