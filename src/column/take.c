@@ -72,6 +72,7 @@ static dk_status take_fixed(struct vec *vec, const struct view *view, const int6
                             int64_t nrows, bool holes)
 {
     DK_TRY(vec_reset(vec, nrows));
+    column_unref(vec->dictionary);
     vec->dictionary = column_ref(view->dictionary);
     take_values(view, rows, nrows, holes, vec->data);
     return DK_OK;
@@ -103,7 +104,7 @@ static void take_offsets(struct vec *vec, const struct view *view, const int64_t
 static dk_status take_text(struct vec *vec, const struct view *view, const int64_t *rows,
                            int64_t nrows, bool nulls)
 {
-    DK_TRY(vec_reserve(vec, nrows));
+    DK_TRY(vec_reset(vec, nrows));
     take_offsets(vec, view, rows, nrows, nulls);
     const int64_t *ends = vec->offsets;
     DK_TRY(vec_reserve_text(vec, (size_t)ends[nrows]));
@@ -121,17 +122,23 @@ static dk_status take_text(struct vec *vec, const struct view *view, const int64
     return DK_OK;
 }
 
+dk_status vec_take(struct vec *vec, const struct view *view, const int64_t *rows, int64_t nrows)
+{
+    bool holes = any_negative(rows, nrows);
+    bool nulls = holes || view->validity;
+    DK_TRY(view->type == DK_TEXT ? take_text(vec, view, rows, nrows, nulls)
+                                 : take_fixed(vec, view, rows, nrows, holes));
+    if (nulls)
+        take_validity(vec, view, rows, nrows);
+    return DK_OK;
+}
+
 dk_status column_take(struct memory *memory, const struct view *view, const int64_t *rows,
                       int64_t nrows, struct column **out, dk_error *err)
 {
     struct vec vec;
     vec_init(&vec, memory, view->type);
-    bool holes = any_negative(rows, nrows);
-    bool nulls = holes || view->validity;
-    dk_status status = view->type == DK_TEXT ? take_text(&vec, view, rows, nrows, nulls)
-                                             : take_fixed(&vec, view, rows, nrows, holes);
-    if (status == DK_OK && nulls)
-        take_validity(&vec, view, rows, nrows);
+    dk_status status = vec_take(&vec, view, rows, nrows);
     if (status == DK_OK)
         status = vec_freeze(&vec, out);
     vec_deinit(&vec);

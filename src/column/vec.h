@@ -44,6 +44,10 @@ dk_status vec_append_text(struct vec *vec, const char *bytes, size_t nbytes) DK_
 dk_status vec_append_null(struct vec *vec) DK_NODISCARD;
 dk_status vec_append_view(struct vec *vec, const struct view *view) DK_NODISCARD; /* same type */
 
+/* Fills it as column_take() fills a column. (take.c) */
+dk_status vec_take(struct vec *vec, const struct view *view, const int64_t *rows,
+                   int64_t nrows) DK_NODISCARD;
+
 /* Cuts off what is less than the unit of a type of times. */
 void vec_cut_to_unit(struct vec *vec);
 

@@ -1,7 +1,9 @@
 #include "frame/exec/pass.h"
 
+#include "column/kernels/join/join.h"
 #include "column/table.h"
 #include "frame/exec/scan_statistics.h"
+#include "frame/exec/join_probe.h"
 #include "frame/exec/sinks.h"
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
@@ -14,30 +16,103 @@ struct walk {
     struct morsel morsel;
     struct kept *kept; /* one a sink */
     int64_t limit;     /* rows still wanted; INT64_MAX: all */
+    /* A walk that feeds no sinks, but counts the pairs of this STEP_EXPAND; or NULL. */
+    const struct step *counted;
+    int64_t npairs;
 };
 
-static dk_status keep_all(struct walk *walk, dk_error *err)
+/* A partition is counted before it is joined if so many morsels like one of its own would be too
+ * much. */
+#define EXPLOSION_MORSELS 256
+
+static dk_status walk_input(struct walk *walk, dk_error *err);
+static dk_status run_stage(struct walk *walk, int32_t stage, dk_error *err);
+
+static dk_status feed_sinks(struct walk *walk, int32_t stage, dk_error *err)
 {
-    for (size_t i = 0; i < walk->program->sinks.count; i++) {
-        DK_TRY(sink_feed(&walk->kept[i], &walk->morsel, walk->task, err));
+    for (size_t i = 0; !walk->counted && i < walk->program->sinks.count; i++) {
+        if (walk->morsel.selections[program_sink(walk->program, i)->domain].stage == stage)
+            DK_TRY(sink_feed(&walk->kept[i], &walk->morsel, walk->task, err));
     }
     return DK_OK;
-}
-
-static dk_status run_morsel(struct walk *walk, dk_error *err)
-{
-    if (dk_task_is_cancelled(walk->task)) {
-        return error_set(err, DK_ECANCELED, "the computation was cancelled");
-    }
-    DK_TRY(morsel_run(&walk->morsel, walk->task, err));
-    return keep_all(walk, err);
 }
 
 /* True once the first sink has the rows that were asked for. */
 static bool has_enough(const struct walk *walk)
 {
-    return walk->kept[0].nrows >= walk->limit;
+    return !walk->counted && walk->kept[0].nrows >= walk->limit;
 }
+
+/* ---- joins ---- */
+
+static bool is_collected(const struct program *program, int32_t domain)
+{
+    for (size_t i = 0; i < program->sinks.count && !program->limit; i++) {
+        if (!program_sink(program, i)->grouped && program_sink(program, i)->domain == domain)
+            return true;
+    }
+    return false;
+}
+
+/* A join that explodes is refused before it fills memory and disk. Pairs that are filtered or
+ * aggregated take no room. */
+static dk_status check_explosion(struct walk *walk, const struct step *expand, dk_error *err)
+{
+    const struct program *program = walk->program;
+    struct selection *pairs = &walk->morsel.selections[expand->domain];
+    if (walk->counted || pairs->is_counted || !is_collected(program, expand->domain))
+        return DK_OK;
+    int64_t nfeared = pairs->nbefore + EXPLOSION_MORSELS * join_probe_count(&walk->morsel, expand);
+    if (joined_check_nrows(program->memory, nfeared, NULL) == DK_OK)
+        return DK_OK;
+    struct walk count = {
+        .task = walk->task, .program = program, .limit = INT64_MAX, .counted = expand};
+    dk_status status = morsel_init(&count.morsel, program, walk->morsel.input, err);
+    if (status == DK_OK)
+        status = walk_input(&count, err);
+    morsel_deinit(&count.morsel);
+    pairs->is_counted = true;
+    return status == DK_OK ? joined_check_nrows(program->memory, count.npairs, err) : status;
+}
+
+static dk_status run_join(struct walk *walk, const struct step *expand, dk_error *err)
+{
+    struct morsel *morsel = &walk->morsel;
+    struct join_cursor cursor = join_probe_cursor(morsel, expand);
+    if (expand == walk->counted) {
+        walk->npairs += join_probe_count(morsel, expand);
+        return DK_OK;
+    }
+    DK_TRY(check_explosion(walk, expand, err));
+    while (cursor.row < cursor.nrows && !has_enough(walk)) {
+        int64_t begin_ns = task_kernel_begin(walk->task);
+        if (join_probe_expand(morsel, expand, &cursor) != DK_OK)
+            return error_nomem(err);
+        task_kernel_end(walk->task, step_name(expand), begin_ns,
+                        morsel->selections[expand->domain].nrows, 0);
+        DK_TRY(run_stage(walk, expand->domain, err));
+    }
+    return DK_OK;
+}
+
+/* Runs the steps of a stage, its sinks, and the stages of the joins that it probes. */
+static dk_status run_stage(struct walk *walk, int32_t stage, dk_error *err)
+{
+    const struct program *program = walk->program;
+    if (dk_task_is_cancelled(walk->task))
+        return error_set(err, DK_ECANCELED, "the computation was cancelled");
+    DK_TRY(morsel_run(&walk->morsel, stage, walk->task, err));
+    DK_TRY(feed_sinks(walk, stage, err));
+    for (size_t i = 0; program->njoins && i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_EXPAND &&
+            walk->morsel.selections[program_domain(program, step->domain)->parent].stage == stage)
+            DK_TRY(run_join(walk, step, err));
+    }
+    return DK_OK;
+}
+
+/* ---- morsels ---- */
 
 /* Behind a filter nobody knows how many rows it takes. */
 static int64_t rows_wanted(const struct walk *walk)
@@ -71,7 +146,7 @@ static dk_status walk_rows(struct walk *walk, const struct source_type *type,
         nbytes = type->nbytes(scan);
         if (!morsel->nrows)
             return DK_OK;
-        DK_TRY(run_morsel(walk, err));
+        DK_TRY(run_stage(walk, 0, err));
         morsel->first_row += morsel->nrows;
     }
     return DK_OK;
@@ -120,7 +195,7 @@ static bool share_all(struct walk *walk, int64_t nrows)
 static dk_status walk_table(struct walk *walk, const struct pass_input *input, dk_error *err)
 {
     int64_t nrows = input->tables[0]->nrows;
-    if (share_all(walk, nrows))
+    if (!walk->counted && share_all(walk, nrows))
         return DK_OK;
     struct morsel *morsel = &walk->morsel;
     int64_t row = 0;
@@ -128,10 +203,16 @@ static dk_status walk_table(struct walk *walk, const struct pass_input *input, d
         int64_t wanted = rows_wanted(walk);
         morsel->first_row = row;
         morsel->nrows = nrows - row < wanted ? nrows - row : wanted;
-        DK_TRY(run_morsel(walk, err));
+        DK_TRY(run_stage(walk, 0, err));
         row += morsel->nrows;
     }
     return DK_OK;
+}
+
+static dk_status walk_input(struct walk *walk, dk_error *err)
+{
+    const struct pass_input *input = walk->morsel.input;
+    return input->source ? walk_source(walk, input, err) : walk_table(walk, input, err);
 }
 
 static dk_status collect_results(struct walk *walk, dk_value *out, dk_error *err)
@@ -166,7 +247,7 @@ static dk_status walk_partition(struct walk *walk, const struct pass_input *inpu
     }
     if (sinks_keep_loads(walk->kept, &walk->morsel) != DK_OK)
         return error_nomem(err);
-    DK_TRY(input->source ? walk_source(walk, input, err) : walk_table(walk, input, err));
+    DK_TRY(walk_input(walk, err));
     return collect_results(walk, out, err);
 }
 

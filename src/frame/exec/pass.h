@@ -11,6 +11,7 @@
 
 struct pass_input {
     dk_table *const *tables; /* one for each input of the steps; none when a source is read */
+    dk_table *const *joins;  /* BUILD_SIDE_TABLES for each (join_build.h) */
     dk_table *const *scalars;
     const struct source *source; /* NULL: nothing is read */
     int32_t partition;           /* of the source */

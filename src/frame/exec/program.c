@@ -158,6 +158,12 @@ const char *step_name(const struct step *step)
         return "assign";
     case STEP_TAKE:
         return "take";
+    case STEP_PROBE:
+        return "hash-probe";
+    case STEP_EXPAND:
+        return "expand";
+    case STEP_GATHER:
+        return "gather";
     case STEP_LOAD:
     case STEP_LABELS:
     case STEP_NUMBER:

@@ -3,6 +3,10 @@
  *
  * A register holds one column of the current morsel. A domain is the rows that are left behind a
  * filter: domain 0 is all of the morsel, any other is a selection of the rows of its parent.
+ *
+ * The domain of a join may have a row of its parent many times, and is filled batch by batch
+ * (join_probe.h). It begins a stage, which has the domains below it up to the next joins. Stage 0
+ * runs once for each morsel, and any other once for each batch.
  */
 #ifndef FRAME_EXEC_PROGRAM_H
 #define FRAME_EXEC_PROGRAM_H
@@ -15,13 +19,16 @@
 enum step_kind {
     STEP_LOAD,   /* column `number` of input table `input`, or load `number` of the source */
     STEP_LABELS, /* the index of input table 0 */
-    STEP_NUMBER, /* the rows of the partition, counted from 0 */
+    STEP_NUMBER, /* the rows of its domain in the partition, counted from 0 */
     STEP_LITERAL,
     STEP_SCALAR, /* the value in column 0 of scalar table `number` */
     STEP_CALL,   /* `function` of the inputs */
     STEP_SELECT, /* makes domain `domain` from the mask that is its input */
     STEP_SPREAD, /* the one value of its input in every row */
-    STEP_TAKE    /* its input, of the parent, as domain `domain` sees it */
+    STEP_TAKE,   /* its input, of the parent, as domain `domain` sees it */
+    STEP_PROBE,  /* the ids of the key that its inputs are, in the hash table of join `input` */
+    STEP_EXPAND, /* makes domain `domain` from such ids, and gives the build row of each pair */
+    STEP_GATHER  /* column `number` of the build side of join `input`, in such rows */
 };
 
 struct step {
@@ -43,6 +50,7 @@ struct domain {
     int32_t parent;
     int32_t first_load; /* of the program's loads */
     int32_t nloads;
+    bool is_expanded; /* by a join */
 };
 
 /* What is kept of a pass: rows, or the state of groups. */
@@ -80,6 +88,7 @@ struct program {
     struct vector sinks;         /* struct sink */
     struct vector registers;     /* const struct col * of each register */
     int32_t nscalars;
+    int32_t njoins;
 };
 
 struct program *program_new(dk_context *dk, const struct rowset *source) DK_NODISCARD;
@@ -109,7 +118,8 @@ dk_status program_get(dk_context *dk, const void *bytes, size_t nbytes, struct p
  * Errors: DK_EPARSE, DK_ENOMEM.   (program_check.c) */
 dk_status program_check(const struct program *program, dk_error *err) DK_NODISCARD;
 /* Whether these are the arguments of one of its passes: the source and the number of its partition
- * (NULL and any when nothing is read), and the inputs' tables, then the scalars'. */
+ * (NULL and any when nothing is read), and the tables of the inputs, the build sides and the
+ * scalars. */
 bool program_takes(const struct program *program, const struct source *source, int64_t partition,
                    dk_table *const *tables, size_t ntables);
 
@@ -129,6 +139,14 @@ static inline struct sink *program_sink(const struct program *program, size_t i)
 static inline struct domain *program_domain(const struct program *program, int32_t i)
 {
     return &((struct domain *)program->domains.data)[i];
+}
+
+/* The domain that begins the stage of `domain`. */
+static inline int32_t program_stage(const struct program *program, int32_t domain)
+{
+    while (domain && !program_domain(program, domain)->is_expanded)
+        domain = program_domain(program, domain)->parent;
+    return domain;
 }
 
 static inline dk_type program_type(const struct program *program, int32_t reg)

@@ -1,5 +1,6 @@
 /* Programs of strangers: whether a morsel can go through one without harm. */
 #include "column/table.h"
+#include "frame/exec/join_build.h"
 #include "frame/exec/program.h"
 #include "column/nullable.h"
 #include "frame/exec/program_keys.h"
@@ -12,6 +13,7 @@ struct known {
     bool is_one; /* one row for all: a literal, a scalar, and what is computed of them */
     int32_t domain;
     const struct view *literal; /* NULL: it is none */
+    const struct step *step;
 };
 
 struct check {
@@ -37,14 +39,23 @@ static bool has_rows(const struct check *check, int32_t reg, int32_t domain)
            !check->registers[reg].is_one && check->registers[reg].domain == domain;
 }
 
-static bool has_one(const struct check *check, int32_t reg)
+/* Other stages than the first and that of `domain` may not have run. */
+static bool is_at_hand(const struct check *check, int32_t reg, int32_t domain)
 {
-    return is_register(check, reg) && check->registers[reg].is_set && check->registers[reg].is_one;
+    if (!is_register(check, reg) || !check->registers[reg].is_set)
+        return false;
+    int32_t stage = program_stage(check->program, check->registers[reg].step->domain);
+    return !stage || stage == program_stage(check->program, domain);
+}
+
+static bool has_one(const struct check *check, int32_t reg, int32_t domain)
+{
+    return is_at_hand(check, reg, domain) && check->registers[reg].is_one;
 }
 
 static bool is_usable(const struct check *check, int32_t reg, int32_t domain)
 {
-    return has_rows(check, reg, domain) || has_one(check, reg);
+    return has_rows(check, reg, domain) || has_one(check, reg, domain);
 }
 
 static dk_type type_of(const struct check *check, int32_t reg)
@@ -60,7 +71,8 @@ static bool load_is_sound(const struct check *check, const struct step *step)
     const struct domain *domain = program_domain(program, step->domain);
     if (!program->is_reading)
         return step->input >= 0 && step->number >= 0 && step->domain == 0;
-    return step->number >= domain->first_load && step->number < domain->first_load + domain->nloads;
+    return !program_stage(program, step->domain) && step->number >= domain->first_load &&
+           step->number < domain->first_load + domain->nloads;
 }
 
 static bool is_literal(const struct check *check, int32_t reg)
@@ -93,6 +105,25 @@ static bool parent_has(const struct check *check, const struct step *step)
            has_rows(check, step->inputs[0], program_domain(check->program, step->domain)->parent);
 }
 
+/* Build rows are only trusted as the expansion of the same join gave them. */
+static bool join_step_is_sound(const struct check *check, const struct step *step)
+{
+    if (step->input < 0 || step->input >= check->program->njoins)
+        return false;
+    if (step->kind == STEP_EXPAND)
+        return parent_has(check, step) && type_of(check, step->inputs[0]) == DK_INT32 &&
+               type_of(check, step->out) == DK_INT32;
+    for (int32_t i = 0; i < step->ninputs; i++) {
+        if (!has_rows(check, step->inputs[i], step->domain))
+            return false;
+    }
+    if (step->kind == STEP_PROBE)
+        return type_of(check, step->out) == DK_INT32;
+    const struct step *rows = check->registers[step->inputs[0]].step;
+    return rows->kind == STEP_EXPAND && rows->input == step->input && step->number >= 0 &&
+           type_of(check, step->out) != DK_CATEGORY;
+}
+
 static bool step_is_sound(const struct check *check, const struct step *step)
 {
     const struct program *program = check->program;
@@ -103,28 +134,35 @@ static bool step_is_sound(const struct check *check, const struct step *step)
     case STEP_LABELS:
         return !program->is_reading && step->domain == 0;
     case STEP_NUMBER:
-        return out == DK_INT64 && step->domain == 0;
+        return out == DK_INT64;
     case STEP_LITERAL:
-        return type_plain(step->col->type) == out;
+        return type_plain(step->col->type) == out && !program_stage(program, step->domain);
     case STEP_SCALAR:
         return step->number >= 0 && step->number < program->nscalars;
     case STEP_SPREAD:
-        return has_one(check, step->inputs[0]) && type_of(check, step->inputs[0]) == out;
+        return has_one(check, step->inputs[0], step->domain) &&
+               type_of(check, step->inputs[0]) == out;
     case STEP_TAKE:
         return parent_has(check, step) && type_of(check, step->inputs[0]) == out;
     case STEP_CALL:
         return call_is_sound(check, step);
+    case STEP_PROBE:
+    case STEP_EXPAND:
+    case STEP_GATHER:
+        return join_step_is_sound(check, step);
     case STEP_SELECT:
         break;
     }
     return false;
 }
 
-/* Selections, spreading and taking have one input. */
 static bool count_is_sound(const struct step *step)
 {
-    bool has_one =
-        step->kind == STEP_SELECT || step->kind == STEP_SPREAD || step->kind == STEP_TAKE;
+    bool has_one = step->kind == STEP_SELECT || step->kind == STEP_SPREAD ||
+                   step->kind == STEP_TAKE || step->kind == STEP_EXPAND ||
+                   step->kind == STEP_GATHER;
+    if (step->kind == STEP_PROBE)
+        return step->ninputs > 0;
     return step->kind == STEP_CALL || step->ninputs == (has_one ? 1 : 0);
 }
 
@@ -133,7 +171,7 @@ static bool step_gives_one(const struct check *check, const struct step *step)
     if (step->kind != STEP_CALL)
         return step->kind == STEP_LITERAL || step->kind == STEP_SCALAR;
     for (int32_t i = 0; i < step->ninputs; i++) {
-        if (!has_one(check, step->inputs[i]) && !is_literal(check, step->inputs[i]))
+        if (!has_one(check, step->inputs[i], step->domain) && !is_literal(check, step->inputs[i]))
             return false;
     }
     return true;
@@ -143,15 +181,20 @@ static bool run_step(struct check *check, const struct step *step)
 {
     if (!is_domain(check, step->domain) || !count_is_sound(step))
         return false;
-    if (step->kind == STEP_SELECT) {
-        bool is_sound = parent_has(check, step) && type_of(check, step->inputs[0]) == DK_BOOL;
+    if (step->kind == STEP_SELECT || step->kind == STEP_EXPAND) {
+        if (check->selected[step->domain] ||
+            program_domain(check->program, step->domain)->is_expanded !=
+                (step->kind == STEP_EXPAND))
+            return false;
         check->selected[step->domain] = true;
-        return is_sound;
     }
-    if (!is_register(check, step->out) || !step->col || !check->selected[step->domain] ||
-        !step_is_sound(check, step))
+    if (step->kind == STEP_SELECT)
+        return parent_has(check, step) && type_of(check, step->inputs[0]) == DK_BOOL;
+    /* Stages do not run in the order of the steps, so no register is written twice. */
+    if (!is_register(check, step->out) || check->registers[step->out].is_set || !step->col ||
+        !check->selected[step->domain] || !step_is_sound(check, step))
         return false;
-    struct known known = {true, step_gives_one(check, step), step->domain, NULL};
+    struct known known = {true, step_gives_one(check, step), step->domain, NULL, step};
     if (step->kind == STEP_LITERAL) {
         known.literal = &step->col->literal->view;
         known.is_one = known.literal->nrows == 1;
@@ -168,7 +211,9 @@ static bool domains_are_sound(const struct program *program)
     for (size_t i = 0; i < program->domains.count; i++) {
         const struct domain *domain = program_domain(program, (int32_t)i);
         bool has_parent = domain->parent >= 0 && (size_t)domain->parent < i;
-        if (i == 0 ? domain->parent != -1 : !has_parent)
+        if (i == 0 ? domain->parent != -1 || domain->is_expanded : !has_parent)
+            return false;
+        if (domain->nloads && program_stage(program, (int32_t)i))
             return false;
         if (domain->first_load < 0 || domain->nloads < 0 ||
             (size_t)domain->first_load + (size_t)domain->nloads > program->loads.count)
@@ -257,7 +302,8 @@ static bool run(struct check *check)
 dk_status program_check(const struct program *program, dk_error *err)
 {
     struct arena scratch;
-    if (program->limit < 0 || program->nscalars < 0 || !domains_are_sound(program) ||
+    if (program->limit < 0 || program->nscalars < 0 || program->njoins < 0 ||
+        (size_t)program->njoins > program->steps.count || !domains_are_sound(program) ||
         !loads_are_sound(program))
         return error_set(err, DK_EPARSE, "a program of a frame is damaged");
     arena_init(&scratch, program->memory);
@@ -272,6 +318,11 @@ dk_status program_check(const struct program *program, dk_error *err)
 }
 
 /* ---- the arguments of a pass ---- */
+
+static size_t count_build_tables(const struct program *program)
+{
+    return (size_t)program->njoins * BUILD_SIDE_TABLES;
+}
 
 static bool table_has(const dk_table *table, int32_t column, dk_type type)
 {
@@ -297,7 +348,8 @@ static bool step_takes(const struct program *program, const struct step *step,
     case STEP_LABELS:
         return dk_table_index_dtype(tables[0]) == type;
     case STEP_SCALAR: {
-        const dk_table *scalar = tables[ninputs + (size_t)step->number];
+        const dk_table *scalar =
+            tables[ninputs + count_build_tables(program) + (size_t)step->number];
         return scalar->nrows == 1 && table_has(scalar, 0, type);
     }
     default:
@@ -318,15 +370,15 @@ static bool loads_are_of(const struct program *program, const struct source *sou
 bool program_takes(const struct program *program, const struct source *source, int64_t partition,
                    dk_table *const *tables, size_t ntables)
 {
-    size_t nscalars = (size_t)program->nscalars;
-    if (program->is_reading != (source != NULL) || ntables < nscalars)
+    size_t nothers = count_build_tables(program) + (size_t)program->nscalars;
+    if (program->is_reading != (source != NULL) || ntables < nothers)
         return false;
     if (source ? partition < 0 || partition >= source->type->npartitions(source) ||
                      !loads_are_of(program, source)
-               : ntables == nscalars)
+               : ntables == nothers)
         return false;
     for (size_t i = 0; i < program->steps.count; i++) {
-        if (!step_takes(program, &program_steps(program)[i], source, tables, ntables - nscalars))
+        if (!step_takes(program, &program_steps(program)[i], source, tables, ntables - nothers))
             return false;
     }
     return true;

@@ -5,7 +5,7 @@
 #include "graph/value.h"
 #include "column/nullable.h"
 
-#define MAGIC 0x35676b64u /* of this form of the bytes */
+#define MAGIC 0x36676b64u /* of this form of the bytes */
 
 /* ---- out ---- */
 
@@ -46,6 +46,7 @@ static void put_domain(struct writer *out, const struct domain *domain)
     writer_u32(out, (uint32_t)domain->parent);
     writer_u32(out, (uint32_t)domain->first_load);
     writer_u32(out, (uint32_t)domain->nloads);
+    writer_u8(out, domain->is_expanded);
 }
 
 static void put_aggregation(struct writer *out, const struct aggregation *aggregation)
@@ -89,6 +90,7 @@ dk_status program_put(const struct program *program, struct writer *out, dk_erro
     writer_u8(out, program->is_reading);
     writer_u32(out, (uint32_t)program->limit);
     writer_u32(out, (uint32_t)program->nscalars);
+    writer_u32(out, (uint32_t)program->njoins);
     put_ints(out, &program->loads);
     writer_u32(out, (uint32_t)program->types.count);
     for (size_t i = 0; i < program->types.count; i++)
@@ -261,6 +263,7 @@ static dk_status get_domains(struct reader *reader)
         struct domain domain = {.parent = get_int(reader)};
         domain.first_load = get_int(reader);
         domain.nloads = get_int(reader);
+        domain.is_expanded = cursor_u8(&reader->cursor);
         if (vector_append(&reader->program->domains, &domain, 1) != DK_OK)
             return nomem(reader);
     }
@@ -350,6 +353,7 @@ static dk_status get_program(struct reader *reader)
     program->is_reading = cursor_u8(&reader->cursor);
     program->limit = get_int(reader);
     program->nscalars = get_int(reader);
+    program->njoins = get_int(reader);
     DK_TRY(get_ints(reader, &program->loads));
     DK_TRY(get_types(reader));
     DK_TRY(get_domains(reader));

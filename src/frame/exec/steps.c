@@ -5,6 +5,7 @@
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "frame/exec/dictionary_codes.h"
+#include "frame/exec/join_probe.h"
 
 _Static_assert(TASK_LANES <= SOURCE_LANES, "each thread that helps has a lane of the scan");
 
@@ -32,6 +33,7 @@ static dk_status new_selections(struct morsel *morsel, dk_error *err)
     if (!morsel->selections)
         return error_nomem(err);
     for (size_t i = 1; i < count; i++) {
+        morsel->selections[i].stage = program_stage(morsel->program, (int32_t)i);
         morsel->selections[i].rows = memory_alloc(memory, MORSEL_ROWS * sizeof(int32_t));
         if (!morsel->selections[i].rows)
             return error_nomem(err);
@@ -144,6 +146,7 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
         int32_t column = vector_int(&program->loads, i);
         vec_init(&morsel->loads[i], memory, source->type->column(source, column, NULL));
     }
+    DK_TRY(join_probe_open(morsel, err));
     return new_selections(morsel, err);
 }
 
@@ -164,6 +167,7 @@ void morsel_deinit(struct morsel *morsel)
     for (size_t i = 0; morsel->selections && i < ndomains; i++) {
         memory_free(memory, morsel->selections[i].rows, MORSEL_ROWS * sizeof(int32_t));
     }
+    join_probe_close(morsel);
     strips_free(&morsel->strips);
     memory_free(memory, morsel->chosen, MORSEL_ROWS * sizeof(int32_t));
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
@@ -194,12 +198,19 @@ static void load(struct morsel *morsel, const struct step *step)
     }
 }
 
-static dk_status number_rows(struct morsel *morsel, struct vec *out)
+static int64_t domain_nrows(const struct morsel *morsel, int32_t domain)
 {
-    DK_TRY(vec_reset(out, morsel->nrows));
-    int64_t first = morsel->input->first_label + morsel->first_row;
+    return domain ? morsel->selections[domain].nrows : morsel->nrows;
+}
+
+static dk_status number_rows(struct morsel *morsel, int32_t domain, struct vec *out)
+{
+    int64_t nrows = domain_nrows(morsel, domain);
+    DK_TRY(vec_reset(out, nrows));
+    int64_t first = domain ? morsel->selections[domain].nbefore
+                           : morsel->input->first_label + morsel->first_row;
     int64_t *labels = out->data;
-    for (int64_t i = 0; i < morsel->nrows; i++)
+    for (int64_t i = 0; i < nrows; i++)
         labels[i] = first + i;
     return DK_OK;
 }
@@ -208,14 +219,9 @@ static dk_status load_labels(struct morsel *morsel, struct vec *out, struct view
 {
     const dk_table *table = morsel->input->tables[0];
     if (!table->index)
-        return number_rows(morsel, out);
+        return number_rows(morsel, 0, out);
     *view = rows_of(morsel, table->index);
     return DK_OK;
-}
-
-static int64_t domain_nrows(const struct morsel *morsel, int32_t domain)
-{
-    return domain ? morsel->selections[domain].nrows : morsel->nrows;
 }
 
 /* The rows of a domain as rows of the morsel; NULL: all. Those of a filter behind a filter are
@@ -330,7 +336,10 @@ static dk_status read_columns(struct morsel *morsel, int32_t domain, const dk_ta
 static void select_rows(struct morsel *morsel, const struct step *step)
 {
     struct selection *selection = &morsel->selections[step->domain];
-    selection->nrows = filter_rows(morsel_view(morsel, step->inputs[0]), selection->rows);
+    const struct view *mask = morsel_view(morsel, step->inputs[0]);
+    selection->nbefore += selection->nrows;
+    selection->nrows = filter_rows(mask, selection->rows);
+    selection->is_all = selection->nrows == mask->nrows;
 }
 
 static dk_status spread(struct morsel *morsel, const struct step *step, struct vec *out)
@@ -397,18 +406,29 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, dk_err
             return DK_OK;
         break;
     case STEP_NUMBER:
-        status = number_rows(morsel, out);
+        status = number_rows(morsel, step->domain, out);
         break;
     case STEP_SPREAD:
         status = spread(morsel, step, out);
         break;
+    case STEP_PROBE:
+        status = join_probe_keys(morsel, step, out);
+        break;
+    case STEP_GATHER:
+        status = join_probe_gather(morsel, step, out);
+        break;
     case STEP_TAKE:
+        if (morsel->selections[step->domain].is_all && !codes_are_in(morsel, step->inputs[0])) {
+            *view = *morsel_view(morsel, step->inputs[0]);
+            return DK_OK;
+        }
         status = take(morsel, step, out);
         break;
     case STEP_CALL:
         status = call(morsel, step, out, err);
         break;
     case STEP_SELECT:
+    case STEP_EXPAND:
         break;
     }
     *view = vec_view(out);
@@ -444,12 +464,14 @@ static bool is_left_out(const struct morsel *morsel, const struct step *step)
     return step->kind == STEP_CALL && morsel->joined[step->out];
 }
 
-dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err)
+dk_status morsel_run(struct morsel *morsel, int32_t stage, const dk_task *task, dk_error *err)
 {
     const struct step *steps = program_steps(morsel->program);
-    DK_TRY(read_columns(morsel, 0, task, err));
+    if (!stage)
+        DK_TRY(read_columns(morsel, 0, task, err));
     for (size_t i = 0; i < morsel->program->steps.count; i++) {
-        if (!is_wanted(morsel, &steps[i]) || is_left_out(morsel, &steps[i]))
+        if (morsel->selections[steps[i].domain].stage != stage || steps[i].kind == STEP_EXPAND ||
+            !is_wanted(morsel, &steps[i]) || is_left_out(morsel, &steps[i]))
             continue;
         DK_TRY(run_timed(morsel, &steps[i], task, err));
         if (steps[i].kind == STEP_SELECT)

@@ -5,9 +5,15 @@
 #include "frame/exec/pass.h"
 #include "frame/exec/strips.h"
 
+struct build_side;
+
 struct selection {
     int64_t nrows;
-    int32_t *rows; /* of the parent domain; room for MORSEL_ROWS; NULL for domain 0 */
+    int32_t *rows;   /* of the parent domain; room for MORSEL_ROWS; NULL for domain 0 */
+    bool is_all;     /* they are those of the parent, each once */
+    bool is_counted; /* of a join: its pairs in the whole partition were found to fit */
+    int32_t stage;   /* see program_stage() */
+    int64_t nbefore; /* rows that it had in the partition so far */
 };
 
 struct morsel {
@@ -34,13 +40,17 @@ struct morsel {
     struct view *seen;            /* one a column that is read: its rows, there or in the source */
     struct selection *selections; /* one a domain */
     int32_t *chosen;              /* scratch: rows of a domain as rows of the morsel */
+    struct build_side *joins;     /* one a join */
+    int64_t *gathered;            /* scratch: rows of a build side; NULL without joins */
 };
 
 dk_status morsel_init(struct morsel *morsel, const struct program *program,
                       const struct pass_input *input, dk_error *err) DK_NODISCARD;
 void morsel_deinit(struct morsel *morsel);
-/* Runs all steps on its rows, which have been found or are the table's. */
-dk_status morsel_run(struct morsel *morsel, const dk_task *task, dk_error *err) DK_NODISCARD;
+/* Runs the steps of a stage: 0 on the rows that have been found or are the table's, any other on
+ * the batch that its STEP_EXPAND has made. */
+dk_status morsel_run(struct morsel *morsel, int32_t stage, const dk_task *task,
+                     dk_error *err) DK_NODISCARD;
 
 /* Runs the function of a call, with `first` in place of its first input. */
 dk_status morsel_call(const struct morsel *morsel, const struct step *step,

@@ -5,6 +5,7 @@
 #include "frame/delayed.h"
 #include "frame/exec/file.h"
 #include "frame/exec/group_tasks.h"
+#include "frame/exec/join_build.h"
 #include "frame/plan/lower.h"
 #include "frame/exec/pass.h"
 #include "frame/ops/tasks.h"
@@ -43,9 +44,9 @@ static size_t count_tables(const dk_value *args, size_t nargs)
     return count;
 }
 
-/* frame.pass(program, number, [file,] tables..., scalars...) -> a list, one item a sink
- * The number is that of the partition in the file; of tables, the first label where their rows are
- * numbered. */
+/* frame.pass(program, number, [file,] tables..., build sides..., scalars...) -> a list, one item a
+ * sink The number is that of the partition in the file; of tables, the first label where their rows
+ * are numbered. */
 static dk_status run_pass(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err)
 {
@@ -63,11 +64,15 @@ static dk_status run_pass(dk_task *task, const dk_value *args, size_t nargs, dk_
         .partition = (int32_t)number,
         .first_label = program->is_reading ? 0 : number,
         .tables = tables,
-        .scalars = tables + (count - (size_t)program->nscalars),
     };
-    dk_status status = program_takes(program, input.source, number, tables, count)
-                           ? pass_run(task, program, &input, result, err)
-                           : task_wrong_arguments("frame.pass", err);
+    dk_status status = DK_OK;
+    if (program_takes(program, input.source, number, tables, count)) {
+        input.scalars = tables + (count - (size_t)program->nscalars);
+        input.joins = input.scalars - (size_t)program->njoins * BUILD_SIDE_TABLES;
+        status = pass_run(task, program, &input, result, err);
+    } else {
+        status = task_wrong_arguments("frame.pass", err);
+    }
     memory_free(program->memory, tables, count * sizeof(*tables));
     return status;
 }

@@ -5,7 +5,7 @@
 
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
-#include "frame/ops/operator.h"
+#include "frame/ops/join/join.h"
 
 static int32_t larger(int32_t a, int32_t b)
 {
@@ -81,6 +81,10 @@ static int32_t frame_depth(const struct dk_expression *frame)
 static int32_t rowset_depth(const struct rowset *rows)
 {
     int32_t depth = rows->left ? rows->left->depth : 0;
+    int32_t probe = join_pipelined_input(rows->regroup);
+    if (probe >= 0)
+        return larger(frame_depth(rows->regroup->inputs[probe]),
+                      frame_depth(rows->regroup->inputs[1 - probe]) + 1);
     if (rows->right)
         depth = larger(depth, rows->right->depth);
     if (rows->column)
@@ -204,7 +208,8 @@ const struct rowset *rowset_source(const struct rowset *rows)
 {
     while (rows->kind == ROWS_FILTER)
         rows = rows->left;
-    return rows;
+    int32_t probe = join_pipelined_input(rows->regroup);
+    return probe < 0 ? rows : rowset_source(rows->regroup->inputs[probe]->rows);
 }
 
 /* ---- column expressions ---- */

@@ -96,7 +96,8 @@ enum col_kind {
     COL_SCALAR,    /* `a`, of a ROWS_REDUCE, the same in every row here */
     COL_SPREAD,    /* `a`, a literal or COL_SCALAR, written into every row */
     COL_ALIGNED,   /* `a`, of the left or right side, at the joined labels */
-    COL_CARRIED    /* `a`, of rows that are beside these: of the same partitions, one by one */
+    COL_CARRIED,   /* `a`, of rows that are beside these: of the same partitions, one by one */
+    COL_PROBE      /* the id of the key `inputs` in the hash table `a`; only lowering makes it */
 };
 
 struct col {
@@ -238,7 +239,8 @@ dk_frame frame_fail(dk_context *dk, dk_status status, const char *format, ...) D
 /* Tables are not compared, but told apart. */
 struct token table_token(const dk_table *table);
 
-/* What a rowset's rows are read from: itself, or what lies under its filters. */
+/* What a rowset's rows are read from: itself, or what lies under its filters and pipelined joins.
+ */
 const struct rowset *rowset_source(const struct rowset *rows);
 
 /* The index of `rows` as a column; NULL: out of memory. */

@@ -22,6 +22,7 @@ enum operator_kind {
     OPERATOR_CONCAT,
     OPERATOR_RESET_INDEX,
     OPERATOR_LIMIT,
+    OPERATOR_MATERIALIZE,
     OPERATOR_KEY_FILTER, /* sees its keys as a set */
     OPERATOR_SELECT      /* picks rows by their keys and order, into one partition */
 };

@@ -23,6 +23,7 @@ static const struct {
     {"distinct_aggregate", rule_distinct_aggregate},
     {NULL, rule_join_strategy},
     {"hash_aggregate", rule_hash_aggregate},
+    {"join_pipeline", rule_join_pipeline},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
 

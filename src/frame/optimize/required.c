@@ -41,6 +41,7 @@ static unsigned required_by_operator(const struct rowset *rows, unsigned require
     case OPERATOR_SORT: /* which is stable */
     case OPERATOR_CONCAT:
     case OPERATOR_RESET_INDEX:
+    case OPERATOR_MATERIALIZE:
         return required;
     case OPERATOR_SELECT:
         return (required & REQUIRES_INDEX) | REQUIRES_ORDER;

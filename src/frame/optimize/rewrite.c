@@ -95,8 +95,7 @@ const struct col *rewrite_column(struct dag *dag, const struct col *col)
 
 /* ---- frames ---- */
 
-/* Stands for a column that nobody uses. It refers to no rows, and is never lowered. */
-static const struct col *unused_column(struct dag *dag)
+const struct col *rewrite_unused_column(struct dag *dag)
 {
     return dag_col(dag, &(struct col){.kind = COL_SOURCE, .type = DK_BOOL, .number = -1});
 }
@@ -113,7 +112,7 @@ static const struct dk_expression *rewrite_frame(struct dag *dag, const struct d
             columns[i] = rewrite_over(dag, frame->columns[i], rows);
             is_same &= columns[i] == frame->columns[i];
         } else {
-            columns[i] = unused = unused ? unused : unused_column(dag);
+            columns[i] = unused = unused ? unused : rewrite_unused_column(dag);
         }
     }
     if (dag->status != DK_OK)

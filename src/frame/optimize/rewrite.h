@@ -31,6 +31,8 @@ const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
 /* The new input of an operator. Columns that nobody uses keep their positions only. */
 const struct dk_expression *rewrite_input(struct dag *dag, struct dag_node *node,
                                           int32_t input) DK_NODISCARD;
+/* Stands for a column that nobody uses. It refers to no rows, and is never lowered. */
+const struct col *rewrite_unused_column(struct dag *dag) DK_NODISCARD;
 /* Says what takes the place of one of a node's `outputs`. */
 void rewrite_output(struct dag *dag, const struct col *output, const struct col *replacement);
 /* The same for all: the outputs with the same numbers, and the index, of `rows`. */

@@ -14,8 +14,10 @@ void rule_limit_pushdown(struct dag *dag);     /* limit_pushdown.c */
 void rule_aggregate_pushdown(struct dag *dag); /* aggregate_pushdown.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
+/* The last: no rule knows pipelined joins. (join_pipeline.c) */
+void rule_join_pipeline(struct dag *dag);
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
-/* The last rule: it relies on the depths of expressions, which others change. (hash_aggregate.c) */
+/* After the others: it relies on the depths of expressions, which others change. (hash_aggregate.c) */
 void rule_hash_aggregate(struct dag *dag);
 
 /* Whether the key of groups, or each column of it, is no category and no scalar.

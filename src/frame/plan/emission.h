@@ -28,9 +28,9 @@ dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value
                           size_t sink, struct vector *partials, struct vector *args,
                           dk_task_id *out) DK_NODISCARD;
 
-/* Adds the tasks of the row operator whose rows `pass` goes through, unless another pass had them
+/* Adds the tasks of the row operator that gives `rows`, unless another pass had them
  * added: one a partition, which gives its table. (lower_regroup.c) */
-dk_status emission_regroup(struct emission *emission, const struct pass *pass,
+dk_status emission_regroup(struct emission *emission, const struct rowset *rows,
                            const dk_task_id **out) DK_NODISCARD;
 
 #endif

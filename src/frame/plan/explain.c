@@ -76,6 +76,14 @@ static void put_part(struct text *text, const struct col *col, int levels)
             put_part(text, col->inputs[0], levels - 1);
         text_putc(text, ')');
         break;
+    case COL_PROBE:
+        text_puts(text, "probe(");
+        for (int32_t i = 0; i < col->ninputs; i++) {
+            text_puts(text, i ? ", " : "");
+            put_part(text, col->inputs[i], levels - 1);
+        }
+        text_putc(text, ')');
+        break;
     case COL_TAKE:
     case COL_SCALAR:
     case COL_SPREAD:
@@ -210,11 +218,13 @@ static void put_steps(struct text *text, const struct program *program)
         if (!step->ninputs || step->kind == STEP_TAKE)
             continue;
         indent(text, 3);
-        if (step->kind == STEP_SELECT) {
+        if (step->kind == STEP_EXPAND) {
+            text_puts(text, "pair each row with its matches");
+        } else if (step->kind == STEP_SELECT) {
             text_puts(text, "keep rows where ");
             explain_column(text, program_domain(program, step->domain)->rows->column);
         } else {
-            text_puts(text, "compute ");
+            text_puts(text, step->kind == STEP_GATHER ? "gather " : "compute ");
             explain_column(text, step->col);
         }
         text_putc(text, '\n');

@@ -18,6 +18,7 @@ void lowering_deinit(struct lowering *lowering)
         program_unref(pass->program);
         vector_deinit(&pass->inputs);
         vector_deinit(&pass->scalars);
+        vector_deinit(&pass->joins);
         vector_deinit(&pass->given);
         vector_deinit(&pass->tasks);
         vector_deinit(&pass->results);
@@ -55,6 +56,7 @@ dk_status lower_pass(struct lowering *lowering, const struct rowset *source, int
     pass->depth = depth;
     vector_init(&pass->inputs, lowering->memory, sizeof(struct place));
     vector_init(&pass->scalars, lowering->memory, sizeof(struct place));
+    vector_init(&pass->joins, lowering->memory, sizeof(const struct rowset *));
     vector_init(&pass->given, lowering->memory, sizeof(struct place));
     vector_init(&pass->tasks, lowering->memory, sizeof(dk_task_id));
     vector_init(&pass->results, lowering->memory, sizeof(dk_task_id));

@@ -17,6 +17,7 @@ struct pass {
     bool emitted;
     struct vector inputs;  /* struct place: where its input tables come from */
     struct vector scalars; /* struct place */
+    struct vector joins;   /* const struct rowset *: the pipelined joins that it probes */
     struct vector given;   /* struct place: further arguments of a function that is mapped */
     struct vector tasks;   /* dk_task_id, one a partition, once emitted */
     struct vector results; /* dk_task_id, one a sink, once emitted */
@@ -96,6 +97,21 @@ dk_status lower_regroup_inputs(struct lowering *lowering, int32_t regrouping) DK
 /* The domain of `pass` that has the rows `rows`. */
 dk_status lower_domain(struct lowering *lowering, int32_t pass, const struct rowset *rows,
                        int32_t *domain) DK_NODISCARD;
+/* Adds `step`, whose result goes to a register of its own. (lower_columns.c) */
+dk_status lower_step(struct lowering *lowering, int32_t pass, struct step step,
+                     int32_t *reg) DK_NODISCARD;
+/* The position of a column among those that are wanted of an operator, where it is added if need
+ * be. (lower_columns.c) */
+dk_status lower_regrouped_column(struct lowering *lowering, const struct col *col,
+                                 int32_t *position) DK_NODISCARD;
+/* The domain of a pipelined join, one of its columns or its index, and a COL_PROBE. (lower_join.c)
+ */
+dk_status lower_join_domain(struct lowering *lowering, int32_t pass, const struct rowset *rows,
+                            int32_t *domain) DK_NODISCARD;
+dk_status lower_join_column(struct lowering *lowering, int32_t pass, const struct col *col,
+                            int32_t *reg) DK_NODISCARD;
+dk_status lower_probe(struct lowering *lowering, int32_t pass, const struct col *ids,
+                      int32_t *reg) DK_NODISCARD;
 /* The pass over `source` at `depth`. (lower.c) */
 dk_status lower_pass(struct lowering *lowering, const struct rowset *source, int32_t depth,
                      int32_t *out) DK_NODISCARD;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/nullable.h"
+#include "frame/ops/join/join.h"
 #include "frame/plan/lower.h"
 
 static struct program *program_of(const struct lowering *lowering, int32_t pass)
@@ -29,8 +30,7 @@ static dk_status new_register(struct program *program, const struct col *col, in
     return vector_append(&program->types, &type, 1);
 }
 
-/* Adds `step`, whose result goes to a register of its own. */
-static dk_status add_step(struct lowering *lowering, int32_t pass, struct step step, int32_t *reg)
+dk_status lower_step(struct lowering *lowering, int32_t pass, struct step step, int32_t *reg)
 {
     struct program *program = program_of(lowering, pass);
     DK_TRY(new_register(program, step.col, reg));
@@ -48,6 +48,8 @@ dk_status lower_domain(struct lowering *lowering, int32_t pass, const struct row
         *domain = (int32_t)i;
         return DK_OK;
     }
+    if (rows->kind != ROWS_FILTER)
+        return lower_join_domain(lowering, pass, rows, domain);
     struct domain added = {.rows = rows};
     int32_t mask = NO_REGISTER;
     DK_TRY(lower_domain(lowering, pass, rows->left, &added.parent));
@@ -83,12 +85,11 @@ static dk_status load_file_column(struct lowering *lowering, int32_t pass, const
     step.number = (int32_t)program->loads.count;
     DK_TRY(vector_append(&program->loads, &column, 1));
     program_domain(program, 0)->nloads++;
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
-/* The position of a column among those that are wanted of an operator, where it is added if need
- * be. */
-static dk_status want_regrouped(struct lowering *lowering, const struct col *col, int32_t *position)
+dk_status lower_regrouped_column(struct lowering *lowering, const struct col *col,
+                                 int32_t *position)
 {
     struct regrouping *regrouping = NULL;
     DK_TRY(lower_regrouping(lowering, col->rows, &regrouping));
@@ -179,10 +180,10 @@ static dk_status load_source(struct lowering *lowering, int32_t pass, const stru
         return load_file_column(lowering, pass, col, col->number, reg);
     struct step step = {.kind = STEP_LOAD, .col = col, .number = col->number};
     if (col->rows->kind == ROWS_REGROUPED)
-        DK_TRY(want_regrouped(lowering, col, &step.number));
+        DK_TRY(lower_regrouped_column(lowering, col, &step.number));
     if (col->rows->kind == ROWS_GROUP)
         DK_TRY(need_groups(lowering, pass));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 static dk_status load_index(struct lowering *lowering, int32_t pass, const struct col *col,
@@ -191,12 +192,12 @@ static dk_status load_index(struct lowering *lowering, int32_t pass, const struc
     struct step step = {.kind = STEP_LABELS, .col = col};
     const char *name = NULL;
     if (!program_of(lowering, pass)->is_reading)
-        return add_step(lowering, pass, step, reg);
+        return lower_step(lowering, pass, step, reg);
     int32_t labels = source_labels(col->rows->source, &name);
     if (labels >= 0)
         return load_file_column(lowering, pass, col, labels, reg);
     step.kind = STEP_NUMBER;
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 static dk_status load_aggregate(struct lowering *lowering, int32_t pass, const struct col *col,
@@ -208,7 +209,7 @@ static dk_status load_aggregate(struct lowering *lowering, int32_t pass, const s
     step.number += lower_key_columns(col->rows);
     struct vector *inputs = &lowering_pass(lowering, pass)->inputs;
     DK_TRY(number_of(inputs, place, &step.input));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 static dk_status load_scalar(struct lowering *lowering, int32_t pass, const struct col *col,
@@ -221,7 +222,7 @@ static dk_status load_scalar(struct lowering *lowering, int32_t pass, const stru
     DK_TRY(number_of(&self->scalars, place, &step.number));
     self->program->nscalars = (int32_t)self->scalars.count;
     DK_TRY(lower_domain(lowering, pass, col->rows, &step.domain));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 /* Each joined column is an input table of its own, collected on its side and brought to the common
@@ -236,7 +237,7 @@ static dk_status load_aligned(struct lowering *lowering, int32_t pass, const str
     place.right = col->number == 1;
     struct vector *inputs = &lowering_pass(lowering, pass)->inputs;
     DK_TRY(number_of(inputs, place, &step.input));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 /* The first input of a pass: the partitions that a function is mapped over. What an operator gives
@@ -268,7 +269,7 @@ static dk_status load_carried(struct lowering *lowering, int32_t pass, const str
     place.right = true;
     struct vector *inputs = &lowering_pass(lowering, pass)->inputs;
     DK_TRY(number_of(inputs, place, &step.input));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 static dk_status take(struct lowering *lowering, int32_t pass, const struct col *col, int32_t *reg)
@@ -276,7 +277,7 @@ static dk_status take(struct lowering *lowering, int32_t pass, const struct col 
     struct step step = {.kind = STEP_TAKE, .col = col, .ninputs = 1};
     DK_TRY(lower_domain(lowering, pass, col->rows, &step.domain));
     DK_TRY(lower_column(lowering, pass, col->a, &step.inputs[0]));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 /* The one value of `col->a` in every row. */
@@ -286,7 +287,7 @@ static dk_status spread(struct lowering *lowering, int32_t pass, const struct co
     struct step step = {.kind = STEP_SPREAD, .col = col, .ninputs = 1};
     DK_TRY(lower_domain(lowering, pass, col->rows, &step.domain));
     DK_TRY(lower_column(lowering, pass, col->a, &step.inputs[0]));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 static dk_status call(struct lowering *lowering, int32_t pass, const struct col *col, int32_t *reg)
@@ -296,7 +297,7 @@ static dk_status call(struct lowering *lowering, int32_t pass, const struct col 
         DK_TRY(lower_domain(lowering, pass, col->rows, &step.domain));
     for (; step.ninputs < col->ninputs; step.ninputs++)
         DK_TRY(lower_column(lowering, pass, col->inputs[step.ninputs], &step.inputs[step.ninputs]));
-    return add_step(lowering, pass, step, reg);
+    return lower_step(lowering, pass, step, reg);
 }
 
 dk_status lower_column(struct lowering *lowering, int32_t pass, const struct col *col, int32_t *reg)
@@ -309,13 +310,18 @@ dk_status lower_column(struct lowering *lowering, int32_t pass, const struct col
         const struct col *key = key_column(lowering, col->inputs[0], unpacked_key_column(col));
         return key ? lower_column(lowering, pass, key, reg) : DK_ENOMEM;
     }
+    if ((col->kind == COL_SOURCE || col->kind == COL_INDEX) &&
+        join_pipelined_input(col->rows->regroup) >= 0)
+        return lower_join_column(lowering, pass, col, reg);
     switch (col->kind) {
+    case COL_PROBE:
+        return lower_probe(lowering, pass, col, reg);
     case COL_SOURCE:
         return load_source(lowering, pass, col, reg);
     case COL_INDEX:
         return load_index(lowering, pass, col, reg);
     case COL_LITERAL:
-        return add_step(lowering, pass, (struct step){.kind = STEP_LITERAL, .col = col}, reg);
+        return lower_step(lowering, pass, (struct step){.kind = STEP_LITERAL, .col = col}, reg);
     case COL_AGGREGATE:
         return load_aggregate(lowering, pass, col, reg);
     case COL_SCALAR:

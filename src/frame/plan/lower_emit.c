@@ -77,7 +77,8 @@ static const char *label_of(struct lowering *lowering, const struct pass *pass)
     const struct step *steps = program_steps(pass->program);
     for (size_t i = 0; i < pass->program->steps.count && text.length < 60; i++) {
         const struct column_function *function = steps[i].function;
-        if (steps[i].kind == STEP_SELECT || (function && !function->symbol))
+        if (steps[i].kind == STEP_SELECT || steps[i].kind == STEP_PROBE ||
+            (function && !function->symbol))
             text_printf(&text, "-%s", step_name(&steps[i]));
     }
     for (size_t i = 0; i < pass->program->sinks.count && text.length < 70; i++) {
@@ -317,6 +318,18 @@ static dk_status push_inputs(struct emission *emission, const struct pass *pass,
     return DK_OK;
 }
 
+static dk_status push_build_sides(struct emission *emission, const struct pass *pass,
+                                  struct vector *args)
+{
+    const struct rowset *const *joins = pass->joins.data;
+    for (size_t i = 0; i < pass->joins.count; i++) {
+        const dk_task_id *build = NULL;
+        DK_TRY(emission_regroup(emission, joins[i], &build));
+        DK_TRY(emission_push(args, dk_value_task(*build)));
+    }
+    return DK_OK;
+}
+
 static dk_status add_partition(struct emission *emission, struct pass *pass, dk_value program,
                                int32_t partition, const dk_task_id *gives, dk_value *file,
                                struct vector *args)
@@ -333,6 +346,7 @@ static dk_status add_partition(struct emission *emission, struct pass *pass, dk_
     DK_TRY(push_inputs(emission, pass, gives, args));
     if (pass->source->kind == ROWS_MAP || pass->source->kind == ROWS_REGROUPED)
         DK_TRY(push_carried(emission, pass, partition, args));
+    DK_TRY(push_build_sides(emission, pass, args));
     for (size_t i = 0; i < pass->scalars.count; i++)
         DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, scalars[i]))));
     DK_TRY(emission_add(emission, dk_key_at(pass->label, partition), "frame.pass", args, &task));
@@ -349,7 +363,7 @@ static dk_status add_partitions(struct emission *emission, struct pass *pass, dk
     const dk_task_id *regrouped = NULL;
     dk_task_id gives = {0};
     if (pass->source->kind == ROWS_REGROUPED)
-        DK_TRY(emission_regroup(emission, pass, &regrouped));
+        DK_TRY(emission_regroup(emission, pass->source, &regrouped));
     if (pass->source->aggregation.is_unordered) {
         const struct place *groups = pass->inputs.data;
         regrouped = lowering_pass(emission->lowering, groups->pass)->partitions[groups->sink];

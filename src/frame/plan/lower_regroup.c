@@ -57,7 +57,8 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
         if (columns[i]->depth > depth)
             depth = columns[i]->depth;
     }
-    if (regroup->drops_index && count) /* without columns, the index counts the rows */
+    if ((regroup->drops_index || join_pipelined_input(regroup) >= 0) &&
+        count) /* without columns, the index counts the rows */
         return lower_collect_values(lowering, frame->rows, columns, count, depth, place);
     return lower_collect(lowering, frame->rows, columns, NULL, count, depth, place);
 }
@@ -72,8 +73,10 @@ dk_status lower_regroup_inputs(struct lowering *lowering, int32_t regrouping)
     if (!inputs)
         return DK_ENOMEM;
     self->inputs = inputs;
-    for (int32_t i = 0; i < regroup->ninputs; i++)
-        DK_TRY(collect_input(lowering, regroup, i, &wanted, &inputs[i]));
+    for (int32_t i = 0; i < regroup->ninputs; i++) {
+        if (i != join_pipelined_input(regroup))
+            DK_TRY(collect_input(lowering, regroup, i, &wanted, &inputs[i]));
+    }
     return DK_OK;
 }
 
@@ -141,17 +144,19 @@ static dk_status add_regrouping(struct regroup_job *job, const struct regrouping
     if (!inputs || !job->label)
         return DK_ENOMEM;
     job->inputs = inputs;
-    for (int32_t i = 0; i < ninputs; i++)
-        DK_TRY(take_tables(job, self->inputs[i], &inputs[i]));
+    for (int32_t i = 0; i < ninputs; i++) {
+        if (i != join_pipelined_input(job->regroup))
+            DK_TRY(take_tables(job, self->inputs[i], &inputs[i]));
+    }
     return job->regroup->operator->emit(job);
 }
 
-dk_status emission_regroup(struct emission *emission, const struct pass *pass,
+dk_status emission_regroup(struct emission *emission, const struct rowset *rows,
                            const dk_task_id **out)
 {
     struct lowering *lowering = emission->lowering;
     struct regrouping *self = NULL;
-    DK_TRY(lower_regrouping(lowering, pass->source, &self));
+    DK_TRY(lower_regrouping(lowering, rows, &self));
     *out = self->tasks;
     if (self->tasks)
         return DK_OK;

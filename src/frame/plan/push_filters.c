@@ -45,7 +45,7 @@ static void move_loads(struct program *program, struct use *uses)
         struct step *step = &steps[i];
         if (step->kind == STEP_LOAD)
             uses[step->out].load = step;
-        if (step->kind != STEP_TAKE)
+        if (step->kind != STEP_TAKE || program_stage(program, step->domain))
             continue;
         struct use *taken = &uses[step->inputs[0]];
         if (!taken->load || taken->nusers > 1 || dk_type_base(step->col->type) == DK_CATEGORY)

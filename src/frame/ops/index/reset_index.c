@@ -6,26 +6,8 @@
 
 #include "column/kernels/sort/row_key.h"
 #include "frame/expr/build.h"
-#include "frame/ops/index/number.h"
+#include "frame/ops/materialize.h"
 #include "frame/expr/unset.h"
-
-static dk_status emit_reset_index(struct regroup_job *job)
-{
-    return number_partitions(job, job->inputs[0].tasks);
-}
-
-static bool always_numbers_rows(const struct regroup *regroup)
-{
-    (void)regroup;
-    return true;
-}
-
-static const struct row_operator reset_index_operator = {
-    .name = "reset_index",
-    .emit = emit_reset_index,
-    .kind = OPERATOR_RESET_INDEX,
-    .numbers_rows = always_numbers_rows,
-};
 
 /* What pandas calls the column of an unnamed level. */
 static const char *name_level(dk_frame frame, int32_t i, int32_t nlevels, char name[24])

@@ -31,6 +31,13 @@ static bool are_composite(const struct col *left, const struct col *right)
     return true;
 }
 
+int32_t join_pipelined_input(const struct regroup *regroup)
+{
+    bool is_pipelined =
+        regroup && regroup->operator== & join_operator && regroup->join.is_pipelined;
+    return is_pipelined ? is_right(regroup->join.how) : -1;
+}
+
 struct join join_of(const struct regroup *regroup)
 {
     enum join_how how = regroup->join.how;
@@ -138,9 +145,6 @@ static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_
     }
     return DK_OK;
 }
-
-/* A side of no more partitions may be the small one; only its rows tell. */
-#define FEW_PARTITIONS 4
 
 /* Pushes the tables that are going to be indexed. Of a side that turns out to be much larger than
  * ours, only the rows are taken that meet any of ours. */
@@ -265,10 +269,22 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
     return DK_OK;
 }
 
+/* The only task of a pipelined join stands where its first partition would. */
+static dk_status add_build(struct regroup_job *job)
+{
+    struct join join = join_of(job->regroup);
+    DK_TRY(push_nkeys(job));
+    DK_TRY(regroup_push(job, dk_value_int(join.only_tests_keys ? 0 : BUILD_KEEPS_ROWS)));
+    DK_TRY(push_tables(job, 1 - join.probe));
+    return regroup_add(job, "build", 0, JOIN_BUILD_TASK, &job->out[0]);
+}
+
 static dk_status emit_join(struct regroup_job *job)
 {
     const struct join_parameters *join = &job->regroup->join;
     dk_value plan = dk_value_null();
+    if (join->is_pipelined)
+        return add_build(job);
     DK_TRY(join_plan(job, &plan));
     dk_status status = join->is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
     dk_value_unref(plan);
@@ -307,7 +323,7 @@ struct token join_token(const struct regroup *regroup)
 {
     const struct join_parameters *join = &regroup->join;
     return TOKEN_OF_FIELDS(join->how, join->labels, join->is_unique[0], join->is_unique[1],
-                           join->is_shuffled);
+                           join->is_shuffled, join->is_pipelined);
 }
 
 const struct row_operator join_operator = {

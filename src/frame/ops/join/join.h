@@ -27,6 +27,13 @@ struct join {
 
 /* `regroup` is of kind OPERATOR_JOIN. */
 struct join join_of(const struct regroup *regroup);
+/* The probe side of a pipelined join; -1 for any other operator, or for NULL. */
+int32_t join_pipelined_input(const struct regroup *regroup);
+
+/* A probe side of no more partitions may be the small one; only its rows tell. It is if the build
+ * side has so many rows for each of them. */
+#define FEW_PARTITIONS 4
+#define FEW_TIMES      4
 
 /* A plan is a text: the kind of the join, the labels, and where each column is from. Each table has
  * a key, and then the columns that are taken, in this order. */

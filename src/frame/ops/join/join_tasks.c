@@ -37,9 +37,6 @@ static dk_status concat_tables(struct memory *memory, const dk_value *args, size
 
 /* ---- the larger side, thinned out ---- */
 
-/* Rows of the one side for each of the other, from which on the other is few. */
-#define FEW_TIMES 4
-
 static int64_t count_rows_of(const dk_value *tables, size_t count)
 {
     int64_t nrows = 0;
