@@ -117,7 +117,8 @@ int32_t skip_conditions(const struct program *program, const struct pass_input *
     const struct step *steps = program_steps(program);
     if (!source->type->skip || has_categories(program, source))
         return 0;
-    for (size_t i = 0; i < program->steps.count; i++) {
+    /* A filter is only left after a join if the join has to see all rows. */
+    for (size_t i = 0; i < program->steps.count && steps[i].kind != STEP_PROBE; i++) {
         if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain))
             add_conditions(&search, steps[i].inputs[0], 0);
     }
