@@ -45,6 +45,7 @@ struct table_joining {
     const struct table_owner *owner; /* NULL: the tables stay */
     dk_table *const *tables;
     size_t ntables;
+    bool keeps_index;
     struct column **labels;   /* of each table; NULL once they are copied */
     struct column **pieces;   /* scratch: a column of each table */
     struct joining *joinings; /* one a column, and one for the labels */
@@ -60,12 +61,12 @@ struct table_joining {
 static dk_status begin_columns(struct table_joining *joining)
 {
     size_t ncolumns = (size_t)joining->tables[0]->ncolumns;
-    for (size_t t = 0; t < joining->ntables; t++) {
+    for (size_t t = 0; joining->keeps_index && t < joining->ntables; t++) {
         joining->labels[t] = table_index_column(joining->tables[t]);
         if (!joining->labels[t])
             return DK_ENOMEM;
     }
-    for (; joining->nbegun <= ncolumns; joining->nbegun++) {
+    for (; joining->nbegun < ncolumns + joining->keeps_index; joining->nbegun++) {
         size_t i = joining->nbegun;
         for (size_t t = 0; t < joining->ntables; t++)
             joining->pieces[t] = i < ncolumns ? joining->tables[t]->columns[i] : joining->labels[t];
@@ -100,7 +101,8 @@ static dk_status add_tables(struct table_joining *joining)
     for (size_t t = 0; t < joining->ntables; t++) {
         for (size_t i = 0; i < ncolumns; i++)
             DK_TRY(joining_add(&joining->joinings[i], joining->tables[t]->columns[i]));
-        DK_TRY(joining_add(&joining->joinings[ncolumns], joining->labels[t]));
+        if (joining->keeps_index)
+            DK_TRY(joining_add(&joining->joinings[ncolumns], joining->labels[t]));
         let_go(joining, t);
     }
     return DK_OK;
@@ -120,8 +122,8 @@ static dk_status join_tables(struct table_joining *joining, dk_table **out, dk_e
     if (status != DK_OK) /* which nothing has told yet if no column was begun */
         return joining->nbegun ? status : error_nomem(err);
     status = table_new(joining->memory, nrows, first->ncolumns, (const char *const *)first->names,
-                       joining->columns, first->index_name, joining->columns[first->ncolumns],
-                       first->is_series, out);
+                       joining->columns, joining->keeps_index ? first->index_name : NULL,
+                       joining->columns[first->ncolumns], first->is_series, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
@@ -132,8 +134,9 @@ static void free_columns(struct memory *memory, struct column **columns, size_t 
     memory_free(memory, columns, count * sizeof(struct column *));
 }
 
-dk_status table_concat_from(struct memory *memory, const struct table_owner *owner,
-                            dk_table *const *tables, size_t ntables, dk_table **out, dk_error *err)
+static dk_status concat_tables(struct memory *memory, const struct table_owner *owner,
+                               dk_table *const *tables, size_t ntables, bool keeps_index,
+                               dk_table **out, dk_error *err)
 {
     if (ntables == 1) {
         *out = dk_table_ref(tables[0]);
@@ -147,6 +150,7 @@ dk_status table_concat_from(struct memory *memory, const struct table_owner *own
         .owner = owner,
         .tables = tables,
         .ntables = ntables,
+        .keeps_index = keeps_index,
         .labels = memory_calloc(memory, ntables * sizeof(struct column *)),
         .pieces = memory_alloc(memory, ntables * sizeof(struct column *)),
         .joinings = memory_alloc(memory, ncolumns * sizeof(struct joining)),
@@ -160,6 +164,19 @@ dk_status table_concat_from(struct memory *memory, const struct table_owner *own
     memory_free(memory, joining.pieces, ntables * sizeof(struct column *));
     memory_free(memory, joining.joinings, ncolumns * sizeof(struct joining));
     return status;
+}
+
+dk_status table_concat_from(struct memory *memory, const struct table_owner *owner,
+                            dk_table *const *tables, size_t ntables, dk_table **out, dk_error *err)
+{
+    return concat_tables(memory, owner, tables, ntables, true, out, err);
+}
+
+dk_status table_concat_values(struct memory *memory, const struct table_owner *owner,
+                              dk_table *const *tables, size_t ntables, dk_table **out,
+                              dk_error *err)
+{
+    return concat_tables(memory, owner, tables, ntables, false, out, err);
 }
 
 dk_status table_concat(struct memory *memory, dk_table *const *tables, size_t ntables,

@@ -6,69 +6,39 @@
 
 /* ---- the rows of all partitions ---- */
 
+/* Those that have rows, so that what comes from one alone is not copied. */
 struct partitions {
+    const dk_task *task;
     dk_table **tables;
-    size_t ntables;
-    struct column **columns; /* of the result */
+    size_t *args; /* which of the task's arguments they are */
+    size_t count;
 };
 
-static dk_status concat_column(void *self, size_t number, int32_t lane, dk_error *err)
+static void let_go_of_partition(void *self, size_t i)
 {
     const struct partitions *partitions = self;
-    struct memory *memory = partitions->tables[0]->memory;
-    size_t nbytes = partitions->ntables * sizeof(struct column *);
-    struct column **pieces = memory_alloc(memory, nbytes);
-    (void)lane;
-    if (!pieces)
-        return error_nomem(err);
-    for (size_t i = 0; i < partitions->ntables; i++)
-        pieces[i] = partitions->tables[i]->columns[number];
-    dk_status status =
-        column_concat(memory, pieces, partitions->ntables, &partitions->columns[number], err);
-    memory_free(memory, pieces, nbytes);
-    return status;
+    task_let_go(partitions->task, partitions->args[i]);
 }
 
-static dk_status concat_columns(const dk_task *task, struct partitions *partitions, dk_table **out,
-                                dk_error *err)
-{
-    const dk_table *first = partitions->tables[0];
-    struct memory *memory = first->memory;
-    size_t count = (size_t)first->ncolumns;
-    struct task_parts parts = {count, 0, concat_column, partitions};
-    for (size_t i = 0; i < partitions->ntables; i++) {
-        DK_TRY(table_check_alike(first, partitions->tables[i], err));
-        parts.nrows += partitions->tables[i]->nrows;
-    }
-    partitions->columns = memory_calloc(memory, count * sizeof(struct column *));
-    if (!partitions->columns)
-        return error_nomem(err);
-    dk_status status = task_share(task, &parts, err);
-    if (status == DK_OK && table_new(memory, parts.nrows, first->ncolumns, NULL,
-                                     partitions->columns, NULL, NULL, false, out) != DK_OK)
-        status = error_nomem(err);
-    for (size_t i = 0; i < count; i++)
-        column_unref(partitions->columns[i]);
-    memory_free(memory, partitions->columns, count * sizeof(struct column *));
-    return status;
-}
-
-/* Partitions without rows are left out, so that what comes from one alone is not copied. */
-static dk_status concat_partitions(const dk_task *task, const dk_value *tables, size_t ntables,
-                                   bool keeps_index, dk_table **out, dk_error *err)
+static dk_status concat_partitions(const dk_task *task, const dk_value *args, size_t first,
+                                   size_t end, bool keeps_index, dk_table **out, dk_error *err)
 {
     struct memory *memory = task->context->memory;
-    struct partitions partitions = {.tables = memory_alloc(memory, ntables * sizeof(dk_table *))};
-    if (!partitions.tables)
-        return error_nomem(err);
-    for (size_t i = 0; i < ntables; i++) {
-        if (tables[i].as.table->nrows || (i + 1 == ntables && !partitions.ntables))
-            partitions.tables[partitions.ntables++] = tables[i].as.table;
+    struct partitions partitions = {task, memory_alloc(memory, end * sizeof(dk_table *)),
+                                    memory_alloc(memory, end * sizeof(size_t)), 0};
+    const struct table_owner owner = {let_go_of_partition, &partitions};
+    dk_status status = partitions.tables && partitions.args ? DK_OK : error_nomem(err);
+    for (size_t i = first; status == DK_OK && i < end; i++) {
+        if (!args[i].as.table->nrows && (i + 1 < end || partitions.count))
+            continue;
+        partitions.args[partitions.count] = i;
+        partitions.tables[partitions.count++] = args[i].as.table;
     }
-    dk_status status = keeps_index || partitions.ntables == 1
-                           ? table_concat(memory, partitions.tables, partitions.ntables, out, err)
-                           : concat_columns(task, &partitions, out, err);
-    memory_free(memory, partitions.tables, ntables * sizeof(dk_table *));
+    if (status == DK_OK)
+        status = (keeps_index ? table_concat_from : table_concat_values)(
+            memory, &owner, partitions.tables, partitions.count, out, err);
+    memory_free(memory, partitions.args, end * sizeof(size_t));
+    memory_free(memory, partitions.tables, end * sizeof(dk_table *));
     return status;
 }
 
@@ -135,10 +105,11 @@ static dk_status pack_side(const struct build_side *side, int32_t first_column, 
     return status == DK_OK ? value_list(memory, items, BUILD_SIDE_TABLES, result) : status;
 }
 
-/* Takes `rows`. */
-static dk_status build_side_of_rows(const dk_task *task, dk_table *rows, int32_t nkeys,
-                                    unsigned keeps, dk_value *result, dk_error *err)
+dk_status build_side_of_tables(dk_task *task, const dk_value *args, size_t first, size_t end,
+                               int32_t nkeys, unsigned keeps, dk_value *result, dk_error *err)
 {
+    dk_table *rows = NULL;
+    DK_TRY(concat_partitions(task, args, first, end, keeps & BUILD_KEEPS_INDEX, &rows, err));
     const struct build_threads threads = {share_parts, task};
     const struct join_build_options options = {!(keeps & BUILD_KEEPS_ROWS), &threads};
     struct build_side side = {.rows = rows};
@@ -153,14 +124,6 @@ static dk_status build_side_of_rows(const dk_task *task, dk_table *rows, int32_t
     }
     dk_table_unref(rows);
     return status;
-}
-
-dk_status build_side_of_tables(dk_task *task, const dk_value *tables, size_t ntables, int32_t nkeys,
-                               unsigned keeps, dk_value *result, dk_error *err)
-{
-    dk_table *rows = NULL;
-    DK_TRY(concat_partitions(task, tables, ntables, keeps & BUILD_KEEPS_INDEX, &rows, err));
-    return build_side_of_rows(task, rows, nkeys, keeps, result, err);
 }
 
 bool are_join_inputs(dk_value nkeys, const dk_value *tables, size_t ntables)
@@ -181,15 +144,10 @@ bool are_join_inputs(dk_value nkeys, const dk_value *tables, size_t ntables)
 dk_status build_hash_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err)
 {
-    dk_table *rows = NULL;
     if (nargs < 2 || args[1].kind != DK_KIND_INT || !are_join_inputs(args[0], args + 2, nargs - 2))
         return task_wrong_arguments(JOIN_BUILD_TASK, err);
-    int32_t nkeys = (int32_t)args[0].as.integer;
-    unsigned keeps = (unsigned)(args[1].as.integer & BUILD_KEEPS_MASK);
-    DK_TRY(concat_partitions(task, args + 2, nargs - 2, keeps & BUILD_KEEPS_INDEX, &rows, err));
-    for (size_t i = 2; i < nargs; i++)
-        task_let_go(task, i);
-    return build_side_of_rows(task, rows, nkeys, keeps, result, err);
+    return build_side_of_tables(task, args, 2, nargs, (int32_t)args[0].as.integer,
+                                (unsigned)(args[1].as.integer & BUILD_KEEPS_MASK), result, err);
 }
 
 /* ---- reading it ---- */

@@ -28,9 +28,11 @@ struct build_side {
  * first `nkeys` columns */
 dk_status build_hash_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err) DK_NODISCARD;
-/* The same for a task that has checked `nkeys` and `tables` by are_join_inputs(). */
-dk_status build_side_of_tables(dk_task *task, const dk_value *tables, size_t ntables, int32_t nkeys,
-                               unsigned keeps, dk_value *result, dk_error *err) DK_NODISCARD;
+/* The same of a task's arguments from `first` to before `end`, which are_join_inputs() has checked.
+ * The task lets go of them. */
+dk_status build_side_of_tables(dk_task *task, const dk_value *args, size_t first, size_t end,
+                               int32_t nkeys, unsigned keeps, dk_value *result,
+                               dk_error *err) DK_NODISCARD;
 /* Whether `nkeys` is a number of keys, and there are one or more tables that have them. */
 bool are_join_inputs(dk_value nkeys, const dk_value *tables, size_t ntables);
 

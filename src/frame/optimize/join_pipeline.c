@@ -17,6 +17,7 @@
 /* The `detail` of each node. */
 struct usage {
     int32_t nkey_filters; /* among its consumers; they share the pass of the join's input */
+    bool has_passes;      /* one consumer goes over it in several passes */
     bool is_kept;         /* of a join: its result */
 };
 
@@ -50,7 +51,8 @@ static bool is_worth_keeping(struct dag *dag, const struct rowset *rows)
 
 static bool is_shared(const struct dag *dag, const struct rowset *rows)
 {
-    return dag_node_of(dag, rows)->nconsumers - usage_of(dag, rows)->nkey_filters > 1;
+    const struct usage *usage = usage_of(dag, rows);
+    return usage->has_passes || dag_node_of(dag, rows)->nconsumers - usage->nkey_filters > 1;
 }
 
 /* A probe waits for the build side, so it cannot share a pass with what that is made from. */
@@ -63,17 +65,19 @@ static bool should_keep_probe_side(struct dag *dag, const struct rowset *probe)
         return false;
     if (!is_slow_to_read(scan))
         return probe != scan && is_shared(dag, probe) && is_worth_keeping(dag, probe);
-    while (probe != scan && dag_node_of(dag, probe)->nconsumers == 1)
+    while (probe != scan && !is_shared(dag, probe))
         probe = probe->left;
-    return dag_node_of(dag, probe)->nconsumers > 1;
+    return is_shared(dag, probe);
 }
 
-/* A probe side that turns out small first thins out a large build side (ops/join/join.c). */
-static bool may_thin_build_side(struct dag *dag, const struct rowset *probe,
-                                const struct rowset *build)
+/* A probe side that turns out small first thins out a large build side, unless most of that
+ * matches (ops/join/join.c). */
+static bool may_thin_build_side(struct dag *dag, const struct regroup *regroup, int32_t side)
 {
-    return probe->npartitions <= FEW_PARTITIONS &&
-           !(estimate_rows(dag, build) <= FEW_TIMES * estimate_rows(dag, probe));
+    const struct dk_expression *probe = regroup->inputs[side], *build = regroup->inputs[1 - side];
+    return probe->rows->npartitions <= FEW_PARTITIONS &&
+           !(estimate_rows(dag, build->rows) <= FEW_TIMES * estimate_rows(dag, probe->rows)) &&
+           !(estimate_matching(dag, probe->columns[0], build->columns[0]) > 0.5);
 }
 
 static bool uses_build_columns(const struct dag_node *node, int32_t probe)
@@ -148,9 +152,13 @@ static void find_usage(struct dag *dag, struct usage *usage)
     for (size_t i = 0; i < dag->nodes.count; i++)
         dag_node_at(dag, i)->detail = &usage[i];
     for (size_t i = 0; i < dag->nodes.count; i++) {
-        const struct rowset *rows = dag_node_at(dag, i)->rows;
+        const struct dag_node *node = dag_node_at(dag, i);
+        const struct rowset *rows = node->rows;
         if (operator_kind_of(rows) == OPERATOR_KEY_FILTER)
             usage_of(dag, rowset_input(rows, 0))->nkey_filters++;
+        for (int32_t k = 0; k < node->aggregates.count; k++)
+            usage_of(dag, rows->left)->has_passes |=
+                node->aggregates.items[k]->depth != node->aggregates.items[0]->depth;
     }
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct rowset *rows = dag_node_at(dag, i)->rows, *source = rowset_source(rows);
@@ -172,7 +180,7 @@ void rule_join_pipeline(struct dag *dag)
         struct join join = join_of(node->rows->regroup);
         const struct rowset *probe = rowset_input(node->rows, join.probe);
         if (has_steps_for(dag, node, &join) && !should_keep_probe_side(dag, probe) &&
-            !may_thin_build_side(dag, probe, rowset_input(node->rows, 1 - join.probe)))
+            !may_thin_build_side(dag, node->rows->regroup, join.probe))
             edit_replace(dag, node, replace_by_pipeline, node->detail);
     }
 }

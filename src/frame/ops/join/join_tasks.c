@@ -56,7 +56,8 @@ dk_status index_few(dk_task *task, const dk_value *args, size_t nargs, dk_value 
     *result = dk_value_null();
     if (nfew > nothers / FEW_TIMES)
         return DK_OK;
-    return build_side_of_tables(task, args + 2, count, (int32_t)args[0].as.integer, 0, result, err);
+    return build_side_of_tables(task, args, 2, 2 + count, (int32_t)args[0].as.integer, 0, result,
+                                err);
 }
 
 dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
@@ -97,8 +98,8 @@ dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value
     struct build_side side;
     if (nargs < 2 || args[1].kind != DK_KIND_BOOL || !are_join_inputs(args[0], args + 2, nargs - 2))
         return task_wrong_arguments("frame.once", err);
-    DK_TRY(build_side_of_tables(task, args + 2, nargs - 2, (int32_t)args[0].as.integer,
-                                BUILD_KEEPS_ROWS, &built, err));
+    DK_TRY(build_side_of_tables(task, args, 2, nargs, (int32_t)args[0].as.integer, BUILD_KEEPS_ROWS,
+                                &built, err));
     bool is_unique = build_side_of_value(built, &side) && !side.table.starts;
     dk_value_unref(built);
     if (!is_unique)
