@@ -1,5 +1,7 @@
 """Filters and runtime filters in a Parquet scan give pandas' rows, and leave row groups and pages unread."""
 import re
+import subprocess
+import sys
 
 import numpy as np
 import pandas as pd
@@ -135,3 +137,10 @@ def test_patterns_with_a_required_substring(pattern):
     strings = pd.Series(["".join(RNG.choice(list("abcabc."), RNG.integers(0, 40))) for _ in range(3000)] + [None], dtype="str")
     got = dd.from_pandas(strings, npartitions=2).str.contains(pattern, flags=re.UNICODE, na=False).compute()
     assert got.tolist() == [isinstance(string, str) and bool(re.search(pattern, string)) for string in strings]
+
+
+def test_reading_plain_columns_loads_no_remote_file_systems(tmp_path):
+    path = write(tmp_path / "a.parquet", pd.DataFrame(KEYS))
+    program = ("import sys, cdask.dataframe as dd; before = set(sys.modules); dd.read_parquet(sys.argv[1]).compute();"
+               "assert 'pyarrow.fs' not in set(sys.modules) - before")
+    subprocess.run([sys.executable, "-c", program, path], check=True)

@@ -2,6 +2,8 @@
 from __future__ import annotations
 
 import bisect
+import contextlib
+import importlib
 import itertools
 from collections.abc import Iterator
 from typing import Any
@@ -17,14 +19,26 @@ def open_parquet(file: Any) -> Any:
     return parquet.ParquetFile(file)
 
 
+def read_schema(opened: Any) -> tuple[pa.Schema, int]:
+    """The schema and the number of rows. Importing pyarrow.parquet loads the clients of all remote file systems, which takes
+    longer than many queries. The reader below it needs none, and gives the same schema unless that has extension types."""
+    with contextlib.suppress(ImportError, AttributeError, TypeError):  # it is private, and other versions may differ
+        reader = importlib.import_module("pyarrow._parquet").ParquetReader()
+        reader.open(opened, arrow_extensions_enabled=True)
+        if "extension<" not in "".join(map(str, reader.schema_arrow.types)):
+            return reader.schema_arrow, reader.metadata.num_rows
+    with open_parquet(opened) as file:
+        return file.schema_arrow, file.metadata.num_rows
+
+
 def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
     """The schemas of the files that have rows; if none has, that of the first. It ends at a file that pyarrow cannot read, of
     which the library says what is wrong."""
     empty, has_rows = [], False
     try:
         for path in files:
-            with open(path, "rb") as opened, open_parquet(opened) as file:
-                schema, nrows = file.schema_arrow, file.metadata.num_rows
+            with open(path, "rb") as opened:
+                schema, nrows = read_schema(opened)
             if nrows:
                 has_rows = True
                 yield schema
