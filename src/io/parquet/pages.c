@@ -5,12 +5,14 @@
 #include "io/parquet/elements.h"
 #include "io/parquet/snappy.h"
 
-/* What is read ahead with a page, as long as it belongs to the chunk. With the head of one it is
+/* What is read ahead with a small page, as long as it belongs to the chunk; with a larger one, only
+ * the next head. More would push the pages of other columns out of the cache. With a head it is
  * little, unless the chunk is small: the page may be passed over, or be a dictionary that is wanted
  * only later. */
-#define AHEAD_NBYTES       ((size_t)256 << 10)
+#define AHEAD_NBYTES       ((size_t)64 << 10)
 #define HEAD_AHEAD_NBYTES  ((size_t)4 << 10)
 #define SMALL_CHUNK_NBYTES ((size_t)64 << 10)
+#define LARGE_PAGE_NBYTES  ((size_t)256 << 10)
 /* What stands in front of a page; with long texts in its statistics it is more. */
 #define HEAD_NBYTES     ((size_t)1 << 10)
 #define HEAD_NBYTES_MAX ((size_t)16 << 20)
@@ -241,7 +243,9 @@ dk_status parquet_pages_load(struct parquet_pages *pages, const struct parquet_p
     size_t nfrom = (size_t)page->nbytes - nlevels, nto = (size_t)page->nbytes_expanded - nlevels;
     int32_t codec = page->is_packed ? pages->codec : PARQUET_PLAIN;
     DK_TRY(parquet_codec_check(codec, nfrom, nto, err));
-    DK_TRY(find_bytes(pages, page->offset, (size_t)page->nbytes, AHEAD_NBYTES, &bytes, err));
+    size_t with_head = (size_t)page->nbytes + HEAD_NBYTES;
+    DK_TRY(find_bytes(pages, page->offset, (size_t)page->nbytes,
+                      with_head > AHEAD_NBYTES ? with_head : AHEAD_NBYTES, &bytes, err));
     *out = (struct parquet_bytes){bytes, (size_t)page->nbytes};
     if (codec == PARQUET_PLAIN)
         return DK_OK;
@@ -260,7 +264,7 @@ dk_status parquet_pages_load(struct parquet_pages *pages, const struct parquet_p
     if (!nto)
         return DK_OK;
     DK_TRY(parquet_expand(pages->codecs, codec, bytes + nlevels, nfrom, to + nlevels, nto, err));
-    if ((size_t)page->nbytes >= AHEAD_NBYTES) /* nothing was read ahead of it */
+    if ((size_t)page->nbytes >= LARGE_PAGE_NBYTES)
         forget_window(pages);
     return DK_OK;
 }
