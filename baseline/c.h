@@ -658,6 +658,7 @@ dk_frame dk_aggregate(dk_frame x, const char *name);
 dk_frame dk_index(dk_frame frame);
 dk_frame dk_index_level(dk_frame frame, int32_t i);
 dk_frame dk_partitions(dk_frame frame, const int32_t *numbers, size_t count);
+dk_frame dk_limit(dk_frame frame, int64_t n, int32_t npartitions);
 dk_frame dk_repartition(dk_frame frame, int32_t npartitions);
 dk_frame dk_loc(dk_frame frame, dk_frame label);
 dk_frame dk_loc_range(dk_frame frame, dk_frame first, dk_frame last);
@@ -695,6 +696,7 @@ dk_status dk_compute_values(const dk_frame *frames, size_t nframes, const dk_com
 dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_options *options, dk_frame *out);
 dk_status dk_frame_description(dk_frame frame, dk_value *out, dk_error *err);
 dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions, const dk_value *results, size_t nresults);
+dk_status dk_explain_analyze(const dk_frame *frames, size_t nframes, const dk_compute_options *options, char **out);
 dk_status dk_head(dk_frame frame, int64_t n, const dk_compute_options *options, dk_table **out);
 dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions, const dk_compute_options *options, dk_table **out);
 dk_status dk_tail(dk_frame frame, int64_t n, int32_t npartitions, const dk_compute_options *options, dk_table **out);

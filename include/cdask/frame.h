@@ -436,6 +436,14 @@ DK_API dk_status dk_frame_description(dk_frame frame, dk_value *out, dk_error *e
 DK_API dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
                          const dk_value *results, size_t nresults);
 
+/* Computes the frames, drops the results, and prints the optimized plan with what was measured of
+ * each operator: its rows, its time in all threads without that of its inputs, and the bytes of its
+ * largest intermediate result. A cluster reports the time and bytes of passes only.
+ * Ownership: `*out` is the caller's, free with dk_text_free().   Errors: as dk_compute_values().
+ * Source: EXPLAIN ANALYZE of SQL. */
+DK_API dk_status dk_explain_analyze(const dk_frame *frames, size_t nframes,
+                                    const dk_compute_options *options, char **out) DK_NODISCARD;
+
 /* Computes the first `n` rows of the first partition, and reads no more than they need.
  * Source: dask.dataframe head. */
 DK_API dk_status dk_head(dk_frame frame, int64_t n, const dk_compute_options *options,

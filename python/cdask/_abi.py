@@ -683,6 +683,7 @@ functions(
     dk_frame_description=(dk_status, dk_frame, value_p, error_p),
     dk_adopt=(dk_frame, context_p, dk_value, table_p, value_p, c_size_t),
     dk_compute_values=(dk_status, frame_p, c_size_t, compute_options_p, value_p),
+    dk_explain_analyze=(dk_status, frame_p, c_size_t, compute_options_p, text_out),
     dk_head=(dk_status, dk_frame, c_int64, compute_options_p, POINTER(table_p)),
     dk_head_partitions=(dk_status, dk_frame, c_int64, c_int32, compute_options_p, POINTER(table_p)),
     dk_tail=(dk_status, dk_frame, c_int64, c_int32, compute_options_p, POINTER(table_p)),

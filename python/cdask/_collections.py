@@ -102,19 +102,27 @@ def frames_of(args):
     return (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies)), len(lazies)
 
 
-def explain(*args):
+def explain(*args, analyze=False, **options):
     """The expressions as they were written, the optimized plan, and the passes that compute it.
 
     Parameters
     ----------
     *args : lazy objects
         Also inside lists, tuples, sets and dicts.
+    analyze : bool
+        True: computes them, and returns the optimized plan with the rows, time and memory of each operator.
+    **options
+        With `analyze`: `scheduler`, `get` and `num_workers` as in :func:`cdask.compute`.
 
     Returns
     -------
     str
     """
     frames, count = frames_of(args)
+    if analyze:
+        return _shown.Text(_compute.analyzed(frames, count, **options))
+    if options:
+        raise TypeError(f"explain() takes {', '.join(options)} only with analyze=True")
     return _shown.Text(_errors.text(_abi.dk_explain, frames, count))
 
 

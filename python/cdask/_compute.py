@@ -8,7 +8,7 @@ from concurrent.futures import CancelledError
 
 from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _signals, _tasks, _values, config
 from ._annotations import SubmitOptions
-from ._errors import check, tell_part
+from ._errors import check, taken, tell_part
 from ._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
@@ -202,6 +202,15 @@ def _run(function, lazies, options, out):
     options = Options(**options)
     frames = (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies))
     perform(options, function, frames, len(lazies), ctypes.byref(options.filled), out)
+
+
+def analyzed(frames, count, **options):
+    """Computes frames and returns the text of their measured plan."""
+    options = Options(**options)
+    out = ctypes.c_char_p()
+    with Told():
+        perform(options, _abi.dk_explain_analyze, frames, count, ctypes.byref(options.filled), ctypes.byref(out))
+        return taken(out)
 
 
 def table(frame, **options):

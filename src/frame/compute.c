@@ -1,10 +1,8 @@
 /* Computing frames: lower, run, hand out. */
 #include "column/kernels/cast/category.h"
 #include "frame/plan/job.h"
-#include "frame/exec/origin.h"
 #include "frame/ops/repartition/limit.h"
 #include "frame/expr/unset.h"
-#include "frame/write/guard.h"
 #include "graph/value.h"
 
 static dk_status build_graph(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
@@ -43,12 +41,8 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows 
     dk_graph *graph = NULL;
     DK_TRY(job_get(dk, options, &get));
     DK_TRY(build_graph(frames, nframes, wanted, get, &graph, keys, err));
-    struct write_guard guard;
-    dk_status status = write_guard_begin(&guard, graph, err);
-    if (status == DK_OK)
-        status = get(dk, graph, keys, nframes, options ? &options->run : NULL, values, err);
-    write_guard_end(&guard);
-    status = with_origin(graph, status, err);
+    dk_status status =
+        job_run_graph(dk, graph, get, keys, nframes, options ? &options->run : NULL, values, err);
     dk_graph_free(graph);
     return status;
 }

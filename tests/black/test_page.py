@@ -108,7 +108,7 @@ def test_spread(cluster, browser, tmp_path):
         browser.run("document.querySelector('.task-stream canvas').focus()")
         tips = set()
         end = time.monotonic() + 60
-        while not any(re.search(r"read-csvtook\d.*read_csv\d.*aggregate\d", tip) for tip in tips):
+        while not any(re.search(r"read-csv-hash-aggregate[a-z-]*took\d.*read_csv\d.*aggregate\d", tip) for tip in tips):
             assert time.monotonic() < end, tips
             browser.press("ArrowRight")
             tips.add(browser.run(TIP) or "")

@@ -105,3 +105,11 @@ def test_other_schedulers(cluster):
         assert len(kept) > 0
     with pytest.raises(ValueError, match="is kept on the cluster at"):
         kept.compute()
+
+
+def test_explain_analyze(cluster):
+    """The counters of passes come back from the workers, also over persisted partitions."""
+    with Client(cluster.address):
+        rows = dd.from_pandas(pd.DataFrame({"key": [1, 2, 3, 4] * 25, "value": range(100)}), npartitions=3).persist()
+        text = rows[rows.value < 30].groupby("key").value.sum().explain(analyze=True)
+    assert [line.split("[")[-1].split(",")[0] for line in text.splitlines()[1:]] == ["4 rows", "30 rows", "100 rows"]

@@ -72,14 +72,21 @@ class Collection(Foreign, Operators, _lifetime.Lazy):
         """
         return _collections.visualize(self, filename=filename, **options)
 
-    def explain(self):
+    def explain(self, *, analyze=False, **options):
         """The expression as it was written, and the plan for computing it.
+
+        Parameters
+        ----------
+        analyze : bool
+            True: computes it, and returns the optimized plan with the rows, time and memory of each operator.
+        **options
+            With `analyze`: `scheduler`, `get` and `num_workers` as in :func:`cdask.compute`.
 
         Returns
         -------
         str
         """
-        return _collections.explain(self)
+        return _collections.explain(self, analyze=analyze, **options)
 
     @property
     def npartitions(self):

@@ -14,7 +14,7 @@ from typing import Any
 from .. import _compute
 from ._deferrable import METHODS, OPERATORS, drops_index, is_deferrable, is_selection, writes_no_index
 
-OF_DRAFT = frozenset(("columns", "divisions", "dtype", "dtypes", "explain", "known_divisions", "name", "ndim", "npartitions",
+OF_DRAFT = frozenset(("columns", "divisions", "dtype", "dtypes", "known_divisions", "name", "ndim", "npartitions",
                       "visualize", "_meta", "_meta_nonempty", "_names", "_repr_html_"))
 # Methods that compute all partitions at once.
 WRITERS = frozenset(("to_csv", "to_feather", "to_json", "to_orc", "to_parquet"))
@@ -138,6 +138,8 @@ class Deferred:
             return self[name] if is_selection(plan.draft, name) else getattr(plan.draft, name)  # type: ignore[index]
         if name == "compute":
             return lambda **options: _compute.compute([self], **options)[0]
+        if name == "explain":  # a draft is not run
+            return lambda **options: (resolved(self) if options.get("analyze") else plan.draft).explain(**options)
         if name in METHODS or name in WRITERS:
             return functools.update_wrapper(functools.partial(write if name in WRITERS else call, self, name),
                                             getattr(plan.draft, name))

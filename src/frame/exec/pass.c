@@ -31,8 +31,10 @@ static dk_status run_stage(struct walk *walk, int32_t stage, dk_error *err);
 static dk_status feed_sinks(struct walk *walk, int32_t stage, dk_error *err)
 {
     for (size_t i = 0; !walk->counted && i < walk->program->sinks.count; i++) {
-        if (walk->morsel.selections[program_sink(walk->program, i)->domain].stage == stage)
-            DK_TRY(sink_feed(&walk->kept[i], &walk->morsel, walk->task, err));
+        if (walk->morsel.selections[program_sink(walk->program, i)->domain].stage != stage)
+            continue;
+        DK_TRY(sink_feed(&walk->kept[i], &walk->morsel, walk->task, err));
+        counters_add(&walk->morsel.counters, counter_of_sink(walk->program, i), 0, 0);
     }
     return DK_OK;
 }
@@ -90,6 +92,8 @@ static dk_status run_join(struct walk *walk, const struct step *expand, dk_error
             return error_nomem(err);
         task_kernel_end(walk->task, step_name(expand), begin_ns,
                         morsel->selections[expand->domain].nrows, 0);
+        counters_add(&morsel->counters, counter_of_step(walk->program, expand),
+                     morsel->selections[expand->domain].nrows, 0);
         DK_TRY(run_stage(walk, expand->domain, err));
     }
     return DK_OK;
@@ -102,6 +106,8 @@ static dk_status run_stage(struct walk *walk, int32_t stage, dk_error *err)
     if (dk_task_is_cancelled(walk->task))
         return error_set(err, DK_ECANCELED, "the computation was cancelled");
     DK_TRY(morsel_run(&walk->morsel, stage, walk->task, err));
+    counters_add(&walk->morsel.counters, COUNTER_INPUT,
+                 stage || walk->morsel.strip ? 0 : walk->morsel.nrows, 0);
     DK_TRY(feed_sinks(walk, stage, err));
     for (size_t i = 0; program->njoins && i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
@@ -122,6 +128,12 @@ static int64_t rows_wanted(const struct walk *walk)
     return walk->limit < MORSEL_ROWS ? walk->limit : MORSEL_ROWS;
 }
 
+static void skip_rows(struct morsel *morsel, int64_t nrows)
+{
+    morsel->first_row += nrows;
+    counters_add(&morsel->counters, COUNTER_SKIPPED, morsel->strip ? 0 : nrows, 0);
+}
+
 static dk_status walk_rows(struct walk *walk, const struct source_type *type,
                            struct source_scan *scan, dk_error *err)
 {
@@ -135,11 +147,11 @@ static dk_status walk_rows(struct walk *walk, const struct source_type *type,
         DK_TRY(scan_statistics_feed(morsel, walk->kept, &npassed, err));
         if (npassed) {
             task_kernel_end(walk->task, type->name, begin_ns, npassed, 0);
-            morsel->first_row += npassed;
+            skip_rows(morsel, npassed);
             continue;
         }
         if (count)
-            morsel->first_row += type->skip(scan, conditions, count);
+            skip_rows(morsel, type->skip(scan, conditions, count));
         DK_TRY(type->next(scan, rows_wanted(walk), &morsel->nrows, err));
         task_kernel_end(walk->task, type->name, begin_ns, morsel->nrows,
                         type->nbytes(scan) - nbytes);
@@ -188,6 +200,7 @@ static bool share_all(struct walk *walk, int64_t nrows)
     }
     for (size_t i = 0; i < walk->program->sinks.count; i++)
         walk->kept[i].nrows = nrows;
+    counters_add(&walk->morsel.counters, COUNTER_INPUT, nrows, 0);
     return true;
 }
 
@@ -218,14 +231,21 @@ static dk_status walk_input(struct walk *walk, dk_error *err)
 static dk_status collect_results(struct walk *walk, dk_value *out, dk_error *err)
 {
     struct memory *memory = walk->program->memory;
-    size_t count = walk->program->sinks.count;
+    struct counters *counters = &walk->morsel.counters;
+    size_t nsinks = walk->program->sinks.count, count = nsinks + walk->program->is_analyzed;
     dk_value *values = memory_calloc(memory, count * sizeof(*values));
     if (!values)
         return error_nomem(err);
     dk_status status = DK_OK;
-    for (size_t i = 0; i < count && status == DK_OK; i++) {
+    for (size_t i = 0; i < nsinks && status == DK_OK; i++) {
         status = sink_result(&walk->kept[i], &values[i], err);
+        if (status == DK_OK && counters->items)
+            counters_add(counters, counter_of_sink(walk->program, i), 0,
+                         dk_value_nbytes(values[i]));
     }
+    if (status == DK_OK && counters->items &&
+        counters_to_value(counters, walk->program, &values[nsinks]) != DK_OK)
+        status = error_nomem(err);
     if (status == DK_OK) {
         if (value_list(memory, values, count, out) != DK_OK)
             status = error_nomem(err);
@@ -245,7 +265,8 @@ static dk_status walk_partition(struct walk *walk, const struct pass_input *inpu
     for (size_t i = 0; i < program->sinks.count; i++) {
         DK_TRY(sink_open(&walk->kept[i], &walk->morsel, program_sink(program, i), err));
     }
-    if (sinks_keep_loads(walk->kept, &walk->morsel) != DK_OK)
+    if (sinks_keep_loads(walk->kept, &walk->morsel) != DK_OK ||
+        counters_init(&walk->morsel.counters, program) != DK_OK)
         return error_nomem(err);
     DK_TRY(walk_input(walk, err));
     return collect_results(walk, out, err);
@@ -263,6 +284,7 @@ dk_status pass_run(const dk_task *task, const struct program *program,
     dk_status status = walk_partition(&walk, input, out, err);
     for (size_t i = 0; i < count; i++)
         sink_close(&walk.kept[i]);
+    counters_deinit(&walk.morsel.counters, program);
     morsel_deinit(&walk.morsel);
     memory_free(program->memory, walk.kept, count * sizeof(*walk.kept));
     return status;

@@ -80,6 +80,7 @@ struct program {
     struct arena arena;
     const struct rowset *source; /* NULL: it came from another process */
     bool is_reading;             /* rows are read; else tables are given */
+    bool is_analyzed;            /* its result ends with counters (counters.h) */
     int32_t limit;               /* rows to collect of each partition; 0: all */
     struct vector loads;         /* int32_t: the source's columns that are read, domain by domain */
     struct vector types;         /* dk_type of each register */

@@ -88,6 +88,7 @@ dk_status program_put(const struct program *program, struct writer *out, dk_erro
     const dk_type *types = program->types.data;
     writer_u32(out, MAGIC);
     writer_u8(out, program->is_reading);
+    writer_u8(out, program->is_analyzed);
     writer_u32(out, (uint32_t)program->limit);
     writer_u32(out, (uint32_t)program->nscalars);
     writer_u32(out, (uint32_t)program->njoins);
@@ -351,6 +352,7 @@ static dk_status get_program(struct reader *reader)
     if (cursor_u32(&reader->cursor) != MAGIC)
         return error_set(reader->err, DK_EPARSE, "no program of a frame, or of another version");
     program->is_reading = cursor_u8(&reader->cursor);
+    program->is_analyzed = cursor_u8(&reader->cursor);
     program->limit = get_int(reader);
     program->nscalars = get_int(reader);
     program->njoins = get_int(reader);

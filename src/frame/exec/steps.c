@@ -440,7 +440,10 @@ static dk_status run_timed(struct morsel *morsel, const struct step *step, const
 {
     bool is_kernel = step->ninputs > 0;
     int64_t begin_ns = is_kernel ? task_kernel_begin(task) : 0;
+    counters_add(&morsel->counters, COUNTER_INPUT, 0, 0); /* columns are read between steps */
     DK_TRY(run_step(morsel, step, err));
+    counters_add(&morsel->counters, counter_of_step(morsel->program, step),
+                 domain_nrows(morsel, step->domain), 0);
     if (!is_kernel || !task->profile)
         return DK_OK;
     int64_t nrows = domain_nrows(morsel, step->domain);

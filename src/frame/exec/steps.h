@@ -2,6 +2,7 @@
 #ifndef FRAME_EXEC_STEPS_H
 #define FRAME_EXEC_STEPS_H
 
+#include "frame/exec/counters.h"
 #include "frame/exec/pass.h"
 #include "frame/exec/strips.h"
 
@@ -21,8 +22,9 @@ struct morsel {
     const struct pass_input *input;
     struct source_scan *scan; /* whose batch the morsel is; borrowed, NULL: it is a table's */
     struct strips strips;
-    int32_t strip;     /* of its columns, which are those at hand */
-    int64_t first_row; /* of the partition */
+    struct counters counters; /* set by the pass */
+    int32_t strip;            /* of its columns, which are those at hand */
+    int64_t first_row;        /* of the partition */
     int64_t nrows;
     struct view *views;     /* one a register */
     struct column **wholes; /* one a register: the column whose rows it shows; NULL: none */

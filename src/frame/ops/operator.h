@@ -28,7 +28,8 @@ enum operator_kind {
 };
 
 struct row_operator {
-    const char *name; /* "repartition": of its tasks' keys and for dk_explain() */
+    const char *name;      /* "repartition": of its tasks' keys and for dk_explain() */
+    const char *task_name; /* in place of that in keys; NULL: none */
     /* Adds the tasks for all partitions.   Errors: those of regroup_push() and regroup_add(). */
     dk_status (*emit)(struct regroup_job *job);
     /* What dk_explain() shows behind the name; NULL: nothing. */
@@ -41,6 +42,11 @@ struct row_operator {
     /* Of its member of the union of parameters.   NULL: it has none. */
     struct token (*token)(const struct regroup *regroup);
 };
+
+static inline const char *operator_task_name(const struct row_operator *row_operator)
+{
+    return row_operator->task_name ? row_operator->task_name : row_operator->name;
+}
 
 /* A use of an operator, which is part of its rowset and of its token.
  *

@@ -18,7 +18,18 @@ void emission_drop(struct vector *args);
 dk_status emission_add(struct emission *emission, dk_key key, const char *function,
                        struct vector *args, dk_task_id *out) DK_NODISCARD;
 
-/* The name in the keys of some tasks of a pass; NULL: out of memory. */
+/* The tasks that follow belong to the operator that gives `rows`; NULL: to none. */
+dk_status emission_begin_span(struct emission *emission, const struct rowset *rows) DK_NODISCARD;
+
+/* The names of tasks. (task_names.c) */
+const char *label_of_source(const struct rowset *source);
+static inline const char *label_of_aggregation(const struct rowset *grouped)
+{
+    return grouped->column ? "hash-aggregate" : "aggregate";
+}
+/* In the lowering's arena; NULL: out of memory. */
+const char *label_of_pass(struct lowering *lowering, const struct pass *pass) DK_NODISCARD;
+/* The same for further tasks of a pass. */
 const char *emission_label(struct emission *emission, const struct pass *pass, const char *part,
                            size_t sink, int level) DK_NODISCARD;
 

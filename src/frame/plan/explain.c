@@ -303,7 +303,7 @@ static dk_status put_job(struct text *text, struct job *job, size_t ntasks)
     for (size_t i = 0; i < job->nframes; i++)
         put_frame(text, job->frames[i].expression);
     text_puts(text, "optimized\n");
-    DK_TRY(explain_tree(job->dk, job->roots.data, job->roots.count, text));
+    DK_TRY(explain_tree(job->dk, job->roots.data, job->roots.count, NULL, text));
     text_puts(text, "plan\n");
     put_plan(text, &job->lowering);
     text_printf(text, "  %zu tasks in all\n", ntasks);

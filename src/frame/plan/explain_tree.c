@@ -1,15 +1,18 @@
 /* The optimized plan as a tree: one operator a line, its inputs indented below it. */
 #include <math.h>
 
+#include "diagnostics/human.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/sort/top.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/statistics.h"
 #include "frame/plan/explain.h"
+#include "frame/plan/measurements.h"
 
 struct printer {
     struct dag dag;
     struct text *text;
+    const struct measurements *measurements;
     int nshared; /* subplans with several consumers so far */
 };
 
@@ -126,6 +129,20 @@ static const char *role_of_input(const struct rowset *rows, int32_t input)
     return join_of(rows->regroup).probe == input ? "probe: " : "build: ";
 }
 
+static void put_measurement(struct text *text, const struct measurement *measured)
+{
+    char room[HUMAN_MAX];
+    if (!measured) {
+        text_puts(text, "  [not run]");
+        return;
+    }
+    text_printf(text, "  [%lld rows", (long long)measured->nrows);
+    if (measured->nskipped)
+        text_printf(text, ", %lld skipped", (long long)measured->nskipped);
+    text_printf(text, ", %s", human_duration(measured->ns, room));
+    text_printf(text, ", %s]", human_bytes(measured->nbytes, room));
+}
+
 /* A shared subplan is printed once, with a number that later uses refer to. The `detail` of a node
  * that was printed points to its number. */
 static void put_node(struct printer *printer, const struct rowset *rows, const char *role,
@@ -149,14 +166,17 @@ static void put_node(struct printer *printer, const struct rowset *rows, const c
     double nrows = estimate_rows(&printer->dag, rows);
     if (!isnan(nrows))
         text_printf(text, "  (~%.0f rows)", nrows);
+    if (printer->measurements)
+        put_measurement(text, measurements_find(printer->measurements, rows));
     text_putc(text, '\n');
     for (int32_t i = 0; i < rowset_ninputs(rows); i++)
         put_node(printer, rowset_input(rows, i), role_of_input(rows, i), depth + 1);
 }
 
-dk_status explain_tree(dk_context *dk, struct plan_root *roots, size_t nroots, struct text *text)
+dk_status explain_tree(dk_context *dk, struct plan_root *roots, size_t nroots,
+                       const struct measurements *measurements, struct text *text)
 {
-    struct printer printer = {.text = text};
+    struct printer printer = {.text = text, .measurements = measurements};
     struct dag *dag = &printer.dag;
     dag_init(dag, dk, roots, nroots);
     required_analyze(dag);

@@ -1,8 +1,10 @@
 #include "frame/plan/job.h"
 
 #include "frame/delayed.h"
+#include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
+#include "frame/write/guard.h"
 
 #include "base/plain.h"
 
@@ -98,8 +100,9 @@ static dk_status lower_all(struct job *job, dk_error *err)
     return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 
-static dk_status emit_all(struct job *job, dk_error *err)
+dk_status job_emit(struct job *job, dk_get get, dk_error *err)
 {
+    job->lowering.results_travel = get && get == job->dk->cluster_get;
     if (dk_graph_new(job->dk, &job->graph) != DK_OK)
         return error_nomem(err);
     DK_TRY(lower_emit(&job->lowering, job->graph, err));
@@ -124,8 +127,7 @@ dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
                    struct wanted_rows wanted, dk_get get, dk_error *err)
 {
     DK_TRY(job_lower(job, frames, nframes, wanted, err));
-    job->lowering.results_travel = get && get == job->dk->cluster_get;
-    return emit_all(job, err);
+    return job_emit(job, get, err);
 }
 
 void job_deinit(struct job *job)
@@ -167,4 +169,16 @@ dk_status job_get(dk_context *dk, const dk_compute_options *options, dk_get *get
     return *get ? DK_OK
                 : error_set(options->error, DK_EINVAL,
                             "scheduler 'distributed': no client of a cluster is open");
+}
+
+dk_status job_run_graph(dk_context *dk, const dk_graph *graph, dk_get get, const dk_task_id *keys,
+                        size_t nkeys, const dk_get_options *options, dk_value *values,
+                        dk_error *err)
+{
+    struct write_guard guard;
+    dk_status status = write_guard_begin(&guard, graph, err);
+    if (status == DK_OK)
+        status = get(dk, graph, keys, nkeys, options, values, err);
+    write_guard_end(&guard);
+    return with_origin(graph, status, err);
 }

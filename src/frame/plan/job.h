@@ -33,6 +33,8 @@ dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
 /* The same without emitting. */
 dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
                     struct wanted_rows wanted, dk_error *err) DK_NODISCARD;
+/* What job_init() does after that. */
+dk_status job_emit(struct job *job, dk_get get, dk_error *err) DK_NODISCARD;
 void job_deinit(struct job *job);
 
 /* The task that gives all of frame `i`. */
@@ -43,5 +45,9 @@ dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *e
 
 /* The `get` that the options choose.   Errors: DK_EINVAL (a name that there is not; no client). */
 dk_status job_get(dk_context *dk, const dk_compute_options *options, dk_get *get) DK_NODISCARD;
+/* Calls `get` for the graph of a job, which may write files. Its error names the file of a task. */
+dk_status job_run_graph(dk_context *dk, const dk_graph *graph, dk_get get, const dk_task_id *keys,
+                        size_t nkeys, const dk_get_options *options, dk_value *values,
+                        dk_error *err) DK_NODISCARD;
 
 #endif

@@ -8,6 +8,7 @@ void lowering_init(struct lowering *lowering, dk_context *dk)
     building_begin(dk);
     arena_init(&lowering->arena, dk->memory);
     vector_init(&lowering->passes, dk->memory, sizeof(struct pass));
+    vector_init(&lowering->spans, dk->memory, sizeof(struct task_span));
     vector_init(&lowering->regroupings, dk->memory, sizeof(struct regrouping));
 }
 
@@ -27,6 +28,7 @@ void lowering_deinit(struct lowering *lowering)
     for (size_t i = 0; i < lowering->regroupings.count; i++)
         vector_deinit(&((struct regrouping *)lowering->regroupings.data)[i].columns);
     vector_deinit(&lowering->regroupings);
+    vector_deinit(&lowering->spans);
     arena_deinit(&lowering->arena);
     building_end(lowering->dk);
 }

@@ -43,12 +43,20 @@ struct regrouping {
     dk_task_id *tasks;     /* one a partition; NULL until emitted */
 };
 
+/* Tasks from `first` up to the next span are those of the operator that gives `rows`, or of none.
+ */
+struct task_span {
+    uint32_t first;
+    const struct rowset *rows;
+};
+
 struct lowering {
     dk_context *dk;
     struct memory *memory;
     struct arena arena;
     struct vector passes;      /* struct pass */
     struct vector regroupings; /* struct regrouping */
+    struct vector spans;       /* struct task_span, once emitted; the last one is empty */
     bool results_travel; /* to other machines, so that a task should get no more than it needs */
 };
 

@@ -11,101 +11,13 @@
 #include "graph/graph.h"
 #include "graph/value.h"
 
-/* ---- names ---- */
-
-static struct token sink_token(const struct sink *sink)
-{
-    const int64_t parts[4] = {sink->domain, sink->key, sink->index, sink->is_series};
-    const struct vector *registers = &sink->registers;
-    const struct col *const *aggregates = sink->columns.data;
-    const char *const *names = sink->names.data;
-    struct token token = token_of(parts, sizeof(parts));
-    token = token_mix(token, token_of(registers->data, registers->count * sizeof(int32_t)));
-    if (sink->grouped)
-        token = token_mix(token, sink->grouped->node.token);
-    for (size_t i = 0; i < sink->columns.count; i++)
-        token = token_mix(token, aggregates[i]->node.token);
-    for (size_t i = 0; i < sink->names.count; i++)
-        token = token_mix(token, token_of_text(names[i]));
-    return token;
-}
-
-/* The same work has the same key, whatever else is computed beside it. */
-static struct token pass_token(const struct pass *pass)
-{
-    const struct program *program = pass->program;
-    const struct col *const *columns = program->registers.data;
-    struct token token = pass->source->node.token;
-    token = token_mix(token, token_of(&program->limit, sizeof(program->limit)));
-    token = token_mix(token, token_of(&pass->npartitions, sizeof(pass->npartitions)));
-    for (size_t i = 0; i < program->registers.count; i++)
-        token = token_mix(token, columns[i]->node.token);
-    for (size_t i = 0; i < program->domains.count; i++)
-        token = token_mix(token, program_domain(program, (int32_t)i)->rows->node.token);
-    for (size_t i = 0; i < program->sinks.count; i++)
-        token = token_mix(token, sink_token(program_sink(program, i)));
-    return token;
-}
-
-static const char *source_label(const struct rowset *source)
-{
-    switch (source->kind) {
-    case ROWS_SOURCE:
-        return source->source->type->label;
-    case ROWS_ALIGN:
-        return "align";
-    case ROWS_MAP:
-        return source->call->function->name;
-    case ROWS_REGROUPED:
-        return source->regroup->operator->name;
-    case ROWS_REDUCE:
-        return "reduced";
-    default:
-        return "grouped";
-    }
-}
-
-/* "read-csv-dt.round-groupby-max-min-5f0c9a7e": the parts of a fused task stay visible in its key.
- */
-static const char *label_of(struct lowering *lowering, const struct pass *pass)
-{
-    char token[33];
-    token_text(pass_token(pass), token);
-    struct text text;
-    text_init(&text, lowering->memory);
-    text_puts(&text, source_label(pass->source));
-    const struct step *steps = program_steps(pass->program);
-    for (size_t i = 0; i < pass->program->steps.count && text.length < 60; i++) {
-        const struct column_function *function = steps[i].function;
-        if (steps[i].kind == STEP_SELECT || steps[i].kind == STEP_PROBE ||
-            (function && !function->symbol))
-            text_printf(&text, "-%s", step_name(&steps[i]));
-    }
-    for (size_t i = 0; i < pass->program->sinks.count && text.length < 70; i++) {
-        const struct sink *sink = program_sink(pass->program, i);
-        const struct agg_spec *specs = sink->specs.data;
-        if (sink->grouped)
-            text_puts(&text, sink->grouped->column ? "-groupby" : "-reduce");
-        for (size_t j = 0; j < sink->specs.count && text.length < 70; j++) {
-            text_printf(&text, "-%s", agg_name(specs[j].agg));
-        }
-    }
-    text_printf(&text, "-%.12s", token);
-    const char *label =
-        text_status(&text) == DK_OK ? arena_strdup(&lowering->arena, text.data) : NULL;
-    text_deinit(&text);
-    return label;
-}
-
-const char *emission_label(struct emission *emission, const struct pass *pass, const char *part,
-                           size_t sink, int level)
-{
-    char text[192];
-    snprintf(text, sizeof(text), "%s-%zu-%d-%s", part, sink, level, pass->label);
-    return arena_strdup(&emission->lowering->arena, text);
-}
-
 /* ---- tasks ---- */
+
+dk_status emission_begin_span(struct emission *emission, const struct rowset *rows)
+{
+    struct task_span span = {(uint32_t)dk_graph_ntasks(emission->graph), rows};
+    return vector_append(&emission->lowering->spans, &span, 1);
+}
 
 dk_status emission_push(struct vector *args, dk_value value)
 {
@@ -137,6 +49,7 @@ static dk_status add_align(struct emission *emission, const struct pass *pass, s
                            dk_task_id *out)
 {
     const struct place *inputs = pass->inputs.data;
+    DK_TRY(emission_begin_span(emission, pass->source));
     for (size_t i = 0; i < pass->inputs.count; i++) {
         DK_TRY(emission_push(args, dk_value_bool(inputs[i].right)));
         DK_TRY(emission_push(args, dk_value_task(lower_task(emission->lowering, inputs[i]))));
@@ -193,6 +106,7 @@ static dk_status add_map(struct emission *emission, const struct pass *pass,
     const dk_task_id *tasks = lowering_pass(emission->lowering, input->pass)->tasks.data;
     const struct call *call = pass->source->call;
     dk_task_id given = {0};
+    DK_TRY(emission_begin_span(emission, pass->source));
     DK_TRY(emission_push(args, dk_value_int(input->sink)));
     DK_TRY(emission_push(args, dk_value_task(tasks[partition])));
     DK_TRY(emission_add(emission, dk_key_at(labels->partition, partition), "frame.concat", args,
@@ -402,6 +316,7 @@ static dk_status add_result(struct emission *emission, struct pass *pass, dk_val
                             size_t sink, struct vector *from, struct vector *args)
 {
     dk_task_id task = {0};
+    DK_TRY(emission_begin_span(emission, program_sink(pass->program, sink)->grouped));
     DK_TRY(vector_append(from, pass->tasks.data, pass->tasks.count));
     DK_TRY(program_sink(pass->program, sink)->grouped
                ? emission_groups(emission, pass, program, sink, from, args, &task)
@@ -430,7 +345,7 @@ static dk_status add_results(struct emission *emission, struct pass *pass, dk_va
 static dk_status emit_pass(struct emission *emission, struct pass *pass)
 {
     struct memory *memory = emission->lowering->memory;
-    pass->label = label_of(emission->lowering, pass);
+    pass->label = label_of_pass(emission->lowering, pass);
     if (!pass->label)
         return DK_ENOMEM;
     DK_TRY(program_prepare(pass->program, NULL));
@@ -472,7 +387,7 @@ dk_status lower_emit(struct lowering *lowering, dk_graph *graph, dk_error *err)
             left--;
         }
     }
-    return DK_OK;
+    return emission_begin_span(&emission, NULL) == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_task_id lower_task(const struct lowering *lowering, struct place place)
@@ -503,6 +418,6 @@ dk_status lower_partitions(struct lowering *lowering, struct place place, struct
     const struct pass *pass = lowering_pass(lowering, place.pass);
     char hex[33], label[128];
     token_text(token, hex);
-    snprintf(label, sizeof(label), "%.80s-%s", source_label(pass->source), hex);
+    snprintf(label, sizeof(label), "%.80s-%s", label_of_source(pass->source), hex);
     return add_taken(&emission, pass, place, label, out);
 }

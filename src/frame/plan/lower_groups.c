@@ -1,5 +1,7 @@
 /* The tasks of an aggregation after its pass: a tree that combines partials, and tasks that finish
  * a share of the groups each. */
+#include <stdio.h>
+
 #include "frame/plan/emission.h"
 #include "graph/graph.h"
 
@@ -37,7 +39,10 @@ static dk_status push_tasks(const struct merging *merging, const dk_task_id *tas
 
 static const char *label_of_step(const struct merging *merging, const char *step, int level)
 {
-    return emission_label(merging->emission, merging->pass, step, merging->sink, level);
+    const struct sink *sink = program_sink(merging->pass->program, merging->sink);
+    char part[48];
+    snprintf(part, sizeof(part), "%s-%s", label_of_aggregation(sink->grouped), step);
+    return emission_label(merging->emission, merging->pass, part, merging->sink, level);
 }
 
 /* Replaces the partials by no more than SPLIT_EVERY, level by level. */

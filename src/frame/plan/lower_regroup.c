@@ -93,7 +93,8 @@ dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
 {
     if (part != job->part) {
         char name[192];
-        snprintf(name, sizeof(name), "%s-%s", part, job->label);
+        snprintf(name, sizeof(name), "%.60s-%s-%s", operator_task_name(job->regroup->operator),
+                 part, job->label);
         job->name = arena_strdup(&job->emission->lowering->arena, name);
         if (!job->name)
             return DK_ENOMEM;
@@ -105,13 +106,13 @@ dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
 /* The same columns of the same rows have the same names, whoever wants them. */
 static const char *label_of_regrouping(struct lowering *lowering, const struct regrouping *self)
 {
-    char hex[33], label[128];
+    char hex[33];
     const struct vector *columns = &self->columns;
     struct token token = self->rows->node.token;
     token = token_mix(token, token_of(columns->data, columns->count * sizeof(int32_t)));
     token_text(token, hex);
-    snprintf(label, sizeof(label), "%.60s-%.12s", self->rows->regroup->operator->name, hex);
-    return arena_strdup(&lowering->arena, label);
+    hex[12] = '\0';
+    return arena_strdup(&lowering->arena, hex);
 }
 
 /* The table of each partition of an input, taken out of what its pass gives. */
@@ -144,6 +145,7 @@ static dk_status add_regrouping(struct regroup_job *job, const struct regrouping
     if (!inputs || !job->label)
         return DK_ENOMEM;
     job->inputs = inputs;
+    DK_TRY(emission_begin_span(job->emission, job->rows));
     for (int32_t i = 0; i < ninputs; i++) {
         if (i != join_pipelined_input(job->regroup))
             DK_TRY(take_tables(job, self->inputs[i], &inputs[i]));

@@ -88,6 +88,21 @@ static dk_status limited(dk_context *dk, struct trial *trial)
                            &(int64_t){0 + 7 + 14 + 1});
 }
 
+static dk_status analyzed(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "ka", "a", 30, 10, &status);
+    dk_frame b = numbers(dk, "kb", "b", 4, 4, &status);
+    char *text = NULL;
+    (void)trial;
+    DK_TRY(status);
+    dk_frame sum = dk_sum(dk_col(join_on(a, b, "ka", "kb"), "b"));
+    DK_TRY(dk_explain_analyze(&sum, 1, &(dk_compute_options){.scheduler = "sync"}, &text));
+    assert_non_null(strstr(text, "[12 rows, "));
+    dk_text_free(text);
+    return DK_OK;
+}
+
 static dk_status check_plan(dk_frame frame, bool has_sort)
 {
     char *text = NULL;
@@ -116,7 +131,7 @@ static dk_status switching(dk_context *dk, struct trial *trial)
 static const struct scenario scenarios[] = {
     {"three_joined", three_joined}, {"shuffled_in_order", shuffled_in_order},
     {"first_sorted", first_sorted}, {"limited", limited},
-    {"switching", switching},
+    {"analyzed", analyzed},         {"switching", switching},
 };
 
 int main(void)

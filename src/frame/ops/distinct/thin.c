@@ -18,7 +18,7 @@ static dk_status add_task(struct regroup_job *job, const char *function, bool is
         DK_TRY(regroup_push(job, dk_value_int(numbers[i])));
     for (int32_t i = 0; i < ntables; i++)
         DK_TRY(regroup_push(job, dk_value_task(tables[i])));
-    return regroup_add(job, "thin", number, function, out);
+    return regroup_add(job, "reduce", number, function, out);
 }
 
 /* `width` tables are joined first. */

@@ -328,6 +328,7 @@ struct token join_token(const struct regroup *regroup)
 
 const struct row_operator join_operator = {
     .name = "join",
+    .task_name = "hash-join",
     .emit = emit_join,
     .explain = explain_join,
     .kind = OPERATOR_JOIN,
@@ -337,6 +338,7 @@ const struct row_operator join_operator = {
 
 const struct row_operator exchange_join_operator = {
     .name = "exchange-join",
+    .task_name = "shuffle-join",
     .emit = emit_join,
     .explain = explain_join,
     .needs_all = true,

@@ -49,7 +49,7 @@ static dk_status emit_key_filter(struct regroup_job *job)
 }
 
 const struct row_operator key_filter_operator = {
-    .name = "key-filter",
+    .name = "runtime-filter",
     .emit = emit_key_filter,
     .kind = OPERATOR_KEY_FILTER,
 };

@@ -162,6 +162,7 @@ static struct token top_token(const struct regroup *regroup)
 
 const struct row_operator top_operator = {
     .name = "top",
+    .task_name = "top-k",
     .emit = emit_top,
     .needs_all = true,
     .kind = OPERATOR_SELECT,
