@@ -142,3 +142,37 @@ def test_small_budgets_and_processes(keys: list[str], settings: dict[str, str]) 
         got, top = cdask.compute(regrouped(rows, keys, aggregates), rows.groupby(keys).y.sum().nlargest(5))
     assert_same(got, regrouped(ROWS, keys, aggregates))
     assert_same(top, ROWS.groupby(keys).y.sum().nlargest(5))
+
+
+@pytest.mark.parametrize("keys", [["user"], ["url"], ["half"], ["word", "user"], ["tiny", "half", "day", "url"]], ids="-".join)
+@pytest.mark.parametrize("keep, npartitions", [("first", 1), ("first", 20), ("last", 2), (False, 2)])
+def test_many_distinct_rows(keys: list[str], keep: Any, npartitions: int) -> None:
+    rows = ROWS.assign(word=ROWS.y.astype("str").astype("category"))[::-1].reset_index(drop=True)
+    lazy = dd.from_pandas(rows, npartitions=npartitions)
+    assert_same(lazy.drop_duplicates(keys, keep=keep).compute(), rows.drop_duplicates(keys, keep=keep))
+    assert_same(lazy.duplicated(keys, keep=keep).compute(), rows.duplicated(keys, keep=keep))
+
+
+@pytest.mark.filterwarnings("ignore:.*memory budget")
+@pytest.mark.parametrize("settings", [{}, {"memory_budget": "1MB"}, {"scheduler": "processes"}], ids=str)
+def test_counts_of_many_values(settings: dict[str, str]) -> None:
+    with cdask.config.set(settings):
+        got = dd.from_pandas(ROWS, npartitions=2).url.value_counts(sort=False, dropna=False).compute()
+    assert_same(got, ROWS.url.value_counts(sort=False, dropna=False))
+
+
+def test_largest_values_of_many_groups() -> None:
+    """So many groups in one partition are numbered by the hash table."""
+    random = np.random.default_rng(8)
+    rows = pd.DataFrame({"key": random.integers(0, 150_000, 400_000) / 2, "x": random.integers(0, 3, 400_000)})
+    rows.loc[::97, "key"] = None
+    want = rows.dropna().sort_values(["key", "x"], ascending=[True, False], kind="stable").groupby("key").head(2)
+    got = dd.from_pandas(rows, npartitions=2).groupby("key").x.nlargest(2).compute()
+    assert_same(got, want.set_index(["key", want.index]).x)
+
+
+@pytest.mark.parametrize("dtype", ["int32", "uint64"])
+def test_keys_that_stop_ascending(dtype: str) -> None:
+    keys = np.concatenate([np.arange(30_001) // 2, np.arange(9_000, 20_000), np.arange(60_000) // 3]).astype(dtype)
+    rows = pd.DataFrame({"key": keys - np.array(10_000, dtype), "x": 1})
+    assert_same(dd.from_pandas(rows, npartitions=2).groupby("key").x.sum().compute(), rows.groupby("key").x.sum())

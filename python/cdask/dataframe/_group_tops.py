@@ -41,7 +41,7 @@ class Tops:
 def tops(groups: Any, n: Any = 5, keep: Any = "first", *, is_least: bool) -> Any:
     """What nlargest() and nsmallest() give; None: pandas has to find it."""
     from ._groupby import grouped
-    from ._grouped_rows import gathered
+    from ._grouped_rows import gathered, shuffled
     is_known = groups._is_series and groups._keys and keep == "first" and isinstance(n, int) and 0 < n <= TOPS_MAX
     options = groups._options
     if not (is_known and are_plain(groups) and options.get("dropna", True) and options.get("as_index", True)):
@@ -56,9 +56,10 @@ def tops(groups: Any, n: Any = 5, keep: Any = "first", *, is_least: bool) -> Any
     rows = candidates(side_by_side([own, *groups._keys], map(str, range(1 + len(groups._keys)))), groups, own)
     values, *keys = (rows[name] for name in rows._names())
     left = grouped(values, keys, {}, all_rows=values)
-    found, _ = gathered(left, True, drops_missing=True)
+    found, _ = gathered(left, False, drops_missing=True)
     *keys, value = (found[name] for name in (*map(str, range(len(keys))), found._names()[-1]))
     found = candidates(found, grouped(value, keys, {}, all_rows=value), value)  # each partition has whole groups now
+    found = shuffled(found, [found[str(i)] for i in range(len(keys))], True, drops_missing=True)
     function = Tops(groups, n, is_least)
     return found.map_partitions(function, meta=function(found._example()).iloc[:0])
 

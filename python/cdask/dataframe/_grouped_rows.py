@@ -154,11 +154,16 @@ def gathered(groups: Any, is_sorted: bool, in_order: bool = False, drops_missing
     rows, nlevels = together(groups)
     if in_order:
         return rows.repartition(npartitions=1), nlevels
-    if drops_missing and len(groups._keys) == 1 and getattr(groups._keys[0].dtype, "kind", "O") in "iumM":
-        return DataFrame(_abi.dk_gather_groups(rows._frame, groups._keys[0]._frame, is_sorted)), nlevels
-    frames = (_abi.dk_frame * len(groups._keys))(*(key._frame for key in groups._keys))
+    return shuffled(rows, groups._keys, is_sorted, drops_missing), nlevels
+
+
+def shuffled(rows: Any, keys: list[Any], is_sorted: bool, drops_missing: bool) -> DataFrame:
+    """`rows` with those of equal `keys` in one partition, as gathered() has them."""
+    if drops_missing and len(keys) == 1 and getattr(keys[0].dtype, "kind", "O") in "iumM":
+        return DataFrame(_abi.dk_gather_groups(rows._frame, keys[0]._frame, is_sorted))
+    frames = (_abi.dk_frame * len(keys))(*(key._frame for key in keys))
     key = Series(_abi.dk_call(b"row_key_with_missing", ctypes.cast(frames, ctypes.POINTER(_abi.dk_frame)), len(frames)))
-    return DataFrame(_abi.dk_gather_groups(rows._frame, key._frame, is_sorted)), nlevels
+    return DataFrame(_abi.dk_gather_groups(rows._frame, key._frame, is_sorted))
 
 
 def without_dasks(options: dict[str, Any]) -> tuple[dict[str, Any], Any]:

@@ -3,7 +3,6 @@
 #include <math.h>
 
 #include "base/memory_room.h"
-#include "column/kernels/cast/cast.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
@@ -17,8 +16,7 @@
 #define NROWS_UNKNOWN 1000000
 /* The states of more groups than that are in no cache: it is cheaper to sort the rows. */
 #define GROUPS_CACHED 150000
-/* So many rows of the first morsel tell whether to aggregate at all. */
-#define SAMPLE_ROWS     4096
+/* Fewer rows of a first morsel do not tell whether to aggregate at all. */
 #define SAMPLE_ROWS_MIN 256
 
 struct group_sink {
@@ -110,25 +108,21 @@ void group_sink_close(struct group_sink *groups)
     memory_free(memory, groups, sizeof(*groups));
 }
 
-/* Whether grouping the partition would leave so many rows that passing them on is cheaper: a group
- * costs about three times what a row does. `nseen` rows had `count` groups. The `rate` at which
- * the last of them made new ones tells how many are still unseen, if all were equally frequent. */
-static bool would_stay_many(const struct group_sink *groups, int64_t nseen, double count,
-                            double rate)
+/* Whether the partition has so many groups that passing its rows on is cheaper: a group costs about
+ * three times what a row does. */
+static bool are_worse_than_rows(const struct group_sink *groups, double ngroups)
 {
-    double nexpected = (double)groups->nrows;
-    double nunseen = count * rate / (1 - rate), nleft = nexpected - (double)nseen;
-    if (nunseen > 0)
-        count += nunseen * (1 - exp(-nleft * rate / nunseen));
-    return 3 * count > (memory_wants_room(groups->program->memory) ? 2 : 1) * nexpected;
+    int64_t factor = memory_wants_room(groups->program->memory) ? 2 : 1;
+    return 3 * ngroups > (double)(factor * groups->nrows);
 }
 
 static bool are_mostly_new(const struct group_sink *groups)
 {
-    int64_t count = groups_count(groups->groups);
-    return would_stay_many(groups, groups->nfed, (double)count,
-                           (double)(count - groups->looked.ngroups) /
-                               (double)(groups->nfed - groups->looked.nfed + 1));
+    double count = (double)groups_count(groups->groups);
+    double rate =
+        (count - (double)groups->looked.ngroups) / (double)(groups->nfed - groups->looked.nfed + 1);
+    return are_worse_than_rows(
+        groups, extrapolate_groups(count, rate, (double)(groups->nrows - groups->nfed)));
 }
 
 /* As many rows as there are have to fit into memory, then. */
@@ -164,36 +158,11 @@ static dk_status append_key(struct vec *kept, const struct view *key)
 {
     if (key->type != DK_CATEGORY)
         return vec_append_view(kept, key);
-    struct vec strings;
-    vec_init(&strings, kept->memory, DK_TEXT);
-    dk_status status = cast_from_words(key, &strings, NULL);
-    struct view view = vec_view(&strings);
-    if (status == DK_OK)
-        status = vec_append_view(kept, &view);
-    vec_deinit(&strings);
+    struct column *strings = NULL;
+    DK_TRY(key_decode(kept->memory, key, &strings));
+    dk_status status = vec_append_view(kept, &strings->view);
+    column_unref(strings);
     return status;
-}
-
-/* Writes how many groups the first `nrows` rows have, and how many of them the first half has.
- * `columns` is scratch for the keys. */
-static dk_status count_sample(const struct group_sink *groups, const struct morsel *morsel,
-                              int64_t nrows, struct vec *columns, int64_t counts[2])
-{
-    struct view keys[ROW_KEY_MAX];
-    uint32_t numbers[SAMPLE_ROWS];
-    int64_t firsts[SAMPLE_ROWS];
-    struct hashed_groups found = {numbers, firsts, 0};
-    for (int32_t i = 0; i < groups->keys.count; i++) {
-        keys[i] = view_slice(morsel_view(morsel, groups->keys.registers[i]), 0, nrows);
-        DK_TRY(append_key(&columns[i], &keys[i]));
-        keys[i] = vec_view(&columns[i]);
-    }
-    DK_TRY(hash_table_group(groups->program->memory, keys, groups->keys.count,
-                            groups->keys.keeps_missing, &found));
-    counts[0] = counts[1] = found.count;
-    while (counts[1] && firsts[counts[1] - 1] >= nrows / 2)
-        counts[1]--;
-    return DK_OK;
 }
 
 /* One integer key is cheap to try, and may turn out to ascend. Dictionary codes have few values. */
@@ -210,20 +179,18 @@ static bool is_worth_sampling(const struct group_sink *groups, const struct mors
 static dk_status should_keep_all(struct group_sink *groups, const struct morsel *morsel,
                                  int64_t nrows, bool *out)
 {
-    struct vec columns[ROW_KEY_MAX];
-    int64_t counts[2] = {0}, nsample = nrows < SAMPLE_ROWS ? nrows : SAMPLE_ROWS;
+    struct view keys[ROW_KEY_MAX];
+    double ngroups = 0;
     *out = false;
     if (groups->sorts_all || nrows < SAMPLE_ROWS_MIN || !is_worth_sampling(groups, morsel))
         return DK_OK;
     for (int32_t i = 0; i < groups->keys.count; i++)
-        vec_init(&columns[i], groups->program->memory, groups->keys.types[i]);
-    dk_status status = count_sample(groups, morsel, nsample, columns, counts);
-    for (int32_t i = 0; i < groups->keys.count; i++)
-        vec_deinit(&columns[i]);
+        keys[i] = *morsel_view(morsel, groups->keys.registers[i]);
     groups->nrows = expect_rows(groups, morsel, nrows);
-    *out = would_stay_many(groups, nsample, (double)counts[0],
-                           2 * (double)(counts[0] - counts[1]) / (double)(nsample + 2));
-    return status;
+    DK_TRY(hash_table_estimate(groups->program->memory, keys, groups->keys.count, groups->nrows,
+                               &ngroups));
+    *out = are_worse_than_rows(groups, ngroups);
+    return DK_OK;
 }
 
 /* Makes room at once for so many more rows like those that are there. */

@@ -305,29 +305,46 @@ static int32_t count_batches(const struct partials *partials, int32_t nparts)
     return count < nparts ? (int32_t)count : nparts;
 }
 
-/* The list of what `function` makes of each batch. */
+struct batches {
+    const struct hash_aggregate *aggregate;
+    batch_function *function;
+    int32_t from;
+    int32_t nparts;
+    int32_t count;
+    dk_value results[GROUP_PARTS];
+};
+
+static dk_status run_batch(void *self, size_t i, int32_t lane, dk_error *err)
+{
+    struct batches *all = self;
+    struct batch batch;
+    int32_t from = all->from + all->nparts * (int32_t)i / all->count;
+    int32_t to = all->from + all->nparts * ((int32_t)i + 1) / all->count;
+    (void)lane;
+    dk_status status = batch_open(all->aggregate, from, to, &batch, err);
+    if (status == DK_OK)
+        status = aggregate_batch(&batch, err);
+    if (status == DK_OK)
+        status = all->function(&batch, &all->results[i], err);
+    batch_close(&batch);
+    return status;
+}
+
+/* The list of what `function` makes of each batch. Idle threads help. */
 static dk_status map_batches(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                              batch_function *function, dk_value *out, dk_error *err)
 {
-    dk_value items[GROUP_PARTS] = {0};
-    int32_t nparts = to - from, count = count_batches(aggregate->partials, nparts);
-    dk_status status = DK_OK;
-    for (int32_t i = 0; i < count && status == DK_OK; i++) {
-        struct batch batch;
-        status = batch_open(aggregate, from + nparts * i / count, from + nparts * (i + 1) / count,
-                            &batch, err);
-        if (status == DK_OK)
-            status = aggregate_batch(&batch, err);
-        if (status == DK_OK)
-            status = function(&batch, &items[i], err);
-        batch_close(&batch);
-    }
+    struct batches all = {.aggregate = aggregate, .function = function, .from = from};
+    all.nparts = to - from;
+    all.count = count_batches(aggregate->partials, all.nparts);
+    const struct task_parts parts = {(size_t)all.count, BATCH_ROWS, run_batch, &all};
+    dk_status status = task_share(aggregate->task, &parts, err);
     if (status == DK_OK)
-        return value_list(aggregate->program->memory, items, (size_t)count, out) == DK_OK
+        return value_list(aggregate->program->memory, all.results, parts.count, out) == DK_OK
                    ? DK_OK
                    : error_nomem(err);
-    for (int32_t i = 0; i < count; i++)
-        dk_value_unref(items[i]);
+    for (int32_t i = 0; i < all.count; i++)
+        dk_value_unref(all.results[i]);
     return status;
 }
 

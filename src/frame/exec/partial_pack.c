@@ -1,7 +1,6 @@
 /* What passes tell of their groups, as a value. */
 #include "base/memory_room.h"
 #include "column/kernels/join/align.h"
-#include "column/kernels/hash/hash_table.h"
 #include "column/kernels/hash/radix_partition.h"
 #include "frame/exec/partials.h"
 #include "graph/value.h"
@@ -72,18 +71,8 @@ static dk_status put_tables(const struct partial_input *input, struct vec *start
 static dk_status partition_rows(int32_t nkeys, struct vec *starts, dk_value *items)
 {
     dk_table *rows = items[ITEM_ROWS].as.table, *partitioned = NULL;
-    struct view keys[ROW_KEY_MAX];
-    size_t nbytes = (size_t)rows->nrows * sizeof(uint32_t);
     DK_TRY(vec_reset(starts, GROUP_PARTS + 1));
-    uint32_t *parts = memory_alloc_bulk(rows->memory, nbytes);
-    if (!parts)
-        return DK_ENOMEM;
-    for (int32_t i = 0; i < nkeys; i++)
-        keys[i] = rows->columns[i]->view;
-    hash_partitions(keys, nkeys, GROUP_PARTS, parts);
-    dk_status status = radix_partition(rows, parts, GROUP_PARTS, starts->data, &partitioned);
-    memory_free(rows->memory, parts, nbytes);
-    DK_TRY(status);
+    DK_TRY(radix_partition_by_keys(rows, nkeys, GROUP_PARTS, starts->data, &partitioned));
     dk_table_unref(rows);
     items[ITEM_ROWS] = dk_value_table(partitioned);
     return wrap_numbers(starts, &items[ITEM_ROW_STARTS]);

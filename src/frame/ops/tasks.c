@@ -45,7 +45,6 @@ static const struct {
     {"frame.join", join_rows},
     {"frame.join_sorted", join_sorted_rows},
     {"frame.distinct", keep_distinct},
-    {"frame.distinct_by", keep_distinct_by},
     {"frame.top", keep_top},
     {"frame.ordinals", number_for_marks},
     {"frame.marks", mark_duplicates},

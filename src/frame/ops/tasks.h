@@ -183,15 +183,11 @@ dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk
 /* Of operators that leave few rows (thin.h): the tables are joined, and only the last task
  * drops the keys.
  *
- * frame.distinct(is_last, keep, nkeys, counted, renumbers, tables...) -> the rows that differ in
- * the first column; column `counted` says how many rows each of them stands for, -1: there is none
- */
+ * frame.distinct(is_last, keep, nkeys, counted, renumbers, outputs..., tables...) -> the rows that
+ * differ in the first `nkeys` columns; column `counted` says how many rows each of them stands for,
+ * -1: there is none. The last task gives the columns `outputs`. */
 dk_status keep_distinct(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
-/* frame.distinct_by(keeps_last, ncolumns, counted, table) -> the rows that differ in the first
- * columns, in whose place is one key */
-dk_status keep_distinct_by(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                           dk_error *err) DK_NODISCARD;
 /* frame.top(is_last, n, keep, nkeys, descends, tables...) -> the first `n` rows in the order of the
  * keys */
 dk_status keep_top(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

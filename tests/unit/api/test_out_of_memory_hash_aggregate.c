@@ -1,4 +1,4 @@
-/* Every allocation fails once in aggregations whose groups are not all sorted. */
+/* Every allocation fails once in aggregations whose groups are not all sorted, and in distinct. */
 #include "out_of_memory.h"
 
 #define NROWS 10200
@@ -65,10 +65,23 @@ static dk_status distinct_by_key(dk_context *dk, struct trial *trial)
     return compute_checked(dk_sum(counts), check_first_value, &(int64_t){NROWS - 1});
 }
 
+/* Together the partitions have enough rows to be radix-partitioned. */
+static dk_status many_distinct(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame rows = pairs(dk, 1, &status);
+    (void)trial;
+    DK_TRY(status);
+    dk_frame all = dk_concat((const dk_frame[]){rows, rows, rows, rows}, 4, NULL);
+    dk_frame counts = dk_value_counts(dk_col(all, "value"), NULL);
+    return compute_checked(counts, check_first_value, &(int64_t){8});
+}
+
 static const struct scenario scenarios[] = {
     {"unordered", unordered},
     {"most_frequent", most_frequent},
     {"distinct_by_key", distinct_by_key},
+    {"many_distinct", many_distinct},
 };
 
 int main(void)

@@ -183,6 +183,21 @@ bool exact_sum_is_narrow(const struct exact_sum *sum)
     return !sum->wide && sum->base < 800 && sum->window < limit && sum->window > -limit;
 }
 
+/* `value`, below 2^126 in magnitude, rounded to 53 bits: the result times 2^*shift. Unlike
+ * the conversions of 128 bits, this calls nothing. */
+static int64_t round_window(int128 value, int32_t *shift)
+{
+    uint128 magnitude = value < 0 ? -(uint128)value : (uint128)value;
+    uint64_t high = (uint64_t)(magnitude >> 64);
+    int bits = high ? 128 - __builtin_clzll(high) : 64 - __builtin_clzll((uint64_t)magnitude | 1);
+    *shift = bits > 53 ? bits - 53 : 0;
+    if (*shift) { /* to the nearest, and of two to the even one */
+        uint128 is_odd = magnitude >> *shift & 1;
+        magnitude = (magnitude + ((uint128)1 << (*shift - 1)) - 1 + is_odd) >> *shift;
+    }
+    return value < 0 ? -(int64_t)magnitude : (int64_t)magnitude;
+}
+
 static void collect(const struct exact_sum *sum, struct exact_wide *out)
 {
     if (sum->wide)
@@ -197,8 +212,11 @@ double exact_sum_round(const struct exact_sum *sum)
     struct exact_wide total;
     if (sum->special != 0 || isnan(sum->special))
         return sum->special;
-    if (exact_sum_is_narrow(sum))
-        return exact_scale((double)sum->window, sum->base);
+    if (exact_sum_is_narrow(sum)) {
+        int32_t shift = 0;
+        int64_t head = round_window(sum->window, &shift);
+        return exact_scale((double)head, sum->base + shift);
+    }
     collect(sum, &total);
     return exact_wide_round(&total);
 }
@@ -224,9 +242,10 @@ static int narrow_parts(const struct exact_sum *sum, double *parts)
     int128 rest = sum->window;
     int n = 0;
     do {
-        double head = (double)rest;
-        parts[n++] = exact_scale(head, sum->base);
-        rest -= (int128)head;
+        int32_t shift = 0;
+        int64_t head = round_window(rest, &shift);
+        parts[n++] = exact_scale((double)head, sum->base + shift);
+        rest -= (int128)head * ((int128)1 << shift);
     } while (rest);
     return n;
 }

@@ -62,12 +62,25 @@ static inline bool exact_sum_fits(struct exact_sum *sum, int128 mantissa, int32_
     return true;
 }
 
+/* An empty window takes a double in its middle, this many bits above its lowest one. */
+#define EXACT_FIRST_SHIFT 37
+
+static inline bool exact_sum_begins(struct exact_sum *sum, struct exact_scaled scaled)
+{
+    if (sum->window || scaled.exponent < -1074 + EXACT_FIRST_SHIFT)
+        return false;
+    sum->window = (int128)scaled.mantissa * ((int128)1 << EXACT_FIRST_SHIFT);
+    sum->base = scaled.exponent - EXACT_FIRST_SHIFT;
+    return true;
+}
+
 /* What most additions are. False: nothing was done, ask exact_sum_add(). */
 static inline bool exact_sum_add_quick(struct exact_sum *sum, double value)
 {
     struct exact_scaled scaled = exact_split(value);
     return scaled.exponent != EXACT_SPECIAL_EXPONENT &&
-           exact_sum_fits(sum, scaled.mantissa, scaled.exponent, 74);
+           (exact_sum_fits(sum, scaled.mantissa, scaled.exponent, 74) ||
+            exact_sum_begins(sum, scaled));
 }
 
 void exact_sum_init(struct exact_sum *sum);

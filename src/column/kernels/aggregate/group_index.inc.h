@@ -107,6 +107,30 @@ static dk_status NAME(scatter_direct)(struct group_index *index, const T *data, 
     return DK_OK;
 }
 
+/* While keys ascend, a row has the last group or the next one. Stops at a key that is less, and
+ * writes how many rows it has numbered. */
+static dk_status NAME(scatter_ascending)(struct group_index *index, const T *data, int64_t n,
+                                         uint32_t *groups, int64_t *ndone)
+{
+    if (index->count >= GROUPS_MAX - CHUNK)
+        return DK_EOVERFLOW;
+    if (index->words_capacity < (size_t)index->count + CHUNK)
+        DK_TRY(grow_words(index, 2 * (size_t)index->count));
+    uint64_t *words = index->words, last = words[index->count - 1];
+    uint64_t sign = type_is_unsigned(index->type) ? 0 : UINT64_C(1) << 63;
+    uint32_t number = index->count - 1;
+    int64_t i = 0;
+    for (; i < n && (WORD(data[i]) ^ sign) >= (last ^ sign); i++) {
+        number += WORD(data[i]) != last;
+        words[number] = last = WORD(data[i]);
+        groups[i] = number;
+    }
+    index->nunplaced += number + 1 - index->count;
+    index->count = number + 1;
+    *ndone = i;
+    return DK_OK;
+}
+
 static dk_status NAME(scatter_some)(struct group_index *index, const T *data, const uint32_t *keep,
                                     int64_t n, uint32_t *groups)
 {
@@ -123,8 +147,15 @@ static dk_status NAME(scatter)(struct group_index *index, const struct view *key
                                const uint32_t *keep, uint32_t *groups)
 {
     const T *data = keys->data;
-    for (int64_t start = 0; start < keys->nrows; start += CHUNK) {
-        int64_t n = keys->nrows - start < CHUNK ? keys->nrows - start : CHUNK;
+    for (int64_t start = 0, n = 0; start < keys->nrows; start += n) {
+        int64_t ndone = 0;
+        n = keys->nrows - start < CHUNK ? keys->nrows - start : CHUNK;
+        if (index->nunplaced && !keep)
+            DK_TRY(NAME(scatter_ascending)(index, data + start, n, groups + start, &ndone));
+        if (ndone) {
+            n = ndone;
+            continue;
+        }
         if (is_large(index) && !index->direct)
             NAME(prefetch)(index, data + start, n);
         if (keep && !keeps_all(keep + start, n))

@@ -5,6 +5,10 @@
 #include "base/error.h"
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/aggregate/group_index.h"
+#include "column/kernels/hash/hash_table.h"
+
+/* A table of more groups would miss the caches, and be copied again and again as it grows. */
+#define GROWN_GROUPS_MAX 100000
 
 static dk_status number_groups(struct group_index *index, const struct view *keys, uint32_t *groups)
 {
@@ -31,10 +35,26 @@ static dk_status arrange_rows(struct group_order *order, const uint32_t *groups)
     return DK_OK;
 }
 
+static dk_status number_many(struct memory *memory, const struct view *keys, uint32_t *groups,
+                             int64_t *ngroups)
+{
+    size_t nbytes = (size_t)keys->nrows * sizeof(int64_t);
+    struct hashed_groups found = {groups, memory_alloc_bulk(memory, nbytes), 0};
+    dk_status status = found.firsts ? hash_table_group(memory, keys, 1, false, &found) : DK_ENOMEM;
+    memory_free(memory, found.firsts, nbytes);
+    *ngroups = found.count;
+    return status;
+}
+
 dk_status group_numbers(struct memory *memory, const struct view *keys, uint32_t *groups,
                         int64_t *ngroups)
 {
     struct group_index index;
+    double expected = 0;
+    if (keys->nrows > GROWN_GROUPS_MAX && keys->nrows <= INT32_MAX && keys->type != DK_CATEGORY)
+        DK_TRY(hash_table_estimate(memory, keys, 1, keys->nrows, &expected));
+    if (expected > GROWN_GROUPS_MAX)
+        return number_many(memory, keys, groups, ngroups);
     dk_status status = group_index_init(&index, memory, keys->type);
     if (status == DK_OK)
         status = number_groups(&index, keys, groups);

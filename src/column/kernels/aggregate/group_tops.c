@@ -3,7 +3,8 @@
 #include "column/kernels/aggregate/group_rows.h"
 #include "column/kernels/sort/sort_keys.h"
 
-#define BLOCK_ROWS 512
+#define BLOCK_ROWS    512
+#define PREFETCH_ROWS 16
 
 /* Groups of the rows, their values as numbers, and the `count` greatest numbers of each group, the
  * greatest first. */
@@ -50,6 +51,8 @@ static void read_numbers(struct tops *tops, const struct view *values, bool leas
 static void find_best(struct tops *tops)
 {
     for (int64_t i = 0; i < tops->nrows; i++) {
+        if (i + PREFETCH_ROWS < tops->nrows && tops->groups[i + PREFETCH_ROWS] != GROUP_NONE)
+            __builtin_prefetch(tops->best + tops->groups[i + PREFETCH_ROWS] * tops->count, 1);
         if (tops->groups[i] == GROUP_NONE)
             continue;
         uint64_t *best = tops->best + tops->groups[i] * tops->count, number = tops->numbers[i];

@@ -1,4 +1,4 @@
-/* Rows that differ in a key. */
+/* Rows that differ in a key, where there are few enough for one table in the caches. */
 #ifndef KERNELS_DISTINCT_H
 #define KERNELS_DISTINCT_H
 
@@ -16,10 +16,5 @@ struct distinct_keys {
 dk_status distinct_rows(struct memory *memory, const struct distinct_keys *keys,
                         const int64_t *counts, bool keeps_last, int64_t *rows, int64_t *sums,
                         int64_t *nrows) DK_NODISCARD;
-
-/* Whether most rows have a key of their own, as far as the first ones tell; not of few rows.
- * Several columns are better made one then, by row_key_pack(), before rows are chosen. */
-dk_status distinct_hardly_repeats(struct memory *memory, const struct distinct_keys *keys,
-                                  bool *out) DK_NODISCARD;
 
 #endif

@@ -1,14 +1,18 @@
 #include "column/kernels/hash/hash_table.h"
 
+#include <math.h>
 #include <string.h>
 
+#include "column/kernels/cast/cast.h"
 #include "column/kernels/hash/key_words.h"
+#include "column/kernels/sort/row_key.h"
 #include "column/kernels/strings/words.h"
 
 #define NO_GROUP     UINT32_MAX
 #define MISSING_WORD UINT64_C(0x8d2f5a7c3b19e461)
 /* Larger tables miss the second level cache, so that fetching slots ahead pays. */
 #define CACHED_SLOTS 65536
+#define SAMPLE_ROWS  4096
 
 /* ---- hashing ---- */
 
@@ -227,4 +231,57 @@ dk_status hash_table_group(struct memory *memory, const struct view *keys, int32
         drop_missing(&keys[k], out->numbers);
     number_groups(nrows, out);
     return DK_OK;
+}
+
+/* ---- estimating ---- */
+
+dk_status key_decode(struct memory *memory, const struct view *key, struct column **out)
+{
+    struct vec strings;
+    vec_init(&strings, memory, DK_TEXT);
+    dk_status status = cast_from_words(key, &strings, NULL);
+    if (status == DK_OK)
+        status = vec_freeze(&strings, out);
+    vec_deinit(&strings);
+    return status;
+}
+
+double extrapolate_groups(double count, double rate, double nleft)
+{
+    double nunseen = count * rate / (1 - rate);
+    return nunseen > 0 ? count + nunseen * (1 - exp(-nleft * rate / nunseen)) : count;
+}
+
+static dk_status estimate_by_sample(struct memory *memory, const struct view *sample, int32_t nkeys,
+                                    int64_t nexpected, double *out)
+{
+    uint32_t numbers[SAMPLE_ROWS];
+    int64_t firsts[SAMPLE_ROWS], nrows = sample->nrows, nlate = 0;
+    struct hashed_groups found = {numbers, firsts, 0};
+    DK_TRY(hash_table_group(memory, sample, nkeys, true, &found));
+    while (nlate < found.count && firsts[found.count - 1 - nlate] >= nrows / 2)
+        nlate++;
+    *out = extrapolate_groups((double)found.count, 2 * (double)nlate / (double)(nrows + 2),
+                              (double)(nexpected - nrows));
+    return DK_OK;
+}
+
+dk_status hash_table_estimate(struct memory *memory, const struct view *keys, int32_t nkeys,
+                              int64_t nexpected, double *out)
+{
+    struct view sample[ROW_KEY_MAX] = {0};
+    struct column *decoded[ROW_KEY_MAX] = {NULL};
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < nkeys && status == DK_OK; i++) {
+        sample[i] = view_slice(&keys[i], 0, keys->nrows < SAMPLE_ROWS ? keys->nrows : SAMPLE_ROWS);
+        if (sample[i].type == DK_CATEGORY)
+            status = key_decode(memory, &sample[i], &decoded[i]);
+        if (decoded[i])
+            sample[i] = decoded[i]->view;
+    }
+    if (status == DK_OK)
+        status = estimate_by_sample(memory, sample, nkeys, nexpected, out);
+    for (int32_t i = 0; i < nkeys; i++)
+        column_unref(decoded[i]);
+    return status;
 }

@@ -22,4 +22,17 @@ struct hashed_groups {
 dk_status hash_table_group(struct memory *memory, const struct view *keys, int32_t nkeys,
                            bool keeps_missing, struct hashed_groups *out) DK_NODISCARD;
 
+/* The strings of a category or of dictionary codes. */
+dk_status key_decode(struct memory *memory, const struct view *key,
+                     struct column **out) DK_NODISCARD;
+
+/* Estimates how many groups `nexpected` rows have, of which `keys` are the first ones. It looks at
+ * a few thousand, and also takes categories. */
+dk_status hash_table_estimate(struct memory *memory, const struct view *keys, int32_t nkeys,
+                              int64_t nexpected, double *out) DK_NODISCARD;
+
+/* How many groups there are after `nleft` more rows, if there are `count` and the last rows made
+ * new ones at `rate`, below 1. All groups are taken to be equally frequent. */
+double extrapolate_groups(double count, double rate, double nleft);
+
 #endif

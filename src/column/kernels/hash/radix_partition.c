@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/sort/row_key.h"
 #include "column/vec.h"
 
 /* Short strings are copied with the bytes after them, which the next string overwrites. */
@@ -119,11 +121,31 @@ dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t 
     dk_status status = DK_OK;
     for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
         status = scatter_column(memory, &table->columns[i]->view, parts, &rows, &columns[i]);
+    struct column *index = NULL;
+    if (status == DK_OK && table->index)
+        status = scatter_column(memory, &table->index->view, parts, &rows, &index);
     if (status == DK_OK)
-        status =
-            table_new(memory, table->nrows, table->ncolumns, NULL, columns, NULL, NULL, false, out);
+        status = table_new(memory, table->nrows, table->ncolumns, NULL, columns, table->index_name,
+                           index, false, out);
+    column_unref(index);
     for (int32_t i = 0; i < table->ncolumns; i++)
         column_unref(columns[i]);
     memory_free(memory, columns, nbytes);
+    return status;
+}
+
+dk_status radix_partition_by_keys(const dk_table *table, int32_t nkeys, int32_t nparts,
+                                  int64_t *starts, dk_table **out)
+{
+    struct view keys[ROW_KEY_MAX] = {0};
+    size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
+    uint32_t *parts = memory_alloc_bulk(table->memory, nbytes);
+    if (!parts)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < nkeys; i++)
+        keys[i] = table->columns[i]->view;
+    hash_partitions(keys, nkeys, (uint32_t)nparts, parts);
+    dk_status status = radix_partition(table, parts, nparts, starts, out);
+    memory_free(table->memory, parts, nbytes);
     return status;
 }

@@ -10,8 +10,11 @@
 
 /* Makes a table of the rows of part 0, then those of part 1 and so on, each in their order. Row i
  * belongs to `parts[i]`, which is below `nparts`. `starts[nparts + 1]` gets where each part begins.
- * The result has no names and no index.   Errors: DK_ENOMEM. */
+ * The result has no names, and an index if `table` has one.   Errors: DK_ENOMEM. */
 dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t nparts,
                           int64_t *starts, dk_table **out) DK_NODISCARD;
+/* The same by the hash of its first `nkeys` columns (hash_table.h). */
+dk_status radix_partition_by_keys(const dk_table *table, int32_t nkeys, int32_t nparts,
+                                  int64_t *starts, dk_table **out) DK_NODISCARD;
 
 #endif

@@ -3,305 +3,37 @@
 
 #include <string.h>
 
-#include "column/kernels/hash/distinct.h"
 #include "column/kernels/sort/row_key.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/distinct/distinct.h"
-#include "frame/ops/make_table.h"
-#include "frame/ops/tasks.h"
 #include "frame/ops/distinct/thin.h"
 #include "frame/expr/unset.h"
 
-/* ---- the task ---- */
-
-/* What it is told: which rows are kept, how many columns are keys, which column counts rows (-1:
- * none), and whether rows are numbered at the end. */
-enum { DISTINCT_KEEP, DISTINCT_NKEYS, DISTINCT_COUNTS, DISTINCT_RENUMBERS, DISTINCT_NUMBERS };
-
-/* Rows of a table from column `first` on, with what `counts` has in column `counted`. */
-struct kept_rows {
-    const dk_table *table;
-    int32_t first;
-    int32_t counted;
-    const int64_t *rows;
-    const int64_t *counts;
-    int64_t nrows;
-};
-
-static dk_status take_column(const void *self, int32_t i, struct column **out, dk_error *err)
-{
-    const struct kept_rows *kept = self;
-    struct memory *memory = kept->table->memory;
-    if (kept->first + i != kept->counted)
-        return column_take(memory, &kept->table->columns[kept->first + i]->view, kept->rows,
-                           kept->nrows, out, err);
-    struct view counts = {.type = DK_INT64, .nrows = kept->nrows, .data = kept->counts};
-    return column_copy(memory, &counts, out, err);
-}
-
-static dk_status take_labels(const struct kept_rows *kept, bool renumber, struct column **out,
-                             dk_error *err)
-{
-    struct memory *memory = kept->table->memory;
-    struct column *labels =
-        renumber ? column_range(memory, 0, kept->nrows) : table_index_column(kept->table);
-    *out = NULL;
-    if (!labels)
-        return error_nomem(err);
-    if (renumber) {
-        *out = labels;
-        return DK_OK;
-    }
-    dk_status status = column_take(memory, &labels->view, kept->rows, kept->nrows, out, err);
-    column_unref(labels);
-    return status;
-}
-
-static dk_status make_kept(const struct kept_rows *kept, bool renumber, dk_table **out,
-                           dk_error *err)
-{
-    struct column *labels = NULL;
-    DK_TRY(take_labels(kept, renumber, &labels, err));
-    dk_status status = make_table(kept->table, labels, kept->table->ncolumns - kept->first,
-                                  take_column, kept, out, err);
-    column_unref(labels);
-    return status;
-}
-
-/* Only now is it known which rows have no equal one anywhere. */
-static int64_t drop_repeated(int64_t *rows, int64_t *counts, int64_t nrows)
-{
-    int64_t n = 0;
-    for (int64_t i = 0; i < nrows; i++) {
-        rows[n] = rows[i];
-        counts[n] = counts[i];
-        n += counts[i] == 1;
-    }
-    return n;
-}
-
-/* `rows` and `counts`, which the rows are told by, have room for all of the table. */
-static dk_status choose_rows(struct kept_rows *kept, const struct distinct_keys *keys,
-                             bool keeps_last, int64_t *rows, int64_t *counts, dk_error *err)
-{
-    const dk_table *table = kept->table;
-    const int64_t *before = kept->counted < 0 ? NULL : table->columns[kept->counted]->view.data;
-    dk_status status =
-        distinct_rows(table->memory, keys, before, keeps_last, rows, counts, &kept->nrows);
-    if (status == DK_EOVERFLOW)
-        return error_set(err, status, "there are too many different rows for one table");
-    return status == DK_OK ? DK_OK : error_nomem(err);
-}
-
-/* `rows` and `counts` have room for all rows. */
-static dk_status thin(const dk_table *table, const int64_t *numbers, bool is_last, int64_t *rows,
-                      int64_t *counts, dk_table **out, dk_error *err)
-{
-    int64_t counted = numbers[DISTINCT_COUNTS];
-    struct kept_rows kept = {
-        .table = table, .counted = (int32_t)counted, .rows = rows, .counts = counts};
-    const struct distinct_keys keys = {&table->columns[0]->view, 1};
-    DK_TRY(choose_rows(&kept, &keys, numbers[DISTINCT_KEEP] == DK_KEEP_LAST, rows, counts, err));
-    if (is_last && numbers[DISTINCT_KEEP] == DK_KEEP_NONE)
-        kept.nrows = drop_repeated(rows, counts, kept.nrows);
-    kept.first = is_last ? (int32_t)numbers[DISTINCT_NKEYS] : 0;
-    return make_kept(&kept, is_last && numbers[DISTINCT_RENUMBERS], out, err);
-}
-
-static bool fits(const dk_table *table, const int64_t *numbers)
-{
-    int64_t nkeys = numbers[DISTINCT_NKEYS], counted = numbers[DISTINCT_COUNTS];
-    return nkeys >= 1 && nkeys <= table->ncolumns && counted >= -1 && counted < table->ncolumns &&
-           (counted < 0 || table->columns[counted]->view.type == DK_INT64);
-}
-
-dk_status keep_distinct(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                        dk_error *err)
-{
-    bool is_last;
-    int64_t numbers[DISTINCT_NUMBERS];
-    dk_table *whole = NULL, *out = NULL;
-    (void)task;
-    DK_TRY(thin_arguments("frame.distinct", args, nargs, &is_last, numbers, DISTINCT_NUMBERS,
-                          &whole, err));
-    bool is_one = nargs == DISTINCT_NUMBERS + 2, hardly_repeats = false;
-    if (is_one && !is_last && fits(whole, numbers) &&
-        distinct_hardly_repeats(whole->memory, &(struct distinct_keys){&whole->columns[0]->view, 1},
-                                &hardly_repeats) == DK_OK &&
-        hardly_repeats) { /* a copy of most rows is no gain */
-        *result = dk_value_table(whole);
-        return DK_OK;
-    }
-    size_t nbytes = ((size_t)whole->nrows + 1) * sizeof(int64_t);
-    int64_t *rows = memory_alloc(whole->memory, nbytes);
-    int64_t *counts = memory_alloc(whole->memory, nbytes);
-    dk_status status;
-    if (!rows || !counts)
-        status = error_nomem(err);
-    else if (!fits(whole, numbers))
-        status = task_wrong_arguments("frame.distinct", err);
-    else
-        status = thin(whole, numbers, is_last, rows, counts, &out, err);
-    memory_free(whole->memory, counts, nbytes);
-    memory_free(whole->memory, rows, nbytes);
-    dk_table_unref(whole);
-    if (status == DK_OK)
-        *result = dk_value_table(out);
-    return status;
-}
-
-/* ---- rows that differ in several columns ---- */
-
-/* The rows of a table that are kept of those that are equal in its first columns. */
-struct rows_by_columns {
-    struct kept_rows kept; /* `rows` NULL: all of them */
-    struct column *key;    /* the first columns as one */
-};
-
-static dk_status make_beside_key(const void *self, int32_t i, struct column **out, dk_error *err)
-{
-    const struct rows_by_columns *by = self;
-    const struct kept_rows *kept = &by->kept;
-    if (i && kept->rows)
-        return take_column(kept, i - 1, out, err);
-    *out = column_ref(i ? kept->table->columns[kept->first + i - 1] : by->key);
-    return DK_OK;
-}
-
-/* Writes the key of each row that is kept. */
-static dk_status join_keys(const struct kept_rows *kept, const struct distinct_keys *keys,
-                           struct column **out, dk_error *err)
-{
-    struct memory *memory = kept->table->memory;
-    const struct view *parts[ROW_KEY_MAX];
-    struct column *taken[ROW_KEY_MAX] = {NULL};
-    struct vec texts;
-    dk_status status = DK_OK;
-    vec_init(&texts, memory, DK_TEXT);
-    for (int32_t i = 0; i < keys->ncolumns && status == DK_OK; i++) {
-        parts[i] = &keys->columns[i];
-        if (kept->rows)
-            status = column_take(memory, parts[i], kept->rows, kept->nrows, &taken[i], err);
-        if (taken[i])
-            parts[i] = &taken[i]->view;
-    }
-    if (status == DK_OK)
-        status = row_key_pack(parts, keys->ncolumns, true, &texts, err);
-    if (status == DK_OK && vec_freeze(&texts, out) != DK_OK)
-        status = error_nomem(err);
-    for (int32_t i = 0; i < keys->ncolumns; i++)
-        column_unref(taken[i]);
-    vec_deinit(&texts);
-    return status;
-}
-
-/* Its key, then the columns behind the first ones. */
-static dk_status make_by_columns(struct kept_rows *kept, const struct distinct_keys *keys,
-                                 dk_table **out, dk_error *err)
-{
-    struct rows_by_columns by = {.kept = *kept};
-    struct column *labels = NULL;
-    DK_TRY(join_keys(kept, keys, &by.key, err));
-    dk_status status = DK_OK;
-    if (kept->rows)
-        status = take_labels(kept, false, &labels, err);
-    else if (kept->table->index)
-        labels = column_ref(kept->table->index);
-    if (status == DK_OK)
-        status = make_table(kept->table, labels, kept->table->ncolumns - kept->first + 1,
-                            make_beside_key, &by, out, err);
-    column_unref(labels);
-    column_unref(by.key);
-    return status;
-}
-
-/* Of rows that are nearly all different, all are kept: a copy of most is no gain. */
-static dk_status thin_by_columns(struct kept_rows *kept, const struct distinct_keys *keys,
-                                 bool keeps_last, dk_table **out, dk_error *err)
-{
-    struct memory *memory = kept->table->memory;
-    bool hardly_repeats = false;
-    if (distinct_hardly_repeats(memory, keys, &hardly_repeats) != DK_OK)
-        return error_nomem(err);
-    if (hardly_repeats)
-        return make_by_columns(kept, keys, out, err);
-    size_t nbytes = ((size_t)kept->table->nrows + 1) * sizeof(int64_t);
-    int64_t *rows = memory_alloc_bulk(memory, nbytes), *counts = memory_alloc_bulk(memory, nbytes);
-    dk_status status = rows && counts ? DK_OK : error_nomem(err);
-    if (status == DK_OK)
-        status = choose_rows(kept, keys, keeps_last, rows, counts, err);
-    kept->rows = rows;
-    kept->counts = counts;
-    if (status == DK_OK)
-        status = make_by_columns(kept, keys, out, err);
-    memory_free(memory, counts, nbytes);
-    memory_free(memory, rows, nbytes);
-    return status;
-}
-
-dk_status keep_distinct_by(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                           dk_error *err)
-{
-    (void)task;
-    bool are_right = nargs == 4 && args[0].kind == DK_KIND_BOOL && args[1].kind == DK_KIND_INT &&
-                     args[2].kind == DK_KIND_INT && args[3].kind == DK_KIND_TABLE;
-    const dk_table *table = are_right ? args[3].as.table : NULL;
-    int64_t ncolumns = are_right ? args[1].as.integer : 0;
-    int64_t numbers[DISTINCT_NUMBERS] = {0, ncolumns, are_right ? args[2].as.integer : 0};
-    if (ncolumns > ROW_KEY_MAX || !are_right || !fits(table, numbers))
-        return task_wrong_arguments("frame.distinct_by", err);
-    struct view columns[ROW_KEY_MAX];
-    struct distinct_keys keys = {columns, (int32_t)ncolumns};
-    struct kept_rows kept = {
-        .table = table, .first = (int32_t)ncolumns, .counted = (int32_t)args[2].as.integer};
-    for (int32_t i = 0; i < keys.ncolumns; i++)
-        columns[i] = table->columns[i]->view;
-    dk_table *out = NULL;
-    DK_TRY(thin_by_columns(&kept, &keys, args[0].as.boolean, &out, err));
-    *result = dk_value_table(out);
-    return DK_OK;
-}
-
 /* ---- the operator ---- */
 
-/* Thins out each partition by `ncolumns` columns, which become one key. `counted` is one of the
- * columns behind them, or -1. */
-static dk_status add_by_columns(struct regroup_job *job, int32_t ncolumns, int64_t counted,
-                                dk_task_id *out)
-{
-    for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
-        DK_TRY(regroup_push(job, dk_value_bool(job->regroup->distinct.keep == DK_KEEP_LAST)));
-        DK_TRY(regroup_push(job, dk_value_int(ncolumns)));
-        DK_TRY(regroup_push(job, dk_value_int(counted < 0 ? -1 : ncolumns + counted)));
-        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
-        DK_TRY(regroup_add(job, "by", i, "frame.distinct_by", &out[i]));
-    }
-    return DK_OK;
-}
-
+/* Its numbers say for each column of the result which key it is, or -1. These are moved once. To
+ * keep no duplicate at all, a last key counts them. */
 static dk_status emit_distinct(struct regroup_job *job)
 {
-    const struct distinct_parameters *distinct = &job->regroup->distinct;
-    int32_t nkeys = distinct->keep == DK_KEEP_NONE ? 2 : 1; /* the second counts duplicates */
-    int32_t ncolumns = job->regroup->nkeys - nkeys + 1;
-    int64_t numbers[DISTINCT_NUMBERS] = {[DISTINCT_KEEP] = distinct->keep,
-                                         [DISTINCT_NKEYS] = nkeys,
-                                         [DISTINCT_COUNTS] = nkeys == 2 ? 1 : -1,
-                                         [DISTINCT_RENUMBERS] = distinct->ignores_index};
-    for (int32_t i = 0; i < job->ncolumns; i++)
-        if (job->columns[i] == distinct->count_column)
-            numbers[DISTINCT_COUNTS] = nkeys + i;
-    if (ncolumns == 1)
-        return thin_partitions(job, "frame.distinct", numbers, DISTINCT_NUMBERS);
-    int32_t ntasks = job->inputs[0].ntasks;
-    dk_task_id *tables =
-        arena_alloc(&job->emission->lowering->arena, (size_t)ntasks * sizeof(*tables));
-    if (!tables)
+    const struct regroup *regroup = job->regroup;
+    const struct distinct_parameters *distinct = &regroup->distinct;
+    int32_t nkeys = regroup->nkeys - (distinct->keep == DK_KEEP_NONE), next = regroup->nkeys;
+    size_t count = DISTINCT_OUTPUTS + (size_t)job->ncolumns;
+    int64_t *numbers = arena_alloc(&job->emission->lowering->arena, count * sizeof(*numbers));
+    if (!numbers)
         return DK_ENOMEM;
-    DK_TRY(add_by_columns(job, ncolumns, numbers[DISTINCT_COUNTS] - 1, tables));
-    return thin_further(job, "frame.distinct", numbers, DISTINCT_NUMBERS, tables, ntasks,
-                        &job->out[0]);
+    numbers[DISTINCT_KEEP] = distinct->keep;
+    numbers[DISTINCT_NKEYS] = nkeys;
+    numbers[DISTINCT_COUNTED] = distinct->keep == DK_KEEP_NONE ? nkeys : -1;
+    numbers[DISTINCT_RENUMBERS] = distinct->ignores_index;
+    for (int32_t i = 0; i < job->ncolumns; i++) {
+        int64_t key = regroup->numbers[job->columns[i]];
+        numbers[DISTINCT_OUTPUTS + i] = key >= 0 ? key : next++;
+        if (job->columns[i] == distinct->count_column)
+            numbers[DISTINCT_COUNTED] = numbers[DISTINCT_OUTPUTS + i];
+    }
+    return thin_partitions(job, "frame.distinct", numbers, count);
 }
 
 static bool distinct_numbers_rows(const struct regroup *regroup)
@@ -346,6 +78,19 @@ static bool joins_columns(const struct col *key)
            key->ninputs > 1 && key->ninputs <= ROW_KEY_MAX;
 }
 
+/* Fills the numbers and places of `regroup`, for which there is room. */
+static void find_key_outputs(const struct regroup *regroup, int64_t *numbers, int32_t *places)
+{
+    const struct col *const *columns = regroup->inputs[0]->columns;
+    int32_t nkeys = regroup->nkeys - (regroup->distinct.keep == DK_KEEP_NONE);
+    for (int32_t i = 0; i < regroup->nplaces; i++) {
+        numbers[i] = -1;
+        for (int32_t k = 0; k < nkeys && i != regroup->distinct.count_column; k++)
+            numbers[i] = columns[k] == columns[regroup->nkeys + i] ? k : numbers[i];
+        places[i] = numbers[i] < 0 ? i : NOT_OF_INPUT;
+    }
+}
+
 dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, bool ignore_index,
                         int32_t counts)
 {
@@ -363,8 +108,18 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
     dk_frame input = regroup_input(frame, keys, nkeys);
     if (input.expression->error)
         return input;
+    size_t ncolumns = (size_t)expression->ncolumns;
+    size_t nbytes = ncolumns * (sizeof(int64_t) + sizeof(int32_t));
+    int64_t *numbers = memory_alloc(frame.dk->memory, nbytes);
+    if (!numbers)
+        return frame_nomem(frame.dk);
+    int32_t *places = (int32_t *)(numbers + ncolumns);
     struct regroup regroup = {
         .operator= & distinct_operator,
+        .places = places,
+        .nplaces = expression->ncolumns,
+        .numbers = numbers,
+        .nnumbers = ncolumns,
         .inputs = &input.expression,
         .ninputs = 1,
         .nkeys = nkeys,
@@ -376,7 +131,10 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
         .index_name = ignore_index ? NULL : expression->rows->index_name,
         .regroup = &regroup,
     };
-    return regroup_frame(frame.dk, &wanted, expression);
+    find_key_outputs(&regroup, numbers, places);
+    dk_frame result = regroup_frame(frame.dk, &wanted, expression);
+    memory_free(frame.dk->memory, numbers, nbytes);
+    return result;
 }
 
 /* ---- dk_drop_duplicates() ---- */

@@ -18,4 +18,7 @@ const struct col *ones_beside(dk_frame frame) DK_NODISCARD;
 dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, bool ignore_index,
                         int32_t counts);
 
+/* The numbers of frame.distinct(). */
+enum { DISTINCT_KEEP, DISTINCT_NKEYS, DISTINCT_COUNTED, DISTINCT_RENUMBERS, DISTINCT_OUTPUTS };
+
 #endif

@@ -113,7 +113,11 @@ static dk_status number_rows_of(struct regroup_job *job, dk_task_id *out)
 static dk_status emit_duplicated(struct regroup_job *job)
 {
     int64_t keep = job->regroup->numbers[0];
-    const int64_t distinct[] = {keep, NKEYS, keep == DK_KEEP_NONE ? NKEYS - 1 : -1, true};
+    const int64_t distinct[] = {[DISTINCT_KEEP] = keep,
+                                [DISTINCT_NKEYS] = 1,
+                                [DISTINCT_COUNTED] = keep == DK_KEEP_NONE ? NKEYS - 1 : -1,
+                                [DISTINCT_RENUMBERS] = true,
+                                [DISTINCT_OUTPUTS] = NKEYS};
     const struct regroup_input *input = &job->inputs[0];
     dk_task_id kept = {0};
     dk_task_id *tables =

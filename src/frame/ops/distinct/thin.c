@@ -21,12 +21,11 @@ static dk_status add_task(struct regroup_job *job, const char *function, bool is
     return regroup_add(job, "reduce", number, function, out);
 }
 
-/* `width` tables are joined first. */
-static dk_status add_tree(struct regroup_job *job, const char *function, const int64_t *numbers,
-                          size_t nnumbers, dk_task_id *tables, int32_t ntables, int32_t width,
-                          dk_task_id *out)
+dk_status thin_tables(struct regroup_job *job, const char *function, const int64_t *numbers,
+                      size_t nnumbers, dk_task_id *tables, int32_t ntables, dk_task_id *out)
 {
     int64_t number = 0;
+    int32_t width = 1;
     for (bool is_last = false; !is_last; width = THIN_WIDTH) {
         int32_t nparts = (ntables + width - 1) / width;
         is_last = nparts == 1;
@@ -40,18 +39,6 @@ static dk_status add_tree(struct regroup_job *job, const char *function, const i
     }
     *out = tables[0];
     return DK_OK;
-}
-
-dk_status thin_tables(struct regroup_job *job, const char *function, const int64_t *numbers,
-                      size_t nnumbers, dk_task_id *tables, int32_t ntables, dk_task_id *out)
-{
-    return add_tree(job, function, numbers, nnumbers, tables, ntables, 1, out);
-}
-
-dk_status thin_further(struct regroup_job *job, const char *function, const int64_t *numbers,
-                       size_t nnumbers, dk_task_id *tables, int32_t ntables, dk_task_id *out)
-{
-    return add_tree(job, function, numbers, nnumbers, tables, ntables, THIN_WIDTH, out);
 }
 
 dk_status thin_partitions(struct regroup_job *job, const char *function, const int64_t *numbers,

@@ -10,10 +10,6 @@
 dk_status thin_tables(struct regroup_job *job, const char *function, const int64_t *numbers,
                       size_t nnumbers, dk_task_id *tables, int32_t ntables,
                       dk_task_id *out) DK_NODISCARD;
-/* The same of tables each of which was thinned out already. */
-dk_status thin_further(struct regroup_job *job, const char *function, const int64_t *numbers,
-                       size_t nnumbers, dk_task_id *tables, int32_t ntables,
-                       dk_task_id *out) DK_NODISCARD;
 /* The same of the partitions of the job's only input, for its only partition. */
 dk_status thin_partitions(struct regroup_job *job, const char *function, const int64_t *numbers,
                           size_t nnumbers) DK_NODISCARD;

@@ -5,6 +5,7 @@
 
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/hash/key_parts.h"
+#include "column/kernels/hash/radix_partition.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"
@@ -31,10 +32,24 @@ static bool deal_places(const struct view *places, int64_t nparts, uint32_t *par
     return true;
 }
 
+static dk_status scatter_table(dk_table *table, const uint32_t *parts, int32_t nparts,
+                               int64_t *starts, dk_table **out)
+{
+    dk_table *rest = NULL;
+    DK_TRY(table_relabel(table, 1, table->index_name, table->index, &rest));
+    dk_status status = radix_partition(rest, parts, nparts, starts, out);
+    dk_table_unref(rest);
+    return status;
+}
+
 /* The rows part after part, each in its order, without the first column. */
 static dk_status arrange_table(dk_table *table, const uint32_t *parts, int64_t nparts,
                                int64_t *starts, dk_table **out, dk_error *err)
 {
+    if (table->index && nparts <= RADIX_PARTS_MAX)
+        return scatter_table(table, parts, (int32_t)nparts, starts, out) == DK_OK
+                   ? DK_OK
+                   : error_nomem(err);
     size_t nbytes = (size_t)table->nrows * sizeof(int64_t);
     int64_t *rows = memory_alloc_bulk(table->memory, nbytes);
     if (!rows)
