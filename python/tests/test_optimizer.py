@@ -295,3 +295,41 @@ def test_the_example_of_the_manual_prints_its_tree(capsys):
     program, shown = re.findall(r"^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL)[:2]
     exec(program, {})  # noqa: S102 - it is our own text
     assert shown in capsys.readouterr().out
+
+
+# ---- shared subplans ----
+
+def shared_days(sales):
+    """The sales of days with a large turnover, beside the number of such sales: the join has two consumers."""
+    turnovers = sales.groupby("day").price.sum().rename("turnover").reset_index()
+    rows = sales.merge(turnovers[turnovers.turnover > 900], on="day")
+    return rows.merge(rows.groupby("day").shop.count().rename("nsales").reset_index(), on="day")
+
+
+def test_a_shared_join_is_copied_where_filters_make_that_cheaper(sales):
+    days = dd.from_pandas(pd.DataFrame({"day": [3, 5, 250]}), 1)
+    lines = checked(shared_days(sales).merge(days, on="day")[["nsales", "turnover"]].sum())
+    assert sum("Aggregate by day" in line for line in lines) >= 2
+    assert not any(re.search(r"\[\d+\] HashJoin inner on day = index", line) for line in lines)
+
+
+def test_a_shared_join_stays_shared_without_filters(sales):
+    lazy = shared_days(sales)[["nsales", "turnover"]].sum()
+    with without("split_shared"):
+        shared = tree(lazy)
+    assert checked(lazy) == shared
+
+
+def test_a_function_in_a_shared_subplan_runs_once(sales):
+    calls = []
+    counted = sales.map_partitions(lambda part: calls.append(len(part)) or part, meta=SALES.head(0))
+    days = dd.from_pandas(pd.DataFrame({"day": [3, 5, 250]}), 1)
+    shared_days(counted).merge(days, on="day").nsales.sum().compute()
+    assert calls == [1000] * 6
+
+
+def test_split_out_is_dropped_where_order_and_partitions_are_not_observed(sales):
+    totals = sales.groupby("item").price.sum(split_out=3)
+    assert not any("repartition" in line for line in checked(totals[totals > 1500].sum()))
+    assert any("repartition" in line for line in checked(totals.cumsum().max()))
+    assert totals.map_partitions(len).compute().tolist() == [67, 67, 66]

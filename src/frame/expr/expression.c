@@ -41,7 +41,7 @@ static struct token rowset_token(const struct rowset *rows)
     struct {
         struct token left, right, column, source, table, index_name, regroup, ranked;
         uint64_t call;
-        int64_t kind, npartitions, is_rewritten, is_numbered;
+        int64_t kind, npartitions, copy, is_rewritten, is_numbered;
         int64_t is_unordered, limit, descends, missing_first, uses_statistics;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
@@ -54,6 +54,7 @@ static struct token rowset_token(const struct rowset *rows)
         .call = rows->call ? rows->call->number : 0,
         .kind = rows->kind,
         .npartitions = rows->npartitions,
+        .copy = rows->copy,
         .is_rewritten = rows->is_rewritten,
         .is_numbered = rows->is_rewritten && rows->numbered,
         .ranked = rows->ranked ? rows->ranked->node.token : token_none(),

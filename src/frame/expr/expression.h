@@ -66,6 +66,7 @@ struct rowset {
     int32_t depth;  /* the rows can be walked after that many passes */
     int32_t height; /* nodes on the longest way down from here */
     int32_t npartitions;
+    int32_t copy;  /* tells equal scans apart for a while (optimize/split_shared.c); else 0 */
     int64_t nrows; /* about how many there are, or more; 0: not known, or few */
     dk_type index_type;
     const char *index_name; /* NULL: none */

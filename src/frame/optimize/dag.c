@@ -171,6 +171,8 @@ const struct rowset *dag_rows(struct dag *dag, const struct rowset *wanted)
     struct rowset copy = *wanted;
     copy.node = (struct node){0};
     dk_table_ref(copy.table);
+    if (copy.source)
+        source_ref(copy.source);
     if (copy.regroup)
         dk_table_ref(copy.regroup->table);
     for (size_t i = 0; copy.call && i < copy.call->nargs; i++)

@@ -67,6 +67,7 @@ enum dag_tag {
     TAG_USED,       /* col -> itself */
     TAG_REWRITTEN,  /* col -> col */
     TAG_ROWS,       /* rowset -> double */
+    TAG_ROWS_LEFT,  /* rowset -> double */
     TAG_STATISTICS, /* col -> struct column_statistics */
     TAG_MAPPINGS
 };
@@ -128,7 +129,7 @@ const struct dk_expression *dag_frame(struct dag *dag, const struct rowset *rows
                                       int32_t ncolumns) DK_NODISCARD;
 /* The expression of `frame`; NULL if it carries an error, which becomes the DAG's. */
 const struct dk_expression *dag_checked(struct dag *dag, dk_frame frame) DK_NODISCARD;
-/* Borrows the tables and arguments of `wanted`, which is no source. */
+/* Borrows the source, tables and arguments of `wanted`. */
 const struct rowset *dag_rows(struct dag *dag, const struct rowset *wanted) DK_NODISCARD;
 const struct rowset *dag_filter(struct dag *dag, const struct rowset *rows,
                                 const struct col *mask) DK_NODISCARD;

@@ -2,17 +2,13 @@
  * connected sets of inputs while these are few, else greedy. */
 #include <math.h>
 
+#include "frame/optimize/cost.h"
 #include "frame/optimize/join_graph.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
 
 #define EXHAUSTIVE_INPUTS_MAX 10
-
-/* Costs of a row, in bytes that could be copied meanwhile. One task builds a hash table. */
-#define PROBE_COST  32
-#define BUILD_COST  96
-#define OUTPUT_COST 16
 
 /* Part of the logarithm of the rows of a set of inputs. */
 struct factor {
@@ -92,6 +88,7 @@ static bool add_leaves(struct search *search)
         search->leaves[i] =
             (struct join_tree){.inputs = input_bit(i),
                                .nrows = nrows,
+                               .cost = cost_of_aggregations(graph->dag, join_input_rows(graph, i)),
                                .npartitions = join_input_rows(graph, i)->npartitions};
         search->base_rows[i] = nrows;
         search->factors[search->nfactors++] = (struct factor){input_bit(i), log(nrows)};
@@ -151,6 +148,15 @@ static double cost_of_join(const struct join_tree *probe, const struct join_tree
            output / probe->npartitions;
 }
 
+/* The cost of an input in a join of `nrows` rows. The other side's runtime filter lets an
+ * aggregation skip the groups without a match. */
+static double cost_of_input(const struct join_tree *input, const struct join_tree *other,
+                            double nrows)
+{
+    bool is_filtered = !input->probe && other->nrows < input->nrows;
+    return is_filtered ? input->cost * fmin(1, nrows / input->nrows) : input->cost;
+}
+
 /* With the cheaper build side; `b` if they are equal. */
 static struct join_tree join_trees(const struct join_tree *a, const struct join_tree *b,
                                    double nrows)
@@ -161,7 +167,7 @@ static struct join_tree join_trees(const struct join_tree *a, const struct join_
         .inputs = a->inputs | b->inputs,
         .nrows = nrows,
         .width = a->width + b->width,
-        .cost = a->cost + b->cost + fmin(cost, swapped),
+        .cost = cost_of_input(a, b, nrows) + cost_of_input(b, a, nrows) + fmin(cost, swapped),
         .npartitions = probe->npartitions,
         .probe = probe,
         .build = swapped < cost ? a : b,

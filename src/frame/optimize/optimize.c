@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "frame/optimize/cost.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -12,11 +13,14 @@ static const struct {
     const char *name; /* NULL: cannot be disabled */
     void (*apply)(struct dag *dag);
 } rules[] = {
+    {"unused_repartition", rule_unused_repartition},
     {"unused_sort", rule_unused_sort},
     {"unused_index", rule_unused_index},
+    {"split_shared", rule_split_shared},
     {"filter_pushdown", rule_filter_pushdown},
     {"join_order", rule_join_order},
     {"runtime_filters", rule_runtime_filters},
+    {NULL, rule_unite_copies},
     {"top_k", rule_top_k},
     {"limit_pushdown", rule_limit_pushdown},
     {"aggregate_pushdown", rule_aggregate_pushdown},
@@ -27,28 +31,84 @@ static const struct {
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
 
-/* A rule whose result would be too deeply nested is left out. */
+static size_t position_of(void (*apply)(struct dag *dag))
+{
+    size_t i = 0;
+    while (rules[i].apply != apply)
+        i++;
+    return i;
+}
+
+/* Runs the rules from `first` to before `end` on the DAG, and returns a bit for each that has
+ * changed it. A rule whose result would be too deeply nested is left out. */
+static unsigned run_rules(struct dag *dag, size_t first, size_t end, unsigned disabled)
+{
+    unsigned applied = 0;
+    for (size_t i = first; i < end && dag->status == DK_OK; i++) {
+        if (rules[i].name && disabled & 1U << i)
+            continue;
+        if (!dag->nodes.count)
+            required_analyze(dag);
+        if (dag->status == DK_OK)
+            rules[i].apply(dag);
+        if (!dag->is_edited)
+            continue;
+        rewrite_roots(dag);
+        if (dag->status == DK_ENOMEM)
+            break;
+        applied |= 1U << i;
+        dag_deinit(dag);
+        dag_init(dag, dag->dk, dag->roots, dag->nroots);
+    }
+    return applied;
+}
+
+static double analyze_cost(struct dag *dag)
+{
+    if (!dag->nodes.count)
+        required_analyze(dag);
+    return dag->status == DK_OK ? cost_of_plan(dag) : 0;
+}
+
+/* Whether copies of shared subplans pay shows only when filters have been pushed into them. So the
+ * rules up to there run with and without copies, and the DAG goes on with the cheaper result.
+ * `others` has room for the roots. */
+static void split_if_cheaper(struct dag *dag, struct plan_root *others, unsigned disabled)
+{
+    size_t first = position_of(rule_split_shared), end = position_of(rule_unite_copies) + 1;
+    size_t nbytes = dag->nroots * sizeof(*others);
+    struct dag shared;
+    memcpy(others, dag->roots, nbytes);
+    if (!(run_rules(dag, first, end, disabled) & 1U << first))
+        return;
+    dag_init(&shared, dag->dk, others, dag->nroots);
+    run_rules(&shared, first + 1, end, disabled);
+    bool is_cheaper = analyze_cost(dag) < analyze_cost(&shared);
+    if (shared.status != DK_OK)
+        dag->status = shared.status;
+    dag_deinit(&shared);
+    if (is_cheaper || dag->status != DK_OK)
+        return;
+    memcpy(dag->roots, others, nbytes);
+    dag_deinit(dag);
+    dag_init(dag, dag->dk, dag->roots, dag->nroots);
+}
+
 dk_status optimize(dk_context *dk, struct plan_root *roots, size_t nroots)
 {
     unsigned disabled = atomic_load(&dk->expressions->disabled_rules);
+    if (!nroots)
+        return DK_OK;
+    struct plan_root *others = memory_alloc(dk->memory, nroots * sizeof(*others));
+    if (!others)
+        return DK_ENOMEM;
     struct dag dag;
     dag_init(&dag, dk, roots, nroots);
-    for (size_t i = 0; i < NRULES && dag.status == DK_OK; i++) {
-        if (rules[i].name && disabled & 1U << i)
-            continue;
-        if (!dag.nodes.count)
-            required_analyze(&dag);
-        if (dag.status == DK_OK)
-            rules[i].apply(&dag);
-        if (!dag.is_edited)
-            continue;
-        rewrite_roots(&dag);
-        if (dag.status == DK_ENOMEM)
-            break;
-        dag_deinit(&dag);
-        dag_init(&dag, dk, roots, nroots);
-    }
+    run_rules(&dag, 0, position_of(rule_split_shared), disabled);
+    split_if_cheaper(&dag, others, disabled);
+    run_rules(&dag, position_of(rule_unite_copies) + 1, NRULES, disabled);
     dag_deinit(&dag);
+    memory_free(dk->memory, others, nroots * sizeof(*others));
     return dag.status == DK_ENOMEM ? DK_ENOMEM : DK_OK;
 }
 
@@ -71,7 +131,7 @@ static unsigned rules_named(const char *word, size_t length)
 
 static dk_status refuse_rule(const char *word, size_t length, dk_error *err)
 {
-    char known[256] = "all";
+    char known[512] = "all";
     for (size_t i = 0, at = strlen(known); i < NRULES; i++) {
         if (rules[i].name)
             at += (size_t)snprintf(known + at, sizeof(known) - at, ", %s", rules[i].name);

@@ -1,4 +1,5 @@
-/* Work whose effect nobody observes: sorts, and making or carrying an index. */
+/* Work whose effect nobody observes: sorts, repartitioning, and making or carrying an index. */
+#include "frame/ops/repartition/repartition.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -25,6 +26,19 @@ void rule_unused_sort(struct dag *dag)
         if (operator_kind_of(node->rows) == OPERATOR_SORT &&
             !(required_of_input(node->rows, node->required, 0) & REQUIRES_ORDER) &&
             !dag_node_of(dag, rowset_input(node->rows, 0))->is_pinned)
+            edit_replace(dag, node, bypass_operator, NULL);
+    }
+}
+
+/* `split_out=` repartitions groups. Unordered groups come in as many partitions as they need. */
+void rule_unused_repartition(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count && !dag->has_carried; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        const struct regroup *regroup = node->rows->regroup;
+        if (regroup &&
+            regroup->operator== & repartition_into_operator && !(node->required & REQUIRES_ORDER) &&
+            rowset_source(regroup->inputs[0]->rows)->kind == ROWS_GROUP)
             edit_replace(dag, node, bypass_operator, NULL);
     }
 }

@@ -4,6 +4,9 @@
 
 #include "frame/optimize/dag.h"
 
+void rule_unused_repartition(struct dag *dag); /* remove_unused.c */
+void rule_split_shared(struct dag *dag);       /* split_shared.c */
+void rule_unite_copies(struct dag *dag);       /* split_shared.c */
 void rule_unused_sort(struct dag *dag);        /* remove_unused.c */
 void rule_unused_index(struct dag *dag);       /* remove_unused.c */
 void rule_filter_pushdown(struct dag *dag);    /* filter_pushdown.c */
@@ -17,7 +20,8 @@ void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
 void rule_join_pipeline(struct dag *dag);
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
-/* After the others: it relies on the depths of expressions, which others change. (hash_aggregate.c) */
+/* After the others: it relies on the depths of expressions, which others change. (hash_aggregate.c)
+ */
 void rule_hash_aggregate(struct dag *dag);
 
 /* Whether the key of groups, or each column of it, is no category and no scalar.

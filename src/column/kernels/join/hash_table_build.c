@@ -13,6 +13,8 @@
  * to scatter rows to. */
 #define PARTITION_SLOTS 32768
 #define PARTITIONS_MAX  256
+/* The words of a partition are fetched so many rows before they are inserted. */
+#define WORDS_AHEAD 16
 
 /* What a thread has found in its rows. */
 struct chunk {
@@ -141,11 +143,12 @@ static bool measure_keys(struct build *build, struct packed_range *ranges, uint6
     return true;
 }
 
-/* A third at least is free, so that probes are short. */
+/* A third at least is free, so that probes are short. Small tables are nearly empty, so that most
+ * probes end at their first slot. */
 static uint64_t count_slots(uint64_t nrows)
 {
     uint64_t count = 16;
-    while (count < nrows + nrows / 2)
+    while (count < nrows + nrows / 2 || (count < 16 * nrows && count < PARTITION_SLOTS))
         count *= 2;
     return count;
 }
@@ -292,8 +295,8 @@ static void insert_partition(void *arg, size_t number)
     memset((struct slot *)entries_of(build) + number * (mask + 1), 0,
            (mask + 1) * sizeof(struct slot));
     for (int64_t at = number ? ends[number - 1] : 0, end = ends[number]; at < end; at++) {
-        if (at + ENTRIES_AHEAD < end)
-            __builtin_prefetch(&build->words[build->partitioned[at + ENTRIES_AHEAD]]);
+        if (at + WORDS_AHEAD < end)
+            __builtin_prefetch(&build->words[build->partitioned[at + WORDS_AHEAD]]);
         int32_t row = build->partitioned[at];
         struct slot *slot = slot_of_row(build, row, shift);
         if (!slot->row && ninserted++ == mask - mask / 8) {

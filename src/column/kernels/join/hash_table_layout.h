@@ -45,8 +45,6 @@ struct slot {
 
 /* Words are made so many at a time. */
 #define WORDS_BLOCK 1024
-/* Entries are fetched so many keys before they are read. */
-#define ENTRIES_AHEAD 16
 
 static inline const struct directory *directory_of(const struct join_table *table)
 {

@@ -102,18 +102,27 @@ static inline int32_t find_in_slots(const struct join_table *table, uint64_t wor
     return NO_MATCH;
 }
 
-/* Keys are compared in a loop of their own, so that its reads of the build side overlap. */
+/* The first slot of each word is read without a branch, and only the words that meet another one
+ * there go on. Keys are compared in a loop of their own, so that its reads of the build side
+ * overlap. */
 static void find_block_in_slots(const struct join_table *table, const uint64_t *words,
                                 const struct view *keys, int64_t start, int64_t nrows, int32_t *ids)
 {
     const struct directory *directory = directory_of(table);
     const struct slot *slots = directory_entries(directory);
     int shift = __builtin_clzll(directory->nentries - 1);
+    uint64_t nids = directory->nids;
+    int32_t collided[WORDS_BLOCK];
+    int64_t ncollided = 0;
     for (int64_t i = 0; i < nrows; i++) {
-        if (i + ENTRIES_AHEAD < nrows)
-            __builtin_prefetch(&slots[home_slot(words[i + ENTRIES_AHEAD], shift)]);
-        ids[i] = find_in_slots(table, words[i], shift, NULL, 0);
+        struct slot slot = slots[home_slot(words[i], shift)];
+        uint64_t is_taken = slot.row - 1 < nids, is_found = is_taken & (slot.word == words[i]);
+        ids[i] = (int32_t)(uint32_t)((slot.row - 1) | (is_found - 1));
+        collided[ncollided] = (int32_t)i;
+        ncollided += (int64_t)(is_taken ^ is_found);
     }
+    for (int64_t i = 0; i < ncollided; i++)
+        ids[collided[i]] = find_in_slots(table, words[collided[i]], shift, NULL, 0);
     for (int64_t i = 0; directory->kind == DIRECTORY_HASHED && i < nrows; i++) {
         if (ids[i] != NO_MATCH &&
             !keys_are_equal(table->keys, ids[i], keys, start + i, directory->nkeys))

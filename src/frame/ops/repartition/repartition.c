@@ -66,7 +66,7 @@ static dk_status emit_repartition(struct regroup_job *job)
     return DK_OK;
 }
 
-static const struct row_operator repartition_operator = {
+const struct row_operator repartition_into_operator = {
     .name = "repartition",
     .emit = emit_repartition,
 };
@@ -130,7 +130,7 @@ dk_frame repartition_into(dk_frame frame, int32_t npartitions)
             return divided;
     }
     struct regroup regroup = {
-        .operator= & repartition_operator, .inputs = &expression, .ninputs = 1};
+        .operator= & repartition_into_operator, .inputs = &expression, .ninputs = 1};
     struct rowset wanted = {
         .npartitions = npartitions,
         .index_type = expression->rows->index_type,

@@ -15,4 +15,7 @@ dk_frame repartition_into(dk_frame frame, int32_t npartitions);
 /* Partitions of at most `nbytes`, as far as their sizes now tell: `sizes` has one for each. */
 dk_frame repartition_by_size(dk_frame frame, const dk_table *sizes, int64_t nbytes);
 
+/* Into a given number of partitions, whatever their divisions. */
+extern const struct row_operator repartition_into_operator;
+
 #endif
