@@ -1,4 +1,5 @@
 """Filters and runtime filters in a Parquet scan give pandas' rows, and leave row groups and pages unread."""
+import os
 import re
 import subprocess
 import sys
@@ -144,3 +145,25 @@ def test_reading_plain_columns_loads_no_remote_file_systems(tmp_path):
     program = ("import sys, cdask.dataframe as dd; before = set(sys.modules); dd.read_parquet(sys.argv[1]).compute();"
                "assert 'pyarrow.fs' not in set(sys.modules) - before")
     subprocess.run([sys.executable, "-c", program, path], check=True)
+
+
+SPLITTING = """
+import sys, pandas as pd, cdask, cdask.dataframe as dd
+df, data = dd.read_parquet(sys.argv[1], split_row_groups=False), pd.read_parquet(sys.argv[1])
+sums = df[df.n % 3 > 0].merge(dd.from_pandas(data.iloc[:5, :1], npartitions=1), on="s", how="left").groupby("s").n.sum()
+want = data[data.n % 3 > 0].merge(data.iloc[:5, :1], on="s", how="left").groupby("s").n.sum()
+for scheduler in "threads", "processes":
+    pd.testing.assert_series_equal(sums.compute(scheduler=scheduler), want)
+print(*(lazy.explain().split("over the files, ")[1].split()[0] for lazy in (sums, df.groupby("s").n.first(), df.n.max(), df)))
+"""
+
+
+def test_a_scan_with_few_partitions_is_split_where_nobody_observes_it(tmp_path):
+    """The empty and the small file stay whole, and cuts lie inside row groups."""
+    rows = np.arange(330_001)
+    data = pd.DataFrame({"s": (rows % 11).astype(str), "n": rows})
+    for name, part in ("a", data[:0]), ("b", data), ("c", data[:70_000]):
+        write(tmp_path / f"{name}.parquet", part, row_group_size=100_000)
+    ran = subprocess.run([sys.executable, "-c", SPLITTING, tmp_path], check=True, capture_output=True, text=True,
+                         env={**os.environ, "CDASK_NUM_WORKERS": "9"})
+    assert ran.stdout.split() == ["5", "3", "3", "3"]

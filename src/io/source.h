@@ -91,6 +91,9 @@ struct source_type {
     const char *(*path)(const struct source *self);
     /* The source of one file alone, with the columns of all.   NULL: out of memory. */
     struct source *(*file)(struct source *self, int32_t number);
+    /* The same rows with each partition cut into `nparts`, or into fewer where they would have less
+     * than `nrows_min` rows; NULL: out of memory.   NULL: partitions cannot be cut. */
+    struct source *(*split)(struct source *self, int32_t nparts, int64_t nrows_min);
 
     /* Writes it for another process, which may be in another directory.   Errors: DK_EIO,
      * DK_ENOFILE, DK_ENOMEM. */

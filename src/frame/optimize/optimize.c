@@ -25,6 +25,7 @@ static const struct {
     {"limit_pushdown", rule_limit_pushdown},
     {"aggregate_pushdown", rule_aggregate_pushdown},
     {"distinct_aggregate", rule_distinct_aggregate},
+    {"split_scans", rule_split_scans},
     {NULL, rule_join_strategy},
     {"hash_aggregate", rule_hash_aggregate},
     {"join_pipeline", rule_join_pipeline},

@@ -15,6 +15,7 @@ void rule_runtime_filters(struct dag *dag);    /* runtime_filters.c */
 void rule_top_k(struct dag *dag);              /* limit_pushdown.c */
 void rule_limit_pushdown(struct dag *dag);     /* limit_pushdown.c */
 void rule_aggregate_pushdown(struct dag *dag); /* aggregate_pushdown.c */
+void rule_split_scans(struct dag *dag);        /* split_scans.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */

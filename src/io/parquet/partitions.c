@@ -19,23 +19,30 @@ static dk_status add_partition(struct cutting *cutting, int32_t file, int64_t be
     return vector_append(&cutting->partitions, &partition, 1);
 }
 
+/* Adds no empty partitions. */
+static dk_status cut_evenly(struct cutting *cutting, int32_t file, int64_t first_row, int64_t nrows,
+                            int64_t nparts)
+{
+    if (nparts < 1)
+        nparts = 1;
+    if (nparts > nrows)
+        nparts = nrows;
+    if (nparts > INT32_MAX)
+        nparts = INT32_MAX;
+    for (int32_t i = 0; i < nparts; i++) {
+        int64_t begin = first_row_of_part(nrows, i, (int32_t)nparts);
+        int64_t end = first_row_of_part(nrows, i + 1, (int32_t)nparts);
+        DK_TRY(add_partition(cutting, file, first_row + begin, first_row + end));
+    }
+    return DK_OK;
+}
+
 static dk_status cut_group(struct cutting *cutting, int32_t file, const struct parquet_group *group)
 {
     int64_t nparts = cutting->cuts_groups && group->nbytes > 0
                          ? (group->nbytes + cutting->blocksize / 2) / cutting->blocksize
                          : 1;
-    if (nparts < 1)
-        nparts = 1;
-    if (nparts > group->nrows)
-        nparts = group->nrows;
-    if (nparts > INT32_MAX)
-        nparts = INT32_MAX;
-    for (int32_t i = 0; i < nparts; i++) {
-        int64_t begin = first_row_of_part(group->nrows, i, (int32_t)nparts);
-        int64_t end = first_row_of_part(group->nrows, i + 1, (int32_t)nparts);
-        DK_TRY(add_partition(cutting, file, group->first_row + begin, group->first_row + end));
-    }
-    return DK_OK;
+    return cut_evenly(cutting, file, group->first_row, group->nrows, nparts);
 }
 
 static dk_status cut_file(struct cutting *cutting, int32_t file,
@@ -60,14 +67,8 @@ static dk_status cut_file(struct cutting *cutting, int32_t file,
     return cutting->partitions.count > before ? DK_OK : add_partition(cutting, file, 0, 0);
 }
 
-static dk_status cut_files(struct parquet_source *source, struct cutting *cutting)
+static dk_status keep_partitions(struct parquet_source *source, const struct cutting *cutting)
 {
-    for (int32_t i = 0; i < source->nfiles; i++) {
-        struct parquet_file *file = &source->files[i];
-        file->first_partition = (int32_t)cutting->partitions.count;
-        DK_TRY(cut_file(cutting, i, atomic_load(&file->footer)));
-        file->npartitions = (int32_t)cutting->partitions.count - file->first_partition;
-    }
     size_t nbytes = cutting->partitions.count * sizeof(struct parquet_partition);
     struct parquet_partition *partitions = arena_alloc(&source->arena, nbytes);
     if (!partitions)
@@ -76,6 +77,49 @@ static dk_status cut_files(struct parquet_source *source, struct cutting *cuttin
     source->partitions = partitions;
     source->npartitions = (int32_t)cutting->partitions.count;
     return DK_OK;
+}
+
+static dk_status cut_files(struct parquet_source *source, struct cutting *cutting)
+{
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        struct parquet_file *file = &source->files[i];
+        file->first_partition = (int32_t)cutting->partitions.count;
+        DK_TRY(cut_file(cutting, i, atomic_load(&file->footer)));
+        file->npartitions = (int32_t)cutting->partitions.count - file->first_partition;
+    }
+    return keep_partitions(source, cutting);
+}
+
+static dk_status split_files(struct parquet_source *source, struct cutting *cutting, int32_t nparts,
+                             int64_t nrows_min)
+{
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        struct parquet_file *file = &source->files[i];
+        const struct parquet_partition *rows = &source->partitions[file->first_partition];
+        file->first_partition = (int32_t)cutting->partitions.count;
+        for (int32_t k = 0; k < file->npartitions; k++) {
+            int64_t nrows = rows[k].end - rows[k].begin, most = nrows / nrows_min;
+            DK_TRY(nrows
+                       ? cut_evenly(cutting, i, rows[k].begin, nrows, most < nparts ? most : nparts)
+                       : add_partition(cutting, i, rows[k].begin, rows[k].end));
+        }
+        file->npartitions = (int32_t)cutting->partitions.count - file->first_partition;
+    }
+    return keep_partitions(source, cutting);
+}
+
+dk_status parquet_split_partitions(struct parquet_source *source, int32_t nparts, int64_t nrows_min)
+{
+    struct cutting cutting = {0};
+    size_t nbytes = (size_t)source->nfiles * sizeof(*source->files);
+    struct parquet_file *files = arena_alloc(&source->arena, nbytes);
+    if (!files)
+        return DK_ENOMEM;
+    source->files = memcpy(files, source->files, nbytes);
+    vector_init(&cutting.partitions, source->memory, sizeof(struct parquet_partition));
+    dk_status status = split_files(source, &cutting, nparts, nrows_min);
+    vector_deinit(&cutting.partitions);
+    return status;
 }
 
 dk_status parquet_find_partitions(struct parquet_source *source, const dk_parquet_options *options,

@@ -57,7 +57,9 @@ struct parquet_source {
     struct source source;
     struct memory *memory;
     struct parquet_source *whole; /* what it is one file of, and whose arrays it uses; NULL: none */
-    struct arena arena;           /* of every array below */
+    struct source
+        *unsplit; /* the same files in larger partitions, which owns footers and columns; or NULL */
+    struct arena arena; /* of every array below */
     struct parquet_file *files;
     const char *first_skipped; /* of the Parquet files with another ending than the usual ones */
     int32_t nskipped;
@@ -109,6 +111,10 @@ dk_status parquet_read_footers(struct parquet_source *source, dk_error *err) DK_
 /* Cuts the files into partitions; `blocksize` as for parquet_source_open(). (partitions.c) */
 dk_status parquet_find_partitions(struct parquet_source *source, const dk_parquet_options *options,
                                   int64_t blocksize, dk_error *err) DK_NODISCARD;
+/* Replaces the partitions, and the files that list them, by arrays of its own with more partitions,
+ * as split() of io/source.h says. (partitions.c)   Errors: DK_ENOMEM. */
+dk_status parquet_split_partitions(struct parquet_source *source, int32_t nparts,
+                                   int64_t nrows_min) DK_NODISCARD;
 /* Finds the columns of their paths, and leaves out the files that the options do not want. (keys.c)
  * Errors: DK_EPARSE, DK_ECOLUMN and DK_EINVAL (key_types), DK_ENOFILE (files), DK_ENOMEM. */
 dk_status parquet_find_keys(struct parquet_source *source, const dk_warnings *warnings,

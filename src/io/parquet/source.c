@@ -23,14 +23,16 @@ struct parquet_source *parquet_source_new(struct memory *memory)
 static void free_parquet(struct source *self)
 {
     struct parquet_source *source = (struct parquet_source *)self;
-    for (int32_t i = 0; !source->whole && i < source->nfiles; i++)
+    bool is_owner = !source->whole && !source->unsplit;
+    for (int32_t i = 0; is_owner && i < source->nfiles; i++)
         parquet_footer_free(atomic_load(&source->files[i].footer));
     for (int32_t i = 0; source->keys && i < source->nkeys; i++)
         column_unref(source->keys[i].words);
-    for (int32_t i = 0; !source->whole && i < source->ncolumns; i++)
+    for (int32_t i = 0; is_owner && i < source->ncolumns; i++)
         column_unref(source->columns[i].words);
     if (source->whole)
         source_unref(&source->whole->source);
+    source_unref(source->unsplit);
     dk_table_unref(source->divisions);
     arena_deinit(&source->arena);
     memory_free(source->memory, source, sizeof(*source));
@@ -224,10 +226,42 @@ static const char *first_path(const struct source *self)
     return parquet_of(self)->files[0].path;
 }
 
+/* A source that borrows the files, partitions and columns of `other`; NULL: out of memory. */
+static struct parquet_source *source_like(const struct parquet_source *other)
+{
+    struct parquet_source *like = parquet_source_new(other->memory);
+    if (!like)
+        return NULL;
+    like->files = other->files;
+    like->nfiles = other->nfiles;
+    like->partitions = other->partitions;
+    like->npartitions = other->npartitions;
+    like->columns = other->columns;
+    like->ncolumns = other->ncolumns;
+    like->nkeys = other->nkeys;
+    like->labels = other->labels;
+    like->labels_name = other->labels_name;
+    like->is_ordered = other->is_ordered;
+    like->token = other->token;
+    return like;
+}
+
+static struct source *split_source(struct source *self, int32_t nparts, int64_t nrows_min)
+{
+    struct parquet_source *split = source_like(parquet_of(self));
+    struct source *out = NULL;
+    if (!split)
+        return NULL;
+    split->unsplit = source_ref(self);
+    return hand_over(split, parquet_split_partitions(split, nparts, nrows_min), &out) == DK_OK
+               ? out
+               : NULL;
+}
+
 static struct source *source_of_file(struct source *self, int32_t number)
 {
     struct parquet_source *whole = (struct parquet_source *)self;
-    struct parquet_source *part = parquet_source_new(whole->memory);
+    struct parquet_source *part = source_like(whole);
     if (!part)
         return NULL;
     source_ref(self);
@@ -237,13 +271,6 @@ static struct source *source_of_file(struct source *self, int32_t number)
     part->first_file = whole->first_file + number;
     part->partitions = &whole->partitions[whole->whole ? 0 : part->files->first_partition];
     part->npartitions = part->files->npartitions;
-    part->columns = whole->columns;
-    part->ncolumns = whole->ncolumns;
-    part->nkeys = whole->nkeys;
-    part->labels = whole->labels;
-    part->labels_name = whole->labels_name;
-    part->is_ordered = whole->is_ordered;
-    part->token = whole->token;
     return &part->source;
 }
 
@@ -266,6 +293,7 @@ const struct source_type parquet_files = {
     .rows_of = rows_of_partition,
     .path = first_path,
     .file = source_of_file,
+    .split = split_source,
     .put = parquet_source_put,
     .get = parquet_source_get,
     .open = parquet_scan_open,

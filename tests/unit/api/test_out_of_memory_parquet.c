@@ -7,7 +7,9 @@
  * labels "at" and all types in groups of two rows, and `summarised` a file _metadata, which says
  * other things than its a.parquet. `paged` is of another writer, and `coded` has strings with a
  * small dictionary. */
-static char sorted[64], flat[64], summarised[64], paged[64], coded[64];
+#define LARGE_NROWS 100000
+
+static char sorted[64], flat[64], summarised[64], paged[64], coded[64], large[64];
 
 static void path_in(char path[96], const char *folder, const char *name)
 {
@@ -172,6 +174,32 @@ static dk_status refusing(dk_context *dk, struct trial *trial)
     return refused(built(dk_to_parquet(dk_int(dk, 1), trial->days.folder, &options)), DK_EINVAL);
 }
 
+static dk_frame read_folder(dk_context *dk, const char *folder)
+{
+    return dk_read_parquet(dk, (dk_names){&folder, 1}, NULL);
+}
+
+static void check_integer(const dk_table *table, const void *wanted)
+{
+    assert_int_equal(dk_table_int(table, 0, 0), *(const int64_t *)wanted);
+}
+
+/* One partition for two threads. */
+static dk_status splitting_a_scan(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return compute_checked(dk_sum(dk_col(read_folder(dk, large), "n")), check_integer,
+                           &(int64_t){LARGE_NROWS / 2});
+}
+
+static dk_status using_statistics(dk_context *dk, struct trial *trial)
+{
+    dk_frame n = dk_col(read_folder(dk, large), "n");
+    (void)trial;
+    return compute_checked(dk_add(dk_max(n), dk_count(n)), check_integer,
+                           &(int64_t){1 + LARGE_NROWS});
+}
+
 static const struct scenario scenarios[] = {
     {"writing_a_table", writing_a_table},
     {"writing_a_frame", writing_a_frame},
@@ -181,6 +209,8 @@ static const struct scenario scenarios[] = {
     {"reading_a_summary", reading_a_summary},
     {"skipping_pages", skipping_pages},
     {"using_codes", using_codes},
+    {"splitting_a_scan", splitting_a_scan},
+    {"using_statistics", using_statistics},
     {"refusing", refusing},
 };
 
@@ -207,6 +237,24 @@ static void make_coded(void)
     path_in(path, coded, "a.parquet");
     dk_frame frame = dk_read_csv_bytes(dk, "coded", csv, nbytes, NULL);
     assert_int_equal(dk_to_file(frame, path, NULL, NULL, NULL, NULL), DK_OK);
+    dk_close(dk);
+}
+
+static void make_large(void)
+{
+    static int64_t values[LARGE_NROWS];
+    char path[96];
+    dk_context *dk = dk_open(NULL);
+    dk_table *table = NULL;
+    for (int64_t i = 0; i < LARGE_NROWS; i++)
+        values[i] = i % 2;
+    make_folder(large, "large", "count");
+    path_in(path, large, "a.parquet");
+    assert_int_equal(dk_table_from_arrays(dk, &(dk_array){"n", DK_INT64, values, NULL}, 1,
+                                          LARGE_NROWS, &table, NULL),
+                     DK_OK);
+    assert_int_equal(dk_to_file(dk_from_table(dk, table, 1), path, NULL, NULL, NULL, NULL), DK_OK);
+    dk_table_unref(table);
     dk_close(dk);
 }
 
@@ -237,6 +285,7 @@ int main(void)
     make_folder(summarised, "summarised", "count");
     make_folder(paged, "paged", "count");
     make_coded();
+    make_large();
     write_bytes(summarised, "_metadata", summary, sizeof(summary) - 1);
     write_bytes(paged, "a.parquet", pages, sizeof(pages) - 1);
     int failed = run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
@@ -245,5 +294,6 @@ int main(void)
     remove_folder(summarised);
     remove_folder(paged);
     remove_folder(coded);
+    remove_folder(large);
     return failed;
 }

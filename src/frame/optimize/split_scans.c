@@ -1,0 +1,55 @@
+/* A scan with few partitions leaves threads idle. Where nobody observes its partitions or its
+ * order, they are cut into smaller ones. */
+#include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
+#include "graph/context.h"
+
+/* With so many partitions for each thread, the last ones leave little idle time. */
+#define PARTITIONS_PER_THREAD 4
+/* Each part decodes the dictionaries of its row groups again. */
+#define SPLIT_ROWS_MIN INT64_C(50000)
+
+/* Into how many parts each partition is cut. */
+static int32_t count_parts(int32_t npartitions, int32_t nthreads)
+{
+    if (npartitions < nthreads)
+        return (nthreads + npartitions - 1) / npartitions;
+    return npartitions / PARTITIONS_PER_THREAD < nthreads && npartitions % nthreads ? 2 : 1;
+}
+
+static const struct rowset *split_scan(struct dag *dag, struct dag_node *node)
+{
+    struct rowset copy = *node->rows;
+    int32_t nparts = count_parts(copy.npartitions, dag->dk->num_workers);
+    copy.source = copy.source->type->split(copy.source, nparts, SPLIT_ROWS_MIN);
+    if (!copy.source) {
+        dag->status = DK_ENOMEM;
+        return NULL;
+    }
+    copy.npartitions = copy.source->type->npartitions(copy.source);
+    return dag_rows(dag, &copy);
+}
+
+/* Statistics are those of whole row groups. */
+static bool feeds_statistics(const struct dag *dag, const struct rowset *scan)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct rowset *rows = dag_node_at(dag, i)->rows;
+        if (rows->aggregation.uses_statistics && rows->left == scan)
+            return true;
+    }
+    return false;
+}
+
+void rule_split_scans(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        const struct rowset *rows = node->rows;
+        if (rows->kind == ROWS_SOURCE && rows->source->type->split && !node->required &&
+            rows->nrows / rows->npartitions >= 2 * SPLIT_ROWS_MIN &&
+            count_parts(rows->npartitions, dag->dk->num_workers) > 1 &&
+            !feeds_statistics(dag, rows))
+            edit_replace(dag, node, split_scan, NULL);
+    }
+}
