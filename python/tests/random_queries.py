@@ -2,7 +2,7 @@
 
 A query is built twice, step by step: eagerly in pandas, which tells the columns and keeps joins from exploding, and lazily.
 """
-import functools
+import collections
 import operator
 import random
 from typing import NamedTuple
@@ -170,8 +170,8 @@ class Query:
             other = self.both(other, operator.methodcaller("rename", columns=dict(zip(right, left))), "same key names")
             right = left
         keys = {"left_on": left, "right_on": right}
-        counts = [side.eager[names].value_counts(dropna=False).reset_index() for side, names in ((rows, left), (other, right))]
-        if counts[0].merge(counts[1], **keys).eval("count_x * count_y").sum() > ROWS_MAX:
+        counts, other_counts = count_keys(rows.eager, left), count_keys(other.eager, right)
+        if sum(count * other_counts[key] for key, count in counts.items()) > ROWS_MAX:
             return rows
         eager = merge_in_order(rows.eager, other.eager, how, keys)
         shuffles = self.random.random() < 0.04
@@ -236,14 +236,18 @@ class Query:
         return self.both(rows, operator.methodcaller("drop_duplicates", **options), f"distinct {options}")
 
 
+def count_keys(rows, names):
+    return collections.Counter(zip(*(rows[name].to_numpy(object, na_value=None) for name in names)))
+
+
 def merge_in_order(left, right, how, keys):
     """pandas' merge, in the order that it documents, which its shortcuts for inner joins do not always keep."""
-    numbered = functools.partial(pd.DataFrame.assign, position=lambda df: np.arange(len(df)))
+    numbered = left.assign(position_x=np.arange(len(left)))
     if how in ("leftsemi", "left_anti"):
-        matched = numbered(left).merge(right[keys["right_on"]].drop_duplicates(), **keys).position
+        matched = numbered.merge(right[keys["right_on"]].drop_duplicates(), **keys).position_x
         kept = left[np.isin(np.arange(len(left)), matched) == (how == "leftsemi")].reset_index(drop=True)
         return kept if how == "leftsemi" else kept.merge(right, how="left", **keys)
-    joined = numbered(left).merge(numbered(right), how=how, **keys)
+    joined = numbered.merge(right.assign(position_y=np.arange(len(right))), how=how, **keys)
     positions = ["position_x", "position_y"]
     if how != "outer":
         joined = joined.sort_values(positions[::-1] if how == "right" else positions, ignore_index=True)

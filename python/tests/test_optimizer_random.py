@@ -29,7 +29,10 @@ def run(lazy, limit, disabled, **settings):
 
 
 def assert_identical(got, want):
-    pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type=True)
+    """equals() compares values and dtypes too, much faster, but does not say what differs."""
+    is_indexed_alike = type(got.index) is type(want.index) and got.index.identical(want.index)
+    if not (is_indexed_alike and got.equals(want)):
+        pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type=True)
     for name in want.select_dtypes("float64"):
         values = want[name].notna().to_numpy()
         assert np.array_equal(np.signbit(got[name].to_numpy()[values]), np.signbit(want[name].to_numpy()[values]))

@@ -61,6 +61,19 @@ static dk_status shuffled_in_order(dk_context *dk, struct trial *trial)
                            &(int64_t){39});
 }
 
+/* The groups have two consumers, so a second plan is made with copies of them. */
+static dk_status shared_groups(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "ka", "a", NROWS, NROWS, &status);
+    dk_frame b = numbers(dk, "kb", "b", 3, 3, &status);
+    (void)trial;
+    DK_TRY(status);
+    dk_frame groups = dk_reset_index(dk_max(dk_groupby(a, dk_col(a, "ka"))), true);
+    dk_frame rows = dk_merge(join_on(groups, b, "a", "kb"), groups, &(dk_merge_options){.on = DK_NAMES("a")});
+    return compute_checked(dk_sum(dk_col(rows, "b")), check_first_value, &(int64_t){3});
+}
+
 static dk_status first_sorted(dk_context *dk, struct trial *trial)
 {
     dk_status status = DK_OK;
@@ -122,7 +135,7 @@ static dk_status switching(dk_context *dk, struct trial *trial)
     dk_frame sum = dk_sum(dk_col(dk_sort_values(rows, DK_NAMES("key"), NULL), "value"));
     DK_TRY(dk_disable_optimizer_rules(dk, "top_k, unused_sort", NULL));
     assert_int_equal(dk_disable_optimizer_rules(dk, "top_k,sort", &err), DK_EINVAL);
-    assert_non_null(strstr(err.message, "'sort': expected one of all, unused_sort"));
+    assert_non_null(strstr(err.message, "'sort': expected one of all, unused_repartition"));
     DK_TRY(check_plan(sum, true));
     DK_TRY(dk_disable_optimizer_rules(dk, NULL, NULL));
     return check_plan(sum, false);
@@ -131,7 +144,7 @@ static dk_status switching(dk_context *dk, struct trial *trial)
 static const struct scenario scenarios[] = {
     {"three_joined", three_joined}, {"shuffled_in_order", shuffled_in_order},
     {"first_sorted", first_sorted}, {"limited", limited},
-    {"analyzed", analyzed},         {"switching", switching},
+    {"analyzed", analyzed},         {"switching", switching}, {"shared_groups", shared_groups},
 };
 
 int main(void)
