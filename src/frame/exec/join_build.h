@@ -2,7 +2,7 @@
 #ifndef FRAME_EXEC_JOIN_BUILD_H
 #define FRAME_EXEC_JOIN_BUILD_H
 
-#include "column/kernels/join/hash_table.h"
+#include "column/kernels/join/join_table.h"
 #include "column/table.h"
 #include "graph/task.h"
 

@@ -1,7 +1,7 @@
 /* Each kind of directory finds the rows that a sort finds, and damaged tables do no harm. */
 #include <pthread.h>
 
-#include "column/kernels/join/hash_table_layout.h"
+#include "column/kernels/join/join_table_layout.h"
 #include "kernels_support.h"
 
 #define NROWS 200000 /* several chunks and radix partitions */
@@ -118,8 +118,8 @@ static void test_all_directories_find_all_matches_in_order(void **state)
         enum directory_kind kind;
     } cases[] = {{1, 1, DIRECTORY_BITMAP},
                  {2, 3, DIRECTORY_BITMAP},
-                 {1, 1000003, DIRECTORY_PACKED},
-                 {2, 100003, DIRECTORY_PACKED},
+                 {1, 1000003, DIRECTORY_HASHED},
+                 {2, 100003, DIRECTORY_HASHED},
                  {2, INT64_C(1) << 40, DIRECTORY_HASHED}};
     const struct build_threads threads = {run_in_two_threads, NULL};
     struct memory *memory = memory_new(NULL, 0);
@@ -163,26 +163,6 @@ static void assert_each_row_finds_itself(struct memory *memory, const int64_t *v
     for (int64_t i = 0; i < nrows; i++)
         assert_int_equal(join_table_first_row(table, ids[i]), i);
     free(ids);
-}
-
-static void test_keys_that_crowd_one_partition_still_fit(void **state)
-{
-    enum { COUNT = 40000 }; /* 65,536 slots in two partitions */
-    struct memory *memory = memory_new(NULL, 0);
-    int64_t *values = calloc(COUNT, sizeof(*values));
-    struct join_table table;
-    struct column *keys = NULL;
-    (void)state;
-    for (int64_t count = 1, value = 1000003; count < COUNT; value += 1000003) {
-        if (home_slot((uint64_t)value, 63) == 0 || value / 1000003 % 7 == 0)
-            values[count++] = value;
-    }
-    assert_each_row_finds_itself(memory, values, COUNT, &table, &keys);
-    assert_int_equal(directory_of(&table)->partition_mask + 1, directory_of(&table)->nentries);
-    join_table_deinit(&table);
-    column_unref(keys);
-    free(values);
-    memory_close(memory);
 }
 
 static void test_keys_may_span_all_of_int64(void **state)
@@ -271,7 +251,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_all_directories_find_all_matches_in_order),
-        cmocka_unit_test(test_keys_that_crowd_one_partition_still_fit),
         cmocka_unit_test(test_keys_may_span_all_of_int64),
         cmocka_unit_test(test_a_damaged_table_is_refused_or_harmless),
         cmocka_unit_test(test_every_allocation_may_fail),

@@ -16,8 +16,8 @@
 
 /* ---- hashing ---- */
 
-static void hash_block(const struct view *keys, int32_t nkeys, int64_t start, int64_t nrows,
-                       uint64_t *hashes)
+void hash_block(const struct view *keys, int32_t nkeys, int64_t start, int64_t nrows,
+                uint64_t *hashes)
 {
     struct key_words block;
     memset(hashes, 0, (size_t)nrows * sizeof(*hashes));
@@ -42,7 +42,7 @@ void hash_partitions(const struct view *keys, int32_t nkeys, uint32_t nparts, ui
         int64_t nrows = block_rows(keys->nrows, start);
         hash_block(keys, nkeys, start, nrows, hashes);
         for (int64_t i = 0; i < nrows; i++)
-            parts[start + i] = (uint32_t)((hashes[i] >> 32) * nparts >> 32);
+            parts[start + i] = hash_partition_of(hashes[i], nparts);
     }
 }
 
@@ -65,17 +65,28 @@ struct matches {
     bool differs[KEY_BLOCK];
 };
 
-static inline uint64_t home_of(const struct hash_table *table, uint64_t hash)
+/* The bits that rows leave. */
+static uint32_t salt_mask_of(int64_t nrows)
 {
-    return (uint32_t)hash * table->nslots >> 32;
+    return UINT32_MAX << (32 - __builtin_clz((uint32_t)nrows | 1));
 }
 
-/* The row in the first slot with the salt of `hash`, or else `row`, which is inserted. The top
- * bits of the hash are those of the partition, so the salt takes the next ones. */
+/* The top bits of the hash are those of the partition, so the salt takes the next ones. */
+static inline uint32_t salt_of(uint64_t hash, uint32_t salt_mask)
+{
+    return (uint32_t)(hash >> 24) & salt_mask;
+}
+
+static inline uint64_t home_of(uint64_t hash, uint64_t nslots)
+{
+    return (uint32_t)hash * nslots >> 32;
+}
+
+/* The row in the first slot with the salt of `hash`, or else `row`, which is inserted. */
 static inline uint32_t find_or_insert(const struct hash_table *table, uint64_t hash, uint32_t row)
 {
-    uint32_t salt = (uint32_t)(hash >> 24) & table->salt_mask;
-    for (uint64_t at = home_of(table, hash);; at = at + 1 < table->nslots ? at + 1 : 0) {
+    uint32_t salt = salt_of(hash, table->salt_mask);
+    for (uint64_t at = home_of(hash, table->nslots);; at = at + 1 < table->nslots ? at + 1 : 0) {
         uint32_t slot = table->slots[at];
         uint32_t found = slot ? slot : salt | (row + 1);
         if ((found & table->salt_mask) == salt) {
@@ -96,53 +107,56 @@ static inline void probe_row(const struct hash_table *table, uint64_t hash, uint
 
 /* ---- comparing ---- */
 
-static bool values_differ(const struct view *key, int64_t a, int64_t b)
+static bool values_differ(const struct view *key, int64_t a, const struct view *held, int64_t b)
 {
     bool is_valid = view_is_valid(key, a);
-    if (!is_valid || !view_is_valid(key, b))
-        return is_valid != view_is_valid(key, b);
+    if (!is_valid || !view_is_valid(held, b))
+        return is_valid != view_is_valid(held, b);
     if (key->type == DK_TEXT)
-        return !word_equal(word_at(key, a), word_at(key, b));
+        return !word_equal(word_at(key, a), word_at(held, b));
     if (key->type == DK_FLOAT64)
-        return ((const double *)key->data)[a] != ((const double *)key->data)[b];
+        return ((const double *)key->data)[a] != ((const double *)held->data)[b];
     if (key->type == DK_FLOAT32)
-        return ((const float *)key->data)[a] != ((const float *)key->data)[b];
-    return view_int(key, a) != view_int(key, b);
+        return ((const float *)key->data)[a] != ((const float *)held->data)[b];
+    return view_int(key, a) != view_int(held, b);
 }
 
 /* With a constant `width` each comparison is one instruction. */
-static inline void compare_fixed(const char *data, size_t width, struct matches *matches)
+static inline void compare_fixed(const char *data, const char *held, size_t width,
+                                 struct matches *matches)
 {
     for (int32_t i = 0, count = matches->count; i < count; i++)
         matches->differs[i] |=
-            memcmp(data + matches->rows[i] * width, data + matches->leaders[i] * width, width) != 0;
+            memcmp(data + matches->rows[i] * width, held + matches->leaders[i] * width, width) != 0;
 }
 
-static void compare_strings(const struct view *key, struct matches *matches)
+static void compare_strings(const struct view *key, const struct view *held,
+                            struct matches *matches)
 {
     for (int32_t i = 0; i < matches->count; i++)
-        __builtin_prefetch((const char *)key->data + key->offsets[matches->leaders[i]]);
+        __builtin_prefetch((const char *)held->data + held->offsets[matches->leaders[i]]);
     for (int32_t i = 0; i < matches->count; i++)
         matches->differs[i] |=
-            !word_equal(word_at(key, matches->rows[i]), word_at(key, matches->leaders[i]));
+            !word_equal(word_at(key, matches->rows[i]), word_at(held, matches->leaders[i]));
 }
 
-static void compare_column(const struct view *key, struct matches *matches)
+/* The rows are those of `key`, and the leaders those of `held`. */
+static void compare_column(const struct view *key, const struct view *held, struct matches *matches)
 {
     size_t width = type_nbytes(key->type);
-    if (key->validity || type_is_float(key->type)) {
+    if (key->validity || held->validity || type_is_float(key->type)) {
         for (int32_t i = 0; i < matches->count; i++)
-            matches->differs[i] |= values_differ(key, matches->rows[i], matches->leaders[i]);
+            matches->differs[i] |= values_differ(key, matches->rows[i], held, matches->leaders[i]);
     } else if (key->type == DK_TEXT) {
-        compare_strings(key, matches);
+        compare_strings(key, held, matches);
     } else if (width == 8) {
-        compare_fixed(key->data, 8, matches);
+        compare_fixed(key->data, held->data, 8, matches);
     } else if (width == 4) {
-        compare_fixed(key->data, 4, matches);
+        compare_fixed(key->data, held->data, 4, matches);
     } else if (width == 2) {
-        compare_fixed(key->data, 2, matches);
+        compare_fixed(key->data, held->data, 2, matches);
     } else {
-        compare_fixed(key->data, 1, matches);
+        compare_fixed(key->data, held->data, 1, matches);
     }
 }
 
@@ -155,7 +169,7 @@ static void verify_matches(const struct hash_table *table, const struct view *ke
         int32_t count = 0;
         memset(matches->differs, 0, (size_t)matches->count);
         for (int32_t k = 0; k < nkeys; k++)
-            compare_column(&keys[k], matches);
+            compare_column(&keys[k], &keys[k], matches);
         for (int32_t i = 0; i < matches->count; i++) {
             if (!matches->differs[i])
                 continue;
@@ -176,11 +190,129 @@ static void find_leaders(struct hash_table table, const struct view *keys, int32
         int32_t count = 0;
         hash_block(keys, nkeys, start, nrows, hashes);
         for (int64_t i = 0; table.nslots > CACHED_SLOTS && i < nrows; i++)
-            __builtin_prefetch(&table.slots[home_of(&table, hashes[i])], 1);
+            __builtin_prefetch(&table.slots[home_of(hashes[i], table.nslots)], 1);
         for (int64_t i = 0; i < nrows; i++)
             probe_row(&table, hashes[i], (uint32_t)(start + i), &matches, &count);
         matches.count = count;
         verify_matches(&table, keys, nkeys, start, hashes, &matches);
+    }
+}
+
+void hash_table_insert(const struct view *keys, int32_t nkeys, const uint32_t *rows, int64_t count,
+                       uint64_t *hashes, uint32_t *slots, uint64_t nslots, uint32_t *leaders)
+{
+    const struct hash_table table = {slots, nslots, salt_mask_of(keys->nrows), leaders};
+    struct matches matches;
+    memset(slots, 0, nslots * sizeof(*slots));
+    for (int64_t start = 0; start < count; start += KEY_BLOCK) {
+        int64_t end = start + block_rows(count, start);
+        int32_t nmatches = 0;
+        for (int64_t i = start; i < end; i++)
+            __builtin_prefetch(&hashes[rows[i]]);
+        for (int64_t i = start; i < end; i++)
+            probe_row(&table, hashes[rows[i]], rows[i], &matches, &nmatches);
+        matches.count = nmatches;
+        verify_matches(&table, keys, nkeys, 0, hashes, &matches);
+    }
+}
+
+/* ---- looking other rows up ---- */
+
+/* A block of rows on the way that find_or_insert() and verify_matches() would take. */
+struct lookup {
+    const struct partitioned_table *table;
+    uint32_t salt_mask;
+    uint32_t nheld;
+    uint64_t hashes[KEY_BLOCK];
+    uint8_t partitions[KEY_BLOCK];
+    struct matches matches;
+};
+
+/* Adds `row` to the matches if a slot has its salt. */
+static void look_up_row(struct lookup *lookup, uint32_t row)
+{
+    const uint64_t *starts = lookup->table->starts + lookup->partitions[row];
+    const uint32_t *slots = lookup->table->slots + starts[0];
+    uint64_t nslots = starts[1] - starts[0], at = home_of(lookup->hashes[row], nslots);
+    uint32_t salt = salt_of(lookup->hashes[row], lookup->salt_mask);
+    for (uint64_t n = 0; n < nslots && slots[at]; n++, at = at + 1 < nslots ? at + 1 : 0) {
+        uint32_t leader = (slots[at] ^ salt) - 1;
+        if (leader < lookup->nheld) {
+            lookup->matches.rows[lookup->matches.count] = row;
+            lookup->matches.leaders[lookup->matches.count++] = leader;
+            return;
+        }
+    }
+}
+
+/* The first slot of each row is read without a branch. Only rows that find another salt there go
+ * on. */
+static void look_up_block(struct lookup *lookup, uint32_t nrows)
+{
+    const struct partitioned_table table = *lookup->table;
+    struct matches *matches = &lookup->matches;
+    uint32_t collided[KEY_BLOCK], salt_mask = lookup->salt_mask, nheld = lookup->nheld;
+    int32_t count = 0, ncollided = 0;
+    for (uint32_t row = 0; row < nrows; row++) {
+        uint64_t hash = lookup->hashes[row];
+        uint32_t partition = hash_partition_of(hash, table.npartitions);
+        const uint64_t *starts = table.starts + partition;
+        lookup->partitions[row] = (uint8_t)partition;
+        collided[row] = table.slots[starts[0] + home_of(hash, starts[1] - starts[0])];
+    }
+    for (uint32_t row = 0; row < nrows; row++) {
+        uint32_t slot = collided[row],
+                 leader = (slot ^ salt_of(lookup->hashes[row], salt_mask)) - 1;
+        matches->rows[count] = collided[ncollided] = row;
+        matches->leaders[count] = leader;
+        count += leader < nheld;
+        ncollided += (slot != 0) & (leader >= nheld);
+    }
+    matches->count = count;
+    for (int32_t i = 0; i < ncollided; i++)
+        look_up_row(lookup, collided[i]);
+}
+
+/* The rounds are bounded for slots that came from another process. */
+static void verify_lookup(struct lookup *lookup, const struct view *probe, int32_t *firsts)
+{
+    const struct partitioned_table *table = lookup->table;
+    struct matches *matches = &lookup->matches;
+    for (uint64_t round = 1; matches->count && round < KEY_BLOCK + (uint64_t)lookup->nheld;
+         round++) {
+        int32_t count = matches->count;
+        memset(matches->differs, 0, (size_t)count);
+        for (int32_t k = 0; k < table->nkeys; k++)
+            compare_column(&probe[k], &table->keys[k], matches);
+        matches->count = 0;
+        for (int32_t i = 0; i < count; i++) {
+            uint32_t row = matches->rows[i];
+            if (!matches->differs[i]) {
+                firsts[row] = (int32_t)matches->leaders[i];
+                continue;
+            }
+            lookup->hashes[row] = key_word_mix(lookup->hashes[row] + round);
+            look_up_row(lookup, row);
+        }
+    }
+}
+
+void hash_table_find(const struct partitioned_table *table, const struct view *probe,
+                     int32_t *firsts)
+{
+    struct view block[ROW_KEY_MAX];
+    struct lookup lookup;
+    lookup.table = table;
+    lookup.salt_mask = salt_mask_of(table->keys->nrows);
+    lookup.nheld = (uint32_t)table->keys->nrows;
+    for (int64_t start = 0; start < probe->nrows; start += KEY_BLOCK) {
+        int64_t nrows = block_rows(probe->nrows, start);
+        for (int32_t k = 0; k < table->nkeys; k++)
+            block[k] = view_slice(&probe[k], start, nrows);
+        memset(firsts + start, -1, (size_t)nrows * sizeof(*firsts));
+        hash_block(probe, table->nkeys, start, nrows, lookup.hashes);
+        look_up_block(&lookup, (uint32_t)nrows);
+        verify_lookup(&lookup, block, firsts + start);
     }
 }
 
@@ -217,7 +349,7 @@ dk_status hash_table_group(struct memory *memory, const struct view *keys, int32
         return DK_EOVERFLOW;
     struct hash_table table = {
         .nslots = 2 * (uint64_t)nrows + 1,
-        .salt_mask = UINT32_MAX << (32 - __builtin_clz((uint32_t)nrows | 1)),
+        .salt_mask = salt_mask_of(nrows),
         .leaders = out->numbers,
     };
     size_t nbytes = table.nslots * sizeof(*table.slots);

@@ -5,7 +5,7 @@
 #ifndef KERNELS_JOIN_H
 #define KERNELS_JOIN_H
 
-#include "column/kernels/join/hash_table.h"
+#include "column/kernels/join/join_table.h"
 
 /* Which rows are joined, in this order:
  *  JOIN_INNER  each row of ours with each that it meets

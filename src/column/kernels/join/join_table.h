@@ -4,9 +4,9 @@
  * pandas. Each distinct key has an *id*, and the rows of an id keep the order of the build side.
  *
  * The table is made of columns, so that it travels to other processes as any table does. Its memory
- * spills with the rest of the budget. hash_table_layout.h has the format. */
-#ifndef KERNELS_JOIN_HASH_TABLE_H
-#define KERNELS_JOIN_HASH_TABLE_H
+ * spills with the rest of the budget. join_table_layout.h has the format. */
+#ifndef KERNELS_JOIN_TABLE_H
+#define KERNELS_JOIN_TABLE_H
 
 #include "column/column.h"
 

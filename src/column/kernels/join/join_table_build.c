@@ -3,18 +3,22 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "column/kernels/join/hash_table_layout.h"
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/hash/key_words.h"
+#include "column/kernels/join/join_table_layout.h"
+
+_Static_assert(WORDS_BLOCK <= KEY_BLOCK, "hash_block() takes a whole block");
 
 #define CHUNK_ROWS 65536
-/* A bitmap takes two bits for each possible key, and slots take about 250 for each row. */
+/* A bitmap takes two bits for each possible key. Slots and the key itself take 128 a row or more.
+ */
 #define BITMAP_KEYS_PER_ROW 128
 #define BITMAP_KEYS_ALWAYS  65536
-/* The slots of a partition fit the second-level cache, unless there would be too many partitions
- * to scatter rows to. */
-#define PARTITION_SLOTS 32768
-#define PARTITIONS_MAX  256
-/* The words of a partition are fetched so many rows before they are inserted. */
-#define WORDS_AHEAD 16
+/* The slots of so many rows fit the second-level cache. */
+#define PARTITION_ROWS 65536
+/* Small tables are nearly empty, so that most probes end at their first slot. */
+#define SPARSE_SLOTS_PER_ROW 16
+#define SPARSE_SLOTS_MAX     65536
 
 /* What a thread has found in its rows. */
 struct chunk {
@@ -39,13 +43,11 @@ struct build {
     struct chunk *chunks;
     int32_t *ids; /* of each row; NULL: not needed */
     bool ids_ascend;
-    atomic_llong ndistinct;
+    int64_t ndistinct;
     /* ---- for slots ---- */
-    uint64_t *words;
-    size_t npartitions;
-    int32_t *positions;   /* in `partitioned`, for each chunk and partition */
-    int32_t *partitioned; /* the rows, partition by partition */
-    atomic_bool has_full_partition;
+    uint64_t *hashes;
+    uint32_t *positions;   /* in `partitioned`, for each chunk and partition */
+    uint32_t *partitioned; /* the rows, partition by partition */
 };
 
 static void run_parts(struct build *build, size_t nparts, void (*part)(void *arg, size_t i))
@@ -83,9 +85,9 @@ static void *new_column(struct memory *memory, dk_type type, size_t nbytes, stru
     return *out ? data : NULL;
 }
 
-static void *entries_of(const struct build *build)
+static uint64_t *entries_of(const struct build *build)
 {
-    return build->directory->ranges + build->nkeys;
+    return (void *)(build->directory->ranges + build->nkeys);
 }
 
 /* ---- the kind of the directory ---- */
@@ -143,14 +145,11 @@ static bool measure_keys(struct build *build, struct packed_range *ranges, uint6
     return true;
 }
 
-/* A third at least is free, so that probes are short. Small tables are nearly empty, so that most
- * probes end at their first slot. */
-static uint64_t count_slots(uint64_t nrows)
+/* Half of the slots at least are free, so that probes are short. */
+static uint64_t slots_per_row(int64_t nrows)
 {
-    uint64_t count = 16;
-    while (count < nrows + nrows / 2 || (count < 16 * nrows && count < PARTITION_SLOTS))
-        count *= 2;
-    return count;
+    int64_t count = SPARSE_SLOTS_MAX / (nrows + 1);
+    return count < 2 ? 2 : count < SPARSE_SLOTS_PER_ROW ? (uint64_t)count : SPARSE_SLOTS_PER_ROW;
 }
 
 static dk_status new_directory(struct build *build)
@@ -158,12 +157,15 @@ static dk_status new_directory(struct build *build)
     struct packed_range ranges[JOIN_KEYS_MAX] = {{0}};
     uint64_t nrows = (uint64_t)build->nrows, nwords = 0;
     struct directory header = {.nrows = nrows, .nids = nrows, .nkeys = (uint64_t)build->nkeys};
-    header.kind = measure_keys(build, ranges, &nwords) ? DIRECTORY_PACKED : DIRECTORY_HASHED;
-    header.nentries = count_slots(nrows);
-    if (header.kind == DIRECTORY_PACKED &&
+    if (measure_keys(build, ranges, &nwords) &&
         nwords <= BITMAP_KEYS_ALWAYS + BITMAP_KEYS_PER_ROW * nrows) {
         header.kind = DIRECTORY_BITMAP;
         header.nentries = nwords / BLOCK_BITS + 1;
+    } else {
+        uint64_t count = nrows / PARTITION_ROWS + 1;
+        header.kind = DIRECTORY_HASHED;
+        header.npartitions = count = count < HASH_PARTITIONS_MAX ? count : HASH_PARTITIONS_MAX;
+        header.nentries = count + 1 + (slots_per_row(build->nrows) * nrows + count + 1) / 2;
     }
     build->directory =
         new_column(build->memory, DK_INT64, directory_nbytes(&header), &build->table->directory);
@@ -187,14 +189,14 @@ static inline void set_bits(_Atomic uint64_t *block, uint64_t bits)
 static void mark_chunk(void *arg, size_t number)
 {
     const struct build *build = arg;
-    _Atomic uint64_t *blocks = entries_of(build);
+    _Atomic uint64_t *blocks = (void *)entries_of(build);
     struct chunk *chunk = &build->chunks[number];
     uint64_t words[WORDS_BLOCK], last = 0, bits = 0;
     int64_t end = chunk_end(build, number);
     bool ascends = true;
     for (int64_t start = chunk_begin(number); start < end; start += WORDS_BLOCK) {
         int64_t nrows = block_nrows(start, end);
-        keys_to_words(build->directory, build->keys, start, nrows, words);
+        keys_pack(build->directory, build->keys, start, nrows, words);
         if (start == chunk_begin(number))
             chunk->first_word = words[0];
         for (int64_t i = 0; i < nrows; i++) {
@@ -243,21 +245,35 @@ static void find_ids_of_chunk(void *arg, size_t number)
 
 /* ---- the slots ---- */
 
-static inline size_t partition_of(const struct build *build, uint64_t word)
-{
-    return (size_t)(home_slot(word, 32) * build->npartitions >> 32);
-}
-
 static void hash_chunk(void *arg, size_t number)
 {
     const struct build *build = arg;
-    int32_t *counts = build->positions + number * build->npartitions;
+    uint32_t npartitions = (uint32_t)build->directory->npartitions;
+    uint32_t *counts = build->positions + number * npartitions;
     int64_t end = chunk_end(build, number);
     for (int64_t start = chunk_begin(number); start < end; start += WORDS_BLOCK) {
         int64_t nrows = block_nrows(start, end);
-        keys_to_words(build->directory, build->keys, start, nrows, build->words + start);
+        hash_block(build->keys, build->nkeys, start, nrows, build->hashes + start);
         for (int64_t i = start; i < start + nrows; i++)
-            counts[partition_of(build, build->words[i])]++;
+            counts[hash_partition_of(build->hashes[i], npartitions)]++;
+    }
+}
+
+/* Turns the counts into positions, and gives each partition the slots for its rows. */
+static void size_partitions(struct build *build)
+{
+    size_t npartitions = build->directory->npartitions;
+    uint64_t *starts = entries_of(build);
+    uint32_t position = 0;
+    starts[build->directory->nentries - 1] = 0; /* half of it may be no slot */
+    starts[0] = 0;
+    for (size_t partition = 0; partition < npartitions; partition++) {
+        for (size_t chunk = 0; chunk < build->nchunks; chunk++) {
+            uint32_t *at = &build->positions[chunk * npartitions + partition], count = *at;
+            *at = position;
+            position += count;
+        }
+        starts[partition + 1] = slots_per_row(build->nrows) * position + partition + 1;
     }
 }
 
@@ -265,91 +281,45 @@ static void hash_chunk(void *arg, size_t number)
 static void scatter_chunk(void *arg, size_t number)
 {
     const struct build *build = arg;
-    int32_t *positions = build->positions + number * build->npartitions;
+    uint32_t npartitions = (uint32_t)build->directory->npartitions;
+    uint32_t *positions = build->positions + number * npartitions;
     for (int64_t i = chunk_begin(number), end = chunk_end(build, number); i < end; i++)
-        build->partitioned[positions[partition_of(build, build->words[i])]++] = (int32_t)i;
-}
-
-/* The slot with the key of `row`, or a free one. */
-static inline struct slot *slot_of_row(const struct build *build, int32_t row, int shift)
-{
-    const struct directory *directory = build->directory;
-    struct slot *slots = entries_of(build);
-    uint64_t word = build->words[row], at = home_slot(word, shift);
-    for (; slots[at].row; at = next_slot(at, directory->partition_mask)) {
-        if (slots[at].word == word &&
-            (directory->kind != DIRECTORY_HASHED ||
-             keys_are_equal(build->table->keys, (int64_t)slots[at].row - 1, build->keys, row,
-                            directory->nkeys)))
-            break;
-    }
-    return &slots[at];
+        build->partitioned[positions[hash_partition_of(build->hashes[i], npartitions)]++] =
+            (uint32_t)i;
 }
 
 static void insert_partition(void *arg, size_t number)
 {
-    struct build *build = arg;
-    const int32_t *ends = build->positions + (build->nchunks - 1) * build->npartitions;
-    uint64_t mask = build->directory->partition_mask, ninserted = 0;
-    int shift = __builtin_clzll(build->directory->nentries - 1);
-    memset((struct slot *)entries_of(build) + number * (mask + 1), 0,
-           (mask + 1) * sizeof(struct slot));
-    for (int64_t at = number ? ends[number - 1] : 0, end = ends[number]; at < end; at++) {
-        if (at + WORDS_AHEAD < end)
-            __builtin_prefetch(&build->words[build->partitioned[at + WORDS_AHEAD]]);
-        int32_t row = build->partitioned[at];
-        struct slot *slot = slot_of_row(build, row, shift);
-        if (!slot->row && ninserted++ == mask - mask / 8) {
-            build->has_full_partition = true;
-            return;
-        }
-        if (!slot->row)
-            *slot = (struct slot){build->words[row], (uint64_t)row + 1};
-        if (build->ids)
-            build->ids[row] = (int32_t)slot->row - 1;
-    }
-    build->ndistinct += (int64_t)ninserted;
-}
-
-static void insert_rows(struct build *build, size_t npartitions)
-{
-    int32_t position = 0;
-    build->npartitions = npartitions;
-    build->ndistinct = 0;
-    build->directory->partition_mask = build->directory->nentries / npartitions - 1;
-    memset(build->positions, 0, build->nchunks * npartitions * sizeof(*build->positions));
-    run_parts(build, build->nchunks, hash_chunk);
-    for (size_t partition = 0; partition < npartitions; partition++) {
-        for (size_t chunk = 0; chunk < build->nchunks; chunk++) {
-            int32_t *at = &build->positions[chunk * npartitions + partition], count = *at;
-            *at = position;
-            position += count;
-        }
-    }
-    run_parts(build, build->nchunks, scatter_chunk);
-    run_parts(build, npartitions, insert_partition);
+    const struct build *build = arg;
+    size_t npartitions = build->directory->npartitions;
+    const uint32_t *ends = build->positions + (build->nchunks - 1) * npartitions;
+    uint64_t *starts = entries_of(build);
+    uint32_t *slots = (void *)(starts + npartitions + 1), first = number ? ends[number - 1] : 0;
+    hash_table_insert(build->keys, build->nkeys, build->partitioned + first, ends[number] - first,
+                      build->hashes, slots + starts[number], starts[number + 1] - starts[number],
+                      (uint32_t *)build->ids);
 }
 
 static dk_status fill_slots(struct build *build)
 {
     struct memory *memory = build->memory;
-    size_t nrows = (size_t)build->nrows, npartitions = 1;
-    while (npartitions < PARTITIONS_MAX &&
-           npartitions * PARTITION_SLOTS < build->directory->nentries)
-        npartitions *= 2;
+    size_t nrows = (size_t)build->nrows, npartitions = build->directory->npartitions;
     size_t positions_nbytes = build->nchunks * npartitions * sizeof(*build->positions);
-    build->words = memory_alloc_bulk(memory, nrows * sizeof(*build->words));
+    build->hashes = memory_alloc_bulk(memory, nrows * sizeof(*build->hashes));
     build->partitioned = memory_alloc_bulk(memory, nrows * sizeof(*build->partitioned));
-    build->positions = memory_alloc(memory, positions_nbytes);
-    dk_status status = build->words && build->partitioned && build->positions ? DK_OK : DK_ENOMEM;
-    if (status == DK_OK)
-        insert_rows(build, npartitions);
-    if (build
-            ->has_full_partition) /* the hashes are far from even; one partition has room for all */
-        insert_rows(build, 1);
+    build->positions = memory_calloc(memory, positions_nbytes);
+    dk_status status = build->hashes && build->partitioned && build->positions ? DK_OK : DK_ENOMEM;
+    if (status == DK_OK) {
+        run_parts(build, build->nchunks, hash_chunk);
+        size_partitions(build);
+        run_parts(build, build->nchunks, scatter_chunk);
+        run_parts(build, npartitions, insert_partition);
+        for (int64_t i = 0; i < build->nrows; i++)
+            build->ndistinct += build->ids[i] == i;
+    }
     memory_free(memory, build->positions, positions_nbytes);
     memory_free(memory, build->partitioned, nrows * sizeof(*build->partitioned));
-    memory_free(memory, build->words, nrows * sizeof(*build->words));
+    memory_free(memory, build->hashes, nrows * sizeof(*build->hashes));
     return status;
 }
 
@@ -415,8 +385,7 @@ static dk_status build_table(struct build *build, bool lists_rows)
 {
     DK_TRY(new_directory(build));
     if (build->directory->kind != DIRECTORY_BITMAP) {
-        if (lists_rows)
-            DK_TRY(new_ids(build));
+        DK_TRY(new_ids(build));
         DK_TRY(fill_slots(build));
         return lists_rows && build->ndistinct < build->nrows ? list_rows(build) : DK_OK;
     }

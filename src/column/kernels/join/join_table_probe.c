@@ -1,5 +1,6 @@
 /* Looking keys up in the hash table of a join, and walking over their matches. */
-#include "column/kernels/join/hash_table_layout.h"
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/join/join_table_layout.h"
 
 /* ---- what came from another process ---- */
 
@@ -9,9 +10,18 @@ static bool is_column_of(const struct column *column, dk_type type, uint64_t nro
            (uint64_t)column->view.nrows == nrows;
 }
 
-static bool is_power_of_two(uint64_t number)
+static bool partitions_are_sound(const struct directory *directory)
 {
-    return number && !(number & (number - 1));
+    const uint64_t *starts = directory_entries(directory);
+    uint64_t count = directory->npartitions;
+    if (count - 1 >= HASH_PARTITIONS_MAX || count >= directory->nentries ||
+        directory->nids != directory->nrows)
+        return false;
+    for (uint64_t i = 0; i < count; i++) {
+        if (starts[i] >= starts[i + 1] || starts[i + 1] - starts[i] > UINT32_MAX)
+            return false;
+    }
+    return starts[count] <= 2 * (directory->nentries - count - 1);
 }
 
 static bool directory_is_sound(const struct column *column)
@@ -25,10 +35,7 @@ static bool directory_is_sound(const struct column *column)
         directory->nentries - 1 >= nwords ||
         directory_nbytes(directory) != nwords * sizeof(uint64_t))
         return false;
-    return directory->kind == DIRECTORY_BITMAP ||
-           (directory->nentries > 1 && is_power_of_two(directory->nentries) &&
-            is_power_of_two(directory->partition_mask + 1) &&
-            directory->partition_mask < directory->nentries);
+    return directory->kind == DIRECTORY_BITMAP || partitions_are_sound(directory);
 }
 
 bool join_table_is_sound(const struct join_table *table)
@@ -86,61 +93,31 @@ static void find_in_bitmap(const struct directory *directory, const uint64_t *wo
     }
 }
 
-/* The id of the first slot with `word`. With `keys`, its key must also be that of their `row`. */
-static inline int32_t find_in_slots(const struct join_table *table, uint64_t word, int shift,
-                                    const struct view *keys, int64_t row)
+static void find_in_slots(const struct join_table *table, const struct view *keys, int32_t *ids)
 {
     const struct directory *directory = directory_of(table);
-    const struct slot *slots = directory_entries(directory);
-    uint64_t mask = directory->partition_mask, at = home_slot(word, shift);
-    for (uint64_t n = 0; n <= mask && slots[at].row; n++, at = next_slot(at, mask)) {
-        uint64_t id = slots[at].row - 1;
-        if (slots[at].word == word && id < directory->nids &&
-            (!keys || keys_are_equal(table->keys, (int64_t)id, keys, row, directory->nkeys)))
-            return (int32_t)id;
-    }
-    return NO_MATCH;
-}
-
-/* The first slot of each word is read without a branch, and only the words that meet another one
- * there go on. Keys are compared in a loop of their own, so that its reads of the build side
- * overlap. */
-static void find_block_in_slots(const struct join_table *table, const uint64_t *words,
-                                const struct view *keys, int64_t start, int64_t nrows, int32_t *ids)
-{
-    const struct directory *directory = directory_of(table);
-    const struct slot *slots = directory_entries(directory);
-    int shift = __builtin_clzll(directory->nentries - 1);
-    uint64_t nids = directory->nids;
-    int32_t collided[WORDS_BLOCK];
-    int64_t ncollided = 0;
-    for (int64_t i = 0; i < nrows; i++) {
-        struct slot slot = slots[home_slot(words[i], shift)];
-        uint64_t is_taken = slot.row - 1 < nids, is_found = is_taken & (slot.word == words[i]);
-        ids[i] = (int32_t)(uint32_t)((slot.row - 1) | (is_found - 1));
-        collided[ncollided] = (int32_t)i;
-        ncollided += (int64_t)(is_taken ^ is_found);
-    }
-    for (int64_t i = 0; i < ncollided; i++)
-        ids[collided[i]] = find_in_slots(table, words[collided[i]], shift, NULL, 0);
-    for (int64_t i = 0; directory->kind == DIRECTORY_HASHED && i < nrows; i++) {
-        if (ids[i] != NO_MATCH &&
-            !keys_are_equal(table->keys, ids[i], keys, start + i, directory->nkeys))
-            ids[i] = find_in_slots(table, words[i], shift, keys, start + i);
-    }
+    const uint64_t *starts = directory_entries(directory);
+    struct view held[JOIN_KEYS_MAX];
+    const struct partitioned_table slots = {held, (int32_t)directory->nkeys,
+                                            (uint32_t)directory->npartitions, starts,
+                                            (const void *)(starts + directory->npartitions + 1)};
+    for (int32_t k = 0; k < slots.nkeys; k++)
+        held[k] = table->keys[k]->view;
+    hash_table_find(&slots, keys, ids);
 }
 
 void join_table_find(const struct join_table *table, const struct view *keys, int32_t *ids)
 {
     const struct directory *directory = directory_of(table);
     uint64_t words[WORDS_BLOCK];
+    if (directory->kind == DIRECTORY_HASHED) {
+        find_in_slots(table, keys, ids);
+        return;
+    }
     for (int64_t start = 0; start < keys->nrows; start += WORDS_BLOCK) {
         int64_t nrows = keys->nrows - start < WORDS_BLOCK ? keys->nrows - start : WORDS_BLOCK;
-        keys_to_words(directory, keys, start, nrows, words);
-        if (directory->kind == DIRECTORY_BITMAP)
-            find_in_bitmap(directory, words, nrows, ids + start);
-        else
-            find_block_in_slots(table, words, keys, start, nrows, ids + start);
+        keys_pack(directory, keys, start, nrows, words);
+        find_in_bitmap(directory, words, nrows, ids + start);
     }
 }
 
