@@ -190,7 +190,7 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
     if (!exchanges && keep_divisions(merge, labels, &wanted.table) != DK_OK)
         return frame_nomem(merge->dk);
     int theirs = is_right(merge) ? 0 : 1;
-    if (!exchanges &&
+    if (wanted.table && /* the tasks cut the build side at these divisions */
         join_find_ranges(merge, theirs, &regroup.numbers, &regroup.nnumbers) != DK_OK) {
         dk_table_unref(wanted.table);
         return frame_nomem(merge->dk);
