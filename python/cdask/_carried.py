@@ -101,6 +101,8 @@ def plain_dtype(dtype: Any) -> Any:
 
 def type_of(column: pd.Series) -> Any:
     """The type of a column that the library has to carry; None: it has that type. Without values nobody can tell."""
+    if isinstance(column.dtype, pd.ArrowDtype) and pa.types.is_time(column.dtype.pyarrow_dtype):
+        return TIMES
     if column.dtype != object:
         return OBJECTS if isinstance(column.dtype, pd.IntervalDtype) else column.dtype if is_carried(column.dtype) else None
     inferred = pd.api.types.infer_dtype(column, skipna=True)

@@ -2,8 +2,9 @@
 import pandas as pd
 import pyarrow as pa
 import pytest
-from sweep import check, layouts
+from sweep import check, contents, layouts
 
+import cdask
 import cdask.dataframe as dd
 
 VALUES = {"i": [1, None, 3, 0, None, 3], "j": [2, 2, None, 0, None, 1], "f": [1.5, None, 2, 2, None, 3],
@@ -112,15 +113,74 @@ def test_arrow_times_of_files(form, kind, tmp_path):
 
 
 @pytest.mark.parametrize("kind", TIMES)
-def test_arrow_times_are_computed_and_written_as_plain_ones(kind, tmp_path):
-    lazy = dd.from_pandas(times(kind)[0], npartitions=2)
-    plain = dd.from_pandas(lazy.compute(), npartitions=2)
-    assert not isinstance(plain.compute().t.dtype, pd.ArrowDtype)
-    for name, rows in (("backed", lazy), ("plain", plain)):
-        rows.to_csv(tmp_path / f"{name}.csv", single_file=True)
-        rows.to_parquet(tmp_path / name)
+@pytest.mark.parametrize("index", [[], ["t"], ["n", "t"]])
+def test_arrow_times_in_results(index, kind):
+    table = times(kind)[0].assign(u=lambda df: df.t)
+    table = table.set_index(index) if index else table
+    lazy = dd.from_pandas(table, npartitions=2, sort=False)
+    if index and kind == "date":  # an index has them as timestamps
+        table = table.reset_index().astype({"t": "timestamp[ns][pyarrow]"}).set_index(index)
+    for found in (lazy.compute(), lazy.persist().compute(), lazy.head(6, npartitions=-1), pd.concat([lazy.head(3), lazy.tail(3)]),
+                  pd.concat(cdask.compute(*lazy.to_delayed())), cdask.delayed(lambda rows: rows)(lazy).compute(),
+                  lazy.map_partitions(lambda part: part).compute(), lazy.explode("k").compute()):
+        pd.testing.assert_frame_equal(found, table)
+    pd.testing.assert_index_equal(lazy.index.compute(), table.index)
+
+
+@pytest.mark.parametrize("kind", TIMES)
+@pytest.mark.parametrize("index", [[], ["t"], ["n", "t"]])
+@pytest.mark.parametrize("form", ["parquet", "hive", "pyarrow", "remote", "feather"])
+def test_arrow_times_in_written_files(form, index, kind, tmp_path):
+    table, first = times(kind)
+    table, path = table.assign(u=table.t), f"memory://{tmp_path}" if form == "remote" else tmp_path / "rows"
+    lazy = dd.from_pandas(table.set_index(index) if index else table, npartitions=2, sort=False)
+    options = {"hive": {"partition_on": "k"}, "pyarrow": {"compression": "brotli"}}.get(form, {})
+    lazy.to_feather(path) if form == "feather" else lazy.to_parquet(path, **options)
+    name = "read_feather" if form == "feather" else "read_parquet"
+    first = pd.Timestamp(first) if (form, kind) == ("feather", "date") else first  # which that writer stores as timestamps
+    found = getattr(dd, name)(path).reset_index()
+    for column in (found.t, found.u, getattr(pd, name)(path).u):
+        assert contents(column != first)[0][1] == [False, None, True, False, None, True]
+
+
+@pytest.mark.parametrize("kind", TIMES)
+@pytest.mark.parametrize("expression, reference", [
+    ("df.map_partitions(lambda p: p[p.t != x]).n", "df[df.t != x].n"),
+    ("df.map_partitions(lambda p: p.t != x, meta=('t', 'boolean'))", "df.t != x"),
+    ("df.map_partitions(lambda p: p.assign(u=p.t)).u != x", "df.t.rename('u') != x"),
+    ("df.map_partitions(lambda p: p, meta=df.dtypes.to_dict()).t != x", "df.t != x"),
+    ("df.n.map_partitions(lambda n, t: n[t != x], df.t)", "df.n[df.t != x]"),
+    ("df.map_overlap(lambda p: p.t.shift() != x, 1, 0)", "df.t.shift() != x"),
+    ("df.t.reduction(lambda t: (t != x).sum(), lambda sums: sums.sum())", "(df.t != x).sum()"),
+    ("df.t.reduction(lambda t: (t != x).sum(), lambda sums: sums.sum(), meta=int)", "(df.t != x).sum()"),
+    ("df.groupby('k').apply(lambda g: (g.t != x).sum())", None), ("df.groupby('k').t.agg(lambda t: (t != x).sum())", None),
+    ("df.groupby('k').apply(lambda g: (g.t != x).sum(), meta=(None, int))", "df.groupby('k').apply(lambda g: (g.t != x).sum())"),
+    ("df.groupby('k').filter(lambda g: (g.t != x).any()).n", None), ("df.apply(lambda row: row.t is NA, axis=1)", None),
+    ("lib.from_pandas(table.set_index('t'), 2, sort=False).reset_index().t.ne(x).count()", "df.t.ne(x).count()")])
+def test_arrow_times_in_functions_of_the_user(expression, reference, kind):
+    table, first = times(kind)
+    check(expression, table, reference, x=first)
+
+
+def test_a_function_makes_arrow_times_plain():
+    table, first = times("timestamp")
+    check("df.map_partitions(lambda p: p.astype({'t': 'M8[us]'})).t != x", table, "df.t.astype('M8[us]') != x", x=first)
+    check("df.map_partitions(lambda p: p.t.dt.time)", table, "df.t.dt.time")
+
+
+def test_overlaps_have_nullable_types():
+    check("df.map_overlap(lambda p: p.i.shift() != 1, 1, 0)", TABLES["masked"], "df.i.shift() != 1")
+
+
+@pytest.mark.parametrize("kind", TIMES)
+def test_arrow_times_in_text_files_are_like_plain_ones(kind, tmp_path):
+    table, texts = times(kind)[0], []
+    for name, rows in (("backed", table), ("plain", table.assign(t=pa.array(table.t).to_pandas()))):
+        lazy = dd.from_pandas(rows, npartitions=2)
+        lazy.to_csv(tmp_path / f"{name}.csv", single_file=True)
+        texts.append((lazy.to_csv(), lazy.to_json(), lazy.set_index(["n", "t"]).to_csv()))
+    assert texts[0] == texts[1]
     assert (tmp_path / "backed.csv").read_text() == (tmp_path / "plain.csv").read_text()
-    pd.testing.assert_frame_equal(pd.read_parquet(tmp_path / "backed"), pd.read_parquet(tmp_path / "plain"))
 
 
 @pytest.mark.parametrize("kind", TABLES)
@@ -140,3 +200,10 @@ def test_isin_with_missing_values(expression, kind):
     "df.drop_duplicates('c').k", "df.groupby('c').k.transform('sum')", "df.groupby('k').c.first()", "df.c.shift()"])
 def test_categories_of_nullable_strings(expression):
     check(expression, TABLES["masked"][["s", "k"]].assign(c=TABLES["masked"].s.astype("category")))
+
+
+def test_join_of_a_plain_index_with_an_arrow_backed_one():
+    """Both have divisions, and the result has none."""
+    table = times("timestamp")[0].dropna().drop_duplicates("t").set_index("t")
+    left, right = (dd.from_pandas(one, npartitions=2) for one in (table.set_axis(table.index.astype("M8[us]")), table))
+    assert left.join(right, rsuffix="_r").n_r.compute().tolist() == table.n.tolist()

@@ -45,8 +45,9 @@ dk_file_options parquet_file_options(const dk_to_parquet_options *options);
 /* Whether there is such a compression, and the numbers make sense.   Errors: DK_EINVAL. */
 dk_status parquet_check_options(const dk_to_parquet_options *options, dk_error *err) DK_NODISCARD;
 /* Writes a table as a file, which is there when it is complete. `nullables` has a '1' for each
- * column, and then the index, that pandas is to have in a nullable type; NULL: none.   Errors:
- * DK_ENOFILE, DK_EIO, DK_EINVAL, DK_EOVERFLOW, DK_ENOMEM. */
+ * column, and then each level of the index, that pandas is to have in a type with <NA>: a nullable
+ * one, or for times an Arrow-backed one; NULL: none.   Errors: DK_ENOFILE, DK_EIO, DK_EINVAL,
+ * DK_EOVERFLOW, DK_ENOMEM. */
 dk_status parquet_write(dk_table *table, const char *path, const char *nullables,
                         const dk_to_parquet_options *options, dk_error *err) DK_NODISCARD;
 

@@ -1,7 +1,8 @@
 """Marks on the library's types that dtypes do not show: Arrow-backed columns, and categories of "string".
 
 Such a column has the dtype of its plain or nullable counterpart. The mark gives it pandas' logic of missing values
-(src/column/nullable.h).
+(src/column/nullable.h). Plain timestamps, durations and dates have another logic, so marked ones are Arrow-backed again wherever
+users get them: in results, in the partitions of their functions, and in files.
 """
 from __future__ import annotations
 
@@ -56,6 +57,20 @@ def without_mark(dtype: Any) -> Any:
     return pd.DatetimeTZDtype(of.unit, of.tz) if getattr(of, "tz", None) else dtype.numpy_dtype
 
 
+def backed_dtype(kind: int) -> pd.ArrowDtype | None:
+    """The dtype of an Arrow-backed timestamp, duration or date. None: it is another type."""
+    if not is_time(kind) or not kind & ARROW_BACKED:
+        return None
+    plain = _arrow.dtype(kind)
+    return pd.ArrowDtype(pa.date32() if _arrow.is_dates(plain) else pa.array(pd.Series(dtype=plain)).type)
+
+
+def as_backed(column: Any, dtype: pd.ArrowDtype) -> Any:
+    """A Series or Index of plain times as an Arrow-backed one."""
+    values = pd.array(pa.array(column, from_pandas=True).cast(dtype.pyarrow_dtype), dtype)
+    return (pd.Series(values, column.index) if isinstance(column, pd.Series) else pd.Index(values)).rename(column.name)
+
+
 def marked(column: Any) -> Any:
     """A lazy column with the mark that its type can have, if any."""
     kind = kinds_of(column)[0]
@@ -70,12 +85,14 @@ def with_marks(rows: Any, names: list[Any]) -> Any:
     return rows._assigned({name: marked(rows[name]) for name in names}) if names else rows
 
 
-def with_marks_of(made: Any, source: Any) -> Any:
-    """What pandas or a cast made of `source`, where columns of the same name and kind of type have their marks again."""
+def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
+    """What pandas or a cast made of `source`, where columns of the same name and kind of type have their marks again. Without
+    `of_times`, pandas has had Arrow-backed times, and the types of `made` say which still are."""
     def family(kind: int) -> int:
         return _abi.DK_TIMESTAMP if is_time(kind) else kind & 0xff
 
-    own = {i: family(kind) for i, kind in enumerate(kinds_of(source)) if kind != _arrow.unmarked(kind)}
+    own = {i: family(kind) for i, kind in enumerate(kinds_of(source))
+           if kind != _arrow.unmarked(kind) and (of_times or not is_time(kind))}
     if not own:
         return made
     if made.ndim == 1:
@@ -85,17 +102,19 @@ def with_marks_of(made: Any, source: Any) -> Any:
     return with_marks(made, [name for name, kind in zip(made._names(), kinds_of(made)) if by_name.get(name) == family(kind)])
 
 
-def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
-    """Rows whose MultiIndex pandas has made of `columns`, with the marks of those that are Arrow-backed."""
+def with_level_kinds(rows: Any, kinds: dict[int, int]) -> Any:
+    """The same rows, where the levels at these positions of the MultiIndex have other marks."""
     from ._level_words import split_levels, with_levels_described
-    kinds = [kinds_of(column)[0] for column in columns]
-    if len(kinds) < 2 or not any(kind & ARROW_BACKED for kind in kinds):
-        return rows
     levels = split_levels(rows._frame)
-    for parts, kind in zip(levels, kinds):
-        if kind & ARROW_BACKED:
-            parts[0] = _labels.levels_text([(kind, None)]).encode()[1:-1]  # without the mark and the name
+    for i, kind in kinds.items():
+        levels[i][0] = _labels.levels_text([(kind, None)]).encode()[1:-1]  # without the mark and the name
     return with_levels_described(rows, levels)
+
+
+def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
+    """Rows whose MultiIndex has been made of `columns`, with the marks of those that are Arrow-backed."""
+    kinds = {i: kind for i, column in enumerate(columns) if (kind := kinds_of(column)[0]) & ARROW_BACKED}
+    return with_level_kinds(rows, kinds) if kinds and len(columns) > 1 else rows
 
 
 def arrow_times(rows: Any) -> list[int]:

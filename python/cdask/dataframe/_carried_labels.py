@@ -6,7 +6,8 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _arrow, _carried, _labels
+from .. import _abi, _arrow, _carried
+from ._arrow_backed import backed_dtype, is_arrow_time, is_time, with_level_kinds
 
 
 def are_numbers(dtype: Any) -> bool:
@@ -15,10 +16,15 @@ def are_numbers(dtype: Any) -> bool:
 
 
 def is_marked(dtype: Any) -> bool:
-    """Whether tables have a plain type for labels of this one: these, and nullable ones."""
-    if are_numbers(dtype):
+    """Whether tables have a plain type for labels of this one: these, nullable ones, and Arrow-backed times."""
+    if are_numbers(dtype) or is_arrow_time(dtype):
         return True
     return isinstance(dtype, pd.api.extensions.ExtensionDtype) and _arrow.kind_of(dtype) != _arrow.plain_kind_of(dtype)
+
+
+def kind_of_labels(dtype: Any, plain: int) -> int:
+    """Of labels that have the type `plain` in a table. Dates stay timestamps, by which rows can be chosen and resampled."""
+    return plain | _arrow.ARROW_BACKED if is_arrow_time(dtype) else _arrow.kind_of(dtype)
 
 
 def type_of_level(level: pd.Index) -> Any:
@@ -55,10 +61,14 @@ def with_plain_labels(data: Any, dtype: Any) -> Any:
 
 def with_type_of_labels(rows: Any, dtype: Any) -> Any:
     """Lazy rows whose plain labels stand for those of the type `dtype`."""
-    from ._columns import with_labels
     if isinstance(dtype, list):
         return with_types_of_levels(rows, dtype)
-    made = with_labels(rows, lambda labels: labels._like(_abi.dk_astype(labels._frame, _arrow.kind_of(dtype))))
+    return with_index_kind(rows, kind_of_labels(dtype, _abi.dk_frame_index_dtype(rows._frame)))
+
+
+def with_index_kind(rows: Any, kind: int) -> Any:
+    from ._columns import with_labels
+    made = with_labels(rows, lambda labels: labels._like(_abi.dk_astype(labels._frame, kind)))
     if not rows.known_divisions:
         return made
     table = _arrow.table(pd.Series(rows.divisions))
@@ -68,14 +78,30 @@ def with_type_of_labels(rows: Any, dtype: Any) -> Any:
         _abi.dk_table_unref(table)
 
 
+def with_backed_index(rows: Any) -> Any:
+    """Lazy rows whose index, if it has plain times, is Arrow-backed."""
+    kind = _abi.dk_frame_index_dtype(rows._frame)
+    return with_index_kind(rows, kind | _arrow.ARROW_BACKED) if is_time(kind) and not kind & _arrow.ARROW_BACKED else rows
+
+
+def with_index_mark_of(made: Any, source: Any) -> Any:
+    """What pandas made of `source`, where levels of the index that have the same name and type are Arrow-backed again."""
+    from ._group_keys import levels_of
+    from ._nullable import kinds_of_levels
+    kinds = kinds_of_levels(source._frame)
+    if not any(map(backed_dtype, kinds)):
+        return made
+    backed = {(level.name, plain): dtype for level, kind in zip(levels_of(source), kinds) if (dtype := backed_dtype(kind))
+              for plain in (_arrow.unmarked(kind), kind & 0xff if _arrow.unmarked(kind) == _arrow.DATE else None)}
+    types = [backed.get((level.name, kind)) for level, kind in zip(levels_of(made), kinds_of_levels(made._frame))]
+    return with_type_of_labels(made, types if len(types) > 1 else types[0]) if any(types) else made
+
+
 def with_types_of_levels(rows: Any, types: list[Any]) -> Any:
     """The same of an index with several levels, whose name tells the library their types."""
-    from ._level_words import split_levels, with_levels_described
-    levels = split_levels(rows._frame)
-    for parts, of in zip(levels, types):
-        if is_marked(of):
-            parts[0] = _labels.levels_text([(_arrow.kind_of(of), None)]).encode()[1:-1]  # without the mark and the name
-    return with_levels_described(rows, levels)
+    from ._nullable import kinds_of_levels
+    plain = kinds_of_levels(rows._frame)
+    return with_level_kinds(rows, {i: kind_of_labels(of, plain[i]) for i, of in enumerate(types) if is_marked(of)})
 
 
 def span_of(key: Any, dtype: Any) -> tuple[int, int]:

@@ -5,7 +5,7 @@ import pandas as pd
 from .. import _abi, _absent, _arrow, _carried, _zones
 from ._arguments import operand
 from ._by_pandas import TIMES, Method, define_methods
-from ._arrow_backed import with_marks_of
+from ._arrow_backed import arrow_times, with_marks_of
 from ._native import made_of
 
 
@@ -204,7 +204,8 @@ class Datetimes:
     def date(self):
         """The days, which are computed to datetime.date."""
         from ._dates import Dates
-        return Dates.of(with_marks_of(self._clocks().dt.floor("1D").astype(_arrow.DATES), self._series))
+        days = with_marks_of(self._clocks().dt.floor("1D").astype(_arrow.DATES), self._series)
+        return days if arrow_times(days) else Dates.of(days)
 
     @property
     def time(self):

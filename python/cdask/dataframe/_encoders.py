@@ -34,8 +34,8 @@ class Piece(NamedTuple):
 class Encoder:
     """Gives rows the types that tables do not have, and encodes them."""
 
-    def __init__(self, rows: Any) -> None:
-        self.restore, self.names = restoring(rows._frame), list(rows._names())
+    def __init__(self, rows: Any, notes_dtypes: bool = False) -> None:
+        self.restore, self.names = restoring(rows._frame, notes_dtypes), list(rows._names())
 
     def run(self, arguments: list[Any]) -> bytes | None:
         part, *piece = arguments
@@ -174,7 +174,7 @@ class ArrowEncoder(Encoder):
     """Makes Arrow tables that have the same types for all partitions. `types` are those that the user has asked for."""
 
     def __init__(self, rows: Any, types: dict[str, pa.DataType]) -> None:
-        super().__init__(rows)
+        super().__init__(rows, notes_dtypes=True)
         all_types = types_with_labels(rows)
         self.columns = {str(name): declared_type(of) for name, of in zip(self.names, all_types)}
         self.levels, self.types = [declared_type(of) for of in all_types[len(self.names):]], types

@@ -7,8 +7,8 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels
-from ._arrow_backed import with_marks
-from ._carried_labels import with_type_of_labels
+from ._arrow_backed import with_marked_levels, with_marks
+from ._carried_labels import with_backed_index, with_type_of_labels
 from ._native import made_of
 from ._nullable import with_types
 from ._sorting import with_levels
@@ -102,7 +102,7 @@ def with_index_of(rows: Any, levels: dict[str, str | None]) -> Any:
         return with_levels(others, keys, drop=True, append=False)
     labels = made_of("row_key_with_missing", keys[0], keys[1:])
     name = _labels.levels_text(list(zip(kinds, levels.values())))
-    return others.set_index(labels._like(_abi.dk_rename(labels._frame, name.encode())), sort=False)
+    return with_marked_levels(others.set_index(labels._like(_abi.dk_rename(labels._frame, name.encode())), sort=False), keys)
 
 
 def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
@@ -111,6 +111,8 @@ def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
     backed = {noted.get("field_name") for noted in notes_of(schema, "columns") if isinstance(noted, dict)
               and isinstance(noted.get("field_name"), str) and str(noted.get("numpy_type")).endswith("[pyarrow]")}
     rows = with_marks(rows, [name for name, dtype in zip(rows._names(), rows._types()) if name in backed and dtype != "category"])
+    if len(index) == 1 and index[0] in backed and index[0] not in rows.columns:
+        rows = with_backed_index(rows)
     periods = {field.name: of for field in schema if (of := period_of(field.type)) is not None}
     if len(index) == 1 and index[0] in periods and index[0] not in rows.columns:
         rows = with_type_of_labels(rows, periods[index[0]])

@@ -18,7 +18,7 @@ from ._all_rows import whole
 from ._arguments import label_list, of_all_rows, operand
 from ._axes import Axes, FrameAxes
 from ._by_pandas import DATAFRAME, ROWS, Method, define_methods
-from ._carried_labels import type_of_labels, with_freq, with_type_of_labels
+from ._carried_labels import type_of_labels, with_freq, with_index_mark_of, with_type_of_labels
 from ._columns import Columns, Common, Labels
 from ._dask_collections import array_of, column_of, is_array, is_dask_array, package
 from ._datetimes import Datetimes
@@ -35,7 +35,7 @@ from ._meta import (
     as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
     types_behind_object, without_words)
 from ._numbered import is_for_rows, is_mask, placed
-from ._nullable import Plain, arrow_of, is_arrow_date, is_nullable, plain, restoring, types_of, with_types
+from ._nullable import Plain, arrow_of, is_arrow_date, is_nullable, plain, receiving, restoring, types_of, with_types
 from ._outputs import define_outputs
 from ._orc import OrcWriting
 from ._parquet_writing import ParquetWriting
@@ -54,7 +54,7 @@ from ._time_keys import bins_of, is_time_grouper
 from ._time_series import TimeSeries, with_method
 from ._transformed import Transformed
 from ._typed import Typed
-from ._user_meta import Mapping, is_users, mapped_partitions
+from ._user_meta import Mapping, is_users, mapped_partitions, shows_user
 from ._writing import Writing
 
 
@@ -151,10 +151,10 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
 
     @property
     def _received(self):
-        return restoring(self._frame)
+        return restoring(self._frame, for_user=True)
 
     def _finish(self, value):
-        restore = restoring(self._frame)
+        restore = restoring(self._frame, for_user=True)
         value = restore(value) if restore else value
         if getattr(self, "_has_bins", False) and isinstance(value.index, pd.CategoricalIndex):
             value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
@@ -304,13 +304,15 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             lazies = [whole(one, max(counts)) if isinstance(one, Rows) and one.npartitions == 1 else one for one in lazies]
         given = lazies[1 + is_told:]
         is_given = meta is not None
-        meta = meta if is_given else inferred_meta(lazies, func, args, kwargs)
+        for_user = shows_user(func, args)
+        meta = meta if is_given else inferred_meta(lazies, func, args, kwargs, for_user)
         if is_array(meta) and not has_index(meta) and len(lazies) == 1 and package("array"):
             return array_of(self, functools.partial(func, **kwargs), *args, meta=meta[:0] if is_given else None)
         found = {}
         if is_given and not is_users(func):
             found = types_behind_object(as_described(meta), lazies, _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True))
-        received = {0: restoring(self._frame)} | {i: one._received for i, one in enumerate(lazies) if i and one is not None}
+        received = {i: receiving(one, for_user) for i, one in enumerate(lazies) if i and one is not None}
+        received[0] = restoring(self._frame, for_user)
         received = {i: convert for i, convert in received.items() if convert}
         if is_told:
             received[1] = functools.partial(partition_info, self.divisions)
@@ -321,12 +323,15 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             return mapped_partitions(Mapping(lazies[0], call, _tasks.register(func), build, given), meta)
         meta = as_described(meta) if is_given else as_meta(meta)
         call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
-        return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found)
+        return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found,
+                                 marks_times=is_given or not for_user)
 
-    def _mapped(self, call, name, meta, build=_abi.dk_map_partitions, given=(), types=None, behind_object=None):
+    def _mapped(self, call, name, meta, build=_abi.dk_map_partitions, given=(), types=None, behind_object=None,
+                marks_times=True):
         """Runs `call` with every partition, which is its slot 0; `build` says what else it gets, and what goes with the
         result. `name` is that of the tasks. The lazy objects `given` are in the last slots. `types` are those that tables do
-        not have; default: those of `meta`, and `behind_object` those that it cannot tell."""
+        not have; default: those of `meta`, and `behind_object` those that it cannot tell. `marks_times`: plain times in `meta`
+        may stand for Arrow-backed ones."""
         meta = as_meta(meta)
         types = {**(self._types_made(meta) if types is None else types), **(behind_object or {})}
         carried, labels = {key: of for key, of in types.items() if _carried.is_carried(of)}, type_of_labels(meta.index)
@@ -340,8 +345,11 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         finally:
             _abi.dk_table_unref(table)
         rows = with_types(DataFrame(made) if isinstance(meta, pd.DataFrame) else Series(made), types)
-        rows = with_marks_of(rows, self)
-        return rows if labels is None or build is _abi.dk_map_rows else with_type_of_labels(rows, labels)
+        rows = with_marks_of(rows, self, marks_times)
+        if build is _abi.dk_map_rows:
+            return rows
+        rows = rows if labels is None else with_type_of_labels(rows, labels)
+        return with_index_mark_of(rows, self) if marks_times else rows
 
     def _types_made(self, meta):
         """The types that tables do not have, of what a function makes of these rows. New decimals may have any digits, and new

@@ -14,6 +14,7 @@ from ._frames import DataFrame, Series
 from ._group_labels import are_plain
 from ._level_words import remember
 from ._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
+from ._nullable import as_for_user
 from ._rowwise import columns_of, or_of_real_rows, side_by_side
 from ._typed import nullable, typed, types_of, with_columns
 from ._user_meta import mapped, mapping_of
@@ -63,7 +64,7 @@ class ByGroup:
 
     def __init__(self, groups: Any, function: Called, nlevels: int) -> None:
         own = groups._own()
-        self.function, self.nlevels = function, nlevels
+        self.function, self.nlevels, self.shows_user = function, nlevels, function.runs_user_code
         self.key_names = [key.name for key in groups._keys]
         self.index_names = [level.name for level in levels_of(groups._rows)]
         self.is_series, self.names = groups._is_series, own._names()
@@ -215,7 +216,8 @@ def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any, finish: 
         call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
         is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
         return mapped(mapping_of(rows, call), call.empty, not is_settled, keeps_all=True, finish=finish)
-    made = example_of(call, with_real_categories(rows._example(), together(groups)[0], only_ordered=True), groups)
+    example = with_real_categories(rows._example(), together(groups)[0], only_ordered=True)
+    made = example_of(call, as_for_user(example, rows) if call.shows_user else example, groups)
     call.empty = without_words(made)
     return finish(rows.map_partitions(call, meta=made))
 

@@ -13,6 +13,7 @@ from ._datetimes import Datetimes
 from ._frames import Series
 from ._group_keys import level_called, levels_of
 from ._lists import Accessor
+from ._nullable import restoring
 from ._places import by_place
 
 TIMES = {"M": [pd.DatetimeIndex], "m": [pd.TimedeltaIndex]}  # pandas' classes by the kind of their types
@@ -349,7 +350,8 @@ class MultiIndex(Collection):
     __slots__ = ()
 
     def _finish(self, value: pd.DataFrame) -> pd.MultiIndex:
-        return value.index
+        restore = restoring(self._frame, for_user=True)
+        return restore.labels(value.index) if restore and restore.levels else value.index
 
     @property
     def nlevels(self) -> int:

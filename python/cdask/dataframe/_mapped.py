@@ -15,6 +15,7 @@ from ..delayed import Delayed, collect, delayed
 from ._carried_labels import plain_labels
 from ._collections import Collection
 from ._meta import as_described, example_index, has_index
+from ._nullable import as_for_user
 from ._typed import Typed
 from ._user_meta import Mapping, is_narrow, is_users, mapped
 
@@ -173,7 +174,7 @@ class Overlapping(Collection):
             if not has_index(meta):  # the index is that of the rows
                 described = described.iloc[:0].reindex(example_index(rows._frame)[:0])
             return mapped(mapping, described, not has_index(meta) and is_narrow(described))
-        examples = [part for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
+        examples = [as_for_user(part, one) for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
         return with_neighbours(call, rows, before, after, call(*examples), _abi.dk_map_partitions, others=others)
 
 
@@ -249,6 +250,9 @@ def overlapping(function: Callable, rows: Any, before: Any, after: Any, build: A
                 others: Sequence[Any] = ()) -> Mapping:
     """The calls that with_neighbours() makes."""
     call = _tasks.Call(function, tuple(map(_tasks.Slot, range(3 + 3 * len(others)))), {}, True)
+    if isinstance(function, Overlapped):  # whose function is the user's
+        converts = [one._received for one in (rows, *others) for _ in range(3)]
+        call.received = {i: convert for i, convert in enumerate(converts) if convert}
     widths = ((before, 1), (after, -1))
     given = [neighbours(rows if around is None else around, width, sign) for width, sign in widths]
     for other in others:

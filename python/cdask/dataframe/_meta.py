@@ -11,7 +11,7 @@ from .. import _abi, _arrow, _carried, _labels, _lifetime, _tasks
 from .._dask_protocol import is_dask_collection
 from .._warnings import advise
 from ._level_words import with_known_categories
-from ._nullable import types_of
+from ._nullable import as_for_user, types_of
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
             "M": pd.to_datetime(["2000-01-01", "2000-01-02"]),
@@ -101,12 +101,13 @@ def is_near(rows):
     return rows.explain().count("\n  pass ") == 1
 
 
-def inferred_meta(lazies, func, args, kwargs):
+def inferred_meta(lazies, func, args, kwargs, for_user):
     """What `func` gives for two rows of made-up values, which are in the slots of its arguments. If it fails with these, it gets
     the first real ones, which are computed for it."""
     call = _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True)
     try:
-        return call.run([None if one is None else one._example() for one in lazies])
+        return call.run([None if one is None else as_for_user(one._example(), one) if for_user else one._example()
+                         for one in lazies])
     except Exception:
         return of_first_rows(call, lazies, func)
 

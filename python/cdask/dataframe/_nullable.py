@@ -3,7 +3,7 @@ has plain types and says which columns have these; what comes in is converted he
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 import numpy as np
@@ -11,14 +11,26 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _labels, _tasks
-from ._arrow_backed import dtype_of_name, has_mark, is_arrow_time, marked
-from ._carried_labels import type_of_labels, with_plain_labels
+from ._arrow_backed import (
+    arrow_times,
+    as_backed,
+    backed_dtype,
+    dtype_of_name,
+    has_mark,
+    is_arrow_time,
+    kinds_of,
+    marked,
+    with_level_kinds,
+)
+from ._carried_labels import type_of_labels, with_index_kind, with_plain_labels
 
 NULLABLE, DATE = 0x8000, 0x4000  # in the number of a type
 
 
 def typed(column: Any, dtype: Any) -> Any:
     """A Series or Index with its type."""
+    if is_arrow_time(dtype):
+        return as_backed(column, dtype)
     if _carried.is_carried(dtype):
         is_series = isinstance(column, pd.Series)
         made = _carried.restored(column if is_series else pd.Series(column), dtype)
@@ -70,12 +82,42 @@ def kinds_of_levels(frame: Any) -> list[int]:
     return kinds
 
 
-def restoring(frame: Any) -> Restored | None:
-    """What gives results of `frame` their nullable types; None: it has none."""
+def restored_by(frame: Any, dtype_of: Callable[[int], Any]) -> Restored | None:
     kinds = [_abi.dk_frame_column_dtype(frame, i) for i in range(_abi.dk_frame_ncolumns(frame))]
-    columns = {i: _arrow.dtype(kind) for i, kind in enumerate(kinds) if is_restored(kind)}
-    levels = {i: _arrow.dtype(kind) for i, kind in enumerate(kinds_of_levels(frame)) if is_restored(kind)}
+    columns, levels = ({i: dtype for i, kind in enumerate(some) if (dtype := dtype_of(kind)) is not None}
+                       for some in (kinds, kinds_of_levels(frame)))
     return Restored(columns, levels) if columns or levels else None
+
+
+def restoring(frame: Any, for_user: bool = False) -> Restored | None:
+    """What gives results of `frame` their nullable types, and `for_user` Arrow-backed times theirs; None: it has none."""
+    return restored_by(frame, lambda kind: for_user and backed_dtype(kind) or (_arrow.dtype(kind) if is_restored(kind) else None))
+
+
+def receiving(lazy: Any, for_user: bool) -> Any:
+    """What converts a partition for a function: this package's own expect plain times."""
+    convert = lazy._received
+    return restoring(lazy._frame) if isinstance(convert, Restored) and not for_user else convert
+
+
+def as_for_user(example: Any, lazy: Any) -> Any:
+    """An example of `lazy` with the types that a user's function gets."""
+    restore = restored_by(lazy._frame, backed_dtype) if hasattr(lazy, "partitions") else None
+    return restore(example) if restore else example
+
+
+def with_plain_times(rows: Any) -> Any:
+    """Lazy rows for a writer of pandas that does not take Arrow-backed times, or formats them differently."""
+    def plain_times(column: Any) -> Any:
+        return column._like(_abi.dk_astype(column._frame, _arrow.unmarked(kinds_of(column)[0])))
+
+    names, levels = [rows._names()[i] for i in arrow_times(rows)], kinds_of_levels(rows._frame)
+    if names:
+        rows = plain_times(rows) if rows.ndim == 1 else rows._assigned({name: plain_times(rows[name]) for name in names})
+    if not any(map(backed_dtype, levels)):
+        return rows
+    kinds = list(map(_arrow.unmarked, levels))
+    return with_index_kind(rows, kinds[0]) if len(kinds) == 1 else with_level_kinds(rows, dict(enumerate(kinds)))
 
 
 def types_with_labels(rows: Any) -> list[Any]:

@@ -20,6 +20,7 @@ import pandas as pd
 
 from .. import _abi, _arrow, _carried, _tasks
 from ._arrow_backed import with_marks_of
+from ._carried_labels import with_index_mark_of
 from ._listing import list_files
 from ._mapped import divided
 from ._meta import example, example_index
@@ -115,7 +116,7 @@ class Mirror:
         like = pd.DataFrame({name: pd.Series([["a"]] * 2) if _carried.is_objects(of) else example(of)
                              for name, of in task.types.items()}, pd.RangeIndex(2)).set_axis(task.like_index)
         rows = numbers._mapped(_tasks.Call(task, (_tasks.Slot(0),), {}, True), _tasks.register(task), like, types=marked)
-        rows = with_marks_of(rows, local)
+        rows = with_index_mark_of(with_marks_of(rows, local), local)
         return divided(rows, local.divisions) if local.known_divisions else rows
 
 

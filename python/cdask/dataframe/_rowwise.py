@@ -18,10 +18,10 @@ from ._arguments import label_list
 from ._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from ._categories import with_real_categories
 from ._collections import Collection
-from ._exact_results import with_exact_integers
+from ._exact_results import ExactIntegers, with_exact_integers
 from ._frames import DataFrame, Rows
 from ._meta import example_index, first_rows, is_near, types_behind_object
-from ._nullable import restoring
+from ._nullable import as_for_user, receiving, restoring
 from ._scalars import Row
 from ._typed import Typed
 from ._user_meta import Mapping, is_narrow, mapped
@@ -47,7 +47,8 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     elif len(lazies) > 1:
         lazies = with_rows_of_first(lazies)
         call, rows = _tasks.Call(Apart(call, lazies), (_tasks.Slot(0),), {}, True), beside(lazies)
-    received = {0: restoring(rows._frame)} | {i: lazy._received for i, lazy in enumerate(given, 1)}
+    for_user = isinstance(function, ExactIntegers)
+    received = {0: restoring(rows._frame, for_user)} | {i: receiving(lazy, for_user) for i, lazy in enumerate(given, 1)}
     received = {i: convert for i, convert in received.items() if convert}
     build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions
     if meta is not None and getattr(function, "runs_user_code", False):
@@ -55,7 +56,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
         mapping = Mapping(rows, call, _tasks.register(function), build, given)
         return mapped(mapping, meta, is_narrow(meta), finish=first._of_values)
-    example = rows._example()
+    example = as_for_user(rows._example(), rows) if for_user else rows._example()
     behind_object = {} if meta is None else types_behind_object(meta, [rows, *given], call)
     meta = (made_of_examples(call, example, [rows, *given]) if meta is None
             else meta.iloc[:len(example)].set_axis(example.index[:len(meta)]))

@@ -10,6 +10,7 @@ from __future__ import annotations
 import ctypes
 import dataclasses
 import functools
+import inspect
 import itertools
 import sys
 from collections.abc import Callable, Iterator, Sequence
@@ -19,6 +20,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _compute, _tasks, config
+from ._arrow_backed import with_marks_of
 from ._deferred_schema import Calls, Plan, deferred
 from ._fitting import Fitted, columns_of, fitted, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
@@ -32,6 +34,13 @@ def is_users(function: Any) -> bool:
     """Whether `function` may have side effects. Those of this package and of pandas may be called with made-up rows."""
     own = str(getattr(function, "__module__", "")).partition(".")[0] in ("cdask", "pandas")
     return bool(vars(function).get("runs_user_code", not own)) if hasattr(function, "__dict__") else not own
+
+
+def shows_user(function: Any, args: tuple) -> bool:
+    """Whether the user's code gets the partitions, from this call or from a function of this package that it is passed to."""
+    is_pandas = str(getattr(function, "__module__", "")).startswith("pandas")
+    return is_users(function) or is_pandas or getattr(function, "shows_user", False) or any(
+        inspect.isfunction(one) and is_users(one) for one in args)
 
 
 def is_unknown(column: pd.Series) -> bool:
@@ -97,11 +106,13 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
 
     def from_all(options: dict[str, Any]) -> Any:
         # Tables can spill, and the store cannot.
-        return finish(from_all_results(mapping, complete, options, ResultStore(config.get("memory_budget", None) is None)))
+        store = ResultStore(config.get("memory_budget", None) is None)
+        return finish(with_marks_of(from_all_results(mapping, complete, options, store), mapping.rows))
 
     def from_first(options: dict[str, Any] | None) -> Any:
         made = (from_all_results(mapping, complete, options or {}, ResultStore()) if keeps_all
                 else from_first_results(mapping, complete, has_values, options))
+        made = with_marks_of(made, mapping.rows)
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
 
     numbered = meta.reset_index(drop=True)

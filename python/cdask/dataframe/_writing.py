@@ -13,6 +13,7 @@ from ..delayed import delayed
 from ._collections import Collection
 from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, needs_encoder
 from ._hdf import discard_hdf, hdf_writes
+from ._nullable import with_plain_times
 from ._remote_writing import upload_file, write_partition
 from ._write_calls import Format, delayed_files, is_local, lazy_files, local_path, paths_of, write_file
 
@@ -118,7 +119,8 @@ def write_files(rows: Any, paths: list[Any], format_of: Callable[[int], Format],
 def write_remote(rows: Any, method: str, urls: list[Any], settings: list[dict[str, Any]],
                  options: dict[str, Any] | None) -> list[Any]:
     """The same for URLs, to which pandas writes with these settings."""
-    writes = [delayed(write_partition)(part, method, url, one) for part, url, one in zip(rows.partitions, urls, settings)]
+    parts = with_plain_times(rows).partitions
+    writes = [delayed(write_partition)(part, method, url, one) for part, url, one in zip(parts, urls, settings)]
     return writes if options is None else list(compute_all(*writes, **options))
 
 
@@ -170,7 +172,7 @@ class Writing(Collection):
         """
         rows: Any = self
         if filename is None:
-            return rows.compute().to_csv(**kwargs)
+            return with_plain_times(rows).compute().to_csv(**kwargs)
         first_only = single_file if header_first_partition_only is None else header_first_partition_only
         if single_file and not first_only:
             raise ValueError("header_first_partition_only cannot be False in the single file mode.")
@@ -238,7 +240,7 @@ class Writing(Collection):
         """
         rows: Any = self
         if url_path is None:
-            return rows.compute().to_json(orient=orient, lines=bool(lines), **kwargs)
+            return with_plain_times(rows).compute().to_json(orient=orient, lines=bool(lines), **kwargs)
         if encoding.lower() not in ("utf-8", "utf8") or errors != "strict":
             raise NotImplementedError("to_json: files are written in UTF-8")
         mode, options = kwargs.pop("mode", "w"), (compute_kwargs or {}) if compute else None
@@ -321,7 +323,7 @@ class Writing(Collection):
         list or Delayed
             The paths.
         """
-        rows: Any = self
+        rows = with_plain_times(self)
         is_open = isinstance(path_or_buf, pd.HDFStore)
         if is_open and not compute:
             raise ValueError("to_hdf(): an open HDFStore is written at once: pass a path, or leave out compute=False")

@@ -1,5 +1,6 @@
 #include "frame/write/plan.h"
 
+#include "column/levels.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 #include "graph/task.h"
@@ -103,19 +104,27 @@ dk_status write_plan_staging(const struct write_plan *plan, struct staging *out,
 
 /* ---- from a frame ---- */
 
+static char nullable_flag(dk_type type)
+{
+    return type_is_nullable(type) || type_is_arrow(type) ? '1' : '0';
+}
+
 dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct arena *arena,
                               dk_error *err)
 {
     const struct dk_expression *expression = frame.expression;
     int32_t count = expression->ncolumns;
     char *id = arena_alloc(arena, STAGING_ID_SIZE);
-    char *nullables = arena_calloc(arena, (size_t)count + 2);
+    char *nullables = arena_calloc(arena, (size_t)count + ROW_KEY_MAX + 1);
     if (!id || !nullables)
         return error_nomem(err);
     staging_new_id(id);
     for (int32_t i = 0; i < count; i++)
-        nullables[i] = type_is_nullable(expression->columns[i]->type) ? '1' : '0';
-    nullables[count] = type_is_nullable(expression->rows->index_type) ? '1' : '0';
+        nullables[i] = nullable_flag(expression->columns[i]->type);
+    struct level levels[ROW_KEY_MAX] = {{.type = expression->rows->index_type}};
+    int32_t nlevels = levels_read(expression->rows->index_name, levels);
+    for (int32_t i = 0; i < nlevels || i == 0; i++)
+        nullables[count + i] = nullable_flag(levels[i].type);
     plan->id = id;
     plan->nullables = nullables;
     plan->is_numbered = rowset_source(expression->rows)->numbered;

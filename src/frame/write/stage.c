@@ -62,7 +62,7 @@ static dk_status check_keys(const struct stage *stage, const dk_table *table, dk
 {
     const struct write_plan *plan = &stage->job.plan;
     bool fits = (size_t)table->ncolumns > plan->keys.count &&
-                strlen(plan->nullables) == (size_t)table->ncolumns + 1;
+                strlen(plan->nullables) > (size_t)table->ncolumns;
     for (size_t i = 0; fits && i < plan->keys.count; i++)
         fits = hive_check_key(plan->keys.names[i], plan->key_types[i], NULL) == DK_OK &&
                type_base(plan->key_types[i]) == type_base(key_view(stage, table, i)->type);
@@ -78,7 +78,7 @@ static dk_status describe_keys(struct stage *stage, const dk_table *table, dk_er
     struct text entry;
     size_t count = plan->file.metadata.count, nvalues = (size_t)table->ncolumns - plan->keys.count;
     const char **metadata = arena_alloc(arena, (count + 2) * sizeof(*metadata));
-    char *nullables = arena_text(arena, plan->nullables, nvalues + 1);
+    char *nullables = arena_strdup(arena, plan->nullables);
     if (!metadata || !nullables)
         return error_nomem(err);
     for (size_t i = 0; i < plan->keys.count; i++)
@@ -91,7 +91,8 @@ static dk_status describe_keys(struct stage *stage, const dk_table *table, dk_er
     if (status == DK_OK && !(metadata[count + 1] = arena_strdup(arena, entry.data)))
         status = error_nomem(err);
     text_deinit(&entry);
-    nullables[nvalues] = plan->nullables[table->ncolumns];
+    const char *levels = plan->nullables + table->ncolumns;
+    memcpy(nullables + nvalues, levels, strlen(levels) + 1);
     stage->nullables = nullables;
     stage->options.metadata = (dk_names){metadata, count + 2};
     return status;

@@ -32,6 +32,8 @@ static void put_column(struct text *out, const struct parquet_out_column *column
     dk_type type = column->values->type;
     const char *kind = type_zone(type) ? "datetimetz" : types[type_base(type)];
     dk_type values = type_is_temporal(type) ? time_type(type_base(type), type_unit(type), 0) : type;
+    if (column->is_nullable)
+        values = type_is_temporal(type) ? type_with_arrow(type) : type_with_na(type);
     const struct column *words = column->values->dictionary;
     text_puts(out, "{\"name\": ");
     if (is_index && is_unnamed(column->name))
@@ -42,9 +44,7 @@ static void put_column(struct text *out, const struct parquet_out_column *column
     put_text(out, column->name);
     text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"%s\", \"metadata\": ",
                 kind ? kind : dk_type_name(type),
-                type == DK_CATEGORY
-                    ? "int32"
-                    : dk_type_name(column->is_nullable ? type_with_na(type) : values));
+                type == DK_CATEGORY ? "int32" : dk_type_name(values));
     if (type == DK_CATEGORY)
         text_printf(out, "{\"num_categories\": %lld, \"ordered\": %s}}",
                     words ? (long long)words->view.nrows : 0LL,
