@@ -178,3 +178,13 @@ def test_filters_of_folders_with_fractions(tmp_path: Path, how: str, value: obje
     dd.from_pandas(pd.DataFrame({"v": [1, 2, 3], "id": [0.0, 1.0, 2.5]}), npartitions=1).to_parquet(
         tmp_path / "fl", partition_on="id", write_index=False)
     assert dd.read_parquet(tmp_path / "fl", filters=[("id", how, value)]).v.compute().tolist() == rows
+
+
+@pytest.mark.parametrize("columns", [None, ["x"]])
+def test_folder_is_listed_once(tmp_path, monkeypatch, columns):
+    from cdask.dataframe import _parquet
+    dd.from_pandas(pd.DataFrame({"k": [1, 2], "x": [3, 4]})).to_parquet(tmp_path, partition_on="k")
+    calls, read = [], _parquet._abi.dk_read_parquet
+    monkeypatch.setattr(_parquet, "keys_of", None)
+    monkeypatch.setattr(_parquet._abi, "dk_read_parquet", lambda *args: calls.append(args) or read(*args))
+    assert dd.read_parquet(tmp_path, columns=columns).x.compute().tolist() == [3, 4] and len(calls) == 1

@@ -79,6 +79,7 @@ struct listing {
     struct arena *arena;
     dk_names endings;
     struct vector *files;
+    struct vector *others;
     dk_error *err;
 };
 
@@ -167,8 +168,10 @@ static dk_status add_matches(const struct listing *listing, const char *path, bo
 {
     struct vector matches;
     vector_init(&matches, listing->arena->memory, sizeof(char *));
-    dk_status status = (is_folder ? glob_folder : glob_pattern)(
-        listing->arena, path, listing->endings, &matches, listing->err);
+    dk_status status =
+        is_folder ? glob_folder(listing->arena, path, listing->endings, &matches, listing->others,
+                                listing->err)
+                  : glob_pattern(listing->arena, path, listing->endings, &matches, listing->err);
     for (size_t i = 0; i < matches.count && status == DK_OK; i++)
         status = add_path(listing, ((const char *const *)matches.data)[i]);
     if (status == DK_OK && !matches.count)
@@ -213,6 +216,7 @@ static uint64_t stamp_of(const char *folder)
 static dk_status add_settled(const struct listing *listing, const char *path, bool is_pattern,
                              const struct fs_path *folder)
 {
+    size_t nothers = listing->others ? listing->others->count : 0;
     for (size_t before = listing->files->count, attempt = 1;; attempt++) {
         uint64_t stamp = stamp_of(folder->text);
         DK_TRY(recover_from(*folder, listing->err));
@@ -220,6 +224,8 @@ static dk_status add_settled(const struct listing *listing, const char *path, bo
         if (status == DK_ENOMEM || attempt == LISTINGS_MAX || stamp == stamp_of(folder->text))
             return status;
         listing->files->count = before;
+        if (listing->others)
+            listing->others->count = nothers;
     }
 }
 
@@ -239,10 +245,11 @@ static dk_status add_name(const struct listing *listing, const char *name)
     return add_settled(listing, path, is_pattern, &folder);
 }
 
-dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
-                          dk_names endings, struct vector *found, dk_error *err)
+dk_status data_files_find_all(struct arena *arena, const char *const *paths, size_t npaths,
+                              dk_names endings, struct vector *found, struct vector *others,
+                              dk_error *err)
 {
-    const struct listing listing = {arena, endings, found, err};
+    const struct listing listing = {arena, endings, found, others, err};
     if (!npaths)
         return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
     for (size_t i = 0; i < npaths; i++) {
@@ -251,6 +258,12 @@ dk_status data_files_find(struct arena *arena, const char *const *paths, size_t 
         sort_files(found, before, endings.count > 0);
     }
     return DK_OK;
+}
+
+dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
+                          dk_names endings, struct vector *found, dk_error *err)
+{
+    return data_files_find_all(arena, paths, npaths, endings, found, NULL, err);
 }
 
 /* ---- opening ---- */

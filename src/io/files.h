@@ -24,6 +24,11 @@ struct data_file {
  * address of another machine), DK_ENOMEM. */
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err) DK_NODISCARD;
+/* The same. `others` (NULL: not wanted) gets the paths (const char *), in any order, of the files
+ * in folders that only their ending leaves out. */
+dk_status data_files_find_all(struct arena *arena, const char *const *paths, size_t npaths,
+                              dk_names endings, struct vector *found, struct vector *others,
+                              dk_error *err) DK_NODISCARD;
 
 /* The order of a dataset's files: numbers in names sort as numbers. */
 int data_names_compare(const char *a, const char *b);

@@ -21,6 +21,7 @@ struct walk {
     dk_names endings;
     bool needs_ending;
     struct vector *found;
+    struct vector *others;
     dk_error *err;
     char path[PATH_MAX]; /* the functions below take the length of the folder, with its slash */
 };
@@ -91,10 +92,10 @@ static dk_status append_name(struct walk *walk, size_t *length, const char *name
     return DK_OK;
 }
 
-static dk_status add_match(struct walk *walk)
+static dk_status add_path(struct walk *walk, struct vector *paths)
 {
     const char *path = arena_strdup(walk->arena, walk->path);
-    return path && vector_append(walk->found, &path, 1) == DK_OK ? DK_OK : error_nomem(walk->err);
+    return path && vector_append(paths, &path, 1) == DK_OK ? DK_OK : error_nomem(walk->err);
 }
 
 /* Whether the path, which ends in `name`, is a folder. A broken link may have been one, unless its
@@ -136,7 +137,11 @@ static dk_status match_deep(struct walk *walk, size_t length, const struct step 
     DK_TRY(check_folder(walk, name, entry->d_type, &is_folder));
     if (is_folder)
         return is_hidden ? DK_OK : enter_folder(walk, length, step->whole, step->ancestors);
-    return !step->rest && *name != '.' && is_data(walk, "*", name) ? add_match(walk) : DK_OK;
+    if (step->rest || *name == '.')
+        return DK_OK;
+    if (is_data(walk, "*", name))
+        return add_path(walk, walk->found);
+    return walk->others && *name != '_' ? add_path(walk, walk->others) : DK_OK;
 }
 
 /* An entry of a folder against any other part with wildcards. */
@@ -152,7 +157,7 @@ static dk_status match_entry(struct walk *walk, size_t length, const struct step
         if (!is_data(walk, step->part, name))
             return DK_OK;
         if (!step->rest)
-            return add_match(walk);
+            return add_path(walk, walk->found);
     }
     DK_TRY(check_folder(walk, name, entry->d_type, &is_folder));
     return is_folder ? enter_folder(walk, length, step->rest, step->ancestors) : DK_OK;
@@ -215,7 +220,7 @@ static dk_status match_literal(struct walk *walk, size_t length, const struct st
     if (length && lstat(walk->path, &info) < 0)
         return errno == ENOENT ? DK_OK : error_errno(walk->err, errno, walk->path);
     if (!step->rest)
-        return length ? add_match(walk) : DK_OK;
+        return length ? add_path(walk, walk->found) : DK_OK;
     if (length && stat(walk->path, &info) < 0)
         return error_errno(walk->err, errno, walk->path);
     bool is_folder = !length || S_ISDIR(info.st_mode); /* a pattern may begin with the root */
@@ -244,10 +249,14 @@ dk_status glob_pattern(struct arena *arena, const char *pattern, dk_names ending
 }
 
 dk_status glob_folder(struct arena *arena, const char *folder, dk_names endings,
-                      struct vector *found, dk_error *err)
+                      struct vector *found, struct vector *others, dk_error *err)
 {
-    struct walk walk = {
-        .arena = arena, .endings = endings, .needs_ending = true, .found = found, .err = err};
+    struct walk walk = {.arena = arena,
+                        .endings = endings,
+                        .needs_ending = true,
+                        .found = found,
+                        .others = others,
+                        .err = err};
     size_t length = 0;
     DK_TRY(append_name(&walk, &length, folder));
     while (length && walk.path[length - 1] == '/')

@@ -1,11 +1,13 @@
 """Reads Parquet files under the names of pandas' and Dask's options."""
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import functools
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _context
@@ -52,18 +54,42 @@ class Dataset:
     """Files of this machine with the options to read them, without those that the filters on Hive keys rule out."""
 
     def __init__(self, paths: Any, options: _abi.dk_parquet_options, groups: Groups) -> None:
-        self.paths, self.options = paths, options
-        files, keys = keys_of(paths, options)
-        wanted, self.groups = prune(keys, groups) if groups else (list(range(len(files))), [])
-        self.files, self.keys = [files[i] for i in wanted], keys.iloc[wanted]
-        if len(wanted) < len(files):
-            options.files = name_list(self.files)
+        self.paths, self.options, self.groups = paths, options, groups
+        self.opened: dict[tuple, Any] = {}  # by the columns, and whether the index is left out
+        self.wanted: Any = slice(None)
+        if groups:
+            files, keys = self.listing
+            self.wanted, self.groups = prune(keys, groups)
+            if len(self.wanted) < len(files):
+                options.files = name_list(self.files)
+
+    @functools.cached_property
+    def listing(self) -> tuple[list[str], pd.DataFrame]:
+        return keys_of(self.paths, self.options)
+
+    @functools.cached_property
+    def files(self) -> list[str]:
+        return pd.Series(self.listing[0], dtype=object).iloc[self.wanted].tolist()
+
+    @property
+    def keys(self) -> pd.DataFrame:
+        return self.listing[1].iloc[self.wanted]
+
+    def open_early(self, names: list[str] | None) -> None:
+        """Opens the files as read() will most likely do. That shows which there are, so that they are listed only once."""
+        with contextlib.suppress(KeyError, NotImplementedError, TypeError):  # which other options of the index may avoid
+            self.files = list(dict.fromkeys(rows.path for rows in rows_of_partitions(self.open_columns(names))))
+
+    def open_columns(self, names: list[str] | None) -> Any:
+        self.options.columns = name_list(names or ())
+        if (key := (*(names or ()), self.options.index_off)) not in self.opened:
+            with Told():
+                self.opened[key] = self.open(self.options.aggregate_files)
+        return self.opened[key]
 
     def read(self, names: list[str] | None, schema: pa.Schema, labels: list[str]) -> Any:
         """These columns (None: all), and the index. `labels` is the column that the library makes the index, if any."""
-        self.options.columns = name_list(names or ())
-        with Told():
-            rows = self.open(self.options.aggregate_files)
+        rows = self.open_columns(names)
         types = dict(zip(rows._names(), rows._types()))
         if any(pa.types.is_integer(field.type) and str(types.get(field.name)).lower() == "float64" for field in schema):
             schema = united_schema(schemas_of(self.files), schema.names, asks_all=True)  # later files may have decimals
@@ -85,12 +111,18 @@ class Dataset:
         return DataFrame(_abi.dk_read_parquet(_context.current(), name_list(self.paths), ctypes.byref(options)))
 
 
+def names_in(columns: str | Sequence[str] | None) -> list[str] | None:
+    return [columns] if isinstance(columns, str) else None if columns is None else list(columns)
+
+
 def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence[str] | None, index: Any,
              dtype_backend: Any) -> Any:
     """The dataframe that the caller has asked for. `read` is the method of `dataset`, or stands for it."""
-    wanted = [columns] if isinstance(columns, str) else None if columns is None else list(columns)
-    asked = [*(wanted or ()), *columns_of(dataset.groups)]
-    schema = united_schema(schemas_of(dataset.files), [name for name in asked if name not in dataset.keys])
+    wanted = names_in(columns)
+    schema = united_schema(schemas_of(dataset.files))
+    asked = [name for name in (*(wanted or ()), *columns_of(dataset.groups))
+             if name not in schema.names and name not in dataset.keys]
+    schema = united_schema(schemas_of(dataset.files), asked) if asked else schema
     labels = index_columns(schema, index)
     levels = {} if columns in labels else levels_made_here(schema, labels, index)
     if levels:
@@ -203,8 +235,11 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       categories=name_list(list(categories or ())), extensions=name_list(endings),
                                       calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files))
     groups = groups_of(filters) if filters else []
+    columns = columns if isinstance(columns, str) else names_in(columns)
     if system is None:
         files = Dataset(path, options, groups)
+        if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
+            files.open_early(names_in(columns))
         return selected(files, files.read, columns, index, dtype_backend)
     mirror = Mirror(system, path, endings)
     with mirror.made():

@@ -47,7 +47,7 @@ dk_status parquet_dataset_list(struct arena *arena, const char *folder, struct v
     if (fs_stat(folder).kind == FS_NONE)
         return DK_OK;
     vector_init(&paths, arena->memory, sizeof(const char *));
-    dk_status status = glob_folder(arena, folder, DK_NAMES(""), &paths, err);
+    dk_status status = glob_folder(arena, folder, DK_NAMES(""), &paths, NULL, err);
     for (size_t i = 0; i < paths.count && status == DK_OK; i++) {
         const char *path = ((const char *const *)paths.data)[i];
         struct dataset_file file = {fs_below(folder, path), path};

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "io/csv/name_map.h"
+#include "io/csv/paths.h"
 #include "io/fs/fs.h"
 #include "io/parquet/plan.h"
 
@@ -38,60 +39,57 @@ static bool are_usual(dk_names endings)
     return true;
 }
 
+/* A pipe or a broken link beside the data is no reason to wait or fail. */
 static bool has_magic(const char *path)
 {
     char magic[4];
-    return fs_read(path, 0, magic, sizeof(magic)) == 0 && memcmp(magic, "PAR1", sizeof(magic)) == 0;
+    struct fs_path resolved;
+    enum fs_kind kind = FS_NONE;
+    return fs_resolve(path, &resolved, &kind) == 0 && kind == FS_FILE &&
+           fs_read(path, 0, magic, sizeof(magic)) == 0 && memcmp(magic, "PAR1", sizeof(magic)) == 0;
 }
 
-/* `all` has the files with any ending. */
-static dk_status count_skipped(struct parquet_source *source, const struct vector *all,
+/* Counts the Parquet files among `others`, which were left out for their endings, unless they are
+ * named by themselves, too. */
+static dk_status count_skipped(struct parquet_source *source, const struct vector *others,
                                struct arena *scratch)
 {
     struct name_map read;
     DK_TRY(name_map_init(&read, scratch, (size_t)source->nfiles));
     for (int32_t i = 0; i < source->nfiles; i++)
         *name_map_add(&read, source->files[i].path) = 1;
-    for (size_t i = 0; i < all->count; i++) {
-        const char *path = ((const struct data_file *)all->data)[i].path;
-        if (name_map_get(&read, path) || !has_magic(path) || source->nskipped++)
-            continue;
-        source->first_skipped = arena_strdup(&source->arena, path);
-        if (!source->first_skipped)
+    for (size_t i = 0; i < others->count; i++) {
+        size_t nhere = 0;
+        const char *path =
+            csv_path_from_root(&source->arena, ((const char *const *)others->data)[i], &nhere);
+        if (!path)
             return DK_ENOMEM;
+        if (name_map_get(&read, path) || !has_magic(path))
+            continue;
+        if (!source->nskipped++ || data_names_compare(path, source->first_skipped) < 0)
+            source->first_skipped = path;
     }
     return DK_OK;
-}
-
-/* Finds the Parquet files that were left out for their endings. */
-static dk_status find_skipped(struct parquet_source *source, const char *const *paths,
-                              size_t npaths, dk_error *err)
-{
-    struct arena scratch;
-    struct vector all;
-    arena_init(&scratch, source->memory);
-    vector_init(&all, source->memory, sizeof(struct data_file));
-    /* A pipe or a broken link beside the data is no reason to fail. */
-    dk_status status = data_files_find(&scratch, paths, npaths, DK_NAMES(""), &all, NULL);
-    if (status != DK_ENOMEM)
-        status = count_skipped(source, &all, &scratch);
-    vector_deinit(&all);
-    arena_deinit(&scratch);
-    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
                              const dk_parquet_options *options, dk_error *err)
 {
-    struct vector found;
+    struct arena scratch;
+    struct vector found, others;
+    arena_init(&scratch, source->memory);
     vector_init(&found, source->memory, sizeof(struct data_file));
+    vector_init(&others, source->memory, sizeof(const char *));
     dk_status status =
-        data_files_find(&source->arena, paths, npaths, endings_of(options), &found, err);
+        data_files_find_all(&source->arena, paths, npaths, endings_of(options), &found,
+                            are_usual(options->extensions) ? &others : NULL, err);
     if (status == DK_OK)
         status = keep_files(source, &found, err);
-    if (status == DK_OK && are_usual(options->extensions))
-        status = find_skipped(source, paths, npaths, err);
+    if (status == DK_OK && others.count && count_skipped(source, &others, &scratch) != DK_OK)
+        status = error_nomem(err);
+    vector_deinit(&others);
     vector_deinit(&found);
+    arena_deinit(&scratch);
     return status;
 }
 
