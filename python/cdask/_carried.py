@@ -6,6 +6,7 @@ order, and periods and times of day whole numbers. src/column/nullable.h says wh
 from __future__ import annotations
 
 import datetime
+import io
 import pickle
 from typing import Any
 
@@ -188,11 +189,32 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
     return made if isinstance(dtype, pd.ArrowDtype) else made.astype(object).where(~missing, None)
 
 
+def has_map(of: pa.DataType) -> bool:
+    return pa.types.is_map(of) or any(has_map(of.field(i).type) for i in range(of.num_fields))
+
+
+def with_arrow_type(cells: pd.Series, of: pa.DataType) -> pd.Series:
+    """Encoded objects with their type behind each pickle, where loading does not look. Maps need that: they are lists of pairs,
+    of which Arrow would make lists of lists."""
+    return cells + pickle.dumps(of, 5).decode("latin-1")
+
+
+def arrow_type_of(cells: pd.Series) -> pa.DataType | None:
+    """The type that with_arrow_type() has given all of them, if any."""
+    if (cells := cells.dropna()).empty:
+        return None
+    first = io.BytesIO(cells.iloc[0].encode("latin-1"))
+    pickle.load(first)
+    rest = first.read()
+    return pickle.loads(rest) if rest and cells.str.endswith(rest.decode("latin-1")).all() else None
+
+
 def in_arrow(column: pd.Series, dtype: Any) -> pa.Array:
     """What stands for the values of a column, as these are in Arrow."""
     values = restored(column, dtype)
     try:
-        made = pa.array(values, pa.time64("us") if is_times(dtype) else None, from_pandas=True)
+        made = pa.array(values, pa.time64("us") if is_times(dtype) else arrow_type_of(column) if is_objects(dtype) else None,
+                        from_pandas=True)
     except pa.ArrowException as problem:
         raise TypeError(f"column {column.name!r} has values of several types, which Arrow does not have: {problem}") from None
     return made.combine_chunks() if isinstance(made, pa.ChunkedArray) else made

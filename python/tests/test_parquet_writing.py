@@ -192,7 +192,7 @@ def test_folders_of_days(tmp_path: Path) -> None:
     days = [datetime.date(2023, 1, 1), None, datetime.date(2023, 1, 2)]
     for kind in ("date32[pyarrow]", object):
         df = dd.from_pandas(pd.DataFrame({"d": pd.Series(days, dtype=object).astype(kind), "x": [1, 2, 3]}), npartitions=2)
-        assert df.d.compute().tolist() == days
+        assert df.d.compute().tolist() == pd.Series(days, dtype=object).astype(kind).tolist()
         df.to_parquet(tmp_path / str(kind), partition_on="d")
         assert sorted(os.listdir(tmp_path / str(kind))) == ["d=2023-01-01", "d=2023-01-02", "d=__HIVE_DEFAULT_PARTITION__"]
     times = dd.from_pandas(pd.Series(pd.to_datetime(["2023-01-01 05:00"])), npartitions=1)

@@ -18,6 +18,7 @@ import pyarrow as pa
 from .. import _abi, _arrow, _carried, _labels, _tasks, _values
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
+from ._stored_types import converted, guessed_map, stored_like, united
 
 UNITS = {"D": "D", "s": "s", "m": "ms", "u": "us", "n": "ns"}
 
@@ -170,15 +171,33 @@ def declared_type(of: Any) -> pa.DataType | None:
     return pa.from_numpy_dtype(of) if isinstance(of, np.dtype) and of.kind in "iub" else None
 
 
-class ArrowEncoder(Encoder):
-    """Makes Arrow tables that have the same types for all partitions. `types` are those that the user has asked for."""
+class MapEncoder(Encoder):
+    """For formats that have maps. `types` are those that the user has asked for, `stored` some that the files have to which
+    these are appended."""
 
-    def __init__(self, rows: Any, types: dict[str, pa.DataType]) -> None:
-        super().__init__(rows, notes_dtypes=True)
+    def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType], notes_dtypes: bool) -> None:
+        super().__init__(rows, notes_dtypes)
+        self.objects = [name for name, of in zip(self.names, rows._types()) if _carried.is_objects(of)]
+        self.maps = {name: of for name, of in types.items() if _carried.has_map(of)}
+        self.stored_maps = {name for name, of in stored.items() if pa.types.is_map(of)}
+
+    def restored(self, part: Any) -> Any:
+        rows = super().restored(part)
+        for name in self.objects if part.ndim == 2 and part.columns.is_unique else ():
+            if name in part and (of := _carried.arrow_type_of(part[name]) or self.maps.get(name)
+                                 or guessed_map(rows[name], name in self.stored_maps)):
+                rows[name] = pd.array(pa.array(rows[name], of, from_pandas=True), pd.ArrowDtype(of))
+        return rows
+
+
+class ArrowEncoder(MapEncoder):
+    """Makes Arrow tables that have the same types for all partitions."""
+
+    def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType]) -> None:
+        super().__init__(rows, types, stored, notes_dtypes=True)
         all_types = types_with_labels(rows)
         self.columns = {str(name): declared_type(of) for name, of in zip(self.names, all_types)}
         self.levels, self.types = [declared_type(of) for of in all_types[len(self.names):]], types
-        self.objects = [name for name, of in zip(self.names, all_types) if _carried.is_objects(of)]
 
     def table_of(self, part: Any) -> pa.Table:
         """The library gives a RangeIndex where no index is to be written."""
@@ -200,26 +219,16 @@ def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
     for noted, field, is_declared in zip(notes["columns"], table.schema, are_declared):
         if is_declared and (pa.types.is_integer(field.type) or pa.types.is_boolean(field.type)):
             noted["pandas_type"] = noted["numpy_type"] = np.dtype(field.type.to_pandas_dtype()).name
+        if is_declared and (pa.types.is_time(field.type) or field.type == pa.float16()) or _carried.has_map(field.type):
+            noted["numpy_type"] = "float16" if field.type == pa.float16() else "object"  # pandas would convert to the noted one
     return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
-
-
-def stored_like(schema: pa.Schema, old: pa.Schema) -> pa.Schema:
-    """Takes from `old` what values do not tell: the precision of decimals, and the type of nulls and empty lists."""
-    def is_open(of: pa.DataType, there: pa.DataType) -> bool:
-        if pa.types.is_list(of) and (pa.types.is_list(there) or pa.types.is_large_list(there)):
-            return is_open(of.value_type, there.value_type)
-        return pa.types.is_null(of) or (pa.types.is_decimal(of) and pa.types.is_decimal(there) and of.scale <= there.scale)
-
-    types = dict(zip(old.names, old.types))
-    return pa.schema([field.with_type(types[field.name]) if field.name in types and is_open(field.type, types[field.name])
-                      else field for field in schema])
 
 
 class ParquetEncoder(ArrowEncoder):
     """`options` are those of pyarrow's write_table()."""
 
-    def __init__(self, rows: Any, types: dict[str, pa.DataType], options: dict[str, Any]) -> None:
-        super().__init__(rows, types)
+    def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType], options: dict[str, Any]) -> None:
+        super().__init__(rows, types, stored)
         self.options = options
 
     def run(self, arguments: list[Any]) -> bytes | None:
@@ -242,15 +251,17 @@ class ParquetEncoder(ArrowEncoder):
         from pyarrow import parquet
         try:
             schemas = [parquet.read_schema(os.fsdecode(one)) for one in examples]
-            common = pa.unify_schemas(schemas, promote_options="permissive")
+            common = united(schemas)
             if old is not None:
                 common = stored_like(common, parquet.read_schema(os.fsdecode(old)))
             with parquet.ParquetFile(os.fsdecode(path)) as file:
                 if file.schema_arrow.types == common.types:
                     return None
                 table = file.read()
-            return self.file_of(table.cast(common.with_metadata(table.schema.metadata)))
-        except (pa.ArrowTypeError, pa.ArrowInvalid, pa.ArrowNotImplementedError) as problem:
+            columns = [converted(column, of) for column, of in zip(table.columns, common.types)]
+            changed = [found != of for found, of in zip(table.schema.types, common.types)]
+            return self.file_of(with_plain_notes(pa.table(columns, common.with_metadata(table.schema.metadata)), changed))
+        except (pa.ArrowTypeError, pa.ArrowNotImplementedError, ValueError) as problem:
             raise TypeError("to_parquet: the values do not fit one type, and a dataset has one schema: "
                             f"{problem}. Convert the column first, or pass its type in schema=") from None
 
@@ -259,7 +270,7 @@ class FeatherEncoder(ArrowEncoder):
     """Encodes all rows at once, as pyarrow finds the type of objects by all values."""
 
     def __init__(self, rows: Any, compression: str | None, chunksize: int, is_stream: bool) -> None:
-        super().__init__(rows, {})
+        super().__init__(rows, {}, {})
         self.compression = None if compression in ("none", "uncompressed") else compression
         self.chunksize, self.is_stream = chunksize, is_stream
 
@@ -271,11 +282,11 @@ class FeatherEncoder(ArrowEncoder):
         return out.getvalue()
 
 
-class OrcEncoder(Encoder):
+class OrcEncoder(MapEncoder):
     """Columns have their declared types in each file, even where values are missing."""
 
     def __init__(self, rows: Any, write_index: bool) -> None:
-        super().__init__(rows)
+        super().__init__(rows, {}, {}, notes_dtypes=False)
         self.write_index = write_index
         declared = zip(self.names, map(declared_type, rows._types()))
         self.types = {name: pd.ArrowDtype(of) for name, of in declared if of is not None}

@@ -334,7 +334,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         may stand for Arrow-backed ones."""
         meta = as_meta(meta)
         types = {**(self._types_made(meta) if types is None else types), **(behind_object or {})}
-        carried, labels = {key: of for key, of in types.items() if _carried.is_carried(of)}, type_of_labels(meta.index)
+        carried = {key: of for key, of in types.items() if _carried.is_carried(of) or _arrow.is_dates(of)}
+        labels = type_of_labels(meta.index)
         if carried or labels is not None:
             slots = tuple(map(_tasks.Slot, range(1 + len(given) + (build is _abi.dk_map_numbered_partitions))))
             call = _tasks.Call(Plain(call, carried), slots, {}, True)

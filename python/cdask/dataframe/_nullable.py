@@ -157,6 +157,11 @@ def plain(thing: Any, types: dict[Any, Any]) -> Any:
     """A pandas object with what stands for values that the library has to carry.   Errors: TypeError, they are others."""
     carried, labels = {name: of for name, of in types.items() if _carried.is_carried(of)}, type_of_labels(thing.index)
     thing = thing if labels is None else with_plain_labels(thing, labels)
+    for name in (name for name, of in types.items() if _arrow.is_dates(of)):  # without any, they would be taken for strings
+        if isinstance(thing, pd.Series) and thing.dtype == object and thing.isna().all():
+            thing = thing.astype("M8[ns]")
+        elif thing.ndim == 2 and name in thing and thing[name].ndim == 1 and thing[name].isna().all():
+            thing = thing.astype({name: "M8[ns]"})
     if not carried or isinstance(thing, pd.Series):
         return _carried.encoded(thing, carried[None]) if carried else thing
     columns = {i: _carried.encoded(column, carried[name]) if name in carried else column

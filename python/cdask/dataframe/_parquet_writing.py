@@ -13,6 +13,7 @@ from ._collections import Collection
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import place_of
 from ._remote_writing import upload_folder
+from ._stored_types import types_to_append
 from ._write_calls import local_path, tell_of_older
 
 # Options that ask for what happens anyway.
@@ -163,10 +164,11 @@ class ParquetWriting(Collection):
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
             metadata=name_list(metadata_list(custom_metadata)), partition_on=label_list(keys), append=append, overwrite=overwrite,
             ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
-        encoder = None
-        if types or codec == "brotli" or needs_encoder(frame.drop(columns=keys, errors="ignore") if keys else frame, True):
+        encoder, stored = None, types_to_append(frame, folder) if append else {}
+        values = frame.drop(columns=keys, errors="ignore") if keys else frame
+        if types or stored or codec == "brotli" or needs_encoder(values, True):
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
-            encoder = ParquetEncoder(frame, types, settings)
+            encoder = ParquetEncoder(frame, types, stored, settings)
             options.compression = b"none" if codec == "brotli" else options.compression
         written = lazy_dataset(frame, folder, options, encoder, name_function)
         if not compute:

@@ -15,6 +15,7 @@ from .. import _abi, _carried, _tasks
 from ._file_types import type_made
 from ._listing import Rows
 from ._meta import example
+from ._nullable import with_types
 from ._typed import type_with_na
 
 # Reads a column in a range of rows, which is not empty. None: the file lacks the column.
@@ -50,6 +51,7 @@ class Reading:
 
     def __init__(self, read: ReadColumn, partitions: list[Rows], name: str, index_type: Any, label: str) -> None:
         self.read, self.partitions, self.name, self.index_type, self.__name__ = read, partitions, name, index_type, label
+        self.encodes = False  # its objects itself, with their type
 
     def __call__(self, part: pd.Series, numbers: pd.Series) -> pd.Series:
         rows, index = self.partitions[int(numbers.iloc[0])], part.index
@@ -60,7 +62,8 @@ class Reading:
             return pd.Series([None] * len(part), index, dtype=object, name=self.name)
         if len(column) != len(part):
             raise ValueError(f"{rows.path}: the file has changed since it was opened")
-        return column.to_pandas(integer_object_nulls=True).set_axis(index).rename(self.name)
+        made = column.to_pandas(integer_object_nulls=True).set_axis(index).rename(self.name)
+        return _carried.with_arrow_type(_carried.encoded(made, _carried.OBJECTS), column.type) if self.encodes else made
 
 
 def with_foreign(frame: Any, partitions: list[Rows], fields: list[pa.Field], read: ReadColumn, label: str) -> Any:
@@ -76,5 +79,8 @@ def with_foreign(frame: Any, partitions: list[Rows], fields: list[pa.Field], rea
         like = like.set_axis(index.repeat(len(like)))
         reading = Reading(read, partitions, field.name, index.dtype, label)
         call = _tasks.Call(reading, (_tasks.Slot(0), _tasks.Slot(1)), {}, True)
-        columns[field.name] = labels._mapped(call, _tasks.register(reading), like, _abi.dk_map_rows, [numbers], {None: of})
+        reading.encodes = _carried.has_map(field.type)
+        like, types = (like.astype("str"), {}) if reading.encodes else (like, {None: of})
+        made = labels._mapped(call, _tasks.register(reading), like, _abi.dk_map_rows, [numbers], types)
+        columns[field.name] = with_types(made, {None: of}) if reading.encodes else made
     return frame._assigned(columns)

@@ -11,6 +11,7 @@ static bool same_element(const struct parquet_element *a, const struct parquet_e
                         a->scale == b->scale && a->ndigits == b->ndigits &&
                         a->unit_ns == b->unit_ns && a->zone == b->zone && a->width == b->width &&
                         a->is_unsigned == b->is_unsigned && a->meaning == b->meaning &&
+                        a->is_duration == b->is_duration &&
                         strcmp(a->period ? a->period : "", b->period ? b->period : "") == 0;
     return strcmp(a->name, b->name) == 0 && a->repetition == b->repetition &&
            a->nchildren == b->nchildren && (a->nchildren || is_same_leaf);
