@@ -526,7 +526,8 @@ typedef struct dk_file_options {
     const char *encoder;
     dk_value encoder_argument;
     bool make_folders;
-    uint64_t reserved[11];
+    int64_t check_inputs;
+    uint64_t reserved[10];
 } dk_file_options;
 typedef struct dk_json_options {
     const dk_column_type *dtype;

@@ -52,7 +52,13 @@ typedef struct dk_file_options {
     const char *encoder;
     dk_value encoder_argument;
     bool make_folders; /* dk_to_files(): the commit makes the folders that are missing */
-    uint64_t reserved[11];
+    /* dk_to_files() refuses to leave an input file beside the new ones if its name differs from
+     * theirs only in numbers, or if both are ORC files. 0: if there are several paths; positive:
+     * also for one; negative: never. An input file is one that a reader reads, or that a table of
+     * dk_from_table() lists in the first value of a column "cdask.files", each path ended by a zero
+     * byte: so a function that reads files can declare them. */
+    int64_t check_inputs;
+    uint64_t reserved[10];
 } dk_file_options;
 
 #ifdef __cplusplus

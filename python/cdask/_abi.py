@@ -409,7 +409,7 @@ class dk_file_options(Structure):
                 ("double_precision", c_int32), ("force_ascii", c_bool), ("date_unit", c_char_p),
                 ("progress", CFUNCTYPE(None, c_void_p, c_int32, c_int32)), ("progress_self", c_void_p),
                 ("mode", c_char_p), ("encoder", c_char_p), ("encoder_argument", dk_value), ("make_folders", c_bool),
-                ("reserved", c_uint64 * 11)]
+                ("check_inputs", c_int64), ("reserved", c_uint64 * 10)]
 
 
 dk_summary = c_int

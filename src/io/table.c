@@ -167,3 +167,8 @@ struct source *table_as_source(dk_table *table, int32_t npartitions)
     source->npartitions = npartitions;
     return &source->source;
 }
+
+const dk_table *table_of_source(const struct source *source)
+{
+    return source->type->npartitions == count_partitions ? table_of(source)->table : NULL;
+}

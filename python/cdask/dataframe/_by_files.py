@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 import pandas as pd
@@ -10,7 +10,7 @@ import pandas as pd
 from .. import _tasks
 from ._file_systems import is_address
 from ._listing import list_files
-from ._mapped import from_map
+from ._mapped import Made, from_calls
 from ._meta import as_meta
 from ._typed import Typed
 
@@ -29,14 +29,15 @@ def read_files(reader: Callable, paths: Any, meta: Any = None, **options: Any) -
     meta = reader(files[0], **options) if meta is None else as_meta(meta)
     if isinstance(meta, pd.DataFrame) and meta.columns.is_unique:
         reader, options = Typed(_tasks.Call(reader, (_tasks.Slot(0),), options, True), meta, only_missing=True), {}
-    return from_map(reader, files, meta=meta, **options)
+    return from_calls(Made(reader, [(file,) for file in files], (), options, None), meta, files=files)
 
 
-def from_parts(reader: Callable, parts: list[Any], meta: Any = None, divisions: Any = None, **options: Any) -> Any:
+def from_parts(reader: Callable, parts: list[Any], meta: Any = None, divisions: Any = None, files: Iterable[str] = (),
+               **options: Any) -> Any:
     """A partition for each of `parts`, which `reader` makes of it. Whole numbers that some of them lack have one type in all."""
     meta = reader(parts[0], **options) if meta is None else as_meta(meta)
     reader = Typed(_tasks.Call(reader, (_tasks.Slot(0),), options, True), meta)
-    return from_map(reader, parts, meta=meta, divisions=divisions)
+    return from_calls(Made(reader, [(part,) for part in parts], (), {}, None), meta, divisions, files)
 
 
 def read_fwf(urlpath: Any, blocksize: Any = "default", storage_options: Any = None, meta: Any = None, **kwargs: Any) -> Any:

@@ -93,7 +93,8 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
     is_cut = (blocksize is not None and options["lines"] and not column and engine in ACCEPTED["engine"]
               and options.get("encoding") in ACCEPTED["encoding"] and options.get("compression") in (None, "infer"))
     if is_cut and not any(path.endswith(COMPRESSED) for path in files_of(paths)):
-        return from_parts(read_block, blocks_of(paths, size_of_blocks(blocksize)), meta, function=pd.read_json, options=options)
+        blocks = blocks_of(paths, size_of_blocks(blocksize))
+        return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, options=options)
     if blocksize is not None:
         raise ValueError("read_json: blocksize is for lines of records that the library reads itself: leave it out, and each "
                          "file is a partition")

@@ -66,12 +66,18 @@ def from_map(func: Callable, *iterables: Iterable[Any], args: tuple = (), meta: 
     ValueError
         There is nothing to call it with, or there are different numbers of items.
     """
+    return from_calls(Made(func, list(zip(*iterables, strict=True)), args, kwargs, label), meta, divisions)
+
+
+def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str] = ()) -> Any:
+    """A partition for each item of `call`. Writers must not leave the `files` that it reads beside their own (cdask/files.h)."""
     from ._io import from_pandas
-    items = list(zip(*iterables, strict=True))
-    if not items:
+    count = len(call.items)
+    if not count:
         raise ValueError("from_map(): at least one item is needed, as each makes a partition")
-    call = Made(func, items, args, kwargs, label)
-    numbers = from_pandas(pd.Series(np.arange(len(items))), npartitions=len(items))
+    listed = "".join(f"{path}\0" for path in dict.fromkeys(files)).encode(errors="replace").decode()
+    table = pd.DataFrame({"number": np.arange(count), "cdask.files": [listed, *[""] * (count - 1)]})
+    numbers = from_pandas(table, npartitions=count)["number"].rename(None)
     made = numbers.map_partitions(call, meta=call(pd.Series([0])) if meta is None else meta)
     return made if divisions is None or None in divisions else divided(made, divisions)
 

@@ -4,18 +4,22 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 import pandas as pd
+import pyarrow as pa
 
-from .. import _abi
+from .. import _abi, _arrow, _carried
 from ..delayed import delayed
 from ._arguments import refuse
 from ._by_files import from_parts
 from ._collections import Collection
 from ._encoders import OrcEncoder
+from ._file_types import is_foreign, type_made
 from ._listing import list_files
+from ._meta import example
+from ._user_meta import with_index_of
 from ._write_calls import is_local, lazy_files, local_path, path_when_written, tell_of_older
 
 # The path of a file, and the numbers of those of its stripes that a partition has; None: all.
@@ -51,8 +55,37 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     """
     refuse("read_orc", {"engine": engine, "storage_options": storage_options}, engine=("pyarrow", None),
            storage_options=(None, {}))
-    return from_parts(read_stripes, parts_of(list_files(path, [".orc"]), int(split_stripes or 0), bool(aggregate_files)), meta,
-                      columns=None if columns is None else list(columns), index=index)
+    files, columns = list_files(path, [".orc"]), None if columns is None else list(columns)
+    parts = parts_of(files, int(split_stripes or 0), bool(aggregate_files))
+    meta = example_of(parts, columns, index) if meta is None else meta
+    return from_parts(read_stripes, parts, meta, files=files, columns=columns, index=index)
+
+
+def stored_types(paths: Iterable[str], names: list[str]) -> dict[str, pa.DataType]:
+    """The types of these columns, unless they are strings in all files: to_orc() writes those where it has no value."""
+    from pyarrow import orc
+    found: dict[str, pa.DataType] = {}
+    for path in paths:
+        if len(found) == len(names):
+            break
+        with naming(path):
+            schema = orc.ORCFile(path).schema
+        found = {field.name: field.type for field in schema if field.name in names and field.type != pa.string()} | found
+    return found
+
+
+def example_of(parts: list[list[Stripes]], columns: list[str] | None, index: str | None) -> pd.DataFrame:
+    """The first partition that has rows, with made-up values in the columns whose type does not show beside nulls."""
+    for part in parts:
+        if len(rows := read_stripes(part, columns, index)):
+            break
+    rows = rows if len(rows) else with_index_of(rows, rows.reindex(example(rows.index.dtype).rename(rows.index.name)))
+    blank = [name for name, column in rows.items() if column.dtype.kind == "O" and (
+        column.isna().all() or pd.api.types.infer_dtype(column) == "boolean")]
+    for name, of in stored_types(dict.fromkeys(path for part in parts for path, _ in part), blank).items():
+        dtype = type_made(of) if is_foreign(of) else _arrow.DATES if pa.types.is_date(of) else pa.array([], of).to_pandas().dtype
+        rows[name] = pd.Series([b""] if _carried.is_objects(dtype) else example(dtype)).iloc[[0] * len(rows)].set_axis(rows.index)
+    return rows
 
 
 def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Stripes]]:
@@ -82,8 +115,13 @@ def naming(path: str) -> Iterator[None]:
         raise type(problem)(f"{path}: {problem}") from None
 
 
+def with_untyped_nulls(table: pa.Table) -> pa.Table:
+    """Its columns without any value then go with those of other files."""
+    return pa.table([pa.nulls(len(column)) if column.null_count == len(column) else column for column in table.columns],
+                    table.column_names)
+
+
 def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | None) -> pd.DataFrame:
-    import pyarrow as pa
     from pyarrow import orc
     wanted = columns if columns is None or index in (None, *columns) else [*columns, index]
     tables = []
@@ -95,8 +133,12 @@ def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | No
                 raise ValueError(f"{path}: no column {missing.pop()!r}; there are: {', '.join(file.schema.names)}")
             tables.append(file.read(columns=wanted) if stripes is None else
                           pa.Table.from_batches([file.read_stripe(i, columns=wanted) for i in stripes]))
-    rows = pa.concat_tables(tables).to_pandas()
-    rows = rows if wanted is None else rows[wanted]
+    tables = tables if all(one.schema == tables[0].schema for one in tables) else list(map(with_untyped_nulls, tables))
+    table = pa.concat_tables(tables, promote_options="default")
+    nested = [field.name for field in table.schema if pa.types.is_nested(field.type)]  # whose integers must not become floats
+    rows = table.drop_columns(nested).to_pandas()
+    rows = rows.assign(**{name: table[name].to_pandas(integer_object_nulls=True) for name in nested})
+    rows = rows[table.column_names if wanted is None else wanted]
     if index is None:
         return rows
     return rows.drop(columns=index).set_axis(pd.Index(rows[index]))  # set_index() may change its type
@@ -139,7 +181,7 @@ class OrcWriting(Collection):
         options = _abi.dk_file_options(compression=b"none", no_index=not write_index, make_folders=True)
         tell_of_older(paths, glob.glob(os.path.join(glob.escape(os.path.dirname(paths[0])), "*.orc")), "to_orc",
                       "Remove what is no longer wanted")
-        written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)))
+        written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)), 1)
         if not compute:
             return delayed(path_when_written)(written, paths)
         written.compute(**(compute_kwargs or {}))

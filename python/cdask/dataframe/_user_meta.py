@@ -137,7 +137,8 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
 
 def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any], store: ResultStore) -> Any:
     kept = mapping.untyped(store).persist(**options)
-    return mapping_of(kept["result"], store.take).typed(complete(unpickled(kept["sample"].compute(**options))))
+    meta = complete(unpickled(kept["sample"].compute(**options)))
+    return in_place_of(mapping.typed(meta), [mapping_of(kept["result"], store.take).typed(meta)])
 
 
 def count_at_once(options: dict[str, Any] | None) -> int:
@@ -170,12 +171,17 @@ def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_val
             break
     meta, one_row = complete(sample), from_pandas(pd.Series([0]), npartitions=1)
     parts = [mapping_of(one_row, second_argument, result).typed(meta) for result in kept]
-    if len(kept) < mapping.rows.npartitions:
-        parts.append(mapping.typed(meta).partitions[len(kept):])
-    if len(parts) == 1:
-        return parts[0]
-    frames = (_abi.dk_frame * len(parts))(*(one._frame for one in parts))  # concat() would compute rows to compare categories
-    return type(parts[0])(_abi.dk_concat(frames, len(parts), ctypes.byref(_abi.dk_concat_options())))
+    return in_place_of(mapping.typed(meta), parts)
+
+
+def in_place_of(rows: Any, parts: list[Any]) -> Any:
+    """`rows`, with `parts` in place of their first partitions, which are then not computed. The expression still shows which
+    files the rows come from, so that writers can look at that."""
+    frames = (_abi.dk_frame * (len(parts) + 1))(*(one._frame for one in (*parts, rows)))
+    # concat() would compute rows to compare categories.
+    both = type(rows)(_abi.dk_concat(frames, len(frames), ctypes.byref(_abi.dk_concat_options())))
+    count = both.npartitions - rows.npartitions
+    return both.partitions[[*range(count), *range(2 * count, both.npartitions)]]
 
 
 def beside(rows: Any, made: Any, name: bytes) -> Any:

@@ -74,10 +74,12 @@ def paths_of(filename: Any, count: int, name_function: Callable[[int], str] | No
     return paths
 
 
-def lazy_files(rows: Any, paths: Sequence[Any], how: Format) -> Any:
-    """A lazy dataframe that writes a file for each partition, and commits them together."""
+def lazy_files(rows: Any, paths: Sequence[Any], how: Format, check_inputs: int) -> Any:
+    """A lazy dataframe that writes a file for each partition, and commits them together. `check_inputs` is as in
+    cdask/files.h."""
     from ._frames import DataFrame
     options, encoder = how
+    options.check_inputs = check_inputs
     with encoding_with(encoder, options):
         return DataFrame(_abi.dk_to_files(rows._frame, name_list(paths), ctypes.byref(options)))
 
@@ -108,7 +110,7 @@ class DelayedWrite:
 
     def write(self, numbers: list[int]) -> list[Delayed]:
         paths = [self.paths[i] for i in numbers]
-        written = delayed(len)(lazy_files(self.rows.partitions[numbers], paths, self.format_of(numbers[0])))
+        written = delayed(len)(lazy_files(self.rows.partitions[numbers], paths, self.format_of(numbers[0]), -1))
         return [delayed(path_when_written)(written, path) for path in paths]
 
     def file(self, number: int) -> DelayedFile:

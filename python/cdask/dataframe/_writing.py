@@ -108,11 +108,14 @@ def write_csv_file(rows: Any, path: Any, given: dict[str, Any], mode: str, optio
     return [path]
 
 
-def write_files(rows: Any, paths: list[Any], format_of: Callable[[int], Format], options: dict[str, Any] | None) -> list[Any]:
-    """A file for each partition: now with these options of compute(), or without them by delayed objects."""
+def write_files(rows: Any, target: Any, paths: list[Any], format_of: Callable[[int], Format],
+                options: dict[str, Any] | None) -> list[Any]:
+    """A file for each partition: now with these options of compute(), or without them by delayed objects. `target` is the
+    pattern, folder or list that has given the paths."""
+    written = lazy_files(rows, paths, format_of(0), isinstance(target, (str, os.PathLike)))  # which checks all files together
     if options is None:
         return delayed_files(rows, paths, format_of)
-    lazy_files(rows, paths, format_of(0)).compute(**options)
+    written.compute(**options)
     return paths
 
 
@@ -197,8 +200,8 @@ class Writing(Collection):
         given["compression"] = compression_of(paths, compression)
         mode = mode_of("to_csv", mode, given["compression"], paths)
         has_mark = not (mode == "a" and any(map(has_bytes, paths)))
-        return write_files(rows, paths, lambda i: csv_format(rows, given_from(i), mode, first_only, (has_mark, has_mark), False),
-                           options)
+        return write_files(rows, filename, paths,
+                           lambda i: csv_format(rows, given_from(i), mode, first_only, (has_mark, has_mark), False), options)
 
     def to_json(self, url_path: Any = None, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
                 compute: bool = True, encoding: str = "utf-8", errors: str = "strict", compression: str | None = "infer",
@@ -253,7 +256,7 @@ class Writing(Collection):
         mode = mode_of("to_json", mode, given["compression"], paths)
         if mode == "a" and not given["lines"]:
             raise ValueError("mode='a' (append) is only supported when lines is True and orient is 'records'")
-        return write_files(rows, paths, lambda _: json_format(rows, given, mode), options)
+        return write_files(rows, url_path, paths, lambda _: json_format(rows, given, mode), options)
 
     def to_feather(self, path: Any, compression: str | None = "lz4", chunksize: int | None = None, *, stream: bool = False,
                    **options: Any) -> None:

@@ -35,6 +35,13 @@ static dk_status find_inputs(dk_frame frame, const struct write_plan *plan, dk_n
                              struct arena *arena, dk_value *out, dk_error *err)
 {
     size_t count = 0, npartitions = (size_t)frame.expression->rows->npartitions;
+    struct write_plan of_folder = *plan;
+    struct fs_path folder;
+    if (plan->kind == WRITE_FILE && plan->file.check_inputs > 0) {
+        of_folder.kind = WRITE_FILES;
+        of_folder.target = fs_parent(&folder, plan->target);
+        plan = &of_folder;
+    }
     const char **relative = relative_names(plan, names, npartitions, arena, &count);
     if (!relative)
         return error_nomem(err);

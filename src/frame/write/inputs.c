@@ -2,13 +2,19 @@
 
 #include <stdlib.h>
 
+#include "column/kernels/strings/words.h"
+#include "column/table.h"
 #include "frame/ops/operator.h"
 #include "io/parquet.h"
+#include "io/table.h"
+
+#define DECLARED_FILES "cdask.files"
 
 struct search {
     const struct write_plan *plan;
     struct fs_path folder; /* without links */
     dk_names written;
+    bool is_replaced; /* the files of the current source are like the written ones */
     struct arena arena;
     struct vector seen;   /* of const struct rowset * */
     struct vector inputs; /* of const char * */
@@ -38,6 +44,13 @@ static bool are_alike(const char *a, const char *b)
     }
 }
 
+/* A folder of ORC files is read as a whole, whatever they are called. */
+static bool is_orc(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    return ending && strcmp(ending, ".orc") == 0;
+}
+
 static bool has_name(dk_names names, const char *name)
 {
     return names.count && bsearch(&name, names.names, names.count, sizeof(name), compare_strings);
@@ -63,30 +76,62 @@ static const char *relative_name(const struct search *search, const char *path,
     return fs_below(search->folder.text, fs_join(room, last->resolved.text, fs_name(path)));
 }
 
-static dk_status add_source(struct search *search, struct source *source)
+static dk_status add_file(struct search *search, const char *path, struct folders *last)
+{
+    struct fs_path room;
+    const char *name = relative_name(search, path, last, &room);
+    const char *first = search->written.count ? search->written.names[0] : "";
+    if (!name)
+        return DK_OK;
+    search->is_replaced |= has_name(search->written, name) || are_alike(first, name) ||
+                           (is_orc(first) && is_orc(name));
+    name = arena_strdup(&search->arena, name);
+    return name ? vector_append(&search->inputs, &name, 1) : DK_ENOMEM;
+}
+
+static dk_status add_read_files(struct search *search, struct source *source)
 {
     struct folders last = {{""}, {""}};
-    struct fs_path room;
-    size_t before = search->inputs.count;
-    bool is_dataset = search->plan->kind == WRITE_DATASET, is_replaced = false;
     int32_t nth = 0, npartitions = source->type->npartitions(source);
-    if (!source_is_read(source) || !npartitions || (is_dataset && source->type != &parquet_files))
+    if (!source_is_read(source) || !npartitions)
         return DK_OK;
     for (int32_t i = 0, end = source->type->file_of(source, npartitions - 1, &nth); i <= end; i++) {
         struct source *file = source->type->file(source, i);
-        if (!file)
-            return DK_ENOMEM;
-        const char *name = relative_name(search, file->type->path(file), &last, &room);
-        source_unref(file);
-        if (!name)
-            continue;
-        is_replaced |= has_name(search->written, name) ||
-                       (search->written.count && are_alike(search->written.names[0], name));
-        if (!(name = arena_strdup(&search->arena, name)))
-            return DK_ENOMEM;
-        DK_TRY(vector_append(&search->inputs, &name, 1));
+        dk_status status = file ? add_file(search, file->type->path(file), &last) : DK_ENOMEM;
+        if (file)
+            source_unref(file);
+        DK_TRY(status);
     }
-    if (!is_dataset && !is_replaced)
+    return DK_OK;
+}
+
+/* See `check_inputs` in cdask/files.h. */
+static dk_status add_declared_files(struct search *search, const dk_table *table)
+{
+    struct folders last = {{""}, {""}};
+    for (int32_t i = 0; i < table->ncolumns && table->nrows; i++) {
+        const struct view *view = &table->columns[i]->view;
+        if (!table->names[i] || strcmp(table->names[i], DECLARED_FILES) != 0 ||
+            view->type != DK_TEXT)
+            continue;
+        const struct word all = word_at(view, 0);
+        for (size_t at = 0; at < all.nbytes && memchr(all.bytes + at, 0, all.nbytes - at);
+             at += strlen(all.bytes + at) + 1)
+            DK_TRY(add_file(search, all.bytes + at, &last));
+    }
+    return DK_OK;
+}
+
+static dk_status add_source(struct search *search, struct source *source)
+{
+    const dk_table *table = table_of_source(source);
+    size_t before = search->inputs.count;
+    bool is_dataset = search->plan->kind == WRITE_DATASET;
+    if (is_dataset && source->type != &parquet_files)
+        return DK_OK;
+    search->is_replaced = is_dataset;
+    DK_TRY(table ? add_declared_files(search, table) : add_read_files(search, source));
+    if (!search->is_replaced)
         search->inputs.count = before;
     return DK_OK;
 }
@@ -119,6 +164,7 @@ dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char 
     struct search search = {.plan = plan, .written = sorted(names, count)};
     enum fs_kind kind = FS_NONE;
     bool may_double = !plan->append && !plan->overwrite && plan->kind != WRITE_FILE &&
+                      plan->file.check_inputs >= 0 &&
                       !(plan->file.mode && *plan->file.mode == 'a') &&
                       fs_resolve(plan->target, &search.folder, &kind) == 0 && kind == FS_FOLDER;
     arena_init(&search.arena, memory);
