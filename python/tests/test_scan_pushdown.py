@@ -167,3 +167,24 @@ def test_a_scan_with_few_partitions_is_split_where_nobody_observes_it(tmp_path):
     ran = subprocess.run([sys.executable, "-c", SPLITTING, tmp_path], check=True, capture_output=True, text=True,
                          env={**os.environ, "CDASK_NUM_WORKERS": "9"})
     assert ran.stdout.split() == ["5", "3", "3", "3"]
+
+
+@pytest.mark.parametrize("ndistinct", [1, 40, 1500, 4096, 4097])
+@pytest.mark.parametrize("kind", ["int32", "float", "time", "string"])
+def test_filters_on_a_dictionary(tmp_path, kind, ndistinct):
+    """The second row group has a null, and the third gives up its dictionary within a batch."""
+    codes = RNG.permutation(120_003) % ndistinct
+    codes[105_000:] = np.arange(15_003) % 8000
+    entries = pd.Series(KEYS[kind])
+    data = pd.DataFrame({"v": entries[codes].reset_index(drop=True), "row": np.arange(len(codes))})
+    if kind != "int32":
+        data.loc[60_000, "v"] = None
+    path = write(tmp_path / "a.parquet", data, row_group_size=50_000, write_batch_size=1000,
+                 dictionary_pagesize_limit=4500 * {"int32": 4, "string": 22}.get(kind, 8))
+    low, high, last = entries[[ndistinct // 3, ndistinct // 2, ndistinct - 1]]
+    df = dd.read_parquet(path)
+    for select in (lambda rows: rows[((rows.v >= low) & (rows.v < high)) | (rows.v == last)].row,
+                   lambda rows: rows[~rows.v.isin([low, last])], lambda rows: rows[rows.v <= entries.max()],
+                   lambda rows: rows.assign(large=rows.v > low)[rows.v > low],
+                   lambda rows: rows[(rows.v != low) | (rows.row < 9)]):
+        pd.testing.assert_frame_equal(pd.DataFrame(select(df).compute()), pd.DataFrame(select(data)))

@@ -7,8 +7,9 @@
 #if defined(__x86_64__)
 #define CPU_X86 1
 /* For functions that are called only where the test of that name is true. */
-#define CPU_AVX2        __attribute__((target("avx2")))
-#define CPU_AVX512_VBMI __attribute__((target("avx512f,avx512bw,avx512vbmi,popcnt")))
+#define CPU_AVX2 __attribute__((target("avx2")))
+#define CPU_AVX512_VBMI                                                                            \
+    __attribute__((target("avx512f,avx512bw,avx512dq,avx512vl,avx512vbmi,popcnt")))
 
 static inline bool cpu_has_avx2(void)
 {
@@ -17,7 +18,8 @@ static inline bool cpu_has_avx2(void)
 
 static inline bool cpu_has_avx512_vbmi(void)
 {
-    return __builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vbmi");
+    return __builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512dq") &&
+           __builtin_cpu_supports("avx512vl") && __builtin_cpu_supports("avx512vbmi");
 }
 #else
 #define CPU_X86 0

@@ -19,7 +19,7 @@ static inline bool codes_are_in(const struct morsel *morsel, int32_t reg)
            program_type(morsel->program, reg) == DK_TEXT;
 }
 
-/* Writes the strings of `rows[0 .. nrows)` of `codes`.   Errors: DK_ENOMEM. */
+/* Writes the values of `rows[0 .. nrows)` of `codes`.   Errors: DK_ENOMEM. */
 dk_status codes_take(const struct view *codes, const int32_t *rows, int64_t nrows,
                      struct vec *out) DK_NODISCARD;
 /* Runs a call whose first input shows codes. The result and the errors are those of the strings. */

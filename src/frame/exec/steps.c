@@ -5,6 +5,7 @@
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
 #include "frame/exec/dictionary_codes.h"
+#include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
 
 _Static_assert(TASK_LANES <= SOURCE_LANES, "each thread that helps has a lane of the scan");
@@ -103,15 +104,18 @@ static dk_status init_codes(struct morsel *morsel)
 {
     const struct program *program = morsel->program;
     morsel->codes = memory_calloc(program->memory, program->loads.count * sizeof(*morsel->codes));
-    if (!morsel->codes)
+    morsel->filtered = memory_calloc(program->memory, nregisters(morsel) * sizeof(int32_t));
+    if (!morsel->codes || !morsel->filtered)
         return DK_ENOMEM;
     if (!program->is_reading || !morsel->input->source->type->load_codes)
         return DK_OK;
+    dictionary_filter_find(program, morsel->filtered);
     for (size_t i = 0; i < program->loads.count; i++)
         vec_init(&morsel->codes[i], program->memory, DK_CATEGORY);
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
-        if (step->kind == STEP_LOAD && !codes_suit(morsel, step->out))
+        if (step->kind == STEP_LOAD && !morsel->filtered[step->out] &&
+            !codes_suit(morsel, step->out))
             morsel->codes[step->number] = (struct vec){0};
     }
     return DK_OK;
@@ -173,6 +177,7 @@ void morsel_deinit(struct morsel *morsel)
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
     memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
     memory_free(memory, morsel->codes, nloads * sizeof(*morsel->codes));
+    memory_free(memory, morsel->filtered, nregisters(morsel) * sizeof(int32_t));
     memory_free(memory, morsel->keepers, nloads * sizeof(struct vec *));
     memory_free(memory, morsel->seen, nloads * sizeof(*morsel->seen));
     memory_free(memory, morsel->joined, nregisters(morsel) * sizeof(*morsel->joined));
@@ -192,7 +197,8 @@ static void load(struct morsel *morsel, const struct step *step)
 {
     struct view *out = &morsel->views[step->out];
     if (morsel->scan) {
-        *out = morsel->seen[step->number];
+        const struct view *codes = dictionary_filter_codes(morsel, step->out);
+        *out = codes ? codes->dictionary->view : morsel->seen[step->number];
     } else {
         *out = rows_of(morsel, morsel->wholes[step->out]);
     }
@@ -337,9 +343,11 @@ static void select_rows(struct morsel *morsel, const struct step *step)
 {
     struct selection *selection = &morsel->selections[step->domain];
     const struct view *mask = morsel_view(morsel, step->inputs[0]);
+    const struct view *codes = dictionary_filter_codes(morsel, step->inputs[0]);
     selection->nbefore += selection->nrows;
-    selection->nrows = filter_rows(mask, selection->rows);
-    selection->is_all = selection->nrows == mask->nrows;
+    selection->nrows =
+        codes ? filter_codes(mask, codes, selection->rows) : filter_rows(mask, selection->rows);
+    selection->is_all = selection->nrows == (codes ? codes : mask)->nrows;
 }
 
 static dk_status spread(struct morsel *morsel, const struct step *step, struct vec *out)
@@ -353,13 +361,20 @@ static dk_status spread(struct morsel *morsel, const struct step *step, struct v
     return DK_OK;
 }
 
+/* NULL: the register has the values of its rows. */
+static const struct view *codes_of(const struct morsel *morsel, int32_t reg)
+{
+    return codes_are_in(morsel, reg) ? morsel_view(morsel, reg)
+                                     : dictionary_filter_codes(morsel, reg);
+}
+
 static dk_status take(struct morsel *morsel, const struct step *step, struct vec *out)
 {
     const struct selection *selection = &morsel->selections[step->domain];
-    const struct view *in = morsel_view(morsel, step->inputs[0]);
-    if (codes_are_in(morsel, step->inputs[0]))
-        return codes_take(in, selection->rows, selection->nrows, out);
-    return take_rows(in, selection->rows, selection->nrows, out);
+    const struct view *codes = codes_of(morsel, step->inputs[0]);
+    if (codes)
+        return codes_take(codes, selection->rows, selection->nrows, out);
+    return take_rows(morsel_view(morsel, step->inputs[0]), selection->rows, selection->nrows, out);
 }
 
 dk_status morsel_call(const struct morsel *morsel, const struct step *step,
@@ -418,7 +433,7 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, dk_err
         status = join_probe_gather(morsel, step, out);
         break;
     case STEP_TAKE:
-        if (morsel->selections[step->domain].is_all && !codes_are_in(morsel, step->inputs[0])) {
+        if (morsel->selections[step->domain].is_all && !codes_of(morsel, step->inputs[0])) {
             *view = *morsel_view(morsel, step->inputs[0]);
             return DK_OK;
         }

@@ -38,6 +38,7 @@ struct morsel {
                                    * it and all its rows; NULL: it is read for the morsel */
     struct vec *codes;            /* one a column that is read, for dictionary_codes.h; zeros: it is
                                    * always read as strings */
+    int32_t *filtered;            /* one a register, for dictionary_filter.h */
     bool wants_strings;           /* a sink takes no more codes */
     struct view *seen;            /* one a column that is read: its rows, there or in the source */
     struct selection *selections; /* one a domain */

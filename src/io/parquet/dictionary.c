@@ -146,23 +146,27 @@ static dk_status read_texts(struct parquet_reader *reader, struct parquet_values
     return find_words(reader) == DK_OK ? DK_OK : error_nomem(err);
 }
 
-static void forget_strings(struct parquet_dictionary *dictionary)
+static void forget_column(struct parquet_dictionary *dictionary)
 {
-    column_unref(dictionary->strings);
-    dictionary->strings = NULL;
+    column_unref(dictionary->column);
+    dictionary->column = NULL;
 }
 
-dk_status parquet_dictionary_make_strings(struct parquet_reader *reader)
+dk_status parquet_dictionary_make_column(struct parquet_reader *reader)
 {
     struct parquet_dictionary *dictionary = &reader->dictionary;
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
     struct vec strings;
-    if (dictionary->strings)
+    if (dictionary->column)
         return DK_OK;
+    struct view numbers = {
+        .type = reader->type, .nrows = dictionary->count, .data = dictionary->fixed.data};
+    if (reader->type != DK_TEXT)
+        return column_copy(reader->memory, &numbers, &dictionary->column, NULL);
     vec_init(&strings, reader->memory, DK_TEXT);
     dk_status status = parquet_fill_words(&strings, dictionary->count, NULL, words, NULL);
     if (status == DK_OK)
-        status = vec_freeze(&strings, &dictionary->strings);
+        status = vec_freeze(&strings, &dictionary->column);
     vec_deinit(&strings);
     return status;
 }
@@ -177,7 +181,7 @@ dk_status parquet_dictionary_read(struct parquet_reader *reader, dk_error *err)
         return DK_OK;
     if (!dictionary->page.is_dictionary)
         return error_set(err, DK_EPARSE, "it has no dictionary, although its pages need one");
-    forget_strings(dictionary);
+    forget_column(dictionary);
     DK_TRY(parquet_pages_load(&reader->pages, &dictionary->page, &bytes, err));
     dictionary->count = (uint32_t)dictionary->page.nvalues;
     if (element->physical == PARQUET_BOOL || dictionary->count > bytes.nbytes)
@@ -199,5 +203,5 @@ void parquet_dictionary_deinit(struct parquet_reader *reader)
     parquet_buffer_free(&dictionary->words, reader->memory);
     parquet_buffer_free(&dictionary->codes, reader->memory);
     vec_deinit(&dictionary->texts);
-    forget_strings(dictionary);
+    forget_column(dictionary);
 }

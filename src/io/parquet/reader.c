@@ -1,12 +1,14 @@
 #include "io/parquet/reader.h"
 
 #include "column/bits.h"
+#include "column/kernels/elementwise/elementwise.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/dictionary.h"
 #include "io/parquet/fill.h"
 
 /* With fewer rows for each entry of the dictionary, codes save no work. */
 #define ROWS_PER_ENTRY 4
+_Static_assert(PARQUET_BATCH / ROWS_PER_ENTRY <= FILTER_CODES_MAX, "filters take any codes");
 /* Where fewer than one in so many rows are chosen, their codes are unpacked one by one. */
 #define SPARSE_RATIO 6
 
@@ -318,22 +320,32 @@ static dk_status fill_texts(struct parquet_reader *reader, const struct part *pa
     return DK_OK;
 }
 
+static dk_status fill_values(struct parquet_reader *reader, const struct part *part, int64_t nthere,
+                             struct vec *out, int64_t at, dk_error *err)
+{
+    return reader->type == DK_TEXT ? fill_texts(reader, part, nthere, out, err)
+                                   : fill_numbers(reader, part, nthere, out, at, err);
+}
+
 /* Appends to `reader->codes`. At the first part that cannot be given so, the rows before it are
- * decoded, and all others are loaded as strings. */
+ * decoded, and all others are loaded as values. */
 static dk_status fill_codes(struct parquet_reader *reader, const struct part *part, int64_t nthere,
                             struct vec *out, int64_t at, dk_error *err)
 {
     const struct parquet_dictionary *dictionary = &reader->dictionary;
     struct vec *codes = reader->codes;
-    if (reader->values.is_coded && !part->there &&
+    if (reader->values.is_coded && !part->there && !dictionary->has_far_times &&
         dictionary->count <= codes->nrows / ROWS_PER_ENTRY)
         return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
-    if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
+    if (reader->type != DK_TEXT)
+        parquet_fill_take(out->data, dictionary->fixed.data, type_nbytes(reader->type), codes->data,
+                          at);
+    else if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
         return error_nomem(err);
     codes->nrows = 0;
     reader->codes = NULL;
-    return fill_texts(reader, part, nthere, out, err);
+    return fill_values(reader, part, nthere, out, at, err);
 }
 
 /* Numbers the texts of a page without a dictionary. */
@@ -383,11 +395,9 @@ static dk_status fill_part(struct parquet_reader *reader, struct part *part, str
     reader->row += part->n;
     if (reader->codes)
         return fill_codes(reader, part, nthere, out, at, err);
-    if (reader->type == DK_TEXT)
-        return fill_texts(reader, part, nthere, out, err);
     if (reader->type == DK_CATEGORY)
         return fill_categories(reader, part, nthere, out, at, err);
-    return fill_numbers(reader, part, nthere, out, at, err);
+    return fill_values(reader, part, nthere, out, at, err);
 }
 
 /* Of ascending rows those that are less than `end`, at least one. */
@@ -479,9 +489,9 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
     reader->codes = NULL;
     if (status != DK_OK || !codes->nrows)
         return status;
-    if (parquet_dictionary_make_strings(reader) != DK_OK)
+    if (parquet_dictionary_make_column(reader) != DK_OK)
         return error_nomem(err);
     column_unref(codes->dictionary);
-    codes->dictionary = column_ref(reader->dictionary.strings);
+    codes->dictionary = column_ref(reader->dictionary.column);
     return DK_OK;
 }

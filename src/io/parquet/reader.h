@@ -30,7 +30,7 @@ struct parquet_dictionary {
     struct vec texts;
     struct parquet_buffer words; /* struct word */
     struct parquet_buffer codes; /* of a category: the number of each among `known` */
-    struct column *strings;      /* the words, once rows were given as codes; else NULL */
+    struct column *column;       /* the values, once rows were given as codes; else NULL */
 };
 
 struct parquet_reader {
@@ -52,7 +52,7 @@ struct parquet_reader {
     struct parquet_dictionary dictionary;
     struct word_set known;     /* of a category: its words so far, */
     struct column *categories; /* as vecs get them */
-    struct vec *codes;         /* gets the codes of strings that are being loaded; NULL: nothing */
+    struct vec *codes;         /* gets the codes of the rows that are being loaded; NULL: nothing */
 };
 
 /* `field` NULL: all values are missing. */
@@ -71,7 +71,7 @@ void parquet_reader_begin(struct parquet_reader *reader, const struct parquet_ch
  * name. */
 dk_status parquet_reader_load(struct parquet_reader *reader, int64_t first, const int32_t *rows,
                               int64_t nrows, struct vec *out, dk_error *err) DK_NODISCARD;
-/* The same for strings, as load_codes() of io/source.h does it. */
+/* The same as load_codes() of io/source.h does it. */
 dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first,
                                     const int32_t *rows, int64_t nrows, struct vec *out,
                                     struct vec *codes, dk_error *err) DK_NODISCARD;

@@ -2,8 +2,13 @@
 
 #include "base/hash.h"
 #include "column/kernels/cast/convert.h"
+#include "column/kernels/cpu.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/kernels/strings/words.h"
+
+#if CPU_X86
+#include <immintrin.h>
+#endif
 
 #define BLOCK_ROWS   512
 #define BITS_PER_KEY 16
@@ -14,6 +19,7 @@
 #define BITS_MAX           ((uint64_t)1 << 28)
 /* A range of keys is looked up in an exact bitmap for at most so many bytes. */
 #define SEARCHED_NBYTES_MAX ((uint64_t)1 << 18)
+#define MULTIPLIER          UINT64_C(0x9e3779b97f4a7c15)
 #define PREFIX_NBYTES       48
 
 /* The first bytes of a string, padded with zeros. Prefixes are in the order of their strings. */
@@ -32,7 +38,7 @@ struct header {
 
 static uint64_t bit_of(const struct header *header, uint64_t offset)
 {
-    return header->shift ? offset * 0x9e3779b97f4a7c15 >> header->shift : offset;
+    return header->shift ? offset * MULTIPLIER >> header->shift : offset;
 }
 
 static uint64_t count_bytes(const struct header *header)
@@ -158,13 +164,46 @@ static inline uint8_t has_key(const struct header *header, const uint8_t *bits, 
     return (uint8_t)(in_range & 1 & (unsigned)bits[bit / 8] >> bit % 8);
 }
 
+#if CPU_X86
+/* `n` is a multiple of 8. A lane loads the four bytes that end with its own, since the header lies
+ * before the bitmap and nothing after it. */
+CPU_AVX512_VBMI static void test_int64_avx512(struct header header, const uint8_t *bits,
+                                              const int64_t *keys, int64_t n, uint8_t *passes)
+{
+    __m512i min = _mm512_set1_epi64((long long)header.min),
+            span = _mm512_set1_epi64((long long)header.span);
+    for (int64_t i = 0; i < n; i += 8) {
+        __m512i offset = _mm512_sub_epi64(_mm512_loadu_si512(keys + i), min);
+        __mmask8 is_in_range = _mm512_cmple_epu64_mask(offset, span);
+        if (header.shift)
+            offset = _mm512_srli_epi64(
+                _mm512_mullo_epi64(offset, _mm512_set1_epi64((long long)MULTIPLIER)),
+                (unsigned)header.shift);
+        __m256i words = _mm512_mask_i64gather_epi32(_mm256_setzero_si256(), is_in_range,
+                                                    _mm512_srli_epi64(offset, 3), bits - 3, 1);
+        __m256i shifts =
+            _mm256_or_si256(_mm256_and_si256(_mm512_cvtepi64_epi32(offset), _mm256_set1_epi32(7)),
+                            _mm256_set1_epi32(24));
+        __m256i found = _mm256_and_si256(_mm256_srlv_epi32(words, shifts), _mm256_set1_epi32(1));
+        _mm_storel_epi64((void *)(passes + i), _mm256_cvtepi32_epi8(found));
+    }
+}
+#endif
+
 /* The usual keys, without the detour over blocks. */
 static void test_int64(struct header header, const uint8_t *bits, const int64_t *keys, int64_t n,
                        uint8_t *restrict passes)
 {
     header.min ^= UINT64_C(1) << 63; /* as sort keys are to their integers */
+    int64_t done = 0;
+#if CPU_X86
+    if (cpu_has_avx512_vbmi()) {
+        done = n / 8 * 8;
+        test_int64_avx512(header, bits, keys, done, passes);
+    }
+#endif
 #pragma GCC unroll 4
-    for (int64_t i = 0; i < n; i++)
+    for (int64_t i = done; i < n; i++)
         passes[i] = has_key(&header, bits, (uint64_t)keys[i]);
 }
 

@@ -1,6 +1,8 @@
 /* Choosing rows: the positions a mask selects, and the values at positions. */
+#include <assert.h>
 #include <string.h>
 
+#include "column/bits.h"
 #include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/elementwise/validity.h"
@@ -80,6 +82,63 @@ int64_t filter_rows(const struct view *mask, int32_t *rows)
         for (int64_t i = 0; i < n; i++)
             block[i] &= values[start + i];
         count = choose_block(block, start, n, rows, count);
+    }
+    return count;
+}
+
+#if CPU_X86
+/* The bitmap lies in eight registers. Chooses among `n` rows, a multiple of 16. */
+CPU_AVX512_VBMI static int64_t choose_codes_avx512(const uint32_t *bits, const int32_t *codes,
+                                                   int64_t n, int32_t *rows)
+{
+    __m512i positions = _mm512_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15),
+            table[8];
+    int64_t count = 0;
+    memcpy(table, bits, sizeof(table));
+    for (int64_t i = 0; i < n; i += 16) {
+        __m512i code = _mm512_loadu_si512(codes + i), word = _mm512_srli_epi32(code, 5);
+        __mmask16 is_odd = _mm512_test_epi32_mask(code, _mm512_set1_epi32(1024));
+        __m512i low =
+            _mm512_mask_blend_epi32(is_odd, _mm512_permutex2var_epi32(table[0], word, table[1]),
+                                    _mm512_permutex2var_epi32(table[2], word, table[3]));
+        __m512i high =
+            _mm512_mask_blend_epi32(is_odd, _mm512_permutex2var_epi32(table[4], word, table[5]),
+                                    _mm512_permutex2var_epi32(table[6], word, table[7]));
+        word = _mm512_mask_blend_epi32(_mm512_test_epi32_mask(code, _mm512_set1_epi32(2048)), low,
+                                       high);
+        __mmask16 chosen =
+            _mm512_test_epi32_mask(_mm512_rorv_epi32(word, code), _mm512_set1_epi32(1));
+        _mm512_storeu_si512(rows + count, _mm512_mask_compress_epi32(positions, chosen, positions));
+        count += __builtin_popcount(chosen);
+        positions = _mm512_add_epi32(positions, _mm512_set1_epi32(16));
+    }
+    return count;
+}
+#endif
+
+int64_t filter_codes(const struct view *mask, const struct view *codes, int32_t *rows)
+{
+    uint32_t bits[FILTER_CODES_MAX / 32] = {0};
+    const int32_t *numbers = codes->data;
+    int64_t count = 0, done = 0;
+    assert(mask->nrows <= FILTER_CODES_MAX);
+    if (mask->validity) {
+        for (int64_t i = 0; i < mask->nrows; i++)
+            bits[i / 32] |= (uint32_t)(((const uint8_t *)mask->data)[i] && view_is_valid(mask, i))
+                            << i % 32;
+    } else {
+        bits_pack((uint8_t *)bits, mask->data, mask->nrows);
+    }
+#if CPU_X86
+    if (cpu_has_avx512_vbmi()) {
+        done = codes->nrows / 16 * 16;
+        count = choose_codes_avx512(bits, numbers, done, rows);
+    }
+#endif
+    for (int64_t i = done, n = codes->nrows; i < n; i++) {
+        uint32_t code = (uint32_t)numbers[i];
+        rows[count] = (int32_t)i;
+        count += bits[code / 32] >> code % 32 & 1;
     }
     return count;
 }

@@ -1,0 +1,101 @@
+#include "frame/exec/dictionary_filter.h"
+
+#include <string.h>
+
+/* While masks are searched, it marks the registers of literals and scalars. */
+#define CONSTANT (-1)
+
+/* These cannot fail on an entry that is in none of the rows. */
+static bool is_predicate(const struct step *step)
+{
+    static const char *const names[] = {"eq",
+                                        "ne",
+                                        "lt",
+                                        "le",
+                                        "gt",
+                                        "ge",
+                                        "and",
+                                        "or",
+                                        "not",
+                                        "isin",
+                                        "runtime_filter",
+                                        "str.startswith",
+                                        "str.endswith"};
+    for (size_t i = 0; step->kind == STEP_CALL && i < sizeof(names) / sizeof(*names); i++) {
+        if (strcmp(step->function->name, names[i]) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The mark of the only load that the inputs of a predicate depend on; 0: there is none. */
+static int32_t mark_of_inputs(const struct step *step, const int32_t *marks)
+{
+    int32_t found = 0;
+    for (int32_t i = 0; i < step->ninputs; i++) {
+        int32_t mark = marks[step->inputs[i]];
+        if (!mark || (mark != CONSTANT && found && mark != found))
+            return 0;
+        found = mark == CONSTANT ? found : mark;
+    }
+    return found;
+}
+
+static void mark_masks(const struct program *program, int32_t *marks)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_LITERAL || step->kind == STEP_SCALAR)
+            marks[step->out] = CONSTANT;
+        else if (step->kind == STEP_LOAD && program_type(program, step->out) != DK_CATEGORY)
+            marks[step->out] = step->number + 1;
+        else if (is_predicate(step))
+            marks[step->out] = mark_of_inputs(step, marks);
+    }
+}
+
+static void unmark(const struct program *program, int32_t *marks, int32_t mark)
+{
+    for (size_t i = 0; mark && i < program->types.count; i++)
+        marks[i] = marks[i] == mark ? 0 : marks[i];
+}
+
+/* `reg` has a user that wants a value for each row. */
+static void needs_rows(const struct program *program, int32_t *marks, int32_t reg)
+{
+    if (reg != NO_REGISTER && marks[reg] != CONSTANT)
+        unmark(program, marks, marks[reg]);
+}
+
+static bool is_loaded(const struct program *program, int32_t reg)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        if (program_steps(program)[i].kind == STEP_LOAD && program_steps(program)[i].out == reg)
+            return true;
+    }
+    return false;
+}
+
+void dictionary_filter_find(const struct program *program, int32_t *filtered)
+{
+    if (program->domains.count == 1)
+        return;
+    mark_masks(program, filtered);
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_SELECT || (step->kind == STEP_CALL && filtered[step->out]) ||
+            (step->kind == STEP_TAKE && filtered[step->inputs[0]] &&
+             is_loaded(program, step->inputs[0])))
+            continue;
+        for (int32_t k = 0; k < step->ninputs; k++)
+            needs_rows(program, filtered, step->inputs[k]);
+    }
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        const struct sink *sink = program_sink(program, i);
+        needs_rows(program, filtered, sink->key);
+        needs_rows(program, filtered, sink->index);
+        for (size_t k = 0; k < sink->registers.count; k++)
+            needs_rows(program, filtered, vector_int(&sink->registers, k));
+    }
+    unmark(program, filtered, CONSTANT);
+}
