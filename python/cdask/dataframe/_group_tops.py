@@ -17,22 +17,17 @@ TOPS_MAX = 64
 
 
 class Tops:
-    """Chooses the first `count` values of each group of a partition, whose rows are sorted by key. It has the keys, the labels
-    and the values."""
+    """Chooses the first `count` values of each group of a partition, whose rows are sorted by key and then by value. It has the
+    keys, the labels and the values."""
 
-    def __init__(self, groups: Any, count: int, is_least: bool) -> None:
-        self.count, self.is_least = count, is_least
+    def __init__(self, groups: Any, count: int) -> None:
+        self.count = count
         self.keys = [key.name for key in groups._keys]
         self.labels, self.name = [level.name for level in levels_of(groups._rows)], groups._own().name
 
     def __call__(self, rows: pd.DataFrame) -> pd.Series:
-        nkeys, values = len(self.keys), rows.iloc[:, -1]
-        numbers = rows.groupby(list(rows.columns[:nkeys]), sort=False).ngroup().to_numpy()
-        ranks = values.rank(method="dense", ascending=self.is_least, na_option="bottom").to_numpy()
-        order = np.lexsort((ranks, numbers))[:int((numbers >= 0).sum())] if len(rows) else np.array([], int)
-        numbers = numbers[order]
-        first = np.searchsorted(numbers, numbers)
-        chosen = rows.iloc[order[np.arange(len(order)) - first < self.count]]
+        nkeys = len(self.keys)
+        chosen = rows.groupby(list(rows.columns[:nkeys]), sort=False).head(self.count)
         levels = [chosen.iloc[:, i].array for i in range(nkeys + len(self.labels))]
         index = pd.MultiIndex.from_arrays(levels, names=[*self.keys, *self.labels])
         return pd.Series(chosen.iloc[:, -1].array, index, name=self.name)
@@ -59,8 +54,9 @@ def tops(groups: Any, n: Any = 5, keep: Any = "first", *, is_least: bool) -> Any
     found, _ = gathered(left, False, drops_missing=True)
     *keys, value = (found[name] for name in (*map(str, range(len(keys))), found._names()[-1]))
     found = candidates(found, grouped(value, keys, {}, all_rows=value), value)  # each partition has whole groups now
+    found = found.sort_values(found._names()[-1], ascending=is_least)  # stable, as the shuffle is
     found = shuffled(found, [found[str(i)] for i in range(len(keys))], True, drops_missing=True)
-    function = Tops(groups, n, is_least)
+    function = Tops(groups, n)
     return found.map_partitions(function, meta=function(found._example()).iloc[:0])
 
 

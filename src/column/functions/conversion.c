@@ -134,22 +134,21 @@ static dk_status row_key_part_kernel(const struct column_function *function,
                                      struct vec *out, dk_error *err)
 {
     dk_type types[ROW_KEY_MAX];
-    struct column *parts[ROW_KEY_MAX];
+    struct column *part = NULL;
     struct function_input names = {.type = DK_TEXT, .value = inputs[2]};
     int32_t ntypes = read_types(&names, types);
     int64_t number = *(const int64_t *)inputs[1]->data;
     (void)function;
-    DK_TRY(row_key_unpack(out->memory, inputs[0], types, ntypes, parts, err));
+    DK_TRY(row_key_unpack_one(out->memory, inputs[0], types, ntypes, (int32_t)number, &part, err));
     dk_status status = DK_OK;
     if (ninputs > 3)
-        status = level_categories_apply(out->memory, word_at(inputs[3], 0), &parts[number], err);
-    else if (parts[number]->dictionary)
-        parts[number]->dictionary->is_unsorted = true; /* other rows have other words */
+        status = level_categories_apply(out->memory, word_at(inputs[3], 0), &part, err);
+    else if (part->dictionary)
+        part->dictionary->is_unsorted = true; /* other rows have other words */
     if (status == DK_OK &&
-        (vec_reset(out, 0) != DK_OK || vec_append_view(out, &parts[number]->view) != DK_OK))
+        (vec_reset(out, 0) != DK_OK || vec_append_view(out, &part->view) != DK_OK))
         status = error_nomem(err);
-    for (int32_t i = 0; i < ntypes; i++)
-        column_unref(parts[i]);
+    column_unref(part);
     return status;
 }
 

@@ -56,7 +56,8 @@ static void leaves_null_rows_out(void **state)
     bool seen[2] = {false};
     (void)state;
     for (int round = 0; round < 500; round++) {
-        struct group_rows rows = {BITS_MAX, false, 0, runs.starts, runs.ends, runs.groups}, present;
+        struct group_rows rows = {BITS_MAX, false, 0, runs.starts, runs.ends, runs.groups, false},
+                          present;
         struct view view = {.type = DK_INT8, .nrows = BITS_MAX, .validity = bits};
         for (int32_t row = (int32_t)random_below(&seed, 9); row < BITS_MAX - 60;) {
             runs.starts[rows.nruns] = row;

@@ -62,6 +62,16 @@ static inline bool exact_sum_fits(struct exact_sum *sum, int128 mantissa, int32_
     return true;
 }
 
+/* The same of an integer where the base is 0, as it stays in a sum of integers alone. */
+static inline bool exact_sum_add_unscaled(struct exact_sum *sum, int64_t value)
+{
+    int128 total;
+    if (sum->base || __builtin_add_overflow(sum->window, (int128)value, &total))
+        return false;
+    sum->window = total;
+    return true;
+}
+
 /* An empty window takes a double in its middle, this many bits above its lowest one. */
 #define EXACT_FIRST_SHIFT 37
 

@@ -4,9 +4,11 @@ static void NAME(count)(uint64_t *counts, const struct group_rows *rows, const v
 {
     const T *values = data;
     if (rows->scattered) {
-        for (int64_t i = 0; i < rows->nrows; i++)
+        for (int64_t i = 0; i < rows->nrows; i++) {
+            group_rows_prefetch(rows, i, counts, sizeof(*counts));
             if (rows->groups[i] != GROUP_NONE)
                 counts[rows->groups[i]] += !isnan(values[i]);
+        }
         return;
     }
     for (int32_t i = 0; i < rows->nruns; i++) {

@@ -66,19 +66,22 @@ static dk_status NAME(number_runs)(struct group_index *index, const T *data, int
     return DK_OK;
 }
 
-static void NAME(prefetch)(const struct group_index *index, const T *data, int64_t n)
+/* Each of the first `nahead` rows fetches the slot of a later one. */
+PREFETCH_FUNCTION NAME(prefetch)(const struct group_index *index, const T *data, int64_t i,
+                                 int64_t nahead)
 {
-    for (int64_t i = 0; i < n; i++)
-        __builtin_prefetch(&index->slots[home(WORD(data[i]), index->shift)]);
+    if (i < nahead)
+        __builtin_prefetch(&index->slots[home(WORD(data[i + GROUP_ROWS_AHEAD]), index->shift)]);
 }
 
 /* Numbers n <= CHUNK keys. Most are found in the first slot probed: these are done without a
  * branch, which would be mispredicted for the rest. */
 static dk_status NAME(scatter_chunk)(struct group_index *index, const T *data, int64_t n,
-                                     uint32_t *groups)
+                                     int64_t nahead, uint32_t *groups)
 {
     int32_t others[CHUNK], nothers = 0;
     for (int32_t i = 0; i < n; i++) {
+        NAME(prefetch)(index, data, i, nahead);
         uint64_t word = WORD(data[i]);
         const struct group_slot *slot = &index->slots[home(word, index->shift)];
         bool found = (slot->key == word) & (slot->number != GROUP_NONE) & !MISSING(data[i]);
@@ -132,9 +135,10 @@ static dk_status NAME(scatter_ascending)(struct group_index *index, const T *dat
 }
 
 static dk_status NAME(scatter_some)(struct group_index *index, const T *data, const uint32_t *keep,
-                                    int64_t n, uint32_t *groups)
+                                    int64_t n, int64_t nahead, uint32_t *groups)
 {
     for (int64_t i = 0; i < n; i++) {
+        NAME(prefetch)(index, data, i, nahead);
         if (keep[i] == GROUP_NONE)
             groups[i] = GROUP_NONE;
         else
@@ -156,14 +160,14 @@ static dk_status NAME(scatter)(struct group_index *index, const struct view *key
             n = ndone;
             continue;
         }
-        if (is_large(index) && !index->direct)
-            NAME(prefetch)(index, data + start, n);
+        int64_t nahead = is_large(index) ? keys->nrows - start - GROUP_ROWS_AHEAD : 0;
         if (keep && !keeps_all(keep + start, n))
-            DK_TRY(NAME(scatter_some)(index, data + start, keep + start, n, groups + start));
+            DK_TRY(
+                NAME(scatter_some)(index, data + start, keep + start, n, nahead, groups + start));
         else if (index->direct)
             DK_TRY(NAME(scatter_direct)(index, data + start, n, groups + start));
         else
-            DK_TRY(NAME(scatter_chunk)(index, data + start, n, groups + start));
+            DK_TRY(NAME(scatter_chunk)(index, data + start, n, nahead, groups + start));
     }
     return DK_OK;
 }

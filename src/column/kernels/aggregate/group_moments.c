@@ -157,10 +157,12 @@ static add_slice_function *const add_slice_of_type[DK_TYPE_COUNT] = {
 };
 
 /* Scattered doubles, the one case worth a loop of its own: no call by pointer for each row. */
-static dk_status add_rows_f64(struct moment *moments, const uint32_t *groups, const double *values,
-                              int64_t n, struct memory *memory)
+static dk_status add_rows_f64(struct moment *moments, const struct group_rows *rows,
+                              const double *values, struct memory *memory)
 {
-    for (int64_t i = 0; i < n; i++) {
+    const uint32_t *groups = rows->groups;
+    for (int64_t i = 0, n = rows->nrows; i < n; i++) {
+        group_rows_prefetch(rows, i, moments, sizeof(*moments));
         if (groups[i] == GROUP_NONE || isnan(values[i]))
             continue;
         struct moment *moment = &moments[groups[i]];
@@ -172,15 +174,18 @@ static dk_status add_rows_f64(struct moment *moments, const uint32_t *groups, co
 }
 
 /* The same of whole numbers, of which one sum hardly ever needs more than its window. */
-static dk_status add_rows_i64(struct moment *moments, const uint32_t *groups, const int64_t *values,
-                              int64_t n, struct memory *memory)
+static dk_status add_rows_i64(struct moment *moments, const struct group_rows *rows,
+                              const int64_t *values, struct memory *memory)
 {
-    for (int64_t i = 0; i < n; i++) {
+    const uint32_t *groups = rows->groups;
+    for (int64_t i = 0, n = rows->nrows; i < n; i++) {
+        group_rows_prefetch(rows, i, moments, sizeof(*moments));
         if (groups[i] == GROUP_NONE)
             continue;
         struct moment *moment = &moments[groups[i]];
         moment->count++;
-        if (!exact_sum_fits(&moment->sum, values[i], 0, 63))
+        if (!exact_sum_add_unscaled(&moment->sum, values[i]) &&
+            !exact_sum_fits(&moment->sum, values[i], 0, 63))
             DK_TRY(exact_sum_add_int(&moment->sum, values[i], memory));
     }
     return DK_OK;
@@ -188,11 +193,13 @@ static dk_status add_rows_i64(struct moment *moments, const uint32_t *groups, co
 
 /* The same with squares, of 106 bits at most. */
 static dk_status add_squares_f64(struct moment *moments, struct exact_sum *squares,
-                                 const uint32_t *groups, const double *values, int64_t n,
+                                 const struct group_rows *rows, const double *values,
                                  struct memory *memory)
 {
-    DK_TRY(add_rows_f64(moments, groups, values, n, memory));
-    for (int64_t i = 0; i < n; i++) {
+    DK_TRY(add_rows_f64(moments, rows, values, memory));
+    const uint32_t *groups = rows->groups;
+    for (int64_t i = 0, n = rows->nrows; i < n; i++) {
+        group_rows_prefetch(rows, i, squares, sizeof(*squares));
         if (groups[i] == GROUP_NONE || isnan(values[i]))
             continue;
         struct exact_scaled scaled = exact_split(values[i]);
@@ -208,11 +215,13 @@ static dk_status add_squares_f64(struct moment *moments, struct exact_sum *squar
 #define IS_SMALL(value) ((value) > -(INT64_C(1) << 31) && (value) < INT64_C(1) << 31)
 
 static dk_status add_squares_i64(struct moment *moments, struct exact_sum *squares,
-                                 const uint32_t *groups, const int64_t *values, int64_t n,
+                                 const struct group_rows *rows, const int64_t *values,
                                  struct memory *memory)
 {
-    DK_TRY(add_rows_i64(moments, groups, values, n, memory));
-    for (int64_t i = 0; i < n; i++) {
+    DK_TRY(add_rows_i64(moments, rows, values, memory));
+    const uint32_t *groups = rows->groups;
+    for (int64_t i = 0, n = rows->nrows; i < n; i++) {
+        group_rows_prefetch(rows, i, squares, sizeof(*squares));
         if (groups[i] == GROUP_NONE)
             continue;
         struct exact_sum *square = &squares[groups[i]];
@@ -232,13 +241,11 @@ static dk_status add_rows(struct moments_state *moments, const struct group_rows
     const char *data = values->data;
     size_t nbytes = type_nbytes(state->type);
     if (state->type == DK_FLOAT64)
-        return squares ? add_squares_f64(sums, squares, rows->groups, values->data, rows->nrows,
-                                         state->memory)
-                       : add_rows_f64(sums, rows->groups, values->data, rows->nrows, state->memory);
+        return squares ? add_squares_f64(sums, squares, rows, values->data, state->memory)
+                       : add_rows_f64(sums, rows, values->data, state->memory);
     if (state->type == DK_INT64)
-        return squares ? add_squares_i64(sums, squares, rows->groups, values->data, rows->nrows,
-                                         state->memory)
-                       : add_rows_i64(sums, rows->groups, values->data, rows->nrows, state->memory);
+        return squares ? add_squares_i64(sums, squares, rows, values->data, state->memory)
+                       : add_rows_i64(sums, rows, values->data, state->memory);
     for (int64_t i = 0; i < rows->nrows; i++) {
         uint32_t group = rows->groups[i];
         if (group == GROUP_NONE)
@@ -256,7 +263,6 @@ static dk_status moments_update(struct group_state *state, const struct group_ro
     struct moment *sums = moments->moments.data;
     struct exact_sum *squares = moments->squares.data;
     const char *data = values->data;
-    group_array_prefetch(&moments->moments, sizeof *sums, rows);
     if (rows->scattered)
         return add_rows(moments, rows, values);
     for (int32_t i = 0; i < rows->nruns; i++) {
@@ -288,6 +294,8 @@ static dk_status moments_partial(const struct group_state *state, const struct p
     int64_t *counts = columns[0].data;
     for (int64_t i = 0; i < rows->nrows; i++) {
         int64_t group = rows->groups[i];
+        if (i + GROUP_ROWS_AHEAD < rows->nrows)
+            __builtin_prefetch(&sums[rows->groups[i + GROUP_ROWS_AHEAD]]);
         int32_t round = rows->rounds ? rows->rounds[i] : 0;
         counts[i] = round ? 0 : sums[group].count;
         sum_parts_write(&sums[group].sum, round, columns + 1, i);

@@ -136,7 +136,7 @@ static dk_status plan_rows(const struct groups *groups, int64_t *starts, struct 
         for (; plan->parts && part <= plan->parts[group]; part++)
             starts[part] = row;
         plan->first[group] = row;
-        int32_t rounds = count_rounds(groups, group);
+        int32_t rounds = plan->nrows > plan->ngroups ? count_rounds(groups, group) : 1;
         for (int32_t round = 0; round < rounds; round++) {
             plan->groups[row] = group;
             plan->rounds[row++] = round;

@@ -155,7 +155,6 @@ static dk_status pick_update(struct group_state *state, const struct group_rows 
                              const struct view *values)
 {
     struct pick_state *pick = (struct pick_state *)state;
-    group_array_prefetch(&pick->cells, pickings[type_base(state->type)].cell_nbytes, rows);
     pickings[type_base(state->type)].update(pick->cells.data, pick->agg, rows, values->data);
     return DK_OK;
 }

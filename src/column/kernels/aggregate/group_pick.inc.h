@@ -123,6 +123,7 @@ static void NAME(min_rows)(void *array, const struct group_rows *rows, const T *
 {
     struct NAME(cell) *cells = array;
     for (int64_t i = 0; i < rows->nrows; i++) {
+        group_rows_prefetch(rows, i, cells, sizeof(*cells));
         if (rows->groups[i] == GROUP_NONE || !PRESENT(values[i]))
             continue;
         struct NAME(cell) *cell = cells + rows->groups[i];
@@ -137,6 +138,7 @@ static void NAME(max_rows)(void *array, const struct group_rows *rows, const T *
 {
     struct NAME(cell) *cells = array;
     for (int64_t i = 0; i < rows->nrows; i++) {
+        group_rows_prefetch(rows, i, cells, sizeof(*cells));
         if (rows->groups[i] == GROUP_NONE || !PRESENT(values[i]))
             continue;
         struct NAME(cell) *cell = cells + rows->groups[i];
@@ -151,6 +153,7 @@ static void NAME(first_rows)(void *array, const struct group_rows *rows, const T
 {
     struct NAME(cell) *cells = array;
     for (int64_t i = 0; i < rows->nrows; i++) {
+        group_rows_prefetch(rows, i, cells, sizeof(*cells));
         if (rows->groups[i] == GROUP_NONE || !PRESENT(values[i]))
             continue;
         struct NAME(cell) *cell = cells + rows->groups[i];
@@ -163,6 +166,7 @@ static void NAME(last_rows)(void *array, const struct group_rows *rows, const T 
 {
     struct NAME(cell) *cells = array;
     for (int64_t i = 0; i < rows->nrows; i++) {
+        group_rows_prefetch(rows, i, cells, sizeof(*cells));
         if (rows->groups[i] == GROUP_NONE || !PRESENT(values[i]))
             continue;
         cells[rows->groups[i]] = (struct NAME(cell)){values[i], true};

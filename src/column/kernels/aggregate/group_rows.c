@@ -60,8 +60,8 @@ static bool cut_runs(const struct group_rows *rows, const struct view *values,
             scratch->groups[n++] = rows->groups[i];
         }
     }
-    *out =
-        (struct group_rows){rows->nrows, false, n, scratch->starts, scratch->ends, scratch->groups};
+    *out = (struct group_rows){rows->nrows,   false,           n,    scratch->starts,
+                               scratch->ends, scratch->groups, false};
     return true;
 }
 
@@ -126,6 +126,6 @@ void group_rows_compress(struct group_rows *rows, struct group_scratch *scratch)
         groups[kept] = number;
         kept += number != GROUP_NONE;
     }
-    *rows = (struct group_rows){rows->nrows,     false,         kept,
-                                scratch->starts, scratch->ends, scratch->groups};
+    *rows = (struct group_rows){rows->nrows,   false,           kept, scratch->starts,
+                                scratch->ends, scratch->groups, false};
 }

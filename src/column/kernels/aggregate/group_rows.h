@@ -3,6 +3,7 @@
 #ifndef KERNELS_GROUP_ROWS_H
 #define KERNELS_GROUP_ROWS_H
 
+#include "base/prefetch.h"
 #include "column/column.h"
 
 /* Rows are fed to the aggregators in blocks whose group numbers stay in the first level caches. */
@@ -22,7 +23,19 @@ struct group_rows {
     const int32_t *starts;
     const int32_t *ends;
     const uint32_t *groups;
+    bool are_many; /* groups, so that their states are in no near cache */
 };
+
+/* States are fetched so many rows before their turn. */
+#define GROUP_ROWS_AHEAD 40
+
+/* To be called at scattered row `i`. A prefetch of GROUP_NONE does no harm. */
+PREFETCH_FUNCTION group_rows_prefetch(const struct group_rows *rows, int64_t i, const void *states,
+                                      size_t state_nbytes)
+{
+    if (rows->are_many && i + GROUP_ROWS_AHEAD < rows->nrows)
+        prefetch_at(states, rows->groups[i + GROUP_ROWS_AHEAD] * state_nbytes);
+}
 
 /* Storage of one group_rows. */
 struct group_scratch {

@@ -97,10 +97,6 @@ struct group_array {
 };
 dk_status group_array_reserve(struct group_array *array, struct memory *memory,
                               size_t element_nbytes, int64_t n) DK_NODISCARD;
-/* Has the elements of scattered rows fetched, where there are too many to be in the caches anyway.
- */
-void group_array_prefetch(const struct group_array *array, size_t element_nbytes,
-                          const struct group_rows *rows);
 void group_array_free(struct group_array *array, struct memory *memory, size_t element_nbytes);
 
 #endif

@@ -74,7 +74,6 @@ static dk_status sum_update(struct group_state *state, const struct group_rows *
                             const struct view *values)
 {
     struct tally_state *tally = (struct tally_state *)state;
-    group_array_prefetch(&tally->tallies, sizeof(uint64_t), rows);
     sums_of_type[state->type](tally->tallies.data, rows, values->data);
     return DK_OK;
 }
@@ -83,9 +82,11 @@ static dk_status sum_update(struct group_state *state, const struct group_rows *
 static void count_rows(uint64_t *counts, const struct group_rows *rows)
 {
     if (rows->scattered) {
-        for (int64_t i = 0; i < rows->nrows; i++)
+        for (int64_t i = 0; i < rows->nrows; i++) {
+            group_rows_prefetch(rows, i, counts, sizeof(*counts));
             if (rows->groups[i] != GROUP_NONE)
                 counts[rows->groups[i]]++;
+        }
         return;
     }
     for (int32_t i = 0; i < rows->nruns; i++)
@@ -104,7 +105,6 @@ static dk_status count_update(struct group_state *state, const struct group_rows
                               const struct view *values)
 {
     struct tally_state *tally = (struct tally_state *)state;
-    group_array_prefetch(&tally->tallies, sizeof(uint64_t), rows);
     switch (state->type) {
     case DK_FLOAT32:
         count_f32(tally->tallies.data, rows, values->data);

@@ -5,9 +5,11 @@ static void NAME(sum)(uint64_t *sums, const struct group_rows *rows, const void 
 {
     const T *values = data;
     if (rows->scattered) {
-        for (int64_t i = 0; i < rows->nrows; i++)
+        for (int64_t i = 0; i < rows->nrows; i++) {
+            group_rows_prefetch(rows, i, sums, sizeof(*sums));
             if (rows->groups[i] != GROUP_NONE)
                 sums[rows->groups[i]] += (uint64_t)values[i];
+        }
         return;
     }
     for (int32_t i = 0; i < rows->nruns; i++) {

@@ -3,8 +3,9 @@
 #include "column/kernels/aggregate/group_rows.h"
 #include "column/kernels/sort/sort_keys.h"
 
-#define BLOCK_ROWS    512
-#define PREFETCH_ROWS 16
+/* So few of the greatest values are all written again sooner than one asks whether they change. */
+#define FEW        4
+#define BLOCK_ROWS 512
 
 /* Groups of the rows, their values as numbers, and the `count` greatest numbers of each group, the
  * greatest first. */
@@ -48,20 +49,27 @@ static void read_numbers(struct tops *tops, const struct view *values, bool leas
     }
 }
 
+PREFETCH_FUNCTION prefetch_best(const struct tops *tops, int64_t row)
+{
+    if (row + GROUP_ROWS_AHEAD < tops->nrows)
+        prefetch_at(tops->best,
+                    tops->groups[row + GROUP_ROWS_AHEAD] * tops->count * sizeof(*tops->best));
+}
+
 static void find_best(struct tops *tops)
 {
     for (int64_t i = 0; i < tops->nrows; i++) {
-        if (i + PREFETCH_ROWS < tops->nrows && tops->groups[i + PREFETCH_ROWS] != GROUP_NONE)
-            __builtin_prefetch(tops->best + tops->groups[i + PREFETCH_ROWS] * tops->count, 1);
+        prefetch_best(tops, i);
         if (tops->groups[i] == GROUP_NONE)
             continue;
         uint64_t *best = tops->best + tops->groups[i] * tops->count, number = tops->numbers[i];
-        if (number <= best[tops->count - 1])
+        if (tops->count > FEW && number <= best[tops->count - 1])
             continue;
-        size_t at = tops->count - 1;
-        for (; at > 0 && best[at - 1] < number; at--)
-            best[at] = best[at - 1];
-        best[at] = number;
+        for (size_t at = 0; at < tops->count; at++) { /* no branch, which would be mispredicted */
+            uint64_t other = best[at];
+            best[at] = other > number ? other : number;
+            number = other > number ? number : other;
+        }
     }
 }
 
@@ -71,9 +79,11 @@ static dk_status write_tops(const struct tops *tops, struct column **out)
     vec_init(&marks, tops->memory, DK_BOOL);
     dk_status status = vec_reset(&marks, tops->nrows);
     uint8_t *data = marks.data;
-    for (int64_t i = 0; status == DK_OK && i < tops->nrows; i++)
+    for (int64_t i = 0; status == DK_OK && i < tops->nrows; i++) {
+        prefetch_best(tops, i);
         data[i] = tops->groups[i] != GROUP_NONE &&
                   tops->numbers[i] >= tops->best[(tops->groups[i] + 1) * tops->count - 1];
+    }
     if (status == DK_OK)
         status = vec_freeze(&marks, out);
     vec_deinit(&marks);

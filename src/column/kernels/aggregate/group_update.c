@@ -110,7 +110,11 @@ static struct group_rows sort_block(struct groups *groups, const struct group_ro
         runs->ends[i] = (int32_t)starts[i + 1];
         runs->groups[i] = (uint32_t)i;
     }
-    return (struct group_rows){nrows, false, ngroups, runs->starts, runs->ends, runs->groups};
+    return (struct group_rows){.nrows = nrows,
+                               .nruns = ngroups,
+                               .starts = runs->starts,
+                               .ends = runs->ends,
+                               .groups = runs->groups};
 }
 
 static dk_status feed_slices(struct groups *groups, const struct group_input *input,

@@ -4,6 +4,9 @@
 
 #include "column/kernels/aggregate/groups_private.h"
 
+/* The states of more groups miss the second level cache. */
+#define CACHED_GROUPS 4096
+
 /* Durations are summed exactly as well: beyond 64 bits their sum is an error, it does not wrap. */
 static bool keeps_moments(enum agg agg, dk_type type)
 {
@@ -220,7 +223,11 @@ static struct group_rows whole_block(struct group_scratch *scratch, int64_t nrow
     scratch->starts[0] = 0;
     scratch->ends[0] = (int32_t)nrows;
     scratch->groups[0] = 0;
-    return (struct group_rows){nrows, false, 1, scratch->starts, scratch->ends, scratch->groups};
+    return (struct group_rows){.nrows = nrows,
+                               .nruns = 1,
+                               .starts = scratch->starts,
+                               .ends = scratch->ends,
+                               .groups = scratch->groups};
 }
 
 dk_status groups_map(struct groups *groups, const struct view *key, int64_t nrows,
@@ -237,9 +244,9 @@ dk_status groups_map(struct groups *groups, const struct view *key, int64_t nrow
 dk_status groups_feed(struct groups *groups, struct group_state *state,
                       const struct group_rows *rows, const struct view *values)
 {
-    struct group_rows present;
-    if (!values)
-        return state->ops->update(state, rows, &(struct view){.type = DK_INT64});
-    group_rows_without_nulls(rows, values, &groups->value_rows, &present);
-    return state->ops->update(state, &present, values);
+    struct group_rows present = *rows;
+    if (values)
+        group_rows_without_nulls(rows, values, &groups->value_rows, &present);
+    present.are_many = groups_count(groups) > CACHED_GROUPS;
+    return state->ops->update(state, &present, values ? values : &(struct view){.type = DK_INT64});
 }

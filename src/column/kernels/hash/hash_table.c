@@ -12,6 +12,7 @@
 #define MISSING_WORD UINT64_C(0x8d2f5a7c3b19e461)
 /* Larger tables miss the second level cache, so that fetching slots ahead pays. */
 #define CACHED_SLOTS 65536
+#define ROWS_AHEAD   16
 #define SAMPLE_ROWS  4096
 
 /* ---- hashing ---- */
@@ -130,14 +131,28 @@ static inline void compare_fixed(const char *data, const char *held, size_t widt
             memcmp(data + matches->rows[i] * width, held + matches->leaders[i] * width, width) != 0;
 }
 
+/* From 8 to 16 bytes are two words, which may overlap. */
+static inline bool bytes_differ(const char *a, const char *b, size_t nbytes)
+{
+    if (nbytes < 8 || nbytes > 16)
+        return memcmp(a, b, nbytes) != 0;
+    return (memcmp(a, b, 8) != 0) | (memcmp(a + nbytes - 8, b + nbytes - 8, 8) != 0);
+}
+
 static void compare_strings(const struct view *key, const struct view *held,
                             struct matches *matches)
 {
-    for (int32_t i = 0; i < matches->count; i++)
-        __builtin_prefetch((const char *)held->data + held->offsets[matches->leaders[i]]);
-    for (int32_t i = 0; i < matches->count; i++)
+    const char *pool = key->data, *held_pool = held->data;
+    for (int32_t i = 0, count = matches->count; i < count; i++) {
+        if (i + ROWS_AHEAD < count)
+            __builtin_prefetch(held_pool + held->offsets[matches->leaders[i + ROWS_AHEAD]]);
+        const int64_t *own = key->offsets + matches->rows[i];
+        const int64_t *other = held->offsets + matches->leaders[i];
+        int64_t nbytes = own[1] - own[0];
         matches->differs[i] |=
-            !word_equal(word_at(key, matches->rows[i]), word_at(held, matches->leaders[i]));
+            nbytes != other[1] - other[0] ||
+            (nbytes && bytes_differ(pool + *own, held_pool + *other, (size_t)nbytes));
+    }
 }
 
 /* The rows are those of `key`, and the leaders those of `held`. */
@@ -189,10 +204,12 @@ static void find_leaders(struct hash_table table, const struct view *keys, int32
         int64_t nrows = block_rows(keys->nrows, start);
         int32_t count = 0;
         hash_block(keys, nkeys, start, nrows, hashes);
-        for (int64_t i = 0; table.nslots > CACHED_SLOTS && i < nrows; i++)
-            __builtin_prefetch(&table.slots[home_of(hashes[i], table.nslots)], 1);
-        for (int64_t i = 0; i < nrows; i++)
+        int64_t nahead = table.nslots > CACHED_SLOTS ? nrows - ROWS_AHEAD : 0;
+        for (int64_t i = 0; i < nrows; i++) {
+            if (i < nahead)
+                __builtin_prefetch(&table.slots[home_of(hashes[i + ROWS_AHEAD], table.nslots)], 1);
             probe_row(&table, hashes[i], (uint32_t)(start + i), &matches, &count);
+        }
         matches.count = count;
         verify_matches(&table, keys, nkeys, start, hashes, &matches);
     }
@@ -207,10 +224,11 @@ void hash_table_insert(const struct view *keys, int32_t nkeys, const uint32_t *r
     for (int64_t start = 0; start < count; start += KEY_BLOCK) {
         int64_t end = start + block_rows(count, start);
         int32_t nmatches = 0;
-        for (int64_t i = start; i < end; i++)
-            __builtin_prefetch(&hashes[rows[i]]);
-        for (int64_t i = start; i < end; i++)
+        for (int64_t i = start; i < end; i++) {
+            if (i + ROWS_AHEAD < count)
+                __builtin_prefetch(&hashes[rows[i + ROWS_AHEAD]]);
             probe_row(&table, hashes[rows[i]], rows[i], &matches, &nmatches);
+        }
         matches.count = nmatches;
         verify_matches(&table, keys, nkeys, 0, hashes, &matches);
     }

@@ -7,6 +7,8 @@
 
 /* Rows whose parts are looked up before the first of their keys is written. */
 #define CHUNK 256
+/* So many rows before its turn a part is fetched. */
+#define ROWS_AHEAD 16
 
 static int bits_of(uint64_t value)
 {
@@ -109,6 +111,8 @@ static dk_status write_cells(const struct key_lists *lists, const uint64_t *numb
     int64_t *ends = out->offsets + out->nrows + 1;
     for (int64_t i = 0; i < n; i++) {
         bool is_missing = numbers[i] == KEY_NUMBER_NONE;
+        for (int32_t k = 0; k < lists->ncolumns && i + ROWS_AHEAD < n; k++)
+            __builtin_prefetch(&lists->cells[part_of(lists, k, numbers[i + ROWS_AHEAD])]);
         if (is_missing)
             vec_set_null(out, out->nrows + i);
         for (int32_t k = 0; k < lists->ncolumns && !is_missing; k++) {

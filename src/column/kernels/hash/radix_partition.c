@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/prefetch.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/vec.h"
@@ -22,13 +23,19 @@ static void sizes_to_starts(struct cursors *cursors)
         cursors->at[part + 1] += cursors->at[part];
 }
 
+/* Processors follow far fewer streams of writes than there are parts, so each is prefetched. */
+#define NBYTES_AHEAD 128
+
 /* With a constant `width` each copy is one instruction. */
 static inline void scatter_values(const struct view *view, size_t width, const uint32_t *parts,
                                   struct cursors rows, char *to)
 {
     const char *from = view->data;
-    for (int64_t i = 0, nrows = view->nrows; i < nrows; i++)
-        memcpy(to + (size_t)rows.at[parts[i]]++ * width, from + (size_t)i * width, width);
+    for (int64_t i = 0, nrows = view->nrows; i < nrows; i++) {
+        char *at = to + (size_t)rows.at[parts[i]]++ * width;
+        prefetch_at(at, NBYTES_AHEAD);
+        memcpy(at, from + (size_t)i * width, width);
+    }
 }
 
 static dk_status scatter_fixed(const struct view *view, const uint32_t *parts,
@@ -41,8 +48,10 @@ static dk_status scatter_fixed(const struct view *view, const uint32_t *parts,
         scatter_values(view, 8, parts, *starts, out->data);
     else if (width == 4)
         scatter_values(view, 4, parts, *starts, out->data);
+    else if (width == 2)
+        scatter_values(view, 2, parts, *starts, out->data);
     else
-        scatter_values(view, width, parts, *starts, out->data);
+        scatter_values(view, 1, parts, *starts, out->data);
     return DK_OK;
 }
 
@@ -63,6 +72,8 @@ static dk_status scatter_strings(const struct view *view, const uint32_t *parts,
     int64_t *to_offsets = out->offsets;
     for (int64_t i = 0, nrows = view->nrows; i < nrows; i++) {
         int64_t nbytes = offsets[i + 1] - offsets[i], at = bytes.at[parts[i]];
+        prefetch_at(&to_offsets[rows.at[parts[i]]], NBYTES_AHEAD);
+        prefetch_at(to, (size_t)(at + nbytes) + NBYTES_AHEAD);
         to_offsets[rows.at[parts[i]]++] = at;
         if (nbytes <= SHORT_NBYTES && at + SHORT_NBYTES <= starts.at[parts[i] + 1] &&
             offsets[i] + SHORT_NBYTES <= offsets[nrows])

@@ -1,10 +1,13 @@
 #include "column/kernels/hash/text_index.h"
 
+#include "base/prefetch.h"
+
 #define FREE      UINT32_MAX
 #define TEXTS_MAX (UINT32_MAX - 1)
 #define SLOTS_MIN 64
-/* Rows whose slots are fetched before the first of them is looked up. */
-#define CHUNK 256
+/* Rows that are hashed at a time, and how many rows before its turn a slot is fetched. */
+#define CHUNK      1024
+#define ROWS_AHEAD 32
 
 /* Which bytes of two words a text of so many bytes has. */
 #define FIRST(n) ((n) >= 8 ? UINT64_MAX : (UINT64_C(1) << 8 * ((n)&7)) - 1)
@@ -142,6 +145,13 @@ void text_words_read(const struct view *texts, int64_t start, int64_t n, struct 
     }
 }
 
+PREFETCH_FUNCTION prefetch_slot(const struct text_index *index, const struct text_words *words,
+                                int64_t i, int64_t n)
+{
+    if (is_large(index) && i + ROWS_AHEAD < n)
+        __builtin_prefetch(&index->slots[text_words_mix(words[i + ROWS_AHEAD]) >> index->shift]);
+}
+
 /* Most texts are found in the first slot probed: these are done without a branch, which would be
  * mispredicted for the rest. Those are left to number_words(). */
 static int32_t find_chunk(const struct text_index *index, const struct text_words *words, int64_t n,
@@ -149,6 +159,7 @@ static int32_t find_chunk(const struct text_index *index, const struct text_word
 {
     int32_t nothers = 0;
     for (int32_t i = 0; i < n; i++) {
+        prefetch_slot(index, words, i, n);
         const struct text_slot *slot = &index->slots[text_words_mix(words[i]) >> index->shift];
         bool found = (slot->words.low == words[i].low) & (slot->words.high == words[i].high) &
                      (slot->number != FREE) & (words[i].high >> 56 <= TEXT_SHORT);
@@ -166,8 +177,6 @@ static dk_status scatter_chunk(struct text_index *index, const struct view *text
     struct text_words words[CHUNK];
     int32_t others[CHUNK];
     text_words_read(texts, start, n, words);
-    for (int64_t i = 0; is_large(index) && i < n; i++)
-        __builtin_prefetch(&index->slots[text_words_mix(words[i]) >> index->shift]);
     int32_t nothers = find_chunk(index, words, n, numbers, others);
     for (int32_t i = 0; i < nothers; i++) {
         const int64_t *offsets = texts->offsets + start + others[i];
@@ -184,9 +193,8 @@ static dk_status scatter_some(struct text_index *index, const struct view *texts
     const char *pool = texts->data;
     struct text_words words[CHUNK];
     text_words_read(texts, start, n, words);
-    for (int64_t i = 0; i < n; i++)
-        __builtin_prefetch(&index->slots[text_words_mix(words[i]) >> index->shift]);
     for (int64_t i = 0; i < n; i++) {
+        prefetch_slot(index, words, i, n);
         const int64_t *offsets = texts->offsets + start + i;
         if ((keep && keep[start + i] == FREE) || view_is_null(texts, start + i))
             numbers[i] = FREE;

@@ -37,5 +37,9 @@ dk_status row_key_append(const struct view *const *columns, int32_t ncolumns, bo
  * Errors: DK_EPARSE (the text was not made of such columns). */
 dk_status row_key_unpack(struct memory *memory, const struct view *keys, const dk_type *types,
                          int32_t ntypes, struct column **out, dk_error *err) DK_NODISCARD;
+/* The same of column `number` alone. */
+dk_status row_key_unpack_one(struct memory *memory, const struct view *keys, const dk_type *types,
+                             int32_t ntypes, int32_t number, struct column **out,
+                             dk_error *err) DK_NODISCARD;
 
 #endif

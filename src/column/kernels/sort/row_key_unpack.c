@@ -47,6 +47,28 @@ static dk_status read_word(struct key_reader *reader, struct vec *out)
     return vec_append_text(out, "", 0); /* the bytes are there */
 }
 
+static dk_status skip_part(struct key_reader *reader, dk_type type)
+{
+    int64_t whole;
+    double number;
+    if (reader->at == reader->end)
+        return DK_EPARSE;
+    if (*reader->at == KEY_MISSING) {
+        reader->at++;
+        return DK_OK;
+    }
+    if (type != DK_TEXT) {
+        bool is_number =
+            type_is_float(type) ? key_read_float(reader, &number) : key_read_whole(reader, &whole);
+        return is_number ? DK_OK : DK_EPARSE;
+    }
+    const unsigned char *stop = memchr(reader->at, 0, (size_t)(reader->end - reader->at));
+    if (*reader->at != KEY_WORD || !stop)
+        return DK_EPARSE;
+    reader->at = stop + 1;
+    return DK_OK;
+}
+
 /* Reads one part into the next row of `out`. */
 static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t row)
 {
@@ -76,7 +98,8 @@ static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t r
     return DK_OK;
 }
 
-static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t nparts)
+/* `only` is the one part that is wanted; -1: all are. */
+static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t nparts, int32_t only)
 {
     unsigned char missing[ROW_KEY_MAX];
     memset(missing, KEY_MISSING, sizeof missing);
@@ -86,7 +109,8 @@ static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t n
         if (view_is_null(keys, row))
             reader = (struct key_reader){missing, missing + nparts};
         for (int32_t k = 0; k < nparts; k++)
-            DK_TRY(read_part(&reader, &parts[k], row));
+            DK_TRY(only < 0 || k == only ? read_part(&reader, &parts[k], row)
+                                         : skip_part(&reader, parts[k].type));
         if (reader.at != reader.end)
             return DK_EPARSE;
     }
@@ -107,26 +131,27 @@ static dk_status freeze_part(struct vec *part, dk_type type, struct column **out
     return status;
 }
 
-static dk_status unpack(const struct view *keys, const dk_type *types, int32_t ntypes,
-                        struct vec *parts, struct column **out)
+static dk_status fill_parts(const struct view *keys, const dk_type *types, int32_t ntypes,
+                            int32_t only, struct vec *parts, struct column **out)
 {
-    for (int32_t k = 0; k < ntypes; k++)
+    int32_t from = only < 0 ? 0 : only, to = only < 0 ? ntypes : only + 1;
+    for (int32_t k = from; k < to; k++)
         DK_TRY(vec_reset(&parts[k], keys->nrows));
-    DK_TRY(read_rows(keys, parts, ntypes));
-    for (int32_t k = 0; k < ntypes; k++)
+    DK_TRY(read_rows(keys, parts, ntypes, only));
+    for (int32_t k = from; k < to; k++)
         DK_TRY(freeze_part(&parts[k], types[k], &out[k]));
     return DK_OK;
 }
 
-dk_status row_key_unpack(struct memory *memory, const struct view *keys, const dk_type *types,
-                         int32_t ntypes, struct column **out, dk_error *err)
+static dk_status unpack(struct memory *memory, const struct view *keys, const dk_type *types,
+                        int32_t ntypes, int32_t only, struct column **out, dk_error *err)
 {
     struct vec parts[ROW_KEY_MAX];
     for (int32_t k = 0; k < ntypes; k++) {
         vec_init(&parts[k], memory, types[k] == DK_CATEGORY ? DK_TEXT : types[k]);
         out[k] = NULL;
     }
-    dk_status status = unpack(keys, types, ntypes, parts, out);
+    dk_status status = fill_parts(keys, types, ntypes, only, parts, out);
     for (int32_t k = 0; k < ntypes; k++) {
         vec_deinit(&parts[k]);
         if (status != DK_OK) {
@@ -137,4 +162,19 @@ dk_status row_key_unpack(struct memory *memory, const struct view *keys, const d
     if (status == DK_EPARSE)
         return error_set(err, status, "these are no keys of %d columns", (int)ntypes);
     return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status row_key_unpack(struct memory *memory, const struct view *keys, const dk_type *types,
+                         int32_t ntypes, struct column **out, dk_error *err)
+{
+    return unpack(memory, keys, types, ntypes, -1, out, err);
+}
+
+dk_status row_key_unpack_one(struct memory *memory, const struct view *keys, const dk_type *types,
+                             int32_t ntypes, int32_t number, struct column **out, dk_error *err)
+{
+    struct column *parts[ROW_KEY_MAX];
+    DK_TRY(unpack(memory, keys, types, ntypes, number, parts, err));
+    *out = parts[number];
+    return DK_OK;
 }
