@@ -24,6 +24,7 @@ static const struct {
     {"frame.tally", tally_hot_keys},
     {"frame.cells", cut_hot_keys},
     {"frame.split", split_partition},
+    {"frame.bundle", bundle_splits},
     {"frame.resplit", split_again},
     {"frame.gather", gather_parts},
     {"frame.sort", sort_partition},

@@ -90,6 +90,9 @@ dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_
 /* frame.part(number, is_wide, shares) -> the rows of a share; is_wide: and the parts they are in */
 dk_status part_of_split(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
+/* frame.bundle(splits...) -> their list, which tasks take in place of all of them */
+dk_status bundle_splits(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err) DK_NODISCARD;
 /* frame.resplit(number, width, shares or their part, ...) -> the rows of a wide share of all, as
  * shares of one part each */
 dk_status split_again(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

@@ -179,19 +179,46 @@ static void distribute_rows(const int32_t *parts, int64_t nrows, int64_t *starts
     starts[0] = 0;
 }
 
+/* Writes starts and rows where there are far fewer rows than parts, each start once. */
+static void order_few(const int32_t *parts, int64_t nrows, int64_t nparts, int64_t *starts,
+                      int64_t *rows)
+{
+    for (int64_t i = 0; i < nrows; i++) {
+        int64_t at = i;
+        for (; at > 0 && parts[rows[at - 1]] > parts[i]; at--)
+            rows[at] = rows[at - 1];
+        rows[at] = i;
+    }
+    for (int64_t i = 0, part = 0; i <= nrows; i++) {
+        for (int64_t last = i < nrows ? parts[rows[i]] : nparts; part <= last; part++)
+            starts[part] = i;
+    }
+}
+
+static bool are_in_order(const int32_t *parts, int64_t nrows)
+{
+    bool in_order = true;
+    for (int64_t i = 1; i < nrows; i++)
+        in_order &= parts[i - 1] <= parts[i];
+    return in_order;
+}
+
 dk_status order_by_part(struct memory *memory, const int32_t *parts, int64_t nrows, int64_t nparts,
                         int64_t *starts, struct column **rows)
 {
     struct vec vec;
     *rows = NULL;
-    if (count_parts(parts, nrows, nparts, starts))
+    bool are_few = nrows < nparts / (nrows + 1);
+    if (!are_few && count_parts(parts, nrows, nparts, starts))
         return DK_OK;
     vec_init(&vec, memory, DK_INT64);
     dk_status status = vec_reset(&vec, nrows);
-    if (status == DK_OK) {
+    if (status == DK_OK && are_few)
+        order_few(parts, nrows, nparts, starts, vec.data);
+    else if (status == DK_OK)
         distribute_rows(parts, nrows, starts, nparts, vec.data);
+    if (status == DK_OK && !(are_few && are_in_order(parts, nrows)))
         status = vec_freeze(&vec, rows);
-    }
     vec_deinit(&vec);
     return status;
 }

@@ -148,24 +148,59 @@ static dk_status add_resplit(const struct moving *moving, const dk_task_id *spli
     return regroup_add(job, "resplit", number_of(moving->input, number), "frame.resplit", out);
 }
 
+/* Replaces `*count` tasks by one that lists their results. Each of their many users then has one
+ * dependency. Where results travel, a user must get no more than its share. */
+static dk_status bundle(const struct moving *moving, const char *name, int64_t number,
+                        dk_task_id *tasks, int32_t *count)
+{
+    if (moving->job->emission->lowering->results_travel)
+        return DK_OK;
+    DK_TRY(push_tasks(moving->job, tasks, *count));
+    *count = 1;
+    return regroup_add(moving->job, name, number_of(moving->input, number), "frame.bundle", tasks);
+}
+
+/* The splits of some neighbouring partitions. */
+struct split_group {
+    dk_task_id *tasks;
+    int32_t count;
+};
+
+static dk_status group_splits(const struct moving *moving, const dk_task_id *splits,
+                              int32_t nsplits, int32_t height, struct split_group *out)
+{
+    struct arena *arena = &moving->job->emission->lowering->arena;
+    dk_task_id *tasks = arena_alloc(arena, (size_t)nsplits * sizeof(*tasks));
+    if (!tasks)
+        return DK_ENOMEM;
+    memcpy(tasks, splits, (size_t)nsplits * sizeof(*tasks));
+    for (int32_t first = 0; first < nsplits; first += height, out++) {
+        *out = (struct split_group){tasks + first,
+                                    nsplits - first < height ? nsplits - first : height};
+        DK_TRY(bundle(moving, "splits", first, out->tasks, &out->count));
+    }
+    return DK_OK;
+}
+
 static dk_status move_in_two_steps(const struct moving *moving, const dk_task_id *splits,
                                    int32_t nsplits, dk_task_id *out)
 {
     int32_t height = root_of(nsplits), ngroups = (nsplits + height - 1) / height;
     int32_t nparts = moving->job->rows->npartitions;
-    dk_task_id *groups =
-        arena_alloc(&moving->job->emission->lowering->arena, (size_t)ngroups * sizeof(dk_task_id));
-    if (!groups)
+    struct arena *arena = &moving->job->emission->lowering->arena;
+    struct split_group *groups = arena_alloc(arena, (size_t)ngroups * sizeof(*groups));
+    dk_task_id *resplits = arena_alloc(arena, (size_t)ngroups * sizeof(*resplits));
+    if (!groups || !resplits)
         return DK_ENOMEM;
+    DK_TRY(group_splits(moving, splits, nsplits, height, groups));
     for (int32_t first = 0; first < nparts; first += moving->width) {
-        int32_t share = first / moving->width;
-        for (int32_t i = 0; i < ngroups; i++) {
-            int32_t left = nsplits - i * height;
-            DK_TRY(add_resplit(moving, splits + i * height, left < height ? left : height, height,
-                               share, (int64_t)share * ngroups + i, &groups[i]));
-        }
+        int32_t share = first / moving->width, count = ngroups;
+        for (int32_t i = 0; i < ngroups; i++)
+            DK_TRY(add_resplit(moving, groups[i].tasks, groups[i].count, height, share,
+                               (int64_t)share * ngroups + i, &resplits[i]));
+        DK_TRY(bundle(moving, "resplits", share, resplits, &count));
         for (int32_t i = 0; i < moving->width && first + i < nparts; i++)
-            DK_TRY(add_end(moving, groups, ngroups, i, first + i, &out[first + i]));
+            DK_TRY(add_end(moving, resplits, count, i, first + i, &out[first + i]));
     }
     return DK_OK;
 }

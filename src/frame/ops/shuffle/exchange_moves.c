@@ -6,6 +6,7 @@
 #include "frame/ops/shuffle/shares.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
+#include "graph/value.h"
 
 /* ---- frame.split() ---- */
 
@@ -174,6 +175,26 @@ dk_status part_of_split(dk_task *task, const dk_value *args, size_t nargs, dk_va
 
 /* ---- the shares of many ---- */
 
+dk_status bundle_splits(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err)
+{
+    for (size_t i = 0; i < nargs; i++)
+        dk_value_ref(args[i]);
+    return value_list(task->context->memory, args, nargs, result) == DK_OK ? DK_OK
+                                                                           : error_nomem(err);
+}
+
+/* The splits in a bundle, or else `values`. A split begins with a table. */
+static const dk_value *open_bundle(const dk_value *values, size_t *count)
+{
+    size_t nitems = 0;
+    const dk_value *items = *count == 1 ? dk_value_items(values[0], &nitems) : NULL;
+    if (!items || !nitems || items[0].kind != DK_KIND_LIST)
+        return values;
+    *count = nitems;
+    return items;
+}
+
 /* What is made of some shares, of which there is at least one. */
 typedef dk_status share_user(struct memory *memory, const struct share *shares, size_t nshares,
                              const void *self, dk_value *out, dk_error *err);
@@ -182,6 +203,7 @@ static dk_status use_shares(struct memory *memory, const dk_value *values, size_
                             int64_t number, bool is_wide, share_user *use, const void *self,
                             dk_value *out, dk_error *err)
 {
+    values = open_bundle(values, &count);
     size_t nbytes = count * sizeof(struct share), nshares = 0;
     struct share *shares = memory_alloc(memory, nbytes);
     if (!shares)

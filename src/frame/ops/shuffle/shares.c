@@ -3,7 +3,8 @@
 #include "column/vec.h"
 #include "graph/value.h"
 
-#define NITEMS 5
+#define NITEMS        6
+#define ITEM_OCCUPIED 5
 
 /* The part of each row. Small partitions leave most parts empty, and these are passed in strides.
  */
@@ -59,12 +60,27 @@ static dk_status wrap_column(struct memory *memory, struct column *column, dk_va
     return DK_OK;
 }
 
+static uint64_t occupied_bit(int64_t number)
+{
+    return UINT64_C(1) << (uint64_t)number % 64;
+}
+
+static int64_t find_occupied(const struct view *starts)
+{
+    const int64_t *at = starts->data;
+    uint64_t bits = 0;
+    for (int64_t i = 0; i + 1 < starts->nrows; i++)
+        bits |= at[i + 1] > at[i] ? occupied_bit(i) : 0;
+    return (int64_t)bits;
+}
+
 dk_status shares_value(struct memory *memory, const struct shares *shares, dk_value *out,
                        dk_error *err)
 {
     dk_value items[NITEMS] = {dk_value_table(dk_table_ref(shares->table))};
     if (shares->has_first_label)
         items[4] = dk_value_int(shares->first_label);
+    items[ITEM_OCCUPIED] = dk_value_int(find_occupied(&shares->starts->view));
     dk_status status = wrap_column(memory, shares->starts, &items[1]);
     if (status == DK_OK)
         status = wrap_column(memory, shares->rows, &items[2]);
@@ -236,12 +252,24 @@ dk_status share_table(const struct share *share, dk_table **out, dk_error *err)
 
 /* ---- those of many partitions ---- */
 
+/* Most shares of small partitions are empty. Their tables are in no cache, and are not looked at.
+ */
+static bool is_known_empty(dk_value value, int64_t number)
+{
+    size_t count = 0;
+    const dk_value *items = value.kind == DK_KIND_LIST ? dk_value_items(value, &count) : NULL;
+    return count == NITEMS && items[ITEM_OCCUPIED].kind == DK_KIND_INT &&
+           !((uint64_t)items[ITEM_OCCUPIED].as.integer & occupied_bit(number));
+}
+
 dk_status shares_take(const dk_value *values, size_t count, int64_t number, bool is_wide,
                       struct share *out, size_t *nshares, dk_error *err)
 {
     *nshares = 0;
     for (size_t i = 0; i < count; i++) {
         struct share *share = &out[*nshares];
+        if (*nshares && is_known_empty(values[i], number))
+            continue;
         DK_TRY(share_take(values[i], number, is_wide, share, err));
         ++*nshares;
         if (*nshares > 1) {

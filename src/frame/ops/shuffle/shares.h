@@ -3,8 +3,9 @@
  *
  * As a value it is a list: the partition, where each part begins, the rows part after part (null:
  * they are so already), which part each of these is in, where one share has the rows of several
- * parts (null: it has not), and the label of the first row, where labels are numbers that count up
- * (null: the partition has them, or needs none). Nulls at its end may be left out. */
+ * parts (null: it has not), the label of the first row, where labels are numbers that count up
+ * (null: the partition has them, or needs none), and an integer whose bit i % 64 is set if share i
+ * has rows (null: not known). Nulls at its end may be left out. */
 #ifndef FRAME_OPS_SHUFFLE_SHARES_H
 #define FRAME_OPS_SHUFFLE_SHARES_H
 
