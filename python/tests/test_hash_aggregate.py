@@ -176,3 +176,42 @@ def test_keys_that_stop_ascending(dtype: str) -> None:
     keys = np.concatenate([np.arange(30_001) // 2, np.arange(9_000, 20_000), np.arange(60_000) // 3]).astype(dtype)
     rows = pd.DataFrame({"key": keys - np.array(10_000, dtype), "x": 1})
     assert_same(dd.from_pandas(rows, npartitions=2).groupby("key").x.sum().compute(), rows.groupby("key").x.sum())
+
+
+def joined(rows: Any, names: Any) -> Any:
+    return rows.merge(names, on="y")
+
+
+NAMES = pd.DataFrame({"y": np.arange(9), "weight": np.arange(9) % 4})
+
+
+def test_top_groups_of_a_join() -> None:
+    """A later rule rewrites the join, and with it the aggregate that is ranked."""
+    def top(rows: Any, names: Any) -> Any:
+        return joined(rows, names).groupby(["user", "tiny"]).weight.sum().nlargest(9)
+
+    assert_same(top(dd.from_pandas(ROWS, npartitions=5), dd.from_pandas(NAMES, npartitions=1)).compute(), top(ROWS, NAMES))
+
+
+def test_aggregates_stay_in_one_pass_when_joins_are_pipelined() -> None:
+    """The rows then need fewer passes, but the scalar as many as before."""
+    def total(rows: Any, names: Any) -> Any:
+        most = rows.y.max() - rows.y.min()
+        rows = joined(joined(rows, names), names.rename(columns={"weight": "other"}))
+        groups = rows.assign(less=most - rows.other).groupby("user").agg(a=("less", "sum"), b=("weight", "sum"))
+        return (groups.a * groups.b).sum()
+
+    lazy = total(dd.from_pandas(ROWS, npartitions=5), dd.from_pandas(NAMES, npartitions=1))
+    assert "unordered" in lazy.explain()
+    assert lazy.compute() == total(ROWS, NAMES)
+
+
+@pytest.mark.parametrize("keys, is_aggregated", [(["user", "url", "day"], True), (["user", "half"], False)])
+def test_distinct_rows_in_no_order(keys: list[str], is_aggregated: bool) -> None:
+    """Groups would lose the sign of a zero."""
+    def counts(rows: Any) -> Any:
+        return rows[keys].drop_duplicates().groupby("user")[keys[1]].agg(["size", "count"])
+
+    lazy = counts(dd.from_pandas(ROWS, npartitions=3))
+    assert ("unordered" in lazy.explain()) == is_aggregated
+    assert_same(lazy.compute(), counts(ROWS))

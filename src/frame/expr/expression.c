@@ -42,7 +42,7 @@ static struct token rowset_token(const struct rowset *rows)
         struct token left, right, column, source, table, index_name, regroup, ranked;
         uint64_t call;
         int64_t kind, npartitions, copy, is_rewritten, is_numbered;
-        int64_t is_unordered, limit, descends, missing_first, uses_statistics;
+        int64_t is_unordered, limit, descends, missing_first, values_depth, uses_statistics;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
         .right = rows->right ? rows->right->node.token : token_none(),
@@ -60,6 +60,7 @@ static struct token rowset_token(const struct rowset *rows)
         .ranked = rows->ranked ? rows->ranked->node.token : token_none(),
         .is_unordered = rows->aggregation.is_unordered,
         .limit = rows->aggregation.limit,
+        .values_depth = rows->values_depth,
         .descends = rows->aggregation.descends,
         .missing_first = rows->aggregation.missing_first,
         .uses_statistics = rows->aggregation.uses_statistics,
@@ -81,7 +82,7 @@ static int32_t frame_depth(const struct dk_expression *frame)
 
 static int32_t rowset_depth(const struct rowset *rows)
 {
-    int32_t depth = rows->left ? rows->left->depth : 0;
+    int32_t depth = larger(rows->left ? rows->left->depth : 0, rows->values_depth);
     int32_t probe = join_pipelined_input(rows->regroup);
     if (probe >= 0)
         return larger(frame_depth(rows->regroup->inputs[probe]),

@@ -83,6 +83,7 @@ struct rowset {
     const struct call *call;
     const struct regroup *regroup;
     struct aggregation aggregation;
+    int32_t values_depth; /* unless it sorts all: that of the deepest value that is aggregated */
     const struct col *ranked; /* the aggregate of its limit, over the same groups without one */
 };
 

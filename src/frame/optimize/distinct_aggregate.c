@@ -1,10 +1,11 @@
-/* A count of distinct values becomes two aggregations: the first groups by the keys and the value,
- * the second counts these groups. Then all threads share the work, however few keys there are. */
+/* Distinct values as groups, whose work all threads share. A count of them becomes two
+ * aggregations: the first groups by the keys and the value, the second counts these groups. */
 #include <cdask/frame.h>
 
 #include "column/kernels/sort/row_key.h"
 #include "column/nullable.h"
 #include "frame/expr/build.h"
+#include "frame/ops/distinct/distinct.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
@@ -108,5 +109,54 @@ void rule_distinct_aggregate(struct dag *dag)
         struct dag_node *node = dag_node_at(dag, i);
         if (counts_many_values(dag, node))
             edit_replace(dag, node, replace_by_two_levels, NULL);
+    }
+}
+
+/* ---- distinct rows in no order ---- */
+
+/* The first of equal rows only differs from the others in its index, in columns that are no keys,
+ * and in the sign of a zero. One key is faster as it is. */
+bool is_set_of_keys(const struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    if (!regroup || regroup->operator!= & distinct_operator ||
+                    regroup->distinct.keep == DK_KEEP_NONE || regroup->nkeys<2 ||
+                    node->has_categories)
+        return false;
+    for (int32_t i = 0; i < regroup->nkeys; i++) {
+        const struct col *key = regroup->inputs[0]->columns[i];
+        if (type_plain(key->type) != key->type || type_is_float(key->type) ||
+            !key_can_be_hashed(key))
+            return false;
+    }
+    for (int32_t i = 0; i < node->outputs.count; i++) {
+        const struct col *output = node->outputs.items[i];
+        if (output->kind != COL_SOURCE || distinct_key_of(regroup, output->number) < 0)
+            return false;
+    }
+    return true;
+}
+
+static const struct rowset *replace_by_groups(struct dag *dag, struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    struct distinct_columns keys = {.count = regroup->nkeys};
+    const struct rowset *input = rewrite_input_rows(dag, node, 0);
+    for (int32_t i = 0; i < keys.count; i++)
+        keys.items[i] = rewrite_over(dag, regroup->inputs[0]->columns[i], input);
+    const struct rowset *groups = dag->status == DK_OK ? group_by_all(dag, input, &keys) : NULL;
+    for (int32_t i = 0; groups && i < node->outputs.count; i++) {
+        const struct col *output = node->outputs.items[i];
+        rewrite_output(dag, output, keys.items[distinct_key_of(regroup, output->number)]);
+    }
+    return groups;
+}
+
+void rule_unordered_distinct(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        if (!node->required && is_set_of_keys(node))
+            edit_replace(dag, node, replace_by_groups, NULL);
     }
 }

@@ -43,8 +43,7 @@ bool key_can_be_hashed(const struct col *key)
     return true;
 }
 
-/* Aggregates of different passes come in tables of their own, whose rows only match when they are
- * all there and sorted. */
+/* An aggregate of a later pass may depend on one of an earlier pass, so they cannot share one. */
 static bool has_one_pass(const struct dag_node *node)
 {
     for (int32_t i = 0; i < node->aggregates.count; i++) {
@@ -64,13 +63,10 @@ static const struct rowset *replace_groups(struct dag *dag, struct dag_node *nod
 {
     const struct strategy *strategy = node->detail;
     struct rowset groups = *node->rows;
-    groups.left = rewrite_input_rows(dag, node, 0);
-    groups.column = rewrite_over(dag, groups.column, groups.left);
-    if (strategy->ranked)
-        groups.ranked = rewrite_aggregate(dag, strategy->ranked, dag_rows(dag, &groups));
+    groups.ranked = strategy->ranked;
     groups.aggregation = strategy->aggregation;
     groups.npartitions = strategy->npartitions;
-    return dag_rows(dag, &groups);
+    return rewrite_groups(dag, node, groups);
 }
 
 static void choose(struct dag *dag, struct dag_node *node, struct strategy wanted)

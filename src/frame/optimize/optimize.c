@@ -16,6 +16,7 @@ static const struct {
     {"unused_repartition", rule_unused_repartition},
     {"unused_sort", rule_unused_sort},
     {"unused_index", rule_unused_index},
+    {"unordered_distinct", rule_unordered_distinct},
     {"split_shared", rule_split_shared},
     {"filter_pushdown", rule_filter_pushdown},
     {"join_order", rule_join_order},

@@ -30,6 +30,13 @@ void rule_unused_sort(struct dag *dag)
     }
 }
 
+static bool is_over_groups(const struct dag *dag, const struct dag_node *node)
+{
+    const struct dag_node *input = dag_node_of(dag, rowset_input(node->rows, 0));
+    return rowset_source(input->rows)->kind == ROWS_GROUP ||
+           (!node->required && input->nconsumers == 1 && is_set_of_keys(input));
+}
+
 /* `split_out=` repartitions groups. Unordered groups come in as many partitions as they need. */
 void rule_unused_repartition(struct dag *dag)
 {
@@ -38,7 +45,7 @@ void rule_unused_repartition(struct dag *dag)
         const struct regroup *regroup = node->rows->regroup;
         if (regroup &&
             regroup->operator== & repartition_into_operator && !(node->required & REQUIRES_ORDER) &&
-            rowset_source(regroup->inputs[0]->rows)->kind == ROWS_GROUP)
+            is_over_groups(dag, node))
             edit_replace(dag, node, bypass_operator, NULL);
     }
 }

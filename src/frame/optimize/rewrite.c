@@ -69,12 +69,6 @@ static const struct col *copy_column(struct dag *dag, const struct col *col,
     return is_same ? col : dag_col(dag, &copy);
 }
 
-const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
-                                    const struct rowset *groups)
-{
-    return groups ? copy_column(dag, col, groups) : NULL;
-}
-
 const struct col *rewrite_column(struct dag *dag, const struct col *col)
 {
     if (dag->status != DK_OK)
@@ -237,11 +231,44 @@ static const struct rowset *copy_filter(struct dag *dag, const struct dag_node *
     return left == rows->left && mask == rows->column ? rows : dag_filter(dag, left, mask);
 }
 
+static int32_t deepen(struct dag *dag, int32_t depth, const struct col *value,
+                      const struct rowset *rows)
+{
+    value = value ? rewrite_over(dag, value, rows) : NULL;
+    return value && value->depth > depth ? value->depth : depth;
+}
+
+/* The rows of groups that are not all sorted only match within one table. So all aggregates wait
+ * for the deepest value, and come from one pass. */
+const struct rowset *rewrite_groups(struct dag *dag, const struct dag_node *node,
+                                    struct rowset wanted)
+{
+    wanted.left = rewrite_input_rows(dag, node, 0);
+    wanted.column = rewrite_over(dag, wanted.column, wanted.left);
+    wanted.values_depth = 0;
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        const struct col *col = node->aggregates.items[i];
+        wanted.values_depth = deepen(dag, wanted.values_depth, col->a, wanted.left);
+        if (col->ninputs)
+            wanted.values_depth = deepen(dag, wanted.values_depth, col->inputs[0], wanted.left);
+    }
+    if (wanted.ranked) {
+        struct rowset all = wanted;
+        all.aggregation = (struct aggregation){0};
+        all.ranked = NULL;
+        const struct rowset *groups = dag_rows(dag, &all);
+        wanted.ranked = groups ? copy_column(dag, wanted.ranked, groups) : NULL;
+    }
+    return dag_rows(dag, &wanted);
+}
+
 /* Groups, a reduction or an alignment. */
 static const struct rowset *copy_other(struct dag *dag, const struct dag_node *node)
 {
     const struct rowset *rows = node->rows;
     struct rowset copy = *rows;
+    if (!aggregation_sorts_all(&rows->aggregation))
+        return rewrite_groups(dag, node, copy);
     copy.left = rewrite_input_rows(dag, node, 0);
     if (rows->right)
         copy.right = rewrite_rows(dag, rows->right);

@@ -21,9 +21,12 @@ void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
 void rule_join_pipeline(struct dag *dag);
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
-/* After the others: it relies on the depths of expressions, which others change. (hash_aggregate.c)
- */
-void rule_hash_aggregate(struct dag *dag);
+void rule_hash_aggregate(struct dag *dag);     /* hash_aggregate.c */
+void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */
+
+/* Whether the node is a drop_duplicates that groups could replace if its order and index were not
+ * observed. (distinct_aggregate.c) */
+bool is_set_of_keys(const struct dag_node *node);
 
 /* Whether the key of groups, or each column of it, is no category and no scalar.
  * (hash_aggregate.c) */

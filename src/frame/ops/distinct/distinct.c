@@ -12,8 +12,7 @@
 
 /* ---- the operator ---- */
 
-/* Its numbers say for each column of the result which key it is, or -1. These are moved once. To
- * keep no duplicate at all, a last key counts them. */
+/* Columns that are keys are moved once. To keep no duplicate at all, a last key counts them. */
 static dk_status emit_distinct(struct regroup_job *job)
 {
     const struct regroup *regroup = job->regroup;
@@ -28,7 +27,7 @@ static dk_status emit_distinct(struct regroup_job *job)
     numbers[DISTINCT_COUNTED] = distinct->keep == DK_KEEP_NONE ? nkeys : -1;
     numbers[DISTINCT_RENUMBERS] = distinct->ignores_index;
     for (int32_t i = 0; i < job->ncolumns; i++) {
-        int64_t key = regroup->numbers[job->columns[i]];
+        int64_t key = distinct_key_of(regroup, job->columns[i]);
         numbers[DISTINCT_OUTPUTS + i] = key >= 0 ? key : next++;
         if (job->columns[i] == distinct->count_column)
             numbers[DISTINCT_COUNTED] = numbers[DISTINCT_OUTPUTS + i];
@@ -47,7 +46,7 @@ static struct token distinct_token(const struct regroup *regroup)
     return TOKEN_OF_FIELDS(distinct->keep, distinct->count_column, distinct->ignores_index);
 }
 
-static const struct row_operator distinct_operator = {
+const struct row_operator distinct_operator = {
     .name = "distinct",
     .emit = emit_distinct,
     .needs_all = true,

@@ -5,6 +5,7 @@
 #include <cdask/distinct.h>
 
 #include "frame/expr/expression.h"
+#include "frame/ops/operator.h"
 
 /* A series that is equal in two rows of `frame` where the columns `by` are; no names mean all of
  * them. `what` says so in errors.   Errors (carried): DK_ECOLUMN, DK_EINVAL. */
@@ -17,6 +18,14 @@ const struct col *ones_beside(dk_frame frame) DK_NODISCARD;
  * rows were equal; -1: there is none. */
 dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, bool ignore_index,
                         int32_t counts);
+
+extern const struct row_operator distinct_operator;
+
+/* The key that a column of its result is; -1: none. */
+static inline int64_t distinct_key_of(const struct regroup *regroup, int32_t column)
+{
+    return regroup->numbers[column];
+}
 
 /* The numbers of frame.distinct(). */
 enum { DISTINCT_KEEP, DISTINCT_NKEYS, DISTINCT_COUNTED, DISTINCT_RENUMBERS, DISTINCT_OUTPUTS };
