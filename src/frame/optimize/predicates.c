@@ -262,9 +262,14 @@ struct stage {
     double rank; /* the cost of dropping a row: the lowest goes first */
 };
 
+/* Strings with no more distinct values are mostly tested on their dictionary. */
+#define DICTIONARY_MAX 1000
+
 static double rank_of(struct dag *dag, const struct stage *stage)
 {
-    double cost = type_plain(stage->subject->type) == DK_TEXT ? 3 : 1;
+    bool is_string = type_plain(stage->subject->type) == DK_TEXT;
+    double cost =
+        is_string && !(estimate_column(dag, stage->subject).ndistinct <= DICTIONARY_MAX) ? 3 : 1;
     return cost / (1.001 - estimate_selectivity(dag, stage->mask));
 }
 

@@ -134,7 +134,9 @@ CPU_AVX2 static uint32_t unpack_groups_avx2(const uint8_t *from, int width, uint
         _mm256_set1_epi32(0x03020100));
     __m256i mask = _mm256_set1_epi32((1 << width) - 1), greatest = _mm256_setzero_si256();
     for (int64_t i = 0; i < ngroups; i++, from += width, out += 8) {
-        __m256i group = _mm256_loadu2_m128i((const void *)(from + half), (const void *)from);
+        __m256i group =
+            _mm256_inserti128_si256(_mm256_castsi128_si256(_mm_loadu_si128((const void *)from)),
+                                    _mm_loadu_si128((const void *)(from + half)), 1);
         group =
             _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(group, bytes), shifts), mask);
         greatest = _mm256_max_epu32(greatest, group);
