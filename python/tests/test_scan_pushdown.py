@@ -188,3 +188,13 @@ def test_filters_on_a_dictionary(tmp_path, kind, ndistinct):
                    lambda rows: rows.assign(large=rows.v > low)[rows.v > low],
                    lambda rows: rows[(rows.v != low) | (rows.row < 9)]):
         pd.testing.assert_frame_equal(pd.DataFrame(select(df).compute()), pd.DataFrame(select(data)))
+
+
+def test_a_runtime_filter_hides_no_error_of_an_expression(tmp_path):
+    data = pd.DataFrame({"key": ROWS, "value": np.where(ROWS == 7500, "none", ROWS.astype(str))})
+    df = dd.read_parquet(write(tmp_path / "a.parquet", data, row_group_size=1000))
+    small = dd.from_pandas(pd.DataFrame({"key": ROWS[:100]}), npartitions=1)
+    total = df.assign(value=df.value.astype("int64")).merge(small[small.key % 50 == 0], on="key").value.sum()
+    assert "runtime_filter" in inputs_of(tree(total), "HashJoin")
+    with pytest.raises(ValueError, match="none"):
+        total.compute()

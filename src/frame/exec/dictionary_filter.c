@@ -5,8 +5,7 @@
 /* While masks are searched, it marks the registers of literals and scalars. */
 #define CONSTANT (-1)
 
-/* These cannot fail on an entry that is in none of the rows. */
-static bool is_predicate(const struct step *step)
+bool step_is_safe_predicate(const struct step *step)
 {
     static const char *const names[] = {"eq",
                                         "ne",
@@ -49,7 +48,7 @@ static void mark_masks(const struct program *program, int32_t *marks)
             marks[step->out] = CONSTANT;
         else if (step->kind == STEP_LOAD && program_type(program, step->out) != DK_CATEGORY)
             marks[step->out] = step->number + 1;
-        else if (is_predicate(step))
+        else if (step_is_safe_predicate(step))
             marks[step->out] = mark_of_inputs(step, marks);
     }
 }

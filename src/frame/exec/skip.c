@@ -6,12 +6,14 @@
 
 #include "column/kernels/join/key_filter.h"
 #include "column/table.h"
+#include "frame/exec/dictionary_filter.h"
 
 struct search {
     const struct program *program;
     const struct pass_input *input;
     struct source_condition *out;
     int32_t count;
+    bool takes_runtime_filters;
 };
 
 /* The step that gives the values of a register, before any filter; NULL: there is none. */
@@ -62,7 +64,7 @@ static void add_runtime_filter(struct search *search, const struct step *call)
         search->count == CONDITIONS_MAX)
         return;
     const struct view *filter = &search->input->scalars[keys->number]->columns[0]->view;
-    if (key_filter_drops_nulls(filter))
+    if (search->takes_runtime_filters && key_filter_drops_nulls(filter))
         search->out[search->count++] =
             (struct source_condition){column->number, SOURCE_AMONG, filter};
 }
@@ -99,6 +101,18 @@ static bool filters_all_sinks(const struct program *program, int32_t domain)
     return true;
 }
 
+/* The optimizer adds runtime filters, so they must not hide the error of a call upstream. */
+static bool has_only_predicates_before(const struct program *program, int32_t domain)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_CALL && !is_within(program, step->domain, domain) &&
+            !step_is_safe_predicate(step))
+            return false;
+    }
+    return true;
+}
+
 /* The words of a category are those of all rows. */
 static bool has_categories(const struct program *program, const struct source *source)
 {
@@ -113,14 +127,16 @@ int32_t skip_conditions(const struct program *program, const struct pass_input *
                         struct source_condition *out)
 {
     const struct source *source = input->source;
-    struct search search = {program, input, out, 0};
+    struct search search = {.program = program, .input = input, .out = out};
     const struct step *steps = program_steps(program);
     if (!source->type->skip || has_categories(program, source))
         return 0;
     /* A filter is only left after a join if the join has to see all rows. */
     for (size_t i = 0; i < program->steps.count && steps[i].kind != STEP_PROBE; i++) {
-        if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain))
+        if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain)) {
+            search.takes_runtime_filters = has_only_predicates_before(program, steps[i].domain);
             add_conditions(&search, steps[i].inputs[0], 0);
+        }
     }
     return search.count;
 }
