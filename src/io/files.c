@@ -80,6 +80,7 @@ struct listing {
     dk_names endings;
     struct vector *files;
     struct vector *others;
+    struct fs_path *last_folder; /* of the paths so far, which mostly share it */
     dk_error *err;
 };
 
@@ -196,7 +197,6 @@ static dk_status add_path(const struct listing *listing, const char *path)
  * folder up to its dataset. */
 static dk_status recover_from(struct fs_path folder, dk_error *err)
 {
-    DK_TRY(staging_recover_swap(folder.text, err));
     DK_TRY(journal_recover(folder.text, false, err));
     while (strchr(fs_name(folder.text), '='))
         DK_TRY(journal_recover(fs_parent(&folder, folder.text), false, err));
@@ -242,6 +242,9 @@ static dk_status add_name(const struct listing *listing, const char *name)
     fs_absolute(&folder, fs_format(&literal, "%.*s", (int)nliteral, path));
     if (!is_folder || !*fs_name(folder.text))
         fs_parent(&folder, folder.text);
+    if (strcmp(folder.text, listing->last_folder->text) != 0)
+        DK_TRY(
+            staging_recover_swap(fs_format(listing->last_folder, "%s", folder.text), listing->err));
     return add_settled(listing, path, is_pattern, &folder);
 }
 
@@ -249,7 +252,8 @@ dk_status data_files_find_all(struct arena *arena, const char *const *paths, siz
                               dk_names endings, struct vector *found, struct vector *others,
                               dk_error *err)
 {
-    const struct listing listing = {arena, endings, found, others, err};
+    struct fs_path last_folder = {""};
+    const struct listing listing = {arena, endings, found, others, &last_folder, err};
     if (!npaths)
         return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
     for (size_t i = 0; i < npaths; i++) {
