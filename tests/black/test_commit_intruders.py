@@ -15,7 +15,9 @@ import cdask.dataframe as dd
 
 @pytest.fixture(scope="module")
 def writer(tmp_path_factory):
-    made = Writer(tmp_path_factory.mktemp("writer"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("CDASK_SCHEDULER", "sync")  # threads race to make the staging, so that the number of operations varies
+        made = Writer(tmp_path_factory.mktemp("writer"))
     yield made
     made.close()
 
