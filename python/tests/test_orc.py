@@ -73,3 +73,12 @@ def test_whole_numbers_missing_in_some_partitions(tmp_path):
                  dd.read_hdf(str(tmp_path / "each-*.h5"), "/rows")):
         pd.testing.assert_frame_equal(read.compute().reset_index(drop=True), want)
     assert dd.read_hdf(tmp_path / "series.h5", "/rows").compute().isna().tolist() == want.n.isna().tolist()
+
+
+@pytest.mark.parametrize("content, name", [
+    (b"<!DOCTYPE html>\n<html><body>404</body></html>", "an HTML page"), (b'[{"a": 1},\n{"a": 2}]', "a JSON list"),
+    (pd.DataFrame({"x": [1]}).to_parquet(), "a Parquet file")], ids=["html", "json", "parquet"])
+def test_other_formats_are_named(tmp_path, content, name):
+    (tmp_path / "a.orc").write_bytes(content)
+    with pytest.raises(OSError, match=f"a.orc: the file is {name}.*, not ORC"):
+        dd.read_orc(tmp_path)

@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -104,12 +105,26 @@ def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Str
     return parts or [[(paths[0], None)]]
 
 
+def refuse_other_format(path: str) -> None:
+    """Names a file that is something else, such as an HTML error page. The library's readers know these."""
+    from ._parquet import read_parquet
+    try:
+        read_parquet([path])
+        what = "a Parquet file, not ORC: read it by read_parquet()"
+    except (OSError, ValueError, NotImplementedError) as problem:
+        if not (found := re.search(r": the file is (?!an ORC )(.+?), not Parquet(: .*)", str(problem))):
+            return
+        what = f"{found[1]}, not ORC{found[2]}"
+    raise OSError(f"{path}: the file is {what}") from None
+
+
 @contextlib.contextmanager
 def naming(path: str) -> Iterator[None]:
     """What pyarrow says of a file gets its name."""
     try:
         yield
     except (OSError, ValueError) as problem:
+        refuse_other_format(path)
         if path in str(problem):
             raise
         raise type(problem)(f"{path}: {problem}") from None
