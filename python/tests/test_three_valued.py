@@ -162,6 +162,14 @@ def test_arrow_times_in_functions_of_the_user(expression, reference, kind):
     check(expression, table, reference, x=first)
 
 
+@pytest.mark.parametrize("kind", TIMES)
+@pytest.mark.parametrize("compression", ["snappy", "brotli"])
+def test_arrow_times_as_hive_keys(kind, compression, tmp_path):
+    table = times(kind)[0]
+    dd.from_pandas(table, npartitions=2).to_parquet(tmp_path, partition_on="t", compression=compression)
+    pd.testing.assert_series_equal(dd.read_parquet(tmp_path).t.compute().sort_index(), table.t, check_index_type=False)
+
+
 def test_a_function_makes_arrow_times_plain():
     table, first = times("timestamp")
     check("df.map_partitions(lambda p: p.astype({'t': 'M8[us]'})).t != x", table, "df.t.astype('M8[us]') != x", x=first)

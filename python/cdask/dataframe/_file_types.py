@@ -13,6 +13,8 @@ from ._native import made_of
 from ._nullable import with_types
 from ._sorting import with_levels
 
+ARROW_KEYS = "cdask.arrow_keys"  # in a footer: the Hive keys that were Arrow-backed times, one in each line
+
 pa.array(pd.array([], dtype="period[D]"))  # pandas tells Arrow its types when it needs them first
 
 
@@ -110,6 +112,7 @@ def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
     columns with their marks."""
     backed = {noted.get("field_name") for noted in notes_of(schema, "columns") if isinstance(noted, dict)
               and isinstance(noted.get("field_name"), str) and str(noted.get("numpy_type")).endswith("[pyarrow]")}
+    backed |= set((schema.metadata or {}).get(ARROW_KEYS.encode(), b"").decode(errors="replace").splitlines())
     rows = with_marks(rows, [name for name, dtype in zip(rows._names(), rows._types()) if name in backed and dtype != "category"])
     if len(index) == 1 and index[0] in backed and index[0] not in rows.columns:
         rows = with_backed_index(rows)

@@ -10,6 +10,7 @@ from typing import Any
 
 import pyarrow as pa
 
+from ._file_types import ARROW_KEYS
 from ._listing import Rows
 
 
@@ -19,6 +20,12 @@ def open_parquet(file: Any) -> Any:
     return parquet.ParquetFile(file)
 
 
+def described(file: Any) -> tuple[pa.Schema, int]:
+    """pyarrow leaves the footer's entries out of a schema that the file has stored."""
+    schema, keys = file.schema_arrow, (file.metadata.metadata or {}).get(ARROW_KEYS.encode())
+    return schema.with_metadata({**(schema.metadata or {}), ARROW_KEYS: keys}) if keys else schema, file.metadata.num_rows
+
+
 def read_schema(opened: Any) -> tuple[pa.Schema, int]:
     """The schema and the number of rows. Importing pyarrow.parquet loads the clients of all remote file systems, which takes
     longer than many queries. The reader below it needs none, and gives the same schema unless that has extension types."""
@@ -26,9 +33,9 @@ def read_schema(opened: Any) -> tuple[pa.Schema, int]:
         reader = importlib.import_module("pyarrow._parquet").ParquetReader()
         reader.open(opened, arrow_extensions_enabled=True)
         if "extension<" not in "".join(map(str, reader.schema_arrow.types)):
-            return reader.schema_arrow, reader.metadata.num_rows
+            return described(reader)
     with open_parquet(opened) as file:
-        return file.schema_arrow, file.metadata.num_rows
+        return described(file)
 
 
 def schemas_of(files: list[str]) -> Iterator[pa.Schema]:

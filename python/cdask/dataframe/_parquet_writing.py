@@ -9,9 +9,11 @@ from typing import Any
 
 from .. import _abi, _labels
 from ._arguments import label_list, name_list, refuse
+from ._arrow_backed import arrow_times
 from ._collections import Collection
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import place_of
+from ._file_types import ARROW_KEYS
 from ._remote_writing import upload_folder
 from ._stored_types import types_to_append
 from ._write_calls import local_path, tell_of_older
@@ -160,10 +162,12 @@ class ParquetWriting(Collection):
         frame: Any = self
         folder, types, codec = local_path(path), types_in(schema, frame), (compression or "none").lower()
         keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)
+        backed = [str(name) for i in arrow_times(frame) if (name := frame._names()[i]) in keys]
+        notes = [ARROW_KEYS, "\n".join(backed)] if backed else []
         options = _abi.dk_to_parquet_options(
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
-            metadata=name_list(metadata_list(custom_metadata)), partition_on=label_list(keys), append=append, overwrite=overwrite,
-            ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
+            metadata=name_list(metadata_list(custom_metadata) + notes), partition_on=label_list(keys), append=append,
+            overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, stored = None, types_to_append(frame, folder) if append else {}
         values = frame.drop(columns=keys, errors="ignore") if keys else frame
         if types or stored or codec == "brotli" or needs_encoder(values, True):
