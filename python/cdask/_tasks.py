@@ -312,6 +312,11 @@ def register_name(name):
     return name
 
 
+def is_registered(name):
+    """Whether the task function of this name, as bytes, calls a Python callable."""
+    return name in _registered
+
+
 def any_registered():
     """Whether Python callables can run in this process."""
     return bool(_registered)

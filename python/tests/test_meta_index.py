@@ -159,3 +159,16 @@ def test_writes_call_once(tmp_path, scheduler):
     assert len(rows) == 6 and sorted(map(int, (tmp_path / "calls").read_text().split())) == sorted(4 * list(TABLE.x))
     assert_frame_equal(pd.read_parquet(tmp_path / "a"), relabelled(TABLE))
     assert_frame_equal(pd.read_csv(tmp_path / "b.csv"), TABLE)
+
+
+@pytest.mark.parametrize("step", [lambda df: df.shuffle("k"), lambda df: df.assign(x=df.x - df.x.min()), lambda df: df,
+                                  lambda df: df.assign(x=df.x.cumsum()), lambda df: df.repartition(npartitions=5)])
+@pytest.mark.parametrize("meta", [TABLE[:0], {"k": str, "x": int}])
+def test_earlier_functions_are_called_once(tmp_path, step, meta):
+    """Also where the first partition, which tells the type of the index, depends on others."""
+    seen = []
+    for finish in (lambda df: df.reset_index().compute(), lambda df: df.to_parquet(tmp_path, compute_kwargs={"num_workers": 2})):
+        rows = dd.from_pandas(TABLE, npartitions=3).map_partitions(lambda part: seen.extend(part.x) or part, meta=meta)
+        finish(step(rows).map_partitions(relabelled, meta={"k": str, "x": int}))
+        assert sorted(seen) == list(TABLE.x)
+        seen.clear()

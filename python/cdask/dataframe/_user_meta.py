@@ -24,6 +24,7 @@ from ._arrow_backed import with_marks_of
 from ._deferred_schema import Calls, Plan, deferred
 from ._fitting import Fitted, columns_of, fitted, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
+from ._shared_work import shares_python_tasks
 from ._typed import nullable
 from ._untyped_results import ResultStore, Untyped, concatenated, unpickled
 
@@ -105,12 +106,11 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
     complete = functools.partial(with_index_of if has_values else completed, meta)
 
     def from_all(options: dict[str, Any]) -> Any:
-        # Tables can spill, and the store cannot.
-        store = ResultStore(config.get("memory_budget", None) is None)
-        return finish(with_marks_of(from_all_results(mapping, complete, options, store), mapping.rows))
+        return finish(with_marks_of(from_all_results(mapping, complete, options, False), mapping.rows))
 
     def from_first(options: dict[str, Any] | None) -> Any:
-        made = (from_all_results(mapping, complete, options or {}, ResultStore()) if keeps_all
+        needs_all = keeps_all or shares_python_tasks(mapping.untyped(ResultStore()), count_at_once(options))
+        made = (from_all_results(mapping, complete, options or {}, True) if needs_all
                 else from_first_results(mapping, complete, has_values, options))
         made = with_marks_of(made, mapping.rows)
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
@@ -135,10 +135,13 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     return mapped(mapping, described, is_open=True, has_values=is_settled)
 
 
-def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any], store: ResultStore) -> Any:
+def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: dict[str, Any], persists: bool) -> Any:
+    """Unless it `persists`, the expression serves one computation."""
+    store = ResultStore(config.get("memory_budget", None) is None)  # tables can spill, and the store cannot
     kept = mapping.untyped(store).persist(**options)
     meta = complete(unpickled(kept["sample"].compute(**options)))
-    return in_place_of(mapping.typed(meta), [mapping_of(kept["result"], store.take).typed(meta)])
+    rows = mapping_of(kept["result"], store.take).typed(meta)
+    return in_place_of(mapping.typed(meta), [rows.persist(**options) if persists else rows])
 
 
 def count_at_once(options: dict[str, Any] | None) -> int:
@@ -177,11 +180,12 @@ def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_val
 def in_place_of(rows: Any, parts: list[Any]) -> Any:
     """`rows`, with `parts` in place of their first partitions, which are then not computed. The expression still shows which
     files the rows come from, so that writers can look at that."""
-    frames = (_abi.dk_frame * (len(parts) + 1))(*(one._frame for one in (*parts, rows)))
-    # concat() would compute rows to compare categories.
-    both = type(rows)(_abi.dk_concat(frames, len(frames), ctypes.byref(_abi.dk_concat_options())))
-    count = both.npartitions - rows.npartitions
-    return both.partitions[[*range(count), *range(2 * count, both.npartitions)]]
+    count = sum(one.npartitions for one in parts)
+    is_all = count == rows.npartitions
+    parts = [*parts, rows if is_all else rows.partitions[count:]]
+    frames = (_abi.dk_frame * len(parts))(*(one._frame for one in parts))  # concat() would compute rows to compare categories
+    made = type(rows)(_abi.dk_concat(frames, len(parts), ctypes.byref(_abi.dk_concat_options())))
+    return made.partitions[:count] if is_all else made
 
 
 def beside(rows: Any, made: Any, name: bytes) -> Any:
