@@ -27,7 +27,9 @@ static const struct rowset *split_scan(struct dag *dag, struct dag_node *node)
         return NULL;
     }
     copy.npartitions = copy.source->type->npartitions(copy.source);
-    return dag_rows(dag, &copy);
+    const struct rowset *rows = dag_rows(dag, &copy);
+    source_unref(copy.source);
+    return rows;
 }
 
 /* Statistics are those of whole row groups. */
