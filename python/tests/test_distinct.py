@@ -129,3 +129,11 @@ def test_texts_that_are_searched_as_one():
             assert (lazy.s != word).compute().tolist() == (table.s != word).tolist(), word
         for listed in (words[:3], words, ["no", *words[4:7]], [f"{n}" for n in range(2000)] + words[:2]):
             assert lazy.s.isin(listed).compute().tolist() == table.s.isin(listed).tolist()
+
+
+@pytest.mark.parametrize("least", [-2**63, -40, 2**63 - 3000])
+@pytest.mark.parametrize("nvalues", [1, 100, 3000])
+def test_dense_integers_keep_their_first_rows(least, nvalues):
+    frame = pd.DataFrame({"k": least + np.random.default_rng(nvalues).integers(0, nvalues, 9000), "x": np.arange(9000)})
+    lazy = dd.from_pandas(frame, npartitions=5).drop_duplicates("k", split_out=1)
+    pd.testing.assert_frame_equal(lazy.compute(), frame.drop_duplicates("k"))

@@ -333,3 +333,24 @@ def test_split_out_is_dropped_where_order_and_partitions_are_not_observed(sales)
     assert not any("repartition" in line for line in checked(totals[totals > 1500].sum()))
     assert any("repartition" in line for line in checked(totals.cumsum().max()))
     assert totals.map_partitions(len).compute().tolist() == [67, 67, 66]
+
+
+# ---- group keys from the build side ----
+
+@pytest.mark.parametrize("dropna", [True, False])
+@pytest.mark.parametrize("keys", [["label"], ["label", "weight", "colour"], ["weight", "label"]], ids="-".join)
+@pytest.mark.parametrize("scheduler", ["threads", "processes"])
+def test_strings_of_the_build_side_are_grouped_by_codes(sales, keys, dropna, scheduler):
+    table = ITEMS.assign(label=ITEMS.code.str[:1].mask(ITEMS.item % 9 == 0), weight=[0.0, -0.0, np.nan, -2.5] * 50)
+
+    def query(sales, items):
+        return sales.merge(items, on="item").groupby(keys, dropna=dropna).agg(
+            total=("price", "sum"), first=("day", "first"), shops=("shop", "nunique"), last_code=("code", "max"))
+
+    lazy = query(sales, dd.from_pandas(table, npartitions=3))
+    assert any("Aggregate by key code" in line for line in checked(lazy)) or (keys, dropna) == (["label"], False)
+    pd.testing.assert_frame_equal(lazy.compute(scheduler=scheduler), query(SALES, table))
+
+
+def test_groups_by_both_sides_keep_their_keys(sales, items):
+    assert not any("key code" in line for line in checked(sales.merge(items, on="item").groupby(["colour", "shop"]).price.sum()))

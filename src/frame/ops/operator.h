@@ -23,6 +23,7 @@ enum operator_kind {
     OPERATOR_RESET_INDEX,
     OPERATOR_LIMIT,
     OPERATOR_MATERIALIZE,
+    OPERATOR_DECODE_KEYS,
     OPERATOR_KEY_FILTER, /* sees its keys as a set */
     OPERATOR_SELECT      /* picks rows by their keys and order, into one partition */
 };
@@ -71,6 +72,7 @@ struct regroup {
         struct limit_parameters limit;
         struct distinct_parameters distinct;
         struct concat_parameters concat;
+        struct group_key_parameters group_key;
     };
     /* Lists, such as the numbers of partitions, and the parameters of other operators. */
     const int64_t *numbers;

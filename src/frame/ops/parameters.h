@@ -59,6 +59,11 @@ struct distinct_parameters {
     bool ignores_index;
 };
 
+struct group_key_parameters {
+    bool is_row_key;    /* the index is its columns as one (row_key.h); else it has one column */
+    bool keeps_missing; /* else rows with a null in it belong to no group */
+};
+
 struct concat_parameters {
     bool ignores_index;
     bool has_index_column; /* the key of each input is its new index */

@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "frame/exec/join_build.h"
+#include "frame/ops/encoded_keys.h"
 
 static const struct {
     const char *name;
@@ -35,6 +36,8 @@ static const struct {
     {"frame.between", rows_between},
     {"frame.sample", sample_rows},
     {"frame.memory", measure_partition},
+    {"frame.encode_keys", encode_group_keys},
+    {"frame.decode_keys", decode_group_keys},
     {JOIN_BUILD_TASK, build_hash_join},
     {"frame.key_filter", build_key_filter},
     {"frame.near", rows_near},

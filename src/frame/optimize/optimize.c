@@ -25,9 +25,10 @@ static const struct {
     {"top_k", rule_top_k},
     {"limit_pushdown", rule_limit_pushdown},
     {"aggregate_pushdown", rule_aggregate_pushdown},
-    {"distinct_aggregate", rule_distinct_aggregate},
     {"split_scans", rule_split_scans},
     {NULL, rule_join_strategy},
+    {"encode_group_keys", rule_encode_group_keys},
+    {"distinct_aggregate", rule_distinct_aggregate},
     {"hash_aggregate", rule_hash_aggregate},
     {"join_pipeline", rule_join_pipeline},
 };

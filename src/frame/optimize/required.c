@@ -48,6 +48,8 @@ static unsigned required_by_operator(const struct rowset *rows, unsigned require
     case OPERATOR_LIMIT:
         return (required & REQUIRES_INDEX) |
                (rows->regroup->limit.npartitions == INT32_MAX ? REQUIRES_ORDER : REQUIRES_LAYOUT);
+    case OPERATOR_DECODE_KEYS: /* sorted groups are one partition, and read their keys in order */
+        return input ? 0 : REQUIRES_ORDER;
     case OPERATOR_KEY_FILTER:
         return 0;
     case OPERATOR_BARRIER:

@@ -69,6 +69,12 @@ static const struct col *copy_column(struct dag *dag, const struct col *col,
     return is_same ? col : dag_col(dag, &copy);
 }
 
+const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
+                                    const struct rowset *groups)
+{
+    return groups ? copy_column(dag, col, groups) : NULL;
+}
+
 const struct col *rewrite_column(struct dag *dag, const struct col *col)
 {
     if (dag->status != DK_OK)
@@ -256,8 +262,7 @@ const struct rowset *rewrite_groups(struct dag *dag, const struct dag_node *node
         struct rowset all = wanted;
         all.aggregation = (struct aggregation){0};
         all.ranked = NULL;
-        const struct rowset *groups = dag_rows(dag, &all);
-        wanted.ranked = groups ? copy_column(dag, wanted.ranked, groups) : NULL;
+        wanted.ranked = rewrite_aggregate(dag, wanted.ranked, dag_rows(dag, &all));
     }
     return dag_rows(dag, &wanted);
 }

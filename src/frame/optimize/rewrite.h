@@ -25,6 +25,9 @@ const struct rowset *rewrite_input_rows(struct dag *dag, const struct dag_node *
 /* `col`, which is over an input, over these `rows`. */
 const struct col *rewrite_over(struct dag *dag, const struct col *col,
                                const struct rowset *rows) DK_NODISCARD;
+/* The aggregate `col` of the new `groups`. */
+const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
+                                    const struct rowset *groups) DK_NODISCARD;
 /* The new groups of `node`. `wanted` is its rowset with another `aggregation`. */
 const struct rowset *rewrite_groups(struct dag *dag, const struct dag_node *node,
                                     struct rowset wanted) DK_NODISCARD;

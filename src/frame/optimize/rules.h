@@ -20,6 +20,7 @@ void rule_split_scans(struct dag *dag);        /* split_scans.c */
 void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
 void rule_join_pipeline(struct dag *dag);
+void rule_encode_group_keys(struct dag *dag);  /* encode_group_keys.c */
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
 void rule_hash_aggregate(struct dag *dag);     /* hash_aggregate.c */
 void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */

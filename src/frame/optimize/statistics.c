@@ -273,6 +273,8 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
     case ROWS_MAP: /* a function may well read the rows that it gives */
         return rows->is_beside ? estimate_rows(dag, rows->left) : NAN;
     default:
+        if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS)
+            return estimate_rows(dag, rowset_input(rows, 0));
         if (operator_kind_of(rows) == OPERATOR_LIMIT)
             return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->limit.nrows);
         return operator_kind_of(rows) == OPERATOR_JOIN ? rows_of_join(dag, rows->regroup)

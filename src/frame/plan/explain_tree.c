@@ -2,6 +2,7 @@
 #include <math.h>
 
 #include "diagnostics/human.h"
+#include "frame/ops/encoded_keys.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/sort/top.h"
 #include "frame/optimize/required.h"
@@ -71,6 +72,14 @@ static void put_operator(struct text *text, const struct regroup *regroup)
     } else if (operator== & top_operator) {
         text_printf(text, "TopK %lld", (long long)regroup->top_k.limit);
         put_sort_keys(text, regroup, &regroup->top_k.ordering);
+    } else if (operator== & encode_keys_operator) {
+        text_puts(text, "EncodeKeys");
+        for (size_t i = 0; i < regroup->nnumbers; i++) {
+            text_puts(text, i ? ", " : " ");
+            explain_column(text, regroup->inputs[0]->columns[regroup->numbers[i]]);
+        }
+    } else if (operator== & decode_keys_operator) {
+        text_puts(text, "DecodeKeys");
     } else if (operator->kind == OPERATOR_KEY_FILTER) {
         text_puts(text, "RuntimeFilter of ");
         explain_column(text, regroup->inputs[0]->columns[0]);

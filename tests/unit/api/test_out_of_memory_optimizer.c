@@ -70,8 +70,24 @@ static dk_status shared_groups(dk_context *dk, struct trial *trial)
     (void)trial;
     DK_TRY(status);
     dk_frame groups = dk_reset_index(dk_max(dk_groupby(a, dk_col(a, "ka"))), true);
-    dk_frame rows = dk_merge(join_on(groups, b, "a", "kb"), groups, &(dk_merge_options){.on = DK_NAMES("a")});
+    dk_frame rows =
+        dk_merge(join_on(groups, b, "a", "kb"), groups, &(dk_merge_options){.on = DK_NAMES("a")});
     return compute_checked(dk_sum(dk_col(rows, "b")), check_first_value, &(int64_t){3});
+}
+
+/* Two keys of the build side, one of them a string, are encoded. */
+static dk_status encoded_keys(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "ka", "a", NROWS, 4, &status);
+    dk_frame b = numbers(dk, "kb", "b", 4, 4, &status);
+    (void)trial;
+    DK_TRY(status);
+    dk_frame rows =
+        join_on(a, dk_assign(b, "name", dk_astype(dk_col(b, "b"), DK_TEXT)), "ka", "kb");
+    dk_frame groups =
+        dk_groupby_keys(rows, (dk_frame[]){dk_col(rows, "name"), dk_col(rows, "b")}, 2, false);
+    return compute_checked(dk_count(dk_col(groups, "a")), check_first_value, &(int64_t){NROWS / 4});
 }
 
 static dk_status first_sorted(dk_context *dk, struct trial *trial)
@@ -142,9 +158,10 @@ static dk_status switching(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"three_joined", three_joined}, {"shuffled_in_order", shuffled_in_order},
-    {"first_sorted", first_sorted}, {"limited", limited},
-    {"analyzed", analyzed},         {"switching", switching}, {"shared_groups", shared_groups},
+    {"three_joined", three_joined},   {"shuffled_in_order", shuffled_in_order},
+    {"first_sorted", first_sorted},   {"limited", limited},
+    {"analyzed", analyzed},           {"switching", switching},
+    {"shared_groups", shared_groups}, {"encoded_keys", encoded_keys},
 };
 
 int main(void)

@@ -2,6 +2,7 @@
 #include <cdask/distinct.h>
 
 #include "column/collect.h"
+#include "column/kernels/hash/dense_distinct.h"
 #include "column/kernels/hash/distinct.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/sort/row_key.h"
@@ -30,6 +31,8 @@ struct distinct {
     bool renumbers;
     const dk_value *outputs; /* numbers of columns; NULL: all */
     int32_t noutputs;
+    struct dense_set dense; /* of the key, if `is_dense` */
+    bool is_dense;
     struct kept_rows *kept;    /* one a table */
     struct table_rows *slices; /* the same */
 };
@@ -69,6 +72,27 @@ static dk_status choose_of_few(const struct distinct_input *input, struct kept_r
                          input->keeps_last, out->rows.data, out->sums.data, &out->rows.nrows));
     out->sums.nrows = out->rows.nrows;
     return DK_OK;
+}
+
+static void measure_density(struct distinct *distinct)
+{
+    const struct distinct_input *input = &distinct->input;
+    bool may_be = input->nkeys == 1 && input->counted < 0 && !input->keeps_last;
+    distinct->dense = DENSE_SET_EMPTY;
+    for (size_t i = 0; may_be && i < input->ntables; i++)
+        may_be = dense_set_measure(&distinct->dense, &input->tables[i]->columns[0]->view);
+    distinct->is_dense = may_be && dense_set_is_small(&distinct->dense);
+}
+
+static dk_status choose_of_dense(struct distinct *distinct)
+{
+    const struct distinct_input *input = &distinct->input;
+    dk_status status = dense_set_open(&distinct->dense, distinct->memory);
+    for (size_t i = 0; status == DK_OK && i < input->ntables; i++)
+        status = dense_set_add(&distinct->dense, &input->tables[i]->columns[0]->view,
+                               &distinct->kept[i].rows);
+    dense_set_close(&distinct->dense);
+    return status;
 }
 
 /* Only the last task knows which rows have no equal one anywhere. */
@@ -155,7 +179,9 @@ static dk_status keep_rows(const dk_task *task, struct distinct distinct, bool a
         vec_init(&distinct.kept[i].sums, distinct.memory, DK_INT64);
     }
     dk_status status = distinct.kept && distinct.slices ? DK_OK : DK_ENOMEM;
-    if (status == DK_OK)
+    if (status == DK_OK && distinct.is_dense)
+        status = choose_of_dense(&distinct);
+    else if (status == DK_OK)
         status = are_many ? hash_distinct(task, &distinct.input, distinct.kept)
                           : choose_of_few(&distinct.input, distinct.kept);
     status = status == DK_OK ? make_result(&distinct, out, err) : choose_error(status, err);
@@ -171,10 +197,14 @@ static dk_status keep_rows(const dk_task *task, struct distinct distinct, bool a
 /* ---- the task ---- */
 
 /* A partition whose rows hardly repeat is passed on: a copy of most rows is no gain. */
-static dk_status reduce_one(const dk_task *task, const struct distinct *distinct, dk_table **out,
+static dk_status reduce_one(const dk_task *task, struct distinct *distinct, dk_table **out,
                             dk_error *err)
 {
     bool are_many = false;
+    measure_density(distinct);
+    if (distinct->is_dense &&
+        distinct->dense.max - distinct->dense.min < distinct->dense.nrows / 3 * 2)
+        return keep_rows(task, *distinct, false, out, err);
     if (has_many_keys(&distinct->input, &are_many) != DK_OK)
         return error_nomem(err);
     if (!are_many || distinct->outputs)
@@ -193,6 +223,7 @@ static dk_status reduce_several(const dk_task *task, struct distinct distinct, d
         DK_TRY(table_check_alike(input->tables[0], input->tables[i], err));
         nrows += input->tables[i]->nrows;
     }
+    measure_density(&distinct);
     if (nrows >= PARTITIONED_ROWS_MIN)
         return keep_rows(task, distinct, true, out, err);
     DK_TRY(table_concat(distinct.memory, input->tables, input->ntables, &whole, err));

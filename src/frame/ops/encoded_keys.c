@@ -1,0 +1,274 @@
+#include "frame/ops/encoded_keys.h"
+
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/join/align.h"
+#include "column/kernels/sort/row_key.h"
+#include "frame/ops/make_table.h"
+
+#define BLOCK_ROWS 2048
+
+/* ---- encoding ---- */
+
+/* `numbers` and `firsts` are scratch. */
+static dk_status write_codes(const struct view *keys, int32_t nkeys, bool keeps_missing,
+                             struct vec *numbers, struct vec *firsts, struct vec *codes)
+{
+    DK_TRY(vec_reset(numbers, keys->nrows));
+    DK_TRY(vec_reset(firsts, keys->nrows));
+    DK_TRY(vec_reset(codes, keys->nrows));
+    struct hashed_groups groups = {numbers->data, firsts->data, 0};
+    DK_TRY(hash_table_group(codes->memory, keys, nkeys, keeps_missing, &groups));
+    for (int64_t i = 0; i < keys->nrows; i++) {
+        bool has_group = groups.numbers[i] != UINT32_MAX;
+        ((int64_t *)codes->data)[i] = has_group ? groups.firsts[groups.numbers[i]] : 0;
+        if (!has_group)
+            vec_set_null(codes, i);
+    }
+    return DK_OK;
+}
+
+struct encoding {
+    const dk_table *table;
+    struct view keys[ROW_KEY_MAX];
+    int32_t nkeys;
+    bool keeps_missing;
+    int32_t at;
+};
+
+static dk_status make_encoded(const void *self, int32_t i, struct column **out, dk_error *err)
+{
+    const struct encoding *encoding = self;
+    struct memory *memory = encoding->table->memory;
+    struct vec numbers, firsts, codes;
+    if (i != encoding->at) {
+        *out = column_ref(encoding->table->columns[i - (i > encoding->at)]);
+        return DK_OK;
+    }
+    vec_init(&numbers, memory, DK_UINT32);
+    vec_init(&firsts, memory, DK_INT64);
+    vec_init(&codes, memory, DK_INT64);
+    dk_status status = write_codes(encoding->keys, encoding->nkeys, encoding->keeps_missing,
+                                   &numbers, &firsts, &codes);
+    if (status == DK_OK)
+        status = vec_freeze(&codes, out);
+    vec_deinit(&codes);
+    vec_deinit(&firsts);
+    vec_deinit(&numbers);
+    return status == DK_OK ? DK_OK : error_set(err, status, "%s", dk_status_text(status));
+}
+
+static bool is_below(dk_value value, int64_t end)
+{
+    return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer < end;
+}
+
+/* The first table is args[first]. */
+static bool are_encoding_arguments(const dk_value *args, size_t nargs, size_t first)
+{
+    if (first < 3 || first >= nargs || first - 2 > ROW_KEY_MAX || args[0].kind != DK_KIND_BOOL)
+        return false;
+    for (size_t i = first; i < nargs; i++) {
+        if (args[i].kind != DK_KIND_TABLE)
+            return false;
+    }
+    const dk_table *table = args[first].as.table;
+    for (size_t i = 2; i < first; i++) {
+        if (!is_below(args[i], table->ncolumns) ||
+            table->columns[args[i].as.integer]->view.type == DK_CATEGORY)
+            return false;
+    }
+    return is_below(args[1], (int64_t)table->ncolumns + 1);
+}
+
+struct arguments {
+    const dk_task *task;
+    size_t first; /* table */
+};
+
+static void let_go_of_table(void *self, size_t i)
+{
+    const struct arguments *arguments = self;
+    task_let_go(arguments->task, arguments->first + i);
+}
+
+static dk_status concat_arguments(struct arguments arguments, const dk_value *args, size_t nargs,
+                                  dk_table **out, dk_error *err)
+{
+    struct memory *memory = args[arguments.first].as.table->memory;
+    size_t count = nargs - arguments.first;
+    dk_table **tables = memory_alloc(memory, count * sizeof(dk_table *));
+    const struct table_owner owner = {let_go_of_table, &arguments};
+    if (!tables)
+        return error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        tables[i] = args[arguments.first + i].as.table;
+    dk_status status = table_concat_values(memory, &owner, tables, count, out, err);
+    memory_free(memory, tables, count * sizeof(dk_table *));
+    return status;
+}
+
+dk_status encode_group_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    size_t first = 1;
+    dk_table *table = NULL, *encoded = NULL;
+    while (first < nargs && args[first].kind == DK_KIND_INT)
+        first++;
+    if (!are_encoding_arguments(args, nargs, first))
+        return task_wrong_arguments("frame.encode_keys", err);
+    DK_TRY(concat_arguments((struct arguments){task, first}, args, nargs, &table, err));
+    struct encoding encoding = {.table = table,
+                                .nkeys = (int32_t)first - 2,
+                                .keeps_missing = args[0].as.boolean,
+                                .at = (int32_t)args[1].as.integer};
+    for (int32_t i = 0; i < encoding.nkeys; i++)
+        encoding.keys[i] = table->columns[args[2 + i].as.integer]->view;
+    dk_status status =
+        make_table(table, NULL, table->ncolumns + 1, make_encoded, &encoding, &encoded, err);
+    dk_table_unref(table);
+    if (status == DK_OK)
+        *result = dk_value_table(encoded);
+    return status;
+}
+
+/* Of a column among those that are wanted. The codes and the keys always are. */
+static int32_t wanted_position(const struct regroup_job *job, int64_t column)
+{
+    int32_t at = 0;
+    while (at < job->ncolumns && job->columns[at] != column)
+        at++;
+    return at;
+}
+
+static dk_status emit_encode_keys(struct regroup_job *job)
+{
+    const struct regroup *regroup = job->regroup;
+    int32_t at = wanted_position(job, regroup->nplaces - 1);
+    DK_TRY(regroup_push(job, dk_value_bool(regroup->group_key.keeps_missing)));
+    DK_TRY(regroup_push(job, dk_value_int(at)));
+    for (size_t i = 0; i < regroup->nnumbers; i++) {
+        int32_t position = wanted_position(job, regroup->numbers[i]);
+        DK_TRY(regroup_push(job, dk_value_int(position - (position > at))));
+    }
+    for (int32_t i = 0; i < job->inputs[0].ntasks; i++)
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
+    return regroup_add(job, "codes", 0, "frame.encode_keys", &job->out[0]);
+}
+
+static struct token group_key_token(const struct regroup *regroup)
+{
+    return TOKEN_OF_FIELDS(regroup->group_key.keeps_missing, regroup->group_key.is_row_key);
+}
+
+const struct row_operator encode_keys_operator = {
+    .name = "encode-keys",
+    .emit = emit_encode_keys,
+    .kind = OPERATOR_MATERIALIZE,
+    .token = group_key_token,
+};
+
+/* ---- decoding ---- */
+
+static bool are_codes_of(const dk_table *groups, const dk_table *keys)
+{
+    if (keys->ncolumns < 1 || keys->ncolumns > ROW_KEY_MAX || groups->ncolumns < keys->ncolumns)
+        return false;
+    const struct view *codes = &groups->columns[0]->view;
+    bool are = codes->type == DK_INT64;
+    for (int64_t i = 0; are && i < codes->nrows; i++)
+        are = (uint64_t)((const int64_t *)codes->data)[i] < (uint64_t)keys->nrows;
+    return are;
+}
+
+/* `blocks` are scratch, one a key column. Taking a block at a time keeps it in the cache. */
+static dk_status append_row_keys(const dk_table *keys, const struct view *codes, bool keeps_missing,
+                                 struct vec *blocks, struct vec *out)
+{
+    struct view views[ROW_KEY_MAX];
+    const struct view *parts[ROW_KEY_MAX];
+    for (int64_t start = 0; start < codes->nrows; start += BLOCK_ROWS) {
+        int64_t nrows = codes->nrows - start < BLOCK_ROWS ? codes->nrows - start : BLOCK_ROWS;
+        for (int32_t i = 0; i < keys->ncolumns; i++) {
+            DK_TRY(vec_take(&blocks[i], &keys->columns[i]->view,
+                            (const int64_t *)codes->data + start, nrows));
+            views[i] = vec_view(&blocks[i]);
+            parts[i] = &views[i];
+        }
+        DK_TRY(row_key_append(parts, keys->ncolumns, keeps_missing, out, NULL));
+    }
+    return DK_OK;
+}
+
+static dk_status make_row_keys(const dk_table *keys, const struct view *codes, bool keeps_missing,
+                               struct column **out)
+{
+    struct vec blocks[ROW_KEY_MAX], packed;
+    vec_init(&packed, keys->memory, DK_TEXT);
+    for (int32_t i = 0; i < keys->ncolumns; i++)
+        vec_init(&blocks[i], keys->memory, keys->columns[i]->view.type);
+    dk_status status = append_row_keys(keys, codes, keeps_missing, blocks, &packed);
+    if (status == DK_OK)
+        status = vec_freeze(&packed, out);
+    for (int32_t i = 0; i < keys->ncolumns; i++)
+        vec_deinit(&blocks[i]);
+    vec_deinit(&packed);
+    return status;
+}
+
+/* Rows that are in order already are not copied. */
+static dk_status sort_by_index(dk_table *table, dk_table **out)
+{
+    size_t nbytes = ((size_t)table->nrows + 1) * sizeof(int64_t);
+    int64_t *order = memory_alloc_bulk(table->memory, nbytes), nplaced = 0;
+    dk_status status = order ? argsort(table->memory, &table->index->view, order) : DK_ENOMEM;
+    while (status == DK_OK && nplaced < table->nrows && order[nplaced] == nplaced)
+        nplaced++;
+    if (status == DK_OK && nplaced == table->nrows)
+        *out = dk_table_ref(table);
+    else if (status == DK_OK)
+        status = table_take(table, 0, order, table->nrows, false, out, NULL);
+    memory_free(table->memory, order, nbytes);
+    return status;
+}
+
+dk_status decode_group_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    (void)task;
+    if (nargs != 4 || args[0].kind != DK_KIND_BOOL || args[1].kind != DK_KIND_BOOL ||
+        args[2].kind != DK_KIND_TABLE || args[3].kind != DK_KIND_TABLE ||
+        !are_codes_of(args[3].as.table, args[2].as.table))
+        return task_wrong_arguments("frame.decode_keys", err);
+    dk_table *keys = args[2].as.table, *groups = args[3].as.table, *indexed = NULL, *sorted = NULL;
+    const struct view *codes = &groups->columns[0]->view;
+    struct column *index = NULL;
+    dk_status status = args[1].as.boolean ? make_row_keys(keys, codes, args[0].as.boolean, &index)
+                                          : column_take(keys->memory, &keys->columns[0]->view,
+                                                        codes->data, codes->nrows, &index, NULL);
+    if (status == DK_OK)
+        status = table_relabel(groups, keys->ncolumns, NULL, index, &indexed);
+    if (status == DK_OK)
+        status = sort_by_index(indexed, &sorted);
+    column_unref(index);
+    dk_table_unref(indexed);
+    if (status != DK_OK)
+        return error_nomem(err);
+    *result = dk_value_table(sorted);
+    return DK_OK;
+}
+
+static dk_status emit_decode_keys(struct regroup_job *job)
+{
+    DK_TRY(regroup_push(job, dk_value_bool(job->regroup->group_key.keeps_missing)));
+    DK_TRY(regroup_push(job, dk_value_bool(job->regroup->group_key.is_row_key)));
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[1].tasks[0])));
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[0])));
+    return regroup_add(job, "keys", 0, "frame.decode_keys", &job->out[0]);
+}
+
+const struct row_operator decode_keys_operator = {
+    .name = "decode-keys",
+    .emit = emit_decode_keys,
+    .kind = OPERATOR_DECODE_KEYS,
+    .token = group_key_token,
+};
