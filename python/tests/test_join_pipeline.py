@@ -93,3 +93,19 @@ def test_a_small_join_with_two_consumers_is_computed_once(tmp_path):
     assert sum("probe(" in text for text in passes(lazy)) == 1
     values = FACTS.value[FACTS.a.isin([1, 2])]
     assert lazy.compute() == (values - values.min()).sum()
+
+
+@pytest.mark.parametrize("how", ["inner", "left"])
+@pytest.mark.parametrize("rules", ["", "unused_index"])
+def test_an_index_of_row_numbers_or_strings_is_kept_or_dropped(tmp_path, how, rules):
+    facts = FACTS[["a", "value"]].head(3000)
+    facts.to_csv(tmp_path / "facts.csv", index=False)
+    lookup = pd.DataFrame({"w": [1.0, 2, 3]}, index=[7, 7, 8])
+    by_name = dd.from_pandas(facts.set_axis(facts.value.astype("str")), 3).merge(lookup, "left", left_on="a", right_index=True)
+    for rows in dd.from_pandas(facts, 3), dd.read_csv(tmp_path / "facts.csv", blocksize=9000), by_name[["a"]].sort_values("a"):
+        lazy = rows.merge(lookup, how=how, left_on="a", right_index=True)
+        with cdask.config.set({"optimizer.disabled_rules": "all"}):
+            want = lazy.compute()
+        with cdask.config.set({"optimizer.disabled_rules": rules}):
+            pd.testing.assert_frame_equal(lazy.compute(), want)
+            assert len(dd.concat([lazy, lazy])) == 2 * len(want)

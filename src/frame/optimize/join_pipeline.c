@@ -90,11 +90,16 @@ static bool uses_build_columns(const struct dag_node *node, int32_t probe)
     return false;
 }
 
+static bool has_observed_index(const struct dag_node *node)
+{
+    return !node->rows->numbered && node->required & REQUIRES_INDEX;
+}
+
 /* Dictionaries depend on whole partitions, and carried columns are matched with them. */
 static bool has_steps_for(const struct dag *dag, const struct dag_node *node,
                           const struct join *join)
 {
-    bool has_index = node->rows->numbered || join->labels == LABELS_NUMBERS ||
+    bool has_index = !has_observed_index(node) || join->labels == LABELS_NUMBERS ||
                      join->labels == (join->probe ? LABELS_RIGHT : LABELS_LEFT);
     return has_index && !join->is_shuffled && !join->has_ranges && !join->validates &&
            !node->has_categories && !(dag->has_carried && node->is_pinned) &&
@@ -121,7 +126,7 @@ static const struct rowset *materialize(struct dag *dag, const struct dag_node *
     const struct dk_expression *input = dag_frame(dag, joined, columns, count);
     struct regroup regroup = {.operator= how, .inputs = &input, .ninputs = 1};
     return dag_operator(dag, &regroup, joined->npartitions,
-                        node->rows->numbered ? NULL : node->rows);
+                        has_observed_index(node) ? node->rows : NULL);
 }
 
 /* Numbering the rows of all partitions takes their counts, so it follows the pipeline. */
@@ -131,13 +136,14 @@ static const struct rowset *replace_by_pipeline(struct dag *dag, struct dag_node
     struct regroup regroup = *node->rows->regroup;
     const struct dk_expression *inputs[] = {rewrite_input(dag, node, 0),
                                             rewrite_input(dag, node, 1)};
-    bool renumbers = !node->rows->numbered && operator_numbers_rows(node->rows);
+    bool renumbers = has_observed_index(node) && operator_numbers_rows(node->rows);
     if (!inputs[0] || !inputs[1])
         return NULL;
     regroup.inputs = inputs;
     regroup.join.is_pipelined = true;
-    const struct rowset *rows = dag_operator(dag, &regroup, node->rows->npartitions,
-                                             renumbers || node->rows->numbered ? NULL : node->rows);
+    const struct rowset *rows =
+        dag_operator(dag, &regroup, node->rows->npartitions,
+                     has_observed_index(node) && !renumbers ? node->rows : NULL);
     if (renumbers || usage->is_kept)
         rows =
             materialize(dag, node, rows, renumbers ? &reset_index_operator : &materialize_operator);

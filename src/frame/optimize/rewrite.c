@@ -199,13 +199,12 @@ static void drop_unused_index(const struct dag_node *node, struct rowset *rows,
 }
 
 /* `left` of rows that are beside others only matters to builders. */
-static const struct rowset *copy_operator(struct dag *dag, struct dag_node *node)
+const struct rowset *rewrite_operator(struct dag *dag, const struct dag_node *node,
+                                      struct regroup regroup)
 {
     struct rowset copy = *node->rows;
-    struct regroup regroup = *copy.regroup;
-    regroup.inputs = rewrite_inputs(dag, node, regroup.inputs);
-    if (!regroup.inputs)
-        return node->rows;
+    if (dag->status != DK_OK)
+        return NULL;
     copy.regroup = &regroup;
     copy.is_rewritten = true;
     copy.is_beside = false;
@@ -213,6 +212,13 @@ static const struct rowset *copy_operator(struct dag *dag, struct dag_node *node
     copy.npartitions = count_partitions(node->rows, &regroup);
     drop_unused_index(node, &copy, &regroup);
     return dag_rows(dag, &copy);
+}
+
+static const struct rowset *copy_operator(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    regroup.inputs = rewrite_inputs(dag, node, regroup.inputs);
+    return regroup.inputs ? rewrite_operator(dag, node, regroup) : node->rows;
 }
 
 static const struct rowset *copy_map(struct dag *dag, struct dag_node *node)

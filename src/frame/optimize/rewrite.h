@@ -34,6 +34,10 @@ const struct rowset *rewrite_groups(struct dag *dag, const struct dag_node *node
 /* The new input of an operator. Columns that nobody uses keep their positions only. */
 const struct dk_expression *rewrite_input(struct dag *dag, struct dag_node *node,
                                           int32_t input) DK_NODISCARD;
+/* The operator of `node` with the new inputs and parameters of `regroup`. It has no index unless
+ * that is required. */
+const struct rowset *rewrite_operator(struct dag *dag, const struct dag_node *node,
+                                      struct regroup regroup) DK_NODISCARD;
 /* Stands for a column that nobody uses. It refers to no rows, and is never lowered. */
 const struct col *rewrite_unused_column(struct dag *dag) DK_NODISCARD;
 /* Says what takes the place of one of a node's `outputs`. */

@@ -63,8 +63,7 @@ static bool is_shared_subplan(struct dag *dag, const struct rowset *rows)
 
 static const struct rowset *replace_by_own_inputs(struct dag *dag, struct dag_node *node)
 {
-    struct rowset join = *node->rows;
-    struct regroup regroup = *join.regroup;
+    struct regroup regroup = *node->rows->regroup;
     const struct dk_expression *inputs[2];
     for (int32_t side = 0; side < 2; side++) {
         inputs[side] = rewrite_input(dag, node, side);
@@ -72,11 +71,8 @@ static const struct rowset *replace_by_own_inputs(struct dag *dag, struct dag_no
             inputs[side] =
                 copy_input(dag, inputs[side], required_of_input(node->rows, node->required, side));
     }
-    if (!inputs[0] || !inputs[1])
-        return NULL;
     regroup.inputs = inputs;
-    join.regroup = &regroup;
-    return dag_rows(dag, &join);
+    return rewrite_operator(dag, node, regroup);
 }
 
 void rule_split_shared(struct dag *dag)
