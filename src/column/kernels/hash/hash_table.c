@@ -218,8 +218,9 @@ static void find_leaders(struct hash_table table, const struct view *keys, int32
 void hash_table_insert(const struct view *keys, int32_t nkeys, const uint32_t *rows, int64_t count,
                        uint64_t *hashes, uint32_t *slots, uint64_t nslots, uint32_t *leaders)
 {
-    const struct hash_table table = {slots, nslots, salt_mask_of(keys->nrows), leaders};
+    struct hash_table table = {slots, nslots, salt_mask_of(keys->nrows), NULL};
     struct matches matches;
+    table.leaders = leaders;
     memset(slots, 0, nslots * sizeof(*slots));
     for (int64_t start = 0; start < count; start += KEY_BLOCK) {
         int64_t end = start + block_rows(count, start);
@@ -318,7 +319,7 @@ static void verify_lookup(struct lookup *lookup, const struct view *probe, int32
 void hash_table_find(const struct partitioned_table *table, const struct view *probe,
                      int32_t *firsts)
 {
-    struct view block[ROW_KEY_MAX];
+    struct view block[ROW_KEY_MAX] = {0};
     struct lookup lookup;
     lookup.table = table;
     lookup.salt_mask = salt_mask_of(table->keys->nrows);

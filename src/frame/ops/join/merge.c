@@ -181,7 +181,10 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
     enum join_labels labels = choose_labels(merge, options, &wanted);
     struct regroup regroup = {
         .operator= exchanges ? &exchange_join_operator : & join_operator,
-        .join = {merge->how, labels, {once[0], once[1]}, exchanges},
+        .join = {.how = merge->how,
+                 .labels = labels,
+                 .is_unique = {once[0], once[1]},
+                 .is_shuffled = exchanges},
     };
     for (int side = 0; side < 2; side++)
         merge->front[side][0] = merge->front[side][1] = merge->compared[side];
