@@ -293,7 +293,8 @@ static void look_up_block(struct lookup *lookup, uint32_t nrows)
 }
 
 /* The rounds are bounded for slots that came from another process. */
-static void verify_lookup(struct lookup *lookup, const struct view *probe, int32_t *firsts)
+static void verify_lookup(struct lookup *lookup, const struct view *probe, int32_t nkeys,
+                          int32_t *firsts)
 {
     const struct partitioned_table *table = lookup->table;
     struct matches *matches = &lookup->matches;
@@ -301,7 +302,7 @@ static void verify_lookup(struct lookup *lookup, const struct view *probe, int32
          round++) {
         int32_t count = matches->count;
         memset(matches->differs, 0, (size_t)count);
-        for (int32_t k = 0; k < table->nkeys; k++)
+        for (int32_t k = 0; k < nkeys; k++)
             compare_column(&probe[k], &table->keys[k], matches);
         matches->count = 0;
         for (int32_t i = 0; i < count; i++) {
@@ -321,17 +322,18 @@ void hash_table_find(const struct partitioned_table *table, const struct view *p
 {
     struct view block[ROW_KEY_MAX] = {0};
     struct lookup lookup;
+    int32_t nkeys = table->nkeys;
     lookup.table = table;
     lookup.salt_mask = salt_mask_of(table->keys->nrows);
     lookup.nheld = (uint32_t)table->keys->nrows;
     for (int64_t start = 0; start < probe->nrows; start += KEY_BLOCK) {
         int64_t nrows = block_rows(probe->nrows, start);
-        for (int32_t k = 0; k < table->nkeys; k++)
+        for (int32_t k = 0; k < nkeys; k++)
             block[k] = view_slice(&probe[k], start, nrows);
         memset(firsts + start, -1, (size_t)nrows * sizeof(*firsts));
-        hash_block(probe, table->nkeys, start, nrows, lookup.hashes);
+        hash_block(probe, nkeys, start, nrows, lookup.hashes);
         look_up_block(&lookup, (uint32_t)nrows);
-        verify_lookup(&lookup, block, firsts + start);
+        verify_lookup(&lookup, block, nkeys, firsts + start);
     }
 }
 
