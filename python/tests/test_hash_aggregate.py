@@ -9,6 +9,7 @@ import pytest
 
 import cdask
 import cdask.dataframe as dd
+from cdask.distributed import Client
 
 NROWS = 90_000
 KEYS = [["user"], ["url"], ["half"], ["user", "url"], ["tiny", "half", "flag", "day", "url"], ["sorted"], ["sorted", "tiny"]]
@@ -24,7 +25,8 @@ def make_rows(nrows: int) -> pd.DataFrame:
         return (np.where(np.arange(nrows) < nrows // 3, 50, nvalues) * random.random(nrows) ** 2).astype("int64")
 
     rows = pd.DataFrame({
-        "user": skewed(nrows) * 7919 - 10**6, "url": pd.Series([f"{'/page' * (i % 24)}\1{i or ''}" for i in skewed(nrows)], dtype="str"),
+        "user": skewed(nrows) * 7919 - 10**6,
+        "url": pd.Series([f"{'/page' * (i % 24)}\1{i or ''}" for i in skewed(nrows)], dtype="str"),
         "half": skewed(nrows) / 2 * random.choice([-1, 1], nrows), "tiny": random.integers(-2, 2, nrows).astype("int8"),
         "flag": random.random(nrows) < 0.1, "day": pd.to_datetime(random.integers(0, 2, nrows), unit="D").as_unit("ns"),
         "sorted": np.arange(nrows) // 2, "x": random.integers(-400, 400, nrows) / 4, "y": random.integers(0, 9, nrows)})
@@ -215,3 +217,15 @@ def test_distinct_rows_in_no_order(keys: list[str], is_aggregated: bool) -> None
     lazy = counts(dd.from_pandas(ROWS, npartitions=3))
     assert ("unordered" in lazy.explain()) == is_aggregated
     assert_same(lazy.compute(), counts(ROWS))
+
+
+def test_on_a_cluster() -> None:
+    """There one task finishes all groups, and the other partitions are empty."""
+    rows, keys, aggregates = make_rows(210_000), ["user", "url"], {"total": ("x", "sum")}
+    lazy = dd.from_pandas(rows, npartitions=3)
+    with Client(n_workers=2, threads_per_worker=1):
+        got, top, count = cdask.compute(regrouped(lazy, keys, aggregates), lazy.groupby("url").y.sum().nlargest(5),
+                                        lazy.user.nunique())
+    assert_same(got, regrouped(rows, keys, aggregates))
+    assert_same(top, rows.groupby("url").y.sum().nlargest(5))
+    assert count == rows.user.nunique()
