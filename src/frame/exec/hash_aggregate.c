@@ -353,7 +353,7 @@ dk_status hash_aggregate_estimate(const struct hash_aggregate *aggregate, int64_
 {
     struct batch batch;
     dk_status status = batch_open(aggregate, 0, 1, &batch, err);
-    *ngroups = status == DK_OK ? batch.firsts->view.nrows * GROUP_PARTS : 0;
+    *ngroups = batch.firsts ? batch.firsts->view.nrows * GROUP_PARTS : 0;
     batch_close(&batch);
     return status;
 }

@@ -54,7 +54,7 @@ static bool counts_many_values(struct dag *dag, const struct dag_node *node)
 static const struct rowset *group_by_all(struct dag *dag, const struct rowset *rows,
                                          struct distinct_columns *columns)
 {
-    dk_frame keys[ROW_KEY_MAX];
+    dk_frame keys[ROW_KEY_MAX] = {0};
     for (int32_t i = 0; i < columns->count; i++)
         keys[i] = frame_series(dag->dk, rows, NULL, columns->items[i]);
     dk_frame grouped = group_by_keys(keys[0], keys, (size_t)columns->count, columns->count > 1);

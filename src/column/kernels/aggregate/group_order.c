@@ -39,7 +39,8 @@ static dk_status number_many(struct memory *memory, const struct view *keys, uin
                              int64_t *ngroups)
 {
     size_t nbytes = (size_t)keys->nrows * sizeof(int64_t);
-    struct hashed_groups found = {groups, memory_alloc_bulk(memory, nbytes), 0};
+    struct hashed_groups found = {.firsts = memory_alloc_bulk(memory, nbytes)};
+    found.numbers = groups;
     dk_status status = found.firsts ? hash_table_group(memory, keys, 1, false, &found) : DK_ENOMEM;
     memory_free(memory, found.firsts, nbytes);
     *ngroups = found.count;

@@ -145,7 +145,9 @@ dk_status distinct_rows(struct memory *memory, const struct distinct_keys *keys,
                         const int64_t *counts, bool keeps_last, int64_t *rows, int64_t *sums,
                         int64_t *nrows)
 {
-    struct search search = {.latest = rows, .sums = sums, .missing = -1, .keeps_last = keeps_last};
+    struct search search = {.missing = -1, .keeps_last = keeps_last};
+    search.latest = rows;
+    search.sums = sums;
     DK_TRY(search_one_by_one(memory, keys, counts, &search));
     *nrows = search.nseen;
     return DK_OK;
