@@ -59,7 +59,7 @@ class Query:
         self.is_like_pandas = True
 
     def build(self):
-        """Returns the rows after 1 to 7 operators and one that ends the query."""
+        """Yields queries of 2 to 8 operators: a chain grows by one operator at a time, and gets another last one each time."""
         rows = self.source()
         joins_mostly = self.random.random() < 0.4
         for _ in range(self.random.randint(1, 7)):
@@ -68,8 +68,10 @@ class Query:
                 kinds += [self.group, self.sort, self.concat, self.reset, self.distinct, self.top, self.above_mean, self.call]
             rows = self.random.choice(kinds)(rows, joins_mostly)
             self.made.append(rows)
-        last = self.random.choice([self.group, self.group, self.group, self.sort, self.reset, self.filter, self.total])
-        return last(rows, False)
+            last = self.random.choice([self.group, self.group, self.group, self.sort, self.reset, self.filter, self.total])
+            nsteps, self.has_rows = len(self.steps), True
+            yield last(rows, False)
+            del self.steps[nsteps:]
 
     # ---- helpers ----
 

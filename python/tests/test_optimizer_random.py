@@ -1,6 +1,6 @@
 """Random queries give identical results with the optimizer's rules on, with them off, and in pandas.
 
-CDASK_RANDOM_QUERIES=100000 runs that many; CDASK_RANDOM_QUERIES=4711:4712 runs the one with that seed.
+Each seed gives four queries on average. CDASK_RANDOM_QUERIES=25000 runs that many seeds, and 4711:4712 only that one.
 """
 import os
 import random
@@ -15,7 +15,7 @@ import cdask
 RULES = ["unused_sort", "unused_index", "filter_pushdown", "join_order", "runtime_filters", "top_k", "distinct_aggregate",
          "hash_aggregate", "unordered_distinct", "limit_pushdown", "aggregate_pushdown", "split_scans", "join_pipeline",
          "split_shared", "unused_repartition", "encode_group_keys"]
-SEEDS = range(*map(int, os.environ.get("CDASK_RANDOM_QUERIES", "300").split(":")))
+SEEDS = range(*map(int, os.environ.get("CDASK_RANDOM_QUERIES", "200").split(":")))
 NBATCHES = 4
 
 
@@ -34,31 +34,37 @@ def assert_identical(got, want):
     is_indexed_alike = type(got.index) is type(want.index) and got.index.identical(want.index)
     if not (is_indexed_alike and got.equals(want)):
         pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type=True)
-    for name in want.select_dtypes("float64"):
-        values = want[name].notna().to_numpy()
-        assert np.array_equal(np.signbit(got[name].to_numpy()[values]), np.signbit(want[name].to_numpy()[values]))
+    for name in [name for name, dtype in want.dtypes.items() if dtype == "float64"]:
+        values, wanted = got[name].to_numpy(), want[name].to_numpy()
+        assert np.array_equal(np.signbit(values[values == 0]), np.signbit(wanted[wanted == 0]))
 
 
 def assert_like_pandas(got, want):
     """pandas makes floats of integers as soon as a step has nulls among them; cdask only if the result has."""
-    widened = [name for name in want if name[0] == "i" and want[name].dtype == "float64"]
-    got = got.astype(want.dtypes[widened].to_dict())
-    pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type="equiv" if len(want) else False)
+    widened = [name for name, dtype in want.dtypes.items() if name[0] == "i" and dtype == "float64"]
+    got = got.astype(dict.fromkeys(widened, "float64")) if widened else got
+    if not (got.index.dtype == want.index.dtype and got.index.names == want.index.names and got.equals(want)):
+        pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type="equiv" if len(want) else False)
+
+
+def check_query(query, eager, lazy, chance):
+    limit = chance.choice([None, None, None, 1, 7]) if query.has_rows else None
+    plain = run(lazy, limit, "all")
+    assert_identical(run(lazy, limit, ""), plain)
+    assert_identical(run(lazy, limit, chance.sample(RULES, chance.randint(1, 3))), plain)
+    if chance.random() < 1 / 8:  # joins with a build side of some hundred rows are shuffled
+        assert_identical(run(lazy, limit, "", memory_budget="40kB"), plain)
+    if query.is_like_pandas:
+        assert_like_pandas(plain, eager.head(limit) if limit else eager)
 
 
 def check(seed, sources):
-    query = Query(seed, sources)
+    """Returns the number of queries."""
+    query, chance = Query(seed, sources), random.Random(-seed)
     try:
-        eager, lazy = query.build()
-        chance = random.Random(-seed)
-        limit = chance.choice([None, None, None, 1, 7]) if query.has_rows else None
-        plain = run(lazy, limit, "all")
-        assert_identical(run(lazy, limit, ""), plain)
-        assert_identical(run(lazy, limit, chance.sample(RULES, chance.randint(1, 3))), plain)
-        if seed % 8 == 0:  # joins with a build side of some hundred rows are shuffled
-            assert_identical(run(lazy, limit, "", memory_budget="40kB"), plain)
-        if query.is_like_pandas:
-            assert_like_pandas(plain, eager.head(limit) if limit else eager)
+        for eager, lazy in query.build():
+            check_query(query, eager, lazy, chance)
+        return len(query.made)
     except Exception as error:
         raise AssertionError("\n".join([f"seed {seed}:", *query.steps])) from error
 
