@@ -198,3 +198,11 @@ def test_a_runtime_filter_hides_no_error_of_an_expression(tmp_path):
     assert "runtime_filter" in inputs_of(tree(total), "HashJoin")
     with pytest.raises(ValueError, match="none"):
         total.compute()
+
+
+def test_factoring_an_or_hides_no_error_of_an_expression(tmp_path):
+    data = pd.DataFrame({"key": ROWS, "value": np.where(ROWS == 7500, "none", ROWS.astype(str))})
+    df = dd.read_parquet(write(tmp_path / "a.parquet", data, row_group_size=1000))
+    early = df.key < 100
+    with pytest.raises(ValueError, match="none"):
+        df[(early & (df.value.astype("int64") > 50)) | (early & (df.key == 3))].key.sum().compute()

@@ -144,13 +144,15 @@ static const struct col *conjuncts_without(struct dag *dag, const struct col_lis
     return rest;
 }
 
-/* `(a & b) | (a & c)` is `a` and `b | c`. Returns the last conjunct, and appends the others. */
+/* `(a & b) | (a & c)` is `a` and `b | c`. Returns the last conjunct, and appends the others. Where
+ * an expression may fail, `a` must not let a reader skip its rows. */
 static const struct col *factor_or(struct dag *dag, const struct col *mask, int *nsplits,
                                    struct col_list *out)
 {
     const struct col *const *operands = predicate_operands(mask, "or");
     struct col_list left = {0}, right = {0}, common = {0};
-    if (!operands || ++*nsplits > SPLITS_MAX)
+    const struct dag_node *node = operands ? dag_node_of(dag, mask->rows) : NULL;
+    if (!node || node->is_pinned || ++*nsplits > SPLITS_MAX)
         return mask;
     split_conjuncts(dag, operands[0], nsplits, &left);
     split_conjuncts(dag, operands[1], nsplits, &right);
