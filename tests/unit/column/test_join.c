@@ -76,7 +76,8 @@ static void check_pairs(const struct joined *found, const struct pairs *wanted)
 static void check_probe(const struct side *ours, const struct side *theirs, struct pairs *pairs)
 {
     struct join_table index;
-    assert_int_equal(join_table_build(theirs->keys->memory, &theirs->keys, 1, &defaults, &index, NULL), DK_OK);
+    assert_int_equal(
+        join_table_build(theirs->keys->memory, &theirs->keys, 1, &defaults, &index, NULL), DK_OK);
     assert_true(join_table_is_sound(&index));
     for (int kind = 0; kind < JOIN_OUTER; kind++) {
         struct joined joined;
