@@ -354,3 +354,16 @@ def test_strings_of_the_build_side_are_grouped_by_codes(sales, keys, dropna, sch
 
 def test_groups_by_both_sides_keep_their_keys(sales, items):
     assert not any("key code" in line for line in checked(sales.merge(items, on="item").groupby(["colour", "shop"]).price.sum()))
+
+
+@pytest.mark.parametrize("nmore", [0, 9])
+def test_no_join_is_made_of_part_of_a_composite_key(nmore):
+    """Half of `c` is one value, so a join on it alone would have 25 million rows. With `nmore`, the search is greedy."""
+    rows = np.arange(100_000)
+    c = np.where(rows[:10_000] % 2, 0, rows[:10_000])
+    y, x, z = (dd.from_pandas(pd.DataFrame(columns), npartitions=3) for columns in (
+        {"id": rows, "p": rows}, {"id": rows[:10_000], "c": c}, {"p": rows[:10_000], "c": c}))
+    joined = y.merge(x, on="id").merge(z, on=["p", "c"])
+    for i in range(nmore):
+        joined = joined.merge(pd.DataFrame({"id": rows[:90_000], f"w{i}": 1}), on="id")
+    assert not any(re.search("HashJoin inner on c = c$", line) for line in checked(joined.id.sum()))

@@ -68,7 +68,7 @@ static int32_t column_number(struct join_graph *graph, int32_t input, const stru
             memcpy(more, graph->columns, (size_t)count * sizeof(*more));
         graph->columns = more;
     }
-    graph->columns[count] = (struct join_column){input, col, count};
+    graph->columns[count] = (struct join_column){input, col, count, 0};
     return graph->ncolumns++;
 }
 
@@ -153,6 +153,12 @@ static void unite_classes(struct join_graph *graph, int32_t a, int32_t b)
     }
 }
 
+static void note_key(struct join_column *column, int32_t nkeys)
+{
+    if (!column->nkeys || nkeys < column->nkeys)
+        column->nkeys = nkeys;
+}
+
 static void add_keys(struct join_graph *graph, const struct rowset *rows)
 {
     struct join join = join_of(rows->regroup);
@@ -162,6 +168,8 @@ static void add_keys(struct join_graph *graph, const struct rowset *rows)
         if (graph->is_refused || graph->dag->status != DK_OK)
             return;
         unite_classes(graph, left, right);
+        note_key(&graph->columns[left], join.nkeys);
+        note_key(&graph->columns[right], join.nkeys);
     }
     for (int32_t side = 0; side < 2; side++) {
         if (find_input(graph, rows, side) < 0)

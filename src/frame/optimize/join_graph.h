@@ -19,6 +19,7 @@ struct join_column {
     int32_t input;
     const struct col *col;
     int32_t class; /* the lowest number among the columns that it has to equal */
+    int32_t nkeys; /* of the written join with the fewest that has it as a key; 0: none has */
 };
 
 /* A predicate of a filter between the joins. */

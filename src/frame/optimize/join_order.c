@@ -9,11 +9,14 @@
 #include "frame/optimize/statistics.h"
 
 #define EXHAUSTIVE_INPUTS_MAX 10
+/* The part of all pairs of rows that match if a tenth of each side has one key. */
+#define SKEWED_PAIRS 0.01
 
 /* Part of the logarithm of the rows of a set of inputs. */
 struct factor {
     uint64_t inputs;
     double log;
+    int32_t nkeys; /* of a class: the least `nkeys` of its columns */
 };
 
 struct search {
@@ -34,16 +37,18 @@ static void add_class(struct search *search, int32_t class)
     const struct join_graph *graph = search->graph;
     uint64_t inputs = input_bit(graph->columns[class].input);
     double domain = INFINITY;
+    int32_t nkeys = graph->columns[class].nkeys;
     for (int32_t i = class + 1; i < graph->ncolumns; i++) {
         if (graph->columns[i].class != class)
             continue;
         inputs |= input_bit(graph->columns[i].input);
+        nkeys = graph->columns[i].nkeys < nkeys ? graph->columns[i].nkeys : nkeys;
         domain = fmin(domain, estimate_key_domain(graph->dag, graph->columns[class].col,
                                                   graph->columns[i].col));
     }
     if (isinf(domain))
         return;
-    search->classes[search->nclasses++] = (struct factor){inputs, -log(domain)};
+    search->classes[search->nclasses++] = (struct factor){inputs, -log(domain), nkeys};
     for (int32_t i = 0; i < graph->ninputs; i++)
         search->neighbours[i] |= inputs & input_bit(i) ? inputs : 0;
 }
@@ -62,7 +67,7 @@ static void add_composite_key(struct search *search, int32_t a, int32_t b)
         nshared++;
     }
     if (nshared > 1 && excess > 0)
-        search->factors[search->nfactors++] = (struct factor){pair, excess};
+        search->factors[search->nfactors++] = (struct factor){pair, excess, 0};
 }
 
 static double rows_of_set(const struct search *search, uint64_t inputs)
@@ -91,7 +96,7 @@ static bool add_leaves(struct search *search)
                                .cost = cost_of_aggregations(graph->dag, join_input_rows(graph, i)),
                                .npartitions = join_input_rows(graph, i)->npartitions};
         search->base_rows[i] = nrows;
-        search->factors[search->nfactors++] = (struct factor){input_bit(i), log(nrows)};
+        search->factors[search->nfactors++] = (struct factor){input_bit(i), log(nrows), 0};
     }
     for (int32_t i = 0; i < graph->ncolumns; i++) {
         const struct join_column *column = &graph->columns[i];
@@ -122,7 +127,8 @@ static struct search *search_new(struct join_graph *graph)
     }
     for (int32_t i = 0; i < graph->nfilters; i++) {
         double selectivity = estimate_selectivity(dag, graph->filters[i].predicate);
-        factors[search->nfactors++] = (struct factor){graph->filters[i].inputs, log(selectivity)};
+        factors[search->nfactors++] =
+            (struct factor){graph->filters[i].inputs, log(selectivity), 0};
     }
     return search;
 }
@@ -136,6 +142,23 @@ static bool are_connected(const struct search *search, uint64_t a, uint64_t b)
             return true;
     }
     return false;
+}
+
+/* The rows that a join is feared to have. The parts of a composite key are often skewed, which
+ * statistics do not show. So a join on some of them, which the query does not have, may be close to
+ * a cross product. */
+static double feared_rows(const struct search *search, const struct join_tree *a,
+                          const struct join_tree *b, double nrows)
+{
+    int32_t nshared = 0, nkeys = INT32_MAX;
+    for (const struct factor *class = search->classes; class < search->classes + search->nclasses;
+         class ++) {
+        if (!(class->inputs & a->inputs) || !(class->inputs & b->inputs))
+            continue;
+        nshared++;
+        nkeys = class->nkeys < nkeys ? class->nkeys : nkeys;
+    }
+    return nshared < nkeys ? fmax(nrows, a->nrows * b->nrows * SKEWED_PAIRS) : nrows;
 }
 
 /* The result has the partitions of the probe side. If these are few, it is made by few threads and
@@ -158,10 +181,11 @@ static double cost_of_input(const struct join_tree *input, const struct join_tre
 }
 
 /* With the cheaper build side; `b` if they are equal. */
-static struct join_tree join_trees(const struct join_tree *a, const struct join_tree *b,
-                                   double nrows)
+static struct join_tree join_trees(const struct search *search, const struct join_tree *a,
+                                   const struct join_tree *b, double nrows)
 {
-    double cost = cost_of_join(a, b, nrows), swapped = cost_of_join(b, a, nrows);
+    double nfeared = feared_rows(search, a, b, nrows);
+    double cost = cost_of_join(a, b, nfeared), swapped = cost_of_join(b, a, nfeared);
     const struct join_tree *probe = swapped < cost ? b : a;
     return (struct join_tree){
         .inputs = a->inputs | b->inputs,
@@ -183,7 +207,7 @@ static void choose_for_set(const struct search *search, struct join_tree *best, 
         uint64_t a = set ^ b;
         if (!best[a].inputs || !best[b].inputs || !are_connected(search, a, b))
             continue;
-        struct join_tree tree = join_trees(&best[a], &best[b], nrows);
+        struct join_tree tree = join_trees(search, &best[a], &best[b], nrows);
         if (!best[set].inputs || tree.cost < best[set].cost)
             best[set] = tree;
     }
@@ -209,14 +233,17 @@ static struct join_tree smallest_join(const struct search *search, struct join_t
                                       int32_t count, int32_t pair[2])
 {
     struct join_tree best = {0};
+    double least = 0;
     for (int32_t a = 0; a < count; a++) {
         for (int32_t b = a + 1; b < count; b++) {
             if (!are_connected(search, trees[a]->inputs, trees[b]->inputs))
                 continue;
             double nrows = rows_of_set(search, trees[a]->inputs | trees[b]->inputs);
-            if (best.inputs && nrows >= best.nrows)
+            double nfeared = feared_rows(search, trees[a], trees[b], nrows);
+            if (best.inputs && nfeared >= least)
                 continue;
-            best = join_trees(trees[a], trees[b], nrows);
+            least = nfeared;
+            best = join_trees(search, trees[a], trees[b], nrows);
             pair[0] = a;
             pair[1] = b;
         }
