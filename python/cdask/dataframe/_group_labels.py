@@ -42,7 +42,8 @@ def with_keys_as_columns(made: Any) -> Any:
 
 class Labelled:
     """Called with the aggregates of all groups, sorted by the words of their keys; with each column of categories, the words of
-    a single one; and unless the result is sorted with the places of the groups."""
+    a single one; for unobserved categories with the combinations of the other keys; and unless the result is sorted with the places
+    of the groups."""
 
     needs_all, keeps_rows, __name__ = True, False, "label_groups"
 
@@ -53,7 +54,7 @@ class Labelled:
         self.is_sorted, self.as_index = are_sorted(groups), groups._options.get("as_index", True)
         self.columns, self.is_series, self.of_nothing = columns, is_series, of_nothing
 
-    def __call__(self, made: pd.DataFrame, *others: pd.Series) -> Any:
+    def __call__(self, made: pd.DataFrame, *others: Any) -> Any:
         levels: list[Any] = [made.index.get_level_values(i) for i in range(made.index.nlevels)]
         for place, column in zip(self.places, others):
             if len(levels) == 1 and levels[0].dtype == "str":
@@ -71,26 +72,27 @@ class Labelled:
             data = data.iloc[np.argsort(others[-1].to_numpy(), kind="stable")]
         data = data.set_axis(pd.Index(self.columns, tupleize_cols=False), axis=1)
         if not self.is_observed:
-            data = self.with_all(data[~data.index.duplicated()])  # of made-up rows some may be equal
+            data = self.with_all(data[~data.index.duplicated()], others[len(self.places):])  # of made-up rows some may be equal
         if not self.as_index:
             return with_keys_as_columns(data)
         return data.iloc[:, 0] if self.is_series else data
 
-    def with_all(self, data: pd.DataFrame) -> pd.DataFrame:
+    def with_all(self, data: pd.DataFrame, others: tuple[Any, ...]) -> pd.DataFrame:
         """With a row for each category; of several keys for each combination of categories, together with each of those that the
         other keys have."""
         found = [data.index.get_level_values(i) for i in range(data.index.nlevels)]
         every = [self.all_of(level) for level in found]
         wanted = every[0] if len(every) == 1 else pd.MultiIndex.from_product(every, names=self.names)
         if 0 < len(self.places) < len(every):
-            wanted = self.with_others(found, [every[i] for i in self.places], data.index)
+            wanted = self.with_others(found, others[0], [every[i] for i in self.places], data.index)
         columns = [of_all(data.iloc[:, i], wanted, value) for i, value in enumerate(self.of_nothing)]
         return pd.concat(columns, axis=1).set_axis(data.columns, axis=1)
 
-    def with_others(self, found: list[Any], categories: list[Any], index: pd.Index) -> pd.Index:
+    def with_others(self, found: list[Any], combinations: pd.DataFrame, categories: list[Any], index: pd.Index) -> pd.Index:
         """Each combination that the keys without categories have, with each combination of `categories`."""
         others = [i for i in range(len(found)) if i not in self.places]
-        seen = pd.DataFrame({i: found[i] for i in others}).drop_duplicates()
+        grouped = pd.DataFrame({i: found[i] for i in others})
+        seen = pd.concat([grouped, combinations.set_axis(others, axis=1).astype(grouped.dtypes)]).drop_duplicates()
         product = pd.MultiIndex.from_product(categories)
         rows = np.repeat(np.arange(len(seen)), len(product))
         at = np.tile(np.arange(len(product)), len(seen))
@@ -133,6 +135,11 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     others = [key.unique() for key in groups._keys if has_categories(key)]
     if others and len(groups._keys) == 1:
         others.append(Series(_abi.dk_call(b"words", (_abi.dk_frame * 1)(others[0]._frame), 1)))
+    plain = [key for key in groups._keys if not has_categories(key)]
+    if others and plain and groups._options.get("observed") is False:  # also those whose category is always missing
+        combinations = side_by_side(plain, map(str, range(len(plain))))
+        combinations = combinations if groups._options.get("dropna") is False else combinations.dropna()
+        others.append(combinations.drop_duplicates(split_out=1))
     if not are_sorted(groups):
         others.append(first_places(groups))
     function = Labelled(groups, names, isinstance(made, Series), of_nothing or [None] * len(names))

@@ -44,11 +44,26 @@ def levelled(part: pd.DataFrame, names: list[Any], called: list[Any], drop: bool
 levelled.keeps_rows = False  # type: ignore[attr-defined]
 
 
+def is_level(rows: Any, name: Any) -> bool:
+    """Whether `name` means a level of the index rather than a column."""
+    from ._group_keys import levels_of
+    return name not in rows._names() and any(level.name == name for level in levels_of(rows))
+
+
+def column_or_level(rows: Any, name: Any) -> Any:
+    from ._group_keys import level_called
+    return level_called(rows, name) if is_level(rows, name) else rows[name]
+
+
+def unchanged(column: Any) -> Any:
+    return column
+
+
 def sorted_by_key(rows: Any, names: list[Any], key: Callable, options: dict[str, Any]) -> Any:
     """The rows, sorted by what a function makes of their columns."""
     if not names:
         return sorted_by_key(rows.to_frame("0"), ["0"], key, options)["0"].rename(rows.name)
-    keys = {f"\x7fkey{i}": key(rows[name]) for i, name in enumerate(names)}
+    keys = {f"\x7fkey{i}": key(column_or_level(rows, name)) for i, name in enumerate(names)}
     return rows._assigned(keys).sort_values(list(keys), **options)[rows._names()]
 
 
@@ -91,7 +106,7 @@ class Sorting(Collection):
         Parameters
         ----------
         by : str or list of str
-            The columns, the first of which matters most. A series is sorted by its values.
+            The columns or levels of the index, the first of which matters most. A series is sorted by its values.
         npartitions : int, optional
             How many partitions the result has. Default: as many as before.
         ascending : bool or list of bool
@@ -134,6 +149,8 @@ class Sorting(Collection):
         refuse("sort_values", {"axis": axis, "inplace": inplace, "kind": kind, "shuffle_method": shuffle_method},
                axis=(0, "index"), inplace=(False,), kind=KINDS, shuffle_method=SHUFFLES)
         names = self._sorted_by(by)
+        if key is None and sort_function is None and any(is_level(self, name) for name in names):
+            key = unchanged
         if key is not None:
             return sorted_by_key(self, names, key, {"npartitions": npartitions, "ascending": ascending,
                                                     "na_position": na_position, "ignore_index": ignore_index})

@@ -1,6 +1,7 @@
 #include "frame/exec/pass.h"
 
 #include "column/kernels/join/join.h"
+#include "column/nullable.h"
 #include "column/table.h"
 #include "frame/exec/scan_statistics.h"
 #include "frame/exec/join_probe.h"
@@ -204,13 +205,25 @@ static bool share_all(struct walk *walk, int64_t nrows)
     return true;
 }
 
-/* The tables are those of one partition. */
+static bool has_categories(const dk_table *table)
+{
+    for (int32_t i = 0; i < table->ncolumns; i++) {
+        if (type_plain(table->columns[i]->view.type) == DK_CATEGORY)
+            return true;
+    }
+    return false;
+}
+
+/* The tables are those of one partition. Sinks learn categories from morsels, so they get an empty
+ * one of a table without rows. */
 static dk_status walk_table(struct walk *walk, const struct pass_input *input, dk_error *err)
 {
     int64_t nrows = input->tables[0]->nrows;
     if (!walk->counted && share_all(walk, nrows))
         return DK_OK;
     struct morsel *morsel = &walk->morsel;
+    if (!nrows && has_categories(input->tables[0]))
+        return run_stage(walk, 0, err);
     int64_t row = 0;
     while (row < nrows && !has_enough(walk)) {
         int64_t wanted = rows_wanted(walk);
