@@ -13,8 +13,9 @@
 #include "graph/registry.h"
 #include "graph/watcher.h"
 
-struct expressions; /* src/frame */
-struct dk_client;   /* src/node/client */
+struct expressions;   /* src/frame */
+struct dk_client;     /* src/node/client */
+struct cluster_shape; /* cluster_shape.h */
 
 /* Begins what `get` would do, and gives for each key an object that stands for its result on the
  * cluster: as the argument of a task that calls CLUSTER_RESULT. */
@@ -48,6 +49,9 @@ struct dk_context {
     dk_get cluster_get;        /* its `get` */
     dk_get local_get;          /* the default while no client is */
     cluster_begin cluster_begin;
+    /* Asks for the workers of `cluster_get`. Leaves `out` as it is if there is no answer. */
+    void (*describe_cluster)(dk_context *dk, const dk_get_options *options,
+                             struct cluster_shape *out);
     int32_t num_workers;
     _Atomic(struct run_watcher *) watcher; /* of local schedulers; NULL: nobody watches */
     _Atomic int64_t csv_blocksize;         /* of files, where none is given; 0: nobody has asked */

@@ -51,6 +51,8 @@ struct task_helpers {
     void *self;
 };
 
+struct shard_reader; /* shards.h */
+
 /* The worker of a cluster that runs it. */
 struct task_worker {
     const char *address;
@@ -58,6 +60,7 @@ struct task_worker {
     const char *folder;
     const char *scheduler; /* the address of that */
     uint32_t nthreads;
+    const struct shard_reader *shards; /* NULL: it cannot fetch any */
 };
 
 struct dk_task {

@@ -1,5 +1,6 @@
 #include "core/scheduler/messages.h"
 
+#include "core/scheduler/barriers.h"
 #include "core/scheduler/shuffles.h"
 #include "core/scheduler/tasks.h"
 
@@ -46,11 +47,13 @@ static struct wire_value addresses_of(struct sched *sched, const struct sched_ta
     return wire_array(items, count);
 }
 
-/* {dependency: whatever `of` says about it} */
+/* {dependency: whatever `of` says about it}, of those that the worker has to fetch */
 static struct wire_value each_dependency(struct sched *sched, const struct sched_task *task,
                                          struct wire_value (*of)(struct sched *sched,
                                                                  const struct sched_task *task))
 {
+    if (sched_is_barrier(task))
+        return wire_map(NULL, 0);
     struct wire_entry *entries =
         sched_outbox_alloc(sched->out, (task->ndependencies + 1) * sizeof(*entries));
     uint32_t count = 0;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "core/scheduler/barriers.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/runs.h"
 #include "core/scheduler/steal.h"
@@ -19,6 +20,8 @@
 int64_t sched_missing_nbytes(const struct sched_task *task, const struct sched_worker *worker)
 {
     int64_t nbytes = 0;
+    if (sched_is_barrier(task))
+        return 0;
     for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
         if (!sched_find_replica(e->from, worker))
             nbytes += sched_task_nbytes(e->from);

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/plain.h"
 #include "base/text.h"
+#include "core/scheduler/barriers.h"
 #include "core/scheduler/placement.h"
 #include "core/scheduler/tasks.h"
 #include "core/scheduler/transitions.h"
@@ -69,7 +70,7 @@ bool sched_fail_if_too_large(struct sched *sched, struct sched_task *task)
     for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
         needed += sched_task_nbytes(e->from);
     const struct sched_worker *worker = task->run->worker;
-    if (!worker->memory_limit || needed <= worker->memory_limit)
+    if (!worker->memory_limit || needed <= worker->memory_limit || sched_is_barrier(task))
         return false;
     char text[TEXT_NBYTES], key[KEY_NBYTES];
     plain_printf(

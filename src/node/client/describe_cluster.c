@@ -1,0 +1,40 @@
+#include "node/client/describe_cluster.h"
+
+#include "node/client/client.h"
+#include "payload/task.h"
+
+/* Without an answer the plan is made without one; sending it reports what is wrong. */
+#define TIMEOUT_S 10
+
+#define NTHREADS_MAX 4096
+
+static void add_worker(struct cluster_shape *shape, const struct wire_value *worker)
+{
+    int64_t nthreads = 1, limit = 0;
+    (void)wire_read_int(wire_find(worker, "nthreads"), &nthreads);
+    (void)wire_read_int(wire_find(worker, "memory_limit"), &limit);
+    if (nthreads < 1 || nthreads > NTHREADS_MAX)
+        nthreads = 1;
+    cluster_shape_add(shape, (int32_t)nthreads, limit);
+    shape->serves_shards &= wire_find(wire_find(worker, "resources"), RESOURCE_NATIVE) != NULL;
+}
+
+void client_describe_cluster(dk_context *dk, const dk_get_options *options,
+                             struct cluster_shape *out)
+{
+    dk_client *client = client_chosen(dk, options);
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("identity")},
+                                  {wire_text("n_workers"), wire_int(-1)}};
+    struct wire_value question = wire_map(fields, 2);
+    const dk_wait_options wait = {
+        .timeout_s = TIMEOUT_S, .has_timeout = true, .cancel = options ? options->cancel : NULL};
+    struct wait_limit limit = limit_begin(&wait);
+    struct message answer;
+    if (!client || client_ask(client, &question, &limit, &answer, NULL) != DK_OK)
+        return;
+    const struct wire_value *workers = wire_find(&answer.root, "workers");
+    *out = (struct cluster_shape){.serves_shards = client->scheduler.dialect == DIALECT_NATIVE};
+    for (uint32_t i = 0; workers && workers->kind == WIRE_MAP && i < workers->count; i++)
+        add_worker(out, &workers->as.entries[i].value);
+    message_deinit(&answer);
+}
