@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/aggregate/group_index.h"
+#include "column/kernels/hash/dense_distinct.h"
 #include "column/kernels/hash/hash_table.h"
 
 /* A table of more groups would miss the caches, and be copied again and again as it grows. */
@@ -35,9 +36,35 @@ static dk_status arrange_rows(struct group_order *order, const uint32_t *groups)
     return DK_OK;
 }
 
+/* A table with a slot for each integer of the range, which holds its group counted from 1. */
+static dk_status number_dense(struct memory *memory, const struct view *keys,
+                              const struct dense_set *range, uint32_t *groups, int64_t *ngroups)
+{
+    const int64_t *values = keys->data, min = range->min;
+    size_t nbytes = ((size_t)(range->max - min) + 1) * sizeof(uint32_t);
+    uint32_t *slots = memory_alloc_bulk(memory, nbytes), count = 0;
+    if (!slots)
+        return DK_ENOMEM;
+    memset(slots, 0, nbytes);
+    for (int64_t i = 0, nrows = keys->nrows; i < nrows; i++) {
+        if (i + GROUP_ROWS_AHEAD < nrows)
+            __builtin_prefetch(&slots[values[i + GROUP_ROWS_AHEAD] - min], 1);
+        uint32_t *slot = &slots[values[i] - min], is_new = !*slot;
+        count += is_new;
+        *slot |= count & (0 - is_new); /* no branch, which would be mispredicted */
+        groups[i] = *slot - 1;
+    }
+    memory_free(memory, slots, nbytes);
+    *ngroups = count;
+    return DK_OK;
+}
+
 static dk_status number_many(struct memory *memory, const struct view *keys, uint32_t *groups,
                              int64_t *ngroups)
 {
+    struct dense_set range = DENSE_SET_EMPTY;
+    if (dense_set_measure(&range, keys) && range.max - range.min < 2 * keys->nrows)
+        return number_dense(memory, keys, &range, groups, ngroups);
     size_t nbytes = (size_t)keys->nrows * sizeof(int64_t);
     struct hashed_groups found = {.firsts = memory_alloc_bulk(memory, nbytes)};
     found.numbers = groups;
