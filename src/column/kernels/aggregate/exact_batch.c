@@ -18,6 +18,12 @@ static const mask magnitude_bits = {INT64_MAX, INT64_MAX, INT64_MAX, INT64_MAX};
  */
 #define pick(where, yes, no) ((lanes)(((mask)(yes) & (where)) | ((mask)(no) & ~(where))))
 
+/* The two cuts of a value: numbers that are added to it and subtracted again. */
+struct cuts {
+    double first;
+    double second;
+};
+
 #define BATCH(name) name##_plain
 #define BATCH_TARGET
 #include "column/kernels/aggregate/exact_batch.inc.h"
@@ -55,27 +61,44 @@ static double largest(const double *values, int64_t n, int64_t *nvalues)
     return largest_plain(values, n, nvalues);
 }
 
-static bool cut(const double *values, int64_t n, double first, double second,
-                struct exact_batch *out)
+/* For up to 2^log2 values no larger than `top`. False: their sum may overflow. */
+static bool choose_cuts(double top, int log2, struct cuts *out)
 {
-#if CPU_X86
-    if (cpu_has_avx2())
-        return cut_avx2(values, n, first, second, out);
-#endif
-    return cut_plain(values, n, first, second, out);
+    /* Values below 2^(exponent + 1) sum to less than 2^first. The pieces left below the first cut
+     * are at most 2^(first - 53), so the same holds one level down. */
+    int first = exponent_of(top) + 1 + log2;
+    if (first > DBL_MAX_EXP - 2)
+        return false;
+    int second = first - 53 + log2;
+    /* The smallest normal exponent cuts at the last bit a double can have. */
+    if (second < DBL_MIN_EXP - 1)
+        second = DBL_MIN_EXP - 1;
+    *out = (struct cuts){cutter(first), cutter(second)};
+    return true;
 }
 
 bool exact_batch_sum(const double *values, int64_t n, struct exact_batch *out)
 {
-    double top = largest(values, n, &out->nvalues);
-    /* n values below 2^(exponent + 1) sum to less than 2^first. The pieces left below the first cut
-     * are at most 2^(first - 53), so the same holds one level down. */
-    int first = exponent_of(top) + 1 + EXACT_BATCH_LOG2;
-    if (first > DBL_MAX_EXP - 2)
+    struct cuts cuts;
+    if (!choose_cuts(largest(values, n, &out->nvalues), EXACT_BATCH_LOG2, &cuts))
         return false;
-    int second = first - 53 + EXACT_BATCH_LOG2;
-    /* The smallest normal exponent cuts at the last bit a double can have. */
-    if (second < DBL_MIN_EXP - 1)
-        second = DBL_MIN_EXP - 1;
-    return cut(values, n, cutter(first), cutter(second), out);
+#if CPU_X86
+    if (cpu_has_avx2())
+        return cut_avx2(values, n, cuts.first, cuts.second, out);
+#endif
+    return cut_plain(values, n, cuts.first, cuts.second, out);
+}
+
+bool exact_batch_sum_by(const double *values, const uint32_t *groups, int64_t n, uint32_t ngroups,
+                        struct exact_batch *out)
+{
+    struct cuts cuts;
+    int64_t nvalues = 0;
+    if (!choose_cuts(largest(values, n, &nvalues), EXACT_GROUPED_LOG2, &cuts))
+        return false;
+#if CPU_X86
+    if (cpu_has_avx2())
+        return cut_by_avx2(values, groups, n, ngroups, cuts, out);
+#endif
+    return cut_by_plain(values, groups, n, ngroups, cuts, out);
 }

@@ -26,4 +26,12 @@ struct exact_batch {
  * size. */
 bool exact_batch_sum(const double *values, int64_t n, struct exact_batch *out);
 
+#define EXACT_GROUPED_LOG2 12
+#define EXACT_GROUPS_MAX   256
+
+/* The same by group, of at most 2^EXACT_GROUPED_LOG2 values. Writes `ngroups` sums, at most
+ * EXACT_GROUPS_MAX. Values of higher groups are left out. */
+bool exact_batch_sum_by(const double *values, const uint32_t *groups, int64_t n, uint32_t ngroups,
+                        struct exact_batch *out);
+
 #endif

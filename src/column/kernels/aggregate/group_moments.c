@@ -3,19 +3,16 @@
  */
 #include <math.h>
 
+#include "column/kernels/aggregate/block_sums.h"
 #include "column/kernels/aggregate/exact_sum.h"
 #include "column/kernels/aggregate/group_state.h"
 #include "column/kernels/aggregate/sum_parts.h"
 #include "column/kernels/aggregate/variance.h"
 
-struct moment {
-    struct exact_sum sum;
-    int64_t count;
-};
-
 struct moments_state {
     struct group_state head;
     bool has_squares;
+    int64_t ngroups;
     struct group_array moments;
     struct group_array squares; /* of exact_sum; empty unless `has_squares` */
 };
@@ -38,6 +35,7 @@ static dk_status moments_reserve(struct group_state *state, int64_t ngroups)
 {
     struct moments_state *moments = (struct moments_state *)state;
     DK_TRY(group_array_reserve(&moments->moments, state->memory, sizeof(struct moment), ngroups));
+    moments->ngroups = ngroups;
     if (!moments->has_squares)
         return DK_OK;
     return group_array_reserve(&moments->squares, state->memory, sizeof(struct exact_sum), ngroups);
@@ -240,6 +238,11 @@ static dk_status add_rows(struct moments_state *moments, const struct group_rows
     add_slice_function *add_slice = add_slice_of_type[type_base(state->type)];
     const char *data = values->data;
     size_t nbytes = type_nbytes(state->type);
+    bool is_added = false;
+    if (!squares)
+        DK_TRY(block_sums_add(state->memory, sums, moments->ngroups, rows, values, &is_added));
+    if (is_added)
+        return DK_OK;
     if (state->type == DK_FLOAT64)
         return squares ? add_squares_f64(sums, squares, rows, values->data, state->memory)
                        : add_rows_f64(sums, rows, values->data, state->memory);

@@ -108,13 +108,14 @@ const uint32_t *group_rows_scatter(const struct group_rows *rows, uint32_t *grou
 void group_rows_compress(struct group_rows *rows, struct group_scratch *scratch)
 {
     uint32_t *groups = scratch->groups;
-    int64_t limit = rows->nrows / GROUP_RUN_MIN;
-    int32_t n = 0;
-    for (int64_t i = 0, stop; i < rows->nrows && n <= limit; i = stop, n++) {
+    int32_t n = 0, nruns = rows->nrows > 0;
+    for (int64_t i = 1; i < rows->nrows; i++)
+        nruns += groups[i] != groups[i - 1];
+    if (nruns > rows->nrows / GROUP_RUN_MIN)
+        return;
+    for (int64_t i = 0, stop; i < rows->nrows; i = stop, n++) {
         for (stop = i + 1; stop < rows->nrows && groups[stop] == groups[i];)
             stop++;
-        if (n == limit)
-            return;
         scratch->starts[n] = (int32_t)i;
         scratch->ends[n] = (int32_t)stop;
     }

@@ -1,10 +1,6 @@
 /* Rows on their way into groups, block by block. */
-#include "column/kernels/sort/arrange.h"
 #include "column/kernels/aggregate/groups_private.h"
 #include "column/kernels/sort/row_key.h"
-
-/* With fewer rows for each group, sorting a block does not pay. */
-#define SLICE_ROWS 128
 
 /* The rows of one groups_update(). */
 struct fed {
@@ -89,60 +85,11 @@ static dk_status feed_state(struct groups *groups, const struct group_input *inp
     return input->state->ops->update(input->state, rows, blocks);
 }
 
-/* Exact sums add a slice of floats several times as fast as single ones. So a block that is
- * scattered over few groups is sorted by group, once for all such sums. */
-static bool sums_slices(const struct groups *groups, const struct group_input *input,
-                        const struct view *values, const struct group_rows *rows)
-{
-    return rows->scattered && input->kind == AGG_MEAN && input->state->type == DK_FLOAT64 &&
-           !values[input->input].validity && rows->nrows >= SLICE_ROWS * groups_count(groups);
-}
-
-/* Returns the rows of the sorted block, as runs in `groups->value_rows`. */
-static struct group_rows sort_block(struct groups *groups, const struct group_rows *rows)
-{
-    struct group_scratch *runs = &groups->value_rows;
-    int64_t starts[GROUP_BLOCK / SLICE_ROWS + 1];
-    int32_t ngroups = (int32_t)groups_count(groups);
-    int64_t nrows = arrange(rows->groups, rows->nrows, ngroups, NULL, starts, groups->order);
-    for (int32_t i = 0; i < ngroups; i++) {
-        runs->starts[i] = (int32_t)starts[i];
-        runs->ends[i] = (int32_t)starts[i + 1];
-        runs->groups[i] = (uint32_t)i;
-    }
-    return (struct group_rows){.nrows = nrows,
-                               .nruns = ngroups,
-                               .starts = runs->starts,
-                               .ends = runs->ends,
-                               .groups = runs->groups};
-}
-
-static dk_status feed_slices(struct groups *groups, const struct group_input *input,
-                             const struct view *values, const struct group_rows *sorted,
-                             int64_t start)
-{
-    const double *from = (const double *)values[input->input].data + start;
-    struct view view = {.type = DK_FLOAT64, .nrows = sorted->nrows, .data = groups->floats};
-    for (int64_t i = 0; i < sorted->nrows; i++)
-        groups->floats[i] = from[groups->order[i]];
-    return input->state->ops->update(input->state, sorted, &view);
-}
-
 static dk_status feed_states(struct groups *groups, const struct view *values,
                              const struct group_rows *rows, int64_t start)
 {
-    struct group_rows sorted = {0};
-    for (int32_t i = 0; i < groups->nstates; i++) {
-        if (!sums_slices(groups, &groups->states[i], values, rows))
-            continue;
-        if (!sorted.groups)
-            sorted = sort_block(groups, rows);
-        DK_TRY(feed_slices(groups, &groups->states[i], values, &sorted, start));
-    }
-    for (int32_t i = 0; i < groups->nstates; i++) { /* which may overwrite the runs */
-        if (!sums_slices(groups, &groups->states[i], values, rows))
-            DK_TRY(feed_state(groups, &groups->states[i], values, rows, start));
-    }
+    for (int32_t i = 0; i < groups->nstates; i++)
+        DK_TRY(feed_state(groups, &groups->states[i], values, rows, start));
     return DK_OK;
 }
 
@@ -197,8 +144,7 @@ dk_status groups_update_numbered(struct groups *groups, const uint32_t *numbers,
     for (int64_t start = 0; start < nrows; start += GROUP_BLOCK) {
         int64_t left = nrows - start, n = left < GROUP_BLOCK ? left : GROUP_BLOCK;
         struct group_rows rows = {.nrows = n, .scattered = true, .groups = numbers + start};
-        for (int32_t i = 0; i < groups->nstates; i++)
-            DK_TRY(groups_error(feed_state(groups, &groups->states[i], values, &rows, start), err));
+        DK_TRY(groups_error(feed_states(groups, values, &rows, start), err));
     }
     return DK_OK;
 }

@@ -40,8 +40,6 @@ struct groups {
     int64_t nbefore;        /* groups before the last merge */
     struct group_scratch key_rows;
     struct group_scratch value_rows;
-    uint64_t order[GROUP_BLOCK]; /* the rows of a block, sorted by group */
-    double floats[GROUP_BLOCK];  /* a column in that order */
 };
 
 /* Numbers the groups of a block of keys (NULL: all rows are of the one group) and makes their
