@@ -367,3 +367,13 @@ def test_no_join_is_made_of_part_of_a_composite_key(nmore):
     for i in range(nmore):
         joined = joined.merge(pd.DataFrame({"id": rows[:90_000], f"w{i}": 1}), on="id")
     assert not any(re.search("HashJoin inner on c = c$", line) for line in checked(joined.id.sum()))
+
+
+def test_a_filter_on_groups_makes_their_semi_join_selective():
+    """Four rows for each key, and keys far apart, so that the groups are overestimated."""
+    lines = dd.from_pandas(pd.DataFrame({"k": np.arange(200_000) // 4 * 4, "n": np.arange(200_000) % 997}), npartitions=3)
+    orders = dd.from_pandas(pd.DataFrame({"k": np.arange(50_000) * 4, "price": 1.5}), npartitions=2)
+    totals = lines.groupby("k").n.sum().reset_index()
+    large = orders.merge(totals[totals.n > 3900][["k"]], on="k", how="leftsemi")
+    checked(large.price.sum())
+    assert int(re.search(r"HashJoin semi .*~(\d+) rows", large.price.sum().explain())[1]) < len(orders) / 2

@@ -219,13 +219,26 @@ double estimate_selectivity(struct dag *dag, const struct col *mask)
 
 /* ---- rows ---- */
 
+/* Groups are often fewer than estimated. But their keys are unique, so that no larger part of the
+ * probe rows matches than filters leave of the groups. */
+static double domain_of_join(struct dag *dag, const struct col *probe, const struct col *build)
+{
+    double domain = estimate_key_domain(dag, probe, build);
+    const struct col *origin = build;
+    while (origin->kind == COL_TAKE)
+        origin = origin->a;
+    if (origin->kind == COL_INDEX && origin->rows->kind == ROWS_GROUP)
+        domain = fmax(domain, estimate_rows(dag, origin->rows));
+    return domain;
+}
+
 static double rows_of_join(struct dag *dag, const struct regroup *regroup)
 {
     struct join join = join_of(regroup);
     const struct dk_expression *probe = regroup->inputs[join.probe];
     const struct dk_expression *build = regroup->inputs[1 - join.probe];
     double nprobe = estimate_rows(dag, probe->rows), nbuild = estimate_rows(dag, build->rows);
-    double matches = nbuild / estimate_key_domain(dag, probe->columns[0], build->columns[0]);
+    double matches = nbuild / domain_of_join(dag, probe->columns[0], build->columns[0]);
     if (isnan(nprobe + nbuild))
         return NAN;
     switch (join.how) {
