@@ -126,8 +126,25 @@ static struct wire_value some_graph(struct any_input *input)
     for (uint32_t i = 0; i < count; i++)
         tasks[i] = any_instead(input, some_task(input));
     struct wire_entry given[] = {{wire_text("tasks"), wire_array(tasks, count)},
-                                 {wire_text("keys"), some_keys(input)}};
-    return any_message(input, "update-graph-native", given, 2, names, NFIELDS);
+                                 {wire_text("keys"), some_keys(input)},
+                                 {wire_text("resubmitted"), wire_bool(any_byte(input) % 4 == 1)}};
+    return any_message(input, "update-graph-native", given, 3, names, NFIELDS);
+}
+
+/* Its results are [key, nbytes, type, type name]. */
+static struct wire_value some_inventory(struct any_input *input)
+{
+    struct wire_value results = some_keys(input);
+    for (uint32_t i = 0; i < results.count; i++) {
+        struct wire_value *parts = any_room(input, 4 * sizeof(*parts));
+        parts[0] = results.as.items[i];
+        for (int j = 1; j < 4; j++)
+            parts[j] = any_instead(input, wire_int(any_byte(input)));
+        results.as.items[i] = any_instead(input, wire_array(parts, 4));
+    }
+    struct wire_entry given[] = {{wire_text("results"), results},
+                                 {wire_text("running"), some_keys(input)}};
+    return any_message(input, "worker-inventory", given, 2, names, NFIELDS);
 }
 
 /* Mostly about something that the worker was told to run. */
@@ -235,7 +252,7 @@ static void let_happen(struct world *world)
             take(world, sched_decode_client, message, SCHED_NOBODY, client);
         break;
     default:
-        message = some_report(world, &worker);
+        message = any_byte(input) % 4 == 1 ? some_inventory(input) : some_report(world, &worker);
         if (worker != SCHED_NOBODY && sched_worker_address(world->sched, worker))
             take(world, sched_decode_worker, message, worker, SCHED_NOBODY);
     }

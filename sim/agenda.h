@@ -18,7 +18,8 @@ enum sim_kind {
     SIM_WORKER_DEADLINE,
     SIM_UNPAUSE,
     SIM_SUBMIT,
-    SIM_CALM, /* the storm is over */
+    SIM_CLIENT_CONNECT, /* a client tries to return to a restarted scheduler */
+    SIM_CALM,           /* the storm is over */
     /* These come again and again, whether there is anything to do or not. */
     SIM_HEARTBEAT,
     SIM_TICK,

@@ -8,29 +8,54 @@
 #include "wire/build.h"
 #include "wire/unpack.h"
 
-void sim_client_init(struct cluster *cluster, struct sim_client *client)
+#define POSTPONE_US ((int64_t)100000)
+
+void sim_client_register(struct cluster *cluster, struct sim_client *client)
 {
-    snprintf(client->name, sizeof(client->name), "client-%u", client->number);
     struct sched_event event = {.kind = SCHED_ADD_CLIENT, .stimulus = "client-comes"};
     event.as.add_client = (struct sched_add_client){.name = client->name, .is_native = true};
-    client->futures = must(memory_calloc(cluster->memory, cluster->options->tasks));
     sim_scheduler_step(cluster, &event);
     client->known_as = sched_find_client(cluster->sched, client->name);
 }
 
+void sim_client_init(struct cluster *cluster, struct sim_client *client)
+{
+    snprintf(client->name, sizeof(client->name), "client-%u", client->number);
+    client->futures = must(memory_calloc(cluster->memory, cluster->options->tasks));
+    lineage_init(&client->lineage, cluster->memory);
+    sim_client_register(cluster, client);
+}
+
 void sim_client_deinit(struct cluster *cluster, struct sim_client *client)
 {
+    lineage_deinit(&client->lineage);
     memory_free(cluster->memory, client->futures, cluster->options->tasks);
     sim_clear_channel(cluster, &client->up);
     sim_clear_channel(cluster, &client->down);
 }
 
-static void post(struct cluster *cluster, struct sim_client *client,
-                 const struct wire_value *message)
+void sim_client_post(struct cluster *cluster, struct sim_client *client,
+                     const struct wire_value *message)
 {
     sim_post(cluster, &client->up, message,
              (struct occasion){.kind = SIM_LETTER_FROM_CLIENT, .who = client->number},
              (int64_t)(cluster->options->latency_s * 1e6), cluster->options->bandwidth);
+}
+
+static void post(struct cluster *cluster, struct sim_client *client,
+                 const struct wire_value *message)
+{
+    if (cluster->options->restarts > 0)
+        must_do(lineage_note_sent(&client->lineage, message));
+    if (lineage_has_revived(&client->lineage)) {
+        struct arena arena;
+        arena_init(&arena, cluster->memory);
+        struct wire_builder builder = {&arena, false};
+        struct wire_value graph = lineage_revival(&client->lineage, &builder);
+        sim_client_post(cluster, client, &graph);
+        arena_deinit(&arena);
+    }
+    sim_client_post(cluster, client, message);
 }
 
 static void set_future(struct sim_client *client, uint32_t number, enum sim_future future)
@@ -87,6 +112,13 @@ void sim_submit(struct cluster *cluster, struct sim_client *client, uint32_t gra
 {
     uint32_t first = cluster->work.graphs[graph], end = cluster->work.graphs[graph + 1];
     struct arena arena;
+    if (client->is_reconnecting) {
+        agenda_put(&cluster->agenda, (struct occasion){.at_us = cluster->now_us + POSTPONE_US,
+                                                       .kind = SIM_SUBMIT,
+                                                       .who = client->number,
+                                                       .task = graph});
+        return;
+    }
     arena_init(&arena, cluster->memory);
     struct wire_builder builder = {&arena, false};
     struct wire_filling tasks = wire_begin_array(&builder, end - first);
@@ -110,7 +142,7 @@ void sim_submit(struct cluster *cluster, struct sim_client *client, uint32_t gra
 static uint32_t draw_key(struct cluster *cluster, const struct sim_client *client)
 {
     uint32_t count = sim_ntasks(&cluster->work), first = chance_below(&cluster->chance, count);
-    for (uint32_t i = 0; i < count; i++)
+    for (uint32_t i = 0; i < count && !client->is_reconnecting; i++)
         if (client->futures[(first + i) % count] != SIM_NO_FUTURE)
             return (first + i) % count;
     return SIM_NO_KEY;
@@ -140,7 +172,12 @@ static void retry(struct cluster *cluster, struct sim_client *client, uint32_t n
     diary_note(&cluster->diary,
                (struct diary_line){cluster->now_us, client->number, number, 0, 'c', ""},
                (struct wire_bytes){"(retry)", 7});
-    sim_scheduler_step(cluster, &event);
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("report-key")},
+                                  {wire_text("key"), wire_packed(key)}};
+    struct wire_value report = wire_map(fields, 2);
+    if (client->known_as != SCHED_NOBODY)
+        sim_scheduler_step(cluster, &event);
+    post(cluster, client, &report);
 }
 
 /* Lets go of a key; or has it run again, when it has failed. */
@@ -230,11 +267,17 @@ void sim_letter_to_client(struct cluster *cluster, struct sim_client *client)
     struct arena arena;
     if (!letter)
         return;
+    if (!letter->nbytes) {
+        sim_free_letter(cluster, letter);
+        sim_client_reconnect_later(cluster, client);
+        return;
+    }
     arena_init(&arena, cluster->memory);
     must_do(wire_unpack(&arena, (struct wire_bytes){letter->bytes, letter->nbytes}, &message,
                         &cluster->err));
     const struct wire_value *key = wire_find(&message, "key"), *keys = wire_find(&message, "keys");
     sim_note(cluster, 'c', client->number, &message, letter);
+    must_do(lineage_note_received(&client->lineage, &message));
     if (key)
         learn_key(cluster, client, &message, key);
     for (uint32_t i = 0; keys && i < keys->count; i++)

@@ -7,6 +7,7 @@
 #ifndef SIM_CLUSTER_H
 #define SIM_CLUSTER_H
 
+#include "core/lineage.h"
 #include "core/scheduler/scheduler.h"
 #include "core/worker/worker.h"
 #include "sim/agenda.h"
@@ -55,6 +56,8 @@ struct sim_worker {
     bool is_stream_closed; /* by the scheduler */
     uint32_t known_as;     /* the scheduler's number; SCHED_NOBODY: it does not know it */
     uint32_t known_life;   /* the life that it knows */
+    uint32_t nrestarts;    /* of the scheduler, when it last registered */
+    bool is_returning;     /* it keeps its core for a restarted scheduler */
     char address[40];
     struct wkr *core;
     struct wkr_instructions out;
@@ -79,6 +82,8 @@ struct sim_client {
     struct channel down;
     uint8_t *futures; /* enum sim_future, by number of the task */
     uint32_t npending;
+    struct lineage lineage;
+    bool is_reconnecting;
 };
 
 /* What the scheduler took, by the computer's clock; until the clients leave. */
@@ -106,6 +111,8 @@ struct cluster {
     struct sim_work work;
     struct sched *sched;
     struct sched_outbox out;
+    uint32_t nrestarts;
+    int64_t started_us;  /* it accepts no connection before */
     int64_t deadline_us; /* when the scheduler wants to be woken */
     int64_t tick_us;     /* when it is */
     struct sim_worker *workers;
@@ -197,11 +204,23 @@ void sim_free_transfer(struct cluster *cluster, struct transfer *transfer);
 /* ---- client.c ---- */
 
 void sim_client_init(struct cluster *cluster, struct sim_client *client);
+void sim_client_register(struct cluster *cluster, struct sim_client *client);
+/* Sends a message that the lineage does not see. */
+void sim_client_post(struct cluster *cluster, struct sim_client *client,
+                     const struct wire_value *message);
 void sim_client_deinit(struct cluster *cluster, struct sim_client *client);
 void sim_submit(struct cluster *cluster, struct sim_client *client, uint32_t graph);
 void sim_letter_to_client(struct cluster *cluster, struct sim_client *client);
 void sim_client_releases(struct cluster *cluster, struct sim_client *client);
 void sim_client_cancels(struct cluster *cluster, struct sim_client *client);
+
+/* ---- restart.c ---- */
+
+void sim_start_scheduler(struct cluster *cluster);
+void sim_restart_scheduler(struct cluster *cluster);
+void sim_send_inventory(struct cluster *cluster, struct sim_worker *worker);
+void sim_client_reconnect_later(struct cluster *cluster, struct sim_client *client);
+void sim_client_reconnect(struct cluster *cluster, struct sim_client *client);
 
 /* ---- faults.c ---- */
 
@@ -226,6 +245,7 @@ struct sim_result {
     uint64_t nworker_steps;
     uint64_t nmoved;
     uint64_t ndied;
+    uint32_t nrestarts;
     int64_t now_us;
     struct sim_watch watch;
     bool has_failed;

@@ -133,6 +133,7 @@ static const struct {
     {offsetof(struct sim_options, retires), retire},
     {offsetof(struct sim_options, releases), release},
     {offsetof(struct sim_options, cancels), cancel},
+    {offsetof(struct sim_options, restarts), sim_restart_scheduler},
 };
 
 #define NFAULTS (sizeof(faults) / sizeof(*faults))

@@ -59,6 +59,8 @@ static const struct option options_known[] = {
     {"retires", NUMBER, AT(retires), 0, 0, 0.2, "of workers, a second"},
     {"releases", NUMBER, AT(releases), 0, 0, 4, "of keys by clients, a second"},
     {"cancels", NUMBER, AT(cancels), 0, 0, 2, "of keys by clients, a second"},
+    {"restarts", NUMBER, AT(restarts), 0, 0, 0.8, "of the scheduler after a crash, a second"},
+    {"early-clients", NUMBER, AT(early_clients), 0, 0, 1, "fraction that return before workers"},
 };
 
 #define NOPTIONS (sizeof(options_known) / sizeof(*options_known))

@@ -38,14 +38,15 @@ struct sim_options {
     double ttl_s;
 
     /* Fractions. */
-    double failing;      /* of tasks: half of them always, half of them at first */
-    double seceding;     /* of runs */
-    double rescheduling; /* of runs */
-    double slow_workers; /* a tenth as fast */
-    double slow_links;   /* a hundredth */
-    double lost;         /* of transfers, on their way */
-    double busy;         /* of questions for data */
-    double garbled;      /* of transfers: they cannot be read */
+    double failing;       /* of tasks: half of them always, half of them at first */
+    double seceding;      /* of runs */
+    double rescheduling;  /* of runs */
+    double slow_workers;  /* a tenth as fast */
+    double slow_links;    /* a hundredth */
+    double lost;          /* of transfers, on their way */
+    double busy;          /* of questions for data */
+    double garbled;       /* of transfers: they cannot be read */
+    double early_clients; /* of attempts to return: admitted before all workers are back */
 
     /* Times a second, in the whole cluster, during the first `storm_s`. */
     double storm_s;
@@ -57,6 +58,7 @@ struct sim_options {
     double retires;
     double releases;
     double cancels;
+    double restarts; /* of the scheduler */
 
     uint64_t given; /* options that were, a bit for each */
 };

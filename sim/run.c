@@ -25,14 +25,6 @@ static void init_parts(struct cluster *cluster)
     cluster->diary.tells = cluster->options->tells;
 }
 
-static void init_scheduler(struct cluster *cluster)
-{
-    struct sched_options options = {.worker_ttl_us = (int64_t)(cluster->options->ttl_s * 1e6)};
-    cluster->sched = must(sched_new(cluster->scheduler_memory, &options));
-    sched_outbox_init(&cluster->out, cluster->scheduler_memory);
-    cluster->tick_us = INT64_MAX;
-}
-
 static void init_workers(struct cluster *cluster)
 {
     uint32_t count = cluster->options->workers;
@@ -74,7 +66,8 @@ static void init(struct cluster *cluster, const struct sim_options *options)
     cluster->worker_memory = must(memory_new(NULL, 0));
     init_parts(cluster);
     sim_work_init(&cluster->work, cluster->memory, options);
-    init_scheduler(cluster);
+    sched_outbox_init(&cluster->out, cluster->scheduler_memory);
+    sim_start_scheduler(cluster);
     init_workers(cluster);
     init_clients(cluster);
     sim_faults_init(cluster);
@@ -207,6 +200,9 @@ static void happen_elsewhere(struct cluster *cluster, const struct occasion *occ
     case SIM_SUBMIT:
         sim_submit(cluster, &cluster->clients[occasion->who], occasion->task);
         break;
+    case SIM_CLIENT_CONNECT:
+        sim_client_reconnect(cluster, &cluster->clients[occasion->who]);
+        break;
     case SIM_CALM:
         sim_calm(cluster);
         break;
@@ -282,12 +278,17 @@ static void go_on(struct cluster *cluster)
     }
 }
 
+static bool is_settled(const struct cluster *cluster)
+{
+    return find_pending(cluster) == SIM_NO_KEY && !sched_is_recovering(cluster->sched);
+}
+
 /* Steals and retirements are the scheduler's own idea: it is given the time to have them. */
 static void settle(struct cluster *cluster)
 {
     go_on(cluster);
     struct occasion occasion;
-    while (!cluster->has_failed && find_pending(cluster) != SIM_NO_KEY && !hangs(cluster) &&
+    while (!cluster->has_failed && !is_settled(cluster) && !hangs(cluster) &&
            agenda_take(&cluster->agenda, &occasion)) {
         happen(cluster, &occasion);
         go_on(cluster);
@@ -324,6 +325,7 @@ struct sim_result sim_run(const struct sim_options *options)
                                 .nworker_steps = cluster.nworker_steps,
                                 .nmoved = cluster.nmoved,
                                 .ndied = cluster.ndied,
+                                .nrestarts = cluster.nrestarts,
                                 .now_us = cluster.now_us,
                                 .watch = cluster.watch};
     deinit(&cluster);

@@ -257,6 +257,10 @@ void sim_letter_from_client(struct cluster *cluster, struct sim_client *client)
     struct reading reading;
     if (!letter)
         return;
+    if (client->known_as == SCHED_NOBODY) { /* it was sent to a scheduler that has crashed */
+        sim_free_letter(cluster, letter);
+        return;
+    }
     if (!letter->nbytes) {
         struct sched_event event = {
             .kind = SCHED_REMOVE_CLIENT, .client = client->known_as, .stimulus = "client-left"};

@@ -85,7 +85,8 @@ static void judge_future(struct cluster *cluster, const struct sim_client *clien
                      sched_state_name(state));
         break;
     case SIM_ERRED:
-        if (state != SCHED_ERRED)
+        if (state != SCHED_ERRED &&
+            !lineage_is_dormant(&client->lineage, keys_packed(&cluster->work.keys, number)))
             sim_fail(cluster, number, "a client believes it to have failed, and it is %s",
                      sched_state_name(state));
         break;
@@ -161,6 +162,23 @@ static void judge_data(struct cluster *cluster)
     memory_free(cluster->memory, holders, nbytes);
 }
 
+/* Nothing but restarts of the scheduler disturbs the run. */
+static bool has_only_restarts(const struct sim_options *options)
+{
+    double others = options->failing + options->garbled + options->deaths + options->cuts +
+                    options->freezes + options->retires + options->releases + options->cancels +
+                    options->early_clients;
+    return options->restarts > 0 && options->clients == 1 && !(others > 0);
+}
+
+static void judge_runs(struct cluster *cluster)
+{
+    for (uint32_t number = 0; number < sim_ntasks(&cluster->work); number++)
+        if (sim_task_at(&cluster->work, number)->nruns != 1)
+            sim_fail(cluster, number, "no result was lost, and it has run %u times",
+                     sim_task_at(&cluster->work, number)->nruns);
+}
+
 void sim_judge(struct cluster *cluster)
 {
     dk_error err = {0};
@@ -171,6 +189,8 @@ void sim_judge(struct cluster *cluster)
             judge_future(cluster, &cluster->clients[i], number);
     if (!cluster->has_failed)
         judge_data(cluster);
+    if (has_only_restarts(cluster->options))
+        judge_runs(cluster);
 }
 
 void sim_judge_end(struct cluster *cluster)

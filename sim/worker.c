@@ -33,7 +33,7 @@ static void open_core(struct cluster *cluster, struct sim_worker *worker)
     wkr_instructions_init(&worker->out, cluster->worker_memory);
     vector_init(&worker->holds, cluster->memory, sizeof(bool));
     vector_init(&worker->runs, cluster->memory, sizeof(int64_t));
-    worker->is_paused = worker->is_leaving = false;
+    worker->is_paused = worker->is_leaving = worker->is_returning = false;
     worker->deadline_us = INT64_MAX;
     worker->status = SIM_CONNECTING;
 }
@@ -128,13 +128,19 @@ void sim_connect(struct cluster *cluster, struct sim_worker *worker)
 {
     if (worker->status != SIM_CONNECTING)
         return;
-    if (worker->known_as != SCHED_NOBODY || !sim_register(cluster, worker)) {
+    if (cluster->now_us < cluster->started_us || worker->known_as != SCHED_NOBODY ||
+        !sim_register(cluster, worker)) {
         agenda_put(&cluster->agenda, occasion_of(worker, SIM_CONNECT, cluster->now_us + SEEK_US));
         return;
     }
     cluster->progress_us = cluster->now_us;
+    worker->nrestarts = cluster->nrestarts;
+    if (worker->is_returning)
+        sim_send_inventory(cluster, worker);
+    else
+        come_again(cluster, worker);
+    worker->is_returning = false;
     sim_worker_pause(cluster, worker, false);
-    come_again(cluster, worker);
 }
 
 /* ---- telling the scheduler ---- */
@@ -392,6 +398,18 @@ static void obey(struct cluster *cluster, struct sim_worker *worker, const struc
     arena_deinit(&arena);
 }
 
+static void lose_scheduler(struct cluster *cluster, struct sim_worker *worker)
+{
+    if (worker->nrestarts == cluster->nrestarts || worker->is_leaving) {
+        sim_worker_start_over(cluster, worker);
+        return;
+    }
+    sim_clear_channel(cluster, &worker->down);
+    worker->status = SIM_CONNECTING;
+    worker->is_returning = true;
+    agenda_put(&cluster->agenda, occasion_of(worker, SIM_CONNECT, cluster->now_us + SEEK_US));
+}
+
 void sim_letter_to_worker(struct cluster *cluster, struct sim_worker *worker)
 {
     struct letter *letter = sim_take_letter(&worker->down);
@@ -400,6 +418,6 @@ void sim_letter_to_worker(struct cluster *cluster, struct sim_worker *worker)
     if (letter->nbytes)
         obey(cluster, worker, letter);
     else
-        sim_worker_start_over(cluster, worker);
+        lose_scheduler(cluster, worker);
     sim_free_letter(cluster, letter);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "core/scheduler/recovery.h"
 #include "core/scheduler/tasks.h"
 #include "core/scheduler/transitions.h"
 
@@ -46,7 +47,7 @@ static void add_dependents(struct sched *sched, const struct sched_task *task, s
 void sched_barrier_waits(struct sched *sched, struct sched_task *task)
 {
     struct vector found;
-    if (task->nbytes < 0 || !is_restarting(task))
+    if (!is_restarting(task) || (task->nbytes < 0 && !sched_has_new_inputs(task)))
         return;
     vector_init(&found, sched->memory, sizeof(struct sched_task *));
     add_dependents(sched, task, &found);
@@ -54,7 +55,8 @@ void sched_barrier_waits(struct sched *sched, struct sched_task *task)
         add_dependents(sched, ((struct sched_task **)found.data)[i], &found);
     for (size_t i = 0; i < found.count; i++) {
         struct sched_task *descendant = ((struct sched_task **)found.data)[i];
-        descendant->is_marked = false;
+        descendant->is_marked = descendant->is_recovered = false;
+        sched_abandon_run(sched, descendant);
         if (sched_task_is(descendant, SCHED_MEMORY) && !descendant->has_lost_dependencies)
             sched_recommend(sched, descendant, SCHED_RELEASED);
     }

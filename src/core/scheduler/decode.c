@@ -158,6 +158,35 @@ static dk_status decode_steal(struct decoder *decoder, const struct wire_value *
     return decode_key(decoder, wire_find(message, "key"), &event->as.steal.key);
 }
 
+/* [key, nbytes, type, type name] */
+static dk_status decode_result(struct decoder *decoder, const struct wire_value *item,
+                               struct sched_finished *result)
+{
+    if (item->kind != WIRE_ARRAY || item->count < 4)
+        return error_set(decoder->err, DK_EPARSE,
+                         "worker-inventory: a result is not [key, nbytes, type, type name]");
+    const struct wire_value *parts = item->as.items;
+    *result = (struct sched_finished){
+        .nbytes = decode_nbytes(&parts[1]), .type = &parts[2], .type_name = &parts[3]};
+    return decode_key(decoder, &parts[0], &result->key);
+}
+
+static dk_status decode_inventory(struct decoder *decoder, const struct wire_value *message,
+                                  struct sched_event *event)
+{
+    const struct wire_value *list = wire_find(message, "results");
+    DK_TRY(begin(decoder, message, SCHED_INVENTORY, event));
+    if (!list || list->kind != WIRE_ARRAY)
+        return decode_refuse(decoder, message, "results");
+    struct sched_finished *results = arena_alloc(decoder->arena, list->count * sizeof(*results));
+    if (!results)
+        return error_nomem(decoder->err);
+    for (uint32_t i = 0; i < list->count; i++)
+        DK_TRY(decode_result(decoder, &list->as.items[i], &results[i]));
+    event->as.inventory = (struct sched_inventory){.results = results, .nresults = list->count};
+    return decode_keys(decoder, wire_find(message, "running"), &event->as.inventory.running);
+}
+
 static bool read_status(const struct wire_value *value, enum sched_worker_status *out)
 {
     static const struct {
@@ -209,6 +238,8 @@ dk_status sched_decode_worker(struct decoder *decoder, const struct wire_value *
         return decode_steal(decoder, message, event);
     if (wire_text_is(op, "worker-status-change"))
         return decode_status(decoder, message, event);
+    if (wire_text_is(op, "worker-inventory"))
+        return decode_inventory(decoder, message, event);
     return DK_ENOTSUP;
 }
 
@@ -301,6 +332,7 @@ static dk_status decode_graph(struct decoder *decoder, const struct wire_value *
     for (uint32_t i = 0; i < list->count; i++)
         DK_TRY(decode_task(decoder, &list->as.items[i], &tasks[i]));
     *graph = (struct sched_update_graph){.tasks = tasks, .ntasks = list->count};
+    graph->is_resubmitted = wire_is_true(wire_find(message, "resubmitted"));
     DK_TRY(decode_keys(decoder, wire_find(message, "keys"), &graph->wanted));
     DK_TRY(sched_decode_wishes(decoder, message, &graph->wishes));
     (void)wire_read_float(wire_find(message, "fifo_timeout"), &fifo_timeout_s);

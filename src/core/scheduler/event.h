@@ -35,6 +35,7 @@ enum sched_event_kind {
     SCHED_MANAGE_MEMORY,   /* the active memory manager is to start, stop or run */
     SCHED_ADD_WORKER,
     SCHED_REMOVE_WORKER,
+    SCHED_INVENTORY, /* a worker reports the results and runs that it has from before a restart */
     SCHED_WORKER_STATUS,
     SCHED_SET_RESOURCES, /* what a worker has from now on */
     SCHED_RETIRE_WORKER, /* it is to leave, once others have what it holds */
@@ -94,6 +95,7 @@ struct sched_update_graph {
     struct key_list wanted;
     struct sched_wishes wishes;
     bool is_unordered;                  /* `order` says nothing: the scheduler finds one */
+    bool is_resubmitted;                /* after a restart: it adopts results that workers hold */
     int64_t fifo_timeout_us;            /* graphs this close together are of one generation */
     const struct wire_bytes *submitter; /* the task that submits it; NULL: none */
     double *generation; /* of a graph that comes in parts: 0 before the first; NULL: it is whole */
@@ -162,6 +164,12 @@ struct sched_finished {
     double transfer_s;                  /* likewise */
 };
 
+struct sched_inventory {
+    const struct sched_finished *results; /* only their keys, sizes and types */
+    size_t nresults;
+    struct key_list running;
+};
+
 struct sched_erred {
     struct wire_bytes key;
     int64_t run_id;
@@ -207,6 +215,7 @@ struct sched_event {
         struct sched_shuffling shuffle;
         struct sched_finished finished;
         struct sched_erred erred;
+        struct sched_inventory inventory;
         struct {
             struct wire_bytes key;
             int64_t run_id;

@@ -7,6 +7,7 @@
 #include "core/scheduler/clients.h"
 #include "core/scheduler/messages.h"
 #include "core/scheduler/order.h"
+#include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/shuffles.h"
@@ -78,6 +79,16 @@ static dk_status equip(struct intake *intake, struct sched_task *task,
     return source->shuffle ? sched_shuffle_new(intake->sched, task, source->shuffle) : DK_OK;
 }
 
+/* A recovered result gets its code back, so that it can be recomputed. With dependents from other
+ * graphs it stays plain data: cycles are looked for among fresh tasks only. */
+static bool lacks_code(const struct intake *intake, const struct sched_task *task)
+{
+    if (task->run_spec)
+        return false;
+    return sched_task_is(task, SCHED_RELEASED) ||
+           (intake->graph->is_resubmitted && task->is_recovered && !task->ndependents);
+}
+
 static dk_status make_tasks(struct intake *intake)
 {
     for (size_t i = 0; i < intake->graph->ntasks; i++) {
@@ -86,8 +97,11 @@ static dk_status make_tasks(struct intake *intake)
         struct sched_task *task = sched_task_get(intake->sched, source->key, &is_new);
         if (!task)
             return DK_ENOMEM;
-        if (task->run_spec || !sched_task_is(task, SCHED_RELEASED))
+        if (!lacks_code(intake, task))
             continue;
+        task->is_recovered = intake->graph->is_resubmitted;
+        if (!task->is_recovered)
+            sched_abandon_run(intake->sched, task);
         struct intake_task made = {task, source};
         DK_TRY(equip(intake, task, source));
         DK_TRY(vector_append(&intake->fresh, &made, 1));
@@ -240,13 +254,17 @@ static int last_first(const void *a, const void *b)
     return sched_task_before(one, other) ? 1 : -1;
 }
 
-/* What no wanted key needs goes at once: else it would fail with what it depends on, and stay. */
+/* What no wanted key needs goes at once: else it would fail with what it depends on, and stay.
+ * In a resubmitted graph, the ancestors of recovered results stay for their recomputation. */
 static void forget_unneeded(struct intake *intake)
 {
     struct intake_task *fresh = intake->fresh.data;
-    for (size_t i = 0; i < intake->fresh.count; i++)
-        if (!fresh[i].task->is_marked && !fresh[i].task->ndesires)
-            sched_recommend(intake->sched, fresh[i].task, SCHED_FORGOTTEN);
+    for (size_t i = 0; i < intake->fresh.count; i++) {
+        struct sched_task *task = fresh[i].task;
+        bool is_ancestor = intake->graph->is_resubmitted && task->ndependents;
+        if (!task->is_marked && !task->ndesires && !is_ancestor)
+            sched_recommend(intake->sched, task, SCHED_FORGOTTEN);
+    }
     sched_drain(intake->sched);
 }
 
@@ -302,6 +320,8 @@ static void report_known(struct intake *intake, const bool *was_known)
             sched_client_report(intake->sched, intake->client, &one);
         else if (task && sched_task_is(task, SCHED_RELEASED) && !task->run_spec)
             sched_recommend(intake->sched, task, SCHED_FORGOTTEN);
+        else if (task && intake->graph->is_resubmitted && sched_state_is_open(task->state))
+            sched_tell_all(intake->sched, task, "lost-data"); /* its future may be finished */
     }
     sched_drain(intake->sched);
 }
@@ -324,6 +344,8 @@ static dk_status take_in(struct intake *intake)
     struct sched_task *culprit;
     DK_TRY(make_tasks(intake));
     DK_TRY(connect_tasks(intake));
+    for (size_t i = 0; intake->graph->is_resubmitted && i < intake->fresh.count; i++)
+        sched_recover_definition(intake->sched, ((struct intake_task *)intake->fresh.data)[i].task);
     DK_TRY(want(intake));
     DK_TRY(look_for_cycle(intake, &culprit));
     if (culprit)
@@ -338,11 +360,15 @@ void sched_update_graph(struct sched *sched, struct sched_client *client,
 {
     struct intake intake = {sched, client, graph, generation_of(sched, graph), {0}};
     vector_init(&intake.fresh, sched->memory, sizeof(struct intake_task));
+    if (!graph->is_resubmitted)
+        sched_discard_redefined(sched, graph);
     bool *was_known = note_known(&intake);
     if (!was_known || take_in(&intake) != DK_OK)
         sched->has_failed = true;
     else
         report_known(&intake, was_known);
+    if (graph->is_resubmitted && !sched->has_failed)
+        sched_claim_needed(sched);
     memory_free(sched->memory, was_known, graph->wanted.count + 1);
     vector_deinit(&intake.fresh);
 }

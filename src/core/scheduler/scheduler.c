@@ -10,6 +10,7 @@
 #include "core/scheduler/messages.h"
 #include "core/scheduler/patience.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/recovery.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/retire.h"
 #include "core/scheduler/shuffles.h"
@@ -89,6 +90,7 @@ struct sched *sched_new(struct memory *memory, const struct sched_options *optio
     sched->next_run_id = 1;
     sched->silent_us = INT64_MAX;
     sched->unrunnable_us = INT64_MAX;
+    sched->unclaimed_until_us = INT64_MAX;
     sched->no_workers_since_us = INT64_MAX;
     set_defaults(&sched->options);
     sched->manages_memory = !sched->options.no_memory_manager;
@@ -244,6 +246,9 @@ static void handle_worker(struct sched *sched, const struct sched_event *event)
     case SCHED_REMOVE_WORKER:
         sched_worker_remove(sched, worker, event->as.is_expected);
         break;
+    case SCHED_INVENTORY:
+        sched_recover_inventory(sched, worker, &event->as.inventory);
+        break;
     case SCHED_WORKER_STATUS:
         sched_worker_set_status(sched, worker, event->as.status);
         break;
@@ -297,6 +302,7 @@ static dk_status handle(struct sched *sched, const struct sched_event *event, dk
         return DK_OK;
     case SCHED_TICK:
         sched_check_deadlines(sched);
+        sched_expire_unclaimed(sched);
         sched_forget_unneeded(sched);
         return DK_OK;
     case SCHED_REMOVE_CLIENT:
@@ -309,6 +315,7 @@ static dk_status handle(struct sched *sched, const struct sched_event *event, dk
         handle_client(sched, event);
         return DK_OK;
     case SCHED_REMOVE_WORKER:
+    case SCHED_INVENTORY:
     case SCHED_WORKER_STATUS:
     case SCHED_SET_RESOURCES:
     case SCHED_RETIRE_WORKER:
@@ -377,6 +384,8 @@ int64_t sched_deadline_us(const struct sched *sched)
         deadline = sched->next_steal_us;
     if (sched_manage_deadline_us(sched) < deadline)
         deadline = sched_manage_deadline_us(sched);
+    if (sched->unclaimed_until_us < deadline)
+        deadline = sched->unclaimed_until_us;
     if (sched->silent_us < deadline)
         deadline = sched->silent_us;
     if (sched_patience_deadline_us(sched) < deadline)

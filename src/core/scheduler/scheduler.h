@@ -87,6 +87,9 @@ size_t sched_ntasks(const struct sched *sched);
 /* Whether copies that nobody needs are dropped from time to time. */
 bool sched_manages_memory(const struct sched *sched);
 
+/* Whether it still keeps results from before a restart for clients that may return. */
+bool sched_is_recovering(const struct sched *sched);
+
 /* Checks every invariant there is, in time proportional to the state; false: `err` names the task
  * or worker, and what is wrong with it. For tests and a debugging mode. */
 bool sched_validate(const struct sched *sched, dk_error *err);

@@ -84,9 +84,11 @@ struct sched_task {
     bool never_queues : 1; /* although it looks like a root task */
     bool is_marked : 1;    /* while an operation collects tasks */
     bool has_failed : 1;   /* and did not run again */
+    bool is_recovered : 1; /* from before a restart, and not computed since */
     uint16_t retries;
     uint16_t suspicious; /* how many workers died of it, perhaps */
     uint32_t erred_on;   /* the worker on which it has failed: others are tried first */
+    uint32_t resumes_on; /* the worker that runs it since before a restart; or SCHED_NOBODY */
     uint32_t ndependencies;
     uint32_t ndependents;
     uint32_t nwaiting_on;
@@ -302,6 +304,8 @@ struct sched {
     double total_work_s;           /* what all that is processing is expected to take */
     uint32_t nworking;             /* tasks that count as work: processing, and not seceded */
     uint32_t fire_and_forget;      /* the pseudo-client */
+    uint32_t nresumable;           /* tasks whose `resumes_on` is set */
+    int64_t unclaimed_until_us;    /* see recovery.h; INT64_MAX: nothing is unclaimed */
     int64_t next_steal_us;
     int64_t next_manage_us; /* when copies that nobody needs are dropped */
     bool manages_memory;

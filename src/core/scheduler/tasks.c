@@ -112,7 +112,7 @@ struct sched_task *sched_task_get(struct sched *sched, struct wire_bytes key, bo
     task->id = id;
     task->nbytes = -1;
     task->queue_place = HEAP_NOWHERE;
-    task->erred_on = SCHED_NOBODY;
+    task->erred_on = task->resumes_on = SCHED_NOBODY;
     task->group->size++;
     task->group->ntasks[SCHED_RELEASED]++;
     task->group->prefix->ntasks[SCHED_RELEASED]++;

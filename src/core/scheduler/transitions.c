@@ -3,12 +3,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "core/scheduler/barriers.h"
 #include "core/scheduler/clients.h"
 #include "core/scheduler/messages.h"
 #include "core/scheduler/misfits.h"
 #include "core/scheduler/patience.h"
 #include "core/scheduler/placement.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/runs.h"
@@ -132,8 +134,7 @@ void sched_sort_recommendations(struct sched *sched, size_t first)
         stack_of(sched)[i].task->recommendation = (uint32_t)i + 1;
 }
 
-/* Those that waited for `task` alone can run. */
-static void wake_dependents(struct sched *sched, struct sched_task *task)
+void sched_wake_dependents(struct sched *sched, struct sched_task *task)
 {
     size_t first = sched->recommendations.count;
     for (struct sched_edge *e = task->first_dependent; e; e = e->next) {
@@ -187,6 +188,7 @@ static void released_to_waiting(struct sched *sched, struct sched_task *task)
         return;
     }
     enter(sched, task, SCHED_WAITING);
+    sched_barrier_waits(sched, task);
     for (struct sched_edge *e = sched_first_dependency(task); e;
          e = sched_next_dependency(task, e)) {
         sched_edge_set_waiting_on(sched, e, !e->from->replicas);
@@ -270,6 +272,7 @@ static void tell_desires_lost(struct sched *sched, struct sched_task *task)
 
 static void to_forgotten(struct sched *sched, struct sched_task *task)
 {
+    sched_abandon_run(sched, task);
     free_replicas(sched, task);
     cut_dependents(sched, task);
     cut_dependencies(sched, task);
@@ -309,8 +312,9 @@ static void give_out(struct sched *sched, struct sched_task *task, struct sched_
 static void waiting_to_processing(struct sched *sched, struct sched_task *task)
 {
     bool is_root = sched_is_rootish(sched, task);
-    struct sched_worker *worker =
-        is_root ? sched_place_root(sched, task) : sched_place(sched, task);
+    struct sched_worker *worker = sched->nresumable ? sched_resume(sched, task) : NULL;
+    if (!worker)
+        worker = is_root ? sched_place_root(sched, task) : sched_place(sched, task);
     if (worker)
         give_out(sched, task, worker);
     else
@@ -440,6 +444,8 @@ static void memory_to_released(struct sched *sched, struct sched_task *task)
         sched_recommend(sched, task, SCHED_FORGOTTEN);
     else if (sched_task_is_needed(task))
         sched_recommend(sched, task, SCHED_WAITING);
+    else if (sched_is_barrier(task))
+        stop_waiting(sched, task);
     for (struct sched_edge *e = task->first_dependent; e; e = e->next) {
         struct sched_task *dependent = sched_dependent(sched, e);
         if (!e->is_waiter)
@@ -541,11 +547,49 @@ void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sch
         return;
     }
     enter_on(sched, task, SCHED_MEMORY, worker);
-    wake_dependents(sched, task);
-    stop_waiting(sched, task);
+    task->is_recovered = false;
+    sched_wake_dependents(sched, task);
+    if (!sched_is_barrier(task)) /* its reducers read what it depends on */
+        stop_waiting(sched, task);
     release_if_unneeded(sched, task);
     sched_tell_all_in_memory(sched, task);
     sched_client_let_go(sched, task);
+}
+
+static void stop_scheduling(struct sched *sched, struct sched_task *task,
+                            const struct sched_worker *holder)
+{
+    withdraw(sched, task, SCHED_MEMORY);
+    if (sched_task_is(task, SCHED_QUEUED))
+        heap_remove(&sched->queued, task);
+    if (sched_task_is(task, SCHED_NO_WORKER))
+        sched_unrunnable_remove(sched, task);
+    if (!sched_task_is(task, SCHED_PROCESSING))
+        return;
+    const struct sched_worker *worker = sched_processing_remove(sched, task);
+    if (worker != holder)
+        sched_tell_free(sched, worker->id, sched_key(sched, task));
+}
+
+void sched_task_adopt(struct sched *sched, struct sched_task *task, struct sched_worker *worker)
+{
+    stop_scheduling(sched, task, worker);
+    if (sched_add_replica(sched, task, worker) != DK_OK) {
+        sched->has_failed = true;
+        return;
+    }
+    enter_on(sched, task, SCHED_MEMORY, worker);
+    stop_awaiting(sched, task);
+    stop_waiting(sched, task);
+    sched_tell_all_in_memory(sched, task);
+    sched_client_let_go(sched, task);
+}
+
+void sched_task_disown(struct sched *sched, struct sched_task *task)
+{
+    free_replicas(sched, task);
+    enter(sched, task, SCHED_RELEASED);
+    sched_task_set_nbytes(task, -1);
 }
 
 void sched_task_fail(struct sched *sched, struct sched_task *task, struct sched_failure *failure)

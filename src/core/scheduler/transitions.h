@@ -19,6 +19,13 @@ void sched_drain(struct sched *sched);
 
 /* A task that was processing has a result on `worker`. */
 void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sched_worker *worker);
+/* A task that is neither in memory nor erred has a result on `worker` from before a restart. The
+ * caller keeps it needed, and follows with sched_wake_dependents(). */
+void sched_task_adopt(struct sched *sched, struct sched_task *task, struct sched_worker *worker);
+/* Undoes an adoption that nothing has used yet. */
+void sched_task_disown(struct sched *sched, struct sched_task *task);
+/* Recommends the tasks that have waited for this result alone. */
+void sched_wake_dependents(struct sched *sched, struct sched_task *task);
 /* A task has failed, or could not be run. */
 void sched_task_fail(struct sched *sched, struct sched_task *task, struct sched_failure *failure);
 /* Gives out queued tasks for as long as workers have open slots. After all else: what has become

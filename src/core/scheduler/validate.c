@@ -102,6 +102,10 @@ static void check_state(struct check *check, const struct sched_task *task)
     expect(check, !sched_task_is(task, SCHED_FORGOTTEN), task, "but still there");
     expect(check, !sched_task_is(task, SCHED_WAITING) || task->nwaiting_on, task,
            "but awaits nothing");
+    expect(check,
+           task->resumes_on == SCHED_NOBODY || (sched_worker_at(check->sched, task->resumes_on) &&
+                                                !task->run && sched_is_recovering(check->sched)),
+           task, "and still resumes on a worker");
     expect(check, !task->recommendation, task, "and a recommendation is left");
     expect(check, !task->is_marked && !task->mark, task, "and a mark is left");
     expect(check,

@@ -284,6 +284,7 @@ const char *sched_event_name(enum sched_event_kind kind)
         [SCHED_RESCHEDULE] = "reschedule",
         [SCHED_STEAL_RESPONSE] = "steal-response",
         [SCHED_TICK] = "tick",
+        [SCHED_INVENTORY] = "worker-inventory",
         [SCHED_ADD_CLIENT] = "register-client",
         [SCHED_REPORT_KEYS] = "report-keys",
         [SCHED_REDUCE_REPLICAS] = "replicate",

@@ -10,6 +10,7 @@
 #include "core/scheduler/patience.h"
 #include "core/scheduler/placement.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
 #include "core/scheduler/speeds.h"
 #include "core/scheduler/steal.h"
@@ -307,6 +308,7 @@ void sched_worker_remove(struct sched *sched, struct sched_worker *worker, bool 
         other->speaks_for_host = true;
     keys_remove(&sched->addresses, worker->id);
     sched_forget_thief(sched, worker);
+    sched_recovery_lose(sched, worker);
     sched_shuffles_lose(sched, worker);
     lose_processing(sched, worker, is_expected);
     lose_replicas(sched, worker);
@@ -405,11 +407,12 @@ static bool is_running_on(const struct sched_task *task, uint32_t worker)
     return sched_task_is(task, SCHED_PROCESSING) && task->run->worker->id == worker;
 }
 
-static void set_type(struct sched *sched, struct sched_task *task,
-                     const struct sched_finished *finished)
+void sched_describe_result(struct sched *sched, struct sched_task *task,
+                           const struct sched_finished *finished)
 {
     const struct wire_value *type = finished->type;
     struct sched_prefix *prefix = task->group->prefix;
+    sched_task_set_nbytes(task, finished->nbytes);
     wire_box_unref(task->type);
     task->type = NULL;
     if (!type)
@@ -462,6 +465,10 @@ void sched_worker_finished(struct sched *sched, uint32_t worker,
 {
     struct sched_task *task = sched_find_task(sched, finished->key);
     struct sched_worker *from = sched_worker_at(sched, worker);
+    if (task && task->resumes_on == worker) {
+        sched_recover_finished(sched, from, finished);
+        return;
+    }
     if (task && sched_task_is(task, SCHED_MEMORY)) {
         struct key_list keys = {&finished->key, 1};
         sched_worker_added_keys(sched, from, &keys);
@@ -479,8 +486,7 @@ void sched_worker_finished(struct sched *sched, uint32_t worker,
             sched_prefix_learn(sched, task->group->prefix, finished->compute_s);
         sched_prefix_spend(task->group->prefix, finished->compute_s, finished->transfer_s);
         note(sched, from, task, &finished->ran, finished->nbytes, false);
-        sched_task_set_nbytes(task, finished->nbytes);
-        set_type(sched, task, finished);
+        sched_describe_result(sched, task, finished);
         task->erred_on = SCHED_NOBODY;
         sched_task_succeed(sched, task, from);
     }

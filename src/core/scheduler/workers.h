@@ -23,6 +23,9 @@ void sched_worker_heartbeat(struct sched *sched, struct sched_worker *worker,
  * worker fail. */
 void sched_check_deadlines(struct sched *sched);
 
+/* Notes the size and the type of a task's result. */
+void sched_describe_result(struct sched *sched, struct sched_task *task,
+                           const struct sched_finished *finished);
 void sched_worker_finished(struct sched *sched, uint32_t worker,
                            const struct sched_finished *finished);
 void sched_worker_erred(struct sched *sched, uint32_t worker, const struct sched_erred *erred);

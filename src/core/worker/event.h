@@ -44,6 +44,7 @@ enum wkr_event_kind {
     /* The worker's own affairs. */
     WKR_PAUSE,
     WKR_UNPAUSE,
+    WKR_REJOIN,  /* a restarted scheduler: only results and running tasks stay */
     WKR_DEADLINE /* the time that wkr_deadline_us() gave has come */
 };
 

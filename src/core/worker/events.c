@@ -138,14 +138,16 @@ static dk_status compute_task(struct wkr_step_context *step)
     const struct wkr_compute_task *event = &step->event->as.compute;
     struct wkr_task *task;
     DK_TRY(wkr_ensure_task(step->worker, event->key, &task));
+    bool is_new_run = task->run_id != event->run_id;
     task->run_id = event->run_id;
     switch (task->state) {
     case WKR_WAITING:
     case WKR_READY:
     case WKR_CONSTRAINED:
     case WKR_EXECUTING:
-    case WKR_LONG_RUNNING:
         return DK_OK;
+    case WKR_LONG_RUNNING: /* a restarted scheduler has not heard that it has seceded */
+        return is_new_run ? wkr_instruct_long_running(step, task, -1) : DK_OK;
     case WKR_MEMORY:
         return wkr_instruct_finished(step, task, event->run_id);
     default:
@@ -275,6 +277,21 @@ static dk_status update_data(struct wkr_step_context *step)
             continue;
         task->brought_nbytes = scattered->list[i].nbytes;
         DK_TRY(wkr_recommend(step, task, WKR_MEMORY));
+    }
+    return DK_OK;
+}
+
+/* Run ids of the earlier scheduler mean nothing to the new one. */
+static dk_status rejoin(struct wkr_step_context *step)
+{
+    for (uint32_t number = 0; number < step->worker->tasks.count; number++) {
+        struct wkr_task *task = task_at(step->worker, (struct wkr_task_id){number});
+        if (!task || task->state == WKR_MEMORY || task->state == WKR_RELEASED)
+            continue;
+        if (task->state == WKR_EXECUTING || task->state == WKR_LONG_RUNNING)
+            task->run_id = -1;
+        else
+            DK_TRY(wkr_recommend(step, task, WKR_RELEASED));
     }
     return DK_OK;
 }
@@ -539,6 +556,8 @@ static dk_status handle_known(struct wkr_step_context *step)
     case WKR_UNPAUSE:
         step->worker->is_running = step->event->kind == WKR_UNPAUSE;
         return DK_OK;
+    case WKR_REJOIN:
+        return rejoin(step);
     case WKR_DEADLINE:
         retry_busy_peers(step);
         return find_missing(step);

@@ -209,6 +209,9 @@ struct wkr_instruction *wkr_instruct(struct wkr_step_context *step, enum wkr_ins
                                      const struct wkr_task *task) DK_NODISCARD;
 dk_status wkr_instruct_finished(struct wkr_step_context *step, const struct wkr_task *task,
                                 int64_t run_id) DK_NODISCARD;
+/* `compute_duration` is negative if it is unknown. */
+dk_status wkr_instruct_long_running(struct wkr_step_context *step, const struct wkr_task *task,
+                                    double compute_duration) DK_NODISCARD;
 
 /* ---- gather.c, execute.c: what to do next ---- */
 

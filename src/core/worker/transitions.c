@@ -105,8 +105,8 @@ dk_status wkr_instruct_finished(struct wkr_step_context *step, const struct wkr_
     return DK_OK;
 }
 
-static dk_status instruct_long_running(struct wkr_step_context *step, const struct wkr_task *task,
-                                       double compute_duration)
+dk_status wkr_instruct_long_running(struct wkr_step_context *step, const struct wkr_task *task,
+                                    double compute_duration)
 {
     struct wkr_instruction *sent = wkr_instruct(step, WKR_SEND_LONG_RUNNING, task);
     if (!sent)
@@ -322,7 +322,7 @@ static dk_status executing_to_long_running(struct wkr_step_context *step, struct
     (void)run_id;
     wkr_set_state(step->worker, task, WKR_LONG_RUNNING);
     wkr_set_activity(step->worker, task, WKR_RUNS_ASIDE);
-    return instruct_long_running(step, task, step->event->as.seceded.compute_duration);
+    return wkr_instruct_long_running(step, task, step->event->as.seceded.compute_duration);
 }
 
 static dk_status executing_to_rescheduled(struct wkr_step_context *step, struct wkr_task *task,
@@ -411,7 +411,7 @@ static dk_status cancelled_to_waiting(struct wkr_step_context *step, struct wkr_
         return DK_OK;
     }
     uncancel(step->worker, task);
-    return task->state == WKR_LONG_RUNNING ? instruct_long_running(step, task, -1) : DK_OK;
+    return task->state == WKR_LONG_RUNNING ? wkr_instruct_long_running(step, task, -1) : DK_OK;
 }
 
 static dk_status unwanted_to_long_running(struct wkr_step_context *step, struct wkr_task *task,

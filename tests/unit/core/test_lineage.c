@@ -1,0 +1,140 @@
+/* Proves that a client's lineage resubmits exactly the tasks that its futures need. */
+#include "scheduler_support.h"
+
+#include "base/error.h"
+#include "core/lineage.h"
+
+struct session {
+    struct lineage lineage;
+    struct arena arena;
+    struct wire_builder builder;
+};
+
+static struct wire_value keys_of(struct session *session, const char *letters)
+{
+    struct wire_filling keys = wire_begin_array(&session->builder, strlen(letters));
+    for (; *letters; letters++)
+        wire_add(&keys, wire_copy_text(&session->builder, (char[]){*letters, '\0'}));
+    return wire_end_array(&keys);
+}
+
+/* Keys are letters. "cab" is the task c, which depends on a and b. */
+static struct wire_value task_of(struct session *session, const char *word)
+{
+    struct wire_filling parts = wire_begin_array(&session->builder, 4);
+    wire_add(&parts, wire_copy_text(&session->builder, (char[]){*word, '\0'}));
+    wire_add(&parts, keys_of(session, word + 1));
+    wire_add(&parts, wire_int(0));
+    wire_add(&parts, wire_bin((struct wire_bytes){"code", 4}));
+    return wire_end_array(&parts);
+}
+
+static dk_status send_graph(struct session *session, const char *words, const char *wanted,
+                            int retries)
+{
+    char copy[64], *rest;
+    struct wire_filling tasks = wire_begin_array(&session->builder, strlen(words));
+    snprintf(copy, sizeof(copy), "%s", words);
+    for (char *word = strtok_r(copy, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+        wire_add(&tasks, task_of(session, word));
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("update-graph-native")},
+                                  {wire_text("tasks"), wire_end_array(&tasks)},
+                                  {wire_text("keys"), keys_of(session, wanted)},
+                                  {wire_text("retries"), wire_int(retries)}};
+    struct wire_value message = wire_map(fields, 4);
+    return session->builder.failed ? DK_ENOMEM : lineage_note_sent(&session->lineage, &message);
+}
+
+static dk_status note(struct session *session,
+                      dk_status (*record)(struct lineage *, const struct wire_value *),
+                      const char *op, const char *letter)
+{
+    struct wire_entry fields[] = {{wire_text("op"), wire_text(op)},
+                                  {wire_text("key"), wire_text(letter)},
+                                  {wire_text("keys"), keys_of(session, letter)}};
+    struct wire_value message = wire_map(fields, 3);
+    return session->builder.failed ? DK_ENOMEM : record(&session->lineage, &message);
+}
+
+/* The graph as "WANTED | KEY:DEPENDENCIES | ...". */
+static dk_status expect_graph(struct session *session, struct wire_value graph, const char *wanted)
+{
+    struct text shown;
+    if (session->builder.failed)
+        return DK_ENOMEM;
+    text_init(&shown, session->lineage.memory);
+    show_value(&shown, *wire_find(&graph, "keys"));
+    const struct wire_value *tasks = wire_find(&graph, "tasks");
+    for (uint32_t i = 0; i < tasks->count; i++) {
+        const struct wire_value *parts = tasks->as.items[i].as.items;
+        text_puts(&shown, " | ");
+        show_value(&shown, parts[0]);
+        text_puts(&shown, ":");
+        show_value(&shown, parts[1]);
+        text_puts(&shown, wire_find(&parts[4], "retries") ? " retries" : "");
+        assert_memory_equal(parts[3].as.bytes, "code", 4);
+    }
+    dk_status status = text_status(&shown);
+    if (status == DK_OK)
+        assert_string_equal(shown.length ? shown.data : "", wanted);
+    text_deinit(&shown);
+    return status;
+}
+
+static dk_status expect_resubmission(struct session *session, const char *wanted)
+{
+    return expect_graph(session, lineage_resubmission(&session->lineage, &session->builder),
+                        wanted);
+}
+
+static dk_status keep_ancestors(struct session *session)
+{
+    DK_TRY(note(session, lineage_note_sent, "client-desires-keys", "s"));
+    DK_TRY(send_graph(session, "as ba ua", "b", 0));
+    DK_TRY(send_graph(session, "cb", "c", 2));
+    DK_TRY(note(session, lineage_note_sent, "client-releases-keys", "bs"));
+    DK_TRY(expect_resubmission(session, "c | c:b retries | b:a | a:s"));
+    DK_TRY(note(session, lineage_note_received, "cancelled-keys", "c"));
+    assert_int_equal(session->lineage.keys.count, 0);
+    return expect_resubmission(session, "");
+}
+
+static dk_status revive_failures(struct session *session)
+{
+    DK_TRY(send_graph(session, "a ba", "b", 0));
+    DK_TRY(note(session, lineage_note_received, "task-erred", "b"));
+    DK_TRY(expect_resubmission(session, ""));
+    assert_true(lineage_is_dormant(&session->lineage, key("b")));
+    DK_TRY(send_graph(session, "cb", "c", 0));
+    assert_true(lineage_has_revived(&session->lineage));
+    DK_TRY(expect_graph(session, lineage_revival(&session->lineage, &session->builder),
+                        "b | b:a | a:"));
+    DK_TRY(note(session, lineage_note_received, "restart", ""));
+    return expect_resubmission(session, "");
+}
+
+static dk_status run_session(struct memory *memory)
+{
+    struct session session;
+    lineage_init(&session.lineage, memory);
+    arena_init(&session.arena, memory);
+    session.builder = (struct wire_builder){.arena = &session.arena};
+    dk_status status = keep_ancestors(&session);
+    if (status == DK_OK)
+        status = revive_failures(&session);
+    arena_deinit(&session.arena);
+    lineage_deinit(&session.lineage);
+    return status;
+}
+
+static void test_lineage_with_failing_allocations(void **state)
+{
+    (void)state;
+    fail_each_allocation(run_session);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_lineage_with_failing_allocations)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
