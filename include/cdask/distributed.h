@@ -81,8 +81,8 @@ typedef struct dk_worker_options {
     int32_t nthreads;            /* threads that run tasks; 0: one per CPU */
     int64_t memory_limit;        /* bytes; 0: the machine's memory; negative: no limit */
     const char *local_directory; /* for results that do not fit into memory; NULL: $TMPDIR */
-    /* Seconds to look for the scheduler. 0: without limit at the start, and not at all once the
-     * connection is lost. */
+    /* Seconds to look for the scheduler. 0: without limit at the start, 60 after a crash of
+     * `cdask scheduler`, and not at all once any other scheduler is lost. */
     double death_timeout_s;
     const char *tls_ca_file; /* as in dk_client_options; for tls:// addresses */
     const char *tls_cert;    /* as in dk_client_options */
@@ -139,7 +139,8 @@ typedef struct dk_client_options {
      * client starts a cluster of its own, as dk_cluster_open(dk, NULL, ...) does. */
     const char *address;
     /* Seconds in which the connection must succeed; 0: 30. A scheduler may start after its clients:
-     * they try again until then. */
+     * they try again until then. After a crash of `cdask scheduler`, the client waits as long for a
+     * restart at the same address. */
     double timeout_s;
     /* For tls:// addresses: a PEM file with the certificate authority to trust. */
     const char *tls_ca_file;
@@ -184,8 +185,14 @@ DK_API void dk_client_close(dk_client *client);
 /* Returns the scheduler's address.   Ownership: borrowed from the client. */
 DK_API const char *dk_client_address(const dk_client *client);
 
-/* Returns whether the client is connected. A lost connection does not come back. */
+/* Returns whether the client is connected or reconnecting. Once it is false, it stays false. */
 DK_API bool dk_client_is_connected(dk_client *client);
+
+/* Returns whether the client is waiting for a crashed `cdask scheduler` to be restarted. Meanwhile
+ * tasks can be submitted, and calls that need an answer block. When the scheduler is back, the
+ * client resubmits the tasks of its futures. After `timeout_s` without one, calls fail with
+ * DK_EIO. */
+DK_API bool dk_client_is_reconnecting(dk_client *client);
 
 /* Returns the client's name at the scheduler.   Ownership: borrowed from the client. */
 DK_API const char *dk_client_id(const dk_client *client);

@@ -51,6 +51,8 @@ static const char usage[] =
     "                           manager\n"
     "  --memory-manager-interval TIME\n"
     "                           interval of dropping unneeded replicas (default 2 s)\n"
+    "  --no-recovery            workers and clients give up at once if the scheduler crashes\n"
+    "                           (default: they wait for a restart at the same address)\n"
     "  --blocked-handlers NAMES\n"
     "                           comma-separated operations to refuse, such as run_function\n"
     "  --python PROGRAM         the Python that builds graphs of Dask's arrays and dataframes\n"
@@ -105,6 +107,7 @@ enum {
     STEALING_INTERVAL,
     NO_MANAGER,
     MANAGER_INTERVAL,
+    WITHOUT_RECOVERY,
     BLOCKED,
     VALIDATE,
     DASHBOARD,
@@ -137,6 +140,7 @@ static const struct option options[] = {
     {"work-stealing-interval", required_argument, NULL, STEALING_INTERVAL},
     {"no-memory-manager", no_argument, NULL, NO_MANAGER},
     {"memory-manager-interval", required_argument, NULL, MANAGER_INTERVAL},
+    {"no-recovery", no_argument, NULL, WITHOUT_RECOVERY},
     {"blocked-handlers", required_argument, NULL, BLOCKED},
     {"validate", no_argument, NULL, VALIDATE},
     {"dashboard", no_argument, NULL, DASHBOARD},
@@ -328,6 +332,9 @@ static bool take_option(struct command *command, int option, int index, const ch
         return true;
     case MANAGER_INTERVAL:
         return read_limit("memory-manager-interval", value, 0.001, &core->manage_interval_us);
+    case WITHOUT_RECOVERY:
+        command->node.recovers = false;
+        return true;
     case BLOCKED:
         command->node.blocked = value;
         return true;
@@ -417,6 +424,7 @@ static bool read_command(int argc, char **argv, struct settings *settings, struc
 {
     *command = (struct command){.node = {.host = "127.0.0.1",
                                          .ports = {8786, 8786},
+                                         .recovers = true,
                                          .has_python = true,
                                          .python = getenv("CDASK_PYTHON"),
                                          .python_timeout_s = 600},

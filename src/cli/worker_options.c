@@ -55,7 +55,7 @@ static const char usage[] =
     "                          registers tasks; may be repeated\n"
     "  --scheduler-file FILE   read the scheduler's address from FILE, once it exists\n"
     "  --death-timeout TIME    exit after this long without a scheduler (default: wait for the\n"
-    "                          first one forever, and exit when it is lost)\n"
+    "                          first one forever, and 60 s for a crashed `cdask scheduler`)\n"
     "  --lifetime TIME         exit after this long: 5 minutes, 1h ...\n"
     "  --lifetime-stagger TIME vary the lifetime by up to TIME, so that workers exit in turn\n"
     "  --lifetime-restart      restart the worker when its lifetime ends\n"

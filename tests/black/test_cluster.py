@@ -192,9 +192,9 @@ def test_full_disk(start, tmp_path):
 
 
 def test_scheduler_killed(start):
-    """Who waits, and who comes later, is told whose connection is lost."""
+    """If it is not restarted in time, who waits, and who comes later, is told whose connection is lost."""
     cluster = start(0)
-    client = Client(cluster.address)
+    client = Client(cluster.address, timeout_s=3)
     future = client.submit("test.add", 1)
     failures = []
 

@@ -36,7 +36,7 @@ class Cluster:
 
     def start_client(self, code, *words):
         """Runs Python with `client`, whose output's lines can be waited for."""
-        prologue = "import sys\nfrom native_client import Client\nclient = Client(sys.argv[1])\n"
+        prologue = "import sys\nfrom native_client import Client\nclient = Client(sys.argv[1], timeout_s=5)\n"
         return self.client_host.start(sys.executable, "-u", "-c", prologue + code, self.address, *words)
 
 
@@ -125,7 +125,7 @@ def test_link_to_data_cut(start, tmp_path):
 
 
 def test_link_of_the_client_cut(start, tmp_path):
-    """Who waits behind a cut link is told within TCP's patience, and the scheduler forgets what it wanted."""
+    """Who waits behind a cut link is told after TCP's patience and its own timeout, and the scheduler forgets what it wanted."""
     cluster = start(1)
     running, end = fifo(tmp_path / "running"), fifo(tmp_path / "end")
     client = cluster.start_client(

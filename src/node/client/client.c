@@ -5,7 +5,9 @@
 #include "base/error.h"
 #include "base/thread.h"
 #include "graph/context.h"
+#include "node/client/describe_cluster.h"
 #include "node/client/kept.h"
+#include "node/client/recovery.h"
 
 #define TIMEOUT_S 30.0
 
@@ -27,6 +29,7 @@ static void stop_loop(dk_client *client)
     if (client->is_stopping)
         return;
     client->is_stopping = true;
+    recovery_disable(client);
     if (client->is_streaming)
         stream_close(&client->stream);
     if (client->comm)
@@ -42,7 +45,7 @@ static void on_wake(uv_async_t *wake)
 {
     dk_client *client = wake->data;
     client_run_commands(client);
-    if (client->is_streaming)
+    if (client->is_streaming || client->recovery.is_reconnecting)
         futures_flush(client);
     pthread_mutex_lock(&client->lock);
     bool is_leaving = client->is_leaving;
@@ -103,6 +106,7 @@ static dk_status init_client(dk_client *client, const char *address,
     list_init(&client->done);
     vector_init(&client->events, client->memory, sizeof(struct wire_box *));
     list_init(&client->commands);
+    recovery_init_client(client);
     client->references = 1;
     return DK_OK;
 }
@@ -192,6 +196,7 @@ static void choose_client(dk_context *dk)
     dk->client = chosen ? chosen : dk->clients;
     dk->cluster_get = dk->client ? dk_get_distributed : NULL;
     dk->cluster_begin = dk->client ? kept_begin : NULL;
+    dk->describe_cluster = dk->client ? client_describe_cluster : NULL;
 }
 
 static void enlist(dk_client *client)
@@ -295,7 +300,15 @@ const char *dk_client_id(const dk_client *client)
 bool dk_client_is_connected(dk_client *client)
 {
     pthread_mutex_lock(&client->lock);
-    bool is_connected = client->state == CLIENT_OPEN;
+    bool is_connected = client->state == CLIENT_OPEN || client->state == CLIENT_RECONNECTING;
     pthread_mutex_unlock(&client->lock);
     return is_connected;
+}
+
+bool dk_client_is_reconnecting(dk_client *client)
+{
+    pthread_mutex_lock(&client->lock);
+    bool is_reconnecting = client->state == CLIENT_RECONNECTING;
+    pthread_mutex_unlock(&client->lock);
+    return is_reconnecting;
 }

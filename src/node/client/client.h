@@ -12,7 +12,7 @@
 #include <cdask/distributed.h>
 
 #include "base/list.h"
-#include "core/keys.h"
+#include "core/lineage.h"
 #include "node/dialect.h"
 #include "node/machine.h"
 #include "node/pool.h"
@@ -57,7 +57,23 @@ struct command {
     bool is_own; /* it needs no connection: it is run when that is lost, too */
 };
 
-enum client_state { CLIENT_CONNECTING, CLIENT_OPEN, CLIENT_LOST, CLIENT_CLOSED };
+enum client_state {
+    CLIENT_CONNECTING,
+    CLIENT_OPEN,
+    CLIENT_RECONNECTING, /* the scheduler has crashed, and may be restarted */
+    CLIENT_LOST,
+    CLIENT_CLOSED
+};
+
+/* See recovery.h. */
+struct client_recovery {
+    atomic_bool is_enabled; /* the scheduler has offered it; other threads read this member only */
+    bool is_reconnecting;
+    int64_t nworkers; /* that would return to a restarted scheduler */
+    struct lineage lineage;
+    struct keys topics;    /* that are subscribed to */
+    struct vector backlog; /* of struct wire_box *: messages since the connection was lost */
+};
 
 struct dk_client {
     dk_context *dk;
@@ -87,11 +103,13 @@ struct dk_client {
     bool is_leaving;      /* the loop is to end */
     struct list commands; /* that are to be run */
     struct keys keys;
-    struct vector results;  /* of struct result, by the key's number */
-    struct keys types;      /* pickles of classes, each once, until the end */
-    struct vector released; /* of char: packed keys, one after the other, to be let go of */
+    struct vector results; /* of struct result, by the key's number */
+    struct keys types;     /* pickles of classes, each once, until the end */
+    struct vector
+        released; /* of char: keys to be let go of, each a uint32_t length and its bytes */
     uint32_t nreleased;
     uint64_t nsubmitted; /* for keys of their own */
+    uint64_t nsessions;  /* how often it has registered */
     uint64_t nrestarts;  /* of the scheduler's, of which we have heard */
     uint64_t ncancels;   /* that were told to the scheduler, */
     uint64_t nsettled;   /* and of which all has come that it says about them */
@@ -109,6 +127,7 @@ struct dk_client {
     struct comm *comm; /* until it is a stream */
     struct stream stream;
     struct pool *pool;
+    struct client_recovery recovery;
     struct vector scratch; /* of char */
     bool is_streaming;
     bool is_stopping;
@@ -149,7 +168,7 @@ void client_guard_forks(dk_context *dk);
 
 /* ---- commands.c ---- */
 
-/* DK_OK while connected; the lock is held. */
+/* DK_OK while connected or reconnecting; the lock is held. */
 dk_status client_check(dk_client *client, dk_error *err) DK_NODISCARD;
 /* Has the command run by the loop's thread, and waits until it is done.
  * Errors: DK_EIO (the connection is lost), what the command gives. */
@@ -176,6 +195,7 @@ dk_status client_connect(dk_client *client, dk_error *err) DK_NODISCARD;
 dk_status client_send(dk_client *client, const struct wire_value *message,
                       dk_error *err) DK_NODISCARD;
 /* Asks the scheduler, and waits for the answer, which is the caller's, as long as the limit allows.
+ * A question that is safe to repeat is asked again if the scheduler crashes and is restarted.
  * Errors: DK_ETASK (the operation has failed there), DK_EIO (the connection is lost), those of
  * limit_wait(). */
 dk_status client_ask(dk_client *client, const struct wire_value *message,

@@ -1,16 +1,17 @@
 /* The connection to the scheduler: who that is, which words it understands, our registration, the
- * stream, and the end of it. */
+ * stream, the end of it, and reconnection after a crash. */
 #include <stdio.h>
 
 #include "base/error.h"
 #include "node/announced.h"
-#include "node/client/client.h"
+#include "node/client/recovery.h"
 
 #define MESSAGE_NFRAMES_MAX ((uint64_t)1 << 24)
 #define MESSAGE_NBYTES_MAX  ((uint64_t)64 << 30)
 
-#define PAUSE_MS     10   /* between two attempts to connect, at first */
-#define PAUSE_MS_MAX 1000 /* between two after a while */
+#define PAUSE_MS     10    /* between two attempts to connect, at first */
+#define PAUSE_MS_MAX 1000  /* between two after a while */
+#define ADMISSION_MS 10000 /* that a restarted scheduler may wait for its workers */
 
 static int64_t timeout_ms(const dk_client *client)
 {
@@ -30,8 +31,10 @@ static struct comm_options comm_options(const dk_client *client, int64_t open_ms
 
 static void lose(dk_client *client, const dk_error *why)
 {
+    client->recovery.is_reconnecting = false;
+    recovery_disable(client);
     pthread_mutex_lock(&client->lock);
-    if (client->state == CLIENT_CONNECTING || client->state == CLIENT_OPEN) {
+    if (client->state != CLIENT_LOST && client->state != CLIENT_CLOSED) {
         client->state = CLIENT_LOST;
         client->why = *why;
     }
@@ -56,26 +59,48 @@ static void give_up(dk_client *client, const dk_error *why)
     lose(client, why);
 }
 
+/* Other threads may have closed the client meanwhile. */
+static void change_state(dk_client *client, enum client_state state)
+{
+    pthread_mutex_lock(&client->lock);
+    if (client->state != CLIENT_LOST && client->state != CLIENT_CLOSED)
+        client->state = state;
+    client->nsessions += state == CLIENT_OPEN;
+    pthread_cond_broadcast(&client->changed);
+    pthread_mutex_unlock(&client->lock);
+}
+
+static void begin_reconnecting(dk_client *client, const dk_error *why);
+
+/* A scheduler that closes on purpose says so, and then there is no `why`. */
 static void on_stream_closed(void *self, const dk_error *why)
 {
     dk_client *client = self;
     client->is_streaming = false;
-    lose_by(client, why);
+    if (why && why->status != DK_ENOMEM && client->recovery.is_enabled)
+        begin_reconnecting(client, why);
+    else
+        lose_by(client, why);
 }
 
 /* ---- opening ---- */
 
 /* Who would miss a message would wait for ever. */
-static void on_stream_message(void *self, const struct wire_value *message)
+static void run_out_of_memory(dk_client *client)
 {
-    dk_client *client = self;
     dk_error err = {0};
-    bool is_event = wire_text_is(wire_find(message, "op"), "event");
-    if ((is_event ? events_take(client, message) : futures_take(client, message)) == DK_OK)
-        return;
     error_nomem(&err);
     lose(client, &err);
     stream_close(&client->stream);
+}
+
+static void on_stream_message(void *self, const struct wire_value *message)
+{
+    dk_client *client = self;
+    bool is_event = wire_text_is(wire_find(message, "op"), "event");
+    if (recovery_note_received(client, message) != DK_OK ||
+        (is_event ? events_take(client, message) : futures_take(client, message)) != DK_OK)
+        run_out_of_memory(client);
 }
 
 static void on_stream_messages(void *self)
@@ -103,6 +128,8 @@ static void on_started(void *self, struct message *message)
         give_up(client, &why);
         return;
     }
+    client->recovery.is_enabled = wire_find(start, "nworkers") != NULL;
+    dk_status status = recovery_note_received(client, start);
     message_deinit(message);
     struct stream_events events = {.self = client,
                                    .received = on_stream_message,
@@ -112,14 +139,16 @@ static void on_started(void *self, struct message *message)
     client->comm = NULL;
     client->is_streaming = true;
     uv_timer_stop(&client->deadline);
-    pthread_mutex_lock(&client->lock);
-    client->state = CLIENT_OPEN;
-    pthread_cond_broadcast(&client->changed);
-    pthread_mutex_unlock(&client->lock);
+    client->recovery.is_reconnecting = false;
+    if (status == DK_OK && recovery_catch_up(client, NULL) == DK_OK)
+        change_state(client, CLIENT_OPEN);
+    else
+        run_out_of_memory(client);
 }
 
-/* The connection may have ended while the scheduler was asked who it is. */
-static dk_status join(dk_client *client, dk_error *err)
+/* The connection may have ended while the scheduler was asked who it is. `graph` is the
+ * resubmission of a returning client; NULL: it is new. */
+static dk_status join(dk_client *client, const struct wire_value *graph, dk_error *err)
 {
     struct wire_entry fields[] = {
         {wire_text("op"), wire_text("register-client")},
@@ -127,9 +156,12 @@ static dk_status join(dk_client *client, dk_error *err)
         {wire_text("reply"), wire_bool(false)},
         {wire_text("versions"), wire_map(NULL, 0)},
         {wire_text("native"), wire_bool(true)}, /* Dask's would not take what it does not know */
+        {wire_text("recovers"), wire_bool(true)},
+        {wire_text("graph"), graph ? *graph : wire_nil()},
     };
+    uint32_t nnative = graph ? 7 : 6;
     struct wire_value message =
-        wire_map(fields, client->scheduler.dialect == DIALECT_NATIVE ? 5 : 4);
+        wire_map(fields, client->scheduler.dialect == DIALECT_NATIVE ? nnative : 4);
     return client->comm ? comm_send(client->comm, &message, err) : client->why.status;
 }
 
@@ -152,7 +184,7 @@ static void on_identity(void *self, struct message *answer, const dk_error *why)
     if (answer)
         message_deinit(answer);
     if (status == DK_OK)
-        status = join(client, &err);
+        status = join(client, NULL, &err);
     if (status != DK_OK)
         give_up(client, why ? why : &err);
 }
@@ -188,10 +220,58 @@ static void on_versions(void *self, struct message *answer, const dk_error *why)
     if (answer)
         message_deinit(answer);
     if (status == DK_OK)
-        status = client->scheduler.dialect == DIALECT_NATIVE ? join(client, &err)
+        status = client->scheduler.dialect == DIALECT_NATIVE ? join(client, NULL, &err)
                                                              : ask_identity(client, &err);
     if (status != DK_OK)
         give_up(client, why ? why : &err);
+}
+
+/* ---- returning to a restarted scheduler ---- */
+
+static void on_comm_closed(void *self, const dk_error *why);
+static void on_deadline(uv_timer_t *timer);
+
+static dk_status resubmit(dk_client *client, dk_error *err)
+{
+    struct arena arena;
+    comm_set_events(
+        client->comm,
+        (struct comm_events){.self = client, .received = on_started, .closed = on_comm_closed});
+    arena_init(&arena, client->memory);
+    struct wire_builder builder = {.arena = &arena};
+    struct wire_value graph = lineage_resubmission(&client->recovery.lineage, &builder);
+    dk_status status = builder.failed ? error_nomem(err) : join(client, &graph, err);
+    arena_deinit(&arena);
+    return status;
+}
+
+static void on_admitted(void *self, struct message *answer)
+{
+    dk_client *client = self;
+    dk_error err = {0};
+    dk_status status =
+        wire_text_is(&answer->root, "OK")
+            ? resubmit(client, &err)
+            : error_set(&err, DK_EIO,
+                        "%s: the scheduler was lost, and the one that has replaced it does not "
+                        "recover tasks; open a new client",
+                        client->address.text);
+    message_deinit(answer);
+    if (status != DK_OK)
+        give_up(client, &err);
+}
+
+/* The scheduler is back, so the client's timeout starts again. */
+static void on_reopened(void *self)
+{
+    dk_client *client = self;
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("await_workers")},
+                                  {wire_text("nworkers"), wire_int(client->recovery.nworkers)}};
+    struct wire_value message = wire_map(fields, 2);
+    dk_error err = {0};
+    uv_timer_start(&client->deadline, on_deadline, (uint64_t)timeout_ms(client) + ADMISSION_MS, 0);
+    if (comm_send(client->comm, &message, &err) != DK_OK)
+        give_up(client, &err);
 }
 
 /* ---- connecting ---- */
@@ -240,8 +320,9 @@ static void try_later(dk_client *client, const dk_error *why)
 static void on_comm_closed(void *self, const dk_error *why)
 {
     dk_client *client = self;
-    bool may_come =
-        comm_is_unreachable(client->comm) && uv_is_active((uv_handle_t *)&client->deadline);
+    bool is_crash = client->recovery.is_reconnecting && why && !comm_is_refused(client->comm);
+    bool may_come = (is_crash || comm_is_unreachable(client->comm)) &&
+                    uv_is_active((uv_handle_t *)&client->deadline);
     client->comm = NULL;
     if (may_come)
         try_later(client, why);
@@ -255,7 +336,12 @@ static dk_status try_to_connect(dk_client *client, dk_error *err)
 {
     struct comm_events events = {
         .self = client, .opened = on_opened, .received = on_started, .closed = on_comm_closed};
-    bool is_first = client->why.status == DK_OK;
+    if (client->recovery.is_reconnecting) {
+        events.opened = on_reopened;
+        events.received = on_admitted;
+    }
+    /* A host that is down drops packets, and TCP retransmits ever more rarely. */
+    bool is_first = client->why.status == DK_OK || client->recovery.is_reconnecting;
     struct comm_options options = comm_options(client, is_first ? timeout_ms(client) / 5 + 1 : 0);
     return comm_connect(&client->loop, client->memory, &client->address, &options, events,
                         &client->comm, err);
@@ -265,7 +351,12 @@ static void on_deadline(uv_timer_t *timer)
 {
     dk_client *client = timer->data;
     dk_error err = {0};
-    if (client->why.status != DK_OK)
+    if (client->recovery.is_reconnecting)
+        error_set(&err, DK_EIO,
+                  "the scheduler was lost, and not restarted within the client's timeout of %g s "
+                  "(%s); start it and open a new client",
+                  client->timeout_s, client->why.message);
+    else if (client->why.status != DK_OK)
         error_set(&err, DK_ETIMEDOUT, "not connected within %g s: %s", client->timeout_s,
                   client->why.message);
     else
@@ -275,12 +366,25 @@ static void on_deadline(uv_timer_t *timer)
     give_up(client, &err);
 }
 
+static void start_deadline(dk_client *client)
+{
+    uv_update_time(&client->loop);
+    client->sought_since_ms = uv_now(&client->loop);
+    uv_timer_start(&client->deadline, on_deadline, (uint64_t)timeout_ms(client), 0);
+}
+
+static void begin_reconnecting(dk_client *client, const dk_error *why)
+{
+    client->recovery.is_reconnecting = true;
+    change_state(client, CLIENT_RECONNECTING);
+    start_deadline(client);
+    try_later(client, why);
+}
+
 dk_status client_connect(dk_client *client, dk_error *err)
 {
     struct pool_options pool = {.comm = comm_options(client, timeout_ms(client))};
     DK_TRY(pool_new(&client->loop, client->memory, &pool, &client->pool, err));
-    uv_update_time(&client->loop);
-    client->sought_since_ms = uv_now(&client->loop);
-    uv_timer_start(&client->deadline, on_deadline, (uint64_t)timeout_ms(client), 0);
+    start_deadline(client);
     return try_to_connect(client, err);
 }

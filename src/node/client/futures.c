@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "node/client/answer.h"
-#include "node/client/client.h"
+#include "node/client/recovery.h"
 #include "wire/build.h"
 
 /* A client that meets more classes than that does not remember them all. */
@@ -91,8 +91,13 @@ static void forget(dk_client *client, uint32_t id)
     failure_unref(client, result->failure);
     result->failure = NULL;
     /* Out of memory the scheduler keeps the result until the client goes. */
-    if (vector_append(&client->released, key.data, key.nbytes) == DK_OK)
+    size_t before = client->released.count;
+    uint32_t nbytes = (uint32_t)key.nbytes;
+    if (vector_append(&client->released, &nbytes, sizeof(nbytes)) == DK_OK &&
+        vector_append(&client->released, key.data, key.nbytes) == DK_OK)
         client->nreleased++;
+    else
+        client->released.count = before;
     keys_remove(&client->keys, id);
 }
 
@@ -115,24 +120,24 @@ void dk_future_free(dk_future *future)
     client_unref(client);
 }
 
-/* An array of packed keys is their count and the keys. */
 static void push_released(dk_client *client, const struct vector *released, uint32_t count)
 {
-    char header[5] = {(char)0xdd, (char)(count >> 24), (char)(count >> 16), (char)(count >> 8),
-                      (char)count};
-    struct vector packed;
-    vector_init(&packed, client->memory, 1);
-    if (vector_append(&packed, header, sizeof(header)) == DK_OK &&
-        vector_append(&packed, released->data, released->count) == DK_OK) {
-        struct wire_entry fields[] = {
-            {wire_text("op"), wire_text("client-releases-keys")},
-            {wire_text("keys"), wire_packed((struct wire_bytes){packed.data, packed.count})},
-            {wire_text("client"), wire_text(client->name)},
-        };
-        struct wire_value message = wire_map(fields, 3);
-        (void)!stream_push(&client->stream, &message, NULL);
+    struct wire_value *keys = memory_alloc(client->memory, count * sizeof(*keys));
+    if (!keys)
+        return;
+    const char *at = released->data;
+    for (uint32_t i = 0, nbytes; i < count; i++, at += sizeof(nbytes) + nbytes) {
+        memcpy(&nbytes, at, sizeof(nbytes));
+        keys[i] = wire_packed((struct wire_bytes){at + sizeof(nbytes), nbytes});
     }
-    vector_deinit(&packed);
+    struct wire_entry fields[] = {
+        {wire_text("op"), wire_text("client-releases-keys")},
+        {wire_text("keys"), wire_array(keys, count)},
+        {wire_text("client"), wire_text(client->name)},
+    };
+    struct wire_value message = wire_map(fields, 3);
+    (void)!recovery_send(client, &message, NULL);
+    memory_free(client->memory, keys, count * sizeof(*keys));
 }
 
 void futures_flush(dk_client *client)

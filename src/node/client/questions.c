@@ -1,7 +1,11 @@
 /* Messages to the scheduler, and questions to it and to workers, one or several at a time: the
  * loop's thread sends them, who asks waits for the answers. */
 #include "base/error.h"
-#include "node/client/client.h"
+#include "node/client/recovery.h"
+
+/* A question may fail before the stream does: it is repeated a few times, after a pause. */
+#define REPEATS_MAX    5
+#define REPEAT_PAUSE_S 0.2
 
 struct sending {
     struct command command;
@@ -14,7 +18,7 @@ static void run_send(dk_client *client, struct command *command)
     struct sending *sending = (struct sending *)command;
     dk_error err = {0};
     futures_flush(client);
-    dk_status status = client_say_in_words(client, sending->message, &err);
+    dk_status status = recovery_send(client, sending->message, &err);
     client_done(client, command, status, &err);
 }
 
@@ -178,13 +182,22 @@ static dk_status wait_for_answers(dk_client *client, struct asking *asking, stru
     return status == DK_OK ? asking->command.status : status;
 }
 
+/* The lock is held. */
+static dk_status wait_for_connection(dk_client *client, const struct wait_limit *limit,
+                                     dk_error *err)
+{
+    while (client->state == CLIENT_RECONNECTING)
+        DK_TRY(limit_wait(client, limit, err));
+    return client_check(client, err);
+}
+
 dk_status client_ask_each(dk_client *client, struct client_question *questions, size_t count,
                           const struct wait_limit *limit, dk_error *err)
 {
     struct asking asking = {.command.run = run_ask, .questions = questions, .count = count};
     dk_error why = {0};
     pthread_mutex_lock(&client->lock);
-    dk_status status = count ? client_check(client, err) : DK_OK;
+    dk_status status = count ? wait_for_connection(client, limit, err) : DK_OK;
     if (status == DK_OK && count) {
         client_begin(client, &asking.command, &why);
         status = wait_for_answers(client, &asking, *limit, err);
@@ -196,9 +209,9 @@ dk_status client_ask_each(dk_client *client, struct client_question *questions, 
 }
 
 /* A question that was answered while it was taken back counts as answered. */
-dk_status client_ask_all(dk_client *client, const struct wire_value *message,
-                         const struct wait_limit *limit, struct message *answer, bool *has_answer,
-                         dk_error *err)
+static dk_status ask_once(dk_client *client, const struct wire_value *message,
+                          const struct wait_limit *limit, struct message *answer, bool *has_answer,
+                          dk_error *err)
 {
     struct client_question question = {.message = message};
     dk_status status = client_ask_each(client, &question, 1, limit, err);
@@ -211,6 +224,55 @@ dk_status client_ask_all(dk_client *client, const struct wire_value *message,
     if (status == DK_OK && err)
         *err = question.why;
     return status == DK_OK ? question.why.status : status;
+}
+
+static bool is_idempotent(const struct wire_value *message)
+{
+    static const char *const ops[] = {"gather", "who_has", "has_what", "identity",
+                                      "ncores", "nbytes",  "scatter",  "processing",
+                                      "retry",  "logs",    "versions", "worker_logs"};
+    for (size_t i = 0; i < sizeof(ops) / sizeof(*ops); i++)
+        if (wire_text_is(wire_find(message, "op"), ops[i]))
+            return true;
+    return false;
+}
+
+/* The attempts to ask a question in one session with a scheduler. */
+struct attempts {
+    uint64_t session;
+    int count;
+};
+
+/* After a connection has failed: false if the scheduler is alive, so that waiting does not help. */
+static bool may_ask_again(dk_client *client, struct attempts *attempts)
+{
+    dk_wait_options patience = {.timeout_s = REPEAT_PAUSE_S, .has_timeout = true};
+    struct wait_limit pause = limit_begin(&patience);
+    pthread_mutex_lock(&client->lock);
+    if (attempts->session != client->nsessions)
+        *attempts = (struct attempts){.session = client->nsessions};
+    while (client->state == CLIENT_OPEN && limit_wait(client, &pause, NULL) == DK_OK)
+        continue;
+    bool may = client->state == CLIENT_RECONNECTING ||
+               (client->state == CLIENT_OPEN && attempts->count++ < REPEATS_MAX);
+    pthread_mutex_unlock(&client->lock);
+    return may;
+}
+
+dk_status client_ask_all(dk_client *client, const struct wire_value *message,
+                         const struct wait_limit *limit, struct message *answer, bool *has_answer,
+                         dk_error *err)
+{
+    struct attempts attempts = {0};
+    dk_error why = {0};
+    dk_status status;
+    do
+        status = ask_once(client, message, limit, answer, has_answer, &why);
+    while (status == DK_EIO && !*has_answer && client->recovery.is_enabled &&
+           is_idempotent(message) && may_ask_again(client, &attempts));
+    if (status != DK_OK && err)
+        *err = why;
+    return status;
 }
 
 dk_status client_ask(dk_client *client, const struct wire_value *message,

@@ -269,6 +269,8 @@ dk_status dk_client_scatter(dk_client *client, dk_value value, bool broadcast, d
         error_nomem(err);
     else
         status = send_value(client, name, &packed, broadcast, err);
+    if (status == DK_OK && client->recovery.is_enabled) /* the lineage sees only the stream */
+        status = desire(client, client->name, name, err);
     if (status == DK_OK)
         *out = future;
     else

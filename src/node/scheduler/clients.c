@@ -3,6 +3,17 @@
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/parts.h"
 #include "node/scheduler/python.h"
+#include "node/scheduler/recovery.h"
+
+/* The broken stream of a returning client may still look open. */
+static void drop_earlier_stream(struct scheduler_node *node, const char *name)
+{
+    struct peer *peer = scheduler_peer_of_client(node, sched_find_client(node->sched, name));
+    if (!peer)
+        return;
+    scheduler_peer_leaves(peer);
+    comm_close(peer->stream.comm);
+}
 
 static dk_status add_client(struct scheduler_node *node, struct decoding *decoding,
                             const struct wire_value *message, uint32_t *id)
@@ -15,6 +26,8 @@ static dk_status add_client(struct scheduler_node *node, struct decoding *decodi
     DK_TRY(decode_text(&decoding->decoder, wire_find(message, "client"), &added->name));
     if (!added->name)
         return error_set(decoding->decoder.err, DK_EINVAL, "register-client: no client is named");
+    if (wire_find(message, "graph") && recovery_applies(node, message))
+        drop_earlier_stream(node, added->name);
     if (sched_find_client(node->sched, added->name) != SCHED_NOBODY)
         return error_set(decoding->decoder.err, DK_EINVAL, "client already exists: %s",
                          added->name);
@@ -27,10 +40,14 @@ static dk_status add_client(struct scheduler_node *node, struct decoding *decodi
 static void welcome_client(struct peer *peer, const struct text *warning)
 {
     bool is_warned = warning->length && !warning->failed;
-    struct wire_entry fields[] = {
-        {wire_text("op"), wire_text("stream-start")},
-        {wire_text("warning"), wire_text(is_warned ? warning->data : "")}};
-    struct wire_value start = wire_map(fields, is_warned ? 2 : 1);
+    struct wire_entry fields[3] = {{wire_text("op"), wire_text("stream-start")}};
+    uint32_t nfields = 1;
+    if (is_warned)
+        fields[nfields++] = (struct wire_entry){wire_text("warning"), wire_text(warning->data)};
+    if (peer->recovers)
+        fields[nfields++] =
+            (struct wire_entry){wire_text("nworkers"), wire_int(peer->node->recovery.nworkers)};
+    struct wire_value start = wire_map(fields, nfields);
     struct wire_value reply = wire_array(&start, 1);
     if (comm_send(peer->stream.comm, &reply, NULL) != DK_OK)
         comm_close(peer->stream.comm);
@@ -73,8 +90,12 @@ void scheduler_register_client(void *self, struct request *request)
     text_init(&warning, node->memory);
     scheduler_compare_versions(node, request_message(request), &warning);
     bool is_expressive = may_send_expressions(request_message(request));
+    bool recovers = recovery_applies(node, request_message(request));
+    struct message registration;
+    request_take_message(request, &registration); /* its graph outlives the request */
     struct peer *peer = scheduler_new_peer(node, request, id, false);
     if (!peer) {
+        message_deinit(&registration);
         text_deinit(&warning);
         refuse_client(request, dk_status_text(DK_ENOMEM));
         scheduler_node_close(node, "out-of-memory");
@@ -83,8 +104,13 @@ void scheduler_register_client(void *self, struct request *request)
     scheduler_log(node, "INFO", "Receive client connection: %s",
                   sched_client_name(node->sched, id));
     coordination_log(node, "all", "add-client", "client", sched_client_name(node->sched, id));
+    peer->recovers = recovers;
     welcome_client(peer, &warning);
     text_deinit(&warning);
+    /* In this turn of the loop, so that no question of the client overtakes it. */
+    if (recovers && wire_find(&registration.root, "graph"))
+        scheduler_take_client_message(peer, wire_find(&registration.root, "graph"));
+    message_deinit(&registration);
     if (is_expressive)
         python_expect(node);
     scheduler_flush(node);

@@ -23,6 +23,7 @@ struct peer {
     bool is_worker;
     bool has_said_bye;
     bool has_nanny;
+    bool recovers;              /* it returns after a crash of the scheduler */
     struct node_address nanny;  /* a worker's */
     struct wire_box *address;   /* a worker's own */
     double heartbeat_s;         /* a client's, as it was told */
@@ -41,6 +42,15 @@ struct python;
 struct spent {
     uint64_t ns;
     uint64_t count;
+};
+
+/* recovery.c */
+struct scheduler_recovery {
+    uint64_t started_ms;
+    int64_t nworkers;    /* registered ones that would return after a crash */
+    int64_t nreturned;   /* that have reported their results from before the start */
+    struct list waiting; /* returning clients */
+    uv_timer_t admission;
 };
 
 struct scheduler_node {
@@ -89,6 +99,7 @@ struct scheduler_node {
     struct list subscribers;  /* who is told which workers there are */
     struct list computations; /* computations.c */
     uint32_t ncomputations;
+    struct scheduler_recovery recovery;
     struct vector files;       /* of struct wire_box *: what clients have uploaded, for Python */
     struct vector plugins;     /* of struct plugin: of workers and nannies */
     struct wire_box *versions; /* that the last client has told of itself */

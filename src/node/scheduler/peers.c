@@ -7,6 +7,7 @@
 #include "node/scheduler/large_graph.h"
 #include "node/scheduler/parts.h"
 #include "node/scheduler/python.h"
+#include "node/scheduler/recovery.h"
 
 double scheduler_heartbeat_s(uint32_t nworkers)
 {
@@ -81,6 +82,8 @@ void scheduler_forget_peer(struct peer *peer)
     ((struct peer **)table_of(peer)->data)[peer->id] = NULL;
     if (peer->is_worker)
         scheduler_worker_retired(peer->node, peer->id, true);
+    if (peer->is_worker && peer->recovers)
+        recovery_count_worker(peer->node, -1);
     peer->id = SCHED_NOBODY;
 }
 
@@ -163,6 +166,8 @@ static void on_worker_message(void *self, const struct wire_value *message)
         coordination_take(peer, message);
     else if (wire_text_is(op, "task-finished") || wire_text_is(op, "task-erred"))
         coordination_note_task(peer->node, message);
+    else if (wire_text_is(op, "worker-inventory"))
+        recovery_note_inventory(peer->node);
 }
 
 static uint32_t count_clients(const struct scheduler_node *node)

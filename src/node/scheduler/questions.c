@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "core/scheduler/progress.h"
 #include "node/scheduler/asking.h"
+#include "node/scheduler/recovery.h"
 
 static struct key_list asked_keys(struct asking *asking)
 {
@@ -371,6 +372,7 @@ static void terminate(void *self, struct request *request)
 const struct server_op scheduler_ops[] = {
     {"register-worker", scheduler_register_worker},
     {"register-client", scheduler_register_client},
+    {"await_workers", recovery_await_workers},
     {"register_nanny", register_nanny},
     {"heartbeat_worker", scheduler_heartbeat_worker},
     {"unregister", scheduler_unregister},

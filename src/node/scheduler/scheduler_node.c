@@ -11,6 +11,7 @@
 #include "node/scheduler/live_parts.h"
 #include "node/scheduler/parts.h"
 #include "node/scheduler/python.h"
+#include "node/scheduler/recovery.h"
 
 /* Messages of clients may hold scattered data; beyond that a peer is hostile. */
 #define MESSAGE_NBYTES_MAX  ((uint64_t)16 << 30)
@@ -349,6 +350,7 @@ dk_status scheduler_node_new(uv_loop_t *loop, struct memory *memory,
     node->unused.data = node;
     node->nclosing = 2;
     scheduler_watch_idleness(node);
+    recovery_init(node);
     dk_status status = open_node(node, err);
     if (status != DK_OK) {
         node->options.closed = NULL;
@@ -379,6 +381,7 @@ void scheduler_node_close(struct scheduler_node *node, const char *reason)
         scheduler_log(node, "INFO", "Closing scheduler. Reason: %s", reason);
         scheduler_log(node, "INFO", "Scheduler closing all comms");
     }
+    recovery_close(node);
     scheduler_restarts_close(node);
     scheduler_settlings_close(node);
     scheduler_scatterings_close(node);

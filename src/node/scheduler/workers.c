@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "node/scheduler/coordination.h"
-#include "node/scheduler/parts.h"
+#include "node/scheduler/recovery.h"
 
 /* How long a nanny has to start its worker anew. */
 #define NANNY_MS 30000
@@ -52,8 +52,10 @@ static void welcome_worker(struct peer *peer)
     struct scheduler_node *node = peer->node;
     arena_init(&arena, node->memory);
     struct wire_builder builder = {.arena = &arena};
-    struct wire_filling map = wire_begin_map(&builder, 5);
+    struct wire_filling map = wire_begin_map(&builder, 6);
     wire_put(&map, "status", wire_text("OK"));
+    if (peer->recovers)
+        wire_put(&map, "recovery", wire_text(node->id));
     warn_of_version(peer, &map);
     wire_put(&map, "time", wire_float(scheduler_wall_s()));
     wire_put(&map, "heartbeat-interval",
@@ -107,6 +109,8 @@ static dk_status add_worker(struct scheduler_node *node, struct decoding *decodi
     DK_TRY(sched_decode_registration(&decoding->decoder, message, &event));
     DK_TRY(find_host(decoding, &event.as.add_worker));
     drop_predecessor(node, event.as.add_worker.nanny);
+    if (wire_is_true(wire_find(message, "returns"))) /* its broken stream may still look open */
+        scheduler_drop_worker(node, sched_find_worker(node->sched, event.as.add_worker.address));
     DK_TRY(scheduler_step(node, &event, decoding->decoder.err));
     *id = sched_find_worker(node->sched, event.as.add_worker.address);
     return DK_OK;
@@ -129,12 +133,14 @@ void scheduler_register_worker(void *self, struct request *request)
     }
     const char *address = sched_worker_address(node->sched, id);
     scheduler_log(node, "INFO", "Register worker addr: %s", address);
+    bool recovers = recovery_applies(node, request_message(request));
     struct peer *peer = scheduler_new_peer(node, request, id, true);
     if (!peer) {
         refuse_worker(request, dk_status_text(DK_ENOMEM));
         scheduler_node_close(node, "out-of-memory");
         return;
     }
+    peer->recovers = recovers;
     const char *nanny = sched_worker_nanny(node->sched, id);
     peer->has_nanny = nanny && node_address_parse(nanny, &peer->nanny, NULL) == DK_OK;
     scheduler_log(node, "INFO", "Starting worker compute stream, %s", address);
@@ -143,6 +149,8 @@ void scheduler_register_worker(void *self, struct request *request)
     peer->address = wire_box_new(node->memory, &place); /* without, its leaving is not told */
     scheduler_tell_added(node, id);
     welcome_worker(peer);
+    if (peer->recovers)
+        recovery_count_worker(node, 1);
     scheduler_flush(node);
     scheduler_worker_came(node);
 }
@@ -160,8 +168,10 @@ void scheduler_heartbeat_worker(void *self, struct request *request)
     event.as.heartbeat.epoch_s = scheduler_epoch_s();
     if (worker != SCHED_NOBODY)
         (void)!scheduler_take(node, &event, NULL);
+    const struct wire_value *expected = wire_find(message, "scheduler");
+    const char *absence = expected && !wire_text_is(expected, node->id) ? "restarted" : "missing";
     struct wire_entry fields[] = {
-        {wire_text("status"), wire_text(worker == SCHED_NOBODY ? "missing" : "OK")},
+        {wire_text("status"), wire_text(worker == SCHED_NOBODY ? absence : "OK")},
         {wire_text("time"), wire_float(scheduler_wall_s())},
         {wire_text("heartbeat-interval"),
          wire_float(scheduler_heartbeat_s(sched_nworkers(node->sched)))},

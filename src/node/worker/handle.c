@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "core/worker/decode.h"
-#include "core/worker/messages.h"
+#include "core/worker/inventory.h"
 #include "node/worker/parts.h"
 #include "payload/value.h"
 
@@ -50,8 +50,9 @@ void worker_close_core(struct worker_node *node)
 
 /* ---- instructions ---- */
 
-static struct wkr_type type_of(struct worker_node *node, struct wkr_task_id task)
+static struct wkr_type type_of(void *self, struct wkr_task_id task)
 {
+    struct worker_node *node = self;
     const struct stored *stored = store_find(&node->store, task);
     struct payload_type type = stored ? payload_type(stored->content.value, stored->content.type)
                                       : payload_type(dk_value_null(), dk_value_null());
@@ -192,6 +193,23 @@ static void on_deadline(uv_timer_t *timer)
 {
     struct wkr_event event = {.kind = WKR_DEADLINE};
     worker_happen(timer->data, &event, "deadline", NULL, 0);
+}
+
+void worker_send_inventory(struct worker_node *node)
+{
+    struct arena arena;
+    dk_error err = {0};
+    worker_happen(node, &(struct wkr_event){.kind = WKR_REJOIN}, "worker-rejoin", NULL, 0);
+    arena_init(&arena, node->memory);
+    struct wire_builder builder = {&arena, false};
+    struct wire_value message = wkr_inventory(&builder, node->core, type_of, node);
+    if (builder.failed) {
+        (void)error_nomem(&err);
+        worker_leave(node, "out-of-memory", &err);
+    } else {
+        worker_tell(node, &message);
+    }
+    arena_deinit(&arena);
 }
 
 /* ---- the scheduler's messages ---- */

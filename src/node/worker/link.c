@@ -15,6 +15,8 @@
 #define OPEN_MS       10000
 #define SEEK_MS       100  /* between two attempts, at first */
 #define SEEK_MS_MAX   2000 /* between two after a while */
+#define RETURN_MS_MAX 1000 /* the same after a crash: returning clients wait for this worker */
+#define RECOVERY_S    60.0 /* for a crashed scheduler, without a death timeout */
 #define KEEP_ALIVE_MS 60000
 #define HEARTBEAT_MS  500 /* until the scheduler says otherwise */
 
@@ -94,13 +96,17 @@ static void end_telling(struct worker_node *node)
 static void on_heartbeat_answer(void *self, struct message *answer, const dk_error *why)
 {
     struct worker_node *node = self;
-    node->is_heartbeat_open = false;
+    const struct wire_value *status =
+        answer && !node->is_heartbeat_stale ? wire_find(&answer->root, "status") : NULL;
+    node->is_heartbeat_open = node->is_heartbeat_stale = false;
     if (node->status != WORKER_CLOSING && node->has_stream) {
-        bool is_missing = answer && wire_text_is(wire_find(&answer->root, "status"), "missing");
         if (why)
             worker_log(node, "WARNING", "heartbeat: %s", why->message);
         set_heartbeat(node, answer ? &answer->root : NULL);
-        if (is_missing) {
+        if (wire_text_is(status, "restarted")) { /* its host went down without closing the stream */
+            node->is_stream_stale = true;
+            comm_close(node->stream.comm);
+        } else if (wire_text_is(status, "missing")) {
             worker_log(node, "WARNING", "Scheduler was unaware of this worker; shutting down.");
             worker_node_orphan(node);
             worker_leave(node, "worker-heartbeat-missing", NULL);
@@ -115,7 +121,7 @@ static void on_heartbeat_answer(void *self, struct message *answer, const dk_err
 static struct wire_value heartbeat_message(struct worker_node *node, struct wire_builder *builder)
 {
     struct wire_filling nothing = wire_begin_map(builder, 0);
-    struct wire_filling message = wire_begin_map(builder, 7);
+    struct wire_filling message = wire_begin_map(builder, 8);
     wire_put(&message, "op", wire_text("heartbeat_worker"));
     wire_put(&message, "reply", wire_bool(true));
     wire_put(&message, "address", wire_text(node->address));
@@ -123,6 +129,8 @@ static struct wire_value heartbeat_message(struct worker_node *node, struct wire
     wire_put(&message, "metrics", worker_metrics(node, builder));
     wire_put(&message, "executing", worker_running(node, builder));
     wire_put(&message, "extensions", wire_end_map(&nothing));
+    if (*node->recovery_id)
+        wire_put(&message, "scheduler", wire_text(node->recovery_id));
     return wire_end_map(&message);
 }
 
@@ -180,11 +188,13 @@ static void lose(struct worker_node *node, const char *text)
     dk_error err = {0};
     worker_log(node, "WARNING", "Connection to scheduler broken: %s", text);
     (void)error_set(&err, DK_EIO, "the scheduler was lost: %s", text);
-    if (node->options.death_timeout_s < 0 || node->status == WORKER_CLOSING_GRACEFULLY) {
+    bool keeps_state = *node->recovery_id;
+    if ((!keeps_state && node->options.death_timeout_s < 0) ||
+        node->status == WORKER_CLOSING_GRACEFULLY) {
         worker_leave(node, "worker-handle-scheduler-connection-broken", &err);
         return;
     }
-    if (worker_start_over(node, &err) != DK_OK) {
+    if (!keeps_state && worker_start_over(node, &err) != DK_OK) {
         worker_leave(node, "worker-state-broken", &err);
         return;
     }
@@ -198,10 +208,15 @@ static void on_stream_closed(void *self, const dk_error *why)
     node->has_stream = false;
     uv_timer_stop(&node->heartbeat);
     uv_timer_stop(&node->keep_alive);
+    node->is_heartbeat_stale = node->is_heartbeat_open;
+    if (!why && !node->is_stream_stale)
+        *node->recovery_id = '\0'; /* it was no crash */
+    const char *cause = node->is_stream_stale ? "it was restarted" : "it has closed the stream";
+    node->is_stream_stale = false;
     if (node->status == WORKER_CLOSING)
         worker_part_closed(node);
     else
-        lose(node, why ? why->message : "it has closed the stream");
+        lose(node, why ? why->message : cause);
 }
 
 /* The scheduler is told first. Whoever hears of this worker may retire another at once, whose
@@ -223,16 +238,39 @@ static bool is_about_packages(struct wire_bytes warning)
            memcmp(warning.data, words, sizeof(words) - 1) == 0;
 }
 
+/* Only a restarted scheduler adopts results. If merely the connection broke, the scheduler has
+ * given them up and may have computed them again. */
+static dk_status carry_over(struct worker_node *node, const struct wire_value *reply, dk_error *err)
+{
+    struct wire_bytes id = {"", 0};
+    const struct wire_value *told = wire_find(reply, "recovery");
+    bool has_state = *node->recovery_id;
+    bool is_restarted = wire_read_text(told, &id) && !wire_text_is(told, node->recovery_id);
+    snprintf(node->recovery_id, sizeof(node->recovery_id), "%.*s", (int)id.nbytes, id.data);
+    if (!has_state)
+        return DK_OK;
+    if (!is_restarted)
+        return worker_start_over(node, err);
+    node->status = WORKER_INIT;
+    worker_send_inventory(node);
+    return DK_OK;
+}
+
 static void begin_stream(struct worker_node *node, const struct wire_value *reply)
 {
     struct comm *comm = node->link;
     const struct wire_value *warning = wire_find(reply, "warning");
     struct wire_bytes text;
+    dk_error err = {0};
     node->link = NULL;
     node->has_stream = true;
     stream_init(
         &node->stream, comm,
         (struct stream_events){.self = node, .received = on_message, .closed = on_stream_closed});
+    if (carry_over(node, reply, &err) != DK_OK)
+        worker_leave(node, "worker-state-broken", &err);
+    if (node->status == WORKER_CLOSING)
+        return;
     if (wire_read_text(warning, &text) && text.nbytes && !is_about_packages(text))
         worker_log(node, "WARNING", "%.*s", (int)text.nbytes, text.data);
     set_heartbeat(node, reply);
@@ -273,14 +311,14 @@ static struct wire_value registration(struct worker_node *node, struct wire_buil
 {
     const struct worker_node_options *options = &node->options;
     struct wire_filling nothing = wire_begin_map(builder, 0);
-    struct wire_filling map = wire_begin_map(builder, 18);
+    struct wire_filling map = wire_begin_map(builder, 20);
     const char *nanny = options->nanny;
     char text[64];
     worker_stimulus(node, "worker-connect", text);
     wire_put(&map, "op", wire_text("register-worker"));
     wire_put(&map, "reply", wire_bool(false));
     wire_put(&map, "address", wire_text(node->address));
-    wire_put(&map, "status", wire_text(worker_status_name(node->status)));
+    wire_put(&map, "status", wire_text(worker_status_name(WORKER_INIT)));
     wire_put(&map, "nthreads", wire_int(options->nthreads));
     wire_put(&map, "name", wire_text(node->name));
     wire_put(&map, "now", wire_float(worker_now_s()));
@@ -296,6 +334,10 @@ static struct wire_value registration(struct worker_node *node, struct wire_buil
     wire_put(&map, "extra", extra(node, builder));
     wire_put(&map, "stimulus_id", wire_copy_text(builder, text));
     wire_put(&map, "server_id", wire_text(node->id));
+    if (node->versions && wire_find(&node->versions->value, "cdask")) { /* Dask's refuses these */
+        wire_put(&map, "recovers", wire_bool(true));
+        wire_put(&map, "returns", wire_bool(*node->recovery_id));
+    }
     return wire_end_map(&map);
 }
 
@@ -363,10 +405,16 @@ static uint64_t waited_ms(const struct worker_node *node)
     return uv_now(node->loop) - node->sought_since_ms;
 }
 
+/* Negative: there is no limit. */
+static double patience_s(const struct worker_node *node)
+{
+    double given_s = node->options.death_timeout_s;
+    return given_s < 0 && *node->recovery_id ? RECOVERY_S : given_s;
+}
+
 static bool is_too_late(const struct worker_node *node)
 {
-    return node->options.death_timeout_s >= 0 &&
-           (double)waited_ms(node) / 1e3 >= node->options.death_timeout_s;
+    return patience_s(node) >= 0 && (double)waited_ms(node) / 1e3 >= patience_s(node);
 }
 
 /* Why not yet: once, until it is for another reason. */
@@ -382,14 +430,15 @@ static void seek_later(struct worker_node *node, const dk_error *why)
 {
     dk_error err = {0};
     if (is_too_late(node)) {
-        (void)error_set(&err, DK_ETIMEDOUT, "no scheduler within %g s: %s",
-                        node->options.death_timeout_s, why->message);
+        (void)error_set(&err, DK_ETIMEDOUT, "no scheduler within %g s: %s", patience_s(node),
+                        why->message);
         worker_leave(node, "death-timeout", &err);
         return;
     }
     log_obstacle(node, why);
     uint64_t pause_ms = waited_ms(node) / 10;
-    pause_ms = pause_ms < SEEK_MS ? SEEK_MS : pause_ms > SEEK_MS_MAX ? SEEK_MS_MAX : pause_ms;
+    uint64_t max_ms = *node->recovery_id ? RETURN_MS_MAX : SEEK_MS_MAX;
+    pause_ms = pause_ms < SEEK_MS ? SEEK_MS : pause_ms > max_ms ? max_ms : pause_ms;
     uv_timer_start(&node->seek, on_seek, pause_ms, 0);
 }
 

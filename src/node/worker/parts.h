@@ -83,6 +83,9 @@ struct worker_node {
     void (*told_memory)(void *self); /* who waits for a heartbeat to be answered; NULL: nobody */
     bool is_telling_memory;          /* the open heartbeat is that one */
     bool has_asked_to_join;          /* the next answer is about that */
+    bool is_heartbeat_stale;         /* the open one was for a scheduler that is lost */
+    bool is_stream_stale;            /* it is closed because its scheduler was replaced */
+    char recovery_id[48];            /* of the last scheduler, if it may be restarted; else "" */
     struct wire_box *versions; /* of Python's packages, as the scheduler has them; NULL: unknown */
 
     /* The core: handle.c */
@@ -176,6 +179,8 @@ void worker_happen(struct worker_node *node, struct wkr_event *event, const char
                    struct brought *brought, size_t nbrought);
 /* A message of the scheduler's stream. */
 void worker_receive(struct worker_node *node, const struct wire_value *message);
+/* Tells a restarted scheduler which results and running tasks are here, and drops other tasks. */
+void worker_send_inventory(struct worker_node *node);
 /* Writes "NAME-17" for the next 17. */
 struct wire_bytes worker_stimulus(struct worker_node *node, const char *name, char out[64]);
 

@@ -43,7 +43,7 @@ struct worker_node_options {
     const struct wkr_resource *resources;
     size_t nresources;
     /* How long to look for the scheduler, at the start and again when it is lost; negative: for
-     * ever at the start, not at all when it is lost. */
+     * ever at the start, 60 s after a crash of one that recovers, else not at all. */
     double death_timeout_s;
     double lifetime_s;     /* after which it leaves; 0: unlimited */
     bool no_shared_memory; /* results go to this machine's workers as they go to others */

@@ -47,6 +47,7 @@ static dk_status open_client(dk_context *dk, dk_client **client)
     DK_TRY(dk_client_open(dk, &options, client, NULL));
     assert_string_equal(dk_client_address(*client), address);
     (void)dk_client_is_connected(*client); /* what its thread cannot allocate may have ended it */
+    assert_false(dk_client_is_reconnecting(*client));
     return DK_OK;
 }
 
