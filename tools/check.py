@@ -179,9 +179,11 @@ def cases(report):
 def simulate():
     """Clusters drawn from seeds, a test each; and one that the same seeds are the same runs."""
     program = BUILD / "release/bin/cdask-sim"
-    _, output = run(program, "--draw", "--runs", 400)
+    output = run(program, "--draw", "--runs", 400)[1]
+    output += run(program, "--restarts", 1, "--storm", 3, "--task", 0.2, "--runs", 50)[1]  # no task may run twice
     twice = [run(program, "--draw", "--runs", 20) for _ in range(2)]
-    passed, failed = map(int, re.search(r"^(\d+) runs passed, (\d+) failed$", output, re.M).groups())
+    drawn, restarted = re.findall(r"^(\d+) runs passed, (\d+) failed$", output, re.M)
+    passed, failed = (int(one) + int(other) for one, other in zip(drawn, restarted))
     if twice[0] != twice[1]:
         return Outcome(passed, failed + 1, output + "the same seeds are not the same runs\n")
     return Outcome(passed + 1, failed, output)
