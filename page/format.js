@@ -44,6 +44,13 @@ export function clock(seconds, step) {
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}${rest}`;
 }
 
+// A key without its hashes: "read-parquet 3" of "('read-parquet-0f3a9c2e71b4', 3)", "inc" of "inc-5d41402abc4b2a76".
+export function taskLabel(key) {
+  const [, name, indices] = /^\('(.*?)',\s*(.*)\)$/s.exec(key) ?? [key, key, ""];
+  const words = name.replace(/-(?=[a-f]*\d)[0-9a-f]{8,}(-.*)?$/s, "");
+  return `${words} ${indices}`.trim();
+}
+
 // An address without what all have in common.
 export function place(address) {
   return address.replace(/^[a-z]+:\/\//, "");

@@ -4,7 +4,7 @@ import { Surface, colours, fitted, fittedInside } from "./canvas.js";
 import { colourOf, readable } from "./colours.js";
 import { openTask } from "./dom.js";
 import { followPart } from "./feed.js";
-import { count, place } from "./format.js";
+import { count, place, taskLabel } from "./format.js";
 import { listen } from "./gestures.js";
 import { STATES } from "./states.js";
 import { hideTip, showTip } from "./tip.js";
@@ -285,7 +285,7 @@ export class TaskGraph extends Shared {
       context.fillRect(x - wide / 2, y - tall / 2, wide, tall);
       if (wide <= SQUARE) return;
       context.fillStyle = readable(colour);
-      context.fillText(fittedInside(context, this.shape.tasks[i][0], wide - 8), x - wide / 2 + 4, y + 0.5);
+      context.fillText(fittedInside(context, taskLabel(this.shape.tasks[i][0]), wide - 8), x - wide / 2 + 4, y + 0.5);
     });
   }
 
