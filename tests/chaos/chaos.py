@@ -1,125 +1,105 @@
 #!/usr/bin/env python3
-"""Kills workers at random, by SIGKILL, while computations run on their cluster: every result must be the local
-one, bit for bit, nothing may hang, and no process may stay behind.
+"""Runs joins, sorts and writes on a cluster while it kills and freezes workers and kills the scheduler.
 
-    chaos.py [--seconds 120] [--workers 4] [--seed 1] [--tls]
-
-One line a computation, and a summary; exit status 1 when anything was wrong.
+Every result must equal the local one bit for bit, nothing may hang, and no result or file may be left. Prints the counts;
+the exit status is 1 if anything was wrong.
 """
 import argparse
-import ctypes
-import os
+import collections
 import pathlib
 import random
-import re
-import signal
-import subprocess
 import sys
 import tempfile
 import threading
 import time
+import traceback
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "black"))
-import certificates  # noqa: E402
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "black"))
+import certificates
+import native_client  # noqa: F401 (finds the library)
+import pandas as pd
+from chaos_cluster import Cluster, FaultInjector
+from chaos_jobs import JOBS, Inputs, Job
 
-CDASK = ROOT / (os.environ.get("CDASK_BUILD") or "build/release") / "bin" / "cdask"
-PR_SET_PDEATHSIG = 1
-STUCK_S = 60
+from cdask.distributed import Client, Security
 
-
-def start(*words, **options):
-    return subprocess.Popen([CDASK, *map(str, words)], stdin=subprocess.DEVNULL,
-                            preexec_fn=lambda: ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL),
-                            **options)
-
-
-def start_scheduler(tls):
-    # Workers die by chance here, not by what they run.
-    process = start("scheduler", "--port", 0, "--validate", "--allowed-failures", 1_000_000, *tls,
-                    stderr=subprocess.PIPE, text=True)
-    complaints = []
-    for line in process.stderr:
-        if found := re.search(r"Scheduler at:\s*(\S+)", line):
-            break
-    else:
-        raise SystemExit("the scheduler did not start")
-
-    def read():
-        complaints.extend(line for line in process.stderr if re.search(r"CRITICAL|not valid", line))
-
-    threading.Thread(target=read, daemon=True).start()
-    return process, found[1], complaints
+STUCK_S = 180
+UNCLAIMED_S = 45  # a restarted scheduler frees unclaimed results after 30 s
 
 
-class Killer(threading.Thread):
-    """Keeps `count` workers, and kills one of them every now and then."""
+def run_job(job: Job, inputs: Inputs, expected: pd.DataFrame) -> str | None:
+    """Returns what was wrong, if anything."""
+    problems: list[str] = []
 
-    def __init__(self, address, tls, count, seed):
-        super().__init__(daemon=True)
-        self.words, self.random, self.done, self.nkilled = (address, *tls), random.Random(seed), threading.Event(), 0
-        self.workers = [self.start_worker() for _ in range(count)]
+    def compare() -> None:
+        try:
+            pd.testing.assert_frame_equal(job(inputs), expected, check_exact=True)
+        except BaseException:
+            problems.append(traceback.format_exc(limit=-3))
 
-    def start_worker(self):
-        return start("worker", *self.words, "--nthreads", 1, stderr=subprocess.DEVNULL)
-
-    def run(self):
-        while not self.done.wait(self.random.uniform(0.02, 0.6)):
-            which = self.random.randrange(len(self.workers))
-            self.workers[which].kill()
-            self.workers[which].wait()
-            self.workers[which] = self.start_worker()
-            self.nkilled += 1
-
-    def stop(self):
-        self.done.set()
-        self.join()
-        for worker in self.workers:
-            worker.terminate()
-        for worker in self.workers:
-            worker.wait(timeout=STUCK_S)
-
-
-def compute(address, tls, folder):
-    """None, or what was wrong."""
-    try:
-        done = subprocess.run([CDASK, "demo", "--address", address, *tls], cwd=folder, text=True,
-                              capture_output=True, timeout=STUCK_S)
-    except subprocess.TimeoutExpired:
+    thread = threading.Thread(target=compare, daemon=True)
+    thread.start()
+    thread.join(STUCK_S)
+    if thread.is_alive():
         return f"no result within {STUCK_S} s"
-    if done.returncode:
-        return done.stderr.strip() or f"exit status {done.returncode}"
-    return None if "the same result, bit for bit" in done.stdout else f"another result:\n{done.stdout}"
+    return problems[0] if problems else None
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--seconds", type=float, default=120)
-    parser.add_argument("--workers", type=int, default=4)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--tls", action="store_true", help="all connections are encrypted")
-    settings = parser.parse_args()
-    wrong = []
-    with tempfile.TemporaryDirectory() as folder:
-        subprocess.run([CDASK, "demo-data", "--freq", "10s", "--quiet"], cwd=folder, check=True)
-        tls = certificates.make(folder) if settings.tls else []
-        scheduler, address, complaints = start_scheduler(tls)
-        killer = Killer(address, tls, settings.workers, settings.seed)
-        killer.start()
-        end, nruns = time.monotonic() + settings.seconds, 0
+def leftover_results(client: Client) -> list[str]:
+    end = time.monotonic() + UNCLAIMED_S
+    while (keys := [key for held in client.has_what().values() for key in held]) and time.monotonic() < end:
+        time.sleep(0.1)
+    return [f"workers still hold {len(keys)} results, such as {keys[0]}"] if keys else []
+
+
+def connect(cluster: Cluster) -> Client:
+    files = dict(zip(cluster.tls[::2], cluster.tls[1::2], strict=True))
+    security = Security(files["--tls-ca-file"], files["--tls-cert"], files["--tls-key"]) if files else None
+    return Client(cluster.address, security=security, timeout=STUCK_S)
+
+
+def run_jobs(settings: argparse.Namespace, folder: pathlib.Path) -> tuple[collections.Counter[str], FaultInjector, list[str]]:
+    """Returns the finished jobs by name, the injector with its counts, and what was wrong."""
+    inputs = Inputs(folder, settings.rows, settings.seed)
+    jobs = {name: job for name, job in JOBS.items() if settings.job in name}
+    expected = {name: job(inputs) for name, job in jobs.items()}
+    cluster = Cluster(folder, settings.workers, settings.memory_limit, certificates.make(folder) if settings.tls else [])
+    injector = FaultInjector(cluster, settings.seed)
+    chance, done, wrong = random.Random(settings.seed), collections.Counter[str](), []
+    with connect(cluster) as client:
+        inputs.persist()
+        injector.start()
+        end = time.monotonic() + settings.seconds
         while time.monotonic() < end and not wrong:
-            fault = compute(address, tls, folder)
-            nruns += 1
-            if fault:
-                wrong.append(fault)
-        killer.stop()
-        scheduler.terminate()
-        scheduler.wait(timeout=STUCK_S)
-        wrong += complaints
-    print(f"chaos: {nruns} computations, {killer.nkilled} workers killed, {len(wrong)} wrong (seed {settings.seed})")
-    for fault in wrong[:10]:
-        print(fault)
-    return bool(wrong)
+            name = chance.choice(list(jobs))
+            injector.note_progress()
+            if problem := run_job(jobs[name], inputs, expected[name]):
+                wrong.append(f"{name}: {problem}\n{cluster.log_tail()}")
+            done[name] += 1
+        injector.stop()
+        inputs.release()
+        if settings.seconds >= UNCLAIMED_S and not wrong:
+            wrong += leftover_results(client)
+    return done, injector, wrong + cluster.close()
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seconds", type=float, default=120, help="start jobs for this long")
+    parser.add_argument("--workers", type=int, default=4)
+    parser.add_argument("--rows", type=int, default=400_000, help="of each input table")
+    parser.add_argument("--memory-limit", default="80MB", help="of each worker")
+    parser.add_argument("--job", default="", help="run only the jobs with this in their names")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--tls", action="store_true", help="encrypt all connections")
+    settings = parser.parse_args()
+    with tempfile.TemporaryDirectory() as folder:
+        done, injector, wrong = run_jobs(settings, pathlib.Path(folder))
+    print(f"chaos: {done.total()} computations, {injector.counts.total()} faults, {len(wrong)} wrong (seed {settings.seed})")
+    for counts in (done, injector.counts):
+        print("  " + ", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
+    print(*wrong[:10], sep="\n")
+    return 1 if wrong else 0
 
 
 if __name__ == "__main__":

@@ -1,0 +1,129 @@
+"""The processes of `make chaos`, and the thread that kills and freezes them."""
+import collections
+import pathlib
+import random
+import signal
+import threading
+import time
+
+from cluster import CDASK, Process
+
+WORKER_TTL_S = 3
+EXIT_S = 60
+
+
+class Cluster:
+    def __init__(self, folder: pathlib.Path, nworkers: int, memory_limit: str, tls: list[str]) -> None:
+        self.spill_folder, self.memory_limit, self.tls = folder / "spill", memory_limit, tls
+        self.spill_folder.mkdir()
+        self.address = "127.0.0.1:0"
+        self.problems: list[str] = []
+        self.start_scheduler()
+        self.workers = [self.start_worker() for _ in range(nworkers)]
+
+    def start_scheduler(self) -> None:
+        # Workers die by chance here, not because of the tasks that they run.
+        self.scheduler = Process(CDASK, "scheduler", "--port", self.address.rpartition(":")[2], "--validate", "--no-dashboard",
+                                 "--allowed-failures", 1_000_000, "--worker-ttl", WORKER_TTL_S, *self.tls)
+        self.address = self.scheduler.wait_for(r"Scheduler at:\s*(\S+)").group(1)
+
+    def start_worker(self) -> Process:
+        return Process(CDASK, "worker", self.address, "--nthreads", 1, "--no-nanny", "--no-dashboard", "--memory-limit",
+                       self.memory_limit, "--local-directory", self.spill_folder, *self.tls)
+
+    def stop(self, process: Process, number: int = signal.SIGKILL) -> None:
+        """Notes a process that has crashed by itself, or has found its state invalid."""
+        process.stop(number)
+        process.popen.stdout.close()
+        self.problems += [line for line in process.lines if "CRITICAL" in line or "worker-state-broken" in line]
+        if process.popen.returncode < 0 and process.popen.returncode != -number:
+            self.problems.append(f"a process has died of signal {-process.popen.returncode}:\n" + "".join(process.lines[-10:]))
+
+    def replace_worker(self, index: int) -> None:
+        self.stop(self.workers[index])
+        self.workers[index] = self.start_worker()
+
+    def log_tail(self) -> str:
+        return "\n".join("".join(process.lines[-8:]) for process in (self.scheduler, *self.workers))
+
+    def close(self) -> list[str]:
+        """Returns all problems. A last worker removes the spill folders of the killed ones."""
+        for worker in self.workers:
+            self.stop(worker)
+        last = self.start_worker()
+        last.wait_for("Registered to:")
+        self.stop(self.scheduler, signal.SIGTERM)
+        last.popen.wait(EXIT_S)
+        return self.problems + [f"{path} is left" for path in self.spill_folder.iterdir()]
+
+
+class FaultInjector(threading.Thread):
+    """Faults get rarer while one job lasts, so that it can end on a slow machine too."""
+
+    def __init__(self, cluster: Cluster, seed: int) -> None:
+        super().__init__(daemon=True)
+        self.cluster, self.chance = cluster, random.Random(seed)
+        self.counts = collections.Counter[str]()
+        self.is_done, self.has_stopped = threading.Event(), threading.Event()
+        self.frozen: dict[Process, float] = {}
+        self.note_progress()
+
+    def note_progress(self) -> None:
+        self.nfaults_in_job = 0
+
+    def kill_worker(self) -> None:
+        self.cluster.replace_worker(self.chance.randrange(len(self.cluster.workers)))
+
+    def kill_all_workers(self) -> None:
+        for worker in self.cluster.workers:
+            worker.popen.kill()
+        for index in range(len(self.cluster.workers)):
+            self.cluster.replace_worker(index)
+
+    def freeze_worker(self) -> None:
+        """Sometimes for so long that the scheduler removes it."""
+        worker = self.chance.choice(self.cluster.workers)
+        worker.popen.send_signal(signal.SIGSTOP)
+        self.frozen[worker] = time.monotonic() + self.chance.uniform(0, 1.5 * WORKER_TTL_S)
+
+    def kill_scheduler(self) -> None:
+        self.cluster.stop(self.cluster.scheduler)
+        time.sleep(self.chance.uniform(0, 0.3))
+        self.cluster.start_scheduler()
+
+    def kill_scheduler_twice(self) -> None:
+        self.kill_scheduler()
+        time.sleep(self.chance.uniform(0, 0.2))
+        self.kill_scheduler()
+
+    def repair(self, now: float) -> None:
+        """Thaws workers whose time has come, and replaces those that have exited."""
+        for worker in [worker for worker, end in self.frozen.items() if end <= now]:
+            del self.frozen[worker]
+            worker.popen.send_signal(signal.SIGCONT)
+        for index, worker in enumerate(self.cluster.workers):
+            if worker.popen.poll() is not None:
+                self.cluster.replace_worker(index)
+
+    def run(self) -> None:
+        faults = {"workers killed": (self.kill_worker, 10), "kills of all workers": (self.kill_all_workers, 1),
+                  "workers frozen": (self.freeze_worker, 2), "scheduler kills": (self.kill_scheduler, 4),
+                  "double scheduler kills": (self.kill_scheduler_twice, 1)}
+        due = 0.0
+        while not self.is_done.wait(0.02):
+            self.repair(time.monotonic())
+            if time.monotonic() < due:
+                continue
+            name, = self.chance.choices(list(faults), [weight for _, weight in faults.values()])
+            faults[name][0]()
+            self.counts[name] += 1
+            self.nfaults_in_job += 1
+            due = time.monotonic() + self.chance.uniform(0.02, 0.8) * self.nfaults_in_job
+        self.repair(float("inf"))
+        self.has_stopped.set()
+        threading.Event().wait()  # the processes that this thread has started would die with it
+
+    def stop(self) -> None:
+        self.is_done.set()
+        if not self.has_stopped.wait(EXIT_S):
+            raise RuntimeError("the fault injector has failed")
