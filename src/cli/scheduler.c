@@ -15,6 +15,7 @@
 #include "cli/place.h"
 #include "base/quantity.h"
 #include "cli/scheduler_file.h"
+#include "cli/scheduler_settings.h"
 #include "cli/setting_words.h"
 #include "cli/tls_options.h"
 #include "node/scheduler/scheduler_node.h"
@@ -392,6 +393,7 @@ static const struct setting_table known_settings = {
         {"distributed.scheduler.blocked-handlers", "blocked-handlers", SETTING_LIST},
         {"distributed.scheduler.locks.lease-timeout", NULL, SETTING_ELSEWHERE}, /* the clients' */
         {"distributed.scheduler.validate", "validate", SETTING_WHEN_ON},
+        {SETTING_HTTP_ROUTES, NULL, SETTING_ELSEWHERE},
         {"distributed.comm.default-scheme", "protocol", SETTING_VALUE},
         {"distributed.comm.tls", NULL, SETTING_ELSEWHERE},
         {"distributed.comm.require-encryption", NULL, SETTING_ELSEWHERE},
@@ -436,7 +438,11 @@ static bool read_command(int argc, char **argv, struct settings *settings, struc
         fprintf(stderr, "Try `cdask scheduler --help`.\n");
     else if (command->node.protocol == NODE_TLS)
         settings_take_tls(settings, "scheduler", &command->tls);
-    return is_right;
+    dk_error err;
+    if (!is_right || scheduler_settings_read(settings, &command->node, &err) == DK_OK)
+        return is_right;
+    complain(err.message);
+    return false;
 }
 
 /* ---- running ---- */

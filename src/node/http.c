@@ -14,6 +14,7 @@
 #include "base/list.h"
 #include "base/plain.h"
 #include "node/callers.h"
+#include "node/http_call.h"
 
 #define CONNECTIONS_MAX 256
 #define HEAD_NBYTES_MAX 16384 /* and what is being sent */
@@ -40,6 +41,7 @@ struct http_server {
     uv_timer_t timer;    /* when it wants to look at its connections by itself */
     unsigned nopen;      /* of these two */
     struct list readers; /* of struct reader: who follow a page */
+    struct list calls;   /* of struct http_call */
     struct callers callers;
     double cpu_s; /* that it has taken */
     bool is_closing;
@@ -307,6 +309,10 @@ static enum MHD_Result answer(struct http_server *server, struct MHD_Connection 
         return send_file(connection, file);
     if (page && page->to)
         return send_elsewhere(connection, page->to);
+    if (page && page->post)
+        return send_response(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+                             MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT),
+                             TYPE_TEXT, MHD_HTTP_HEADER_ALLOW, MHD_HTTP_METHOD_POST);
     if (page && page->follow)
         return follow(server, connection, page);
     struct text body;
@@ -333,14 +339,65 @@ static enum MHD_Result refuse_method(const struct http_server *server,
     return result;
 }
 
+static void on_timer(uv_timer_t *timer);
+
+static void run_soon(void *self)
+{
+    struct http_server *server = self;
+    uv_timer_start(&server->timer, on_timer, 0, 0);
+}
+
+/* NULL unless the page takes POST. */
+static const struct http_page *find_post_page(const struct http_server *server, const char *path)
+{
+    const char *prefix = server->options.prefix ? server->options.prefix : "";
+    bool is_ours = strncmp(path, prefix, strlen(prefix)) == 0;
+    const struct http_page *page = is_ours ? find_page(server, path + strlen(prefix)) : NULL;
+    return page && page->post ? page : NULL;
+}
+
+/* `*seen` is the request's call. */
+static enum MHD_Result serve_post(struct http_server *server, struct MHD_Connection *connection,
+                                  const struct http_page *page, struct wire_bytes upload,
+                                  void **seen)
+{
+    struct http_call *call = *seen;
+    if (!call) {
+        *seen = call = http_call_new(server->memory, connection, run_soon, server);
+        if (call)
+            list_append(&server->calls, &call->link);
+        return call ? MHD_YES : MHD_NO;
+    }
+    if (upload.nbytes)
+        http_call_receive(call, upload.data, upload.nbytes);
+    else if (http_call_run(call, page, server->options.self))
+        return send_text(connection, call->status, page->type, &call->text);
+    return MHD_YES;
+}
+
+static void on_completed(void *self, struct MHD_Connection *connection, void **seen,
+                         enum MHD_RequestTerminationCode why)
+{
+    (void)connection;
+    (void)why;
+    if (*seen && *seen != self)
+        http_call_end(*seen);
+    *seen = NULL;
+}
+
 /* Called with the head of a request, and again when all of it is there. */
 static enum MHD_Result on_request(void *self, struct MHD_Connection *connection, const char *path,
                                   const char *method, const char *version, const char *upload,
-                                  /* NOLINTNEXTLINE(readability-non-const-parameter): theirs */
                                   size_t *upload_nbytes, void **seen)
 {
     (void)version;
-    (void)upload;
+    const struct http_page *page =
+        strcmp(method, MHD_HTTP_METHOD_POST) == 0 ? find_post_page(self, path) : NULL;
+    if (page) {
+        struct wire_bytes part = {upload, *upload_nbytes};
+        *upload_nbytes = 0;
+        return serve_post(self, connection, page, part, seen);
+    }
     if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
         return refuse_method(self, connection);
     if (!*seen) {
@@ -351,8 +408,6 @@ static enum MHD_Result on_request(void *self, struct MHD_Connection *connection,
 }
 
 /* ---- the loop ---- */
-
-static void on_timer(uv_timer_t *timer);
 
 static double thread_cpu_s(void)
 {
@@ -434,6 +489,8 @@ void http_server_close(struct http_server *server)
             MHD_resume_connection(reader->connection);
         reader->sleeps = false;
     }
+    LIST_EACH (at, &server->calls)
+        http_call_resume(LIST_ENTRY(at, struct http_call, link));
     MHD_stop_daemon(server->daemon);
     uv_close((uv_handle_t *)&server->poll, on_handle_closed);
     uv_close((uv_handle_t *)&server->timer, on_handle_closed);
@@ -478,7 +535,8 @@ static struct MHD_Daemon *start_daemon(struct http_server *server, int fd)
         MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
         MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_URI_LOG_CALLBACK,
         on_address, server, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEAD_NBYTES_MAX,
-        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SILENCE_S, MHD_OPTION_END);
+        MHD_OPTION_NOTIFY_COMPLETED, on_completed, server, MHD_OPTION_CONNECTION_TIMEOUT,
+        (unsigned)SILENCE_S, MHD_OPTION_END);
 }
 
 /* Whether MHD_start_daemon() closes the socket when it fails depends on the cause and the version:
@@ -530,6 +588,7 @@ dk_status http_server_new(uv_loop_t *loop, struct memory *memory,
         return error_nomem(err);
     *server = (struct http_server){.loop = loop, .memory = memory, .options = *options};
     list_init(&server->readers);
+    list_init(&server->calls);
     callers_init(&server->callers, memory);
     text_init(&server->cert, memory);
     text_init(&server->key, memory);

@@ -1,4 +1,4 @@
-/* Answers GET for a few pages, on the loop: HTTP itself is libmicrohttpd's.
+/* Answers GET and POST for a few pages, on the loop: HTTP itself is libmicrohttpd's.
  *
  * Hostile clients are limited: by the bytes that a request's head may have, by how long a
  * connection may be silent, and by the number of connections, of which the most silent one goes
@@ -11,8 +11,11 @@
 #include "base/text.h"
 #include "node/listening.h"
 #include "node/tls.h"
+#include "wire/value.h"
 
 struct http_server;
+/* A POST request that is not answered yet. */
+struct http_call;
 
 /* How far somebody has read who follows a page: for the page to use. */
 struct http_place {
@@ -21,7 +24,7 @@ struct http_place {
     const char *of; /* what is asked for by "?of=", as text; "": nothing */
 };
 
-/* One of `write`, `follow`, `file` and `to` says what it is. */
+/* One of `write`, `follow`, `post`, `file` and `to` says what it is. */
 struct http_page {
     const char *path; /* "/health"; "/logs/" stands for all of "/logs/ANYTHING.html" */
     const char *type; /* "text/plain; charset=utf-8" */
@@ -30,6 +33,8 @@ struct http_page {
      * what came before, and appends what is new. Who is slow misses calls, and who takes nothing
      * for some seconds is hung up on, so that nothing piles up here. */
     void (*follow)(void *self, struct http_place *place, struct text *out);
+    /* Ends by one http_call_reply() or http_call_fail(), now or later. `body` lives until then. */
+    void (*post)(void *self, struct wire_bytes body, struct http_call *call);
     const char *file; /* the path of the file that it shows, a document */
     const char *to;   /* where it leads to, relative to itself */
 };
@@ -72,6 +77,10 @@ const struct node_address *http_server_address(const struct http_server *server)
 size_t http_server_wake(struct http_server *server);
 /* How much of its thread's processor it has taken, in seconds. */
 double http_server_cpu_s(const struct http_server *server);
+/* Answers with JSON, and ends the call; also after its peer or the server has gone. */
+void http_call_reply(struct http_call *call, unsigned status, const struct wire_value *json);
+/* The same with {"Error": message}. */
+void http_call_fail(struct http_call *call, unsigned status, const char *message);
 /* Closes it and its connections. A second call does nothing. */
 void http_server_close(struct http_server *server);
 

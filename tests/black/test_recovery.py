@@ -1,4 +1,4 @@
-"""The cluster outlives its scheduler: after kill -9 and a restart, workers and clients carry on, and no finished task runs again."""
+"""The cluster outlives its scheduler: after kill -9 and a restart, its peers carry on, and no finished task runs again."""
 import operator
 import os
 import pathlib
@@ -221,7 +221,7 @@ def test_no_restart(cluster: RestartableCluster) -> None:
     with cluster.client(timeout=3) as client:
         future = client.submit(abs, -1, workers="nobody")
         cluster.kill()
-        with pytest.raises(OSError, match=f"not restarted within the client's timeout of 3 s.*{cluster.address}.*open a new client"):
+        with pytest.raises(OSError, match=f"not restarted within .* 3 s.*{cluster.address}.*open a new client"):
             future.result()
         assert client.status == "closed"
     worker.wait_for("no scheduler within 0.2 s")

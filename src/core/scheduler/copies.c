@@ -1,6 +1,7 @@
 #include "core/scheduler/copies.h"
 
 #include "base/error.h"
+#include "core/decode.h"
 #include "core/heap.h"
 #include "core/scheduler/memory_manager.h"
 #include "core/scheduler/relations.h"
@@ -98,11 +99,22 @@ dk_status sched_plan_replication(const struct sched *sched, const struct key_lis
 
 /* ---- balance ---- */
 
-/* Shares of a worker's memory limit: how far from the average is even enough; below which nothing
- * is sent; above which nothing is received (distributed.worker.memory.rebalance). */
-#define HALF_GAP      0.05
-#define SENDER_MIN    0.30
-#define RECIPIENT_MAX 0.60
+static int64_t measure_memory(const struct sched *sched, const struct sched_worker *worker)
+{
+    struct wire_value metrics = wire_box_value(worker->metrics);
+    int64_t process = decode_nbytes(wire_find(&metrics, "memory"));
+    int64_t managed = worker->nbytes - worker->spilled_nbytes;
+    switch (sched->options.rebalance.measure) {
+    case SCHED_PROCESS:
+        return process > 0 ? process : 0;
+    case SCHED_MANAGED:
+        return managed > 0 ? managed : 0;
+    case SCHED_MANAGED_TOTAL:
+        return worker->nbytes;
+    default:
+        return sched_worker_memory(worker);
+    }
+}
 
 /* A worker above, or below, the average: by at most `max`, until at least `min` was moved. */
 struct party {
@@ -146,17 +158,19 @@ static struct sched_replica *oldest(const struct sched_worker *worker)
 static dk_status take_sides(struct balance *balance, struct party *party, int64_t mean)
 {
     const struct sched_worker *worker = party->worker;
-    int64_t nbytes = sched_worker_memory(worker);
+    const struct sched_rebalance *settings = &balance->sched->options.rebalance;
+    int64_t nbytes = measure_memory(balance->sched, worker);
     double limit = (double)worker->memory_limit;
-    int64_t half_gap = (int64_t)(HALF_GAP * limit);
-    if (worker->replicas && nbytes >= mean + half_gap && (double)nbytes >= SENDER_MIN * limit) {
+    int64_t half_gap = (int64_t)(settings->gap / 2 * limit);
+    if (worker->replicas && nbytes >= mean + half_gap &&
+        (double)nbytes >= settings->sender_min * limit) {
         party->max_nbytes = nbytes - mean;
         party->min_nbytes = party->max_nbytes - half_gap;
         party->next = oldest(worker);
         return heap_push(&balance->senders, party);
     }
     if (nbytes < mean - half_gap &&
-        (!worker->memory_limit || (double)nbytes < RECIPIENT_MAX * limit)) {
+        (!worker->memory_limit || (double)nbytes < settings->recipient_max * limit)) {
         party->max_nbytes = mean - nbytes;
         party->min_nbytes = party->max_nbytes - half_gap;
         return heap_push(&balance->recipients, party);
@@ -173,7 +187,7 @@ static dk_status choose_sides(struct balance *balance, struct sched_workers work
         struct party party = {.worker = worker, .place = HEAP_NOWHERE};
         if (!worker)
             continue;
-        sum += sched_worker_memory(worker);
+        sum += measure_memory(balance->sched, worker);
         DK_TRY(vector_append(&balance->parties, &party, 1));
     }
     struct party *parties = balance->parties.data;

@@ -48,6 +48,8 @@ static void set_defaults(struct sched_options *options)
         options->worker_ttl_us = 300 * SECOND_US;
     if (!options->steal_interval_us)
         options->steal_interval_us = SECOND_US;
+    if (!options->rebalance.is_set)
+        options->rebalance = SCHED_REBALANCE_DEFAULTS;
     if (!options->manage_interval_us)
         options->manage_interval_us = 2 * SECOND_US;
 }

@@ -31,6 +31,20 @@ const char *sched_state_name(enum sched_state state);
 /* What Dask calls the message that makes such an event ("task-finished"). */
 const char *sched_event_name(enum sched_event_kind kind);
 
+/* How the memory of a worker is measured.   Source: distributed.scheduler.MemoryState. */
+enum sched_measure { SCHED_OPTIMISTIC, SCHED_PROCESS, SCHED_MANAGED, SCHED_MANAGED_TOTAL };
+
+/* Fractions of a worker's memory limit.   Source: distributed.worker.memory.rebalance. */
+struct sched_rebalance {
+    bool is_set; /* false: SCHED_REBALANCE_DEFAULTS */
+    enum sched_measure measure;
+    double sender_min;    /* below it, a worker sends nothing */
+    double recipient_max; /* from it on, a worker receives nothing */
+    double gap;           /* workers within half of it from the mean are balanced */
+};
+
+#define SCHED_REBALANCE_DEFAULTS ((struct sched_rebalance){true, SCHED_OPTIMISTIC, 0.3, 0.6, 0.1})
+
 /* Zeroes are the defaults, which are Dask's. */
 struct sched_options {
     uint32_t allowed_failures;     /* workers a task may lose before it fails; 0: 3 */
@@ -42,6 +56,7 @@ struct sched_options {
     int64_t no_workers_timeout_us; /* tasks without a worker fail after it; 0: never */
     int64_t manage_interval_us;    /* of the active memory manager; 0: 2 s */
     double epoch_s; /* of the time 0 of events, since 1970: for those who are told of times */
+    struct sched_rebalance rebalance;
     bool no_stealing;
     bool no_memory_manager; /* until it is started */
 };

@@ -7,6 +7,7 @@
 #include "core/prometheus.h"
 #include "core/scheduler/metrics.h"
 #include "node/page_files.h"
+#include "node/scheduler/api.h"
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/live_parts.h"
 #include "wire/json.h"
@@ -133,20 +134,31 @@ static const struct http_page pages[] = {
     {.path = "/json/counts.json", .type = DASHBOARD_JSON, .write = write_counts},
     {.path = "/json/identity.json", .type = DASHBOARD_JSON, .write = write_identity},
     {.path = "/metrics", .type = PROMETHEUS_TYPE, .write = write_metrics},
+    /* The API comes last, so that it can be left out. */
+    {.path = "/api/v1", .type = "text/plain; charset=utf-8", .write = api_write_version},
+    {.path = "/api/v1/adaptive_target", .type = DASHBOARD_JSON, .write = api_write_adaptive_target},
+    {.path = "/api/v1/check_idle", .type = DASHBOARD_JSON, .write = api_write_idleness},
+    {.path = "/api/v1/get_workers", .type = DASHBOARD_JSON, .write = api_write_workers},
+    {.path = "/api/v1/retire_workers", .type = DASHBOARD_JSON, .post = api_retire_workers},
 };
 
-#define NPAGES (sizeof(pages) / sizeof(*pages))
+static size_t count_pages(const struct scheduler_node *node)
+{
+    size_t count = 0;
+    while (count < sizeof(pages) / sizeof(*pages) &&
+           (node->options.has_http_api || pages[count].write != api_write_version))
+        count++;
+    return count;
+}
 
 static void write_plots(void *self, struct text *out)
 {
-    (void)self;
-    dashboard_write_plots(pages, NPAGES, out);
+    dashboard_write_plots(pages, count_pages(self), out);
 }
 
 static void write_sitemap(void *self, struct text *out)
 {
-    (void)self;
-    dashboard_write_sitemap(pages, NPAGES, out);
+    dashboard_write_sitemap(pages, count_pages(self), out);
 }
 
 static void on_closed(void *self)
@@ -158,7 +170,7 @@ dk_status scheduler_open_dashboard(struct scheduler_node *node, dk_error *err)
 {
     struct http_options http = {.host = node->options.host,
                                 .pages = pages,
-                                .npages = NPAGES,
+                                .npages = count_pages(node),
                                 .files = page_files,
                                 .nfiles = page_nfiles,
                                 .tls = node->options.tls_files,

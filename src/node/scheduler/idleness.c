@@ -12,6 +12,17 @@ bool scheduler_is_idle(const struct scheduler_node *node)
     return sched_is_idle(node->sched) && !node->nlarge && !python_is_busy(node);
 }
 
+struct wire_value scheduler_check_idle(struct scheduler_node *node)
+{
+    uint64_t nassigned = sched_nassigned(node->sched);
+    if (!scheduler_is_idle(node) || nassigned != node->nassigned_when_asked)
+        node->idle_when_asked = 0;
+    else if (node->idle_when_asked <= 0)
+        node->idle_when_asked = scheduler_wall_s();
+    node->nassigned_when_asked = nassigned;
+    return node->idle_when_asked > 0 ? wire_float(node->idle_when_asked) : wire_nil();
+}
+
 static void on_look(uv_timer_t *timer)
 {
     struct scheduler_node *node = timer->data;

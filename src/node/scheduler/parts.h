@@ -213,6 +213,12 @@ dk_status scheduler_read_shrinking(const struct scheduler_node *node,
 
 /* ---- retire.c ---- */
 
+/* Retires the workers that a "retire_workers" message selects, and calls `done`, now or later, with
+ * {address: identity} of those that may leave.
+ * Errors: as scheduler_read_shrinking(), DK_ENOMEM; then `done` is not called. */
+typedef void retired_fn(void *self, const struct wire_value *workers);
+dk_status scheduler_retire(struct scheduler_node *node, const struct wire_value *message,
+                           retired_fn *done, void *self, dk_error *err) DK_NODISCARD;
 void scheduler_retire_workers(void *self, struct request *request);
 /* It holds nothing any longer that others do not hold, or it is gone; or else it cannot leave. */
 void scheduler_worker_retired(struct scheduler_node *node, uint32_t worker, bool may_leave);
@@ -229,6 +235,8 @@ void scheduler_restarts_close(struct scheduler_node *node);
 
 /* No task is to run, and no graph is being read. */
 bool scheduler_is_idle(const struct scheduler_node *node);
+/* Since when callers have seen it idle, in seconds since 1970; nil: it has worked since. */
+struct wire_value scheduler_check_idle(struct scheduler_node *node);
 /* Opens the timer `idle`, which closes the node when it has had no work for its idle timeout. */
 void scheduler_watch_idleness(struct scheduler_node *node);
 

@@ -170,16 +170,8 @@ static void get_error_cause(void *self, struct request *request)
 static void check_idle(void *self, struct request *request)
 {
     struct asking asking;
-    struct scheduler_node *node = self;
-    uint64_t nassigned = sched_nassigned(node->sched);
-    if (!scheduler_is_idle(node) || nassigned != node->nassigned_when_asked)
-        node->idle_when_asked = 0;
-    else if (node->idle_when_asked <= 0)
-        node->idle_when_asked = scheduler_wall_s();
-    node->nassigned_when_asked = nassigned;
-    asking_begin(&asking, node, request);
-    asking_answer(&asking,
-                  node->idle_when_asked > 0 ? wire_float(node->idle_when_asked) : wire_nil());
+    asking_begin(&asking, self, request);
+    asking_answer(&asking, scheduler_check_idle(self));
 }
 
 static void progress(void *self, struct request *request)

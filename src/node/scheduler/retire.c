@@ -12,14 +12,15 @@ struct leaver {
 /* One request; `left` workers are still to be rescued. */
 struct retirement {
     struct scheduler_node *node;
-    struct request *request;
+    retired_fn *done;
+    void *self;
     struct list link;
     struct vector workers; /* of struct leaver */
     uint32_t left;
     bool closes;
 };
 
-/* Their identities, of which addresses are enough. */
+/* {address: identity} */
 static void answer(struct retirement *retirement)
 {
     struct scheduler_node *node = retirement->node;
@@ -29,14 +30,12 @@ static void answer(struct retirement *retirement)
     struct wire_builder builder = {.arena = &arena};
     struct wire_filling map = wire_begin_map(&builder, retirement->workers.count);
     for (size_t i = 0; i < retirement->workers.count; i++) {
-        const char *address = sched_worker_address(node->sched, leavers[i].worker);
-        struct wire_filling identity = wire_begin_map(&builder, 1);
-        wire_put(&identity, "type", wire_text("Worker"));
-        if (address)
-            wire_put_key(&map, wire_copy_text(&builder, address), wire_end_map(&identity));
+        struct wire_value one = sched_describe_worker(node->sched, &builder, leavers[i].worker);
+        if (one.count)
+            wire_put_key(&map, one.as.entries[0].key, one.as.entries[0].value);
     }
     struct wire_value reply = wire_end_map(&map);
-    request_reply(retirement->request, &reply);
+    retirement->done(retirement->self, &reply);
     arena_deinit(&arena);
 }
 
@@ -169,28 +168,36 @@ static void begin(struct retirement *retirement)
     }
 }
 
-void scheduler_retire_workers(void *self, struct request *request)
+dk_status scheduler_retire(struct scheduler_node *node, const struct wire_value *message,
+                           retired_fn *done, void *self, dk_error *err)
 {
-    struct scheduler_node *node = self;
-    const struct wire_value *message = request_message(request);
     struct retirement *retirement = memory_calloc(node->memory, sizeof(*retirement));
-    dk_error err = {0};
-    if (!retirement) {
-        (void)error_nomem(&err);
-        request_fail(request, &err);
-        return;
-    }
-    *retirement = (struct retirement){.node = node, .request = request};
+    if (!retirement)
+        return error_nomem(err);
+    *retirement = (struct retirement){.node = node, .done = done, .self = self};
     retirement->closes = scheduler_read_flag(wire_find(message, "close_workers"), false);
     vector_init(&retirement->workers, node->memory, sizeof(struct leaver));
-    if (read_workers(retirement, message, &err) != DK_OK) {
-        request_fail(request, &err);
+    dk_status status = read_workers(retirement, message, err);
+    if (status != DK_OK) {
         free_retirement(retirement);
-        return;
+        return status;
     }
     list_append(&node->retirements, &retirement->link);
     retirement->left = (uint32_t)retirement->workers.count + 1;
     begin(retirement);
     if (--retirement->left == 0)
         finish(retirement);
+    return DK_OK;
+}
+
+static void reply_retired(void *request, const struct wire_value *workers)
+{
+    request_reply(request, workers);
+}
+
+void scheduler_retire_workers(void *self, struct request *request)
+{
+    dk_error err = {0};
+    if (scheduler_retire(self, request_message(request), reply_retired, request, &err) != DK_OK)
+        request_fail(request, &err);
 }

@@ -25,6 +25,7 @@ struct scheduler_node_options {
     double python_timeout_s; /* it is given up when it is silent for so long */
     double idle_timeout_s;   /* closes when there was no work for so long; 0: never */
     bool recovers;           /* after a crash, cdask's peers wait for a restart at its address */
+    bool has_http_api;       /* the dashboard serves /api/v1 */
     bool is_validated;       /* checks the whole state after every event: for tests and debugging */
     /* A line for the log ("INFO", "distributed.scheduler", text). NULL: none. */
     void (*log)(void *self, const char *level, const char *name, const char *text);

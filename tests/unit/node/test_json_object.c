@@ -1,0 +1,46 @@
+/* Proves that the body of an HTTP request is read, or refused, also when memory runs out. */
+#include <string.h>
+
+#include "support/failing.h"
+
+#include "node/json_object.h"
+
+static struct wire_bytes bytes_of(const char *text)
+{
+    return (struct wire_bytes){text, strlen(text)};
+}
+
+static dk_status read_objects(struct memory *memory)
+{
+    static const char *const refused[] = {"", "[1]", "{\"n\": 1", "{\"a\": [[1]]}", "{} {}"};
+    struct arena arena;
+    struct wire_value object;
+    int64_t n = 0;
+    arena_init(&arena, memory);
+    dk_status status = json_object_read(
+        &arena, bytes_of("{\"n\":-2,\"workers\": [\"tcp:\\/\\/a:1\", \"7\"], \"x\": {}}"), &object,
+        NULL);
+    if (status == DK_OK) {
+        const struct wire_value *workers = wire_find(&object, "workers");
+        assert_true(wire_read_int(wire_find(&object, "n"), &n) && n == -2);
+        assert_int_equal(workers->count, 2);
+        assert_true(wire_text_is(&workers->as.items[0], "tcp://a:1"));
+        assert_true(wire_text_is(&workers->as.items[1], "7"));
+    }
+    for (size_t i = 0; i < sizeof(refused) / sizeof(*refused); i++)
+        assert_int_not_equal(json_object_read(&arena, bytes_of(refused[i]), &object, NULL), DK_OK);
+    arena_deinit(&arena);
+    return status;
+}
+
+static void test_objects(void **state)
+{
+    (void)state;
+    fail_each_allocation(read_objects);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_objects)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
