@@ -51,10 +51,10 @@ fuzz:    ## feed random bytes to every fuzzer, FUZZ_SECONDS each
 	    $$fuzzer -max_total_time=$(FUZZ_SECONDS) build/corpus/$${fuzzer##*/} || exit 1; \
 	done
 
-chaos:   ## kill workers at random under load, CHAOS_SECONDS long
+chaos:   ## kill workers and the scheduler during joins, sorts and writes, CHAOS_SECONDS long
 	@tools/bootstrap.sh check
 	@$(MAKE) --no-print-directory build
-	@python3 tests/chaos/chaos.py --seconds $(CHAOS_SECONDS)
+	@build/venv/bin/python tests/chaos/chaos.py --seconds $(CHAOS_SECONDS)
 
 sim:     ## simulate SIM_RUNS small clusters with faults, then 10,000 workers
 	@$(MAKE) --no-print-directory build
