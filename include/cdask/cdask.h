@@ -13,10 +13,12 @@
 #include <cdask/command.h>
 #include <cdask/context.h>
 #include <cdask/csv.h>
+#include <cdask/datasets.h>
 #include <cdask/diagnostics.h>
 #include <cdask/distinct.h>
 #include <cdask/distributed.h>
 #include <cdask/expressions.h>
+#include <cdask/external.h>
 #include <cdask/files.h>
 #include <cdask/frame.h>
 #include <cdask/graph.h>

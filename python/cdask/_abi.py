@@ -546,6 +546,39 @@ functions(
 dk_get_sync, dk_get_threads, dk_get_processes, dk_get_distributed = (
     dk_get((f"dk_get_{name}", release)) for name in ("sync", "threads", "processes", "distributed"))
 
+# external.h
+
+
+class dk_external_scheduler(Structure):
+    _fields_ = [("get", dk_get), ("nthreads", POINTER(c_int32)), ("memory_limits", POINTER(c_int64)), ("nworkers", c_size_t),
+                ("reserved", c_uint64 * 8)]
+
+
+class dk_packed(Structure):
+    pass
+
+
+packed_p = POINTER(dk_packed)
+dk_get_external = dk_get(("dk_get_external", release))
+
+functions(
+    keep,
+    dk_build_id=(c_char_p,),
+    dk_python_entry=(c_char_p,),
+    dk_graph_key=(dk_key, graph_p, dk_task_id),
+    dk_graph_arguments=(value_p, graph_p, dk_task_id, POINTER(c_size_t)),
+    dk_graph_annotations=(POINTER(dk_annotations), graph_p, dk_task_id),
+    dk_packed_parts=(POINTER(dk_part), packed_p, POINTER(c_size_t)),
+    dk_packed_free=(None, packed_p),
+)
+functions(
+    release,
+    dk_run_function=(dk_status, context_p, c_char_p, value_p, c_size_t, value_p, error_p),
+    dk_run_packed_task=(dk_status, context_p, dk_part, value_p, c_size_t, value_p, error_p),
+    dk_value_pack=(dk_status, context_p, dk_value, POINTER(packed_p), error_p),
+    dk_value_unpack=(dk_status, context_p, POINTER(dk_part), c_size_t, value_p, error_p),
+)
+
 # frame.h
 
 
@@ -698,6 +731,20 @@ functions(
     dk_stage_file=(dk_status, context_p, c_char_p, c_char_p, c_char_p, POINTER(c_char_p), error_p),
     dk_commit_file=(dk_status, context_p, c_char_p, c_char_p, c_bool, error_p),
 )
+
+# datasets.h
+
+
+class dk_random_column(Structure):
+    _fields_ = [("name", c_char_p), ("type", dk_type), ("mean", c_double), ("choices", dk_names), ("reserved", c_uint64 * 8)]
+
+
+class dk_timeseries_options(Structure):
+    _fields_ = [("divisions", POINTER(c_int64)), ("ndivisions", c_size_t), ("step_ns", c_int64), ("index_type", dk_type),
+                ("seed", c_uint64), ("columns", POINTER(dk_random_column)), ("ncolumns", c_size_t), ("reserved", c_uint64 * 16)]
+
+
+functions(keep, dk_timeseries=(dk_frame, context_p, POINTER(dk_timeseries_options)))
 
 # partitions.h
 

@@ -11,6 +11,7 @@
 #include "frame/plan/lower.h"
 #include "graph/context.h"
 #include "local/fork_guard.h"
+#include "node/client/kept.h"
 
 static dk_status choose_scheduler(dk_context *dk, const dk_options *options, dk_error *err)
 {
@@ -76,6 +77,7 @@ static dk_status fill(dk_context *dk, const dk_options *options, dk_error *err)
     DK_TRY(memory_budget_open(dk, options, err));
     DK_TRY(frame_register(dk, err));
     DK_TRY(isin_register(dk, err));
+    DK_TRY(kept_register(dk, err));
     DK_TRY(fork_guard(dk, err));
     const char *dashboard = options ? options->dashboard_address : NULL;
     return dashboard && *dashboard ? dk_serve_dashboard(dk, dashboard, err) : DK_OK;

@@ -1,4 +1,6 @@
 /* Computing frames and keeping what comes out, partition by partition. */
+#include <cdask/external.h>
+
 #include "frame/delayed.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
@@ -66,8 +68,8 @@ static dk_status run(struct persisting *persisting, dk_get get, const dk_graph *
     persisting->results = memory_calloc(dk->memory, nkeys * sizeof(*persisting->results));
     if (!persisting->results)
         return error_nomem(persisting->err);
-    persisting->on_cluster = get == dk->cluster_get;
-    if (persisting->on_cluster)
+    persisting->on_cluster = get == dk->cluster_get || get == dk_get_external;
+    if (get == dk->cluster_get)
         return dk->cluster_begin(dk, graph, persisting->keys.data, nkeys, options,
                                  persisting->results, persisting->err);
     dk_status status =

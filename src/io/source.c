@@ -6,10 +6,11 @@
 #include "io/ipc.h"
 #include "io/json.h"
 #include "io/parquet.h"
+#include "io/timeseries.h"
 
 /* Those that come from other processes are found here by their names. */
 static const struct source_type *const known_types[] = {&arrow_files, &csv_files, &json_files,
-                                                        &parquet_files};
+                                                        &parquet_files, &timeseries_rows};
 
 void source_init(struct source *source, const struct source_type *type)
 {

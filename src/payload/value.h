@@ -38,6 +38,14 @@ dk_status payload_pack_value(dk_context *dk, dk_value value, struct payload_valu
                              dk_error *err) DK_NODISCARD;
 void payload_value_deinit(struct payload_value *packed);
 
+/* The same in the form "cdask", whatever the value is. Small tables are copied into frame 0, for
+ * receivers in Python, where each frame costs more than the copy. */
+dk_status payload_pack_native(dk_context *dk, dk_value value, struct payload_value *out,
+                              dk_error *err) DK_NODISCARD;
+/* Reads the frames of that, and copies them.   Errors: as payload_unpack_value(). */
+dk_status payload_unpack_native(dk_context *dk, const struct wire_bytes *frames, size_t nframes,
+                                dk_value *out, dk_error *err) DK_NODISCARD;
+
 /* What goes in place of a value that cannot be packed: whoever unpacks it gets DK_ETYPE with this
  * text, and Python a TypeError.   Errors: DK_ENOMEM. */
 dk_status payload_pack_failure(dk_context *dk, const char *text, struct payload_value *out,

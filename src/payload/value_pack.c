@@ -74,17 +74,20 @@ static dk_status finish(struct payload_value *packed, const char *serializer,
     return DK_OK;
 }
 
-static dk_status pack_plain(struct payload_value *packed, dk_context *dk, bool ours, dk_error *err)
+enum plain_form { FORM_PICKLE, FORM_FRAMES, FORM_ONE_FRAME };
+
+static dk_status pack_plain(struct payload_value *packed, dk_context *dk, enum plain_form form,
+                            dk_error *err)
 {
     struct wire_value plain;
     struct vector none; /* all payload is in frames already */
     struct plain_packer packer = {.dk = dk,
                                   .arena = &packed->arena,
-                                  .frames = &packed->frames,
+                                  .frames = form == FORM_ONE_FRAME ? NULL : &packed->frames,
                                   .owned = &packed->owned,
                                   .err = err};
     DK_TRY(plain_pack(&packer, packed->value, &plain));
-    if (!ours)
+    if (form == FORM_PICKLE)
         return pickle_pack(&packed->bytes, &plain, err);
     vector_init(&none, dk->memory, sizeof(struct wire_bytes));
     return wire_pack(&packed->bytes, &none, &plain, err);
@@ -141,7 +144,7 @@ static dk_status pack_frames(struct payload_value *packed, dk_context *dk, dk_er
     else if (large_is(packed->value))
         DK_TRY(pack_large(packed, &first, err));
     else
-        DK_TRY(pack_plain(packed, dk, ours, err));
+        DK_TRY(pack_plain(packed, dk, ours ? FORM_FRAMES : FORM_PICKLE, err));
     return finish(packed, ours ? "cdask" : "pickle", first, err);
 }
 
@@ -167,6 +170,28 @@ dk_status payload_pack_value(dk_context *dk, dk_value value, struct payload_valu
 {
     init(out, dk, value);
     return end(out, pack_frames(out, dk, err), err);
+}
+
+#define OWN_FRAMES_NBYTES (512 << 10)
+
+/* Whether the value, or its average item, is worth frames of its own. */
+static bool has_large_items(dk_value value)
+{
+    size_t count = 0;
+    dk_value_items(value, &count);
+    return dk_value_nbytes(value) / (int64_t)(count ? count : 1) >= OWN_FRAMES_NBYTES;
+}
+
+dk_status payload_pack_native(dk_context *dk, dk_value value, struct payload_value *out,
+                              dk_error *err)
+{
+    init(out, dk, value);
+    dk_status status = vector_push(&out->frames) ? DK_OK : DK_ENOMEM;
+    if (status == DK_OK)
+        status = pack_plain(out, dk, has_large_items(value) ? FORM_FRAMES : FORM_ONE_FRAME, err);
+    if (status == DK_OK)
+        status = finish(out, "cdask", (struct wire_bytes){0}, err);
+    return end(out, status, err);
 }
 
 dk_status payload_pack_failure(dk_context *dk, const char *text, struct payload_value *out,

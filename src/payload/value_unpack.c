@@ -118,6 +118,14 @@ static dk_status read_cdask(struct reader *reader, const struct wire_payload *pa
     return plain_unpack(&unpacker, &plain, out);
 }
 
+/* A worker of Dask's sends our form inside a header of Dask's own. */
+static bool is_cdask(const struct wire_value *header)
+{
+    const struct wire_value *inner = wire_find(header, "sub-header");
+    return wire_text_is(wire_find(header, "serializer"), "cdask") ||
+           (inner && wire_text_is(wire_find(inner, "serializer"), "cdask"));
+}
+
 static dk_status read_msgpack(struct reader *reader, struct wire_bytes bytes, dk_value *out)
 {
     struct wire_value plain;
@@ -158,7 +166,7 @@ static dk_status read_frames(struct reader *reader, const struct wire_value *hea
     if (wire_text_is(serializer, "pickle"))
         return payload->nframes == 1 ? read_pickle(reader, payload->frames[0], out)
                                      : read_parts(reader, payload, out);
-    if (wire_text_is(serializer, "cdask"))
+    if (is_cdask(header))
         return read_cdask(reader, payload, out);
     if (wire_text_is(serializer, "dask"))
         return read_dask(reader, header, payload, out);
@@ -271,7 +279,7 @@ static bool is_dasks(const struct wire_value *header)
 {
     return wire_is_true(wire_find(header, "is-collection")) ||
            (wire_text_is(wire_find(header, "serializer"), "dask") &&
-            !wire_text_is(wire_find(header, "type"), "bytes"));
+            !wire_text_is(wire_find(header, "type"), "bytes") && !is_cdask(header));
 }
 
 /* The frames are lent for the call. */
@@ -356,4 +364,17 @@ dk_status payload_unpack_plain(dk_context *dk, const struct wire_value *from, dk
 {
     struct reader reader = {.dk = dk, .is_plain = true, .err = err};
     return unpack(&reader, from, out);
+}
+
+dk_status payload_unpack_native(dk_context *dk, const struct wire_bytes *frames, size_t nframes,
+                                dk_value *out, dk_error *err)
+{
+    struct reader reader = {.dk = dk, .err = err};
+    if (!nframes)
+        return damaged(&reader, "it has no frames");
+    arena_init(&reader.arena, dk->memory);
+    dk_status status =
+        read_cdask(&reader, &(struct wire_payload){.frames = frames, .nframes = nframes}, out);
+    arena_deinit(&reader.arena);
+    return status == DK_ENOMEM ? error_nomem(err) : status;
 }

@@ -111,25 +111,65 @@ dk_status pickle_expr_begin(struct vector *out)
     return pickler.failed ? DK_ENOMEM : DK_OK;
 }
 
+/* key: Task(key, */
+static dk_status begin_task(struct pickler *pickler, const struct wire_value *key)
+{
+    DK_TRY(pickler_key(pickler, key));
+    pickler_global(pickler, "dask._task_spec", "Task");
+    pickler_op(pickler, OP_MARK);
+    return pickler_key(pickler, key);
+}
+
+/* payload, TaskRef(dependency), ...) */
+static dk_status end_task(struct pickler *pickler, struct wire_bytes payload,
+                          const struct wire_value *dependencies, size_t ndependencies)
+{
+    pickler_string(pickler, OP_BINBYTES, payload);
+    for (size_t i = 0; i < ndependencies; i++) {
+        pickler_global(pickler, "dask._task_spec", "TaskRef");
+        pickler_op(pickler, OP_MARK);
+        DK_TRY(pickler_key(pickler, &dependencies[i]));
+        pickler_ops(pickler, OP_TUPLE, OP_REDUCE);
+    }
+    pickler_ops(pickler, OP_TUPLE, OP_REDUCE);
+    return pickler->failed ? error_nomem(pickler->err) : DK_OK;
+}
+
 dk_status pickle_expr_task(struct vector *out, const struct wire_value *key,
                            struct wire_bytes payload, const struct wire_value *dependencies,
                            size_t ndependencies, dk_error *err)
 {
     struct pickler pickler = {.out = out, .err = err};
-    DK_TRY(pickler_key(&pickler, key));
-    pickler_global(&pickler, "dask._task_spec", "Task");
-    pickler_op(&pickler, OP_MARK);
-    DK_TRY(pickler_key(&pickler, key));
+    DK_TRY(begin_task(&pickler, key));
     pickler_global(&pickler, "builtins", "bytes");
-    pickler_string(&pickler, OP_BINBYTES, payload);
-    for (size_t i = 0; i < ndependencies; i++) {
-        pickler_global(&pickler, "dask._task_spec", "TaskRef");
-        pickler_op(&pickler, OP_MARK);
-        DK_TRY(pickler_key(&pickler, &dependencies[i]));
-        pickler_ops(&pickler, OP_TUPLE, OP_REDUCE);
-    }
-    pickler_ops(&pickler, OP_TUPLE, OP_REDUCE);
-    return pickler.failed ? error_nomem(err) : DK_OK;
+    return end_task(&pickler, payload, dependencies, ndependencies);
+}
+
+/* Task(None, eval, source) */
+static dk_status put_evaluation(struct pickler *pickler, const char *source)
+{
+    struct wire_value none = wire_nil();
+    pickler_global(pickler, "dask._task_spec", "Task");
+    pickler_op(pickler, OP_MARK);
+    DK_TRY(pickler_value(pickler, &none));
+    pickler_global(pickler, "builtins", "eval");
+    pickler_text(pickler, source);
+    pickler_ops(pickler, OP_TUPLE, OP_REDUCE);
+    return DK_OK;
+}
+
+dk_status pickle_expr_python_task(struct vector *out, const struct wire_value *key,
+                                  const char *entry, const char *build, struct wire_bytes payload,
+                                  const struct wire_value *dependencies, size_t ndependencies,
+                                  dk_error *err)
+{
+    struct pickler pickler = {.out = out, .err = err};
+    DK_TRY(begin_task(&pickler, key));
+    pickler_global(&pickler, "toolz.functoolz", "apply");
+    DK_TRY(put_evaluation(&pickler, entry));
+    pickler_text(&pickler, build);
+    pickler_text(&pickler, "run_packed");
+    return end_task(&pickler, payload, dependencies, ndependencies);
 }
 
 dk_status pickle_expr_end(struct vector *out, const char *token)

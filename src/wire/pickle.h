@@ -47,6 +47,12 @@ dk_status pickle_expr_begin(struct vector *out) DK_NODISCARD;
 dk_status pickle_expr_task(struct vector *out, const struct wire_value *key,
                            struct wire_bytes payload, const struct wire_value *dependencies,
                            size_t ndependencies, dk_error *err) DK_NODISCARD;
+/* A task that Python's workers run, too: eval(entry)(build, "run_packed", payload, *dependencies).
+ * pickle_find_bytes() finds its payload as well. */
+dk_status pickle_expr_python_task(struct vector *out, const struct wire_value *key,
+                                  const char *entry, const char *build, struct wire_bytes payload,
+                                  const struct wire_value *dependencies, size_t ndependencies,
+                                  dk_error *err) DK_NODISCARD;
 dk_status pickle_expr_end(struct vector *out, const char *token) DK_NODISCARD;
 
 #endif

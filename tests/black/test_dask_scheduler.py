@@ -80,16 +80,16 @@ def test_callables_need_an_interpreter(scheduler):
             hosted.stop()
 
 
-def test_native_functions_need_native_workers(data):
-    """Dask's workers alone run nothing of ours."""
+def test_native_functions_on_dasks_workers(data):
+    """A C program needs no worker of cdask's where Dask's workers can import the package."""
     processes = [Process(DASK, "scheduler", "--host", "127.0.0.1", "--port", "0", "--no-dashboard")]
     try:
         address = processes[0].wait_for(r"Scheduler at:\s*(tcp://\S+)")[1]
         processes.append(Process(DASK, "worker", address, "--no-nanny", "--no-dashboard"))
         processes[-1].wait_for(r"Registered to:\s*(\S+)")
         done = demo(address, data)
-        assert done.returncode == 1
-        assert f"no worker is cdask's: start one with `cdask worker {address}`" in done.stderr
+        assert done.returncode == 0, done.stderr
+        assert "the same result, bit for bit" in done.stdout
     finally:
         for process in reversed(processes):
             process.stop()

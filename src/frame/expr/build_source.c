@@ -78,8 +78,7 @@ static dk_type index_type_in(const struct source *source, int32_t labels)
     return type_is_date(type) ? type_plain(type) : type;
 }
 
-/* Takes the source. */
-static dk_frame frame_of_source(dk_context *dk, struct source *source)
+dk_frame frame_of_source(dk_context *dk, struct source *source)
 {
     const char *labels_name = NULL;
     int32_t labels = source_labels(source, &labels_name);

@@ -4,6 +4,11 @@
 
 #include <cdask/frame.h>
 
+struct source;
+
+/* The frame of a source whose partitions are read. Takes the source; the expressions are locked. */
+dk_frame frame_of_source(dk_context *dk, struct source *source);
+
 /* dk_read_csv_list(), but whole numbers stay whole where some are missing. */
 dk_frame read_csv_whole(dk_context *dk, dk_names paths, const dk_csv_options *options);
 

@@ -1,5 +1,7 @@
 #include "frame/plan/job.h"
 
+#include <cdask/external.h>
+
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
@@ -102,7 +104,7 @@ static dk_status lower_all(struct job *job, dk_error *err)
 
 dk_status job_emit(struct job *job, dk_get get, dk_error *err)
 {
-    job->lowering.results_travel = get && get == job->dk->cluster_get;
+    job->lowering.results_travel = get && (get == job->dk->cluster_get || get == dk_get_external);
     if (dk_graph_new(job->dk, &job->graph) != DK_OK)
         return error_nomem(err);
     DK_TRY(lower_emit(&job->lowering, job->graph, err));

@@ -24,8 +24,12 @@ static dk_status refuse(dk_task *task, const dk_value *args, size_t nargs, dk_va
     const dk_future *kept = nargs ? dk_value_as_object(args[0], &future_object) : NULL;
     (void)task;
     (void)result;
-    if (!kept)
+    if (!nargs || args[0].kind != DK_KIND_OBJECT)
         return error_set(err, DK_ETYPE, "%s() was called with no result", CLUSTER_RESULT);
+    if (!kept)
+        return error_set(err, DK_EINVAL,
+                         "the data was persisted by another client than cdask's: compute it with "
+                         "that client, while it is open");
     return error_set(err, DK_EINVAL,
                      "%s is kept on the cluster at %s: compute it there, by the client that "
                      "persisted it, while that is open",

@@ -1,13 +1,17 @@
-/* Graphs for a scheduler in Python, which unpickles them: each task calls `bytes` with the native
- * payload, which cdask's workers find there. Python's own workers cannot run such a task, so tasks
- * may only go to workers that say they can: see PROTOCOL of distributed 2026, update-graph. */
+/* Graphs for a scheduler in Python, which unpickles them: see PROTOCOL of distributed 2026,
+ * update-graph. Every task contains the native payload, which cdask's workers find there. If the
+ * cluster has such workers, tasks ask for the resources that only they have. Otherwise they are
+ * calls into cdask's Python package, which Dask's workers run. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include <cdask/external.h>
+
 #include "base/error.h"
 #include "graph/annotations.h"
 #include "node/client/client.h"
+#include "node/client/runners.h"
 #include "payload/task.h"
 #include "wire/build.h"
 #include "wire/pack.h"
@@ -19,9 +23,46 @@
 struct extras {
     struct vector graph;       /* of char: the pickle of the expression */
     struct vector annotations; /* of char */
+    bool is_native;            /* the tasks are for cdask's own workers */
 };
 
-static dk_status pack_tasks(dk_client *client, struct vector *out,
+/* The keys whose results Dask passes to a task: those of its payload, in their order. Dependencies
+ * that are no arguments follow. */
+static dk_status list_inputs(const struct outgoing_task *task, struct arena *arena,
+                             struct wire_value **out, size_t *count, dk_error *err)
+{
+    struct wire_value payload;
+    DK_TRY(wire_unpack(arena, task->payload, &payload, err));
+    const struct wire_value *keys = &payload.as.items[2];
+    *count = keys->count + task->ndependencies;
+    *out = arena_alloc(arena, *count * sizeof(**out));
+    if (!*out)
+        return error_nomem(err);
+    if (keys->count >= task->ndependencies)
+        *count = keys->count;
+    for (size_t i = 0; i < *count; i++) {
+        struct wire_bytes key = i < keys->count ? (struct wire_bytes){keys->as.items[i].as.bytes,
+                                                                      keys->as.items[i].count}
+                                                : task->dependencies[i - keys->count];
+        DK_TRY(wire_unpack(arena, key, &(*out)[i], err));
+    }
+    return DK_OK;
+}
+
+static dk_status pack_task(struct vector *out, const struct outgoing_task *task, bool is_native,
+                           struct arena *arena, dk_error *err)
+{
+    struct wire_value key, *inputs = NULL;
+    size_t ninputs = 0;
+    DK_TRY(wire_unpack(arena, task->key, &key, err));
+    DK_TRY(list_inputs(task, arena, &inputs, &ninputs, err));
+    if (is_native)
+        return pickle_expr_task(out, &key, task->payload, inputs, ninputs, err);
+    return pickle_expr_python_task(out, &key, dk_python_entry(), dk_build_id(), task->payload,
+                                   inputs, ninputs, err);
+}
+
+static dk_status pack_tasks(dk_client *client, struct extras *extras,
                             const struct outgoing_task *tasks, size_t ntasks, struct arena *arena,
                             dk_error *err)
 {
@@ -30,20 +71,10 @@ static dk_status pack_tasks(dk_client *client, struct vector *out,
     uint64_t number = client->nsubmitted++;
     pthread_mutex_unlock(&client->lock);
     snprintf(token, sizeof(token), "%s-%" PRIu64, client->name, number);
-    DK_TRY(pickle_expr_begin(out));
-    for (size_t i = 0; i < ntasks; i++) {
-        const struct outgoing_task *task = &tasks[i];
-        struct wire_value key;
-        struct wire_value *dependencies =
-            arena_alloc(arena, task->ndependencies * sizeof(*dependencies));
-        if (!dependencies)
-            return error_nomem(err);
-        DK_TRY(wire_unpack(arena, task->key, &key, err));
-        for (size_t j = 0; j < task->ndependencies; j++)
-            DK_TRY(wire_unpack(arena, task->dependencies[j], &dependencies[j], err));
-        DK_TRY(pickle_expr_task(out, &key, task->payload, dependencies, task->ndependencies, err));
-    }
-    return pickle_expr_end(out, token);
+    DK_TRY(pickle_expr_begin(&extras->graph));
+    for (size_t i = 0; i < ntasks; i++)
+        DK_TRY(pack_task(&extras->graph, &tasks[i], extras->is_native, arena, err));
+    return pickle_expr_end(&extras->graph, token);
 }
 
 /* The same as sets and maps of keys: what is wanted, and in which order to run. */
@@ -67,9 +98,16 @@ static struct wire_value list_priorities(struct wire_builder *builder,
     return wire_end_map(&map);
 }
 
+static struct wire_value list_resources(struct wire_builder *builder, const dk_annotations *asked,
+                                        bool is_native, bool needs_python)
+{
+    return is_native ? client_python_resources(builder, asked, needs_python)
+                     : client_resources(builder, asked);
+}
+
 /* What all tasks ask for alike. */
 static struct wire_value describe(struct wire_builder *builder, const dk_annotations *asked,
-                                  bool needs_python)
+                                  bool is_native, bool needs_python)
 {
     struct wire_filling map = wire_begin_map(builder, 5);
     if (asked->priority)
@@ -80,7 +118,7 @@ static struct wire_value describe(struct wire_builder *builder, const dk_annotat
         wire_put(&map, "workers", client_workers(builder, asked));
         wire_put(&map, "allow_other_workers", wire_bool(asked->allow_other_workers));
     }
-    wire_put(&map, "resources", client_python_resources(builder, asked, needs_python));
+    wire_put(&map, "resources", list_resources(builder, asked, is_native, needs_python));
     return wire_end_map(&map);
 }
 
@@ -89,7 +127,7 @@ static struct wire_value describe(struct wire_builder *builder, const dk_annotat
 static struct wire_value describe_each(struct wire_builder *builder,
                                        const struct outgoing_task *tasks,
                                        const struct wire_value *keys, size_t ntasks,
-                                       const dk_annotations *all)
+                                       const dk_annotations *all, bool is_native)
 {
     struct wire_filling priority = wire_begin_map(builder, ntasks);
     struct wire_filling retries = wire_begin_map(builder, ntasks);
@@ -103,7 +141,7 @@ static struct wire_value describe_each(struct wire_builder *builder,
         wire_put_key(&retries, keys[i], wire_int(asked.retries));
         wire_put_key(&workers, keys[i], client_workers(builder, &asked));
         wire_put_key(&is_loose, keys[i], wire_bool(asked.allow_other_workers));
-        wire_put_key(&resources, keys[i], client_python_resources(builder, &asked, needs_python));
+        wire_put_key(&resources, keys[i], list_resources(builder, &asked, is_native, needs_python));
     }
     struct wire_filling map = wire_begin_map(builder, 5);
     wire_put(&map, "priority", wire_end_map(&priority));
@@ -114,14 +152,15 @@ static struct wire_value describe_each(struct wire_builder *builder,
     return wire_end_map(&map);
 }
 
-static dk_status pack_annotations(struct vector *out, struct wire_builder *builder,
+static dk_status pack_annotations(struct extras *extras, struct wire_builder *builder,
                                   const struct outgoing_task *tasks, size_t ntasks,
                                   const dk_annotations *all, dk_error *err)
 {
+    struct vector *out = &extras->annotations;
     if (!client_any_annotated(tasks, ntasks)) {
         dk_annotations asked = annotations_merge(NULL, all);
         struct wire_value described =
-            describe(builder, &asked, client_any_needs_python(tasks, ntasks));
+            describe(builder, &asked, extras->is_native, client_any_needs_python(tasks, ntasks));
         return builder->failed ? DK_ENOMEM : pickle_pack(out, &described, err);
     }
     struct wire_value *keys = arena_alloc(builder->arena, ntasks * sizeof(*keys));
@@ -129,7 +168,8 @@ static dk_status pack_annotations(struct vector *out, struct wire_builder *build
         return DK_ENOMEM;
     for (size_t i = 0; i < ntasks; i++)
         DK_TRY(wire_unpack(builder->arena, tasks[i].key, &keys[i], err));
-    struct wire_value described = describe_each(builder, tasks, keys, ntasks, all);
+    struct wire_value described =
+        describe_each(builder, tasks, keys, ntasks, all, extras->is_native);
     return builder->failed ? DK_ENOMEM : pickle_lookups(out, &described, err);
 }
 
@@ -188,8 +228,8 @@ static dk_status send_graph(dk_client *client, struct wire_builder *builder, str
     struct made_payload graph;
     struct wire_entry header[] = {{wire_text("serializer"), wire_text("pickle")},
                                   {wire_text("writeable"), wire_array(NULL, 0)}};
-    DK_TRY(pack_tasks(client, &extras->graph, tasks, ntasks, builder->arena, err));
-    DK_TRY(pack_annotations(&extras->annotations, builder, tasks, ntasks, all, err));
+    DK_TRY(pack_tasks(client, extras, tasks, ntasks, builder->arena, err));
+    DK_TRY(pack_annotations(extras, builder, tasks, ntasks, all, err));
     struct wire_bytes frame = {extras->graph.data, extras->graph.count};
     DK_TRY(payload_make(client->memory, header, 2, &frame, 1, CODEC_NONE, &graph, err));
     dk_status status =
@@ -204,7 +244,7 @@ dk_status client_send_python_graph(dk_client *client, const struct outgoing_task
                                    const dk_annotations *all, dk_error *err)
 {
     struct arena arena;
-    struct extras extras;
+    struct extras extras = {.is_native = client_has_native_workers(client)};
     arena_init(&arena, client->memory);
     vector_init(&extras.graph, client->memory, 1);
     vector_init(&extras.annotations, client->memory, 1);

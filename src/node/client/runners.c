@@ -1,11 +1,24 @@
 /* Whether a scheduler in Python has workers that run tasks of ours. It would hold what none of them
  * can run until one comes, without a word; our own scheduler says so at once, and so do we. */
+#include "node/client/runners.h"
+
 #include "base/error.h"
 #include "base/text.h"
-#include "node/client/client.h"
 #include "payload/task.h"
 
-enum { RUN_NATIVE = 1, RUN_PYTHON = 2 };
+enum { RUN_NATIVE = 1, RUN_PYTHON = 2, RUN_IN_DASK = 4 };
+
+bool client_has_native_workers(dk_client *client)
+{
+    return atomic_load(&client->runners) & RUN_NATIVE;
+}
+
+/* Dask's workers import cdask and run all tasks, unless the tasks ask for cdask's own workers. */
+static bool can_run(const dk_client *client, unsigned seen, unsigned needed)
+{
+    return (seen & needed) == needed ||
+           (seen == RUN_IN_DASK && client->scheduler.dialect != DIALECT_2022);
+}
 
 static unsigned needed_by(const struct outgoing_task *tasks, size_t ntasks)
 {
@@ -18,7 +31,7 @@ static unsigned runs_of(const struct wire_value *worker)
     const struct wire_value *resources = wire_find(worker, "resources");
     unsigned native = resources && wire_find(resources, RESOURCE_NATIVE) ? RUN_NATIVE : 0;
     unsigned python = resources && wire_find(resources, RESOURCE_PYTHON) ? RUN_PYTHON : 0;
-    return native | python;
+    return native ? native | python : RUN_IN_DASK;
 }
 
 static dk_status ask_for_workers(dk_client *client, struct message *answer, dk_error *err)
@@ -54,7 +67,7 @@ dk_status client_check_runners(dk_client *client, const struct outgoing_task *ta
 {
     struct message answer;
     unsigned needed = needed_by(tasks, ntasks), seen = atomic_load(&client->runners);
-    if (!ntasks || (seen & needed) == needed)
+    if (!ntasks || can_run(client, seen, needed))
         return DK_OK;
     DK_TRY(ask_for_workers(client, &answer, err));
     const struct wire_value *workers = wire_find(&answer.root, "workers");
@@ -63,7 +76,7 @@ dk_status client_check_runners(dk_client *client, const struct outgoing_task *ta
         seen |= runs_of(&workers->as.entries[i].value);
     message_deinit(&answer);
     atomic_fetch_or(&client->runners, seen);
-    if (!nworkers || (seen & needed) == needed)
+    if (!nworkers || can_run(client, seen, needed))
         return DK_OK;
     return refuse(client, tasks, needed, nworkers, err);
 }

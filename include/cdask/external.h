@@ -1,0 +1,97 @@
+/* Running the library's tasks under an external scheduler, such as Dask's, whose workers are other
+ * processes that have loaded the same build of the library.
+ *
+ * The client reads the tasks of a graph and submits them in the scheduler's own form. A worker
+ * calls dk_run_function() for each. Arguments and results travel as packed values.
+ * Thread: any, also several at once, for all functions here. */
+#ifndef CDASK_EXTERNAL_H
+#define CDASK_EXTERNAL_H
+
+#include <cdask/graph.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Returns the version and a hash of the library's sources, such as "0.1.0+5f0c9a7e12ab". Tasks and
+ * packed values mean the same only to libraries with equal ids. */
+DK_API const char *dk_build_id(void);
+
+/* Returns a Python expression whose value is the function that runs tasks on a worker of Dask's.
+ * Where cdask cannot be imported, it raises an ImportError that says what to install. It is source
+ * text so that a scheduler without cdask can unpickle the tasks. */
+DK_API const char *dk_python_entry(void);
+
+/* ---- the client ---- */
+
+/* An external scheduler, and what plans may know of its workers. */
+typedef struct dk_external_scheduler {
+    dk_get get;                   /* submits a graph; it is called once for a computation */
+    const int32_t *nthreads;      /* of each worker */
+    const int64_t *memory_limits; /* of each worker, in bytes; 0: it has none */
+    size_t nworkers;              /* length of both; 0: nothing is known */
+    uint64_t reserved[8];
+} dk_external_scheduler;
+
+/* Passes the graph on to the dk_external_scheduler that `options->caller` points to. Dataframes
+ * that are computed with this `get` are planned for a cluster. Under dk_persist() the results may
+ * be any objects that stand for results on that cluster; each comes back in later graphs as the
+ * only argument of a task that calls "cluster.result". Errors: DK_EINVAL (there is no such
+ * scheduler), and those of its `get`. */
+DK_API dk_status dk_get_external(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                                 size_t nkeys, const dk_get_options *options, dk_value *results,
+                                 dk_error *err) DK_NODISCARD;
+
+/* Returns the key of `task`.   Ownership: the name is borrowed from the graph. */
+DK_API dk_key dk_graph_key(const dk_graph *graph, dk_task_id task);
+/* Returns the arguments of `task`, `*count` of them; those of DK_KIND_TASK stand for results.
+ * Ownership: borrowed from the graph. */
+DK_API const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task, size_t *count);
+/* Returns what dk_graph_annotate() has said of `task`, or NULL.
+ * Ownership: borrowed from the graph. */
+DK_API const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task);
+
+/* ---- the worker ---- */
+
+/* Calls a registered function in the calling thread, as a task.
+ * Ownership: borrows the arguments; `*result` is the caller's.
+ * Blocks: until the function returns.
+ * Errors: DK_EKEY (there is no such function), DK_EINVAL (an argument is of DK_KIND_TASK), and what
+ * the function returns. */
+DK_API dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *args,
+                                 size_t nargs, dk_value *result, dk_error *err) DK_NODISCARD;
+
+/* The same for a task that a dk_client has sent to Dask's scheduler: `task` is its bytes, and
+ * `inputs` are the results that follow them among the arguments of Dask's task.
+ * Blocks: until the function returns.
+ * Errors: also DK_EPARSE (the bytes are no task), DK_EINVAL (it needs more inputs). */
+DK_API dk_status dk_run_packed_task(dk_context *dk, dk_part task, const dk_value *inputs,
+                                    size_t ninputs, dk_value *result, dk_error *err) DK_NODISCARD;
+
+/* ---- values as bytes ---- */
+
+/* A value in parts of bytes. The buffers of large tables are parts themselves, not copies. */
+typedef struct dk_packed dk_packed;
+
+/* Ownership: borrows `value`; the caller frees `*out` with dk_packed_free().
+ * Errors: DK_ENOTSUP (an object cannot leave its process), DK_EINVAL (nested too deeply; of
+ * DK_KIND_TASK), DK_EOVERFLOW (a string beyond 4 GiB), what packing an object returns, DK_ENOMEM.
+ */
+DK_API dk_status dk_value_pack(dk_context *dk, dk_value value, dk_packed **out,
+                               dk_error *err) DK_NODISCARD;
+/* Returns the parts, `*count` of them and at least one.   Ownership: borrowed from `packed`. */
+DK_API const dk_part *dk_packed_parts(const dk_packed *packed, size_t *count);
+/* NULL is ignored. */
+DK_API void dk_packed_free(dk_packed *packed);
+
+/* Makes the value from its parts again. They may be any bytes.
+ * Ownership: copies the parts; `*out` is the caller's.
+ * Errors: DK_EPARSE (they are damaged), DK_ENOTSUP (an object's type is not registered here), what
+ * unpacking an object returns, DK_ENOMEM. */
+DK_API dk_status dk_value_unpack(dk_context *dk, const dk_part *parts, size_t nparts, dk_value *out,
+                                 dk_error *err) DK_NODISCARD;
+
+#ifdef __cplusplus
+}
+#endif
+#endif

@@ -1,0 +1,84 @@
+"""Runs cdask's tasks in a worker of Dask's. Tasks reach enter() through dk_python_entry()."""
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import pickle
+import sys
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import _abi, _native_value, _tasks, _values
+from ._native_value import NativeValue
+from ._warnings import Told
+
+BUILD = _abi.dk_build_id().decode()
+
+
+def enter(build: str, verb: str, *arguments: Any) -> Any:
+    """Calls one of VERBS for a client. Its first parameter must stay: every release has to recognize every other."""
+    if build != BUILD:
+        raise RuntimeError(f"the client has cdask {build}, and this worker has cdask {BUILD} at {_abi.PATH}: pip install the "
+                           "same build on the client and on every worker, and restart the workers")
+    _tasks.begin()
+    _native_value.register_with_dask()
+    try:
+        with Told():
+            return VERBS[verb](*arguments)
+    except _tasks.Reschedule:
+        if "distributed" in sys.modules:
+            raise sys.modules["distributed"].Reschedule from None
+        raise
+
+
+def result_of(inputs: Sequence[Any], run: Callable[[list[Any], Any], None]) -> Any:
+    """What run(values of the inputs, where the result goes) computes."""
+    values: list[Any] = []
+    result = _abi.dk_value()
+    with contextlib.ExitStack() as stack:
+        stack.callback(_values.drop, values)
+        values.extend(map(_native_value.value_of, inputs))
+        run(values, ctypes.byref(result))
+        values.append(result)
+        return _tasks._awaited(_native_value.object_of(result))
+
+
+def run_packed(task: bytes, *inputs: Any) -> Any:
+    """A task of cdask's client."""
+    def run(values: list[Any], result: Any) -> None:
+        _native_value.call(_abi.dk_run_packed_task, _abi.dk_part(*_values._place_of(task)),
+                           (_abi.dk_value * len(values))(*values), len(values), result)
+    return result_of(inputs, run)
+
+
+def run_function(function: str, constants: NativeValue | tuple[bytes, ...], positions: Sequence[int], *inputs: Any) -> Any:
+    """A task of Dask's client. `constants` is the list of all arguments, in which the inputs have the `positions`."""
+    held = constants if isinstance(constants, NativeValue) else _native_value.unpacked(*constants)
+    count = ctypes.c_size_t()
+    items = _abi.dk_value_items(held.value, ctypes.byref(count))
+    arguments = (_abi.dk_value * count.value)(*items[:count.value])
+
+    def run(values: list[Any], result: Any) -> None:
+        for position, value in zip(positions, values, strict=True):
+            arguments[position] = value
+        _native_value.call(_abi.dk_run_function, function.encode(), arguments, len(arguments), result)
+    return result_of(inputs, run)
+
+
+def as_table(partition: Any) -> NativeValue:
+    """A persisted partition. cdask's own workers hand tables to Dask's tasks as pandas objects."""
+    return partition if type(partition) is NativeValue else NativeValue(_values.partition_value(partition))
+
+
+def finish(description: bytes, partitions: Sequence[NativeValue]) -> Any:
+    """What compute() returns for a collection, from its partitions."""
+    return pickle.loads(description).of([part.value for part in partitions]).compute(scheduler="sync")
+
+
+def convert(description: bytes, function: bytes, partition: NativeValue) -> Any:
+    """What a function makes of a partition, such as the chunk of an array."""
+    work, args = pickle.loads(function)
+    return work(finish(description, [partition]), *args)
+
+
+VERBS: dict[str, Callable[..., Any]] = {verb.__name__: verb for verb in (run_packed, run_function, as_table, finish, convert)}

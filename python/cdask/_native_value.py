@@ -1,0 +1,128 @@
+"""Tables and other values of the library as Python objects, which Dask's workers can measure, send and spill."""
+from __future__ import annotations
+
+import ctypes
+import functools
+import pickle
+import sys
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import _abi, _context, _errors, _exceptions, _tasks, _values
+
+CONTAINERS = (_abi.DK_KIND_TABLE, _abi.DK_KIND_LIST, _abi.DK_KIND_MAP)
+
+
+def call(function: Callable[..., int], *arguments: Any) -> None:
+    """Calls a function of the library that may call Python code. An exception of that code is raised as itself."""
+    error = _abi.dk_error()
+    status = function(_context.current(), *arguments, ctypes.byref(error))
+    problem = _exceptions.take(error.message.decode(errors="replace")) if status == _abi.DK_ETASK else None
+    if problem is None:
+        return _errors.check(status, error)
+    try:
+        raise problem
+    finally:
+        del problem  # its traceback refers to this frame
+
+
+class NativeValue:
+    """Owns a reference of a dk_value."""
+
+    __slots__ = ("value", "__weakref__")
+
+    def __init__(self, value: Any) -> None:
+        self.value = value
+
+    def __del__(self, is_open: Any = _context.is_open, unref: Any = _abi.dk_value_unref) -> None:
+        if is_open():
+            unref(self.value)
+
+    @property
+    def nbytes(self) -> int:
+        return int(_abi.dk_value_nbytes(self.value))
+
+    def __sizeof__(self) -> int:
+        return object.__sizeof__(self) + self.nbytes
+
+    def __repr__(self) -> str:
+        return f"<cdask {_abi.dk_kind_name(self.value.kind).decode()} of {self.nbytes} bytes>"
+
+    def parts(self) -> list[memoryview]:
+        """The packed value. Large buffers are not copied."""
+        packed, count = Packed(self.value), ctypes.c_size_t()
+        parts = _abi.dk_packed_parts(packed.handle, ctypes.byref(count))
+        return [packed.view(parts[i]) for i in range(count.value)]
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        return unpacked, tuple(map(pickle.PickleBuffer if protocol >= 5 else bytes, self.parts()))
+
+
+class Packed:
+    """Owns a dk_packed."""
+
+    def __init__(self, value: Any) -> None:
+        self.handle = _abi.packed_p()
+        call(_abi.dk_value_pack, value, ctypes.byref(self.handle))
+
+    def __del__(self, is_open: Any = _context.is_open, free: Any = _abi.dk_packed_free) -> None:
+        if is_open():
+            free(self.handle)
+
+    def view(self, part: Any) -> memoryview:
+        if not part.nbytes:
+            return memoryview(b"")
+        array: Any = (ctypes.c_char * part.nbytes).from_address(part.data)
+        array.owner = self
+        return memoryview(array).cast("B").toreadonly()
+
+
+def unpacked(*parts: Any) -> NativeValue:
+    _tasks.begin()
+    places = (_abi.dk_part * len(parts))(*(_abi.dk_part(*_values._place_of(part)) for part in parts))
+    value = _abi.dk_value()
+    call(_abi.dk_value_unpack, places, len(parts), ctypes.byref(value))
+    return NativeValue(value)
+
+
+def object_of(value: Any) -> Any:
+    """The Python object for a borrowed value. Tables stay tables."""
+    kind = value.kind
+    if kind == _abi.DK_KIND_OBJECT:
+        address = _abi.dk_value_as_object(value, _values.OBJECT)
+        if address:
+            return _values.object_at(address)
+    elif kind not in CONTAINERS:
+        return _values.python_of(value)
+    return NativeValue(_abi.dk_value_ref(value))
+
+
+def value_of(thing: Any) -> Any:
+    """The reverse. The caller owns the reference."""
+    return _abi.dk_value_ref(thing.value) if type(thing) is NativeValue else _values.value_of(thing)
+
+
+def register_with_dask() -> None:
+    """Makes Dask's processes exchange these values in the form that cdask's own clients and workers use."""
+    if "distributed" in sys.modules:
+        _register()
+
+
+@functools.cache
+def _register() -> None:
+    from distributed.protocol import dask_deserialize, dask_serialize, register_serialization_family
+
+    def dumps(thing: Any) -> tuple[dict[str, str], Sequence[Any]]:
+        if type(thing) is not NativeValue:
+            raise NotImplementedError
+        return {"serializer": "cdask"}, thing.parts()
+
+    def loads(header: Any, frames: Sequence[Any]) -> NativeValue:
+        return unpacked(*frames)
+
+    dask_serialize.register(NativeValue)(dumps)
+    dask_deserialize.register(NativeValue)(loads)
+    register_serialization_family("cdask", dumps, loads)
+
+
+register_with_dask()  # a worker that receives such a value imports this module first

@@ -1,0 +1,60 @@
+/* What an external scheduler needs of a graph, and running one task for it. */
+#include "graph/external.h"
+
+#include "graph/graph.h"
+#include "graph/task.h"
+
+dk_status dk_get_external(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                          size_t nkeys, const dk_get_options *options, dk_value *results,
+                          dk_error *err)
+{
+    DK_TRY(context_check(dk, err));
+    const dk_external_scheduler *scheduler = options ? options->caller : NULL;
+    if (!scheduler || !scheduler->get)
+        return error_set(err, DK_EINVAL,
+                         "dk_get_external: the options' `caller` must point to a "
+                         "dk_external_scheduler with a `get`");
+    return scheduler->get(dk, graph, keys, nkeys, options, results, err);
+}
+
+void external_describe_cluster(const dk_get_options *options, struct cluster_shape *out)
+{
+    const dk_external_scheduler *scheduler = options ? options->caller : NULL;
+    *out = (struct cluster_shape){0};
+    for (size_t i = 0; scheduler && i < scheduler->nworkers; i++)
+        cluster_shape_add(out, scheduler->nthreads[i], scheduler->memory_limits[i]);
+}
+
+dk_key dk_graph_key(const dk_graph *graph, dk_task_id task)
+{
+    const struct task *found = graph_task(graph, task.id);
+    return dk_key_at(graph_name(graph, found), found->index);
+}
+
+const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task, size_t *count)
+{
+    const struct task *found = graph_task(graph, task.id);
+    *count = found->nargs;
+    return graph_args(graph, found);
+}
+
+const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task)
+{
+    return graph_annotations(graph, task.id);
+}
+
+dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *args, size_t nargs,
+                          dk_value *result, dk_error *err)
+{
+    DK_TRY(context_check(dk, err));
+    dk_task task = {.context = dk, .function = registry_find(&dk->registry, function)};
+    if (!task.function)
+        return error_set(err, DK_EKEY, "no function '%s' is registered here", function);
+    for (size_t i = 0; i < nargs; i++) {
+        if (args[i].kind == DK_KIND_TASK)
+            return error_set(err, DK_EINVAL, "%s: argument %zu is a task: pass its result",
+                             function, i);
+    }
+    dk_error unwanted = {0}; /* task functions rely on having one */
+    return task.function->call(&task, args, nargs, result, err ? err : &unwanted);
+}
