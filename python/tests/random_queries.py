@@ -13,6 +13,7 @@ import pandas as pd
 import cdask.dataframe as dd
 
 WORDS = ["ant", "bee", "beetle", "beetles and bugs", "beetles and moths", "cat", ""]
+LATEST = pd.Timestamp("2200-01-01")
 ROWS_MAX = 3000
 
 
@@ -249,7 +250,11 @@ def merge_in_order(left, right, how, keys):
         matched = numbered.merge(right[keys["right_on"]].drop_duplicates(), **keys).position_x
         kept = left[np.isin(np.arange(len(left)), matched) == (how == "leftsemi")].reset_index(drop=True)
         return kept if how == "leftsemi" else kept.merge(right, how="left", **keys)
-    joined = numbered.merge(right.assign(position_y=np.arange(len(right))), how=how, **keys)
+    sides = [numbered, right.assign(position_y=np.arange(len(right)))]
+    # An outer join has null timestamps last here, like other null keys. pandas has them first.
+    times = [[name for name in keys[on] if name[0] == "t" and how == "outer"] for on in ("left_on", "right_on")]
+    joined = pd.merge(*(side.fillna(dict.fromkeys(names, LATEST)) for side, names in zip(sides, times)), how=how, **keys)
+    joined = joined.assign(**{name: joined[name].mask(joined[name] == LATEST) for names in times for name in names})
     positions = ["position_x", "position_y"]
     if how != "outer":
         joined = joined.sort_values(positions[::-1] if how == "right" else positions, ignore_index=True)
