@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/plain.h"
+#include "base/traffic.h"
 
 static void *resize_by_malloc(void *self, void *ptr, size_t old_nbytes, size_t new_nbytes)
 {
@@ -28,12 +29,24 @@ static void *resize_by_malloc(void *self, void *ptr, size_t old_nbytes, size_t n
 #define HAS_BULK true
 #endif
 
+/* Few files need to know what is beside the account. */
+struct ledger {
+    struct memory memory;
+    struct traffic traffic;
+};
+
+struct traffic *memory_traffic(struct memory *memory)
+{
+    return &((struct ledger *)memory)->traffic;
+}
+
 struct memory *memory_new(const dk_allocator *allocator, int64_t limit)
 {
     dk_allocator chosen = allocator ? *allocator : (dk_allocator){resize_by_malloc, NULL};
-    struct memory *memory = chosen.resize(chosen.self, NULL, 0, sizeof(*memory));
+    struct memory *memory = chosen.resize(chosen.self, NULL, 0, sizeof(struct ledger));
     if (!memory)
         return NULL;
+    *memory_traffic(memory) = (struct traffic){0};
     memory->allocator = chosen;
     atomic_init(&memory->current, 0);
     atomic_init(&memory->peak, 0);
@@ -56,7 +69,7 @@ static void release(struct memory *memory)
     disk_deinit(&memory->disk);
     bulk_deinit(&memory->bulk);
     dk_allocator allocator = memory->allocator;
-    allocator.resize(allocator.self, memory, sizeof(*memory), 0);
+    allocator.resize(allocator.self, memory, sizeof(struct ledger), 0);
 }
 
 void memory_close(struct memory *memory)

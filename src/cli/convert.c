@@ -14,9 +14,11 @@
 
 #include "base/plain.h"
 #include "base/time.h"
+#include "base/traffic.h"
 #include "cli/convert_csv.h"
 #include "cli/convert_dataset.h"
 #include "cli/convert_loss.h"
+#include "cli/convert_remote.h"
 #include "cli/convert_words.h"
 #include "frame/expr/build_source.h"
 #include "graph/context.h"
@@ -30,7 +32,7 @@ static const char usage[] =
     "  Parquet     .parquet .parq .pq     Arrow       .arrow .feather .ipc .arrows (a stream)\n"
     "Extensions may be in any case; .tsv has tabs. IN may be a quoted glob or a folder. CSV and\n"
     "JSON may be compressed. A failure leaves OUT as it was. Memory is needed for a few blocks\n"
-    "of the files, however large they are.\n"
+    "of the files, however large they are. IN and OUT may be s3:// URLs, and IN http(s)://.\n"
     "\n"
     "  --from FORMAT       format of IN, if its extension does not say: csv, json, parquet, arrow\n"
     "  --to FORMAT         format of OUT: one of these, tsv or arrows\n"
@@ -38,6 +40,8 @@ static const char usage[] =
     "  --columns A,B,...   keep these columns, in this order\n"
     "  --sample            infer the types of CSV columns from a sample, not from all rows\n"
     "  --threads N         number of threads (default: one per CPU)\n"
+    "  --storage NAME=VALUE  an option for URLs, such as anon=true, profile=NAME or\n"
+    "                      endpoint_url=URL (default: the AWS_* variables and ~/.aws)\n"
     "  --force             replace OUT if it exists\n"
     "  --quiet             print errors only\n"
     "  --help              this text\n"
@@ -61,6 +65,8 @@ struct command {
     char *columns; /* cut at its commas when they are chosen */
     struct convert_dataset dataset;
     struct convert_csv csv;
+    struct convert_remote remote;
+    dk_context *dk;
     bool is_dataset;
     bool is_sampled;
     int32_t nthreads;
@@ -131,6 +137,8 @@ static bool parse_option(int option, char *value, struct command *command)
         return command->is_sampled = true;
     case 'n':
         return parse_threads(value, &command->nthreads);
+    case 's':
+        return convert_remote_parse(&command->remote, value);
     case 'F':
         return command->force = true;
     case 'q':
@@ -156,6 +164,7 @@ static bool parse_command(int argc, char **argv, struct command *command)
                                           {"metadata-file", no_argument, NULL, 'm'},
                                           {"sample", no_argument, NULL, 'S'},
                                           {"threads", required_argument, NULL, 'n'},
+                                          {"storage", required_argument, NULL, 's'},
                                           {"force", no_argument, NULL, 'F'},
                                           {"quiet", no_argument, NULL, 'q'},
                                           {"help", no_argument, NULL, 'h'}};
@@ -249,6 +258,33 @@ static bool look_into(const char *path, int depth, enum format *found)
     return is_same;
 }
 
+/* Of a remote folder, while it is listed. */
+struct formats {
+    enum format found;
+    bool differ;
+};
+
+static void note_format(void *self, const char *url)
+{
+    struct formats *formats = self;
+    enum format format = format_of(url);
+    formats->differ |= format && formats->found && formats->found != format;
+    formats->found = format ? format : formats->found;
+}
+
+static dk_status find_remote_format(dk_context *dk, const char *url, enum format *out,
+                                    dk_error *err)
+{
+    struct fs_path path; /* without a query */
+    struct formats formats = {
+        format_of(fs_format(&path, "%.*s", (int)strcspn(url, *url == 'h' ? "?#" : ""), url)),
+        false};
+    if (!formats.found)
+        DK_TRY(dk_list_files(dk, DK_NAMES(url), DK_NAMES(""), note_format, &formats, err));
+    *out = formats.differ ? FROM_NAME : formats.found;
+    return DK_OK;
+}
+
 /* What the names say of the files that are read; FROM_NAME: nothing, or different things. */
 static enum format find_format(const char *path)
 {
@@ -315,10 +351,12 @@ static void show_progress(void *self, int32_t done, int32_t npartitions)
     static const char bar[] = "########################################";
     const int width = (int)sizeof(bar) - 1;
     const struct command *command = self;
-    fprintf(stderr, "\r[%-*.*s] | %3d%% Completed | %.1f s", width,
+    char traffic[TRAFFIC_TEXT_MAX];
+    fprintf(stderr, "\r[%-*.*s] | %3d%% Completed | %.1f s%s", width,
             (int)((int64_t)done * width / npartitions), bar,
             (int)((int64_t)done * 100 / npartitions),
-            (double)(time_now_ns() - command->begin_ns) / 1e9);
+            (double)(time_now_ns() - command->begin_ns) / 1e9,
+            traffic_describe(command->dk->memory, (dk_traffic){0}, traffic));
     if (done == npartitions)
         fprintf(stderr, "\r\033[K");
 }
@@ -336,7 +374,10 @@ static void report(const struct command *command, int64_t nrows, int64_t nfiles)
                (long long)nfiles, nfiles == 1 ? "" : "s", seconds);
     else
         printf("%s: %lld rows, %.1f MB in %.1f s\n", command->out, (long long)nrows,
-               (double)fs_stat(path.text).nbytes / 1e6, seconds);
+               (double)(fs_is_url(path.text) ? dk_context_traffic(command->dk).nbytes_written
+                                             : fs_stat(path.text).nbytes) /
+                   1e6,
+               seconds);
 }
 
 static void fail(const struct command *command, const char *message)
@@ -355,8 +396,10 @@ static void warn(void *self, const char *text)
 static int convert(dk_context *dk, struct command *command, enum format format)
 {
     dk_error err = {0};
-    dk_compute_options compute = {
-        .scheduler = "threads", .run.num_workers = command->nthreads, .error = &err};
+    dk_compute_options compute = {.scheduler = "threads",
+                                  .run.num_workers = command->nthreads,
+                                  .run.cancel = &command->remote.cancel,
+                                  .error = &err};
     int64_t nrows = 0, nfiles = 0;
     dk_frame frame = open_files(dk, command, format);
     dk_status status = command->columns ? choose_columns(command->columns, &frame, &err) : DK_OK;
@@ -381,11 +424,18 @@ static bool check_out(const struct command *command)
 {
     struct fs_path path;
     enum fs_kind kind = FS_NONE;
-    if (fs_resolve(command->out, &path, &kind) != 0 || kind == FS_NONE || kind == FS_STREAM)
+    bool may_exist = command->is_dataset ? command->dataset.append || command->dataset.overwrite
+                                         : command->force;
+    bool is_remote = fs_is_url(command->out);
+    if (fs_resolve(command->out, &path, &kind) != 0)
+        return true;
+    if (is_remote && !may_exist &&
+        !convert_remote_find(command->dk, path.text, command->is_dataset, &kind))
+        return false;
+    if (kind == FS_NONE || kind == FS_STREAM)
         return true;
     if (command->is_dataset)
-        return kind != FS_FOLDER || command->dataset.append || command->dataset.overwrite ||
-               convert_is_empty(path.text) ||
+        return kind != FS_FOLDER || may_exist || (!is_remote && convert_is_empty(path.text)) ||
                complain("OUT:", command->out, "has files already: give --append or --overwrite");
     if (kind == FS_FOLDER)
         return complain(
@@ -402,11 +452,31 @@ static bool explain_foreign(const char *path)
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0)
         return false;
-    bool is_foreign = foreign_refuse_file(path, fd, EXPECT_ANY, &err) != DK_OK;
+    struct fs_input input = {.fd = fd, .nbytes = lseek(fd, 0, SEEK_END)};
+    bool is_foreign = foreign_refuse_file(path, input, EXPECT_ANY, &err) != DK_OK;
     close(fd);
     if (is_foreign)
         convert_print_message(err.message);
     return is_foreign;
+}
+
+static int check_and_convert(struct command *command)
+{
+    const char *first = command->in[0];
+    dk_error err = {0};
+    enum format format = command->from;
+    if (!format && !fs_is_url(first))
+        format = find_format(first);
+    else if (!format && find_remote_format(command->dk, first, &format, &err) != DK_OK)
+        convert_print_message(err.message);
+    if (!format && (err.status || explain_foreign(first)))
+        return 1;
+    if (!format) {
+        error_set(&err, DK_EINVAL, "%s", first); /* without the secrets of a URL */
+        complain("IN:", err.message, "does not say its format: name it by --from");
+        return 2;
+    }
+    return check_out(command) ? convert(command->dk, command, format) : 1;
 }
 
 int convert_command(dk_context *host, int argc, char **argv)
@@ -423,15 +493,6 @@ int convert_command(dk_context *host, int argc, char **argv)
         fputs(begin, stdout);
         return 0;
     }
-    enum format format = command.from ? command.from : find_format(command.in[0]);
-    if (!format && explain_foreign(command.in[0]))
-        return 1;
-    if (!format) {
-        complain("IN:", command.in[0], "does not say its format: name it by --from");
-        return 2;
-    }
-    if (!check_out(&command))
-        return 1;
     const dk_warnings warnings = {.warn = warn};
     dk_context *dk = dk_open(&(dk_options){.warnings = command.quiet ? NULL : &warnings});
     if (!dk) {
@@ -439,7 +500,12 @@ int convert_command(dk_context *host, int argc, char **argv)
         return 1;
     }
     atomic_store(&dk->csv_blocksize, BLOCK_NBYTES);
-    int failed = convert(dk, &command, format);
+    command.dk = dk;
+    int failed = 1;
+    if (convert_remote_begin(&command.remote, dk, command.out)) {
+        failed = check_and_convert(&command);
+        convert_remote_end(&command.remote);
+    }
     dk_close(dk);
     return failed;
 }

@@ -8,10 +8,11 @@
 
 #include "base/error.h"
 #include "base/time.h"
+#include "base/traffic.h"
 #include "graph/context.h"
 
 #define WIDTH_MAX 200
-#define LINE_MAX  (WIDTH_MAX + 80)
+#define LINE_MAX  (WIDTH_MAX + 80 + TRAFFIC_TEXT_MAX)
 /* What stands beside the bar: "[", "] | 100% Completed | 59 min 59 s". */
 #define BESIDE 34
 
@@ -25,8 +26,9 @@ struct dk_progress {
     size_t ntasks;
     size_t ndone;
     int64_t start_ns;
-    int64_t drawn_ns; /* when it was last drawn */
-    size_t nshown;    /* characters on the line now; 0: nothing has been drawn */
+    dk_traffic before; /* the start */
+    int64_t drawn_ns;  /* when it was last drawn */
+    size_t nshown;     /* characters on the line now; 0: nothing has been drawn */
 };
 
 static int32_t fitting_width(int fd, int32_t wanted)
@@ -80,9 +82,10 @@ static void draw(struct dk_progress *progress, int64_t now_ns, bool is_last)
     char elapsed[32];
     print_elapsed(now_ns - progress->start_ns, elapsed);
 
-    char line[LINE_MAX + 2];
-    size_t length = (size_t)snprintf(line, LINE_MAX, "\r[%s] | %d%% Completed | %s", bar,
-                                     (int)(done * 100), elapsed);
+    char line[LINE_MAX + 2], traffic[TRAFFIC_TEXT_MAX];
+    traffic_describe(progress->memory, progress->before, traffic);
+    size_t length = (size_t)snprintf(line, LINE_MAX, "\r[%s] | %d%% Completed | %s%s", bar,
+                                     (int)(done * 100), elapsed, traffic);
     size_t nshown = length;
     while (length < progress->nshown)
         line[length++] = ' ';
@@ -111,6 +114,7 @@ static void start(void *self, const dk_graph *graph, size_t ntasks)
     progress->ndone = 0;
     progress->nshown = 0;
     progress->start_ns = time_now_ns();
+    progress->before = traffic_count(progress->memory);
 }
 
 static void pretask(void *self, const dk_task_event *event)

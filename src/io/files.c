@@ -13,6 +13,8 @@
 #include "io/commit/journal.h"
 #include "io/csv/paths.h"
 #include "io/glob.h"
+#include "io/remote/listing.h"
+#include "io/remote/storage.h"
 
 /* A folder that others keep changing is taken as it is in the end. */
 #define LISTINGS_MAX 5
@@ -248,6 +250,44 @@ static dk_status add_name(const struct listing *listing, const char *name)
     return add_settled(listing, path, is_pattern, &folder);
 }
 
+/* What is no file is a pattern or a folder, or else an empty file. */
+static dk_status add_url(const struct listing *listing, const char *url, struct data_file file)
+{
+    struct arena *arena = listing->arena;
+    dk_error *err = listing->err;
+    size_t before = listing->files->count;
+    bool is_pattern = strpbrk(url, "*?[") != NULL;
+    dk_names endings = listing->endings.count || is_pattern ? listing->endings : DK_NAMES("");
+    if (!file.path)
+        DK_TRY((is_pattern ? remote_glob_pattern : remote_glob_folder)(
+            arena, url, endings, listing->files, listing->others, err));
+    if (listing->files->count > before && !is_pattern && !listing->endings.count)
+        return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s%s*'",
+                         url, url, *fs_name(url) ? "/" : "");
+    if (listing->files->count > before)
+        return DK_OK;
+    dk_status status = file.path ? DK_OK : remote_stat(arena, url, &file, err);
+    if (status == DK_ENOFILE && is_pattern)
+        return error_set(err, DK_ENOFILE, "%s resolved to no files", url);
+    if (status == DK_ENOFILE && listing->others && listing->others->count)
+        return no_files(arena->memory, url, listing->endings, err);
+    DK_TRY(status);
+    return vector_append(listing->files, &file, 1) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+/* All URLs are looked up at once. `*out` stays NULL if there is none. */
+static dk_status stat_urls(struct arena *arena, dk_names names, struct data_file **out,
+                           dk_error *err)
+{
+    size_t i = 0;
+    while (i < names.count && !fs_is_url(names.names[i]))
+        i++;
+    if (i == names.count)
+        return DK_OK;
+    *out = arena_alloc(arena, names.count * sizeof(**out));
+    return *out ? remote_stat_all(arena, names, *out, err) : error_nomem(err);
+}
+
 dk_status data_files_find_all(struct arena *arena, const char *const *paths, size_t npaths,
                               dk_names endings, struct vector *found, struct vector *others,
                               dk_error *err)
@@ -256,9 +296,12 @@ dk_status data_files_find_all(struct arena *arena, const char *const *paths, siz
     const struct listing listing = {arena, endings, found, others, &last_folder, err};
     if (!npaths)
         return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
+    struct data_file *remote = NULL;
+    DK_TRY(stat_urls(arena, (dk_names){paths, npaths}, &remote, err));
     for (size_t i = 0; i < npaths; i++) {
         size_t before = found->count;
-        DK_TRY(add_name(&listing, paths[i]));
+        DK_TRY(remote && fs_is_url(paths[i]) ? add_url(&listing, paths[i], remote[i])
+                                             : add_name(&listing, paths[i]));
         sort_files(found, before, endings.count > 0);
     }
     return DK_OK;
@@ -272,14 +315,28 @@ dk_status data_files_find(struct arena *arena, const char *const *paths, size_t 
 
 /* ---- opening ---- */
 
-dk_status data_file_open(const struct data_file *file, int *fd, dk_error *err)
+dk_status data_file_stat(struct arena *arena, const char *path, struct data_file *out,
+                         dk_error *err)
 {
     struct stat info;
-    *fd = open(file->path, O_RDONLY | O_CLOEXEC);
-    if (*fd < 0 || fstat(*fd, &info) < 0)
+    if (fs_is_url(path))
+        return remote_stat(arena, path, out, err);
+    if (stat(path, &info) < 0)
+        return error_errno(err, errno, path);
+    *out = (struct data_file){path, path, info.st_size, mtime_of(&info), NULL};
+    return DK_OK;
+}
+
+dk_status data_file_open(const struct data_file *file, struct fs_input *input, dk_error *err)
+{
+    struct stat info;
+    *input = (struct fs_input){.fd = -1, .nbytes = file->nbytes};
+    if (file->remote)
+        return remote_file_open(file, &input->remote, err);
+    input->fd = open(file->path, O_RDONLY | O_CLOEXEC);
+    if (input->fd < 0 || fstat(input->fd, &info) < 0)
         return error_errno(err, errno, file->path);
     if (info.st_size == file->nbytes && mtime_of(&info) == file->mtime_ns)
         return DK_OK;
-    return error_set(err, DK_EIO, "%s: the file has changed since it was opened: open it again",
-                     file->path);
+    return storage_changed(file->path, err);
 }

@@ -8,20 +8,24 @@
 #include "base/error.h"
 #include "base/vector.h"
 #include "base/writer.h"
+#include "io/fs/input.h"
+
+struct remote_object;
 
 struct data_file {
     const char *path;  /* from the root on, */
     const char *named; /* and the end of it that whoever named it has given */
     int64_t nbytes;
     int64_t mtime_ns;
+    const struct remote_object *remote; /* NULL: it is on this machine */
 };
 
 /* Appends the files (struct data_file, whose paths live in `arena`) to `found`, in the order of
  * `paths`. With `endings` they are a dataset: a folder gives its files with these endings (glob.h),
  * and numbers in names sort as numbers. Without, as for CSV, a folder is refused and matches sort
  * by their bytes. Dask has the same two orders. An interrupted commit in a folder is undone first
- * (commit/journal.h), and staged files are never found. Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP (the
- * address of another machine), DK_ENOMEM. */
+ * (commit/journal.h), and staged files are never found. Errors: DK_ENOFILE, DK_EIO, DK_ENOMEM, and
+ * for URLs those of storage_call(). */
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err) DK_NODISCARD;
 /* The same. `others` (NULL: not wanted) gets the paths (const char *), in any order, of the files
@@ -33,8 +37,12 @@ dk_status data_files_find_all(struct arena *arena, const char *const *paths, siz
 /* The order of a dataset's files: numbers in names sort as numbers. */
 int data_names_compare(const char *a, const char *b);
 
-/* Opens one that must not have changed since it was found. The descriptor is the caller's also on
- * failure, unless it is -1.   Errors: DK_ENOFILE, DK_EIO. */
-dk_status data_file_open(const struct data_file *file, int *fd, dk_error *err) DK_NODISCARD;
+/* One file, as it is now.   Errors: as above. */
+dk_status data_file_stat(struct arena *arena, const char *path, struct data_file *out,
+                         dk_error *err) DK_NODISCARD;
+/* Opens one that must not have changed since it was found; of a remote one reads report that. The
+ * caller closes `input` also on failure.   Errors: DK_ENOFILE, DK_EIO, DK_ENOMEM. */
+dk_status data_file_open(const struct data_file *file, struct fs_input *input,
+                         dk_error *err) DK_NODISCARD;
 
 #endif

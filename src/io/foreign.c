@@ -1,8 +1,6 @@
 #include "io/foreign.h"
 
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/plain.h"
 
@@ -253,21 +251,21 @@ dk_status foreign_refuse(const char *path, const char *first, size_t nfirst,
 }
 
 /* A file that cannot be read has no bytes here: its reader reports that. */
-static size_t read_some(int fd, off_t offset, char *out, size_t nbytes)
+static size_t read_some(struct fs_input input, int64_t offset, char *out, size_t nbytes)
 {
-    ssize_t ngot = pread(fd, out, nbytes, offset < 0 ? 0 : offset);
-    return ngot < 0 ? 0 : (size_t)ngot;
+    size_t ngot = 0;
+    dk_status status = fs_input_read(input, offset < 0 ? 0 : offset, out, nbytes, &ngot, "", NULL);
+    return status == DK_OK ? ngot : 0;
 }
 
-dk_status foreign_refuse_file(const char *path, int fd, enum expected_format expected,
-                              dk_error *err)
+dk_status foreign_refuse_file(const char *path, struct fs_input input,
+                              enum expected_format expected, dk_error *err)
 {
     char first[FOREIGN_NBYTES], directory[DIRECTORY_NBYTES];
-    struct stat info;
-    size_t nfirst = read_some(fd, 0, first, sizeof(first));
-    if (nfirst >= 4 && memcmp(first, "PK\3\4", 4) == 0 && fstat(fd, &info) == 0) {
+    size_t nfirst = read_some(input, 0, first, sizeof(first));
+    if (nfirst >= 4 && memcmp(first, "PK\3\4", 4) == 0) {
         size_t nbytes =
-            read_some(fd, info.st_size - DIRECTORY_NBYTES, directory, sizeof(directory));
+            read_some(input, input.nbytes - DIRECTORY_NBYTES, directory, sizeof(directory));
         DK_TRY(refuse_kind(path, find_spreadsheet(directory, nbytes), expected, err));
     }
     return foreign_refuse(path, first, nfirst, expected, err);

@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include "base/error.h"
+#include "io/fs/input.h"
 
 /* So many first bytes tell all formats: tar has its mark behind the name of a file. */
 #define FOREIGN_NBYTES 264
@@ -31,8 +32,8 @@ enum expected_format {
 dk_status foreign_refuse(const char *path, const char *first, size_t nfirst,
                          enum expected_format expected, dk_error *err) DK_NODISCARD;
 /* The same for an open file. It also looks into the directory of a zip archive. */
-dk_status foreign_refuse_file(const char *path, int fd, enum expected_format expected,
-                              dk_error *err) DK_NODISCARD;
+dk_status foreign_refuse_file(const char *path, struct fs_input input,
+                              enum expected_format expected, dk_error *err) DK_NODISCARD;
 /* Judges a zip archive, which should hold text, by the name of one of its members. */
 dk_status foreign_refuse_member(const char *path, const char *name, dk_error *err) DK_NODISCARD;
 

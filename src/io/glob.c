@@ -42,10 +42,10 @@ static bool ends_with(const char *name, const char *end)
     return length >= nend && strcmp(name + length - nend, end) == 0;
 }
 
-static bool has_ending(const struct walk *walk, const char *name)
+bool glob_has_ending(dk_names endings, const char *name)
 {
-    for (size_t i = 0; i < walk->endings.count; i++) {
-        if (ends_with(name, walk->endings.names[i]))
+    for (size_t i = 0; i < endings.count; i++) {
+        if (ends_with(name, endings.names[i]))
             return true;
     }
     return false;
@@ -57,22 +57,25 @@ static bool is_reserved(const char *name)
     return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || staging_is_no_data(name);
 }
 
-static bool is_hidden_folder(const struct walk *walk, const char *name)
+bool glob_is_hidden_folder(dk_names endings, const char *name)
 {
-    if (!walk->endings.count)
+    if (!endings.count)
         return *name == '.';
     /* .year=2024.123.part is what an interrupted overwrite of an earlier release left. */
     return strchr("._", *name) &&
            (!strchr(name, '=') || (*name == '.' && ends_with(name, ".part")));
 }
 
-/* Whether the last part of the pattern takes a name that it matches. */
+bool glob_is_data(dk_names endings, const char *part, const char *name)
+{
+    return *part == '_' || *name != '_' || !endings.count || strchr(name, '=') ||
+           (*endings.names[0] && glob_has_ending(endings, name));
+}
+
 static bool is_data(const struct walk *walk, const char *part, const char *name)
 {
-    if (walk->needs_ending)
-        return *name != '_' && has_ending(walk, name);
-    return *part == '_' || *name != '_' || !walk->endings.count || strchr(name, '=') ||
-           (*walk->endings.names[0] && has_ending(walk, name));
+    return walk->needs_ending ? *name != '_' && glob_has_ending(walk->endings, name)
+                              : glob_is_data(walk->endings, part, name);
 }
 
 /* ---- the walk ---- */
@@ -130,7 +133,7 @@ static dk_status match_deep(struct walk *walk, size_t length, const struct step 
                             const struct dirent *entry)
 {
     const char *name = entry->d_name;
-    bool is_folder = false, is_hidden = is_hidden_folder(walk, name);
+    bool is_folder = false, is_hidden = glob_is_hidden_folder(walk->endings, name);
     if (is_hidden && (*name == '.' || step->rest || !is_data(walk, "*", name)))
         return DK_OK;
     DK_TRY(append_name(walk, &length, name));

@@ -25,4 +25,11 @@ dk_status glob_pattern(struct arena *arena, const char *pattern, dk_names ending
 dk_status glob_folder(struct arena *arena, const char *folder, dk_names endings,
                       struct vector *found, struct vector *others, dk_error *err) DK_NODISCARD;
 
+/* ---- the rules for names, which remote/listing.h shares ---- */
+
+bool glob_has_ending(dk_names endings, const char *name);
+bool glob_is_hidden_folder(dk_names endings, const char *name);
+/* Whether the last part of a pattern takes a name that it matches. */
+bool glob_is_data(dk_names endings, const char *part, const char *name);
+
 #endif

@@ -23,7 +23,7 @@ dk_status output_open(struct output *output, struct memory *memory, const struct
     char id[STAGING_ID_SIZE];
     staging_new_id(id);
     DK_TRY(staging_find(staging, path, false, id, err));
-    if (staging->kind == FS_STREAM)
+    if (staging->kind == FS_STREAM || fs_is_url(path))
         return target_open(&output->target, memory, type, path, NULL, options, err);
     int error = foresee_error(staging, options);
     if (error)

@@ -1,5 +1,5 @@
-/* A single file that this process writes from beginning to end: staged and committed, or a stream.
- */
+/* A single file that this process writes from beginning to end: staged and committed, or else a
+ * stream or an upload. */
 #ifndef IO_OUTPUT_H
 #define IO_OUTPUT_H
 

@@ -6,6 +6,8 @@
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
 #include "io/csv.h"
+#include "io/remote/listing.h"
+#include "io/remote/upload.h"
 
 const struct target_type bytes_target = {.name = "an encoder's bytes", .is_text = true};
 
@@ -157,6 +159,18 @@ static bool is_zip(const struct target *target)
     return codec_of(target->type, target->path, target->options) == TEXT_ZIP;
 }
 
+/* An upload appears when it is complete, so a single file needs no staging. */
+static dk_status open_upload(struct target *target, char mode, bool exists, dk_error *err)
+{
+    if (target->staged)
+        return upload_open(target->memory, target->staged, false, &target->upload, err);
+    if (exists && mode == 'x')
+        return error_errno(err, EEXIST, target->path);
+    DK_TRY(upload_open(target->memory, target->path, mode == 'x', &target->upload, err));
+    dk_status status = exists ? upload_write_file(target->upload, target->path, err) : DK_OK;
+    return status == DK_OK ? DK_OK : upload_close(target->upload, status, err);
+}
+
 dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
                       const char *path, const char *staged, const dk_file_options *options,
                       dk_error *err)
@@ -167,9 +181,15 @@ dk_status target_open(struct target *target, struct memory *memory, const struct
         .type = type, .memory = memory, .options = options, .path = path, .staged = staged};
     vector_init(&target->notes, memory, 1);
     int error = fs_resolve(path, &stream, &kind);
-    if (is_zip(target) && options->mode && *options->mode == 'a' && kind == FS_FILE)
+    char mode = options->mode ? *options->mode : 'w';
+    bool exists = kind == FS_FILE;
+    if (fs_is_url(path) && mode != 'w' && (!staged || is_zip(target)))
+        DK_TRY(remote_exists(memory, path, &exists, err));
+    if (is_zip(target) && mode == 'a' && exists)
         return error_set(err, DK_EINVAL,
                          "%s: rows cannot be appended to a zip archive: use gzip or zstd", path);
+    if (fs_is_url(path))
+        return open_upload(target, mode, exists, err);
     if (staged)
         error = fs_create(&target->file, staged);
     else if (!error)
@@ -180,6 +200,8 @@ dk_status target_open(struct target *target, struct memory *memory, const struct
 dk_status target_write(struct target *target, const void *bytes, size_t nbytes, dk_error *err)
 {
     target->nbytes += (int64_t)nbytes;
+    if (target->upload)
+        return upload_write(target->upload, bytes, nbytes, err);
     int error = fs_write(&target->file, bytes, nbytes);
     return error ? error_errno(err, error, target->path) : DK_OK;
 }
@@ -263,7 +285,11 @@ dk_status target_close(struct target *target, dk_status status, dk_error *err)
         status = write_zip_end(target, false, err);
     if (target->type->free_state && target->state)
         target->type->free_state(target);
-    int error = fs_close(&target->file, target->staged, status == DK_OK ? 0 : ECANCELED);
+    int error = 0;
+    if (target->upload)
+        status = upload_close(target->upload, status, err);
+    else
+        error = fs_close(&target->file, target->staged, status == DK_OK ? 0 : ECANCELED);
     if (status == DK_OK && error)
         status = error_errno(err, error, target->path);
     dk_table_unref(target->schema);

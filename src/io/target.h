@@ -26,6 +26,8 @@ struct encoded {
     const char *precisions; /* borrowed; what encode() is told, as csv_format_with() takes it */
 };
 
+struct upload;
+
 struct target {
     const struct target_type *type;
     struct memory *memory;
@@ -34,6 +36,7 @@ struct target {
     const char *nullables;          /* borrowed; as of parquet_write(), set behind target_open() */
     const char *staged;             /* borrowed; NULL: `path` is a stream */
     struct fs_file file;
+    struct upload *upload; /* in its place, for a URL */
     struct text_sum sum;
     int64_t nbytes; /* written so far */
     int64_t nrows;
@@ -82,8 +85,8 @@ dk_status target_encode_bytes(const char *path, dk_table *rows, const dk_file_op
                               struct word bytes, struct encoded *out, dk_error *err) DK_NODISCARD;
 void encoded_deinit(struct encoded *encoded);
 
-/* Creates the file `staged`, or opens the stream `path` if that is NULL. All that is given has to
- * stay.   Errors: DK_EIO, DK_ENOFILE. There is nothing to close then. */
+/* Creates the file `staged`, or opens the stream or URL `path` if that is NULL. All that is given
+ * has to stay.   Errors: DK_EIO, DK_ENOFILE. There is nothing to close then. */
 dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
                       const char *path, const char *staged, const dk_file_options *options,
                       dk_error *err) DK_NODISCARD;

@@ -15,6 +15,7 @@ struct counter {
 enum {
     COUNTER_INPUT,
     COUNTER_SKIPPED, /* input rows that were not read, because of statistics */
+    COUNTER_FETCHED, /* requests to remote storage, in place of rows, and their bytes */
     COUNTER_STEPS
 };
 

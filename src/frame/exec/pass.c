@@ -9,6 +9,7 @@
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
 #include "graph/value.h"
+#include "io/remote/scope.h"
 
 /* The morsels of one partition. */
 struct walk {
@@ -185,10 +186,16 @@ static dk_status walk_source(struct walk *walk, const struct pass_input *input, 
     const struct program *program = walk->program;
     const struct source_type *type = input->source->type;
     struct source_scan *scan = NULL;
-    DK_TRY(type->open(program->memory, input->source, input->partition, program->loads.data,
-                      (int32_t)program->loads.count, &scan, err));
-    dk_status status = walk_scan(walk, type, scan, err);
-    type->close(scan);
+    struct storage_scope scope = {.cancel = walk->task->cancel, .unwanted = walk->task->unwanted};
+    scope_enter(&scope);
+    dk_status status = type->open(program->memory, input->source, input->partition,
+                                  program->loads.data, (int32_t)program->loads.count, &scan, err);
+    if (status == DK_OK) {
+        status = walk_scan(walk, type, scan, err);
+        type->close(scan);
+    }
+    scope_leave(&scope);
+    counters_add(&walk->morsel.counters, COUNTER_FETCHED, scope.nrequests, scope.nbytes);
     return status;
 }
 

@@ -1,5 +1,6 @@
 #include "frame/exec/strips.h"
 
+#include "io/fs/fs.h"
 #include "io/source.h"
 
 /* ---- what belongs together ---- */
@@ -165,11 +166,12 @@ static void find_by_statistics(const struct program *program, struct strips *out
     }
 }
 
-/* Rows that are selected, or no more than some, are found with all columns at hand. */
+/* Rows that are selected, or no more than some, are found with all columns at hand. Remote files
+ * are fetched once, with all columns. */
 static bool may_be_apart(const struct program *program, const struct source *source)
 {
     return source && source->type->again && program->loads.count && program->domains.count == 1 &&
-           !program->limit;
+           !program->limit && !fs_is_url(source->type->path(source));
 }
 
 dk_status strips_find(const struct program *program, const struct source *source,

@@ -148,6 +148,10 @@ static void put_measurement(struct text *text, const struct measurement *measure
     text_printf(text, "  [%lld rows", (long long)measured->nrows);
     if (measured->nskipped)
         text_printf(text, ", %lld skipped", (long long)measured->nskipped);
+    if (measured->nrequests) {
+        text_printf(text, ", %s fetched in ", human_bytes(measured->nbytes_fetched, room));
+        text_put_count(text, (uint64_t)measured->nrequests, "request");
+    }
     text_printf(text, ", %s", human_duration(measured->ns, room));
     text_printf(text, ", %s]", human_bytes(measured->nbytes, room));
 }

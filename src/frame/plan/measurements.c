@@ -134,7 +134,9 @@ dk_status measurements_add_pass(struct measurements *measurements, const struct 
     struct measurement *input = add_counter(measurements, program->source, counters[COUNTER_INPUT]);
     if (!users || !input)
         return DK_ENOMEM;
-    input->ns += counters[COUNTER_SKIPPED].ns;
+    input->ns += counters[COUNTER_SKIPPED].ns + counters[COUNTER_FETCHED].ns;
+    input->nrequests += counters[COUNTER_FETCHED].nrows;
+    input->nbytes_fetched += counters[COUNTER_FETCHED].nbytes;
     input->nskipped = larger(input->nskipped, counters[COUNTER_SKIPPED].nrows);
     DK_TRY(add_sinks(measurements, program, counters, users));
     return add_steps(measurements, program, counters, users);

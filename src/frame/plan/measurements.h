@@ -7,10 +7,12 @@
 #include "frame/optimize/node_map.h"
 
 struct measurement {
-    int64_t nrows;    /* that it gave, in the pass that saw most */
-    int64_t nskipped; /* of a scan: rows that were not read */
-    int64_t ns;       /* in all threads, without its inputs */
-    int64_t nbytes;   /* of its largest intermediate result, in all partitions */
+    int64_t nrows;     /* that it gave, in the pass that saw most */
+    int64_t nskipped;  /* of a scan: rows that were not read */
+    int64_t ns;        /* in all threads, without its inputs */
+    int64_t nbytes;    /* of its largest intermediate result, in all partitions */
+    int64_t nrequests; /* of a scan: to remote storage, in all passes */
+    int64_t nbytes_fetched;
     struct stage *stages;
 };
 

@@ -4,6 +4,7 @@
 #include "frame/write/append.h"
 #include "frame/write/commit_task.h"
 #include "frame/write/inputs.h"
+#include "io/remote/listing.h"
 
 struct dataset {
     struct committing *committing;
@@ -174,7 +175,11 @@ static dk_status look_at_folder(struct dataset *dataset, dk_error *err)
     struct fs_path path;
     if (plan->overwrite)
         return DK_OK;
-    dataset->has_summary = fs_stat(fs_join(&path, folder, PARQUET_SUMMARY)).kind != FS_NONE;
+    fs_join(&path, folder, PARQUET_SUMMARY);
+    if (plan->storage)
+        DK_TRY(remote_exists(dataset->old.memory, path.text, &dataset->has_summary, err));
+    else
+        dataset->has_summary = fs_stat(path.text).kind != FS_NONE;
     if (!plan->append && !plan->keys.count && !dataset->has_summary &&
         plan->summary != DK_SUMMARY_WRITE)
         return DK_OK;

@@ -4,6 +4,7 @@
 
 #include "io/output.h"
 #include "io/parquet/dataset.h"
+#include "io/remote/upload.h"
 
 dk_status committing_add(struct committing *committing, enum commit_action action, const char *path,
                          const char *staged, dk_error *err)
@@ -12,17 +13,24 @@ dk_status committing_add(struct committing *committing, enum commit_action actio
     return vector_append(&committing->files, &file, 1) == DK_OK ? DK_OK : error_nomem(err);
 }
 
+static dk_status write_local(const char *path, const void *bytes, size_t nbytes, const char *shown,
+                             dk_error *err)
+{
+    struct fs_file file;
+    int error = fs_create(&file, path);
+    if (!error)
+        error = fs_close(&file, path, fs_write(&file, bytes, nbytes));
+    return error ? error_errno(err, error, shown) : DK_OK;
+}
+
 dk_status committing_stage(struct committing *committing, const void *bytes, size_t nbytes,
                            const char **staged, dk_error *err)
 {
+    const struct write_plan *plan = &committing->job.plan;
     struct fs_path path;
-    struct fs_file file;
     DK_TRY(staging_new_file(&committing->staging, &path, err));
-    int error = fs_create(&file, path.text);
-    if (!error)
-        error = fs_close(&file, path.text, fs_write(&file, bytes, nbytes));
-    if (error)
-        return error_errno(err, error, committing->job.plan.target);
+    DK_TRY(plan->storage ? upload_bytes(committing->files.memory, path.text, bytes, nbytes, err)
+                         : write_local(path.text, bytes, nbytes, plan->target, err));
     *staged = arena_strdup(&committing->job.arena, path.text);
     return *staged ? DK_OK : error_nomem(err);
 }

@@ -8,6 +8,7 @@
 #include "frame/write/files.h"
 #include "io/commit/journal.h"
 #include "io/parquet.h"
+#include "io/remote/storage.h"
 
 struct building {
     dk_frame frame;
@@ -231,9 +232,10 @@ static dk_status prepare_append(struct building *building, dk_error *err)
     struct fs_path folder;
     enum fs_kind kind = FS_NONE;
     int64_t number = 0;
-    if (fs_resolve(plan->target, &folder, &kind) != 0 || kind != FS_FOLDER)
+    if (fs_resolve(plan->target, &folder, &kind) != 0 || (kind != FS_FOLDER && !plan->storage))
         return DK_OK;
-    DK_TRY(journal_recover(folder.text, false, err));
+    if (!plan->storage)
+        DK_TRY(journal_recover(folder.text, false, err));
     DK_TRY(parquet_dataset_list(&building->arena, folder.text, &building->old, err));
     const struct dataset_file *last = parquet_dataset_last(&building->old, &number);
     plan->first_number = number > plan->first_number ? number : plan->first_number;
@@ -258,6 +260,8 @@ static dk_status make_plan(struct building *building, const char *folder, dk_err
         .first_number = options->first_number};
     if (!plan->target)
         return error_nomem(err);
+    if (fs_is_url(folder))
+        DK_TRY(storage_find(building->arena.memory, &plan->storage, err));
     if ((plan->file.encoder = options->encoder))
         plan->file.compression = "none";
     if (options->partition_on.count)

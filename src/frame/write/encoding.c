@@ -9,11 +9,17 @@ dk_status write_job_init(struct write_job *job, dk_task *task, dk_value plan, dk
 {
     *job = (struct write_job){.task = task, .argument = argument};
     arena_init(&job->arena, dk_task_context(task)->memory);
-    return write_plan_get(plan, &job->arena, &job->plan, err);
+    dk_status status = write_plan_get(plan, &job->arena, &job->plan, err);
+    job->scope.storage = job->plan.storage;
+    job->scope.cancel = task->cancel;
+    job->scope.unwanted = task->unwanted;
+    scope_enter(&job->scope);
+    return status;
 }
 
 void write_job_deinit(struct write_job *job)
 {
+    scope_leave(&job->scope);
     arena_deinit(&job->arena);
 }
 

@@ -7,6 +7,7 @@
 #include "frame/write/inputs.h"
 #include "frame/write/tasks.h"
 #include "frame/write/written.h"
+#include "io/remote/storage.h"
 
 /* The names of the files relative to the plan's folder; those elsewhere are left out. */
 static const char **relative_names(const struct write_plan *plan, dk_names names,
@@ -105,8 +106,14 @@ static dk_status check_files(dk_frame frame, dk_names paths, const dk_file_optio
     if (paths.count != (size_t)frame.expression->rows->npartitions)
         return error_set(err, DK_EINVAL, "to_files: there are %zu paths for %d partitions",
                          paths.count, (int)frame.expression->rows->npartitions);
-    for (size_t i = 0; i < paths.count; i++)
+    for (size_t i = 0; i < paths.count; i++) {
         DK_TRY(target_find(paths.names[i], options, &type, err));
+        if (fs_is_url(paths.names[i]) != fs_is_url(paths.names[0]))
+            return error_set(err, DK_EINVAL,
+                             "to_files: %s and %s are on different file systems: write them "
+                             "separately",
+                             paths.names[0], paths.names[i]);
+    }
     return DK_OK;
 }
 
@@ -153,6 +160,8 @@ dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *opti
         status = write_plan_describe(&plan, frame, &arena, &err);
     if (status == DK_OK && place_files(&paths, &plan, &arena) != DK_OK)
         status = error_nomem(&err);
+    if (status == DK_OK && fs_is_url(plan.target))
+        status = storage_find(arena.memory, &plan.storage, &err);
     dk_frame written = status == DK_OK
                            ? write_files(frame, &plan, paths, plan.file.encoder_argument, &arena)
                            : frame_error(frame.dk, &err);

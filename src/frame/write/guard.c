@@ -12,6 +12,7 @@ struct guarded {
     const char *folder;
     const char *run;
     int owner;
+    dk_storage *storage;
 };
 
 static dk_status add_write(struct write_guard *guard, dk_value value)
@@ -27,7 +28,7 @@ static dk_status add_write(struct write_guard *guard, dk_value value)
     if (!guarded)
         return DK_ENOMEM;
     bool owns = guard->stagings.count <= OWNERS_MAX && staging_own(&staging, NULL) == DK_OK;
-    *guarded = (struct guarded){folder, run, owns ? staging.owner : -1};
+    *guarded = (struct guarded){folder, run, owns ? staging.owner : -1, staging.storage};
     return DK_OK;
 }
 
@@ -49,7 +50,7 @@ void write_guard_end(struct write_guard *guard)
 {
     const struct guarded *all = guard->stagings.data;
     for (size_t i = 0; i < guard->stagings.count; i++) {
-        struct staging staging = {.lock = -1, .owner = all[i].owner};
+        struct staging staging = {.lock = -1, .owner = all[i].owner, .storage = all[i].storage};
         fs_format(&staging.folder, "%s", all[i].folder);
         fs_format(&staging.run, "%s", all[i].run);
         staging_remove(&staging);

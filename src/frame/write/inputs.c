@@ -166,7 +166,8 @@ dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char 
     bool may_double = !plan->append && !plan->overwrite && plan->kind != WRITE_FILE &&
                       plan->file.check_inputs >= 0 &&
                       !(plan->file.mode && *plan->file.mode == 'a') &&
-                      fs_resolve(plan->target, &search.folder, &kind) == 0 && kind == FS_FOLDER;
+                      fs_resolve(plan->target, &search.folder, &kind) == 0 &&
+                      (kind == FS_FOLDER || plan->storage);
     arena_init(&search.arena, memory);
     vector_init(&search.seen, memory, sizeof(const struct rowset *));
     vector_init(&search.inputs, memory, sizeof(const char *));

@@ -5,6 +5,7 @@
 #include "frame/expr/unset.h"
 #include "graph/task.h"
 #include "graph/value.h"
+#include "io/remote/storage.h"
 
 /* ---- as bytes ---- */
 
@@ -60,6 +61,8 @@ dk_status write_plan_put(const struct write_plan *plan, struct memory *memory, d
     put_names(&bytes, plan->keys);
     for (size_t i = 0; i < plan->keys.count; i++)
         writer_u32(&bytes, (uint32_t)plan->key_types[i]);
+    if (plan->storage)
+        storage_put(plan->storage, &bytes);
     dk_status status =
         bytes.failed ? DK_ENOMEM : value_bytes(memory, bytes.bytes.data, bytes.bytes.count, out);
     writer_deinit(&bytes);
@@ -91,6 +94,9 @@ dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan 
         return error_nomem(err);
     for (size_t i = 0; i < out->keys.count && i < ROW_KEY_MAX; i++)
         out->key_types[i] = (dk_type)cursor_u32(&in);
+    if (!in.overrun && cursor_left(&in) && out->target && fs_is_url(out->target) &&
+        storage_get(arena->memory, &in, &out->storage) != DK_OK)
+        return error_nomem(err);
     bool is_valid = !in.overrun && out->target && out->nullables && staging_is_id(out->id) &&
                     (unsigned)out->kind <= WRITE_DATASET && out->keys.count <= ROW_KEY_MAX &&
                     out->first_number >= 0 && out->first_number < INT64_MAX / 2;
@@ -99,7 +105,10 @@ dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan 
 
 dk_status write_plan_staging(const struct write_plan *plan, struct staging *out, dk_error *err)
 {
-    return staging_find(out, plan->target, plan->kind != WRITE_FILE, plan->id, err);
+    DK_TRY(staging_find(out, plan->target, plan->kind != WRITE_FILE, plan->id, err));
+    out->storage = plan->storage;
+    return plan->storage || !fs_is_url(plan->target) ? DK_OK
+                                                     : task_wrong_arguments("frame.write", err);
 }
 
 /* ---- from a frame ---- */

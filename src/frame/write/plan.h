@@ -4,6 +4,7 @@
 
 #include <cdask/files.h>
 #include <cdask/parquet.h>
+#include <cdask/storage.h>
 
 #include "base/arena.h"
 #include "column/kernels/sort/row_key.h"
@@ -20,6 +21,7 @@ enum write_kind {
 struct write_plan {
     enum write_kind kind;
     const char *target;     /* absolute: workers have other working directories */
+    dk_storage *storage;    /* of a URL, unless this process writes it alone; else NULL */
     const char *id;         /* of the staging's run */
     dk_file_options file;   /* without the callback and the encoder's argument */
     const char *nullables;  /* as of parquet_write(), for all columns of the frame */

@@ -250,7 +250,11 @@ dk_status dk_to_file(dk_frame frame, const char *path, const dk_file_options *op
         saving.compute = *compute;
     saving.compute.error = err;
     arena_init(&saving.arena, frame.dk->memory);
+    struct storage_scope scope = {.storage = scope_current() ? scope_current()->storage : NULL,
+                                  .cancel = saving.compute.run.cancel};
+    scope_enter(&scope);
     dk_status status = save(&saving, path, nrows, err);
+    scope_leave(&scope);
     dk_value_unref(saving.plan_value);
     arena_deinit(&saving.arena);
     return status;

@@ -163,7 +163,7 @@ static dk_status find_place(struct stage *stage, dk_value names, dk_error *err)
     if (!stage->path)
         return task_wrong_arguments("frame.write", err);
     int error = is_dataset ? 0 : fs_resolve(stage->path, &resolved, &kind);
-    if (!error && !is_dataset && kind != FS_STREAM && !plan->file.make_folders)
+    if (!error && !is_dataset && kind != FS_STREAM && !plan->file.make_folders && !plan->storage)
         error = fs_stat(fs_parent(&resolved, resolved.text)).error;
     stage->is_stream = kind == FS_STREAM;
     return error ? error_errno(err, error, stage->path) : DK_OK;

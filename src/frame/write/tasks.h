@@ -6,6 +6,7 @@
 
 #include "frame/write/plan.h"
 #include "graph/task.h"
+#include "io/remote/scope.h"
 #include "io/target.h"
 
 enum write_task { TASK_STAGE, TASK_COMMIT, TASK_ENCODE, TASK_PRECISIONS };
@@ -44,6 +45,7 @@ struct write_job {
     struct arena arena;
     dk_value argument; /* borrowed: the encoder's */
     int64_t partition;
+    struct storage_scope scope; /* of the task's thread, until write_job_deinit() */
 };
 
 /* To be followed by write_job_deinit() also on failure.   Errors: those of write_plan_get(). */

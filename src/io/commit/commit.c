@@ -6,6 +6,7 @@
 
 #include "base/vector.h"
 #include "io/commit/journal.h"
+#include "io/commit/objects.h"
 #include "io/commit/swap.h"
 
 #define APPEND_COPY_NBYTES ((int64_t)16 << 20)
@@ -269,6 +270,8 @@ dk_status commit_publish(const struct staging *staging, const struct commit *com
 {
     struct planning planning = {.staging = staging, .clears = commit->clears};
     struct fs_path run;
+    if (staging->storage)
+        return objects_commit(staging, commit, err);
     DK_TRY(staging_file(staging, "", &run, err));
     arena_init(&planning.arena, memory);
     vector_init(&planning.steps, memory, sizeof(struct commit_step));

@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "base/time.h"
 #include "io/commit/journal.h"
+#include "io/commit/objects.h"
 #include "io/commit/rescue.h"
 
 #define OWNER_SUFFIX    ".owner"
@@ -83,6 +84,7 @@ dk_status staging_find(struct staging *staging, const char *path, bool is_folder
 {
     struct fs_path home, area;
     staging->lock = staging->owner = -1;
+    staging->storage = NULL;
     if (!staging_is_id(id))
         return error_set(err, DK_EINVAL, "%s: the id of a write has 16 hexadecimal digits", path);
     int error = fs_resolve(path, &staging->target, &staging->kind);
@@ -94,6 +96,11 @@ dk_status staging_find(struct staging *staging, const char *path, bool is_folder
     staging->folder = staging->target;
     if (!is_folder)
         fs_parent(&staging->folder, staging->target.text);
+    if (fs_is_url(path)) {
+        staging->is_beside = false;
+        fs_join(&staging->run, staging->folder.text, fs_format(&area, STAGING_PREFIX "%s", id));
+        return DK_OK;
+    }
     find_home(staging, is_folder, &home);
     staging->is_beside = fs_below(home.text, staging->folder.text) != NULL;
     uint64_t hash = hash_u64(hash_target(staging, home.text, is_folder) + geteuid());
@@ -147,8 +154,8 @@ static int make_run(const struct staging *staging)
 dk_status staging_file(const struct staging *staging, const char *name, struct fs_path *out,
                        dk_error *err)
 {
-    int error = fs_may_write(staging->folder.text);
-    if (!error || error == ENOENT)
+    int error = staging->storage ? 0 : fs_may_write(staging->folder.text);
+    if (!staging->storage && (!error || error == ENOENT))
         error = make_run(staging);
     fs_join(out, staging->run.text, name);
     return error ? error_errno(err, error, staging->target.text) : DK_OK;
@@ -190,6 +197,8 @@ dk_status staging_recover_swap(const char *folder, dk_error *err)
 
 dk_status staging_lock(struct staging *staging, dk_error *err)
 {
+    if (staging->storage)
+        return DK_OK;
     int error = lock_area(staging);
     if (error)
         return error_errno(err, error, staging->target.text);
@@ -262,6 +271,8 @@ static void remove_dead_runs(const struct staging *staging)
 dk_status staging_own(struct staging *staging, dk_error *err)
 {
     struct fs_path path;
+    if (staging->storage)
+        return DK_OK;
     int error = lock_area(staging);
     if (!error) {
         remove_dead_runs(staging);
@@ -276,6 +287,10 @@ dk_status staging_own(struct staging *staging, dk_error *err)
 void staging_remove(struct staging *staging)
 {
     struct fs_path path;
+    if (staging->storage) {
+        objects_remove_run(staging);
+        return;
+    }
     /* Without the lock, as on a full disk, no commit can be running either. */
     if (fs_stat(staging_in_area(staging, "", &path)).kind == FS_FOLDER) {
         (void)lock_area(staging);

@@ -19,13 +19,16 @@
 #define STAGING_PREFIX  ".cdask-"
 #define STAGING_ID_SIZE 17
 
+struct dk_storage;
+
 struct staging {
     struct fs_path target; /* the file or folder that is written, without links */
     struct fs_path folder; /* which gets the files */
     struct fs_path run;
     char id[STAGING_ID_SIZE];
-    enum fs_kind kind; /* of the target, when it was found; a stream is not staged */
-    bool is_beside;    /* the area is outside of the folder, on the same mount */
+    enum fs_kind kind;          /* of the target, when it was found; a stream is not staged */
+    bool is_beside;             /* the area is outside of the folder, on the same mount */
+    struct dk_storage *storage; /* of a URL, set after staging_find(): see objects.h */
     int lock;
     int owner;
 };

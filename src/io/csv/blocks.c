@@ -1,6 +1,8 @@
 /* Blocks. */
 #include "io/csv/blocks.h"
 
+#include "io/remote/remote_file.h"
+
 __extension__ typedef __int128 wide;
 
 /* How many blocks a file of `nbytes` makes. */
@@ -98,6 +100,21 @@ dk_status csv_blocks_open(struct csv_rows *rows, struct memory *memory,
     DK_TRY(find_start(rows, memory, source, block, err));
     csv_rows_set_limit(rows, source->blocks[block].end);
     return DK_OK;
+}
+
+void csv_blocks_prefetch(const struct csv_source *source, int32_t block)
+{
+    const struct csv_file *file = &source->files[source->blocks[block].file];
+    struct csv_source *whole = source->whole;
+    if (!file->remote || !whole || source->blocks[block].end != INT64_MAX)
+        return;
+    int32_t first = source->first_file - whole->first_file;
+    int32_t last = first + remote_ahead_partitions(file->remote, first, &whole->nscans);
+    int64_t room = remote_ahead_nbytes(file->remote);
+    for (int32_t i = first + 1; i <= last && i < whole->nfiles && room > 0; i++) {
+        const struct data_file next = csv_data_file(&whole->files[i]);
+        room -= remote_prefetch_head(&next);
+    }
 }
 
 void csv_blocks_learn(const struct csv_source *source, int32_t block, int64_t next_start)

@@ -22,4 +22,7 @@ dk_status csv_blocks_open(struct csv_rows *rows, struct memory *memory,
 /* Remembers where the block behind `block` starts. */
 void csv_blocks_learn(const struct csv_source *source, int32_t block, int64_t next_start);
 
+/* When a scan begins with the last block of a remote file: fetches the first bytes of the next. */
+void csv_blocks_prefetch(const struct csv_source *source, int32_t block);
+
 #endif

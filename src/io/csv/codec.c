@@ -6,6 +6,7 @@
 #include "io/csv/dates.h"
 #include "io/csv/option_fields.h"
 #include "io/csv/options.h"
+#include "io/remote/remote_file.h"
 
 #define NBLOCKS_MAX (1 << 24) /* of what is read */
 
@@ -21,6 +22,7 @@ static void put_file(struct writer *out, const struct csv_file *file)
     writer_u8(out, file->bytes != NULL);
     if (file->bytes)
         writer_put(out, file->bytes, (size_t)file->nbytes);
+    remote_object_put(file->remote, out);
 }
 
 /* What the path column shows, in every file the same words, is what was given. */
@@ -132,7 +134,11 @@ static dk_status get_file(struct cursor *cursor, struct csv_source *source, stru
     file->nblocks = (int32_t)nblocks;
     file->first_block = source->nblocks;
     source->nblocks += file->nblocks;
-    return cursor_u8(cursor) ? get_bytes(cursor, source, file, err) : DK_OK;
+    if (cursor_u8(cursor))
+        return get_bytes(cursor, source, file, err);
+    if (remote_object_get(&source->arena, path, cursor, &file->remote) != DK_OK)
+        return error_nomem(err);
+    return cursor->overrun ? damaged(err) : DK_OK;
 }
 
 static dk_status get_files(struct cursor *cursor, struct csv_source *source, dk_error *err)

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "io/csv/dialect.h"
 
@@ -26,13 +25,19 @@ static dk_status check_unchanged(const struct csv_file *file, const struct stat 
 static dk_status open_file(struct csv_input *input, dk_error *err)
 {
     const struct csv_file *file = input->file;
+    const struct data_file known = csv_data_file(file);
     struct stat now;
+    if (file->remote) {
+        DK_TRY(data_file_open(&known, &input->raw, err));
+        fs_input_stream(input->raw, file->nbytes);
+        return DK_OK;
+    }
     do {
-        input->fd = open(file->path, O_RDONLY | O_CLOEXEC);
-    } while (input->fd < 0 && errno == EINTR);
-    if (input->fd < 0)
+        input->raw.fd = open(file->path, O_RDONLY | O_CLOEXEC);
+    } while (input->raw.fd < 0 && errno == EINTR);
+    if (input->raw.fd < 0)
         return error_errno(err, errno, file->path);
-    if (fstat(input->fd, &now) < 0)
+    if (fstat(input->raw.fd, &now) < 0)
         return error_errno(err, errno, file->path);
     if (S_ISDIR(now.st_mode))
         return error_errno(err, EISDIR, file->path);
@@ -52,20 +57,10 @@ dk_status csv_input_raw(struct csv_input *input, char *out, size_t nbytes, size_
                         dk_error *err)
 {
     size_t done = 0;
-    if (input->file->bytes) {
+    if (input->file->bytes)
         done = read_memory(input, out, nbytes);
-    } else {
-        while (done < nbytes) {
-            ssize_t n = pread(input->fd, out + done, nbytes - done, input->at + (int64_t)done);
-            if (n < 0 && errno == EINTR)
-                continue;
-            if (n < 0)
-                return error_errno(err, errno, input->file->path);
-            if (n == 0)
-                break;
-            done += (size_t)n;
-        }
-    }
+    else
+        DK_TRY(fs_input_read(input->raw, input->at, out, nbytes, &done, input->file->path, err));
     input->at += (int64_t)done;
     input->nread += (int64_t)done;
     *ngot = done;
@@ -128,8 +123,11 @@ dk_status csv_input_open(struct csv_input *input, struct memory *memory,
                          int64_t offset, dk_error *err)
 {
     dk_status status = DK_OK;
-    *input = (struct csv_input){
-        .memory = memory, .file = file, .fd = -1, .at = offset, .charset = source->charset};
+    *input = (struct csv_input){.memory = memory,
+                                .file = file,
+                                .raw = FS_INPUT_CLOSED,
+                                .at = offset,
+                                .charset = source->charset};
     if (!file->bytes)
         status = open_file(input, err);
     if (status == DK_OK)
@@ -143,12 +141,10 @@ dk_status csv_input_open(struct csv_input *input, struct memory *memory,
 
 void csv_input_close(struct csv_input *input)
 {
-    if (input->fd >= 0)
-        (void)close(input->fd);
+    fs_input_close(&input->raw);
     csv_decoder_free(input->decoder);
     csv_transcoder_free(input->transcoder);
     csv_dialect_free(input->dialect);
-    input->fd = -1;
     input->decoder = NULL;
     input->transcoder = NULL;
     input->dialect = NULL;

@@ -14,7 +14,7 @@ struct csv_dialect;
 struct csv_input {
     struct memory *memory;
     const struct csv_file *file;
-    int fd;                      /* -1: closed, or a file in memory */
+    struct fs_input raw;         /* closed for a file in memory */
     int64_t at;                  /* offset of the next byte in the file */
     int64_t nread;               /* file bytes read so far */
     struct csv_decoder *decoder; /* NULL: the file is plain */

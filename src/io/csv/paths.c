@@ -8,20 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/plain.h"
 #include "base/text.h"
 #include "io/files.h"
+#include "io/fs/fs.h"
 
 /* ---- names ---- */
-
-/* Behind the scheme of a URL; NULL: it is a path. */
-static const char *behind_scheme(const char *name)
-{
-    const char *at = name;
-    while (plain_is_alphanumeric(*at) || (at > name && strchr("+-.", *at) && *at))
-        at++;
-    return at > name + 1 && strncmp(at, "://", 3) == 0 ? at + 3 : NULL;
-}
 
 /* The home directory of the user whose name `*path` begins with, up to a slash; no name: one's own.
  * Moves `*path` on to the slash. NULL: there is no such user. */
@@ -69,10 +60,7 @@ static dk_status path_of_url(struct arena *arena, const char *path, const char *
 dk_status csv_path_find(struct arena *arena, const char *name, const char **out, dk_error *err)
 {
     struct text text;
-    const char *path = behind_scheme(name);
-    if (path && strncmp(name, "file://", 7) != 0)
-        return error_set(err, DK_ENOTSUP,
-                         "%s: only files of this machine are read: download it first", name);
+    const char *path = strncmp(name, "file://", 7) == 0 ? name + 7 : NULL;
     *out = name;
     if (path)
         DK_TRY(path_of_url(arena, path, out, err));
@@ -101,7 +89,7 @@ const char *csv_path_from_root(struct arena *arena, const char *path, size_t *nh
 {
     char here[PATH_MAX];
     *nhere = 0;
-    if (*path == '/' || !getcwd(here, sizeof(here)))
+    if (*path == '/' || fs_is_url(path) || !getcwd(here, sizeof(here)))
         return arena_strdup(arena, path);
     struct text text;
     text_init(&text, arena->memory);
@@ -129,8 +117,10 @@ static dk_status keep_files(struct csv_source *source, const struct vector *foun
         has_bytes |= files[i].nbytes > 0;
     for (size_t i = 0; i < found->count; i++) {
         if (files[i].nbytes > 0 || !has_bytes)
-            source->files[source->nfiles++] = (struct csv_file){
-                .path = files[i].path, .nbytes = files[i].nbytes, .mtime_ns = files[i].mtime_ns};
+            source->files[source->nfiles++] = (struct csv_file){.path = files[i].path,
+                                                                .nbytes = files[i].nbytes,
+                                                                .mtime_ns = files[i].mtime_ns,
+                                                                .remote = files[i].remote};
     }
     return DK_OK;
 }

@@ -5,7 +5,7 @@
 #include "io/csv/plan.h"
 
 /* The path on this machine that `name` stands for: that of a file:// URL, and ~ is a home.
- * Errors: DK_ENOTSUP (another URL), DK_ENOMEM. */
+ * Errors: DK_ENOMEM. */
 dk_status csv_path_find(struct arena *arena, const char *name, const char **out,
                         dk_error *err) DK_NODISCARD;
 /* The same from the root on, in `arena`: the process may be in another folder when the file is

@@ -13,6 +13,7 @@
 #include "io/csv/charset.h"
 #include "io/csv/structure.h"
 #include "io/csv/words.h"
+#include "io/files.h"
 
 /* `bytes` is set for a file that is in memory: its path is only a name. */
 struct csv_file {
@@ -22,7 +23,13 @@ struct csv_file {
     int64_t mtime_ns;
     int32_t first_block;
     int32_t nblocks;
+    const struct remote_object *remote; /* NULL: it is on this machine */
 };
+
+static inline struct data_file csv_data_file(const struct csv_file *file)
+{
+    return (struct data_file){file->path, file->path, file->nbytes, file->mtime_ns, file->remote};
+}
 
 /* Rows that start behind `begin` (block 0: at 0 or behind) and not behind `end` are the block's. */
 struct csv_block {
@@ -85,6 +92,7 @@ struct csv_source {
     int32_t ncolumns;
     struct column *paths; /* the dictionary of the path column */
     struct token token;
+    atomic_int nscans; /* of remote_ahead_partitions() */
 };
 
 /* The default chunk: it stays in the second-level cache with the positions found in it. */

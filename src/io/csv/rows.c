@@ -198,6 +198,7 @@ void csv_rows_set_limit(struct csv_rows *rows, int64_t limit)
     size_t low = rows->row;
     size_t high = rows->structure.nrows;
     rows->limit = limit;
+    fs_input_stream(rows->input.raw, limit);
     if (rows->offset + rows->filled <= limit)
         low = high;
     while (low < high) {

@@ -79,6 +79,7 @@ static dk_status open_rows(struct csv_scan *scan, int32_t *fields, dk_error *err
     const struct csv_block *block = &source->blocks[scan->block];
     const struct csv_file *file = &source->files[block->file];
     struct csv_rows *rows = &scan->rows;
+    csv_blocks_prefetch(source, scan->block);
     DK_TRY(csv_rows_open(rows, scan->memory, source, file, 0, err));
     DK_TRY(csv_header_map(rows, fields, err));
     /* The rows before the first one with data, be they a title, may fill whole blocks. */

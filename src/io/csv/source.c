@@ -11,6 +11,7 @@
 #include "io/csv/option_fields.h"
 #include "io/csv/options.h"
 #include "io/csv/paths.h"
+#include "io/remote/remote_file.h"
 
 /* `*found` is false when the file has no row. */
 static dk_status read_names(struct csv_source *source, const struct csv_file *file, bool *found,
@@ -92,6 +93,7 @@ static void make_token(struct csv_source *source)
         int64_t numbers[2] = {file->nbytes, file->mtime_ns};
         token = token_mix(token, token_of(file->path, strlen(file->path)));
         token = token_mix(token, token_of(numbers, sizeof numbers));
+        token = remote_object_mix(token, file->remote);
         if (file->bytes)
             token = token_mix(token, token_of(file->bytes, (size_t)file->nbytes));
     }

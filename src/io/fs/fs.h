@@ -1,5 +1,5 @@
-/* The file operations that writers use. Nothing else that writes data calls the operating system,
- * so another kind of file system has to provide these and no more. local*.c implement them.
+/* The operations that writers use on this machine's files, which local*.c implement. Readers use
+ * input.h. A URL has the same paths, and the operations of ../remote instead.
  *
  * Functions return 0 or an errno value: callers fall back on some of these, and name the user's
  * path in messages rather than a staged one. None of them allocates, so cleaning up always works.
@@ -20,6 +20,9 @@
 struct fs_path {
     char text[PATH_MAX + 1];
 };
+
+/* Whether it has a scheme other than file://. A URL is absolute. */
+bool fs_is_url(const char *path);
 
 /* These return `out->text`, which none of the other arguments may point into. */
 const char *fs_format(struct fs_path *out, const char *format, ...) DK_PRINTF(2, 3);
@@ -55,7 +58,8 @@ struct fs_info {
 struct fs_info fs_stat(const char *path);
 int fs_may_write(const char *path);
 /* The absolute path without links and dots; its end need not exist. `*kind` is what is there.
- * Descriptors such as /dev/stdout are streams, whatever they lead to. */
+ * Descriptors such as /dev/stdout are streams, whatever they lead to. A URL only loses its last
+ * slashes, and is FS_NONE. */
 int fs_resolve(const char *path, struct fs_path *out, enum fs_kind *kind);
 /* Reads `nbytes` bytes at `offset`; EIO if the file is shorter. */
 int fs_read(const char *path, int64_t offset, void *to, size_t nbytes);

@@ -87,11 +87,23 @@ static int follow(const char *link, struct fs_path *resolved, struct fs_path *re
     return strlen(rest->text) < PATH_MAX ? 0 : ENAMETOOLONG;
 }
 
+static int resolve_url(const char *url, struct fs_path *out, enum fs_kind *kind)
+{
+    size_t length = strlen(url), nscheme = (size_t)(strstr(url, "://") + 3 - url);
+    while (length > nscheme && url[length - 1] == '/')
+        length--;
+    fs_format(out, "%.*s", (int)length, url);
+    *kind = FS_NONE;
+    return length < PATH_MAX ? 0 : ENAMETOOLONG;
+}
+
 int fs_resolve(const char *path, struct fs_path *out, enum fs_kind *kind)
 {
     struct fs_path rest, next;
     const char *at = fs_absolute(&rest, path);
     int nlinks = 0;
+    if (fs_is_url(path))
+        return resolve_url(path, out, kind);
     if (!*path || *at != '/' || strlen(at) >= PATH_MAX)
         return *path && *at == '/' ? ENAMETOOLONG : ENOENT;
     fs_format(out, "/");

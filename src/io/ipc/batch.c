@@ -6,15 +6,18 @@
 #include <unistd.h>
 
 #include "column/vec.h"
+#include "io/parquet/footer.h"
 
 /* ---- bodies ---- */
 
-/* The bytes of a message behind its head, mapped until the last column has gone. */
+/* The bytes of a message behind its head, mapped until the last column has gone. Those of a
+ * remote file are a copy. */
 struct ipc_body {
     atomic_int refs;
     struct memory *memory;
     void *map;
     size_t nmap;
+    char *copy;
     const char *bytes;
     int64_t nbytes;
 };
@@ -25,11 +28,28 @@ static void unref_body(struct ipc_body *body)
         return;
     if (body->nmap)
         munmap(body->map, body->nmap);
+    memory_free(body->memory, body->copy, (size_t)body->nbytes);
     memory_free(body->memory, body, sizeof(*body));
 }
 
-static dk_status map_body(struct memory *memory, int fd, const struct ipc_block *block,
-                          const char *path, struct ipc_body **out, dk_error *err)
+/* Takes the body. */
+static dk_status copy_body(struct ipc_body *body, struct fs_input input, int64_t begin,
+                           const char *path, struct ipc_body **out, dk_error *err)
+{
+    size_t nbytes = (size_t)body->nbytes;
+    body->bytes = body->copy = memory_alloc_bulk(body->memory, nbytes);
+    dk_status status = body->copy ? parquet_read_at(input, begin, body->copy, nbytes, path, err)
+                                  : error_nomem(err);
+    if (status == DK_OK)
+        *out = body;
+    else
+        unref_body(body);
+    return status;
+}
+
+static dk_status map_body(struct memory *memory, struct fs_input input,
+                          const struct ipc_block *block, const char *path, struct ipc_body **out,
+                          dk_error *err)
 {
     struct ipc_body *body = memory_calloc(memory, sizeof(*body));
     if (!body)
@@ -38,9 +58,12 @@ static dk_status map_body(struct memory *memory, int fd, const struct ipc_block 
     body->memory = memory;
     body->nbytes = block->nbody;
     int64_t begin = block->begin + block->nhead;
+    if (input.remote)
+        return copy_body(body, input, begin, path, out, err);
     int64_t ahead = begin % sysconf(_SC_PAGESIZE); /* maps begin at a page */
     size_t nmap = (size_t)(block->nbody + ahead);
-    void *map = block->nbody ? mmap(NULL, nmap, PROT_READ, MAP_PRIVATE, fd, begin - ahead) : NULL;
+    void *map =
+        block->nbody ? mmap(NULL, nmap, PROT_READ, MAP_PRIVATE, input.fd, begin - ahead) : NULL;
     if (map == MAP_FAILED) {
         memory_free(memory, body, sizeof(*body));
         return error_errno(err, errno, path);
@@ -87,16 +110,17 @@ static dk_status find_parts(struct ipc_open_batch *batch, dk_error *err)
     return error_set(err, DK_EPARSE, "%s: a record batch is damaged", batch->path);
 }
 
-dk_status ipc_batch_open(struct ipc_open_batch *batch, struct parquet_codecs *codecs, int fd,
-                         const struct ipc_block *block, const char *path, dk_error *err)
+dk_status ipc_batch_open(struct ipc_open_batch *batch, struct parquet_codecs *codecs,
+                         struct fs_input input, const struct ipc_block *block, const char *path,
+                         dk_error *err)
 {
     *batch = (struct ipc_open_batch){.path = path, .codecs = codecs};
     vector_init(&batch->head.bytes, codecs->memory, 1);
-    dk_status status = ipc_head_read(&batch->head, fd, block->begin, block->nhead, path, err);
+    dk_status status = ipc_head_read(&batch->head, input, block->begin, block->nhead, path, err);
     if (status == DK_OK)
         status = find_parts(batch, err);
     if (status == DK_OK)
-        status = map_body(codecs->memory, fd, block, path, &batch->body, err);
+        status = map_body(codecs->memory, input, block, path, &batch->body, err);
     if (status != DK_OK)
         ipc_batch_close(batch);
     return status;
@@ -401,12 +425,12 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
 /* ---- words ---- */
 
 static dk_status read_part(const struct ipc_dictionary *dictionary, const struct ipc_field *field,
-                           struct parquet_codecs *codecs, int fd, const char *path,
+                           struct parquet_codecs *codecs, struct fs_input input, const char *path,
                            struct column **out, dk_error *err)
 {
     struct ipc_open_batch batch;
     struct ipc_field words = {.name = field->name, .type = field->words};
-    DK_TRY(ipc_batch_open(&batch, codecs, fd, &dictionary->block, path, err));
+    DK_TRY(ipc_batch_open(&batch, codecs, input, &dictionary->block, path, err));
     int64_t nrows = batch.nnodes ? (int64_t)flat_number(&batch.head.in, batch.nodes, 8) : 0;
     dk_status status =
         nrows < 0 || nrows > INT32_MAX
@@ -424,8 +448,9 @@ static dk_status read_part(const struct ipc_dictionary *dictionary, const struct
 
 /* Reads the dictionary, and those that add to it, into `parts`. */
 static dk_status read_parts(const struct ipc_contents *contents, const struct ipc_field *field,
-                            int32_t ndictionaries, struct parquet_codecs *codecs, int fd,
-                            const char *path, struct vector *parts, dk_error *err)
+                            int32_t ndictionaries, struct parquet_codecs *codecs,
+                            struct fs_input input, const char *path, struct vector *parts,
+                            dk_error *err)
 {
     const struct ipc_dictionary *all = contents->dictionaries.data;
     int32_t first = ndictionaries;
@@ -442,7 +467,7 @@ static dk_status read_parts(const struct ipc_contents *contents, const struct ip
         struct column **part = vector_push(parts);
         if (!part)
             return error_nomem(err);
-        DK_TRY(read_part(&all[i], field, codecs, fd, path, part, err));
+        DK_TRY(read_part(&all[i], field, codecs, input, path, part, err));
     }
     return DK_OK;
 }
@@ -466,12 +491,13 @@ static dk_status join_parts(struct memory *memory, const struct vector *parts, s
 
 dk_status ipc_words_read(struct arrow_words *out, const struct ipc_contents *contents,
                          const struct ipc_field *field, int32_t ndictionaries,
-                         struct parquet_codecs *codecs, int fd, const char *path, dk_error *err)
+                         struct parquet_codecs *codecs, struct fs_input input, const char *path,
+                         dk_error *err)
 {
     struct vector parts; /* struct column * */
     struct column *words = NULL;
     vector_init(&parts, codecs->memory, sizeof(struct column *));
-    dk_status status = read_parts(contents, field, ndictionaries, codecs, fd, path, &parts, err);
+    dk_status status = read_parts(contents, field, ndictionaries, codecs, input, path, &parts, err);
     if (status == DK_OK)
         status = join_parts(codecs->memory, &parts, &words, err);
     for (size_t i = 0; i < parts.count; i++)

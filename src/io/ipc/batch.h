@@ -27,8 +27,8 @@ struct ipc_open_batch {
 
 /* `path` and `codecs` outlive it.   Errors: DK_EIO, DK_EPARSE, DK_ENOTSUP (a compression),
  * DK_ENOMEM. There is nothing to close then. */
-dk_status ipc_batch_open(struct ipc_open_batch *batch, struct parquet_codecs *codecs, int fd,
-                         const struct ipc_block *block, const char *path,
+dk_status ipc_batch_open(struct ipc_open_batch *batch, struct parquet_codecs *codecs,
+                         struct fs_input input, const struct ipc_block *block, const char *path,
                          dk_error *err) DK_NODISCARD;
 /* Columns that were read stay. */
 void ipc_batch_close(struct ipc_open_batch *batch);
@@ -44,7 +44,7 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
  * two. */
 dk_status ipc_words_read(struct arrow_words *out, const struct ipc_contents *contents,
                          const struct ipc_field *field, int32_t ndictionaries,
-                         struct parquet_codecs *codecs, int fd, const char *path,
+                         struct parquet_codecs *codecs, struct fs_input input, const char *path,
                          dk_error *err) DK_NODISCARD;
 
 #endif

@@ -12,7 +12,7 @@
 /* The file while it is read. */
 struct reading {
     struct ipc_contents *contents;
-    int fd;
+    struct fs_input input;
     int64_t nbytes;
     const char *path;
     struct ipc_head head;
@@ -44,13 +44,13 @@ bool ipc_head_parse(struct ipc_head *head, const char *bytes, size_t nbytes)
     return !head->in.is_damaged && head->table && head->nbody >= 0;
 }
 
-dk_status ipc_head_read(struct ipc_head *head, int fd, int64_t begin, int64_t nbytes,
+dk_status ipc_head_read(struct ipc_head *head, struct fs_input input, int64_t begin, int64_t nbytes,
                         const char *path, dk_error *err)
 {
     head->bytes.count = 0;
     if (vector_reserve(&head->bytes, (size_t)nbytes) != DK_OK)
         return error_nomem(err);
-    dk_status status = parquet_read_at(fd, begin, head->bytes.data, (size_t)nbytes, path, err);
+    dk_status status = parquet_read_at(input, begin, head->bytes.data, (size_t)nbytes, path, err);
     if (status == DK_EPARSE)
         error_prefix(err, "%s", path);
     DK_TRY(status);
@@ -132,8 +132,8 @@ static dk_status add_blocks(struct reading *reading, struct flat_in *in, uint64_
                                   (int32_t)flat_number(in, at + 8, 4),
                                   (int64_t)flat_number(in, at + 16, 8)};
         DK_TRY(check_block(reading, &block));
-        DK_TRY(ipc_head_read(&reading->head, reading->fd, block.begin, block.nhead, reading->path,
-                             reading->err));
+        DK_TRY(ipc_head_read(&reading->head, reading->input, block.begin, block.nhead,
+                             reading->path, reading->err));
         if (reading->head.kind != kind)
             return no_arrow(reading->path, "its footer does not fit its messages", reading->err);
         DK_TRY(kind == IPC_BATCH ? add_batch(reading, &block) : add_dictionary(reading, &block));
@@ -148,7 +148,7 @@ static dk_status read_footer(struct reading *reading, struct flat_in *out)
     int32_t length;
     if (reading->nbytes < HEAD_NBYTES + END_NBYTES)
         return no_arrow(reading->path, TOO_SHORT, reading->err);
-    DK_TRY(parquet_read_at(reading->fd, reading->nbytes - END_NBYTES, end, END_NBYTES,
+    DK_TRY(parquet_read_at(reading->input, reading->nbytes - END_NBYTES, end, END_NBYTES,
                            reading->path, reading->err));
     memcpy(&length, end, sizeof(length));
     if (memcmp(end + 4, MARK, MARK_NBYTES) != 0)
@@ -162,7 +162,7 @@ static dk_status read_footer(struct reading *reading, struct flat_in *out)
     if (!bytes)
         return error_nomem(reading->err);
     *out = (struct flat_in){bytes, (size_t)length, false};
-    return parquet_read_at(reading->fd, reading->nbytes - END_NBYTES - length, bytes,
+    return parquet_read_at(reading->input, reading->nbytes - END_NBYTES - length, bytes,
                            (size_t)length, reading->path, reading->err);
 }
 
@@ -191,7 +191,7 @@ static dk_status measure_head(const struct reading *reading, int64_t begin, int6
     uint32_t front[2] = {0, 0};
     int64_t left = reading->nbytes - begin;
     size_t nfront = left < 8 ? (size_t)left : 8;
-    DK_TRY(parquet_read_at(reading->fd, begin, front, nfront, reading->path, reading->err));
+    DK_TRY(parquet_read_at(reading->input, begin, front, nfront, reading->path, reading->err));
     bool is_new = front[0] == UINT32_MAX;
     uint32_t length = is_new ? front[1] : front[0];
     *out = length ? (int64_t)length + (is_new ? 8 : 4) : 0;
@@ -219,7 +219,7 @@ static dk_status read_stream_schema(struct reading *reading)
 static dk_status read_message(struct reading *reading, struct ipc_block *block)
 {
     DK_TRY(check_block(reading, block));
-    DK_TRY(ipc_head_read(&reading->head, reading->fd, block->begin, block->nhead, reading->path,
+    DK_TRY(ipc_head_read(&reading->head, reading->input, block->begin, block->nhead, reading->path,
                          reading->err));
     block->nbody = reading->head.nbody;
     DK_TRY(check_block(reading, block));
@@ -253,9 +253,9 @@ static dk_status read_any(struct reading *reading)
     char begin[HEAD_NBYTES] = {0};
     dk_error foreign;
     size_t nbegin = reading->nbytes < HEAD_NBYTES ? (size_t)reading->nbytes : HEAD_NBYTES;
-    DK_TRY(parquet_read_at(reading->fd, 0, begin, nbegin, reading->path, reading->err));
+    DK_TRY(parquet_read_at(reading->input, 0, begin, nbegin, reading->path, reading->err));
     if (memcmp(begin, MARK, MARK_NBYTES) != 0 &&
-        foreign_refuse_file(reading->path, reading->fd, EXPECT_ARROW, &foreign) != DK_OK)
+        foreign_refuse_file(reading->path, reading->input, EXPECT_ARROW, &foreign) != DK_OK)
         return error_set(reading->err, DK_EPARSE, "%s (" BAD_BEGIN ")", foreign.message);
     if (nbegin < HEAD_NBYTES)
         return no_arrow(reading->path,
@@ -279,14 +279,14 @@ static dk_status read_any(struct reading *reading)
                      reading->path);
 }
 
-dk_status ipc_contents_read(struct memory *memory, int fd, int64_t nbytes, const char *path,
-                            struct ipc_contents **out, dk_error *err)
+dk_status ipc_contents_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                            const char *path, struct ipc_contents **out, dk_error *err)
 {
     struct ipc_contents *contents = memory_calloc(memory, sizeof(*contents));
     if (!contents)
         return error_nomem(err);
     struct reading reading = {
-        .contents = contents, .fd = fd, .nbytes = nbytes, .path = path, .err = err};
+        .contents = contents, .input = input, .nbytes = nbytes, .path = path, .err = err};
     arena_init(&contents->arena, memory);
     vector_init(&contents->dictionaries, memory, sizeof(struct ipc_dictionary));
     vector_init(&contents->batches, memory, sizeof(struct ipc_batch));

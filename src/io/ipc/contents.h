@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/vector.h"
+#include "io/fs/input.h"
 #include "io/ipc/schema.h"
 
 /* A message: a head, which tells what it is, and a body with the values. */
@@ -52,13 +53,14 @@ struct ipc_head {
 bool ipc_head_parse(struct ipc_head *head, const char *bytes, size_t nbytes);
 
 /* Reads a head. `path` is for messages.   Errors: DK_EIO, DK_EPARSE, DK_ENOMEM. */
-dk_status ipc_head_read(struct ipc_head *head, int fd, int64_t begin, int64_t nbytes,
+dk_status ipc_head_read(struct ipc_head *head, struct fs_input input, int64_t begin, int64_t nbytes,
                         const char *path, dk_error *err) DK_NODISCARD;
 
-/* Reads what the file behind `fd` says of itself.   Errors: DK_EIO, DK_EPARSE, DK_ENOTSUP (Feather
- * of version 1, the other byte order), DK_ENOMEM. */
-dk_status ipc_contents_read(struct memory *memory, int fd, int64_t nbytes, const char *path,
-                            struct ipc_contents **out, dk_error *err) DK_NODISCARD;
+/* Reads what the file behind `input` says of itself.   Errors: DK_EIO, DK_EPARSE, DK_ENOTSUP
+ * (Feather of version 1, the other byte order), DK_ENOMEM. */
+dk_status ipc_contents_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                            const char *path, struct ipc_contents **out,
+                            dk_error *err) DK_NODISCARD;
 /* NULL is ignored. */
 void ipc_contents_free(struct ipc_contents *contents);
 

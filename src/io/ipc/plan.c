@@ -1,7 +1,6 @@
 #include "io/ipc/plan.h"
 
 #include <string.h>
-#include <unistd.h>
 
 #include "column/kernels/cast/unite.h"
 #include "column/table.h"
@@ -9,6 +8,7 @@
 #include "io/csv/name_map.h"
 #include "io/ipc/labels.h"
 #include "io/ranges.h"
+#include "io/remote/remote_file.h"
 
 struct ipc_plan *ipc_plan_new(struct memory *memory)
 {
@@ -34,13 +34,13 @@ void ipc_plan_unref(struct ipc_plan *plan)
 
 /* ---- files ---- */
 
-dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, int fd,
+dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, struct fs_input input,
                             const struct ipc_contents **out, dk_error *err)
 {
     struct ipc_contents *known = atomic_load_explicit(&file->contents, memory_order_acquire);
     struct ipc_contents *read = NULL;
     if (!known) {
-        DK_TRY(ipc_contents_read(memory, fd, file->file.nbytes, file->file.path, &read, err));
+        DK_TRY(ipc_contents_read(memory, input, file->file.nbytes, file->file.path, &read, err));
         if (atomic_compare_exchange_strong(&file->contents, &known, read))
             known = read;
         else
@@ -53,12 +53,11 @@ dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, int fd
 static dk_status read_contents(struct ipc_plan *plan, struct ipc_file *file, dk_error *err)
 {
     const struct ipc_contents *contents = NULL;
-    int fd = -1;
-    dk_status status = data_file_open(&file->file, &fd, err);
+    struct fs_input input = FS_INPUT_CLOSED;
+    dk_status status = data_file_open(&file->file, &input, err);
     if (status == DK_OK)
-        status = ipc_file_contents(plan->arena.memory, file, fd, &contents, err);
-    if (fd >= 0)
-        close(fd);
+        status = ipc_file_contents(plan->arena.memory, file, input, &contents, err);
+    fs_input_close(&input);
     return status;
 }
 
@@ -387,6 +386,7 @@ static void make_token(struct ipc_plan *plan)
         const int64_t parts[4] = {file->file.nbytes, file->file.mtime_ns, file->first_label,
                                   file->label_step};
         token = token_mix(token, token_of_text(file->file.path));
+        token = remote_object_mix(token, file->file.remote);
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     for (int32_t i = 0; i < plan->npartitions; i++)

@@ -66,7 +66,7 @@ void ipc_plan_unref(struct ipc_plan *plan);
 struct ipc_source *ipc_source_new(struct ipc_plan *plan, int32_t file) DK_NODISCARD;
 
 /* What a file has in it, which it keeps.   Errors: those of ipc_contents_read(). */
-dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, int fd,
+dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, struct fs_input input,
                             const struct ipc_contents **out, dk_error *err) DK_NODISCARD;
 
 /* Compares the logical types of the columns in all files.   (logical_types.c)

@@ -1,7 +1,5 @@
 #include "io/ipc/scan.h"
 
-#include <unistd.h>
-
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/cast/unite.h"
 #include "column/vec.h"
@@ -22,7 +20,7 @@ struct ipc_scan {
     const struct ipc_plan *plan;
     const struct ipc_file *file;
     const struct ipc_contents *contents;
-    int fd;
+    struct fs_input input;
     struct shown *shown;
     int32_t ncolumns;
     struct parquet_codecs codecs;
@@ -81,12 +79,17 @@ static dk_status start(struct ipc_scan *scan, struct ipc_file *file,
                        const struct ipc_partition *rows, const int32_t *columns, dk_error *err)
 {
     scan->file = file;
-    DK_TRY(data_file_open(&file->file, &scan->fd, err));
-    DK_TRY(ipc_file_contents(scan->memory, file, scan->fd, &scan->contents, err));
+    DK_TRY(data_file_open(&file->file, &scan->input, err));
+    DK_TRY(ipc_file_contents(scan->memory, file, scan->input, &scan->contents, err));
     if (rows->end > scan->contents->nrows)
         return error_set(err, DK_EIO, "%s: the file has changed", file->file.path);
     scan->next = scan->row = scan->end = rows->begin;
     scan->last_row = rows->end;
+    if (scan->input.remote && rows->end > rows->begin) {
+        const struct ipc_block *last =
+            &ipc_batch_at(scan->contents, find_batch(scan->contents, rows->end - 1))->block;
+        fs_input_stream(scan->input, last->begin + last->nhead + last->nbody);
+    }
     scan->shown = memory_calloc(scan->memory, (size_t)scan->ncolumns * sizeof(*scan->shown));
     if (!scan->shown)
         return error_nomem(err);
@@ -114,7 +117,7 @@ dk_status ipc_scan_open(struct memory *memory, const struct source *self, int32_
     const struct ipc_partition *rows = &plan->partitions[first + partition];
     *scan = (struct ipc_scan){.memory = source->memory,
                               .plan = plan,
-                              .fd = -1,
+                              .input = FS_INPUT_CLOSED,
                               .ncolumns = ncolumns,
                               .codecs.memory = source->memory,
                               .number = -1};
@@ -144,8 +147,7 @@ void ipc_scan_close(struct source_scan *self)
         arrow_words_deinit(&scan->shown[i].words);
     parquet_codecs_deinit(&scan->codecs);
     memory_free(memory, scan->shown, (size_t)scan->ncolumns * sizeof(*scan->shown));
-    if (scan->fd >= 0)
-        close(scan->fd);
+    fs_input_close(&scan->input);
     memory_free(memory, scan, sizeof(*scan));
 }
 
@@ -166,7 +168,7 @@ static dk_status begin_batch(struct ipc_scan *scan, dk_error *err)
     int64_t end = batch->first_row + batch->nrows;
     scan->begin = scan->next;
     scan->end = end < scan->last_row ? end : scan->last_row;
-    DK_TRY(ipc_batch_open(&scan->batch, &scan->codecs, scan->fd, &batch->block,
+    DK_TRY(ipc_batch_open(&scan->batch, &scan->codecs, scan->input, &batch->block,
                           scan->file->file.path, err));
     scan->batch.first_row = batch->first_row;
     return DK_OK;
@@ -225,7 +227,7 @@ static dk_status read_words(struct ipc_scan *scan, struct shown *shown, dk_error
     arrow_words_deinit(&shown->words);
     shown->ndictionaries = -1;
     DK_TRY(ipc_words_read(&shown->words, scan->contents, shown->field, ndictionaries, &scan->codecs,
-                          scan->fd, scan->file->file.path, err));
+                          scan->input, scan->file->file.path, err));
     shown->ndictionaries = ndictionaries;
     return DK_OK;
 }

@@ -1,6 +1,7 @@
 /* Sources on their way to another process. The plan travels, and what is in the files is read again
  * there. */
 #include "io/ipc/plan.h"
+#include "io/remote/remote_file.h"
 
 #define NPARTITIONS_MAX (1 << 24) /* of what is read */
 
@@ -11,6 +12,7 @@ static void put_file(struct writer *out, const struct ipc_plan *plan, const stru
     writer_text(out, file->file.path);
     writer_i64(out, file->file.nbytes);
     writer_i64(out, file->file.mtime_ns);
+    remote_object_put(file->file.remote, out);
     writer_i64(out, file->first_label);
     writer_i64(out, file->label_step);
     writer_u8(out, file->has_range_index);
@@ -87,6 +89,7 @@ static dk_status get_file(struct ipc_plan *plan, struct cursor *in, int32_t numb
     DK_TRY(get_text(plan, in, &file->file.path));
     file->file.nbytes = cursor_i64(in);
     file->file.mtime_ns = cursor_i64(in);
+    DK_TRY(remote_object_get(&plan->arena, file->file.path, in, &file->file.remote));
     file->first_label = cursor_i64(in);
     file->label_step = cursor_i64(in);
     file->has_range_index = cursor_u8(in) == 1;

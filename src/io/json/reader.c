@@ -114,6 +114,7 @@ dk_status json_reader_open(struct json_reader *reader, const struct csv_source *
 {
     *reader = (struct json_reader){.memory = files->memory, .offset = offset, .end = end};
     DK_TRY(csv_input_open(&reader->input, files->memory, files, file, offset, err));
+    fs_input_stream(reader->input.raw, end);
     dk_status status = csv_input_expect(&reader->input, EXPECT_JSON, err);
     if (status == DK_OK && resize(reader, CHUNK_NBYTES) != DK_OK)
         status = error_nomem(err);

@@ -7,6 +7,7 @@
 #include "base/warnings.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
+#include "io/csv/blocks.h"
 #include "io/csv/error.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.
@@ -52,6 +53,7 @@ static dk_status start(struct json_scan *scan, int32_t partition, const int32_t 
     for (int32_t i = 0; i < scan->ncolumns; i++)
         scan->places[columns[i]] = i;
     scan->file = &files->files[block->file];
+    csv_blocks_prefetch(files, partition);
     return json_reader_open(&scan->reader, files, scan->file, block->begin, block->end, err);
 }
 

@@ -1,24 +1,24 @@
 /* The columns of all files together, and which of them has the labels of the rows. */
 #include <string.h>
-#include <unistd.h>
 
 #include "column/kernels/cast/unite.h"
 #include "io/csv/name_map.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/plan.h"
+#include "io/parquet/prefetch.h"
 
 dk_status parquet_read_footers(struct parquet_source *source, dk_error *err)
 {
     for (int32_t i = 0; i < source->nfiles; i++) {
         const struct parquet_footer *footer = atomic_load(&source->files[i].footer);
-        int fd = -1;
+        struct fs_input input = FS_INPUT_CLOSED;
+        parquet_prefetch_footers(source, i);
         if (footer)
             continue;
-        dk_status status = parquet_file_open(&source->files[i], &fd, err);
+        dk_status status = parquet_file_open(&source->files[i], &input, err);
         if (status == DK_OK)
-            status = parquet_file_footer(source->memory, &source->files[i], fd, &footer, err);
-        if (fd >= 0)
-            close(fd);
+            status = parquet_file_footer(source->memory, &source->files[i], input, &footer, err);
+        fs_input_close(&input);
         DK_TRY(status);
     }
     return DK_OK;

@@ -1,13 +1,12 @@
 #include "io/parquet/dataset.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "io/files.h"
 #include "io/fs/fs.h"
 #include "io/glob.h"
+#include "io/remote/listing.h"
+#include "io/remote/storage.h"
 
 bool parquet_is_dataset_member(const char *name, bool is_folder)
 {
@@ -18,14 +17,20 @@ bool parquet_is_dataset_member(const char *name, bool is_folder)
            (!strcmp(ending, ".parquet") || !strcmp(ending, ".parq") || !strcmp(ending, ".pq"));
 }
 
-/* A file with the ending counts even if it is damaged, which reading its footer then reports. */
-static bool is_parquet(const char *path)
+/* A pipe or a broken link beside the data is no reason to wait or fail. */
+bool parquet_has_magic(struct memory *memory, const char *path)
 {
-    char mark[4];
-    if (parquet_is_dataset_member(fs_name(path), false))
-        return true;
-    return fs_stat(path).kind != FS_STREAM && fs_read(path, 0, mark, sizeof(mark)) == 0 &&
-           memcmp(mark, "PAR1", sizeof(mark)) == 0;
+    char magic[4] = {0};
+    struct fs_path resolved;
+    enum fs_kind kind = FS_NONE;
+    dk_storage *storage = NULL;
+    const dk_storage_request request = {
+        .operation = DK_STORAGE_READ, .url = path, .bytes = magic, .nbytes = sizeof(magic)};
+    bool is_read = fs_is_url(path) ? storage_find(memory, &storage, NULL) == DK_OK &&
+                                         storage_call(storage, &request, NULL) == DK_OK
+                                   : fs_resolve(path, &resolved, &kind) == 0 && kind == FS_FILE &&
+                                         fs_read(path, 0, magic, sizeof(magic)) == 0;
+    return is_read && memcmp(magic, "PAR1", sizeof(magic)) == 0;
 }
 
 static int compare_files(const void *a, const void *b)
@@ -43,18 +48,24 @@ void parquet_dataset_sort(struct vector *files)
 dk_status parquet_dataset_list(struct arena *arena, const char *folder, struct vector *files,
                                dk_error *err)
 {
-    struct vector paths;
-    if (fs_stat(folder).kind == FS_NONE)
+    struct vector found; /* of struct data_file if it is remote, else of paths */
+    bool is_remote = fs_is_url(folder);
+    if (!is_remote && fs_stat(folder).kind == FS_NONE)
         return DK_OK;
-    vector_init(&paths, arena->memory, sizeof(const char *));
-    dk_status status = glob_folder(arena, folder, DK_NAMES(""), &paths, NULL, err);
-    for (size_t i = 0; i < paths.count && status == DK_OK; i++) {
-        const char *path = ((const char *const *)paths.data)[i];
+    vector_init(&found, arena->memory, is_remote ? sizeof(struct data_file) : sizeof(const char *));
+    dk_status status = (is_remote ? remote_glob_folder : glob_folder)(arena, folder, DK_NAMES(""),
+                                                                      &found, NULL, err);
+    for (size_t i = 0; i < found.count && status == DK_OK; i++) {
+        const char *path = is_remote ? ((const struct data_file *)found.data)[i].path
+                                     : ((const char *const *)found.data)[i];
         struct dataset_file file = {fs_below(folder, path), path};
-        if (file.name && is_parquet(path) && vector_append(files, &file, 1) != DK_OK)
+        /* A file with the ending counts even if it is damaged, which its footer then reports. */
+        bool counts = file.name && (parquet_is_dataset_member(fs_name(path), false) ||
+                                    parquet_has_magic(arena->memory, path));
+        if (counts && vector_append(files, &file, 1) != DK_OK)
             status = error_nomem(err);
     }
-    vector_deinit(&paths);
+    vector_deinit(&found);
     parquet_dataset_sort(files);
     return status;
 }
@@ -88,10 +99,16 @@ const struct dataset_file *parquet_dataset_last(const struct vector *files, int6
 dk_status parquet_footer_of(struct memory *memory, const char *path, struct parquet_footer **out,
                             dk_error *err)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return error_errno(err, errno, path);
-    dk_status status = parquet_footer_read(memory, fd, lseek(fd, 0, SEEK_END), path, out, err);
-    close(fd);
+    struct arena arena;
+    struct data_file file;
+    struct fs_input input = FS_INPUT_CLOSED;
+    arena_init(&arena, memory);
+    dk_status status = data_file_stat(&arena, path, &file, err);
+    if (status == DK_OK)
+        status = data_file_open(&file, &input, err);
+    if (status == DK_OK)
+        status = parquet_footer_read(memory, input, file.nbytes, path, out, err);
+    fs_input_close(&input);
+    arena_deinit(&arena);
     return status;
 }

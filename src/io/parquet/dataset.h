@@ -14,6 +14,9 @@
 /* Whether the name is that of a Parquet file, by its ending, or of a Hive folder. */
 bool parquet_is_dataset_member(const char *name, bool is_folder);
 
+/* Whether it begins as a Parquet file does. */
+bool parquet_has_magic(struct memory *memory, const char *path);
+
 struct dataset_file {
     const char *name; /* relative to the folder */
     const char *path; /* where it is now */

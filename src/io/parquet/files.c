@@ -3,8 +3,10 @@
 
 #include "io/csv/name_map.h"
 #include "io/csv/paths.h"
-#include "io/fs/fs.h"
+#include "io/parquet/dataset.h"
 #include "io/parquet/plan.h"
+#include "io/remote/remote_file.h"
+#include "io/remote/transfers.h"
 
 static const char *const usual_endings[] = {".parquet", ".parq", ".pq"};
 
@@ -25,6 +27,7 @@ static dk_status keep_files(struct parquet_source *source, const struct vector *
         source->files[i].named = files[i].named;
         source->files[i].nbytes = files[i].nbytes;
         source->files[i].mtime_ns = files[i].mtime_ns;
+        source->files[i].remote = files[i].remote;
     }
     source->nfiles = (int32_t)found->count;
     return DK_OK;
@@ -39,34 +42,45 @@ static bool are_usual(dk_names endings)
     return true;
 }
 
-/* A pipe or a broken link beside the data is no reason to wait or fail. */
-static bool has_magic(const char *path)
+struct candidates {
+    struct memory *memory;
+    const char **paths; /* NULL: it is no Parquet file */
+};
+
+static dk_status probe_candidate(void *self, size_t i, dk_error *err)
 {
-    char magic[4];
-    struct fs_path resolved;
-    enum fs_kind kind = FS_NONE;
-    return fs_resolve(path, &resolved, &kind) == 0 && kind == FS_FILE &&
-           fs_read(path, 0, magic, sizeof(magic)) == 0 && memcmp(magic, "PAR1", sizeof(magic)) == 0;
+    const struct candidates *all = self;
+    if (all->paths[i] && !parquet_has_magic(all->memory, all->paths[i]))
+        all->paths[i] = NULL;
+    return scope_check(scope_current(), err);
 }
 
 /* Counts the Parquet files among `others`, which were left out for their endings, unless they are
  * named by themselves, too. */
 static dk_status count_skipped(struct parquet_source *source, const struct vector *others,
-                               struct arena *scratch)
+                               struct arena *scratch, dk_error *err)
 {
+    struct candidates all = {source->memory, others->data};
+    const struct remote_object *remote = source->files[0].remote;
     struct name_map read;
-    DK_TRY(name_map_init(&read, scratch, (size_t)source->nfiles));
+    size_t nhere = 0;
+    if (name_map_init(&read, scratch, (size_t)source->nfiles) != DK_OK)
+        return error_nomem(err);
     for (int32_t i = 0; i < source->nfiles; i++)
         *name_map_add(&read, source->files[i].path) = 1;
     for (size_t i = 0; i < others->count; i++) {
-        size_t nhere = 0;
-        const char *path =
-            csv_path_from_root(&source->arena, ((const char *const *)others->data)[i], &nhere);
+        const char *path = csv_path_from_root(&source->arena, all.paths[i], &nhere);
         if (!path)
-            return DK_ENOMEM;
-        if (name_map_get(&read, path) || !has_magic(path))
-            continue;
-        if (!source->nskipped++ || data_names_compare(path, source->first_skipped) < 0)
+            return error_nomem(err);
+        all.paths[i] = name_map_get(&read, path) ? NULL : path;
+        if (!remote)
+            DK_TRY(probe_candidate(&all, i, err));
+    }
+    if (remote)
+        DK_TRY(transfers_for_each(remote->storage, others->count, probe_candidate, &all, err));
+    for (size_t i = 0; i < others->count; i++) {
+        const char *path = all.paths[i];
+        if (path && (!source->nskipped++ || data_names_compare(path, source->first_skipped) < 0))
             source->first_skipped = path;
     }
     return DK_OK;
@@ -85,28 +99,28 @@ dk_status parquet_find_files(struct parquet_source *source, const char *const *p
                             are_usual(options->extensions) ? &others : NULL, err);
     if (status == DK_OK)
         status = keep_files(source, &found, err);
-    if (status == DK_OK && others.count && count_skipped(source, &others, &scratch) != DK_OK)
-        status = error_nomem(err);
+    if (status == DK_OK && others.count)
+        status = count_skipped(source, &others, &scratch, err);
     vector_deinit(&others);
     vector_deinit(&found);
     arena_deinit(&scratch);
     return status;
 }
 
-dk_status parquet_file_open(const struct parquet_file *file, int *fd, dk_error *err)
+dk_status parquet_file_open(const struct parquet_file *file, struct fs_input *input, dk_error *err)
 {
-    struct data_file known = {
-        .path = file->path, .nbytes = file->nbytes, .mtime_ns = file->mtime_ns};
-    return data_file_open(&known, fd, err);
+    struct data_file known = parquet_data_file(file);
+    return data_file_open(&known, input, err);
 }
 
-dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file, int fd,
-                              const struct parquet_footer **out, dk_error *err)
+dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file,
+                              struct fs_input input, const struct parquet_footer **out,
+                              dk_error *err)
 {
     struct parquet_footer *known = atomic_load_explicit(&file->footer, memory_order_acquire);
     struct parquet_footer *read = NULL;
     if (!known) {
-        DK_TRY(parquet_footer_read(memory, fd, file->nbytes, file->path, &read, err));
+        DK_TRY(parquet_footer_read(memory, input, file->nbytes, file->path, &read, err));
         if (read->is_summary) {
             parquet_footer_free(read);
             return error_set(err, DK_EINVAL,

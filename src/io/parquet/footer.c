@@ -1,8 +1,6 @@
 #include "io/parquet/footer.h"
 
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "io/foreign.h"
 #include "io/parquet/elements.h"
@@ -14,25 +12,15 @@
 #define END_NBYTES  8 /* the length of the footer, and the mark */
 #define NESTED_MAX  64
 
-dk_status parquet_read_at(int fd, int64_t offset, void *to, size_t nbytes, const char *path,
-                          dk_error *err)
+dk_status parquet_read_at(struct fs_input input, int64_t offset, void *to, size_t nbytes,
+                          const char *path, dk_error *err)
 {
-    char *at = to;
-    while (nbytes) {
-        ssize_t ngot = pread(fd, at, nbytes, offset);
-        if (ngot < 0 && errno == EINTR)
-            continue;
-        if (ngot < 0)
-            return error_errno(err, errno, path);
-        if (!ngot)
-            return error_set(err, DK_EPARSE,
-                             "the file ends at byte %lld: is it still being written?",
-                             (long long)offset);
-        at += ngot;
-        offset += ngot;
-        nbytes -= (size_t)ngot;
-    }
-    return DK_OK;
+    size_t ngot = 0;
+    DK_TRY(fs_input_read(input, offset, to, nbytes, &ngot, path, err));
+    if (ngot == nbytes)
+        return DK_OK;
+    return error_set(err, DK_EPARSE, "the file ends at byte %lld: is it still being written?",
+                     (long long)offset + (long long)ngot);
 }
 
 /* ---- fields ---- */
@@ -109,17 +97,17 @@ static dk_status no_parquet(const char *path, const char *why, dk_error *err)
 }
 
 /* Says of a file that does not end as it should what it is, as far as that is known. */
-static dk_status refuse_end(int fd, int64_t nbytes, const char *path, dk_error *err)
+static dk_status refuse_end(struct fs_input input, int64_t nbytes, const char *path, dk_error *err)
 {
     char first[MARK_NBYTES];
     dk_error foreign;
     if (!nbytes)
         return no_parquet(path, "it is empty: " FOREIGN_TRUNCATED_ADVICE, err);
-    if (foreign_refuse_file(path, fd, EXPECT_PARQUET, &foreign) != DK_OK)
+    if (foreign_refuse_file(path, input, EXPECT_PARQUET, &foreign) != DK_OK)
         return error_set(err, DK_EPARSE, "%s (it does not end with PAR1)", foreign.message);
     if (nbytes < END_NBYTES + MARK_NBYTES)
         return no_parquet(path, "it is too short: " FOREIGN_TRUNCATED_ADVICE, err);
-    DK_TRY(parquet_read_at(fd, 0, first, MARK_NBYTES, path, err));
+    DK_TRY(parquet_read_at(input, 0, first, MARK_NBYTES, path, err));
     if (memcmp(first, "PAR1", MARK_NBYTES) == 0)
         return no_parquet(
             path, "it is truncated, as it does not end with PAR1: " FOREIGN_TRUNCATED_ADVICE, err);
@@ -127,14 +115,14 @@ static dk_status refuse_end(int fd, int64_t nbytes, const char *path, dk_error *
 }
 
 /* The length of the footer, which stands between it and the mark at the end of the file. */
-static dk_status check_end(const char *end, int fd, int64_t nbytes, const char *path,
+static dk_status check_end(const char *end, struct fs_input input, int64_t nbytes, const char *path,
                            uint32_t *length, dk_error *err)
 {
     if (memcmp(end + MARK_NBYTES, "PARE", MARK_NBYTES) == 0)
         return error_set(err, DK_ENOTSUP, "%s: the file is encrypted, which is not supported",
                          path);
     if (memcmp(end + MARK_NBYTES, "PAR1", MARK_NBYTES) != 0)
-        return refuse_end(fd, nbytes, path, err);
+        return refuse_end(input, nbytes, path, err);
     memcpy(length, end, sizeof(*length));
     if (*length > nbytes - END_NBYTES - MARK_NBYTES)
         return no_parquet(path, "its footer would be longer than the file", err);
@@ -142,18 +130,18 @@ static dk_status check_end(const char *end, int fd, int64_t nbytes, const char *
 }
 
 /* The footer's bytes, in its arena. */
-static dk_status read_bytes(struct parquet_footer *footer, int fd, int64_t nbytes, const char *path,
-                            struct parquet_bytes *out, dk_error *err)
+static dk_status read_bytes(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
+                            const char *path, struct parquet_bytes *out, dk_error *err)
 {
     uint32_t length = 0;
     size_t ntail = nbytes < TAIL_NBYTES ? (size_t)nbytes : TAIL_NBYTES;
     if (nbytes < END_NBYTES + MARK_NBYTES)
-        return refuse_end(fd, nbytes, path, err);
+        return refuse_end(input, nbytes, path, err);
     char *tail = arena_alloc(&footer->arena, ntail);
     if (!tail)
         return error_nomem(err);
-    DK_TRY(parquet_read_at(fd, nbytes - (int64_t)ntail, tail, ntail, path, err));
-    DK_TRY(check_end(tail + ntail - END_NBYTES, fd, nbytes, path, &length, err));
+    DK_TRY(parquet_read_at(input, nbytes - (int64_t)ntail, tail, ntail, path, err));
+    DK_TRY(check_end(tail + ntail - END_NBYTES, input, nbytes, path, &length, err));
     footer->begin = nbytes - END_NBYTES - length;
     *out = (struct parquet_bytes){tail + ntail - END_NBYTES - length, length};
     if (length <= ntail - END_NBYTES)
@@ -162,15 +150,15 @@ static dk_status read_bytes(struct parquet_footer *footer, int fd, int64_t nbyte
     if (!whole)
         return error_nomem(err);
     out->data = whole;
-    return parquet_read_at(fd, footer->begin, whole, length, path, err);
+    return parquet_read_at(input, footer->begin, whole, length, path, err);
 }
 
-static dk_status read_footer(struct parquet_footer *footer, int fd, int64_t nbytes,
+static dk_status read_footer(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
                              const char *path, dk_error *err)
 {
     struct parquet_bytes bytes = {0};
     struct parquet_notes notes = {.pandas = {0}};
-    DK_TRY(read_bytes(footer, fd, nbytes, path, &bytes, err));
+    DK_TRY(read_bytes(footer, input, nbytes, path, &bytes, err));
     footer->bytes = bytes;
     struct cursor in = {bytes.data, bytes.data + bytes.nbytes, false};
     dk_status status = parquet_elements_read(footer, &in, &notes);
@@ -187,14 +175,14 @@ static dk_status read_footer(struct parquet_footer *footer, int fd, int64_t nbyt
     return in.overrun ? no_parquet(path, "its footer makes no sense", err) : DK_OK;
 }
 
-dk_status parquet_footer_read(struct memory *memory, int fd, int64_t nbytes, const char *path,
-                              struct parquet_footer **out, dk_error *err)
+dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                              const char *path, struct parquet_footer **out, dk_error *err)
 {
     struct parquet_footer *footer = memory_calloc(memory, sizeof(*footer));
     if (!footer)
         return error_nomem(err);
     arena_init(&footer->arena, memory);
-    dk_status status = read_footer(footer, fd, nbytes, path, err);
+    dk_status status = read_footer(footer, input, nbytes, path, err);
     if (status == DK_OK)
         *out = footer;
     else

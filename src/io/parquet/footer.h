@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "base/error.h"
+#include "io/fs/input.h"
 
 /* How values lie in the file; the numbers are the format's. */
 enum parquet_physical {
@@ -144,10 +145,11 @@ struct parquet_footer {
     bool is_summary;                   /* the values are in other files */
 };
 
-/* Reads the footer of the file behind `fd`, which has `nbytes` bytes; `path` is for messages.
+/* Reads the footer of the file behind `input`, which has `nbytes` bytes; `path` is for messages.
  * Errors: DK_EIO, DK_EPARSE, DK_ENOTSUP (encrypted), DK_ENOMEM. */
-dk_status parquet_footer_read(struct memory *memory, int fd, int64_t nbytes, const char *path,
-                              struct parquet_footer **out, dk_error *err) DK_NODISCARD;
+dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                              const char *path, struct parquet_footer **out,
+                              dk_error *err) DK_NODISCARD;
 /* NULL is ignored. */
 void parquet_footer_free(struct parquet_footer *footer);
 
@@ -157,7 +159,7 @@ const struct parquet_field *parquet_footer_find(const struct parquet_footer *foo
 
 /* Reads `nbytes` bytes at `offset`.   Errors: DK_EIO, with the path; DK_EPARSE (the file ends
  * before), without it. */
-dk_status parquet_read_at(int fd, int64_t offset, void *to, size_t nbytes, const char *path,
-                          dk_error *err) DK_NODISCARD;
+dk_status parquet_read_at(struct fs_input input, int64_t offset, void *to, size_t nbytes,
+                          const char *path, dk_error *err) DK_NODISCARD;
 
 #endif

@@ -111,27 +111,28 @@ static void take_column(struct parquet_index *index, struct cursor *in)
 }
 
 /* The bytes of an index, in the arena. False: there is none, or the file does not have them. */
-static bool read_part(struct arena *arena, int fd, struct parquet_place_in_file place,
-                      struct cursor *out, bool *has_memory)
+static bool read_part(struct arena *arena, struct fs_input input,
+                      struct parquet_place_in_file place, struct cursor *out, bool *has_memory)
 {
     if (place.begin <= 0 || place.nbytes <= 0 || place.nbytes > INDEX_NBYTES_MAX)
         return false;
     char *bytes = arena_alloc(arena, (size_t)place.nbytes);
     *has_memory = bytes != NULL;
-    if (!bytes || parquet_read_at(fd, place.begin, bytes, (size_t)place.nbytes, "", NULL) != DK_OK)
+    if (!bytes ||
+        parquet_read_at(input, place.begin, bytes, (size_t)place.nbytes, "", NULL) != DK_OK)
         return false;
     *out = (struct cursor){bytes, bytes + place.nbytes, false};
     return true;
 }
 
 /* Reads the index that the file has at its end. */
-static dk_status read_written(struct parquet_index *index, int fd,
+static dk_status read_written(struct parquet_index *index, struct fs_input input,
                               const struct parquet_chunk *chunk, int64_t nrows)
 {
     struct cursor places, column;
     bool has_memory = true;
-    if (!read_part(&index->arena, fd, chunk->page_places, &places, &has_memory) ||
-        !read_part(&index->arena, fd, chunk->page_bounds, &column, &has_memory))
+    if (!read_part(&index->arena, input, chunk->page_places, &places, &has_memory) ||
+        !read_part(&index->arena, input, chunk->page_bounds, &column, &has_memory))
         return has_memory ? DK_OK : DK_ENOMEM;
     DK_TRY(take_places(index, &places));
     take_column(index, &column);
@@ -189,16 +190,16 @@ static dk_status read_heads(struct parquet_index *index, struct parquet_pages *p
     return DK_OK;
 }
 
-static dk_status read_index(struct parquet_index *index, int fd,
+static dk_status read_index(struct parquet_index *index, struct fs_input input,
                             const struct parquet_footer *footer, int64_t nrows,
                             const struct parquet_element *element,
                             const struct parquet_chunk *chunk)
 {
-    DK_TRY(read_written(index, fd, chunk, nrows));
+    DK_TRY(read_written(index, input, chunk, nrows));
     parquet_trust_pages(footer->writer_faults, element, nrows, chunk, index);
     if (index->pages.count)
         return DK_OK;
-    struct parquet_pages pages = {.memory = index->arena.memory, .fd = fd, .path = ""};
+    struct parquet_pages pages = {.memory = index->arena.memory, .input = input, .path = ""};
     parquet_pages_begin(&pages, chunk, footer->begin);
     dk_status status = read_heads(index, &pages, nrows);
     parquet_pages_deinit(&pages);
@@ -206,13 +207,15 @@ static dk_status read_index(struct parquet_index *index, int fd,
     return status;
 }
 
-dk_status parquet_index_read(struct parquet_index *index, struct memory *memory, int fd,
-                             const struct parquet_footer *footer, const struct parquet_group *group,
+dk_status parquet_index_read(struct parquet_index *index, struct memory *memory,
+                             struct fs_input input, const struct parquet_footer *footer,
+                             const struct parquet_group *group,
                              const struct parquet_element *element, int32_t place)
 {
     arena_init(&index->arena, memory);
     vector_init(&index->pages, memory, sizeof(struct parquet_indexed_page));
-    dk_status status = read_index(index, fd, footer, group->nrows, element, &group->chunks[place]);
+    dk_status status =
+        read_index(index, input, footer, group->nrows, element, &group->chunks[place]);
     if (status != DK_OK)
         parquet_index_free(index);
     return status;
@@ -301,21 +304,21 @@ static bool is_in_block(const uint32_t *block, uint32_t hash)
     return true;
 }
 
-bool parquet_may_have(int fd, const struct parquet_element *element,
+bool parquet_may_have(struct fs_input input, const struct parquet_element *element,
                       const struct parquet_chunk *chunk, const struct view *literal)
 {
     char head[64];
     uint32_t block[BLOCK_WORDS];
     uint64_t hash;
     if (chunk->filter <= 0 || !hash_value(element, literal, &hash) ||
-        parquet_read_at(fd, chunk->filter, head, sizeof(head), "", NULL) != DK_OK)
+        parquet_read_at(input, chunk->filter, head, sizeof(head), "", NULL) != DK_OK)
         return true;
     struct cursor in = {head, head + sizeof(head), false};
     uint64_t nblocks = (uint64_t)read_filter_head(&in) / sizeof(block);
     int64_t begin = chunk->filter + (in.at - head);
     int64_t place = (int64_t)(((hash >> 32) * nblocks) >> 32);
     return !nblocks ||
-           parquet_read_at(fd, begin + place * (int64_t)sizeof(block), block, sizeof(block), "",
+           parquet_read_at(input, begin + place * (int64_t)sizeof(block), block, sizeof(block), "",
                            NULL) != DK_OK ||
            is_in_block(block, (uint32_t)hash);
 }

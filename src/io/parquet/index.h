@@ -25,8 +25,9 @@ struct parquet_index {
 /* Reads the page index of column chunk `place` in a row group. If the file has none that can be
  * believed, the statistics in the page headers are used. There are no pages if nothing is known of
  * them.   Errors: DK_ENOMEM. Then there is nothing to free. */
-dk_status parquet_index_read(struct parquet_index *index, struct memory *memory, int fd,
-                             const struct parquet_footer *footer, const struct parquet_group *group,
+dk_status parquet_index_read(struct parquet_index *index, struct memory *memory,
+                             struct fs_input input, const struct parquet_footer *footer,
+                             const struct parquet_group *group,
                              const struct parquet_element *element, int32_t place) DK_NODISCARD;
 void parquet_index_free(struct parquet_index *index);
 /* The page that has a row. */
@@ -42,7 +43,7 @@ static inline int64_t parquet_index_end(const struct parquet_index *index,
 
 /* Whether the chunk may have the value, which is a literal of one row: true if its filter does not
  * say no, or if there is none. */
-bool parquet_may_have(int fd, const struct parquet_element *element,
+bool parquet_may_have(struct fs_input input, const struct parquet_element *element,
                       const struct parquet_chunk *chunk, const struct view *literal);
 
 #endif

@@ -1,6 +1,5 @@
 /* Columns that files have by their folders: `year=2024/month=1/part.0.parquet`. */
 #include <string.h>
-#include <unistd.h>
 
 #include "column/dictionary.h"
 #include "column/nullable.h"
@@ -36,16 +35,17 @@ static int32_t *code_at(const struct finding *finding, int32_t file, int32_t key
 /* A footer of the caller's; NULL if the file cannot be read, which is an error only if its rows are
  * wanted. */
 static dk_status try_footer(const struct parquet_source *source, int32_t number,
-                            struct parquet_footer **out)
+                            struct parquet_footer **out, dk_error *err)
 {
     const struct parquet_file *file = &source->files[number];
-    int fd = -1;
-    dk_status status = parquet_file_open(file, &fd, NULL);
+    struct fs_input input = FS_INPUT_CLOSED;
+    dk_status status = parquet_file_open(file, &input, NULL);
     if (status == DK_OK)
-        status = parquet_footer_read(source->memory, fd, file->nbytes, file->path, out, NULL);
-    if (fd >= 0)
-        close(fd);
-    return status == DK_ENOMEM ? status : DK_OK;
+        status = parquet_footer_read(source->memory, input, file->nbytes, file->path, out,
+                                     file->remote ? err : NULL);
+    fs_input_close(&input);
+    bool is_unreachable = file->remote && (status == DK_EIO || status == DK_ECANCELED);
+    return status == DK_ENOMEM || is_unreachable ? status : DK_OK;
 }
 
 /* ---- folders ---- */
@@ -91,7 +91,7 @@ static dk_status drop_empty_outside(struct finding *finding)
     for (int32_t i = 0; i < source->nfiles; i++) {
         struct parquet_footer *footer = NULL;
         if (split_path(finding, i, folders) < most)
-            DK_TRY(try_footer(source, i, &footer));
+            DK_TRY(try_footer(source, i, &footer, finding->err));
         if (!footer || footer->nrows)
             source->files[count++] = source->files[i];
         parquet_footer_free(footer);
@@ -246,7 +246,7 @@ static dk_status probe_file(struct finding *finding, int32_t number, struct prob
 {
     struct parquet_source *source = finding->source;
     struct parquet_footer *footer = NULL;
-    DK_TRY(try_footer(source, number, &footer));
+    DK_TRY(try_footer(source, number, &footer, finding->err));
     if (!footer)
         return DK_OK;
     for (int32_t i = 0; i < source->nkeys; i++)

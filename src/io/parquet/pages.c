@@ -108,7 +108,7 @@ static dk_status find_bytes(struct parquet_pages *pages, int64_t offset, size_t 
     if (move_window(pages, offset, wanted) != DK_OK)
         return error_nomem(err);
     size_t missing = wanted - pages->window_nbytes;
-    DK_TRY(parquet_read_at(pages->fd, offset + (int64_t)pages->window_nbytes,
+    DK_TRY(parquet_read_at(pages->input, offset + (int64_t)pages->window_nbytes,
                            pages->window.data + pages->window_nbytes, missing, pages->path, err));
     pages->window_nbytes = wanted;
     pages->nread += (int64_t)missing;

@@ -45,7 +45,7 @@ struct parquet_buffer {
 struct parquet_pages {
     struct memory *memory;
     struct parquet_codecs *codecs; /* borrowed */
-    int fd;
+    struct fs_input input;
     const char *path;
     int32_t codec;
     int64_t at;                   /* of the next page */

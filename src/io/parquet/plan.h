@@ -37,6 +37,7 @@ struct parquet_file {
     const char *named; /* the end of it that the user has given: folders above tell no keys */
     int64_t nbytes;
     int64_t mtime_ns;
+    const struct remote_object *remote; /* NULL: it is on this machine */
     int32_t first_partition;
     int32_t npartitions;
     int64_t first_label; /* of its rows, if they are numbered, */
@@ -77,7 +78,13 @@ struct parquet_source {
     bool is_ordered;     /* divisions are known: labels that do not ascend are an error */
     dk_table *divisions; /* NULL: not known, or of another source */
     struct token token;
+    atomic_int nscans; /* of remote_ahead_partitions() */
 };
+
+static inline struct data_file parquet_data_file(const struct parquet_file *file)
+{
+    return (struct data_file){file->path, file->named, file->nbytes, file->mtime_ns, file->remote};
+}
 
 /* Where the values of a column are for the rows of one file. */
 static inline enum parquet_place parquet_place_of(const struct parquet_column *column,
@@ -94,10 +101,12 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
 struct parquet_source *parquet_source_new(struct memory *memory) DK_NODISCARD;
 
 /* Opens a file that must not have changed since it was found.   Errors: DK_ENOFILE, DK_EIO. */
-dk_status parquet_file_open(const struct parquet_file *file, int *fd, dk_error *err) DK_NODISCARD;
+dk_status parquet_file_open(const struct parquet_file *file, struct fs_input *input,
+                            dk_error *err) DK_NODISCARD;
 /* Its footer, which the file keeps.   Errors: those of parquet_footer_read(). */
-dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file, int fd,
-                              const struct parquet_footer **out, dk_error *err) DK_NODISCARD;
+dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file,
+                              struct fs_input input, const struct parquet_footer **out,
+                              dk_error *err) DK_NODISCARD;
 
 /* Finds the files: each path, the matches of a pattern, and what a folder has in it.   (files.c)
  * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP, DK_ENOMEM. */

@@ -1,10 +1,10 @@
 #include "io/parquet/scan.h"
 
 #include <string.h>
-#include <unistd.h>
 
 #include "column/kernels/sort/sort_keys.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/prefetch.h"
 #include "io/parquet/reader.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/index.h"
@@ -22,7 +22,7 @@ struct parquet_scan {
     const struct parquet_source *source; /* borrowed */
     struct parquet_file *file;
     const struct parquet_footer *footer;
-    int fd;
+    struct fs_input input;
     const int32_t *columns;
     int32_t ncolumns;
     struct parquet_reader *readers; /* one a column; those of paths and labels do nothing */
@@ -37,6 +37,7 @@ struct parquet_scan {
     struct parquet_index *pages; /* one a column: of group `indexed`, if anybody has asked */
     int32_t indexed;
     struct vec last; /* the label before the batch, where they have to ascend */
+    struct parquet_prefetch prefetch;
 };
 
 /* ---- opening ---- */
@@ -68,7 +69,7 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     if (field && field->element->meaning == MEANS_NOTHING)
         field = NULL;
     parquet_reader_init(reader, scan->source->memory, column->name, column->type, field);
-    reader->pages.fd = scan->fd;
+    reader->pages.input = scan->input;
     reader->pages.path = scan->file->path;
     return DK_OK;
 }
@@ -91,7 +92,8 @@ static void go_to_begin(struct parquet_scan *scan)
 {
     scan->row = scan->batch = scan->begin;
     scan->group = find_group(scan->footer, scan->row);
-    scan->begun = scan->asked = -1;
+    scan->begun = scan->asked = scan->prefetch.group = -1;
+    scan->prefetch.next_group = 0;
 }
 
 static dk_status start(struct parquet_scan *scan, int32_t partition, dk_error *err)
@@ -99,12 +101,17 @@ static dk_status start(struct parquet_scan *scan, int32_t partition, dk_error *e
     const struct parquet_source *source = scan->source;
     const struct parquet_partition *rows = &source->partitions[partition];
     scan->file = &source->files[rows->file - source->first_file];
-    DK_TRY(parquet_file_open(scan->file, &scan->fd, err));
-    DK_TRY(parquet_file_footer(source->memory, scan->file, scan->fd, &scan->footer, err));
+    DK_TRY(parquet_file_open(scan->file, &scan->input, err));
+    DK_TRY(parquet_file_footer(source->memory, scan->file, scan->input, &scan->footer, err));
     if (rows->end > scan->footer->nrows)
         return error_set(err, DK_EIO, "%s: the file has changed", scan->file->path);
     scan->begin = rows->begin;
     scan->end = rows->end;
+    scan->prefetch = (struct parquet_prefetch){.source = source,
+                                               .partition = partition,
+                                               .columns = scan->columns,
+                                               .ncolumns = scan->ncolumns,
+                                               .file = scan->input.remote};
     go_to_begin(scan);
     scan->readers = memory_calloc(source->memory, (size_t)scan->ncolumns * sizeof(*scan->readers));
     if (!scan->readers)
@@ -126,7 +133,7 @@ dk_status parquet_scan_open(struct memory *memory, const struct source *self, in
     scan->source = source;
     scan->columns = columns;
     scan->ncolumns = ncolumns;
-    scan->fd = -1;
+    scan->input = FS_INPUT_CLOSED;
     scan->indexed = -1;
     vec_init(&scan->last, source->memory,
              source->labels < 0 ? DK_INT64 : source->columns[source->labels].type);
@@ -160,8 +167,7 @@ void parquet_scan_close(struct source_scan *self)
     }
     vec_deinit(&scan->last);
     memory_free(memory, scan->readers, (size_t)scan->ncolumns * sizeof(*scan->readers));
-    if (scan->fd >= 0)
-        close(scan->fd);
+    fs_input_close(&scan->input);
     memory_free(memory, scan, sizeof(*scan));
 }
 
@@ -209,7 +215,7 @@ static bool may_have_all(struct parquet_scan *scan, const struct parquet_group *
     for (int32_t i = 0; i < count; i++) {
         const struct parquet_reader *reader = &scan->readers[conditions[i].column];
         if (conditions[i].comparison == SOURCE_EQUAL && reader->element &&
-            !parquet_may_have(scan->fd, reader->element, &group->chunks[reader->place],
+            !parquet_may_have(scan->input, reader->element, &group->chunks[reader->place],
                               conditions[i].literal))
             return false;
     }
@@ -232,7 +238,7 @@ static const struct parquet_index *find_pages(struct parquet_scan *scan, int32_t
     scan->indexed = scan->group;
     struct parquet_index *pages = &scan->pages[column];
     if (!pages->arena.memory &&
-        parquet_index_read(pages, scan->source->memory, scan->fd, scan->footer, group,
+        parquet_index_read(pages, scan->source->memory, scan->input, scan->footer, group,
                            reader->element, reader->place) != DK_OK)
         return NULL; /* without memory all rows are read */
     return pages->pages.count ? pages : NULL;
@@ -244,6 +250,7 @@ static int64_t pass_pages(struct parquet_scan *scan, const struct parquet_group 
                           const struct source_condition *conditions, int32_t count)
 {
     int64_t row = scan->row - group->first_row;
+    parquet_prefetch_group(&scan->prefetch, scan->group);
     for (int32_t i = 0; i < count && row < group->nrows; i++) {
         const struct parquet_reader *reader = &scan->readers[conditions[i].column];
         const struct parquet_index *pages = find_pages(scan, conditions[i].column, group);
@@ -264,6 +271,8 @@ int64_t parquet_scan_skip(struct source_scan *self, const struct source_conditio
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
     int64_t first = scan->row;
+    scan->prefetch.conditions = conditions;
+    scan->prefetch.nconditions = count;
     while (scan->row < scan->end) {
         const struct parquet_group *group = &scan->footer->groups[scan->group];
         int64_t end = group->first_row + group->nrows, next = end;
@@ -295,6 +304,7 @@ static void begin_group(struct parquet_scan *scan)
     const struct parquet_group *group = &scan->footer->groups[scan->group];
     if (scan->begun == scan->group)
         return;
+    parquet_prefetch_group(&scan->prefetch, scan->group);
     for (int32_t i = 0; i < scan->ncolumns; i++) {
         struct parquet_reader *reader = &scan->readers[i];
         if (reader->element)

@@ -2,6 +2,7 @@
 #include "column/nullable.h"
 #include "io/parquet/estimates.h"
 #include "io/parquet/scan.h"
+#include "io/remote/remote_file.h"
 
 static const struct parquet_source *parquet_of(const struct source *self)
 {
@@ -61,6 +62,7 @@ static void make_token(struct parquet_source *source)
         const int64_t parts[5] = {file->nbytes, file->mtime_ns, file->npartitions,
                                   file->first_label, file->label_step};
         token = token_mix(token, token_of_text(file->path));
+        token = remote_object_mix(token, file->remote);
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     for (int32_t i = 0; i < source->npartitions; i++)

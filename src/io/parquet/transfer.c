@@ -3,6 +3,7 @@
 
 #include "column/kernels/strings/words.h"
 #include "io/parquet/plan.h"
+#include "io/remote/remote_file.h"
 
 #define NPARTITIONS_MAX (1 << 24) /* of what is read */
 
@@ -16,6 +17,7 @@ static void put_file(struct writer *out, const struct parquet_source *source,
     writer_text(out, file->path);
     writer_i64(out, file->nbytes);
     writer_i64(out, file->mtime_ns);
+    remote_object_put(file->remote, out);
     writer_i64(out, file->first_label);
     writer_i64(out, file->label_step);
     writer_u8(out, file->has_range_index);
@@ -195,6 +197,7 @@ static dk_status get_file(struct parquet_source *source, struct cursor *in, int3
     DK_TRY(get_text(source, in, &file->path));
     file->nbytes = cursor_i64(in);
     file->mtime_ns = cursor_i64(in);
+    DK_TRY(remote_object_get(&source->arena, file->path, in, &file->remote));
     file->first_label = cursor_i64(in);
     file->label_step = cursor_i64(in);
     file->has_range_index = cursor_u8(in) == 1;

@@ -1,0 +1,182 @@
+#include "io/parquet/prefetch.h"
+
+#include "io/parquet/bounds.h"
+#include "io/parquet/convert.h"
+#include "io/remote/remote_file.h"
+
+#define BATCH_NBYTES ((int64_t)2 << 20)
+/* What pages.c reads for the header of a page, be it the last and a short one. */
+#define HEADER_NBYTES 1024
+
+/* Walks the row groups of a partition. */
+struct walk {
+    const struct parquet_prefetch *prefetch;
+    const struct parquet_file *file;
+    const struct parquet_footer *footer;
+    int32_t group;
+    int64_t end; /* row */
+    struct vector ranges;
+};
+
+/* NULL: the file does not have the column. */
+static const struct parquet_field *field_of(const struct walk *walk, int32_t number)
+{
+    const struct parquet_prefetch *prefetch = walk->prefetch;
+    const struct parquet_column *column = &prefetch->source->columns[prefetch->columns[number]];
+    return parquet_place_of(column, walk->file) == PLACE_FILE
+               ? parquet_field_of(walk->footer, column)
+               : NULL;
+}
+
+static bool is_excluded(const struct walk *walk, const struct parquet_group *group)
+{
+    const struct parquet_prefetch *prefetch = walk->prefetch;
+    for (int32_t i = 0; i < prefetch->nconditions; i++) {
+        const struct source_condition *condition = &prefetch->conditions[i];
+        const struct parquet_field *field = field_of(walk, condition->column);
+        if (!field || field->is_nested || field->element->meaning == MEANS_NOTHING ||
+            field->element->meaning == MEANS_OTHER)
+            continue;
+        dk_type type = prefetch->source->columns[prefetch->columns[condition->column]].type;
+        const struct parquet_statistics *statistics = &group->chunks[field->chunk].statistics;
+        if (parquet_converts(field->element, type) &&
+            !parquet_may_fulfil(field->element, type, statistics->min, statistics->max, condition))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the bytes that it has added. */
+static int64_t add_range(struct walk *walk, int64_t begin, int64_t nbytes, int64_t slack)
+{
+    bool is_valid = begin > 0 && nbytes > 0 && nbytes <= walk->file->nbytes;
+    struct byte_range *range = is_valid ? vector_push(&walk->ranges) : NULL;
+    if (range)
+        *range = (struct byte_range){begin, nbytes + slack};
+    return range ? nbytes : 0;
+}
+
+static int64_t add_group(struct walk *walk, const struct parquet_group *group)
+{
+    const struct parquet_prefetch *prefetch = walk->prefetch;
+    const struct parquet_footer *footer = walk->footer;
+    int64_t nbytes = 0;
+    for (int32_t i = 0; i < prefetch->ncolumns; i++) {
+        const struct parquet_field *field = field_of(walk, i);
+        bool is_last = field == footer->fields + footer->nfields - 1;
+        int32_t end = !field ? 0 : is_last ? footer->nchunks : field[1].chunk;
+        for (int32_t k = field ? field->chunk : 0; k < end; k++)
+            nbytes +=
+                add_range(walk, group->chunks[k].begin, group->chunks[k].nbytes, HEADER_NBYTES);
+    }
+    return nbytes;
+}
+
+static bool has_group(const struct walk *walk)
+{
+    return walk->group < walk->footer->ngroups &&
+           walk->footer->groups[walk->group].first_row < walk->end;
+}
+
+/* Fills `ranges` with the next batch, and returns its bytes. */
+static int64_t plan_batch(struct walk *walk)
+{
+    int64_t nbytes = 0;
+    walk->ranges.count = 0;
+    for (; has_group(walk) && nbytes < BATCH_NBYTES; walk->group++) {
+        const struct parquet_group *group = &walk->footer->groups[walk->group];
+        if (group->nrows && !is_excluded(walk, group))
+            nbytes += add_group(walk, group);
+    }
+    return nbytes;
+}
+
+/* False: its footer has not been read. */
+static bool enter_partition(struct walk *walk, const struct parquet_source *source, int32_t number)
+{
+    const struct parquet_partition *rows = &source->partitions[number];
+    walk->file = &source->files[rows->file - source->first_file];
+    walk->footer = atomic_load(&walk->file->footer);
+    walk->end = rows->end;
+    for (walk->group = 0; walk->footer && has_group(walk); walk->group++) {
+        const struct parquet_group *group = &walk->footer->groups[walk->group];
+        if (group->first_row + group->nrows > rows->begin)
+            break;
+    }
+    return walk->footer != NULL;
+}
+
+/* Their scans plan the same batches, and so find them in the cache. */
+static void prefetch_later_partitions(struct walk *walk, int64_t room)
+{
+    const struct parquet_source *own = walk->prefetch->source;
+    struct parquet_source *whole = own->whole;
+    if (!whole)
+        return;
+    int32_t first = own->files->first_partition + walk->prefetch->partition;
+    int32_t count = remote_ahead_partitions(own->files->remote, first, &whole->nscans);
+    for (int32_t i = first + 1; i <= first + count && i < whole->npartitions; i++) {
+        if (!enter_partition(walk, whole, i))
+            return;
+        const struct data_file file = parquet_data_file(walk->file);
+        while (has_group(walk)) {
+            if ((room -= plan_batch(walk)) < 0)
+                return;
+            remote_prefetch(&file, walk->ranges.data, walk->ranges.count);
+        }
+    }
+}
+
+/* Returns the bytes of the batches after the one at hand. */
+static int64_t drop_batches(struct parquet_prefetch *prefetch, int32_t group)
+{
+    int32_t count = 0;
+    int64_t nbytes = 0;
+    remote_file_release(prefetch->file, group);
+    for (int32_t i = 0; i < prefetch->nbatches; i++) {
+        if (prefetch->batches[i].last_group < group)
+            continue;
+        nbytes += count ? prefetch->batches[i].nbytes : 0;
+        prefetch->batches[count++] = prefetch->batches[i];
+    }
+    prefetch->nbatches = count;
+    return nbytes;
+}
+
+void parquet_prefetch_group(struct parquet_prefetch *prefetch, int32_t group)
+{
+    struct walk walk = {.prefetch = prefetch};
+    if (!prefetch->file || group == prefetch->group ||
+        !enter_partition(&walk, prefetch->source, prefetch->partition))
+        return;
+    int64_t room = remote_ahead_nbytes(walk.file->remote) - drop_batches(prefetch, group);
+    /* The first rows may be all that is wanted, unless the scan has gone beyond them. */
+    bool is_first = prefetch->group < 0 && !walk.file->first_partition && !prefetch->partition;
+    prefetch->group = group;
+    walk.group = group > prefetch->next_group ? group : prefetch->next_group;
+    bool had_groups = has_group(&walk);
+    vector_init(&walk.ranges, prefetch->source->memory, sizeof(struct byte_range));
+    while (has_group(&walk) && prefetch->nbatches < PREFETCH_BATCHES_MAX &&
+           (!prefetch->nbatches || (room > 0 && !is_first))) {
+        int64_t nbytes = plan_batch(&walk);
+        remote_file_expect(prefetch->file, walk.ranges.data, walk.ranges.count, walk.group - 1);
+        room -= prefetch->nbatches ? nbytes : 0;
+        prefetch->batches[prefetch->nbatches].last_group = walk.group - 1;
+        prefetch->batches[prefetch->nbatches++].nbytes = nbytes;
+    }
+    prefetch->next_group = walk.group;
+    if (had_groups && !has_group(&walk))
+        prefetch_later_partitions(&walk, room);
+    vector_deinit(&walk.ranges);
+}
+
+void parquet_prefetch_footers(const struct parquet_source *source, int32_t number)
+{
+    const struct remote_object *remote = source->files[number].remote;
+    int64_t most = remote ? remote_ahead_nbytes(remote) / REMOTE_TAIL_NBYTES : 0;
+    int64_t last = number + (most < REMOTE_AHEAD_FILES ? most : REMOTE_AHEAD_FILES);
+    for (int64_t i = number ? last : 1; most && i <= last && i < source->nfiles; i++) {
+        const struct data_file file = parquet_data_file(&source->files[i]);
+        remote_prefetch_tail(&file);
+    }
+}

@@ -1,0 +1,110 @@
+/* The driver of s3://.   Source: the Amazon S3 API reference, and botocore's order of settings. */
+#ifndef IO_REMOTE_S3_H
+#define IO_REMOTE_S3_H
+
+#include <time.h>
+
+#include "io/remote/exchange.h"
+
+#define S3_REGION_MAX 64
+
+struct s3_credentials {
+    char key[256]; /* empty: there are none */
+    char secret[256];
+    char token[8192];
+};
+
+/* The options, the environment and the profile, as they were when the storage was opened. */
+struct s3_config {
+    struct token token;   /* of all that is not in the options */
+    const char *endpoint; /* NULL: Amazon's */
+    const char *profile;  /* NULL: the default one */
+    const char *config_file;
+    const char *credentials_file;
+    const char *ca_file;
+    const char *system_ca_file;
+    const char *addressing_style;
+    bool is_anonymous;
+    bool uses_ssl;
+    bool requester_pays;
+    bool has_fixed_credentials; /* from the options or the environment */
+    bool has_web_identity;
+    /* These change under the lock of the transfers. */
+    char region[S3_REGION_MAX]; /* the server may correct it */
+    struct s3_credentials credentials;
+    int64_t loaded_ns; /* 0: the credentials have not been looked for */
+};
+
+/* ---- s3_config.c ---- */
+
+/* Fills `storage->s3`.   Errors: DK_EINVAL, DK_ENOMEM. */
+dk_status s3_configure(dk_storage *storage, dk_error *err) DK_NODISCARD;
+/* Looks for credentials that are not fixed: in the profile, or else by the driver. `url` is for
+ * messages.   Errors: DK_EIO (there are none), DK_ENOMEM, the driver's. */
+dk_status s3_load_credentials(const dk_storage *storage, const char *url,
+                              struct s3_credentials *out, dk_error *err) DK_NODISCARD;
+/* Copies a setting from the text of an AWS configuration file, which may be any bytes.
+ * False: the section has none, or it does not fit. */
+bool s3_read_setting(const char *text, const char *section, const char *name, char *out,
+                     size_t nbytes);
+bool s3_is_region(const char *text);
+
+/* ---- s3_sign.c ---- */
+
+struct s3_request {
+    const char *method;
+    const char *url;         /* s3://bucket/key */
+    bool is_for_bucket;      /* the key is left out */
+    const char *query;       /* encoded, sorted, each name with "=" */
+    const char *copy_source; /* a URL; NULL: none */
+    const char *copy_range;  /* "bytes=0-9"; NULL: all */
+    const char *if_match;    /* NULL: any version */
+    bool is_exclusive;
+    const void *body;
+    int64_t nbody;
+};
+
+/* Appends percent-encoded text; `also` are characters that stay, beside the unreserved ones. */
+void s3_encode(struct text *out, const char *text, const char *also);
+/* The key of s3://bucket/key. */
+const char *s3_key_of(const char *url);
+
+/* Sets the URL and the headers of `out`, whose strings live in `arena`. It is signed (Signature
+ * Version 4) if there is a key.   Errors: DK_EINVAL (the name of the bucket), DK_ENOMEM. */
+dk_status s3_sign(const struct s3_config *config, const char *region,
+                  const struct s3_credentials *credentials, const struct s3_request *request,
+                  time_t now, struct arena *arena, struct http_request *out,
+                  dk_error *err) DK_NODISCARD;
+
+/* ---- s3_send.c ---- */
+
+/* Sends a request until it succeeds or must fail. `read` (NULL: none) has a range to fetch.
+ * Errors: those of storage_call(). */
+dk_status s3_send(dk_storage *storage, const struct s3_request *request,
+                  const dk_storage_request *read, struct http_response *response,
+                  dk_error *err) DK_NODISCARD;
+
+/* ---- s3_xml.c: all text may be any bytes ---- */
+
+struct xml_span {
+    const char *at;
+    const char *end;
+};
+
+/* Finds the content of the next element `name` at any depth, and moves `in` behind it. */
+bool xml_next(struct xml_span *in, const char *name, struct xml_span *out);
+/* Makes `out` the text of the first element `name`, without entities; "" if there is none. Returns
+ * its data, or "" when out of memory. */
+const char *xml_text(struct xml_span in, const char *name, struct text *out);
+struct xml_span xml_of(const struct text *text);
+/* Reports the entries of a page of ListObjectsV2, without the first `nfolder` bytes of their keys.
+ * `next` gets the continuation token, or "".   Errors: DK_EIO, DK_ENOMEM, the callback's. */
+dk_status s3_read_listing(struct xml_span page, size_t nfolder, const dk_storage_request *request,
+                          struct text *next, dk_error *err) DK_NODISCARD;
+
+/* ---- s3.c ---- */
+
+dk_status s3_call(dk_storage *storage, const dk_storage_request *request,
+                  dk_error *err) DK_NODISCARD;
+
+#endif

@@ -1,0 +1,188 @@
+/* A request to S3 with its retries: after failures that pass, in the bucket's own region, and with
+ * new credentials. No redirect is followed, so credentials reach no other endpoint. */
+#include <stdio.h>
+
+#include "base/time.h"
+#include "io/remote/s3.h"
+#include "io/remote/transfers.h"
+
+/* botocore renews credentials ten minutes before they expire. */
+#define CREDENTIALS_NS ((int64_t)60 * 1000000000)
+
+struct sending {
+    dk_storage *storage;
+    struct transfers *transfers;
+    struct s3_request request;
+    const dk_storage_request *read;
+    struct http_response *response;
+    char region[S3_REGION_MAX];
+    struct s3_credentials credentials;
+    struct text code; /* of the error */
+    struct text scratch;
+};
+
+/* ---- who asks, and where ---- */
+
+static dk_status find_credentials(struct sending *sending, bool must_reload, dk_error *err)
+{
+    struct s3_config *config = sending->storage->s3;
+    pthread_mutex_t *lock = &sending->transfers->lock;
+    pthread_mutex_lock(lock);
+    sending->credentials = config->credentials;
+    memcpy(sending->region, config->region, S3_REGION_MAX);
+    bool is_stale = !config->loaded_ns || time_now_ns() - config->loaded_ns > CREDENTIALS_NS;
+    pthread_mutex_unlock(lock);
+    if (config->has_fixed_credentials || !(is_stale || must_reload))
+        return DK_OK;
+    DK_TRY(s3_load_credentials(sending->storage, sending->request.url, &sending->credentials, err));
+    pthread_mutex_lock(lock);
+    config->credentials = sending->credentials;
+    config->loaded_ns = time_now_ns();
+    pthread_mutex_unlock(lock);
+    return DK_OK;
+}
+
+static bool has_new_credentials(struct sending *sending)
+{
+    struct token before = token_mix(token_of_text(sending->credentials.secret),
+                                    token_of_text(sending->credentials.token));
+    struct s3_credentials sent = sending->credentials;
+    if (find_credentials(sending, true, NULL) != DK_OK)
+        sending->credentials = sent;
+    return !token_equal(before, token_mix(token_of_text(sending->credentials.secret),
+                                          token_of_text(sending->credentials.token)));
+}
+
+static bool has_new_region(struct sending *sending)
+{
+    const struct http_response *response = sending->response;
+    const char *region = *response->region
+                             ? response->region
+                             : xml_text(xml_of(&response->text), "Region", &sending->scratch);
+    if (!s3_is_region(region) || strcmp(region, sending->region) == 0)
+        return false;
+    memcpy(sending->region, region, strlen(region) + 1);
+    pthread_mutex_lock(&sending->transfers->lock);
+    memcpy(sending->storage->s3->region, sending->region, S3_REGION_MAX);
+    pthread_mutex_unlock(&sending->transfers->lock);
+    return true;
+}
+
+/* Whether the request can be put right. Some servers lack conditional writes. */
+static bool amend_request(struct sending *sending)
+{
+    long status = sending->response->status;
+    if (status == 501 && sending->request.is_exclusive) {
+        sending->request.is_exclusive = false;
+        return true;
+    }
+    if (status != 301 && status != 307 && status != 400 && status != 403)
+        return false;
+    return has_new_region(sending) || has_new_credentials(sending);
+}
+
+/* ---- errors ---- */
+
+static void hide_secret(struct text *text, const char *secret)
+{
+    size_t length = strlen(secret);
+    for (char *at = text->data; length && text->length && (at = strstr(at, secret)); at += length)
+        memset(at, '*', length);
+}
+
+static dk_status report_error(struct sending *sending, dk_error *err)
+{
+    struct http_response *response = sending->response;
+    const char *url = sending->request.url;
+    char detail[400];
+    if (response->status == 412 && sending->request.is_exclusive)
+        return error_set(err, DK_EIO, "%s: File exists", url);
+    if (sending->read && (response->status == 412 || response->status == 416))
+        return storage_changed(url, err);
+    const char *code = xml_text(xml_of(&response->text), "Code", &sending->code);
+    const char *message = xml_text(xml_of(&response->text), "Message", &sending->scratch);
+    hide_secret(&sending->scratch, sending->credentials.token);
+    hide_secret(&sending->scratch, sending->credentials.secret);
+    hide_secret(&sending->scratch, sending->credentials.key);
+    (void)snprintf(detail, sizeof(detail), "%.64s%s%.300s", code, *message ? ": " : "", message);
+    response->may_retry = response->status == 200 || strcmp(code, "RequestTimeout") == 0 ||
+                          strcmp(code, "ConditionalRequestConflict") == 0;
+    return http_refusal(url, response, detail, err);
+}
+
+/* A copy and the end of an upload may fail after the status 200 has been sent. */
+static bool has_failed(const struct sending *sending)
+{
+    struct xml_span body = xml_of(&sending->response->text), error;
+    return sending->response->status / 100 != 2 ||
+           (*sending->request.method == 'P' && xml_next(&body, "Error", &error));
+}
+
+/* ---- sending ---- */
+
+static dk_status send_once(struct sending *sending, struct http_request *http, dk_error *err)
+{
+    struct arena arena;
+    arena_init(&arena, sending->transfers->memory);
+    dk_status status = s3_sign(sending->storage->s3, sending->region, &sending->credentials,
+                               &sending->request, time(NULL), &arena, http, err);
+    if (status == DK_OK)
+        status = http_exchange(sending->storage, http, sending->response, err);
+    arena_deinit(&arena);
+    return status;
+}
+
+/* Of ETags, which servers give with or without quotes. */
+static bool are_same_tags(const char *a, const char *b)
+{
+    a += *a == '"';
+    b += *b == '"';
+    return strcspn(a, "\"") == strcspn(b, "\"") && strncmp(a, b, strcspn(a, "\"")) == 0;
+}
+
+static dk_status try_request(void *self, dk_error *err)
+{
+    struct sending *sending = self;
+    const struct s3_request *request = &sending->request;
+    const dk_storage_request *read = sending->read;
+    const char *etag = sending->response->etag;
+    struct http_request http = {.shown = request->url,
+                                .method = request->method,
+                                .ca_file = sending->storage->s3->ca_file,
+                                .body = request->body,
+                                .nbody = request->nbody,
+                                .to = read ? read->bytes : NULL,
+                                .offset = read ? read->offset : 0,
+                                .nbytes = read ? read->nbytes : 0};
+    DK_TRY(find_credentials(sending, false, err));
+    DK_TRY(send_once(sending, &http, err));
+    for (int i = 0; i < 3 && amend_request(sending); i++)
+        DK_TRY(send_once(sending, &http, err));
+    if (has_failed(sending))
+        return report_error(sending, err);
+    if (request->if_match && *etag && !are_same_tags(request->if_match, etag))
+        return storage_changed(request->url, err); /* the server ignores If-Match */
+    return read ? http_check_range(&http, sending->response, err) : DK_OK;
+}
+
+dk_status s3_send(dk_storage *storage, const struct s3_request *request,
+                  const dk_storage_request *read, struct http_response *response, dk_error *err)
+{
+    struct memory *memory = storage->arena.memory;
+    struct sending sending = {.storage = storage,
+                              .transfers = transfers_of(memory),
+                              .request = *request,
+                              .read = read,
+                              .response = response};
+    if (!sending.transfers)
+        return error_nomem(err);
+    sending.request.query = request->query ? request->query : "";
+    text_init(&sending.code, memory);
+    text_init(&sending.scratch, memory);
+    dk_status status = http_retry(storage, response, try_request, &sending, err);
+    if (status != DK_OK && (sending.code.failed || sending.scratch.failed))
+        status = error_nomem(err);
+    text_deinit(&sending.code);
+    text_deinit(&sending.scratch);
+    return status;
+}

@@ -1,0 +1,35 @@
+/* On whose behalf a thread does remote I/O: with which storage, who may cancel it, and who counts
+ * it. Readers and writers of all formats lie between the two, and know nothing of either. */
+#ifndef IO_REMOTE_SCOPE_H
+#define IO_REMOTE_SCOPE_H
+
+#include <stdatomic.h>
+
+#include <cdask/storage.h>
+
+#include "base/error.h"
+
+struct storage_scope {
+    dk_storage *storage;         /* NULL: the default one */
+    const volatile int *cancel;  /* NULL: none */
+    const atomic_bool *unwanted; /* NULL: none */
+    uint64_t listing;            /* of struct remote_object; 0: each listing has its own */
+    bool is_cleanup;             /* after a failure: nobody wants to wait long */
+    _Atomic int64_t nrequests;   /* the ranges that its files have asked for, */
+    _Atomic int64_t nbytes;      /* and their bytes */
+    struct storage_scope *outer;
+};
+
+/* Scopes of a thread are left in the reverse order. */
+void scope_enter(struct storage_scope *scope);
+void scope_leave(const struct storage_scope *scope);
+/* NULL: there is none. */
+struct storage_scope *scope_current(void);
+
+/* `scope` may be NULL.   Errors: DK_ECANCELED. */
+dk_status scope_check(const struct storage_scope *scope, dk_error *err) DK_NODISCARD;
+
+/* How often whoever waits asks scope_check(). */
+#define SCOPE_CHECK_MS 20
+
+#endif

@@ -1,0 +1,252 @@
+#include "io/remote/upload.h"
+
+#include "io/remote/listing.h"
+#include "io/remote/transfers.h"
+
+/* S3 takes 10,000 parts of 5 MiB to 5 GiB. Their size doubles with each thousand, which reaches
+ * beyond 5 TiB. */
+#define PART_NBYTES     ((size_t)8 << 20)
+#define PARTS_EACH_SIZE 1000
+#define PARTS_IN_FLIGHT 4
+#define COPY_NBYTES     ((size_t)1 << 20)
+
+struct part {
+    struct job job;
+    const struct upload *upload;
+    struct writer bytes;
+    struct writer version;
+    int64_t offset;
+    int32_t number; /* 0: it has not been sent */
+};
+
+struct upload {
+    struct transfers *transfers;
+    dk_storage *storage;
+    const char *url;
+    bool is_exclusive;
+    struct writer id;       /* empty: the upload has not begun */
+    struct writer versions; /* of the parts that have arrived */
+    int64_t nbytes_sent;
+    int32_t nparts; /* sent */
+    struct part parts[PARTS_IN_FLIGHT];
+};
+
+static dk_status keep_version(void *self, const dk_storage_entry *entry)
+{
+    struct writer *out = self;
+    const char *version = entry->version ? entry->version : "";
+    out->bytes.count = 0;
+    writer_put(out, version, strlen(version) + 1);
+    return out->failed ? DK_ENOMEM : DK_OK;
+}
+
+static dk_storage_request request_of(const struct upload *upload, dk_storage_operation operation,
+                                     const struct writer *bytes)
+{
+    return (dk_storage_request){.operation = operation,
+                                .url = upload->url,
+                                .argument = upload->id.bytes.data,
+                                .bytes = bytes ? bytes->bytes.data : NULL,
+                                .nbytes = bytes ? (int64_t)bytes->bytes.count : 0,
+                                .part = upload->nparts,
+                                .is_exclusive = upload->is_exclusive};
+}
+
+/* ---- parts ---- */
+
+static dk_status run_part(struct job *job, dk_error *err)
+{
+    struct part *part = (struct part *)job;
+    const dk_storage_request request = {.operation = DK_STORAGE_UPLOAD_PART,
+                                        .url = part->upload->url,
+                                        .argument = part->upload->id.bytes.data,
+                                        .offset = part->offset,
+                                        .nbytes = (int64_t)part->bytes.bytes.count,
+                                        .bytes = part->bytes.bytes.data,
+                                        .part = part->number,
+                                        .found = keep_version,
+                                        .self = &part->version};
+    return storage_call(job->storage, &request, err);
+}
+
+static struct part *part_at_hand(struct upload *upload)
+{
+    return &upload->parts[upload->nparts % PARTS_IN_FLIGHT];
+}
+
+/* Parts are awaited in their order. */
+static dk_status await_part(struct upload *upload, struct part *part, dk_error *err)
+{
+    if (!part->number)
+        return DK_OK;
+    pthread_mutex_lock(&upload->transfers->lock);
+    dk_status status = job_wait(upload->transfers, &part->job, scope_current(), err);
+    pthread_mutex_unlock(&upload->transfers->lock);
+    DK_TRY(status);
+    const struct vector *version = &part->version.bytes;
+    writer_put(&upload->versions, version->count ? version->data : "",
+               version->count ? version->count : 1);
+    part->job.state = JOB_IDLE;
+    part->number = 0;
+    part->bytes.bytes.count = part->version.bytes.count = 0;
+    return upload->versions.failed ? error_nomem(err) : DK_OK;
+}
+
+static dk_status begin_upload(struct upload *upload, dk_error *err)
+{
+    dk_storage_request request = request_of(upload, DK_STORAGE_BEGIN_UPLOAD, NULL);
+    request.found = keep_version;
+    request.self = &upload->id;
+    DK_TRY(storage_call(upload->storage, &request, err));
+    if (!upload->id.bytes.count)
+        return error_set(err, DK_EIO, "%s: the server has not named the upload", upload->url);
+    return DK_OK;
+}
+
+static dk_status send_part(struct upload *upload, dk_error *err)
+{
+    struct part *part = part_at_hand(upload);
+    if (!upload->nparts)
+        DK_TRY(begin_upload(upload, err));
+    part->number = ++upload->nparts;
+    part->offset = upload->nbytes_sent;
+    upload->nbytes_sent += (int64_t)part->bytes.bytes.count;
+    pthread_mutex_lock(&upload->transfers->lock);
+    job_start(upload->transfers, &part->job);
+    pthread_mutex_unlock(&upload->transfers->lock);
+    return await_part(upload, part_at_hand(upload), err);
+}
+
+/* ---- files ---- */
+
+dk_status upload_open(struct memory *memory, const char *url, bool is_exclusive,
+                      struct upload **out, dk_error *err)
+{
+    dk_storage *storage = NULL;
+    DK_TRY(storage_find(memory, &storage, err));
+    struct transfers *transfers = transfers_of(memory);
+    struct upload *upload = transfers ? memory_calloc(memory, sizeof(*upload)) : NULL;
+    if (!upload)
+        return error_nomem(err);
+    upload->transfers = transfers;
+    upload->storage = storage;
+    upload->url = url;
+    upload->is_exclusive = is_exclusive;
+    writer_init(&upload->id, memory);
+    writer_init(&upload->versions, memory);
+    for (struct part *part = upload->parts; part < upload->parts + PARTS_IN_FLIGHT; part++) {
+        part->job.storage = storage;
+        part->job.run = run_part;
+        part->upload = upload;
+        writer_init(&part->bytes, memory);
+        writer_init(&part->version, memory);
+    }
+    *out = upload;
+    return DK_OK;
+}
+
+/* A full part waits for another byte, so that the last is never empty. */
+dk_status upload_write(struct upload *upload, const void *bytes, size_t nbytes, dk_error *err)
+{
+    for (const char *at = bytes; nbytes;) {
+        struct writer *part = &part_at_hand(upload)->bytes;
+        size_t room = (PART_NBYTES << upload->nparts / PARTS_EACH_SIZE) - part->bytes.count;
+        size_t count = nbytes < room ? nbytes : room;
+        if (!room) {
+            DK_TRY(send_part(upload, err));
+            continue;
+        }
+        writer_put(part, at, count);
+        if (part->failed)
+            return error_nomem(err);
+        at += count;
+        nbytes -= count;
+    }
+    return DK_OK;
+}
+
+static dk_status write_stream(struct upload *upload, const struct data_file *from, char *buffer,
+                              dk_error *err)
+{
+    struct remote_file *file = NULL;
+    dk_status status = DK_OK;
+    size_t ngot = 0;
+    DK_TRY(remote_file_open(from, &file, err));
+    remote_file_stream(file, from->nbytes);
+    for (int64_t at = 0; at < from->nbytes && status == DK_OK; at += (int64_t)ngot) {
+        status = remote_file_read(file, at, buffer, COPY_NBYTES, &ngot, err);
+        if (status == DK_OK)
+            status = upload_write(upload, buffer, ngot, err);
+    }
+    remote_file_close(file);
+    return status;
+}
+
+dk_status upload_write_file(struct upload *upload, const char *from, dk_error *err)
+{
+    struct arena arena;
+    struct data_file file;
+    arena_init(&arena, upload->transfers->memory);
+    char *buffer = arena_alloc(&arena, COPY_NBYTES);
+    dk_status status = buffer ? remote_stat(&arena, from, &file, err) : error_nomem(err);
+    if (status == DK_OK)
+        status = write_stream(upload, &file, buffer, err);
+    else if (status == DK_ENOFILE)
+        status = DK_OK;
+    arena_deinit(&arena);
+    return status;
+}
+
+static dk_status complete(struct upload *upload, dk_error *err)
+{
+    if (!upload->nparts) {
+        dk_storage_request whole = request_of(upload, DK_STORAGE_WRITE, &upload->parts[0].bytes);
+        return storage_call(upload->storage, &whole, err);
+    }
+    DK_TRY(send_part(upload, err));
+    for (int32_t i = 0; i < PARTS_IN_FLIGHT; i++)
+        DK_TRY(await_part(upload, &upload->parts[(upload->nparts + i) % PARTS_IN_FLIGHT], err));
+    dk_storage_request end = request_of(upload, DK_STORAGE_END_UPLOAD, &upload->versions);
+    return storage_call(upload->storage, &end, err);
+}
+
+/* Also after Ctrl-C: parts that stay cost money. */
+static void abort_upload(struct upload *upload)
+{
+    struct storage_scope scope = {.storage = upload->storage, .is_cleanup = true};
+    dk_storage_request request = request_of(upload, DK_STORAGE_ABORT_UPLOAD, NULL);
+    pthread_mutex_lock(&upload->transfers->lock);
+    for (int i = 0; i < PARTS_IN_FLIGHT; i++)
+        (void)job_abandon(upload->transfers, &upload->parts[i].job);
+    for (int i = 0; i < PARTS_IN_FLIGHT; i++)
+        job_stop(upload->transfers, &upload->parts[i].job);
+    pthread_mutex_unlock(&upload->transfers->lock);
+    scope_enter(&scope);
+    dk_status ignored = storage_call(upload->storage, &request, NULL);
+    (void)ignored; /* the first error is the one to report */
+    scope_leave(&scope);
+}
+
+dk_status upload_close(struct upload *upload, dk_status status, dk_error *err)
+{
+    if (status == DK_OK)
+        status = complete(upload, err);
+    if (status != DK_OK && upload->id.bytes.count)
+        abort_upload(upload);
+    for (int i = 0; i < PARTS_IN_FLIGHT; i++) {
+        writer_deinit(&upload->parts[i].bytes);
+        writer_deinit(&upload->parts[i].version);
+    }
+    writer_deinit(&upload->id);
+    writer_deinit(&upload->versions);
+    memory_free(upload->transfers->memory, upload, sizeof(*upload));
+    return status;
+}
+
+dk_status upload_bytes(struct memory *memory, const char *url, const void *bytes, size_t nbytes,
+                       dk_error *err)
+{
+    struct upload *upload = NULL;
+    DK_TRY(upload_open(memory, url, false, &upload, err));
+    return upload_close(upload, upload_write(upload, bytes, nbytes, err), err);
+}
