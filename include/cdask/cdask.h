@@ -33,6 +33,7 @@
 #include <cdask/series.h>
 #include <cdask/sorting.h>
 #include <cdask/status.h>
+#include <cdask/storage.h>
 #include <cdask/table.h>
 #include <cdask/value.h>
 

@@ -913,6 +913,53 @@ functions(
     dk_interrupt_end=(None, POINTER(dk_interrupt)),
 )
 
+# storage.h
+
+dk_storage_operation = c_int
+(DK_STORAGE_STAT, DK_STORAGE_LIST, DK_STORAGE_LIST_ALL, DK_STORAGE_READ, DK_STORAGE_WRITE, DK_STORAGE_BEGIN_UPLOAD,
+ DK_STORAGE_UPLOAD_PART, DK_STORAGE_END_UPLOAD, DK_STORAGE_ABORT_UPLOAD, DK_STORAGE_COPY, DK_STORAGE_REMOVE,
+ DK_STORAGE_CREDENTIALS) = range(12)
+
+
+class dk_storage(Structure):
+    pass
+
+
+storage_p = POINTER(dk_storage)
+
+
+class dk_storage_entry(Structure):
+    _fields_ = [("name", c_char_p), ("version", c_char_p), ("nbytes", c_int64), ("mtime_ns", c_int64),
+                ("has_no_ranges", c_bool), ("reserved", c_uint64 * 4)]
+
+
+class dk_storage_request(Structure):
+    _fields_ = [("operation", dk_storage_operation), ("url", c_char_p), ("argument", c_char_p), ("offset", c_int64), ("nbytes", c_int64),
+                ("bytes", c_void_p), ("part", c_int32), ("is_exclusive", c_bool),
+                ("found", CFUNCTYPE(dk_status, c_void_p, POINTER(dk_storage_entry))), ("self", c_void_p),
+                ("reserved", c_uint64 * 4)]
+
+
+class dk_traffic(Structure):
+    _fields_ = [("nrequests", c_int64), ("nbytes_read", c_int64), ("nbytes_written", c_int64)]
+
+
+dk_storage_driver = CFUNCTYPE(dk_status, c_char_p, POINTER(dk_storage_request), error_p)
+
+functions(
+    keep,
+    dk_storage_begin=(dk_status, storage_p, POINTER(c_int), error_p),
+    dk_storage_end=(None,),
+    dk_storage_current=(storage_p,),
+    dk_set_storage_driver=(dk_status, context_p, dk_storage_driver, error_p),
+    dk_context_traffic=(dk_traffic, context_p),
+)
+functions(
+    release,
+    dk_storage_open=(dk_status, context_p, dk_names, POINTER(storage_p), error_p),
+    dk_storage_call=(dk_status, storage_p, POINTER(dk_storage_request), error_p),
+)
+
 # plot.h
 
 

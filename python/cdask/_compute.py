@@ -238,11 +238,11 @@ def tail(frame, nrows, npartitions, **options):
     return out
 
 
-def to_file(frame, path, filled, **options):
+def to_file(frame, path, filled, write=_abi.dk_to_file, **options):
     """Computes a frame into one file, as a dk_file_options says, and returns how many rows it has."""
     options, nrows = Options(**options), ctypes.c_int64()
     with Told():
-        perform(options, _abi.dk_to_file, frame, path, ctypes.byref(filled), ctypes.byref(options.filled), ctypes.byref(nrows),
+        perform(options, write, frame, path, ctypes.byref(filled), ctypes.byref(options.filled), ctypes.byref(nrows),
                 ctypes.pointer(options.error))
     return nrows.value
 

@@ -10,6 +10,7 @@
 #include "frame/expr/isin.h"
 #include "frame/plan/lower.h"
 #include "graph/context.h"
+#include "io/remote/storage.h"
 #include "local/fork_guard.h"
 #include "node/client/kept.h"
 
@@ -125,6 +126,7 @@ void dk_close(dk_context *dk)
     if (watcher)
         watcher->free(watcher);
     expressions_free(dk->expressions);
+    storages_close(memory);
     registry_deinit(&dk->registry);
     pthread_mutex_destroy(&dk->log_lock);
     pthread_mutex_destroy(&dk->untold.lock);

@@ -1,6 +1,7 @@
 /* dk_explain: the expression as written, the optimized plan, and the passes it becomes. */
 #include "frame/plan/explain.h"
 
+#include "base/redact.h"
 #include "column/levels.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
@@ -113,13 +114,22 @@ static void put_regrouped(struct text *text, const struct regroup *regroup, int 
         put_rows(text, regroup->inputs[i]->rows, depth + 1);
 }
 
+/* Its path may be a URL with a password or a signature. */
+static void put_source(struct text *text, const struct source *source)
+{
+    size_t begin = text->length;
+    source->type->explain(source, text);
+    if (!text->failed)
+        text->length = begin + redact_urls(text->data + begin, text->length - begin);
+}
+
 static void put_rows(struct text *text, const struct rowset *rows, int depth)
 {
     indent(text, depth);
     switch (rows->kind) {
     case ROWS_SOURCE:
         text_printf(text, "%s: ", rows->source->type->name);
-        rows->source->type->explain(rows->source, text);
+        put_source(text, rows->source);
         text_putc(text, '\n');
         return;
     case ROWS_REGROUPED:
