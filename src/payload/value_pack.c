@@ -37,6 +37,8 @@ static dk_status pack_map(struct payload_value *packed, struct wire_entry *entri
 static struct wire_value writeable(struct payload_value *packed)
 {
     uint32_t nbuffers = (uint32_t)packed->frames.count - 1;
+    if (!nbuffers) /* a small value would pay a page for the arena's first block */
+        return wire_array(NULL, 0);
     struct wire_value *words = arena_alloc(&packed->arena, nbuffers * sizeof(*words));
     for (uint32_t i = 0; words && i < nbuffers; i++)
         words[i] = wire_bool(true);

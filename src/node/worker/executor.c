@@ -59,7 +59,9 @@ static bool finish(struct executor *executor, struct job *job)
     if (job->is_telling)
         list_remove(&job->link);
     list_append(&executor->finished, &job->link);
+    pthread_mutex_unlock(&executor->lock); /* or the loop would wake up only to wait for it */
     uv_async_send(&executor->wake);
+    pthread_mutex_lock(&executor->lock);
     return stays;
 }
 
@@ -238,8 +240,8 @@ void executor_submit(struct executor *executor, struct job *job)
     pthread_mutex_lock(&executor->lock);
     list_append(&executor->waiting, &job->link);
     uint64_t nbegun = executor->nbegun;
-    pthread_cond_signal(&executor->wanted);
     pthread_mutex_unlock(&executor->lock);
+    pthread_cond_signal(&executor->wanted); /* after it, so that the thread finds the lock free */
     if (!is_beyond || uv_is_active((uv_handle_t *)&executor->patience))
         return;
     executor->nbegun_before = nbegun;
