@@ -72,6 +72,10 @@ dk_status comm_send_lent(struct comm *comm, const struct wire_value *root, struc
 /* Sends `item` in an array, with all others that are pushed before the array is written. See
  * stream.h, whose users do this.   Errors: as comm_send(). */
 dk_status comm_push(struct comm *comm, const struct wire_value *item, dk_error *err) DK_NODISCARD;
+/* The same for a message that is not urgent. It goes with the next one, or after a few
+ * milliseconds, which saves a system call here and a wake-up of the peer. */
+dk_status comm_push_lazily(struct comm *comm, const struct wire_value *item,
+                           dk_error *err) DK_NODISCARD;
 
 /* Bytes that were sent and that the system has not taken yet. */
 size_t comm_queued_nbytes(const struct comm *comm);

@@ -24,7 +24,7 @@ struct comm {
     struct attempts *attempts; /* while connecting; NULL for an accepted comm */
     uv_tcp_t tcp;
     bool has_tcp;        /* libuv knows it */
-    uv_timer_t deadline; /* for opening */
+    uv_timer_t deadline; /* for opening; then for messages that were pushed lazily */
     uv_idle_t turn;      /* the end of this turn of the loop: time to write */
     unsigned nusers;     /* of the block: handles and requests that libuv still knows */
     struct frame_reader reader;

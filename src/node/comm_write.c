@@ -14,6 +14,8 @@
 /* More than this need not wait for the end of the turn. */
 #define ENOUGH_NBYTES ((size_t)1 << 20)
 
+#define LAZY_MS 5
+
 static bool is_over(const struct comm *comm)
 {
     return comm->is_closing || comm->is_broken;
@@ -232,6 +234,22 @@ dk_status comm_send_lent(struct comm *comm, const struct wire_value *root, struc
 dk_status comm_push(struct comm *comm, const struct wire_value *item, dk_error *err)
 {
     return enqueue(comm, batch_push, item, (struct loan){NULL, NULL}, err);
+}
+
+static void on_lazy_deadline(uv_timer_t *timer)
+{
+    write_on(timer->data);
+}
+
+dk_status comm_push_lazily(struct comm *comm, const struct wire_value *item, dk_error *err)
+{
+    if (is_over(comm) || comm->is_finishing || !comm->is_open)
+        return comm_push(comm, item, err);
+    DK_TRY(batch_push(&comm->filling, item, (struct loan){NULL, NULL}, err));
+    comm->is_drained = false;
+    if (!uv_is_active((uv_handle_t *)&comm->deadline))
+        uv_timer_start(&comm->deadline, on_lazy_deadline, LAZY_MS, 0);
+    return DK_OK;
 }
 
 size_t comm_queued_nbytes(const struct comm *comm)

@@ -41,7 +41,12 @@ const char *worker_status_name(enum worker_status status)
 void worker_tell(struct worker_node *node, const struct wire_value *message)
 {
     dk_error err = {0};
-    if (node->has_stream && stream_push(&node->stream, message, &err) != DK_OK)
+    if (!node->has_stream)
+        return;
+    /* It mostly confirms what the scheduler has ordered, and nothing waits for it. */
+    bool is_lazy = wire_text_is(wire_find(message, "op"), "release-worker-data");
+    if ((is_lazy ? comm_push_lazily(node->stream.comm, message, &err)
+                 : stream_push(&node->stream, message, &err)) != DK_OK)
         worker_leave(node, "worker-stream-broken", &err);
 }
 
