@@ -10,6 +10,7 @@
 #include "node/reply.h"
 #include "node/worker/parts.h"
 #include "node/worker/profile.h"
+#include "node/worker/shard_fetch.h"
 #include "payload/task.h"
 #include "payload/value.h"
 #include "wire/build.h"
@@ -52,6 +53,7 @@ struct run {
     /* What comes of it. */
     bool has_begun;
     bool is_rescheduled; /* by its function */
+    bool has_fetched;    /* shards, which are other rows if it is wanted again */
     dk_status status;
     dk_error err;
     dk_value result;
@@ -206,34 +208,63 @@ static void retake(void *self)
     executor_return(run->node->executor, &run->job);
 }
 
+static dk_status fetch_shards(void *self, dk_task *task, const dk_table *locations,
+                              const struct shard_range *range, dk_value *out, dk_error *err)
+{
+    struct run *run = self;
+    run->has_fetched = true;
+    return worker_fetch_shards(run->node, task, locations, range, out, err);
+}
+
+/* A scheduler that knows barriers leaves their dependencies where they are. */
+static bool only_locates(const struct run *run, const struct payload_task *task)
+{
+    return task->nkeys && !run->narguments &&
+           strncmp(task->function->name, BARRIER_TASK, strlen(BARRIER_TASK)) == 0;
+}
+
+/* `filled` NULL: it only locates its arguments. */
+static dk_status call_function(struct run *run, struct payload_task *task, const dk_value *filled)
+{
+    const struct task_place place = {leave, retake, run};
+    const struct shard_reader shards = {fetch_shards, run};
+    struct task_worker worker = worker_for_tasks(run->node);
+    worker.shards = &shards;
+    dk_task running = {.context = run->node->options.context,
+                       .function = task->function,
+                       .cancel = &run->node->cancel,
+                       .profile = &run->profile,
+                       .unwanted = &run->is_cancelled,
+                       .worker = &worker,
+                       .raised = &run->raised,
+                       .place = &place};
+    const struct function *python = registry_find(&running.context->registry, REGISTRY_PYTHON);
+    run->is_python |= python && python->call == task->function->call;
+    run->has_fetched = !filled;
+    atomic_store(&run->function, task->function->name);
+    run->start = worker_now_s();
+    dk_status status =
+        filled ? task->function->call(&running, filled, task->nargs, &run->result, &run->err)
+               : worker_locate_shards(run->node, &running, task->keys, task->nkeys, &run->result,
+                                      &run->err);
+    run->stop = worker_now_s();
+    run->is_rescheduled = running.is_rescheduled && status != DK_OK;
+    if (run->stop < run->start + 1e-6)
+        run->stop = run->start + 1e-6; /* schedulers divide by it */
+    return status;
+}
+
 static dk_status call(struct run *run, struct payload_task *task)
 {
     struct memory *memory = run->node->memory;
+    if (only_locates(run, task))
+        return call_function(run, task, NULL);
     dk_value *filled = memory_alloc(memory, task->nargs * sizeof(*filled));
     if (!filled)
         return error_nomem(&run->err);
     dk_status status = fill(run, task, filled);
-    const struct task_place place = {leave, retake, run};
-    const struct task_worker worker = worker_for_tasks(run->node);
-    if (status == DK_OK) {
-        dk_task running = {.context = run->node->options.context,
-                           .function = task->function,
-                           .cancel = &run->node->cancel,
-                           .profile = &run->profile,
-                           .unwanted = &run->is_cancelled,
-                           .worker = &worker,
-                           .raised = &run->raised,
-                           .place = &place};
-        const struct function *python = registry_find(&running.context->registry, REGISTRY_PYTHON);
-        run->is_python |= python && python->call == task->function->call;
-        atomic_store(&run->function, task->function->name);
-        run->start = worker_now_s();
-        status = task->function->call(&running, filled, task->nargs, &run->result, &run->err);
-        run->stop = worker_now_s();
-        run->is_rescheduled = running.is_rescheduled && status != DK_OK;
-        if (run->stop < run->start + 1e-6)
-            run->stop = run->start + 1e-6; /* schedulers divide by it */
-    }
+    if (status == DK_OK)
+        status = call_function(run, task, filled);
     memory_free(memory, filled, task->nargs * sizeof(*filled));
     return status;
 }
@@ -390,7 +421,8 @@ static void note_profile(struct run *run, const struct wire_value *parts)
 /* One that was cancelled may have given up for that reason, and be wanted again by now. */
 static void tell_core(struct run *run)
 {
-    if (run->is_rescheduled || (run->status != DK_OK && atomic_load(&run->is_cancelled))) {
+    bool is_void = (run->status != DK_OK || run->has_fetched) && atomic_load(&run->is_cancelled);
+    if (run->is_rescheduled || is_void) {
         reschedule(run, "task-rescheduled");
         return;
     }

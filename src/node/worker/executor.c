@@ -14,9 +14,11 @@ struct executor {
     pthread_mutex_t lock;
     pthread_cond_t wanted;
     pthread_cond_t place; /* there is one for a job that returns */
+    pthread_cond_t called;
     struct list waiting;  /* under the lock, as all down to is_closing */
     struct list finished;
     struct list leaving; /* jobs that have left, and the loop has not heard of it */
+    struct list calls;   /* of struct loop_call */
     uint64_t nbegun;
     uint32_t nrunning_threads; /* also those whose jobs have left */
     uint32_t nreturning;       /* jobs that wait for a place */
@@ -30,6 +32,13 @@ struct executor {
     uint32_t njobs;
     void (*closed)(void *self);
     void *closed_self;
+};
+
+struct loop_call {
+    struct list link;
+    void (*function)(void *self);
+    void *self;
+    bool is_done;
 };
 
 static struct job *take_first(struct list *jobs)
@@ -96,6 +105,7 @@ static void free_executor(struct executor *executor)
     pthread_mutex_destroy(&executor->lock);
     pthread_cond_destroy(&executor->wanted);
     pthread_cond_destroy(&executor->place);
+    pthread_cond_destroy(&executor->called);
     memory_free(executor->memory, executor, sizeof(*executor));
 }
 
@@ -166,11 +176,27 @@ static void close_handles(struct executor *executor)
     uv_close((uv_handle_t *)&executor->wake, on_closed);
 }
 
+static void make_calls(struct executor *executor)
+{
+    pthread_mutex_lock(&executor->lock);
+    while (!list_is_empty(&executor->calls)) {
+        struct loop_call *call = LIST_ENTRY(executor->calls.next, struct loop_call, link);
+        list_remove(&call->link);
+        pthread_mutex_unlock(&executor->lock);
+        call->function(call->self);
+        pthread_mutex_lock(&executor->lock);
+        call->is_done = true;
+        pthread_cond_broadcast(&executor->called);
+    }
+    pthread_mutex_unlock(&executor->lock);
+}
+
 static void on_wake(uv_async_t *wake)
 {
     struct executor *executor = wake->data;
     struct list jobs;
     list_init(&jobs);
+    make_calls(executor);
     for (struct job *job; (job = next_leaving(executor));)
         job->left(job);
     pthread_mutex_lock(&executor->lock);
@@ -216,6 +242,8 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
     pthread_mutex_init(&executor->lock, NULL);
     pthread_cond_init(&executor->wanted, NULL);
     pthread_cond_init(&executor->place, NULL);
+    pthread_cond_init(&executor->called, NULL);
+    list_init(&executor->calls);
     list_init(&executor->waiting);
     list_init(&executor->finished);
     list_init(&executor->leaving);
@@ -274,6 +302,17 @@ void executor_return(struct executor *executor, struct job *job)
             job->has_left = false;
         }
     }
+    pthread_mutex_unlock(&executor->lock);
+}
+
+void executor_call_in_loop(struct executor *executor, void (*function)(void *self), void *self)
+{
+    struct loop_call call = {.function = function, .self = self};
+    pthread_mutex_lock(&executor->lock);
+    list_append(&executor->calls, &call.link);
+    uv_async_send(&executor->wake);
+    while (!call.is_done)
+        pthread_cond_wait(&executor->called, &executor->lock);
     pthread_mutex_unlock(&executor->lock);
 }
 

@@ -34,6 +34,8 @@ void executor_leave(struct executor *executor, struct job *job);
 /* The other way: waits until another thread has run its job, and takes its place.
  * Thread: the job's. */
 void executor_return(struct executor *executor, struct job *job);
+/* Has the loop call `function`, and waits until it has.   Thread: a job's. */
+void executor_call_in_loop(struct executor *executor, void (*function)(void *self), void *self);
 /* Takes no more jobs. When those that run have ended, `closed` is called; jobs that had not begun
  * are told as done without having run, before. */
 void executor_close(struct executor *executor, void (*closed)(void *self), void *self);

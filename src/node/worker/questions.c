@@ -5,6 +5,7 @@
 #include "core/worker/decode.h"
 #include "node/worker/parts.h"
 #include "node/worker/profile.h"
+#include "node/worker/shard_lookup.h"
 #include "payload/value.h"
 #include "wire/build.h"
 
@@ -308,6 +309,7 @@ static const struct server_op orders[] = {
 
 static const struct server_op ops[] = {
     {"get_data", worker_get_data},
+    {"get_shards", worker_get_shards},
     {"update_data", update_data},
     {"keys", keys},
     {"identity", identity},

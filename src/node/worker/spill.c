@@ -279,15 +279,25 @@ static void pause_or_resume(struct worker_node *node)
     worker_set_status(node, is_full ? WORKER_PAUSED : WORKER_RUNNING);
 }
 
+static void evict(struct worker_node *node, struct stored *stored)
+{
+    store_evict(&node->store, stored);
+    node->room_changed_ms = uv_now(node->loop);
+    node->process_nbytes = worker_process_nbytes(node);
+}
+
 void worker_watch_memory(struct worker_node *node)
 {
     struct stored *stored;
     if (!node->options.memory_limit || node->status == WORKER_CLOSING)
         return;
     pause_or_resume(node);
-    while (should_spill(node) && (stored = oldest(node)) != NULL && may_write(node, stored))
-        if (!begin_spill(node, stored))
+    while (should_spill(node) && (stored = oldest(node)) != NULL) {
+        if (stored->copy)
+            evict(node, stored);
+        else if (!may_write(node, stored) || !begin_spill(node, stored))
             break;
+    }
     worker_grant_claims(node);
 }
 

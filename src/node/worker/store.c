@@ -1,5 +1,14 @@
 #include "node/worker/store.h"
 
+struct content content_ref(const struct content *content)
+{
+    dk_value_ref(content->value);
+    dk_value_ref(content->type);
+    wire_box_ref(content->box);
+    spilled_ref(content->spilled);
+    return *content;
+}
+
 void content_deinit(struct content *content)
 {
     dk_value_unref(content->value);
@@ -34,6 +43,9 @@ static void forget(struct store *store, struct stored *stored)
 {
     list_remove(&stored->by_use);
     content_deinit(&stored->content);
+    if (stored->copy)
+        store->disk_nbytes -= spilled_nbytes(stored->copy);
+    spilled_unref(stored->copy);
     *stored_at(store, stored->task) = NULL;
     memory_free(store->memory, stored, sizeof(*stored));
 }
@@ -139,11 +151,20 @@ void store_set_value(struct store *store, struct stored *stored, dk_value value)
     struct content *content = &stored->content;
     uncount(store, content);
     if (content->spilled) {
-        spilled_unref(content->spilled);
+        stored->copy = content->spilled;
+        store->disk_nbytes += spilled_nbytes(stored->copy);
         content->spilled = NULL;
         list_append(&store->by_use, &stored->by_use);
     }
     content->value = value;
     content->has_value = true;
     store->memory_nbytes += content->nbytes;
+}
+
+void store_evict(struct store *store, struct stored *stored)
+{
+    struct spilled *copy = stored->copy;
+    stored->copy = NULL;
+    store->disk_nbytes -= spilled_nbytes(copy);
+    store_set_spilled(store, stored, copy);
 }

@@ -22,6 +22,8 @@ struct content {
     dk_value type; /* what value_describe() has said */
 };
 
+/* The same, with references of its own. */
+struct content content_ref(const struct content *content);
 void content_deinit(struct content *content);
 
 enum stored_state {
@@ -35,6 +37,7 @@ struct stored {
     struct wkr_task_id task;
     uint64_t serial; /* another one for each */
     bool is_spilling;
+    struct spilled *copy; /* on disk, of what was read back: it is not written a second time */
     struct list by_use; /* of those in memory that can be spilled */
 };
 
@@ -46,7 +49,7 @@ struct store {
     uint64_t nserials;
     int64_t memory_nbytes;  /* of those kept in memory; those that are being spilled included */
     int64_t spilled_nbytes; /* of those on disk, as they were in memory */
-    int64_t disk_nbytes;
+    int64_t disk_nbytes;    /* of their files, and of copies */
 };
 
 void store_init(struct store *store, struct memory *memory);
@@ -65,5 +68,7 @@ struct stored *store_find(struct store *store, struct wkr_task_id task);
 /* It is on disk now: *takes* `spilled`. And back: *takes* `value`. */
 void store_set_spilled(struct store *store, struct stored *stored, struct spilled *spilled);
 void store_set_value(struct store *store, struct stored *stored, dk_value value);
+/* Frees the memory of one that has a `copy`. */
+void store_evict(struct store *store, struct stored *stored);
 
 #endif
