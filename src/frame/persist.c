@@ -82,8 +82,10 @@ static dk_status compute(struct persisting *persisting)
     struct job job;
     dk_get get = NULL;
     DK_TRY(job_get(persisting->dk, persisting->options, &get));
-    dk_status status = job_init(&job, persisting->frames, persisting->nframes,
-                                (struct wanted_rows){.by_partition = true}, get, persisting->err);
+    struct wanted_rows wanted = {.by_partition = true,
+                                 .run = persisting->options ? &persisting->options->run : NULL};
+    dk_status status =
+        job_init(&job, persisting->frames, persisting->nframes, wanted, get, persisting->err);
     for (size_t i = 0; i < persisting->nframes && status == DK_OK; i++)
         status = wish_for(persisting, &job, i);
     if (status == DK_OK)

@@ -13,6 +13,7 @@
 #include "frame/ops/parameters.h"
 
 struct regroup_job;
+struct shuffle_graph;
 
 /* What the optimizer may assume of an operator. */
 enum operator_kind {
@@ -37,6 +38,8 @@ struct row_operator {
     void (*explain)(const struct regroup *regroup, struct text *text);
     /* Each partition needs all of the inputs, so whoever looks at the first may look at all. */
     bool needs_all;
+    /* Its tasks take the results of passes, by regroup_push_pass(), and save a task for each. */
+    bool reads_passes;
     enum operator_kind kind;
     /* Whether the index of the result counts its rows from 0.   NULL: it never does. */
     bool (*numbers_rows)(const struct regroup *regroup);
@@ -118,6 +121,7 @@ dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int6
 struct regroup_input {
     const dk_task_id *tasks; /* one a partition: its table */
     int32_t ntasks;
+    int32_t sink; /* with `reads_passes`: the tasks give lists, and this item is the table */
 };
 
 /* What an operator adds its tasks with. */
@@ -141,6 +145,12 @@ dk_status regroup_push(struct regroup_job *job, dk_value value) DK_NODISCARD;
  * tasks apart; `part` is a literal. */
 dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
                       const char *function, dk_task_id *out) DK_NODISCARD;
+
+/* Adds a partition of an input as two arguments, of which item_of_pass() gives the table. */
+dk_status regroup_push_pass(struct regroup_job *job, int32_t input, int32_t partition) DK_NODISCARD;
+/* Begins one of the operator's shuffles, which `number` tells apart (plan/shuffle_graph.h). */
+dk_status regroup_shuffle(struct regroup_job *job, int32_t number, const dk_task_id *maps,
+                          int32_t nmaps, int32_t nbuckets, struct shuffle_graph *out) DK_NODISCARD;
 
 /* ---- for the nodes of expressions ---- */
 

@@ -32,6 +32,10 @@ struct join_parameters {
     bool is_unique[2]; /* a duplicate key on the left or right side is an error */
     bool is_shuffled;  /* else the build side is broadcast */
     bool is_pipelined; /* it probes in the pass of its probe side, and has no tables of its own */
+    /* Of a partitioned join: */
+    bool keeps_order;  /* of the probe side, by a second shuffle */
+    int32_t ntasks;    /* that join */
+    int32_t widths[2]; /* the estimated bytes of a left and a right row */
 };
 
 struct sort_parameters {
@@ -57,6 +61,9 @@ struct distinct_parameters {
     dk_keep keep;
     int32_t count_column; /* of the result: how many rows each stands for; -1: none */
     bool ignores_index;
+    /* Of partitioned distinct rows: */
+    bool keeps_order; /* by a second shuffle */
+    int32_t nbuckets;
 };
 
 struct group_key_parameters {

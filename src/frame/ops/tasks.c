@@ -1,8 +1,15 @@
 #include "frame/ops/tasks.h"
 
 #include "base/error.h"
+#include "frame/exec/group_shuffle.h"
 #include "frame/exec/join_build.h"
+#include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/encoded_keys.h"
+#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/repartition/even_partitions.h"
+#include "frame/ops/shuffle/return_trip.h"
+#include "frame/ops/shuffle/shuffle_tasks.h"
+#include "graph/shards.h"
 
 static const struct {
     const char *name;
@@ -52,12 +59,25 @@ static const struct {
     {"frame.top", keep_top},
     {"frame.ordinals", number_for_marks},
     {"frame.marks", mark_duplicates},
-    {"frame.part", part_of_split},
     {"frame.by_group", compute_groups},
     {"frame.tops", mark_tops},
     {"frame.deal", deal_rows},
     {"frame.collect", collect_part},
     {"frame.return", return_part},
+    {BARRIER_TASK, list_map_outputs},
+    {RESTARTING_BARRIER_TASK, list_map_outputs},
+    {"frame.slice_shards", slice_map_output},
+    {"frame.merge_shards", merge_map_outputs},
+    {"frame.restore", restore_rows},
+    {"frame.shard_groups", shard_groups},
+    {"frame.finish_bucket", finish_bucket},
+    {"frame.shard_join", shard_join_side},
+    {"frame.join_buckets", join_buckets},
+    {"frame.gather_and_join", gather_and_join},
+    {"frame.shard_distinct", shard_distinct_rows},
+    {"frame.distinct_bucket", reduce_distinct_bucket},
+    {"frame.row_offsets", sum_row_counts},
+    {"frame.shard_evenly", shard_evenly},
 };
 
 dk_status rows_register(dk_context *dk, dk_error *err)

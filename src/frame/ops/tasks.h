@@ -83,21 +83,19 @@ dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_v
  */
 dk_status cut_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
-/* frame.split(order, labels, partition, parts, width, bounds, table) -> its shares (shares.h), each
- * of `width` parts. The bounds are a table of them, or a struct hot_bounds. */
+/* frame.split(order, labels, partition, parts, width, bounds, table[, first]) -> its shares
+ * (shares.h), each of `width` parts, or its map output. The bounds are a table of them, or a struct
+ * hot_bounds. */
 dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err) DK_NODISCARD;
-/* frame.part(number, is_wide, shares) -> the rows of a share; is_wide: and the parts they are in */
-dk_status part_of_split(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                        dk_error *err) DK_NODISCARD;
 /* frame.bundle(splits...) -> their list, which tasks take in place of all of them */
 dk_status bundle_splits(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
-/* frame.resplit(number, width, shares or their part, ...) -> the rows of a wide share of all, as
+/* frame.resplit(number, width, shares, ...) -> the rows of a wide share of all, as
  * shares of one part each */
 dk_status split_again(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                       dk_error *err) DK_NODISCARD;
-/* frame.gather(order, labels, number, shares or their part, ...) -> the rows of a share of all,
+/* frame.gather(order, labels, number, shares or shards, ...) -> the rows of a share of all,
  * sorted */
 dk_status gather_parts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
@@ -122,13 +120,14 @@ dk_status compute_groups(dk_task *task, const dk_value *args, size_t nargs, dk_v
  * table that is dealt says where to, and is left out.
  *
  * frame.deal(partition, parts, table) -> a list as that of frame.split(): the rows by a hash of
- * their keys, labelled with where they are; partition -1: they go back to where they were */
+ * their keys, labelled with where they are; partition -1 - i: those of i go back to where they were
+ */
 dk_status deal_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err) DK_NODISCARD;
-/* frame.collect(part, deal or its part, ...) -> the rows of a part, as they come */
+/* frame.collect(part, deals or shards, ...) -> the rows of a part, as they come */
 dk_status collect_part(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
-/* frame.return(part, table, deal or its part, ...) -> the rows where they were, with the labels of
+/* frame.return(part, table, deals or shards, ...) -> the rows where they were, with the labels of
  * the table */
 dk_status return_part(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                       dk_error *err) DK_NODISCARD;
@@ -182,6 +181,10 @@ dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_val
 /* frame.join_sorted(plan, table, others, ...) -> the join of two tables that are sorted by key */
 dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err) DK_NODISCARD;
+/* frame.gather_and_join(order, labels, part, plan, directory, directory of others, ...) -> the same
+ * of what frame.gather() gives of both */
+dk_status gather_and_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err) DK_NODISCARD;
 
 /* Of operators that leave few rows (thin.h): the tables are joined, and only the last task
  * drops the keys.

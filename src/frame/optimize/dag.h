@@ -51,7 +51,8 @@ struct dag_node {
 
 struct dag {
     dk_context *dk;
-    dk_status status; /* DK_ENOMEM, or DK_ENOTSUP: the new DAG would be too high */
+    dk_status status;           /* DK_ENOMEM, or DK_ENOTSUP: the new DAG would be too high */
+    struct plan_target *target; /* NULL outside of optimize() */
     struct plan_root *roots;
     size_t nroots;
     struct arena arena;

@@ -5,6 +5,7 @@
 
 #include "column/nullable.h"
 #include "frame/ops/sort/top.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
@@ -53,10 +54,15 @@ static bool has_one_pass(const struct dag_node *node)
     return true;
 }
 
-static bool is_candidate(struct dag *dag, const struct dag_node *node)
+bool groups_can_be_unordered(const struct dag_node *node)
 {
     return node->rows->kind == ROWS_GROUP && !node->has_categories && has_one_pass(node) &&
-           key_can_be_hashed(node->rows->column) && !(estimate_rows(dag, node->rows) < GROUPS_MIN);
+           key_can_be_hashed(node->rows->column);
+}
+
+static bool is_candidate(struct dag *dag, const struct dag_node *node)
+{
+    return groups_can_be_unordered(node) && !(estimate_rows(dag, node->rows) < GROUPS_MIN);
 }
 
 static const struct rowset *replace_groups(struct dag *dag, struct dag_node *node)

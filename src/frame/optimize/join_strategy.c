@@ -1,30 +1,89 @@
 /* The algorithm of a join. It is a broadcast hash join unless its build side is too large for the
- * memory budget. Then both sides are shuffled, and where the order is observed the rows return to
- * the positions of the probe side. */
+ * memory budget, or for the workers of a cluster. Then both sides are shuffled, and where the order
+ * is observed the rows return to the positions of the probe side. */
 #include <math.h>
 
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/partitioned_join.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
+#include "frame/plan/target.h"
 
 #define HASH_ENTRY_NBYTES 24
 /* A build side that turns out too large costs far more than a needless shuffle. */
 #define ESTIMATE_MARGIN 4
+/* A worker holds the input of a hash table beside it, and those of other joins of the pass. */
+#define WORKER_PART (1.0 / 5)
+
+double used_width(const struct dag *dag, const struct dk_expression *frame)
+{
+    double width = 0;
+    for (int32_t i = 0; i < frame->ncolumns; i++)
+        width += dag_uses(dag, frame->columns[i]) ? estimate_width(frame->columns[i]) : 0;
+    return width;
+}
 
 /* A hash table of more than half the budget would leave little for all else. */
-static bool is_too_large(struct dag *dag, const struct dk_expression *build)
+static bool exceeds_budget(struct dag *dag, const struct dk_expression *build)
 {
     int64_t budget = memory_use(dag->dk->memory).budget;
-    double width = HASH_ENTRY_NBYTES, most = (double)build->rows->nrows;
-    for (int32_t i = 0; i < build->ncolumns; i++)
-        width += dag_uses(dag, build->columns[i]) ? estimate_width(build->columns[i]) : 0;
+    double width = HASH_ENTRY_NBYTES + used_width(dag, build), most = (double)build->rows->nrows;
     double limit = (double)budget / 2 / width;
     return budget && most > limit && !(ESTIMATE_MARGIN * estimate_rows(dag, build->rows) <= limit);
 }
 
-/* ---- the shuffle ---- */
+/* How many rows there can be, or probably are at most; NAN: there is no telling. */
+static double bound_rows(struct dag *dag, const struct rowset *rows)
+{
+    double estimate = estimate_rows(dag, rows);
+    if (rows->kind == ROWS_SOURCE)
+        return estimate;
+    if (rows->kind == ROWS_FILTER || rows->kind == ROWS_GROUP)
+        return fmin(bound_rows(dag, rows->left), ESTIMATE_MARGIN * estimate);
+    return ESTIMATE_MARGIN * estimate;
+}
+
+/* One partition of an unknown size has to fit a worker anyway. */
+static bool exceeds_workers(struct dag *dag, const struct dk_expression *build)
+{
+    double nbytes = (HASH_ENTRY_NBYTES + used_width(dag, build)) * bound_rows(dag, build->rows);
+    const struct rowset *source = rowset_source(build->rows);
+    if (nbytes <= TARGET_SMALL_NBYTES)
+        return false;
+    if (!target_shape(dag->target)->worker_nbytes)
+        return exceeds_budget(dag, build);
+    if (isnan(nbytes) && source->npartitions == 1 &&
+        (source->kind == ROWS_SOURCE || source->kind == ROWS_MAP))
+        return false;
+    return !(nbytes <= WORKER_PART * target_worker_nbytes(dag->target));
+}
+
+/* ---- the shuffle by hash ---- */
+
+static bool observes_probe_order(const struct dag_node *node)
+{
+    int32_t probe = join_of(node->rows->regroup).probe;
+    return required_of_input(node->rows, node->required, probe) & REQUIRES_ORDER;
+}
+
+/* Its tasks and partitions are left to rule_partitioning(). */
+static const struct rowset *replace_by_partitioned_join(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    const struct dk_expression *inputs[] = {rewrite_input(dag, node, 0),
+                                            rewrite_input(dag, node, 1)};
+    regroup.operator= & partitioned_join_operator;
+    regroup.inputs = inputs;
+    regroup.join.is_shuffled = true;
+    regroup.join.keeps_order = observes_probe_order(node);
+    regroup.join.ntasks = node->rows->npartitions;
+    return rewrite_operator(dag, node, regroup);
+}
+
+/* ---- the shuffle by range, for local schedulers and Dask's ---- */
 
 static const struct col row_position = {.type = DK_INT64, .text = "row position"};
 
@@ -124,8 +183,7 @@ static const struct rowset *restore_order(struct dag *dag, const struct dag_node
 
 static const struct rowset *replace_by_shuffle(struct dag *dag, struct dag_node *node)
 {
-    int32_t probe = join_of(node->rows->regroup).probe;
-    bool is_ordered = required_of_input(node->rows, node->required, probe) & REQUIRES_ORDER;
+    bool is_ordered = observes_probe_order(node);
     const struct rowset *rows = shuffle_join(dag, node, is_ordered);
     if (is_ordered)
         rows = restore_order(dag, node, rows);
@@ -133,15 +191,28 @@ static const struct rowset *replace_by_shuffle(struct dag *dag, struct dag_node 
     return rows;
 }
 
+static bool serves_shards(struct dag *dag)
+{
+    return dag->target->is_cluster && target_shape(dag->target)->serves_shards;
+}
+
+static void choose_strategy(struct dag *dag, struct dag_node *node)
+{
+    struct join join = join_of(node->rows->regroup);
+    const struct dk_expression *build = node->rows->regroup->inputs[1 - join.probe];
+    if (join.is_shuffled) { /* by range, which only the order of its keys calls for */
+        if (join.how != HOW_OUTER && !observes_probe_order(node) && serves_shards(dag))
+            edit_replace(dag, node, replace_by_partitioned_join, NULL);
+    } else if (!join.has_ranges &&
+               (dag->target->is_cluster ? exceeds_workers : exceeds_budget)(dag, build)) {
+        edit_replace(dag, node,
+                     serves_shards(dag) ? replace_by_partitioned_join : replace_by_shuffle, NULL);
+    }
+}
+
 void rule_join_strategy(struct dag *dag)
 {
-    for (size_t i = 0; i < dag->nodes.count; i++) {
-        struct dag_node *node = dag_node_at(dag, i);
-        if (operator_kind_of(node->rows) != OPERATOR_JOIN)
-            continue;
-        struct join join = join_of(node->rows->regroup);
-        if (!join.is_shuffled && !join.has_ranges &&
-            is_too_large(dag, node->rows->regroup->inputs[1 - join.probe]))
-            edit_replace(dag, node, replace_by_shuffle, NULL);
-    }
+    for (size_t i = 0; i < dag->nodes.count; i++)
+        if (operator_kind_of(dag_node_at(dag, i)->rows) == OPERATOR_JOIN)
+            choose_strategy(dag, dag_node_at(dag, i));
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "frame/optimize/cost.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -30,6 +31,7 @@ static const struct {
     {"encode_group_keys", rule_encode_group_keys},
     {"distinct_aggregate", rule_distinct_aggregate},
     {"hash_aggregate", rule_hash_aggregate},
+    {NULL, rule_partitioning},
     {"join_pipeline", rule_join_pipeline},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
@@ -40,6 +42,13 @@ static size_t position_of(void (*apply)(struct dag *dag))
     while (rules[i].apply != apply)
         i++;
     return i;
+}
+
+static void begin_round(struct dag *dag, struct plan_target *target, struct plan_root *roots,
+                        size_t nroots)
+{
+    dag_init(dag, target->dk, roots, nroots);
+    dag->target = target;
 }
 
 /* Runs the rules from `first` to before `end` on the DAG, and returns a bit for each that has
@@ -61,7 +70,7 @@ static unsigned run_rules(struct dag *dag, size_t first, size_t end, unsigned di
             break;
         applied |= 1U << i;
         dag_deinit(dag);
-        dag_init(dag, dag->dk, dag->roots, dag->nroots);
+        begin_round(dag, dag->target, dag->roots, dag->nroots);
     }
     return applied;
 }
@@ -84,7 +93,7 @@ static void split_if_cheaper(struct dag *dag, struct plan_root *others, unsigned
     memcpy(others, dag->roots, nbytes);
     if (!(run_rules(dag, first, end, disabled) & 1U << first))
         return;
-    dag_init(&shared, dag->dk, others, dag->nroots);
+    begin_round(&shared, dag->target, others, dag->nroots);
     run_rules(&shared, first + 1, end, disabled);
     bool is_cheaper = analyze_cost(dag) < analyze_cost(&shared);
     if (shared.status != DK_OK)
@@ -94,11 +103,12 @@ static void split_if_cheaper(struct dag *dag, struct plan_root *others, unsigned
         return;
     memcpy(dag->roots, others, nbytes);
     dag_deinit(dag);
-    dag_init(dag, dag->dk, dag->roots, dag->nroots);
+    begin_round(dag, dag->target, dag->roots, dag->nroots);
 }
 
-dk_status optimize(dk_context *dk, struct plan_root *roots, size_t nroots)
+dk_status optimize(struct plan_target *target, struct plan_root *roots, size_t nroots)
 {
+    dk_context *dk = target->dk;
     unsigned disabled = atomic_load(&dk->expressions->disabled_rules);
     if (!nroots)
         return DK_OK;
@@ -106,7 +116,7 @@ dk_status optimize(dk_context *dk, struct plan_root *roots, size_t nroots)
     if (!others)
         return DK_ENOMEM;
     struct dag dag;
-    dag_init(&dag, dk, roots, nroots);
+    begin_round(&dag, target, roots, nroots);
     run_rules(&dag, 0, position_of(rule_split_shared), disabled);
     split_if_cheaper(&dag, others, disabled);
     run_rules(&dag, position_of(rule_unite_copies) + 1, NRULES, disabled);

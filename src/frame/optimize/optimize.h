@@ -4,6 +4,7 @@
 #define FRAME_OPTIMIZE_OPTIMIZE_H
 
 #include "frame/expr/expression.h"
+#include "frame/plan/target.h"
 
 /* What a consumer can observe of its input, apart from the values of the columns that it uses. */
 enum {
@@ -22,6 +23,6 @@ struct plan_root {
 
 /* Replaces the frames of `roots` by optimized ones, with the same names and shapes. The caller is
  * building (expression.h).   Errors: DK_ENOMEM. */
-dk_status optimize(dk_context *dk, struct plan_root *roots, size_t nroots) DK_NODISCARD;
+dk_status optimize(struct plan_target *target, struct plan_root *roots, size_t nroots) DK_NODISCARD;
 
 #endif

@@ -1,11 +1,11 @@
 /* Work whose effect nobody observes: sorts, repartitioning, and making or carrying an index. */
 #include "frame/ops/repartition/repartition.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 
-/* Replaces an operator by its only input. */
-static const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node)
+const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node)
 {
     const struct rowset *rows = rewrite_rows(dag, rowset_input(node->rows, 0));
     for (int32_t i = 0; i < node->outputs.count; i++) {

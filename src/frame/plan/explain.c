@@ -330,7 +330,7 @@ dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out, dk_erro
     struct job job;
     struct text text;
     text_init(&text, frames[0].dk->memory);
-    dk_status status = job_lower(&job, frames, nframes, (struct wanted_rows){0}, err);
+    dk_status status = job_lower(&job, frames, nframes, (struct wanted_rows){0}, NULL, err);
     if (status == DK_OK &&
         (put_job(&text, &job, ntasks) != DK_OK || text_export(&text, out) != DK_OK))
         status = error_nomem(err);

@@ -176,10 +176,9 @@ static dk_status analyze(struct analysis *analysis, const dk_compute_options *op
 {
     struct job *job = &analysis->job;
     char wall[HUMAN_MAX];
-    dk_get get = NULL;
-    DK_TRY(job_get(job->dk, options, &get));
+    dk_get get = job->lowering.target.get;
     DK_TRY(keep_programs(analysis));
-    DK_TRY(job_emit(job, get, analysis->err));
+    DK_TRY(job_emit(job, analysis->err));
     DK_TRY(choose_keys(analysis));
     int64_t begin_ns = time_now_ns();
     DK_TRY(run_measured(analysis, get, options ? options->run : (dk_get_options){0}));
@@ -199,11 +198,13 @@ dk_status dk_explain_analyze(const dk_frame *frames, size_t nframes,
     DK_TRY(frames_check(frames, nframes, analysis.err));
     if (!out)
         return error_set(analysis.err, DK_EINVAL, "dk_explain_analyze: `out` is NULL");
+    dk_get get = NULL;
+    const struct wanted_rows wanted = {.run = options ? &options->run : NULL};
+    DK_TRY(job_get(frames[0].dk, options, &get));
     text_init(&text, frames[0].dk->memory);
     measurements_init(&analysis.measurements, frames[0].dk->memory);
     analysis.arena = &analysis.job.lowering.arena;
-    dk_status status =
-        job_lower(&analysis.job, frames, nframes, (struct wanted_rows){0}, analysis.err);
+    dk_status status = job_lower(&analysis.job, frames, nframes, wanted, get, analysis.err);
     if (status == DK_OK)
         status = analyze(&analysis, options, &text);
     if (status == DK_OK && text_export(&text, out) != DK_OK)

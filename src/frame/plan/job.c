@@ -1,7 +1,5 @@
 #include "frame/plan/job.h"
 
-#include <cdask/external.h>
-
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
@@ -76,7 +74,7 @@ static dk_status lower_roots(struct job *job, struct vector *places)
 {
     DK_TRY(add_roots(job, places));
     struct plan_root *roots = job->roots.data;
-    DK_TRY(optimize(job->dk, roots, job->roots.count));
+    DK_TRY(optimize(&job->lowering.target, roots, job->roots.count));
     for (size_t i = 0; i < job->roots.count; i++) {
         struct place *place = ((struct place **)places->data)[i];
         DK_TRY(lower_frame(&job->lowering, roots[i].frame, place));
@@ -102,9 +100,8 @@ static dk_status lower_all(struct job *job, dk_error *err)
     return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 
-dk_status job_emit(struct job *job, dk_get get, dk_error *err)
+dk_status job_emit(struct job *job, dk_error *err)
 {
-    job->lowering.results_travel = get && (get == job->dk->cluster_get || get == dk_get_external);
     if (dk_graph_new(job->dk, &job->graph) != DK_OK)
         return error_nomem(err);
     DK_TRY(lower_emit(&job->lowering, job->graph, err));
@@ -112,11 +109,12 @@ dk_status job_emit(struct job *job, dk_get get, dk_error *err)
 }
 
 dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
-                    struct wanted_rows wanted, dk_error *err)
+                    struct wanted_rows wanted, dk_get get, dk_error *err)
 {
     dk_context *dk = frames[0].dk;
     *job = (struct job){.dk = dk, .frames = frames, .nframes = nframes, .wanted = wanted};
     lowering_init(&job->lowering, dk);
+    job->lowering.target = plan_target_of(dk, get, wanted.run);
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));
@@ -128,8 +126,8 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
 dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
                    struct wanted_rows wanted, dk_get get, dk_error *err)
 {
-    DK_TRY(job_lower(job, frames, nframes, wanted, err));
-    return job_emit(job, get, err);
+    DK_TRY(job_lower(job, frames, nframes, wanted, get, err));
+    return job_emit(job, err);
 }
 
 void job_deinit(struct job *job)

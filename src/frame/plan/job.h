@@ -10,7 +10,8 @@ struct wanted_rows {
     /* The first rows: at most `nrows` of each of the first `npartitions`. */
     int32_t nrows;
     int32_t npartitions;
-    bool by_partition; /* job_partitions() is going to be called */
+    bool by_partition;         /* job_partitions() is going to be called */
+    const dk_get_options *run; /* with which the graph is going to run; may be NULL */
 };
 
 struct job {
@@ -25,16 +26,16 @@ struct job {
     dk_graph *graph;      /* once emitted */
 };
 
-/* Optimizes, lowers and emits, for the scheduler `get`, or for any (NULL): then `graph` is there,
- * which the caller may take by setting it to NULL. To be followed by job_deinit() also when it
- * fails. Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM. */
+/* Optimizes, lowers and emits, for the scheduler `get`, or for the default (NULL): then `graph` is
+ * there, which the caller may take by setting it to NULL. To be followed by job_deinit() also when
+ * it fails. Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM. */
 dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
                    struct wanted_rows wanted, dk_get get, dk_error *err) DK_NODISCARD;
 /* The same without emitting. */
 dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
-                    struct wanted_rows wanted, dk_error *err) DK_NODISCARD;
+                    struct wanted_rows wanted, dk_get get, dk_error *err) DK_NODISCARD;
 /* What job_init() does after that. */
-dk_status job_emit(struct job *job, dk_get get, dk_error *err) DK_NODISCARD;
+dk_status job_emit(struct job *job, dk_error *err) DK_NODISCARD;
 void job_deinit(struct job *job);
 
 /* The task that gives all of frame `i`. */

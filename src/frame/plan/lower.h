@@ -8,6 +8,7 @@
 #define FRAME_PLAN_LOWER_H
 
 #include "frame/exec/program.h"
+#include "frame/plan/target.h"
 
 struct pass {
     const struct rowset *source;
@@ -57,7 +58,7 @@ struct lowering {
     struct vector passes;      /* struct pass */
     struct vector regroupings; /* struct regrouping */
     struct vector spans;       /* struct task_span, once emitted; the last one is empty */
-    bool results_travel; /* to other machines, so that a task should get no more than it needs */
+    struct plan_target target;
 };
 
 /* Expressions stay until lowering_deinit(); programs that went over to a graph hold theirs. */

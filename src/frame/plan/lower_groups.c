@@ -2,7 +2,7 @@
  * a share of the groups each. */
 #include <stdio.h>
 
-#include "frame/plan/emission.h"
+#include "frame/plan/shuffle_graph.h"
 #include "graph/graph.h"
 
 /* Partials are merged this many at a time. */
@@ -23,11 +23,16 @@ struct merging {
     struct vector *args;
 };
 
-static dk_status push_sink(const struct merging *merging)
+static dk_status push_sink_and(const struct merging *merging, int64_t number)
 {
     DK_TRY(emission_push(merging->args, dk_value_ref(merging->program)));
     DK_TRY(emission_push(merging->args, dk_value_int((int64_t)merging->sink)));
-    return emission_push(merging->args, dk_value_int(merging->in_list));
+    return emission_push(merging->args, dk_value_int(number));
+}
+
+static dk_status push_sink(const struct merging *merging)
+{
+    return push_sink_and(merging, merging->in_list);
 }
 
 static dk_status push_tasks(const struct merging *merging, const dk_task_id *tasks, size_t count)
@@ -68,38 +73,73 @@ static dk_status add_combines(struct merging *merging)
     return DK_OK;
 }
 
-/* Adds `count` tasks, of which the first `nshares` finish the groups and the others get none. */
-static dk_status add_finishes(const struct merging *merging, int32_t count, int32_t nshares,
-                              dk_task_id *out)
+/* Adds `count` tasks that finish a share of the groups each. */
+static dk_status add_finishes(const struct merging *merging, int32_t count, dk_task_id *out)
 {
     const char *label = label_of_step(merging, "finish", 0);
     if (!label)
         return DK_ENOMEM;
     for (int32_t i = 0; i < count; i++) {
         DK_TRY(push_sink(merging));
-        DK_TRY(emission_push(merging->args, dk_value_int(i % nshares)));
-        DK_TRY(emission_push(merging->args, dk_value_int(nshares)));
-        if (i < nshares)
-            DK_TRY(push_tasks(merging, merging->partials->data, merging->partials->count));
+        DK_TRY(emission_push(merging->args, dk_value_int(i)));
+        DK_TRY(emission_push(merging->args, dk_value_int(count)));
+        DK_TRY(push_tasks(merging, merging->partials->data, merging->partials->count));
         DK_TRY(emission_add(merging->emission, count > 1 ? dk_key_at(label, i) : dk_key_text(label),
                             "frame.finish", merging->args, &out[i]));
     }
     return DK_OK;
 }
 
-static dk_status add_unordered(const struct merging *merging, int32_t npartitions, dk_task_id *out)
+/* On a cluster the partials are shuffled, so that each task gets only its own groups. */
+static dk_status add_shuffle(const struct merging *merging, int32_t nbuckets, dk_task_id *out)
+{
+    dk_task_id *maps = merging->partials->data;
+    const char *map = label_of_step(merging, "map", 0);
+    const char *finish = label_of_step(merging, "finish", 0);
+    struct shuffle_graph shuffle = {
+        .emission = merging->emission,
+        .name = "hash-aggregate",
+        .label = emission_label(merging->emission, merging->pass, "0", merging->sink, 0),
+        .maps = maps,
+        .nmaps = (int32_t)merging->partials->count,
+        .nbuckets = nbuckets};
+    if (!map || !finish || !shuffle.label)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < shuffle.nmaps; i++) {
+        DK_TRY(push_sink_and(merging, nbuckets));
+        DK_TRY(emission_push(merging->args, dk_value_int(i)));
+        DK_TRY(push_tasks(merging, &maps[i], 1));
+        DK_TRY(emission_add(merging->emission, dk_key_at(map, i), "frame.shard_groups",
+                            merging->args, &maps[i]));
+    }
+    DK_TRY(shuffle_graph_begin(&shuffle));
+    for (int32_t i = 0; i < nbuckets; i++) {
+        DK_TRY(push_sink_and(merging, i));
+        DK_TRY(shuffle_graph_push(&shuffle, i, merging->args));
+        DK_TRY(emission_add(merging->emission, dk_key_at(finish, i), "frame.finish_bucket",
+                            merging->args, &out[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status add_unordered(struct merging *merging, int32_t npartitions, dk_task_id *out)
 {
     struct lowering *lowering = merging->emission->lowering;
     dk_task_id *tasks = arena_alloc(&lowering->arena, (size_t)npartitions * sizeof(*tasks));
     if (!tasks)
         return DK_ENOMEM;
-    DK_TRY(add_finishes(merging, npartitions, lowering->results_travel ? 1 : npartitions, tasks));
+    if (lowering->target.is_cluster && npartitions > 1) {
+        DK_TRY(add_shuffle(merging, npartitions, tasks));
+    } else {
+        DK_TRY(add_combines(merging));
+        DK_TRY(add_finishes(merging, npartitions, tasks));
+    }
     merging->pass->partitions[merging->sink] = tasks;
     *out = tasks[0];
     return DK_OK;
 }
 
-/* On a cluster one task finishes all groups, so that each partial travels once. */
+/* On a cluster one task finishes all sorted groups, which are few (optimize/partitioning.c). */
 dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value program,
                           size_t sink, struct vector *partials, struct vector *args,
                           dk_task_id *out)
@@ -107,12 +147,12 @@ dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value
     struct merging merging = {emission, pass, program, sink, partials, (int32_t)sink, args};
     const struct rowset *grouped = program_sink(pass->program, sink)->grouped;
     dk_task_id shares[GROUP_SHARES];
-    DK_TRY(add_combines(&merging));
     if (grouped->aggregation.is_unordered)
         return add_unordered(&merging, grouped->npartitions, out);
-    if (!grouped->column || pass->tasks.count == 1 || emission->lowering->results_travel)
-        return add_finishes(&merging, 1, 1, out);
-    DK_TRY(add_finishes(&merging, GROUP_SHARES, GROUP_SHARES, shares));
+    DK_TRY(add_combines(&merging));
+    if (!grouped->column || pass->tasks.count == 1 || emission->lowering->target.is_cluster)
+        return add_finishes(&merging, 1, out);
+    DK_TRY(add_finishes(&merging, GROUP_SHARES, shares));
     DK_TRY(push_tasks(&merging, shares, GROUP_SHARES));
     const char *label = label_of_step(&merging, "unite", 0);
     return label ? emission_add(emission, dk_key_text(label), "frame.unite", args, out) : DK_ENOMEM;

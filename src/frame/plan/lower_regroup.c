@@ -2,8 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "frame/plan/emission.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/partitioned_join.h"
+#include "frame/plan/shuffle_graph.h"
 
 /* ---- lowering ---- */
 
@@ -35,7 +36,8 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
     const struct dk_expression *frame = regroup->inputs[input];
     const struct col *const *keys = frame->columns;
     int32_t nkeys = regroup->nkeys;
-    if (regroup->operator== & join_operator) { /* which hashes the parts of a key directly */
+    if (regroup->operator== & join_operator || regroup->operator== & partitioned_join_operator) {
+        /* They hash the parts of a key directly. */
         struct join join = join_of(regroup);
         keys = join.keys[input];
         nkeys = join.nkeys;
@@ -103,6 +105,26 @@ dk_status regroup_add(struct regroup_job *job, const char *part, int64_t number,
     return emission_add(job->emission, dk_key_at(job->name, number), function, &job->args, out);
 }
 
+dk_status regroup_push_pass(struct regroup_job *job, int32_t input, int32_t partition)
+{
+    DK_TRY(regroup_push(job, dk_value_int(job->inputs[input].sink)));
+    return regroup_push(job, dk_value_task(job->inputs[input].tasks[partition]));
+}
+
+dk_status regroup_shuffle(struct regroup_job *job, int32_t number, const dk_task_id *maps,
+                          int32_t nmaps, int32_t nbuckets, struct shuffle_graph *out)
+{
+    char label[64];
+    snprintf(label, sizeof(label), "%d-%s", number, job->label);
+    *out = (struct shuffle_graph){.emission = job->emission,
+                                  .name = operator_task_name(job->regroup->operator),
+                                  .label = arena_strdup(&job->emission->lowering->arena, label),
+                                  .maps = maps,
+                                  .nmaps = nmaps,
+                                  .nbuckets = nbuckets};
+    return out->label ? shuffle_graph_begin(out) : DK_ENOMEM;
+}
+
 /* The same columns of the same rows have the same names, whoever wants them. */
 static const char *label_of_regrouping(struct lowering *lowering, const struct regrouping *self)
 {
@@ -122,6 +144,9 @@ static dk_status take_tables(struct regroup_job *job, struct place place,
     const struct lowering *lowering = job->emission->lowering;
     const struct pass *pass = lowering_pass(lowering, place.pass);
     const dk_task_id *given = pass->tasks.data;
+    *input = (struct regroup_input){given, (int32_t)pass->tasks.count, place.sink};
+    if (job->regroup->operator->reads_passes)
+        return DK_OK;
     dk_task_id *tasks =
         arena_alloc(&job->emission->lowering->arena, pass->tasks.count * sizeof(*tasks));
     if (!tasks)
@@ -132,7 +157,7 @@ static dk_status take_tables(struct regroup_job *job, struct place place,
         DK_TRY(regroup_push(job, dk_value_task(given[i])));
         DK_TRY(regroup_add(job, "input", first + (int64_t)i, "frame.concat", &tasks[i]));
     }
-    *input = (struct regroup_input){tasks, (int32_t)pass->tasks.count};
+    input->tasks = tasks;
     return DK_OK;
 }
 

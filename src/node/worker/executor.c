@@ -15,7 +15,7 @@ struct executor {
     pthread_cond_t wanted;
     pthread_cond_t place; /* there is one for a job that returns */
     pthread_cond_t called;
-    struct list waiting;  /* under the lock, as all down to is_closing */
+    struct list waiting; /* under the lock, as all down to is_closing */
     struct list finished;
     struct list leaving; /* jobs that have left, and the loop has not heard of it */
     struct list calls;   /* of struct loop_call */

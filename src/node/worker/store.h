@@ -38,7 +38,7 @@ struct stored {
     uint64_t serial; /* another one for each */
     bool is_spilling;
     struct spilled *copy; /* on disk, of what was read back: it is not written a second time */
-    struct list by_use; /* of those in memory that can be spilled */
+    struct list by_use;   /* of those in memory that can be spilled */
 };
 
 struct store {

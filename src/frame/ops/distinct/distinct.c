@@ -13,15 +13,15 @@
 /* ---- the operator ---- */
 
 /* Columns that are keys are moved once. To keep no duplicate at all, a last key counts them. */
-static dk_status emit_distinct(struct regroup_job *job)
+const int64_t *distinct_numbers(struct regroup_job *job)
 {
     const struct regroup *regroup = job->regroup;
     const struct distinct_parameters *distinct = &regroup->distinct;
     int32_t nkeys = regroup->nkeys - (distinct->keep == DK_KEEP_NONE), next = regroup->nkeys;
     size_t count = DISTINCT_OUTPUTS + (size_t)job->ncolumns;
-    int64_t *numbers = arena_alloc(&job->emission->lowering->arena, count * sizeof(*numbers));
+    int64_t *numbers = arena_alloc(&job->emission->lowering->arena, (count + 1) * sizeof(*numbers));
     if (!numbers)
-        return DK_ENOMEM;
+        return NULL;
     numbers[DISTINCT_KEEP] = distinct->keep;
     numbers[DISTINCT_NKEYS] = nkeys;
     numbers[DISTINCT_COUNTED] = distinct->keep == DK_KEEP_NONE ? nkeys : -1;
@@ -32,18 +32,27 @@ static dk_status emit_distinct(struct regroup_job *job)
         if (job->columns[i] == distinct->count_column)
             numbers[DISTINCT_COUNTED] = numbers[DISTINCT_OUTPUTS + i];
     }
-    return thin_partitions(job, "frame.distinct", numbers, count);
+    numbers[count] = next;
+    return numbers;
 }
 
-static bool distinct_numbers_rows(const struct regroup *regroup)
+static dk_status emit_distinct(struct regroup_job *job)
+{
+    const int64_t *numbers = distinct_numbers(job);
+    size_t count = DISTINCT_OUTPUTS + (size_t)job->ncolumns;
+    return numbers ? thin_partitions(job, "frame.distinct", numbers, count) : DK_ENOMEM;
+}
+
+bool distinct_numbers_rows(const struct regroup *regroup)
 {
     return regroup->distinct.ignores_index;
 }
 
-static struct token distinct_token(const struct regroup *regroup)
+struct token distinct_token(const struct regroup *regroup)
 {
     const struct distinct_parameters *distinct = &regroup->distinct;
-    return TOKEN_OF_FIELDS(distinct->keep, distinct->count_column, distinct->ignores_index);
+    return TOKEN_OF_FIELDS(distinct->keep, distinct->count_column, distinct->ignores_index,
+                           distinct->keeps_order, distinct->nbuckets);
 }
 
 const struct row_operator distinct_operator = {
@@ -122,7 +131,7 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
         .inputs = &input.expression,
         .ninputs = 1,
         .nkeys = nkeys,
-        .distinct = {keep, counts, ignore_index},
+        .distinct = {.keep = keep, .count_column = counts, .ignores_index = ignore_index},
     };
     struct rowset wanted = {
         .npartitions = 1,

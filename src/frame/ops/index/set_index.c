@@ -1,4 +1,6 @@
 /* Rows labelled with a column, and sorted by it. */
+#include "frame/ops/index/set_index.h"
+
 #include <cdask/sorting.h>
 
 #include <string.h>
@@ -73,6 +75,11 @@ static const struct row_operator set_index_operator = {
     .emit = emit_set_index,
     .explain = explain_set_index,
 };
+
+bool only_sets_index(const struct regroup *regroup)
+{
+    return regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_ONLY;
+}
 
 /* ---- building ---- */
 

@@ -7,7 +7,7 @@
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/shuffle/exchange.h"
-#include "frame/plan/emission.h"
+#include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
 
 static bool is_right(enum join_how how)
@@ -95,7 +95,8 @@ dk_status join_plan(const struct regroup_job *job, dk_value *out)
         [HOW_RIGHT_ANTI] = PLAN_ANTI,
     };
     enum join_how how = job->regroup->join.how;
-    size_t length = (size_t)job->ncolumns + 2;
+    bool has_positions = job->regroup->join.keeps_order;
+    size_t length = (size_t)job->ncolumns + 2 + has_positions;
     char *text = arena_alloc(&job->emission->lowering->arena, length);
     if (!text)
         return DK_ENOMEM;
@@ -103,6 +104,8 @@ dk_status join_plan(const struct regroup_job *job, dk_value *out)
     text[1] = letter_of_labels(job->regroup->join.labels, how);
     for (int32_t i = 0; i < job->ncolumns; i++)
         text[i + 2] = letter_of_column(job->regroup, job->columns[i], how);
+    if (has_positions)
+        text[length - 1] = FROM_OURS;
     return value_text(job->emission->lowering->memory, text, length, out);
 }
 
@@ -243,7 +246,11 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
     static const struct ordering by_key = {.nkeys = 1};
     struct order_text order = order_text_of(&by_key);
     enum join_labels labels = job->regroup->join.labels;
-    bool has_labels = labels == LABELS_LEFT || labels == LABELS_RIGHT;
+    enum sorted_labels kept =
+        labels == LABELS_LEFT || labels == LABELS_RIGHT ? SORTED_LABELS : SORTED_NUMBERED;
+    /* Two tasks that gather a side each might run on different workers. */
+    bool gathers = job->emission->lowering->target.is_cluster &&
+                   shuffles_have_barriers(job->emission->lowering);
     int32_t nparts = job->rows->npartitions;
     enum join_how how = job->regroup->join.how;
     int32_t ours = is_right(how) ? nparts : 0;
@@ -256,15 +263,19 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
     DK_TRY(add_checks(job, checks, &nchecks));
     DK_TRY(hot_keys_choose(job, order.text, kind_of(how), ours ? 1 : 0, &bounds));
     for (int32_t side = 0; side < 2; side++)
-        DK_TRY(exchange_emit(job, side, order.text, has_labels ? SORTED_LABELS : SORTED_NUMBERED,
-                             dk_value_task(bounds), parts + side * nparts));
+        DK_TRY(gathers ? exchange_split(job, side, order.text, kept, bounds, parts + side * nparts)
+                       : exchange_emit(job, side, order.text, kept, dk_value_task(bounds),
+                                       parts + side * nparts));
     for (int32_t i = 0; i < nparts; i++) {
+        if (gathers)
+            DK_TRY(exchange_push_part(job, order.text, kept, i));
         DK_TRY(regroup_push(job, dk_value_ref(plan)));
         DK_TRY(regroup_push(job, dk_value_task(parts[ours + i])));
         DK_TRY(regroup_push(job, dk_value_task(parts[nparts - ours + i])));
         for (size_t k = 0; k < nchecks; k++)
             DK_TRY(regroup_push(job, dk_value_task(checks[k])));
-        DK_TRY(regroup_add(job, "join", i, "frame.join_sorted", &job->out[i]));
+        DK_TRY(regroup_add(job, "join", i, gathers ? "frame.gather_and_join" : "frame.join_sorted",
+                           &job->out[i]));
     }
     return DK_OK;
 }
@@ -314,7 +325,7 @@ static void explain_join(const struct regroup *regroup, struct text *text)
                     word);
 }
 
-static bool join_numbers_rows(const struct regroup *regroup)
+bool join_numbers_rows(const struct regroup *regroup)
 {
     return regroup->join.labels == LABELS_NUMBERS;
 }
@@ -323,7 +334,8 @@ struct token join_token(const struct regroup *regroup)
 {
     const struct join_parameters *join = &regroup->join;
     return TOKEN_OF_FIELDS(join->how, join->labels, join->is_unique[0], join->is_unique[1],
-                           join->is_shuffled, join->is_pipelined);
+                           join->is_shuffled, join->is_pipelined, join->keeps_order, join->ntasks,
+                           join->widths[0], join->widths[1]);
 }
 
 const struct row_operator join_operator = {

@@ -55,6 +55,7 @@ int32_t join_pipelined_input(const struct regroup *regroup);
  * Ownership: the caller's. */
 dk_status join_plan(const struct regroup_job *job, dk_value *out) DK_NODISCARD;
 
+bool join_numbers_rows(const struct regroup *regroup);
 struct token join_token(const struct regroup *regroup);
 
 extern const struct row_operator join_operator;

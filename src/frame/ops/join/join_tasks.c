@@ -165,6 +165,24 @@ dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk
     return status;
 }
 
+dk_status gather_and_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                          dk_error *err)
+{
+    if (nargs < 6)
+        return task_wrong_arguments("frame.gather_and_join", err);
+    dk_value joined[] = {args[3], dk_value_null(), dk_value_null()};
+    dk_status status = DK_OK;
+    for (int i = 0; i < 2 && status == DK_OK; i++) {
+        const dk_value gathered[] = {args[0], args[1], args[2], args[4 + i]};
+        status = gather_parts(task, gathered, 4, &joined[1 + i], err);
+    }
+    if (status == DK_OK)
+        status = join_sorted_rows(task, joined, 3, result, err);
+    dk_value_unref(joined[1]);
+    dk_value_unref(joined[2]);
+    return status;
+}
+
 /* ---- the nearest row ---- */
 
 dk_status check_ascending(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

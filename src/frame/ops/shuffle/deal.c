@@ -98,10 +98,10 @@ static void drop_shares(struct shares *shares)
 }
 
 static dk_status deal_into(dk_table *table, bool by_place, int64_t nparts, int64_t width,
-                           dk_value *out, dk_error *err)
+                           bool is_first, dk_value *out, dk_error *err)
 {
     struct vec starts;
-    struct shares shares = {.table = NULL};
+    struct shares shares = {.are_shards = width == WIDTH_OF_SHARDS, .is_first = is_first};
     vec_init(&starts, table->memory, DK_INT64);
     dk_status status = vec_reset(&starts, nparts + 1) == DK_OK ? DK_OK : error_nomem(err);
     if (status == DK_OK)
@@ -127,8 +127,8 @@ dk_status deal_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value 
                     dk_error *err)
 {
     (void)task;
-    if (nargs != DEAL_NARGS || !is_count(args[DEAL_PARTITION], -1) ||
-        !is_count(args[DEAL_PARTS], 1) || !is_count(args[DEAL_WIDTH], 1) ||
+    if (nargs != DEAL_NARGS || !is_count(args[DEAL_PARTITION], -INT32_MAX) ||
+        !is_count(args[DEAL_PARTS], 1) || !is_count(args[DEAL_WIDTH], WIDTH_OF_SHARDS) ||
         args[DEAL_TABLE].kind != DK_KIND_TABLE || !args[DEAL_TABLE].as.table->ncolumns)
         return task_wrong_arguments("frame.deal", err);
     dk_table *table = args[DEAL_TABLE].as.table, *labelled = NULL;
@@ -141,8 +141,9 @@ dk_status deal_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value 
         labelled = dk_table_ref(table);
     else if (label_places(table, partition, &labelled) != DK_OK)
         return error_nomem(err);
-    dk_status status = deal_into(labelled, by_place, args[DEAL_PARTS].as.integer,
-                                 args[DEAL_WIDTH].as.integer, result, err);
+    dk_status status =
+        deal_into(labelled, by_place, args[DEAL_PARTS].as.integer, args[DEAL_WIDTH].as.integer,
+                  partition == 0 || partition == -1, result, err);
     dk_table_unref(labelled);
     return status;
 }
@@ -155,8 +156,7 @@ dk_status collect_part(dk_task *task, const dk_value *args, size_t nargs, dk_val
     dk_table *rows = NULL;
     if (nargs < 2 || !is_count(args[0], 0))
         return task_wrong_arguments("frame.collect", err);
-    DK_TRY(
-        exchange_join(task->context->memory, args + 1, nargs - 1, args[0].as.integer, &rows, err));
+    DK_TRY(exchange_join(task, args + 1, nargs - 1, args[0].as.integer, &rows, err));
     *result = dk_value_table(rows);
     return DK_OK;
 }
@@ -209,8 +209,7 @@ dk_status return_part(dk_task *task, const dk_value *args, size_t nargs, dk_valu
     if (nargs < 4 || !is_count(args[0], 0) || args[1].kind != DK_KIND_TABLE ||
         !is_count(args[2], 0))
         return task_wrong_arguments("frame.return", err);
-    DK_TRY(
-        exchange_join(task->context->memory, args + 3, nargs - 3, args[2].as.integer, &rows, err));
+    DK_TRY(exchange_join(task, args + 3, nargs - 3, args[2].as.integer, &rows, err));
     dk_status status = put_back(rows, args[0].as.integer, args[1].as.table, &placed, err);
     dk_table_unref(rows);
     if (status == DK_OK)
@@ -228,7 +227,7 @@ static dk_status add_deals(struct regroup_job *job, bool by_place, const struct 
     if (!deals)
         return DK_ENOMEM;
     for (int32_t i = 0; i < n; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(by_place ? -1 : i)));
+        DK_TRY(regroup_push(job, dk_value_int(by_place ? -1 - i : i)));
         DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
         DK_TRY(regroup_push(job, dk_value_int(width)));
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "frame/plan/emission.h"
+#include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
 
 struct order_text order_text_of(const struct ordering *ordering)
@@ -76,50 +76,20 @@ static dk_status push_tasks(struct regroup_job *job, const dk_task_id *tasks, in
  * `SHARES_MAX` of them rows move in two steps, for another copy of all: wide shares, of some parts
  * each, are put together for some partitions and split again. That makes some n * sqrt(n). */
 #define SHARES_MAX (256 * 256)
-/* Where results travel, each is a task of its own. */
-#define SHARES_MAX_TRAVELLING (64 * 64)
 
 struct moving {
     struct regroup_job *job;
     int32_t input;
     int32_t width;
     const struct exchange_end *end;
-    dk_task_id *taken; /* scratch: for one a partition */
 };
-
-/* The least number whose square is not below `count`. */
-static int32_t root_of(int32_t count)
-{
-    int32_t root = 1;
-    while ((int64_t)root * root < count)
-        root++;
-    return root;
-}
 
 int32_t exchange_width(const struct regroup_job *job, int32_t input)
 {
-    int64_t most = job->emission->lowering->results_travel ? SHARES_MAX_TRAVELLING : SHARES_MAX;
     int32_t nparts = job->rows->npartitions;
-    return (int64_t)job->inputs[input].ntasks * nparts > most ? root_of(nparts) : 1;
-}
-
-/* Where results travel, one share of each of some splits is made a task of its own, so that it
- * travels without the others. `name` and `number` tell these apart. */
-static dk_status take_apart(const struct moving *moving, const char *name, int64_t number,
-                            int32_t count, int32_t share, bool is_wide, const dk_task_id **splits)
-{
-    struct regroup_job *job = moving->job;
-    if (!job->emission->lowering->results_travel)
-        return DK_OK;
-    for (int32_t i = 0; i < count; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(share)));
-        DK_TRY(regroup_push(job, dk_value_bool(is_wide)));
-        DK_TRY(regroup_push(job, dk_value_task((*splits)[i])));
-        DK_TRY(regroup_add(job, name, number_of(moving->input, number + i), "frame.part",
-                           &moving->taken[i]));
-    }
-    *splits = moving->taken;
-    return DK_OK;
+    if (job->emission->lowering->target.is_cluster)
+        return WIDTH_OF_SHARDS;
+    return (int64_t)job->inputs[input].ntasks * nparts > SHARES_MAX ? ceiling_root(nparts) : 1;
 }
 
 /* Adds the task of a part, which is share `share` of all these splits. */
@@ -127,7 +97,6 @@ static dk_status add_end(const struct moving *moving, const dk_task_id *splits, 
                          int32_t share, int32_t part, dk_task_id *out)
 {
     struct regroup_job *job = moving->job;
-    DK_TRY(take_apart(moving, "part", (int64_t)part * count, count, share, false, &splits));
     DK_TRY(moving->end->push(job, moving->end->self, part));
     DK_TRY(regroup_push(job, dk_value_int(share)));
     DK_TRY(push_tasks(job, splits, count));
@@ -135,13 +104,11 @@ static dk_status add_end(const struct moving *moving, const dk_task_id *splits, 
                        moving->end->function, out);
 }
 
-/* Adds the task that puts a wide share of some partitions, `height` or fewer, together and splits
- * it into parts. */
+/* Adds the task that puts a wide share of some partitions together and splits it into parts. */
 static dk_status add_resplit(const struct moving *moving, const dk_task_id *splits, int32_t count,
-                             int32_t height, int32_t share, int64_t number, dk_task_id *out)
+                             int32_t share, int64_t number, dk_task_id *out)
 {
     struct regroup_job *job = moving->job;
-    DK_TRY(take_apart(moving, "share", number * height, count, share, true, &splits));
     DK_TRY(regroup_push(job, dk_value_int(share)));
     DK_TRY(regroup_push(job, dk_value_int(moving->width)));
     DK_TRY(push_tasks(job, splits, count));
@@ -149,12 +116,10 @@ static dk_status add_resplit(const struct moving *moving, const dk_task_id *spli
 }
 
 /* Replaces `*count` tasks by one that lists their results. Each of their many users then has one
- * dependency. Where results travel, a user must get no more than its share. */
+ * dependency. */
 static dk_status bundle(const struct moving *moving, const char *name, int64_t number,
                         dk_task_id *tasks, int32_t *count)
 {
-    if (moving->job->emission->lowering->results_travel)
-        return DK_OK;
     DK_TRY(push_tasks(moving->job, tasks, *count));
     *count = 1;
     return regroup_add(moving->job, name, number_of(moving->input, number), "frame.bundle", tasks);
@@ -185,7 +150,7 @@ static dk_status group_splits(const struct moving *moving, const dk_task_id *spl
 static dk_status move_in_two_steps(const struct moving *moving, const dk_task_id *splits,
                                    int32_t nsplits, dk_task_id *out)
 {
-    int32_t height = root_of(nsplits), ngroups = (nsplits + height - 1) / height;
+    int32_t height = ceiling_root(nsplits), ngroups = (nsplits + height - 1) / height;
     int32_t nparts = moving->job->rows->npartitions;
     struct arena *arena = &moving->job->emission->lowering->arena;
     struct split_group *groups = arena_alloc(arena, (size_t)ngroups * sizeof(*groups));
@@ -196,11 +161,32 @@ static dk_status move_in_two_steps(const struct moving *moving, const dk_task_id
     for (int32_t first = 0; first < nparts; first += moving->width) {
         int32_t share = first / moving->width, count = ngroups;
         for (int32_t i = 0; i < ngroups; i++)
-            DK_TRY(add_resplit(moving, groups[i].tasks, groups[i].count, height, share,
+            DK_TRY(add_resplit(moving, groups[i].tasks, groups[i].count, share,
                                (int64_t)share * ngroups + i, &resplits[i]));
         DK_TRY(bundle(moving, "resplits", share, resplits, &count));
         for (int32_t i = 0; i < moving->width && first + i < nparts; i++)
             DK_TRY(add_end(moving, resplits, count, i, first + i, &out[first + i]));
+    }
+    return DK_OK;
+}
+
+static dk_status move_shards(const struct moving *moving, const dk_task_id *splits, int32_t nsplits,
+                             dk_task_id *out)
+{
+    struct regroup_job *job = moving->job;
+    const struct exchange_end *end = moving->end;
+    struct shuffle_graph shuffle;
+    DK_TRY(regroup_shuffle(job, moving->input, splits, nsplits, job->rows->npartitions, &shuffle));
+    for (int32_t part = 0; part < job->rows->npartitions; part++) {
+        if (!end) {
+            out[part] = shuffle.barrier;
+            continue;
+        }
+        DK_TRY(end->push(job, end->self, part));
+        DK_TRY(regroup_push(job, dk_value_int(part)));
+        DK_TRY(shuffle_graph_push(&shuffle, part, &job->args));
+        DK_TRY(
+            regroup_add(job, end->name, number_of(moving->input, part), end->function, &out[part]));
     }
     return DK_OK;
 }
@@ -210,10 +196,8 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
 {
     int32_t nsplits = job->inputs[input].ntasks;
     struct moving moving = {.job = job, .input = input, .width = width, .end = end};
-    moving.taken =
-        arena_alloc(&job->emission->lowering->arena, (size_t)nsplits * sizeof(dk_task_id));
-    if (!moving.taken)
-        return DK_ENOMEM;
+    if (width == WIDTH_OF_SHARDS)
+        return move_shards(&moving, splits, nsplits, out);
     if (width > 1)
         return move_in_two_steps(&moving, splits, nsplits, out);
     for (int32_t part = 0; part < job->rows->npartitions; part++)
@@ -226,6 +210,7 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
 struct sorting {
     const char *order;
     enum sorted_labels labels;
+    bool only_splits;
 };
 
 static dk_status push_sorting(struct regroup_job *job, const void *self, int32_t part)
@@ -248,6 +233,8 @@ static dk_status add_split(struct regroup_job *job, int32_t input, const struct 
     DK_TRY(regroup_push(job, dk_value_int(width)));
     DK_TRY(regroup_push(job, dk_value_ref(bounds)));
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[partition])));
+    if (width == WIDTH_OF_SHARDS)
+        DK_TRY(regroup_push(job, dk_value_int(number - partition)));
     return regroup_add(job, "split", number_of(input, partition), "frame.split", out);
 }
 
@@ -262,16 +249,30 @@ static dk_status add_exchange(struct regroup_job *job, int32_t input, const stru
     for (int32_t i = 0; i < nsplits; i++)
         DK_TRY(add_split(job, input, sorting, bounds, width, i, &splits[i]));
     const struct exchange_end end = {"gather", "frame.gather", push_sorting, sorting};
-    return exchange_move(job, input, splits, width, &end, out);
+    return exchange_move(job, input, splits, width, sorting->only_splits ? NULL : &end, out);
 }
 
 dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *order,
                         enum sorted_labels labels, dk_value bounds, dk_task_id *out)
 {
-    const struct sorting sorting = {order, labels};
+    const struct sorting sorting = {order, labels, false};
     dk_status status = add_exchange(job, input, &sorting, bounds, out);
     dk_value_unref(bounds);
     return status;
+}
+
+dk_status exchange_split(struct regroup_job *job, int32_t input, const char *order,
+                         enum sorted_labels labels, dk_task_id bounds, dk_task_id *out)
+{
+    return add_exchange(job, input, &(struct sorting){order, labels, true}, dk_value_task(bounds),
+                        out);
+}
+
+dk_status exchange_push_part(struct regroup_job *job, const char *order, enum sorted_labels labels,
+                             int32_t part)
+{
+    DK_TRY(push_sorting(job, &(struct sorting){order, labels, true}, part));
+    return regroup_push(job, dk_value_int(part));
 }
 
 dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,

@@ -6,6 +6,7 @@
 
 #include "column/kernels/sort/key_facts.h"
 #include "frame/ops/operator.h"
+#include "graph/task.h"
 
 /* An order as tasks are told of it: 'f' or 'l' for missing values first or last, then '+' or '-'
  * for each key, ascending or descending. */
@@ -22,6 +23,14 @@ struct order_text order_text_of(const struct ordering *ordering);
  * Ownership: *takes* `bounds`. */
 dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *order,
                         enum sorted_labels labels, dk_value bounds, dk_task_id *out) DK_NODISCARD;
+/* The same for a cluster whose shuffles have barriers, without the tasks that gather: out[i] gives
+ * the directory in which frame.gather() finds part i. */
+dk_status exchange_split(struct regroup_job *job, int32_t input, const char *order,
+                         enum sorted_labels labels, dk_task_id bounds,
+                         dk_task_id *out) DK_NODISCARD;
+/* Adds the arguments of frame.gather() in front of that directory. */
+dk_status exchange_push_part(struct regroup_job *job, const char *order, enum sorted_labels labels,
+                             int32_t part) DK_NODISCARD;
 /* Adds tasks that learn the facts of each partition of all inputs, and one that chooses bounds from
  * them. `distinct`: rows with equal keys are in one part. */
 dk_status exchange_choose(struct regroup_job *job, const char *order, bool distinct,
@@ -46,7 +55,8 @@ struct exchange_end {
 };
 
 /* How many parts a share has that the partitions of an input are split into: more than one where
- * there would be too many shares. */
+ * there would be too many shares. On a cluster they are split into shards instead. */
+#define WIDTH_OF_SHARDS 0
 int32_t exchange_width(const struct regroup_job *job, int32_t input);
 /* Adds the tasks that bring the rows of an input to their parts, of which there are as many as the
  * result has partitions. splits[i] gives shares of `width` parts (shares.h) of partition i. */
@@ -54,9 +64,9 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
                         int32_t width, const struct exchange_end *end,
                         dk_task_id *out) DK_NODISCARD;
 
-/* The rows of a part, from `count` such lists or from what was taken out of them.
+/* The rows of a part, from `count` such lists or from the shards of a shuffle.
  * Errors: DK_ETYPE (they are others), those of table_concat(). */
-dk_status exchange_join(struct memory *memory, const dk_value *splits, size_t count, int64_t part,
+dk_status exchange_join(dk_task *task, const dk_value *splits, size_t count, int64_t part,
                         dk_table **out, dk_error *err) DK_NODISCARD;
 
 /* What frame.facts() gave of a partition. Borrows the table.   Errors: DK_ETYPE (it is something

@@ -17,4 +17,18 @@ static inline bool is_number(dk_value value, int64_t below)
     return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer < below;
 }
 
+/* One that fits the ordinals of rows. */
+static inline bool is_partition_number(dk_value value)
+{
+    return is_number(value, INT64_C(1) << (63 - ORDINAL_BITS));
+}
+
+/* What regroup_push_pass() has added as args[0] and args[1]; null if they are something else. */
+static inline dk_value item_of_pass(const dk_value *args)
+{
+    size_t count = 0;
+    const dk_value *items = dk_value_items(args[1], &count);
+    return is_number(args[0], (int64_t)count) ? items[args[0].as.integer] : dk_value_null();
+}
+
 #endif

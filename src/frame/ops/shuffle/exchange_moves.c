@@ -4,6 +4,7 @@
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/shuffle/shares.h"
+#include "frame/ops/shuffle/shuffle_input.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
 #include "graph/value.h"
@@ -26,8 +27,8 @@ static bool read_bounds(const dk_table *table, const struct ordering *ordering, 
     return table->columns[ordering->nkeys]->view.type == DK_INT64;
 }
 
-/* Where rows may go to disk, they are copied part after part, as they are going to be read.
- * Otherwise it is enough that the task of each part copies them: they stay. */
+/* Where rows may go to disk or travel, they are copied part after part, as they are going to be
+ * read. Otherwise it is enough that the task of each part copies them: they stay. */
 static dk_status give_shares(const struct shares *shares, bool stay, dk_value *result,
                              dk_error *err)
 {
@@ -119,6 +120,7 @@ enum {
     SPLIT_WIDTH,
     SPLIT_BOUNDS,
     SPLIT_TABLE,
+    SPLIT_FIRST, /* of shards only: the number of the first partition of this input */
     SPLIT_NARGS
 };
 
@@ -131,7 +133,9 @@ dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_
     struct hot_bounds hot;
     struct shares shares = {.table = NULL};
     (void)task;
-    if (nargs != SPLIT_NARGS || !read_order(args[SPLIT_ORDER], &ordering) ||
+    if (nargs < SPLIT_FIRST ||
+        nargs != (args[SPLIT_WIDTH].as.integer == WIDTH_OF_SHARDS ? SPLIT_NARGS : SPLIT_FIRST) ||
+        !read_order(args[SPLIT_ORDER], &ordering) ||
         !read_sorted_labels(args[SPLIT_LABELS], &labels) ||
         !is_number(args[SPLIT_PARTITION], INT32_MAX) || !is_number(args[SPLIT_PARTS], INT32_MAX) ||
         !is_number(args[SPLIT_WIDTH], INT32_MAX) || !hot_bounds_read(args[SPLIT_BOUNDS], &hot) ||
@@ -141,7 +145,10 @@ dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_
         return task_wrong_arguments("frame.split", err);
     int64_t nparts = args[SPLIT_PARTS].as.integer, width = args[SPLIT_WIDTH].as.integer;
     dk_table *table = args[SPLIT_TABLE].as.table;
-    bool stay = memory_is_plenty(table->memory);
+    bool stay = width != WIDTH_OF_SHARDS && memory_is_plenty(table->memory);
+    shares.are_shards = width == WIDTH_OF_SHARDS;
+    shares.is_first =
+        shares.are_shards && args[SPLIT_PARTITION].as.integer == args[SPLIT_FIRST].as.integer;
     if (label_shares(table, labels, stay && width == 1, &shares) != DK_OK)
         return error_nomem(err);
     dk_status status = split_into(&ordering, &bounds, &hot, args[SPLIT_PARTITION].as.integer,
@@ -151,25 +158,6 @@ dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_
     if (status == DK_OK)
         status = give_shares(&shares, stay, result, err);
     drop_shares(&shares);
-    return status;
-}
-
-/* ---- frame.part() ---- */
-
-dk_status part_of_split(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                        dk_error *err)
-{
-    struct share share;
-    dk_table *rows = NULL;
-    (void)task;
-    if (nargs != 3 || !is_number(args[0], INT32_MAX) || args[1].kind != DK_KIND_BOOL ||
-        args[2].kind != DK_KIND_LIST)
-        return task_wrong_arguments("frame.part", err);
-    DK_TRY(share_take(args[2], args[0].as.integer, args[1].as.boolean, &share, err));
-    dk_status status = share_table(&share, &rows, err);
-    share_drop(&share);
-    if (status == DK_OK)
-        *result = dk_value_table(rows);
     return status;
 }
 
@@ -199,11 +187,10 @@ static const dk_value *open_bundle(const dk_value *values, size_t *count)
 typedef dk_status share_user(struct memory *memory, const struct share *shares, size_t nshares,
                              const void *self, dk_value *out, dk_error *err);
 
-static dk_status use_shares(struct memory *memory, const dk_value *values, size_t count,
+static dk_status use_values(struct memory *memory, const dk_value *values, size_t count,
                             int64_t number, bool is_wide, share_user *use, const void *self,
                             dk_value *out, dk_error *err)
 {
-    values = open_bundle(values, &count);
     size_t nbytes = count * sizeof(struct share), nshares = 0;
     struct share *shares = memory_alloc(memory, nbytes);
     if (!shares)
@@ -214,6 +201,26 @@ static dk_status use_shares(struct memory *memory, const dk_value *values, size_
     for (size_t i = 0; i < nshares; i++)
         share_drop(&shares[i]);
     memory_free(memory, shares, nbytes);
+    return status;
+}
+
+static dk_status use_shares(dk_task *task, const dk_value *values, size_t count, int64_t number,
+                            bool is_wide, share_user *use, const void *self, dk_value *out,
+                            dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct shuffle_input input;
+    struct vector tables;
+    if (!shuffle_input_open(task, values, count, &input)) {
+        values = open_bundle(values, &count);
+        return use_values(memory, values, count, number, is_wide, use, self, out, err);
+    }
+    vector_init(&tables, memory, sizeof(dk_value));
+    dk_status status =
+        shuffle_read(&input, shuffle_buckets(&input, number, number + 1), &tables, err);
+    if (status == DK_OK)
+        status = use_values(memory, tables.data, tables.count, 0, is_wide, use, self, out, err);
+    drop_values(&tables);
     return status;
 }
 
@@ -242,11 +249,11 @@ static dk_status join_shares(struct memory *memory, const struct share *shares, 
     return status;
 }
 
-dk_status exchange_join(struct memory *memory, const dk_value *splits, size_t count, int64_t part,
+dk_status exchange_join(dk_task *task, const dk_value *splits, size_t count, int64_t part,
                         dk_table **out, dk_error *err)
 {
     dk_value joined = dk_value_null();
-    DK_TRY(use_shares(memory, splits, count, part, false, join_shares, NULL, &joined, err));
+    DK_TRY(use_shares(task, splits, count, part, false, join_shares, NULL, &joined, err));
     *out = joined.as.table;
     return DK_OK;
 }
@@ -283,8 +290,8 @@ dk_status gather_parts(dk_task *task, const dk_value *args, size_t nargs, dk_val
     if (nargs < 4 || !read_order(args[0], &wanted.ordering) ||
         !read_sorted_labels(args[1], &wanted.labels) || !is_number(args[2], INT32_MAX))
         return task_wrong_arguments("frame.gather", err);
-    return use_shares(task->context->memory, args + 3, nargs - 3, args[2].as.integer, false,
-                      sort_shares, &wanted, result, err);
+    return use_shares(task, args + 3, nargs - 3, args[2].as.integer, false, sort_shares, &wanted,
+                      result, err);
 }
 
 /* ---- frame.resplit() ---- */
@@ -353,6 +360,6 @@ dk_status split_again(dk_task *task, const dk_value *args, size_t nargs, dk_valu
         !args[1].as.integer)
         return task_wrong_arguments("frame.resplit", err);
     struct wide_share wide = {args[0].as.integer * args[1].as.integer, args[1].as.integer};
-    return use_shares(task->context->memory, args + 2, nargs - 2, args[0].as.integer, true,
-                      split_shares, &wide, result, err);
+    return use_shares(task, args + 2, nargs - 2, args[0].as.integer, true, split_shares, &wide,
+                      result, err);
 }

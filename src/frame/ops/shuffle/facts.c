@@ -76,8 +76,8 @@ static dk_status compute_facts(dk_frame key, const dk_compute_options *options, 
     size_t count = (size_t)key.expression->rows->npartitions;
     dk_task_id *tasks = memory_calloc(memory, count * sizeof(*tasks));
     dk_value *results = memory_calloc(memory, count * sizeof(*results));
-    dk_status status =
-        job_init(&job, &key, 1, (struct wanted_rows){.by_partition = true}, get, err);
+    dk_status status = job_init(
+        &job, &key, 1, (struct wanted_rows){.by_partition = true, .run = &chosen.run}, get, err);
     if (status == DK_OK && (!tasks || !results))
         status = error_nomem(err);
     if (status == DK_OK)

@@ -1,6 +1,7 @@
 #include "frame/ops/shuffle/shares.h"
 
 #include "column/vec.h"
+#include "frame/ops/shuffle/shard_codec.h"
 #include "graph/value.h"
 
 #define NITEMS        6
@@ -77,6 +78,10 @@ static int64_t find_occupied(const struct view *starts)
 dk_status shares_value(struct memory *memory, const struct shares *shares, dk_value *out,
                        dk_error *err)
 {
+    const struct view *starts = &shares->starts->view;
+    if (shares->are_shards)
+        return shards_encode(&(struct bucketed){shares->table, starts->data}, 1, starts->nrows - 1,
+                             shares->is_first, out, err);
     dk_value items[NITEMS] = {dk_value_table(dk_table_ref(shares->table))};
     if (shares->has_first_label)
         items[4] = dk_value_int(shares->first_label);
@@ -155,28 +160,15 @@ static bool find_share(const struct shares *shares, int64_t number, struct table
     return !out->rows || are_rows_of(out->rows, out->nrows, shares->table);
 }
 
-/* The share was taken out already. */
-static dk_status read_table(dk_table *table, bool is_wide, struct share *out, dk_error *err)
-{
-    *out = (struct share){.rows = {.table = table, .nrows = table->nrows}};
-    if (!is_wide) {
-        dk_table_ref(table);
-        return DK_OK;
-    }
-    if (!table->ncolumns || table->columns[0]->view.type != DK_INT32)
-        return error_set(err, DK_ETYPE, "these are no shares of a partition");
-    if (table_relabel(table, 1, table->index_name, table->index, &out->rows.table) != DK_OK)
-        return error_nomem(err);
-    out->parts = column_ref(table->columns[0]);
-    return DK_OK;
-}
-
 dk_status share_take(dk_value value, int64_t number, bool is_wide, struct share *out, dk_error *err)
 {
     struct shares shares;
-    if (value.kind == DK_KIND_TABLE)
-        return read_table(value.as.table, is_wide, out, err);
     *out = (struct share){.parts = NULL};
+    if (value.kind == DK_KIND_TABLE && !is_wide) {
+        out->rows =
+            (struct table_rows){dk_table_ref(value.as.table), .nrows = value.as.table->nrows};
+        return DK_OK;
+    }
     if (!read_shares(value, &shares) || is_wide != (shares.parts != NULL) ||
         !find_share(&shares, number, &out->rows))
         return error_set(err, DK_ETYPE, "these are no shares of a partition");
@@ -185,7 +177,6 @@ dk_status share_take(dk_value value, int64_t number, bool is_wide, struct share 
         if (!out->parts)
             return error_nomem(err);
     }
-    out->is_numbered = shares.has_first_label;
     dk_table_ref(out->rows.table);
     return DK_OK;
 }
@@ -194,60 +185,6 @@ void share_drop(struct share *share)
 {
     dk_table_unref(share->rows.table);
     column_unref(share->parts);
-}
-
-static dk_status put_parts_first(struct column *parts, const dk_table *rows, dk_table **out)
-{
-    size_t nbytes = ((size_t)rows->ncolumns + 1) * sizeof(struct column *);
-    struct column **columns = memory_alloc(rows->memory, nbytes);
-    if (!columns)
-        return DK_ENOMEM;
-    columns[0] = parts;
-    for (int32_t i = 0; i < rows->ncolumns; i++)
-        columns[i + 1] = rows->columns[i];
-    dk_status status = table_new(rows->memory, rows->nrows, rows->ncolumns + 1, NULL, columns,
-                                 rows->index_name, rows->index, false, out);
-    memory_free(rows->memory, columns, nbytes);
-    return status;
-}
-
-/* The rows with the numbers that are their labels. */
-static dk_status write_labels(const struct table_rows *from, dk_table **rows, dk_error *err)
-{
-    struct column *labels = NULL;
-    dk_table *bare = *rows;
-    DK_TRY(column_collect(bare->memory, from, 1, from->table->ncolumns, &labels, err));
-    dk_status status = table_relabel(bare, 0, from->table->index_name, labels, rows);
-    column_unref(labels);
-    if (status != DK_OK)
-        return error_nomem(err);
-    dk_table_unref(bare);
-    return DK_OK;
-}
-
-dk_status share_table(const struct share *share, dk_table **out, dk_error *err)
-{
-    const struct table_rows *from = &share->rows;
-    dk_table *rows = NULL;
-    if (from->rows)
-        DK_TRY(
-            table_take(from->table, 0, from->rows, from->nrows, !from->table->index, &rows, err));
-    else if (table_window(from->table, from->start, from->nrows, &rows) != DK_OK)
-        return error_nomem(err);
-    if (share->is_numbered) {
-        dk_status status = write_labels(from, &rows, err);
-        if (status != DK_OK) {
-            dk_table_unref(rows);
-            return status;
-        }
-    }
-    if (!share->parts) {
-        *out = rows;
-        return DK_OK;
-    }
-    dk_status status = put_parts_first(share->parts, rows, out);
-    dk_table_unref(rows);
-    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 /* ---- those of many partitions ---- */

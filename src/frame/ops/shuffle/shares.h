@@ -20,6 +20,8 @@ struct shares {
     struct column *parts; /* int32; NULL: each share is one part */
     bool has_first_label; /* the table has no labels, as they count up from this one */
     int64_t first_label;
+    bool are_shards; /* as a value they are a map output (graph/shards.h), and have no `rows` */
+    bool is_first;   /* of its shuffle */
 };
 
 /* Makes shares of `width` parts each out of those of one part, of which there are `nparts`. */
@@ -32,16 +34,13 @@ dk_status shares_value(struct memory *memory, const struct shares *shares, dk_va
 struct share {
     struct table_rows rows;
     struct column *parts; /* of as many rows; NULL: it is one part */
-    bool is_numbered;     /* its labels are numbers that the table does not have */
 };
 
-/* Share `number` of such a value, or what share_table() made of it. `is_wide`: it has parts.
+/* Share `number` of such a value, or all of a table. `is_wide`: it has parts.
  * Ownership: for share_drop().   Errors: DK_ETYPE (the value is something else), DK_ENOMEM. */
 dk_status share_take(dk_value value, int64_t number, bool is_wide, struct share *out,
                      dk_error *err) DK_NODISCARD;
 void share_drop(struct share *share);
-/* Its rows as a table of their own, with the parts as first column. */
-dk_status share_table(const struct share *share, dk_table **out, dk_error *err) DK_NODISCARD;
 
 /* The same share of `count` values, without those that have no rows, unless all are so.
  * Ownership: `*out` has room for `count`, of which `*nshares` are to be dropped, also on failure.

@@ -1,4 +1,6 @@
 /* Rows in the order of some columns, or of their labels. */
+#include "frame/ops/sort/sort.h"
+
 #include <cdask/sorting.h>
 
 #include "frame/expr/build.h"
@@ -43,7 +45,7 @@ static struct token sort_token(const struct regroup *regroup)
                      TOKEN_OF_FIELDS(sort->ignores_index, sort->keeps_groups));
 }
 
-static const struct row_operator sort_operator = {
+const struct row_operator sort_operator = {
     .name = "sort",
     .emit = emit_sort,
     .explain = explain_sort,

@@ -1,0 +1,194 @@
+#include "frame/ops/distinct/partitioned_distinct.h"
+
+#include "column/kernels/sort/row_key.h"
+#include "frame/ops/distinct/distinct.h"
+#include "frame/ops/shuffle/buckets.h"
+#include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/ops/shuffle/return_trip.h"
+#include "frame/ops/shuffle/shuffle_input.h"
+#include "frame/ops/tasks.h"
+#include "frame/plan/shuffle_graph.h"
+#include "graph/context.h"
+
+/* frame.distinct() as the last task of its tree, with these numbers and `noutputs` more that count
+ * from 0. The result has an index only if the tables have one. */
+static dk_status find_distinct(dk_task *task, const dk_value *numbers, size_t nnumbers,
+                               int32_t noutputs, const dk_value *tables, size_t ntables,
+                               dk_table **out, dk_error *err)
+{
+    size_t nbytes = (1 + nnumbers + (size_t)noutputs + ntables) * sizeof(dk_value), nargs = 0;
+    dk_value *args = memory_alloc(task->context->memory, nbytes), found = dk_value_null();
+    if (!args)
+        return error_nomem(err);
+    args[nargs++] = dk_value_bool(true);
+    for (size_t i = 0; i < nnumbers; i++)
+        args[nargs++] = numbers[i];
+    for (int32_t i = 0; i < noutputs; i++)
+        args[nargs++] = dk_value_int(i);
+    for (size_t i = 0; i < ntables; i++)
+        args[nargs++] = tables[i];
+    dk_status status = keep_distinct(task, args, nargs, &found, err);
+    memory_free(task->context->memory, args, nbytes);
+    DK_TRY(status);
+    dk_table *rows = found.as.table;
+    status =
+        table_relabel(rows, 0, rows->index_name, tables->as.table->index ? rows->index : NULL, out);
+    dk_table_unref(rows);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+/* ---- frame.shard_distinct() ---- */
+
+enum {
+    SHARD_KEEP,
+    SHARD_NKEYS,
+    SHARD_COUNTED,
+    SHARD_NBUCKETS,
+    SHARD_KEEPS_INDEX,
+    SHARD_ADDS_POSITIONS,
+    SHARD_NUMBER,
+    SHARD_SINK,
+    SHARD_NARGS = SHARD_SINK + 2
+};
+
+static bool are_shard_arguments(const dk_value *args, dk_value table)
+{
+    if (table.kind != DK_KIND_TABLE || !is_number(args[SHARD_NKEYS], ROW_KEY_MAX + 1) ||
+        args[SHARD_NKEYS].as.integer > table.as.table->ncolumns)
+        return false;
+    for (int64_t i = 0; i < args[SHARD_NKEYS].as.integer; i++)
+        if (table.as.table->columns[i]->view.type == DK_CATEGORY)
+            return false;
+    return is_number(args[SHARD_NBUCKETS], BUCKETS_MAX + 1) && args[SHARD_NBUCKETS].as.integer &&
+           args[SHARD_KEEPS_INDEX].kind == DK_KIND_BOOL &&
+           args[SHARD_ADDS_POSITIONS].kind == DK_KIND_BOOL &&
+           is_partition_number(args[SHARD_NUMBER]);
+}
+
+/* A partition sends each key once, so a frequent key makes no bucket large. Where no duplicate is
+ * to be kept, the first one stands for all until the reducer has their count. */
+dk_status shard_distinct_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                              dk_error *err)
+{
+    dk_value table = nargs == SHARD_NARGS ? item_of_pass(args + SHARD_SINK) : dk_value_null();
+    dk_table *rows = NULL, *distinct = NULL;
+    if (!are_shard_arguments(args, table))
+        return task_wrong_arguments("frame.shard_distinct", err);
+    bool keeps_last = args[SHARD_KEEP].as.integer == DK_KEEP_LAST;
+    const dk_value numbers[DISTINCT_OUTPUTS] = {
+        [DISTINCT_KEEP] = dk_value_int(keeps_last ? DK_KEEP_LAST : DK_KEEP_FIRST),
+        [DISTINCT_NKEYS] = args[SHARD_NKEYS],
+        [DISTINCT_COUNTED] = args[SHARD_COUNTED],
+        [DISTINCT_RENUMBERS] = dk_value_int(false)};
+    int64_t number = args[SHARD_NUMBER].as.integer;
+    if (rows_to_shuffle(table.as.table, number, args[SHARD_KEEPS_INDEX].as.boolean,
+                        args[SHARD_ADDS_POSITIONS].as.boolean, &rows) != DK_OK)
+        return error_nomem(err);
+    table = dk_value_table(rows);
+    dk_status status =
+        find_distinct(task, numbers, DISTINCT_OUTPUTS, rows->ncolumns, &table, 1, &distinct, err);
+    dk_table_unref(rows);
+    if (status == DK_OK)
+        status = shard_rows_by_hash(distinct, (int32_t)args[SHARD_NKEYS].as.integer,
+                                    args[SHARD_NBUCKETS].as.integer, number == 0, result, err);
+    dk_table_unref(distinct);
+    return status;
+}
+
+/* ---- frame.distinct_bucket() ---- */
+
+enum { REDUCE_TRIP, REDUCE_BUCKET = REDUCE_TRIP + 2, REDUCE_NUMBERS };
+
+dk_status reduce_distinct_bucket(dk_task *task, const dk_value *args, size_t nargs,
+                                 dk_value *result, dk_error *err)
+{
+    struct return_trip trip;
+    struct shuffle_input input;
+    struct vector tables;
+    dk_table *distinct = NULL;
+    size_t end = 0;
+    while (end < nargs && args[end].kind == DK_KIND_INT)
+        end++;
+    if (end < REDUCE_NUMBERS || !return_trip_read(args + REDUCE_TRIP, &trip) ||
+        !is_number(args[REDUCE_BUCKET], BUCKETS_MAX) ||
+        !shuffle_input_open(task, args + end, nargs - end, &input))
+        return task_wrong_arguments("frame.distinct_bucket", err);
+    int64_t bucket = args[REDUCE_BUCKET].as.integer;
+    vector_init(&tables, task->context->memory, sizeof(dk_value));
+    dk_status status =
+        shuffle_read(&input, shuffle_buckets(&input, bucket, bucket + 1), &tables, err);
+    if (status == DK_OK)
+        status = find_distinct(task, args + REDUCE_NUMBERS, end - REDUCE_NUMBERS, 0, tables.data,
+                               tables.count, &distinct, err);
+    drop_values(&tables);
+    if (status == DK_OK)
+        status = return_trip_result(&trip, distinct, bucket, result, err);
+    dk_table_unref(distinct);
+    return status;
+}
+
+/* ---- the operator ---- */
+
+static dk_status add_maps(struct regroup_job *job, const int64_t *numbers, dk_task_id *out)
+{
+    const struct distinct_parameters *distinct = &job->regroup->distinct;
+    bool keeps_index = !distinct->ignores_index && !job->rows->numbered;
+    for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_KEEP])));
+        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_NKEYS])));
+        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_COUNTED])));
+        DK_TRY(regroup_push(job, dk_value_int(distinct->nbuckets)));
+        DK_TRY(regroup_push(job, dk_value_bool(keeps_index)));
+        DK_TRY(regroup_push(job, dk_value_bool(distinct->keeps_order)));
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        DK_TRY(regroup_push_pass(job, 0, i));
+        DK_TRY(regroup_add(job, "map", i, "frame.shard_distinct", &out[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status emit_partitioned_distinct(struct regroup_job *job)
+{
+    const struct distinct_parameters *distinct = &job->regroup->distinct;
+    struct arena *arena = &job->emission->lowering->arena;
+    struct shuffle_graph shuffle;
+    int32_t nmaps = job->inputs[0].ntasks, nbuckets = distinct->nbuckets;
+    size_t count = DISTINCT_OUTPUTS + (size_t)job->ncolumns + distinct->keeps_order;
+    const int64_t *numbers = distinct_numbers(job);
+    dk_task_id *maps = arena_alloc(arena, (size_t)nmaps * sizeof(*maps));
+    dk_task_id *reducers =
+        distinct->keeps_order ? arena_alloc(arena, (size_t)nbuckets * sizeof(*maps)) : job->out;
+    if (!numbers || !maps || !reducers)
+        return DK_ENOMEM;
+    DK_TRY(add_maps(job, numbers, maps));
+    DK_TRY(regroup_shuffle(job, 0, maps, nmaps, nbuckets, &shuffle));
+    for (int32_t i = 0; i < nbuckets; i++) {
+        DK_TRY(return_trip_push(job, 0, distinct->keeps_order));
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        for (size_t k = 0; k < count; k++)
+            DK_TRY(regroup_push(job, dk_value_int(numbers[k])));
+        DK_TRY(shuffle_graph_push(&shuffle, i, &job->args));
+        DK_TRY(regroup_add(job, "reduce", i, "frame.distinct_bucket", &reducers[i]));
+    }
+    return distinct->keeps_order
+               ? return_trip_emit(job, reducers, nbuckets, distinct->ignores_index)
+               : DK_OK;
+}
+
+static void explain_partitioned_distinct(const struct regroup *regroup, struct text *text)
+{
+    text_printf(text, ": rows are shuffled by hash to %d tasks%s", regroup->distinct.nbuckets,
+                regroup->distinct.keeps_order ? ", and return to their order" : "");
+}
+
+const struct row_operator partitioned_distinct_operator = {
+    .name = "partitioned-distinct",
+    .task_name = "distinct",
+    .emit = emit_partitioned_distinct,
+    .explain = explain_partitioned_distinct,
+    .needs_all = true,
+    .reads_passes = true,
+    .kind = OPERATOR_SELECT,
+    .numbers_rows = distinct_numbers_rows,
+    .token = distinct_token,
+};

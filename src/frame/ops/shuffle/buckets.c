@@ -1,0 +1,64 @@
+#include "frame/ops/shuffle/buckets.h"
+
+#include "column/kernels/hash/hash_table.h"
+#include "column/kernels/hash/key_words.h"
+#include "column/kernels/hash/radix_partition.h"
+#include "column/kernels/sort/arrange.h"
+#include "column/kernels/sort/row_key.h"
+
+void hash_buckets(const dk_table *table, int32_t nkeys, int64_t nbuckets, uint32_t *buckets)
+{
+    struct view keys[ROW_KEY_MAX] = {0};
+    uint64_t hashes[KEY_BLOCK];
+    for (int32_t i = 0; i < nkeys; i++)
+        keys[i] = table->columns[i]->view;
+    for (int64_t start = 0; start < table->nrows; start += KEY_BLOCK) {
+        int64_t nrows = table->nrows - start < KEY_BLOCK ? table->nrows - start : KEY_BLOCK;
+        hash_block(keys, nkeys, start, nrows, hashes);
+        for (int64_t i = 0; i < nrows; i++)
+            buckets[start + i] = hash_partition_of(key_word_mix(hashes[i]), (uint32_t)nbuckets);
+    }
+}
+
+dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nbuckets,
+                            int64_t *starts, dk_table **out)
+{
+    if (nbuckets <= RADIX_PARTS_MAX)
+        return radix_partition(table, buckets, (int32_t)nbuckets, starts, out);
+    size_t nbytes = (size_t)table->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc_bulk(table->memory, nbytes);
+    if (!rows)
+        return DK_ENOMEM;
+    arrange(buckets, table->nrows, nbuckets, NULL, starts, (uint64_t *)rows);
+    dk_status status = table_take(table, 0, rows, table->nrows, !table->index, out, NULL);
+    memory_free(table->memory, rows, nbytes);
+    return status;
+}
+
+dk_status shard_rows(dk_table *table, const uint32_t *buckets, int64_t nbuckets, bool is_first,
+                     dk_value *out, dk_error *err)
+{
+    size_t nbytes = ((size_t)nbuckets + 1) * sizeof(int64_t);
+    int64_t *starts = memory_alloc(table->memory, nbytes);
+    struct bucketed sorted = {.starts = starts};
+    dk_status status =
+        starts && sort_into_buckets(table, buckets, nbuckets, starts, &sorted.table) == DK_OK
+            ? shards_encode(&sorted, 1, nbuckets, is_first, out, err)
+            : error_nomem(err);
+    dk_table_unref(sorted.table);
+    memory_free(table->memory, starts, nbytes);
+    return status;
+}
+
+dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, bool is_first,
+                             dk_value *out, dk_error *err)
+{
+    size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
+    uint32_t *buckets = memory_alloc_bulk(table->memory, nbytes);
+    if (!buckets)
+        return error_nomem(err);
+    hash_buckets(table, nkeys, nbuckets, buckets);
+    dk_status status = shard_rows(table, buckets, nbuckets, is_first, out, err);
+    memory_free(table->memory, buckets, nbytes);
+    return status;
+}

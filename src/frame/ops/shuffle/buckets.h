@@ -1,0 +1,26 @@
+/* The map side of a shuffle: rows are put into buckets. */
+#ifndef FRAME_OPS_SHUFFLE_BUCKETS_H
+#define FRAME_OPS_SHUFFLE_BUCKETS_H
+
+#include "frame/ops/shuffle/shard_codec.h"
+
+/* The most that a shuffle by hash has. */
+#define BUCKETS_MAX (1 << 17)
+
+/* Writes the bucket of each row by its first `nkeys` columns, none of which is a category. Buckets
+ * are independent of the radix partitions of hash tables. */
+void hash_buckets(const dk_table *table, int32_t nkeys, int64_t nbuckets, uint32_t *buckets);
+
+/* The rows bucket after bucket, each in its order. Writes `starts[nbuckets + 1]`.
+ * Errors: DK_ENOMEM. */
+dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nbuckets,
+                            int64_t *starts, dk_table **out) DK_NODISCARD;
+
+/* The map output of one table.   Errors: DK_ENOMEM. */
+dk_status shard_rows(dk_table *table, const uint32_t *buckets, int64_t nbuckets, bool is_first,
+                     dk_value *out, dk_error *err) DK_NODISCARD;
+/* The same by hash_buckets(). */
+dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, bool is_first,
+                             dk_value *out, dk_error *err) DK_NODISCARD;
+
+#endif

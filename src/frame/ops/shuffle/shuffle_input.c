@@ -1,0 +1,191 @@
+#include "frame/ops/shuffle/shuffle_input.h"
+
+#include "column/collect.h"
+#include "frame/ops/shuffle/shard_codec.h"
+#include "graph/context.h"
+
+/* ---- opening ---- */
+
+static bool are_outputs(const dk_value *values, size_t count)
+{
+    struct map_output output;
+    for (size_t i = 0; i < count; i++)
+        if (!map_output_read(values[i], &output))
+            return false;
+    return count > 0;
+}
+
+static bool has_columns_of(dk_value value, int32_t count, dk_type type)
+{
+    const dk_table *table = value.kind == DK_KIND_TABLE ? value.as.table : NULL;
+    if (!table || table->ncolumns != count || !table->nrows)
+        return false;
+    for (int32_t i = 0; i < count; i++)
+        if (table->columns[i]->view.type != type || table->columns[i]->view.validity)
+            return false;
+    return true;
+}
+
+static bool are_totals(const int64_t *totals, int64_t nbuckets)
+{
+    for (int64_t i = 0; i < nbuckets; i++)
+        if (totals[i + 1] < totals[i])
+            return false;
+    return nbuckets > 0 && totals[0] == 0;
+}
+
+bool shuffle_input_open(dk_task *task, const dk_value *args, size_t nargs,
+                        struct shuffle_input *out)
+{
+    size_t count = 0;
+    const dk_value *items = nargs == 1 ? dk_value_items(args[0], &count) : NULL;
+    *out = (struct shuffle_input){.task = task, .nmaps = (int64_t)nargs, .outputs = args};
+    if (count < 2)
+        return are_outputs(args, nargs);
+    if (count == 2 && has_columns_of(items[1], LOCATION_NCOLUMNS, DK_TEXT))
+        *out =
+            (struct shuffle_input){task, items[1].as.table->nrows, .locations = items[1].as.table};
+    else if (are_outputs(items + 1, count - 1))
+        *out = (struct shuffle_input){task, (int64_t)count - 1, .outputs = items + 1};
+    else
+        return false;
+    if (!has_columns_of(items[0], 1, DK_INT64))
+        return false;
+    out->totals = items[0].as.table->columns[0]->view.data;
+    out->nbuckets = items[0].as.table->nrows - 1;
+    return are_totals(out->totals, out->nbuckets);
+}
+
+int64_t shuffle_rows_before(const struct shuffle_input *input, int64_t bucket)
+{
+    struct map_output output;
+    int64_t nrows = 0;
+    if (input->totals)
+        return input->totals[bucket];
+    for (int64_t i = 0; i < input->nmaps && map_output_read(input->outputs[i], &output); i++)
+        nrows += map_output_rows_before(&output, bucket);
+    return nrows;
+}
+
+/* ---- reading ---- */
+
+static dk_status refuse_range(dk_error *err)
+{
+    return error_set(err, DK_ETYPE, "these are not the shards of that shuffle");
+}
+
+static dk_status cut_outputs(const struct shuffle_input *input, const struct shard_range *range,
+                             dk_value *out, dk_error *err)
+{
+    for (int64_t i = 0; i < range->nmaps; i++) {
+        dk_value value = input->outputs[range->first_map + i * range->step];
+        struct map_output output;
+        const char *data = NULL;
+        size_t nbytes = 0;
+        if (!map_output_read(value, &output) ||
+            !map_output_range(&output, range->from, range->to, &data, &nbytes))
+            return refuse_range(err);
+        if (bytes_within(input->task->context->memory, value, data, nbytes, &out[i]) != DK_OK)
+            return error_nomem(err);
+    }
+    return DK_OK;
+}
+
+static dk_status fetch_outputs(const struct shuffle_input *input, const struct shard_range *range,
+                               dk_value *out, dk_error *err)
+{
+    dk_task *task = input->task;
+    const struct shard_reader *reader = task->worker ? task->worker->shards : NULL;
+    if (!reader)
+        return error_set(err, DK_ENOTSUP,
+                         "only cdask's workers can fetch the shards of this shuffle: compute "
+                         "again, so that the plan suits the workers that there are now");
+    int64_t begin_ns = task_kernel_begin(task);
+    dk_status status = reader->read(reader->self, task, input->locations, range, out, err);
+    task_kernel_end(task, "fetch", begin_ns, range->nmaps, 0);
+    return status;
+}
+
+static dk_status read_range(const struct shuffle_input *input, const struct shard_range *range,
+                            struct vector *tables, dk_error *err)
+{
+    size_t count = (size_t)range->nmaps;
+    dk_value *pieces = memory_calloc(tables->memory, count * sizeof(*pieces));
+    if (!pieces)
+        return error_nomem(err);
+    dk_status status = (input->outputs ? cut_outputs : fetch_outputs)(input, range, pieces, err);
+    for (size_t i = 0; i < count; i++) {
+        if (status == DK_OK)
+            status = shards_decode(pieces[i], tables, err);
+        dk_value_unref(pieces[i]);
+    }
+    memory_free(tables->memory, pieces, count * sizeof(*pieces));
+    return status;
+}
+
+/* The first map output has a shard for every bucket. */
+static dk_status read_schema(const struct shuffle_input *input, int64_t bucket,
+                             struct vector *tables, dk_error *err)
+{
+    DK_TRY(read_range(input, &(struct shard_range){bucket, bucket + 1, 0, 1, 1}, tables, err));
+    dk_value *values = tables->data;
+    for (size_t i = 0; i < tables->count; i++) {
+        dk_table *none = NULL;
+        if (table_window(values[i].as.table, 0, 0, &none) != DK_OK)
+            return error_nomem(err);
+        dk_value_unref(values[i]);
+        values[i] = dk_value_table(none);
+    }
+    return tables->count ? DK_OK : refuse_range(err);
+}
+
+dk_status shuffle_read(const struct shuffle_input *input, struct shard_range range,
+                       struct vector *tables, dk_error *err)
+{
+    if (range.from < 0 || (input->totals && range.to > input->nbuckets))
+        return refuse_range(err);
+    bool is_empty = input->totals && input->totals[range.from] == input->totals[range.to];
+    if (!is_empty && range.nmaps)
+        DK_TRY(read_range(input, &range, tables, err));
+    return tables->count ? DK_OK : read_schema(input, range.from, tables, err);
+}
+
+dk_status concat_shards(const dk_value *tables, size_t count, size_t step, dk_table **out,
+                        dk_error *err)
+{
+    dk_table *first = tables[0].as.table;
+    size_t nbytes = count * sizeof(struct table_rows), nparts = 0;
+    struct table_rows *parts = memory_alloc(first->memory, nbytes);
+    dk_status status = parts ? DK_OK : error_nomem(err);
+    for (size_t i = 0; i < count && status == DK_OK; i += step) {
+        dk_table *table = tables[i].as.table;
+        status = table_check_alike(first, table, err);
+        if (table->nrows)
+            parts[nparts++] = (struct table_rows){.table = table, .nrows = table->nrows};
+    }
+    if (status == DK_OK && nparts)
+        status = table_collect(first->memory, parts, nparts, out, err);
+    else if (status == DK_OK)
+        *out = dk_table_ref(first);
+    memory_free(first->memory, parts, nbytes);
+    return status;
+}
+
+dk_status shuffle_read_table(const struct shuffle_input *input, struct shard_range range,
+                             dk_table **out, dk_error *err)
+{
+    struct vector tables;
+    vector_init(&tables, input->task->context->memory, sizeof(dk_value));
+    dk_status status = shuffle_read(input, range, &tables, err);
+    if (status == DK_OK)
+        status = concat_shards(tables.data, tables.count, 1, out, err);
+    drop_values(&tables);
+    return status;
+}
+
+void drop_values(struct vector *values)
+{
+    for (size_t i = 0; i < values->count; i++)
+        dk_value_unref(((const dk_value *)values->data)[i]);
+    vector_deinit(values);
+}

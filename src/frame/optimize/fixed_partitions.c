@@ -1,0 +1,125 @@
+/* Which rowsets may get other partitions than they were built with, if their rows keep their order.
+ * `required` cannot tell: it does not record that a single partition is observed as such. */
+#include "frame/ops/index/set_index.h"
+#include "frame/ops/join/join.h"
+#include "frame/ops/repartition/repartition.h"
+#include "frame/optimize/partitioning.h"
+#include "frame/optimize/required.h"
+
+/* What the partitions of an input mean to its consumer. */
+enum reliance {
+    RELIES_NEVER,
+    RELIES_IF_FIXED, /* its own partitions follow from them */
+    RELIES_ALWAYS
+};
+
+bool is_split_out(const struct rowset *rows)
+{
+    return rows->regroup && rows->regroup->operator== &
+                                repartition_into_operator && !rows->table && rowset_input(rows, 0)
+                                    ->npartitions == 1;
+}
+
+/* Sums are exact. These aggregates are not, so they depend on where partitions end. */
+static bool has_inexact_aggregates(const struct dag_node *node)
+{
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        enum agg agg = (enum agg)node->aggregates.items[i]->number;
+        if (agg == AGG_PROD || agg_takes_two(agg))
+            return true;
+    }
+    return false;
+}
+
+static enum reliance reliance_of_join(const struct regroup *regroup, int32_t input)
+{
+    struct join join = join_of(regroup);
+    if (join.has_ranges)
+        return RELIES_ALWAYS;
+    return input == join.probe || regroup->operator== & exchange_join_operator ? RELIES_IF_FIXED
+                                                                               : RELIES_NEVER;
+}
+
+static enum reliance reliance_of_operator(const struct rowset *rows, int32_t input)
+{
+    switch (operator_kind_of(rows)) {
+    case OPERATOR_JOIN:
+        return reliance_of_join(rows->regroup, input);
+    case OPERATOR_SORT: /* whose bounds come from samples of each partition */
+        return rows->npartitions > 1 ? RELIES_IF_FIXED : RELIES_NEVER;
+    case OPERATOR_CONCAT:
+    case OPERATOR_RESET_INDEX:
+        return RELIES_IF_FIXED;
+    case OPERATOR_SELECT:
+    case OPERATOR_KEY_FILTER:
+        return RELIES_NEVER;
+    case OPERATOR_LIMIT:
+        return rows->regroup->limit.npartitions == INT32_MAX ? RELIES_NEVER : RELIES_ALWAYS;
+    default:
+        if (only_sets_index(rows->regroup))
+            return RELIES_IF_FIXED;
+        return is_split_out(rows) ? RELIES_NEVER : RELIES_ALWAYS;
+    }
+}
+
+static enum reliance reliance_of(const struct dag_node *node, int32_t input)
+{
+    switch (node->rows->kind) {
+    case ROWS_FILTER:
+        return RELIES_IF_FIXED;
+    case ROWS_GROUP:
+    case ROWS_REDUCE:
+        return has_inexact_aggregates(node) ? RELIES_ALWAYS : RELIES_NEVER;
+    case ROWS_REGROUPED:
+        return reliance_of_operator(node->rows, input);
+    default:
+        return RELIES_ALWAYS;
+    }
+}
+
+static struct partition_plan *plan_of(const struct dag *dag, const struct rowset *rows)
+{
+    return dag_node_of(dag, rows)->detail;
+}
+
+static void fix(struct dag *dag, const struct rowset *rows)
+{
+    if (plan_of(dag, rows)->is_fixed)
+        return;
+    plan_of(dag, rows)->is_fixed = true;
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++)
+        if (reliance_of(dag_node_of(dag, rows), i) == RELIES_IF_FIXED)
+            fix(dag, rowset_input(rows, i));
+}
+
+/* Dictionaries depend on partitions, and so does an index that counts the rows of each. A reduction
+ * is also used as a scalar, and stays one row. */
+static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
+{
+    return dag->has_carried || node->has_categories || node->rows->is_reduced ||
+           (node->rows->numbered && node->required & REQUIRES_INDEX);
+}
+
+void find_fixed_partitions(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nroots; i++)
+        if (dag->roots[i].required & REQUIRES_PARTITIONS)
+            fix(dag, dag->roots[i].frame->rows);
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct dag_node *node = dag_node_at(dag, i);
+        ((struct partition_plan *)node->detail)->required = node->required;
+        if (fixes_itself(dag, node))
+            fix(dag, node->rows);
+        for (int32_t k = 0; k < rowset_ninputs(node->rows); k++)
+            if (reliance_of(node, k) == RELIES_ALWAYS)
+                fix(dag, rowset_input(node->rows, k));
+    }
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct dag_node *node = dag_node_at(dag, i);
+        if (!is_split_out(node->rows) || plan_of(dag, node->rows)->is_fixed)
+            continue;
+        const struct dag_node *input = dag_node_of(dag, rowset_input(node->rows, 0));
+        if (input->nconsumers == 1 && !plan_of(dag, input->rows)->is_fixed)
+            plan_of(dag, input->rows)->required = node->required;
+    }
+}

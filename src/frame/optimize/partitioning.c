@@ -1,0 +1,322 @@
+#include "frame/optimize/partitioning.h"
+
+#include <math.h>
+
+#include "column/nullable.h"
+#include "frame/ops/distinct/distinct.h"
+#include "frame/ops/distinct/partitioned_distinct.h"
+#include "frame/ops/index/set_index.h"
+#include "frame/ops/join/join.h"
+#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/repartition/even_partitions.h"
+#include "frame/ops/shuffle/buckets.h"
+#include "frame/ops/sort/sort.h"
+#include "frame/optimize/required.h"
+#include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
+#include "frame/optimize/statistics.h"
+#include "frame/plan/target.h"
+
+/* One task takes so many times the usual input before a shuffle pays. */
+#define SHUFFLED_TASKS_MIN 3
+/* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
+#define PARALLEL_NBYTES 4e6
+#define TASKS_MAX       (BUCKETS_MAX / BUCKETS_PER_JOIN_TASK / 2)
+
+#define STATE_NBYTES 24 /* of one aggregate of a group */
+#define PAIR_NBYTES  16 /* of one value of nunique or a quantile */
+
+static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows);
+
+static int32_t count_of_input(struct dag *dag, const struct dag_node *node, int32_t input)
+{
+    return plan_of(dag, rowset_input(node->rows, input))->npartitions;
+}
+
+/* How many tasks `nbytes` need. Of an unknown size, each of `ninputs` partitions has fitted one. */
+static int32_t count_tasks(struct dag *dag, double nbytes, int32_t ninputs)
+{
+    if (nbytes <= TARGET_SMALL_NBYTES)
+        return 1;
+    double count = isnan(nbytes) ? ninputs : ceil(nbytes / target_task_nbytes(dag->target));
+    return (int32_t)fmin(count, TASKS_MAX);
+}
+
+/* The same, or more to keep the threads busy, where shuffles are cheap. */
+static int32_t count_parallel_tasks(struct dag *dag, double nbytes, int32_t ninputs)
+{
+    int32_t count = count_tasks(dag, nbytes, ninputs);
+    if (!(nbytes > 2 * PARALLEL_NBYTES) || !target_shape(dag->target)->serves_shards)
+        return count;
+    double nthreads = fmin(target_shape(dag->target)->nthreads, TASKS_MAX);
+    return (int32_t)fmax(count, fmin(nthreads, nbytes / PARALLEL_NBYTES));
+}
+
+/* As fmin(), but unknown if `nrows` is. */
+static double at_most(double nrows, double most)
+{
+    return most < nrows ? most : nrows;
+}
+
+static bool is_ordered(const struct dag_node *node)
+{
+    unsigned required = ((const struct partition_plan *)node->detail)->required;
+    bool numbers_rows = node->rows->regroup && operator_numbers_rows(node->rows);
+    return required & REQUIRES_ORDER || (numbers_rows && required & REQUIRES_INDEX);
+}
+
+/* The operator of `node` with other parameters and partitions. */
+static const struct rowset *rebuild(struct dag *dag, struct dag_node *node, struct regroup regroup)
+{
+    const struct dk_expression **inputs = dag_alloc(dag, (size_t)regroup.ninputs * sizeof(*inputs));
+    struct rowset rows = *node->rows;
+    struct dag_node changed = *node;
+    for (int32_t i = 0; inputs && i < regroup.ninputs; i++)
+        inputs[i] = rewrite_input(dag, node, i);
+    regroup.inputs = inputs;
+    rows.npartitions = ((const struct partition_plan *)node->detail)->npartitions;
+    changed.rows = &rows;
+    return rewrite_operator(dag, &changed, regroup);
+}
+
+static const struct rowset *replace_count(struct dag *dag, struct dag_node *node)
+{
+    return rebuild(dag, node, *node->rows->regroup);
+}
+
+/* ---- groups ---- */
+
+static double width_of_groups(const struct dag_node *node)
+{
+    const struct col *key = node->rows->column;
+    bool has_parts = key->kind == COL_CALL && key->function->joins_keys;
+    double width = STATE_NBYTES * node->aggregates.count;
+    for (int32_t i = 0; i < (has_parts ? key->ninputs : 1); i++)
+        width += estimate_width(has_parts ? key->inputs[i] : key);
+    return width;
+}
+
+/* Each partition may have all groups. */
+static double nbytes_of_partials(struct dag *dag, const struct dag_node *node, int32_t ninputs)
+{
+    double nrows = estimate_rows(dag, node->rows->left), nvalues = 0;
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        enum agg agg = (enum agg)node->aggregates.items[i]->number;
+        nvalues += agg == AGG_NUNIQUE || agg == AGG_MEDIAN || agg == AGG_QUANTILE ? nrows : 0;
+    }
+    return width_of_groups(node) * at_most(nrows, ninputs * estimate_rows(dag, node->rows)) +
+           PAIR_NBYTES * nvalues;
+}
+
+/* Sorts unordered `groups` by their key, and maps the aggregates of `node` to that. */
+static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag_node *node,
+                                               const struct rowset *groups, int32_t npartitions)
+{
+    struct col_list columns = {0};
+    dag_append(dag, &columns, dag_index(dag, groups));
+    for (int32_t i = 0; i < node->aggregates.count; i++)
+        dag_append(dag, &columns, rewrite_aggregate(dag, node->aggregates.items[i], groups));
+    const struct dk_expression *input = dag_frame(dag, groups, columns.items, columns.count);
+    const struct regroup regroup = {
+        .operator= & sort_operator,
+        .inputs = &input,
+        .ninputs = 1,
+        .nkeys = 1,
+        .sort = {.ordering = {.nkeys = 1}},
+    };
+    const struct rowset *sorted = dag_operator(dag, &regroup, npartitions, node->rows);
+    for (int32_t i = 0; i < node->aggregates.count; i++)
+        rewrite_output(dag, node->aggregates.items[i],
+                       dag_output(dag, sorted, i, node->aggregates.items[i]));
+    return sorted;
+}
+
+static bool sorts_groups(const struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    return !node->rows->aggregation.is_unordered && (is_ordered(node) || plan->is_fixed);
+}
+
+static const struct rowset *replace_groups(struct dag *dag, struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    struct rowset wanted = *node->rows;
+    wanted.aggregation.is_unordered = true;
+    wanted.npartitions = plan->nbuckets;
+    const struct rowset *groups = rewrite_groups(dag, node, wanted);
+    return groups && sorts_groups(node) ? sort_groups_by_key(dag, node, groups, plan->npartitions)
+                                        : groups;
+}
+
+static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    int32_t ninputs = count_of_input(dag, node, 0);
+    if (!groups_can_be_unordered(node))
+        return;
+    double nbytes = nbytes_of_partials(dag, node, ninputs);
+    bool is_large = ninputs > 1 && count_tasks(dag, nbytes, ninputs) >= SHUFFLED_TASKS_MIN;
+    if (!is_large && !node->rows->aggregation.is_unordered)
+        return;
+    plan->nbuckets = ninputs > 1 ? count_parallel_tasks(dag, nbytes, ninputs) : 1;
+    plan->npartitions = plan->nbuckets;
+    if (sorts_groups(node)) {
+        double result_nbytes = estimate_rows(dag, node->rows) * width_of_groups(node);
+        bool is_one = plan->is_fixed || node->rows->aggregation.limit;
+        plan->npartitions = is_one ? 1 : count_tasks(dag, result_nbytes, ninputs);
+    }
+    edit_replace(dag, node, replace_groups, plan);
+}
+
+/* ---- distinct rows ---- */
+
+static const struct rowset *replace_distinct(struct dag *dag, struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    struct regroup regroup = *node->rows->regroup;
+    regroup.operator= & partitioned_distinct_operator;
+    regroup.distinct.nbuckets = plan->nbuckets;
+    regroup.distinct.keeps_order = is_ordered(node) || plan->is_fixed;
+    return rebuild(dag, node, regroup);
+}
+
+static void plan_distinct(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    const struct dk_expression *input = regroup->inputs[0];
+    int32_t ninputs = count_of_input(dag, node, 0);
+    double ndistinct = ninputs;
+    for (int32_t i = 0; i < regroup->nkeys; i++) {
+        if (type_plain(input->columns[i]->type) == DK_CATEGORY)
+            return;
+        ndistinct *= estimate_column(dag, input->columns[i]).ndistinct;
+    }
+    double width = used_width(dag, input) + 2 * sizeof(int64_t);
+    double nbytes = width * at_most(estimate_rows(dag, input->rows), ndistinct);
+    if (ninputs == 1 || count_tasks(dag, nbytes, ninputs) < SHUFFLED_TASKS_MIN)
+        return;
+    plan->nbuckets = count_parallel_tasks(dag, nbytes, ninputs);
+    if (!plan->is_fixed)
+        plan->npartitions = is_ordered(node) ? ninputs : plan->nbuckets;
+    edit_replace(dag, node, replace_distinct, plan);
+}
+
+/* ---- joins ---- */
+
+static const struct rowset *replace_join(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    regroup.join.ntasks = ((const struct partition_plan *)node->detail)->nbuckets;
+    for (int32_t side = 0; side < 2; side++)
+        regroup.join.widths[side] = (int32_t)used_width(dag, regroup.inputs[side]);
+    return rebuild(dag, node, regroup);
+}
+
+static double nbytes_of_input(struct dag *dag, const struct regroup *regroup, int32_t input)
+{
+    return estimate_rows(dag, regroup->inputs[input]->rows) *
+           used_width(dag, regroup->inputs[input]);
+}
+
+static void plan_join(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    struct join join = join_of(regroup);
+    int32_t counts[] = {count_of_input(dag, node, 0), count_of_input(dag, node, 1)};
+    int32_t most = counts[0] > counts[1] ? counts[0] : counts[1];
+    if (!join.is_shuffled) {
+        plan->npartitions = counts[join.probe];
+        return;
+    }
+    double nbytes = nbytes_of_input(dag, regroup, 0) + nbytes_of_input(dag, regroup, 1);
+    if (regroup->operator== & partitioned_join_operator) {
+        plan->nbuckets = count_parallel_tasks(dag, nbytes, most);
+        plan->npartitions = regroup->join.keeps_order ? counts[join.probe] : plan->nbuckets;
+        edit_replace(dag, node, replace_join, plan);
+    } else if (!plan->is_fixed && count_tasks(dag, nbytes, most) > plan->npartitions) {
+        plan->npartitions = count_tasks(dag, nbytes, most);
+        edit_replace(dag, node, replace_count, plan);
+    }
+}
+
+/* ---- what follows them ---- */
+
+static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    int32_t ninputs = count_of_input(dag, node, 0);
+    if (plan->is_fixed || ninputs <= plan->npartitions)
+        return;
+    int32_t count = count_tasks(dag, nbytes_of_input(dag, node->rows->regroup, 0), ninputs);
+    if (count <= plan->npartitions)
+        return;
+    plan->npartitions = count < ninputs ? count : ninputs;
+    edit_replace(dag, node, replace_count, plan);
+}
+
+static const struct rowset *replace_split_out(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    regroup.operator= & even_partitions_operator;
+    return rebuild(dag, node, regroup);
+}
+
+static void plan_split_out(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    int32_t ninputs = count_of_input(dag, node, 0);
+    if (ninputs == 1)
+        return;
+    if (!plan->is_fixed)
+        plan->npartitions = ninputs;
+    edit_replace(dag, node, plan->is_fixed ? replace_split_out : bypass_operator, plan);
+}
+
+static void plan_operator(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    enum operator_kind kind = regroup->operator->kind;
+    if (kind == OPERATOR_JOIN) {
+        plan_join(dag, node, plan);
+    } else if (kind == OPERATOR_SORT) {
+        plan_sort(dag, node, plan);
+    } else if (kind == OPERATOR_CONCAT || kind == OPERATOR_RESET_INDEX) {
+        plan->npartitions = 0;
+        for (int32_t i = 0; i < regroup->ninputs; i++)
+            plan->npartitions += count_of_input(dag, node, i);
+    } else if (regroup->operator== & distinct_operator) {
+        plan_distinct(dag, node, plan);
+    } else if (is_split_out(node->rows)) {
+        plan_split_out(dag, node, plan);
+    } else if (only_sets_index(regroup) && count_of_input(dag, node, 0) != plan->npartitions) {
+        plan->npartitions = count_of_input(dag, node, 0);
+        edit_replace(dag, node, replace_count, plan);
+    }
+}
+
+/* Plans the node, after its inputs, unless that has been done. */
+static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows)
+{
+    struct dag_node *node = dag_node_of(dag, rows);
+    struct partition_plan *plan = node->detail;
+    if (plan->npartitions)
+        return plan;
+    plan->npartitions = rows->npartitions;
+    if (rows->kind == ROWS_FILTER)
+        plan->npartitions = count_of_input(dag, node, 0);
+    else if (rows->kind == ROWS_GROUP)
+        plan_groups(dag, node, plan);
+    else if (rows->regroup)
+        plan_operator(dag, node, plan);
+    return plan;
+}
+
+void rule_partitioning(struct dag *dag)
+{
+    struct partition_plan *plans =
+        dag->target->is_cluster ? dag_alloc(dag, dag->nodes.count * sizeof(*plans)) : NULL;
+    if (!plans)
+        return;
+    for (size_t i = 0; i < dag->nodes.count; i++)
+        dag_node_at(dag, i)->detail = &plans[i];
+    find_fixed_partitions(dag);
+    for (size_t i = 0; i < dag->nodes.count; i++)
+        (void)plan_of(dag, dag_node_at(dag, i)->rows);
+}

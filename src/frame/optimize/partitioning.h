@@ -1,0 +1,31 @@
+/* How the operators of a plan for a cluster are spread over tasks. */
+#ifndef FRAME_OPTIMIZE_PARTITIONING_H
+#define FRAME_OPTIMIZE_PARTITIONING_H
+
+#include "frame/optimize/dag.h"
+
+/* Shuffles groups and distinct rows that are too many for one task, and gives results as many
+ * partitions as they need, where nobody observes how many they have. (partitioning.c) */
+void rule_partitioning(struct dag *dag);
+
+/* The `detail` of each node in that rule. */
+struct partition_plan {
+    bool is_fixed;       /* a consumer depends on the partitions that it was built with */
+    unsigned required;   /* by the consumers that stay in the plan */
+    int32_t npartitions; /* 0: not planned yet */
+    int32_t nbuckets;    /* of its shuffle by hash; 0: it has none */
+};
+
+/* Fills `is_fixed` and `required` of all nodes. (fixed_partitions.c) */
+void find_fixed_partitions(struct dag *dag);
+/* A repartitioning that cuts one partition into several, as `split_out=` does. */
+bool is_split_out(const struct rowset *rows);
+
+/* Replaces an operator by its only input. (remove_unused.c) */
+const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node);
+/* Whether a ROWS_GROUP may have `is_unordered`. (hash_aggregate.c) */
+bool groups_can_be_unordered(const struct dag_node *node);
+/* The estimated bytes of a row of those columns of `frame` that are used. (join_strategy.c) */
+double used_width(const struct dag *dag, const struct dk_expression *frame);
+
+#endif

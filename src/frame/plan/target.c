@@ -1,0 +1,43 @@
+#include "frame/plan/target.h"
+
+#include <math.h>
+
+#include "graph/external.h"
+
+/* A reducer holds its input in up to four forms, beside the results that its worker keeps. */
+#define TASK_PART       (1.0 / 16)
+#define TASK_NBYTES_MAX 256e6
+
+struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_options *options)
+{
+    dk_get chosen = get ? get : dk->default_get;
+    bool is_cluster = chosen && (chosen == dk->cluster_get || chosen == dk_get_external);
+    return (struct plan_target){.dk = dk, .get = get, .options = options, .is_cluster = is_cluster};
+}
+
+const struct cluster_shape *target_shape(struct plan_target *target)
+{
+    if (!target->is_cluster || target->is_described)
+        return &target->shape;
+    if (target->get == dk_get_external)
+        external_describe_cluster(target->options, &target->shape);
+    else if (target->dk->describe_cluster)
+        target->dk->describe_cluster(target->dk, target->options, &target->shape);
+    target->is_described = true;
+    return &target->shape;
+}
+
+double target_worker_nbytes(struct plan_target *target)
+{
+    int64_t nbytes = target_shape(target)->worker_nbytes;
+    if (!nbytes)
+        nbytes = memory_use(target->dk->memory).budget;
+    return nbytes ? (double)nbytes : INFINITY;
+}
+
+double target_task_nbytes(struct plan_target *target)
+{
+    int64_t nbytes = target_shape(target)->thread_nbytes;
+    double share = TASK_PART * (nbytes ? (double)nbytes : target_worker_nbytes(target));
+    return fmax(TARGET_SMALL_NBYTES, fmin(share, TASK_NBYTES_MAX));
+}

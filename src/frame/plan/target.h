@@ -1,0 +1,30 @@
+/* Where a plan is going to run, and how much its tasks may hold there. */
+#ifndef FRAME_PLAN_TARGET_H
+#define FRAME_PLAN_TARGET_H
+
+#include "graph/cluster_shape.h"
+#include "graph/context.h"
+
+/* No cluster is asked about less data than this. */
+#define TARGET_SMALL_NBYTES 262144.0
+
+struct plan_target {
+    dk_context *dk;
+    dk_get get;
+    const dk_get_options *options; /* may be NULL */
+    bool is_cluster; /* results travel, so that a task should get no more than it needs */
+    bool is_described;
+    struct cluster_shape shape;
+};
+
+/* `get` NULL: the default scheduler, although any may run the graph. */
+struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_options *options);
+
+/* The first call asks the cluster. */
+const struct cluster_shape *target_shape(struct plan_target *target);
+/* The memory of the smallest worker, or else the local budget; INFINITY: there is no limit. */
+double target_worker_nbytes(struct plan_target *target);
+/* How many bytes of input one task of a shuffle should get. */
+double target_task_nbytes(struct plan_target *target);
+
+#endif
