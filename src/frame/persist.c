@@ -13,6 +13,7 @@ struct wish {
     dk_frame frame;
     size_t first;
     size_t count;
+    int64_t nrows; /* see job_bound_rows() */
     dk_frame kept;
 };
 
@@ -54,10 +55,12 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
         return error_nomem(persisting->err);
     persisting->keys.count += wish->count;
     dk_task_id *keys = (dk_task_id *)persisting->keys.data + wish->first;
-    if (!is_delayed)
-        return job_partitions(job, i, keys, persisting->err);
-    keys[0] = job_result(job, i);
-    return DK_OK;
+    if (is_delayed) {
+        keys[0] = job_result(job, i);
+        return DK_OK;
+    }
+    wish->nrows = job_bound_rows(job, i);
+    return job_partitions(job, i, keys, persisting->err);
 }
 
 static dk_status run(struct persisting *persisting, dk_get get, const dk_graph *graph)
@@ -128,6 +131,7 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     wanted.source = persisted_source(dk->memory, results, next_call(dk->expressions), divisions);
     if (!wanted.source)
         return frame_nomem(dk);
+    persisted_expect_rows(wanted.source, wish->nrows);
     const struct rowset *rows = rowset_intern(dk->expressions, &wanted);
     return rows ? frame_of_results(dk, rows, wish->frame.expression) : frame_nomem(dk);
 }

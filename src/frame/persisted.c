@@ -10,6 +10,7 @@ struct persisted_rows {
     dk_value results;
     uint64_t number;
     dk_table *divisions;
+    int64_t expected_nrows;
 };
 
 static const struct persisted_rows *results_of(const struct source *self)
@@ -37,7 +38,6 @@ static int32_t count_results(const struct source *self)
     return (int32_t)count;
 }
 
-/* Of what is kept on a cluster nothing is known. */
 static int64_t count_rows(const struct source *self)
 {
     int64_t nrows = 0;
@@ -45,7 +45,7 @@ static int64_t count_rows(const struct source *self)
     const dk_value *items = dk_value_items(results_of(self)->results, &count);
     for (size_t i = 0; i < count; i++)
         nrows += items[i].kind == DK_KIND_TABLE ? items[i].as.table->nrows : 0;
-    return nrows;
+    return nrows ? nrows : results_of(self)->expected_nrows;
 }
 
 static void explain_results(const struct source *self, struct text *out)
@@ -111,5 +111,11 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->results = results;
     source->number = number;
     source->divisions = divisions;
+    source->expected_nrows = 0;
     return &source->source;
+}
+
+void persisted_expect_rows(struct source *source, int64_t nrows)
+{
+    ((struct persisted_rows *)source)->expected_nrows = nrows;
 }

@@ -9,5 +9,7 @@
  * NULL: out of memory. */
 struct source *persisted_source(struct memory *memory, dk_value results, uint64_t number,
                                 dk_table *divisions) DK_NODISCARD;
+/* The estimate for results that are on a cluster. Called before the source is shared. */
+void persisted_expect_rows(struct source *source, int64_t nrows);
 
 #endif

@@ -35,8 +35,7 @@ static bool exceeds_budget(struct dag *dag, const struct dk_expression *build)
     return budget && most > limit && !(ESTIMATE_MARGIN * estimate_rows(dag, build->rows) <= limit);
 }
 
-/* How many rows there can be, or probably are at most; NAN: there is no telling. */
-static double bound_rows(struct dag *dag, const struct rowset *rows)
+double bound_rows(struct dag *dag, const struct rowset *rows)
 {
     double estimate = estimate_rows(dag, rows);
     if (rows->kind == ROWS_SOURCE)

@@ -5,6 +5,7 @@
 
 #include "frame/optimize/cost.h"
 #include "frame/optimize/partitioning.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -106,6 +107,15 @@ static void split_if_cheaper(struct dag *dag, struct plan_root *others, unsigned
     begin_round(dag, dag->target, dag->roots, dag->nroots);
 }
 
+static void bound_roots(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nroots; i++) {
+        const struct rowset *rows = dag->roots[i].frame->rows;
+        double nrows = rows ? bound_rows(dag, rows) : 1;
+        dag->roots[i].nrows = nrows < 0x1p62 ? (int64_t)nrows : 0;
+    }
+}
+
 dk_status optimize(struct plan_target *target, struct plan_root *roots, size_t nroots)
 {
     dk_context *dk = target->dk;
@@ -120,6 +130,8 @@ dk_status optimize(struct plan_target *target, struct plan_root *roots, size_t n
     run_rules(&dag, 0, position_of(rule_split_shared), disabled);
     split_if_cheaper(&dag, others, disabled);
     run_rules(&dag, position_of(rule_unite_copies) + 1, NRULES, disabled);
+    if (target->is_cluster)
+        bound_roots(&dag);
     dag_deinit(&dag);
     memory_free(dk->memory, others, nroots * sizeof(*others));
     return dag.status == DK_ENOMEM ? DK_ENOMEM : DK_OK;

@@ -19,6 +19,7 @@ struct plan_root {
     const struct dk_expression *frame;
     unsigned required;
     int64_t limit; /* only so many first rows are observed; 0: all */
+    int64_t nrows; /* set by optimize() for a cluster: probably no more come out; 0: not known */
 };
 
 /* Replaces the frames of `roots` by optimized ones, with the same names and shapes. The caller is

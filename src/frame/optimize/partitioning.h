@@ -27,5 +27,7 @@ const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node);
 bool groups_can_be_unordered(const struct dag_node *node);
 /* The estimated bytes of a row of those columns of `frame` that are used. (join_strategy.c) */
 double used_width(const struct dag *dag, const struct dk_expression *frame);
+/* How many rows there can be, or probably are at most; NAN: there is no telling. */
+double bound_rows(struct dag *dag, const struct rowset *rows);
 
 #endif

@@ -31,7 +31,7 @@ static bool may_be_copied(const struct dag_node *node)
 static const struct dk_expression *copy_input(struct dag *dag, const struct dk_expression *frame,
                                               unsigned required)
 {
-    struct plan_root root = {frame, required, 0};
+    struct plan_root root = {.frame = frame, .required = required};
     struct dag copied;
     int32_t number = (int32_t)++dag->nmappings;
     dag_init(&copied, dag->dk, &root, 1);

@@ -26,7 +26,8 @@ static dk_status add_root(struct job *job, struct vector *places, const struct d
 {
     if (frame->shape == SHAPE_DELAYED)
         return DK_OK;
-    struct plan_root root = {frame, REQUIRES_INDEX | REQUIRES_ORDER, wanted.nrows};
+    struct plan_root root = {
+        .frame = frame, .required = REQUIRES_INDEX | REQUIRES_ORDER, .limit = wanted.nrows};
     if (wanted.by_partition || (wanted.nrows && wanted.npartitions < frame->rows->npartitions))
         root.required = REQUIRES_ALL;
     DK_TRY(vector_append(places, &place, 1));
@@ -144,6 +145,14 @@ dk_task_id job_result(const struct job *job, size_t i)
     const struct dk_expression *expression = job->frames[i].expression;
     return expression->shape == SHAPE_DELAYED ? delayed_task(&job->calls, expression)
                                               : lower_task(&job->lowering, job->places[i]);
+}
+
+int64_t job_bound_rows(const struct job *job, size_t i)
+{
+    const struct plan_root *root = job->roots.data;
+    for (size_t before = 0; before < i; before++)
+        root += job->frames[before].expression->shape != SHAPE_DELAYED;
+    return root->nrows;
 }
 
 dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err)

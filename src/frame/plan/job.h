@@ -40,6 +40,8 @@ void job_deinit(struct job *job);
 
 /* The task that gives all of frame `i`. */
 dk_task_id job_result(const struct job *job, size_t i);
+/* How many rows a frame that is not delayed probably has at most on a cluster; 0: not known. */
+int64_t job_bound_rows(const struct job *job, size_t i);
 /* Adds a task for each partition of frame `i`, which is not delayed: its rows there.
  * Errors: DK_ENOMEM. */
 dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err) DK_NODISCARD;
