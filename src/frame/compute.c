@@ -40,9 +40,9 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows 
     dk_get get = NULL;
     dk_graph *graph = NULL;
     DK_TRY(job_get(dk, options, &get));
+    wanted.run = options ? &options->run : NULL;
     DK_TRY(build_graph(frames, nframes, wanted, get, &graph, keys, err));
-    dk_status status =
-        job_run_graph(dk, graph, get, keys, nframes, options ? &options->run : NULL, values, err);
+    dk_status status = job_run_graph(dk, graph, get, keys, nframes, wanted.run, values, err);
     dk_graph_free(graph);
     return status;
 }
