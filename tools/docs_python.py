@@ -17,6 +17,7 @@ import cdask
 import cdask.dataframe as dd
 
 MODULES = ["cdask", "cdask.config", "cdask.dataframe", "cdask.distributed", "cdask.diagnostics", "cdask.local", "cdask.threaded",
+           "cdask.base", "cdask.datasets", "cdask.dataframe.demo", "cdask.sizeof", "cdask.utils",
            "cdask.multiprocessing"]
 STYLE = Config(napoleon_use_param=False, napoleon_use_rtype=False, napoleon_use_ivar=True)
 OWN_PAGE_FROM = 25  # members of a class

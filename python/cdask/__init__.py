@@ -4,18 +4,29 @@
     df = dd.read_csv("data/*.csv", parse_dates=["timestamp"])
     df.groupby(df.timestamp.dt.round("1d")).high.max().compute()
 """
+import importlib
 import sys
 
 from . import _abi, _absent, config, local, multiprocessing, threaded
 from ._annotations import annotate, get_annotations
-from ._collections import compute, explain, persist, visualize
+from ._collections import compute, explain, is_dask_collection, persist, visualize
 from ._dashboard import dashboard
+from ._dask_settings import get
 from .delayed import delayed
 from .local import get_sync
 
-__getattr__ = _absent.module_getattr(__name__, _absent.MODULE)
-__all__ = ["annotate", "compute", "config", "dashboard", "delayed", "explain", "get_annotations", "get_sync", "local",
-           "multiprocessing", "persist", "threaded", "visualize"]
+__all__ = ["annotate", "compute", "config", "dashboard", "delayed", "explain", "get", "get_annotations", "get_sync",
+           "is_dask_collection", "local", "multiprocessing", "persist", "threaded", "visualize"]
+
+_missing = _absent.module_getattr(__name__, _absent.MODULE)
+
+
+def __getattr__(name):
+    """Modules that `import dask` brings along are imported at their first use: some need pandas."""
+    if name in ("base", "datasets", "sizeof", "utils"):
+        return importlib.import_module(f"{__name__}.{name}")
+    return _missing(name)
+
 
 __version__ = _abi.dk_version().decode()
 

@@ -23,17 +23,16 @@ GROUPS = {"aggregate the groups, or compute() the dataframe and group that": "by
 
 
 MODULE = {  # of the package, for which Dask's name is dask
-    "use numpy, or dataframes of its columns": "array",
-    "use delayed functions, or Client.map()": "bag",
+    "import cdask.array": "array",
+    "import cdask.bag": "bag",
     "import cdask.dataframe": "dataframe",
     "import cdask.distributed": "distributed",
     "import cdask.diagnostics": "diagnostics",
     "import cdask.callbacks": "callbacks",
-    "cdask.threaded.get, cdask.multiprocessing.get or cdask.get_sync run a graph": "get",
-    "isinstance(thing, (cdask.delayed.Delayed, cdask.dataframe.DataFrame)) tells what is lazy": "is_dask_collection",
+    "cdask.base.tokenize() makes tokens": "tokenize",
     "visualize() and explain() show what is run, in its order": "order optimize optimization",
-    "it belongs to the inside of Dask": """Expr HLGExpr LLGExpr SingletonExpr annotations backends base blockwise bytes
-        context core datasets hashing highlevelgraph istask layers sizeof system tokenize typing utils widgets""",
+    "it belongs to the inside of Dask": """Expr HLGExpr LLGExpr SingletonExpr annotations backends blockwise bytes
+        context core hashing highlevelgraph istask layers system typing widgets""",
 }
 DATAFRAMES = {  # the module dask.dataframe
     "from_pandas() takes what pandas' function of that name reads": "read_sql read_sql_query read_sql_table",
@@ -41,11 +40,11 @@ DATAFRAMES = {  # the module dask.dataframe
     "compute() the dataframes and use pandas' function":
         "to_sql",
     "it is a method of dataframes": "groupby rolling shuffle",
-    PANDAS: """accessor annotations backends categorical core dask dask_expr demo dispatch
+    PANDAS: """accessor annotations backends categorical core dask dask_expr dispatch
         get_collection_type hyperloglog io methods multi partitionquantiles""",
 }
 DISTRIBUTED = {
-    "submit() functions, whose results stay on the workers": "Actor ActorFuture BaseActorFuture",
+    "ActorFuture is what the methods of actors return": "BaseActorFuture",
     "LocalCluster, or the commands `cdask scheduler` and `cdask worker`":
         "Nanny Scheduler SpecCluster SSHCluster SubprocessCluster",
     "a WorkerPlugin can do it in its setup()": "CondaInstall Environ InstallPlugin NannyPlugin PipInstall SchedulerPlugin",

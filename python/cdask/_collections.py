@@ -2,8 +2,8 @@
 import ctypes
 import os
 
-from . import _abi, _compute, _context, _errors, _shown
-from ._dask_protocol import is_dask_collection, run_in_dask
+from . import _abi, _compute, _context, _dask_protocol, _errors, _shown
+from ._dot import with_attributes
 from .delayed import collect, is_collection
 from ._tasks import filled
 
@@ -16,7 +16,7 @@ def compute(*args, traverse=True, **options):
     Parameters
     ----------
     *args : any
-        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections are passed on to Dask. Anything else
+        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections may be among them. Anything else
         is returned as it is.
     traverse : bool
         Whether to look into lists, tuples, sets and dicts.
@@ -54,7 +54,7 @@ def persist(*args, traverse=True, **options):
     Parameters
     ----------
     *args : any
-        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections are passed on to Dask. Anything else
+        Lazy objects, also inside lists, tuples, sets and dicts. Dask's collections may be among them. Anything else
         is returned as it is.
     traverse : bool
         Whether to look into lists, tuples, sets and dicts.
@@ -76,30 +76,57 @@ def persist(*args, traverse=True, **options):
     return replaced(args, traverse, "persist", options)
 
 
-def is_any_collection(thing):
-    return is_collection(thing) or is_dask_collection(thing)
+def is_dask_collection(x):
+    """Whether an object is a lazy collection of cdask's or of Dask's.
+
+    Follows :func:`dask.is_dask_collection`.
+
+    Parameters
+    ----------
+    x : object
+
+    Returns
+    -------
+    bool
+    """
+    return is_collection(x) or _dask_protocol.is_dask_collection(x)
 
 
 def replaced(args, traverse, verb, options):
-    """`args`, with lazy objects replaced by the results of "compute" or "persist". Each package runs its own."""
+    """`args`, with lazy objects replaced by the results of "compute" or "persist"."""
     lazies = []
-    shapes = [collect(arg, lazies, is_any_collection) if traverse or is_any_collection(arg) else arg for arg in args]
-    own, dasks = [one for one in lazies if is_collection(one)], [one for one in lazies if not is_collection(one)]
-    of_own = iter(getattr(_compute, verb)(own, **options) if own else ())
-    of_dasks = iter(run_in_dask(verb, dasks, options) if dasks else ())
-    results = [next(of_own if is_collection(one) else of_dasks) for one in lazies]
+    shapes = [collect(arg, lazies, is_dask_collection) if traverse or is_dask_collection(arg) else arg for arg in args]
+    if all(map(is_collection, lazies)):
+        results = getattr(_compute, verb)(lazies, **options) if lazies else []
+    else:
+        from ._dask_scheduler import run_mixed
+        results = run_mixed(verb, lazies, options)
     return tuple(filled(shape, results) for shape in shapes)
 
 
-def frames_of(args):
+def own_lazies(collections, optimize_graph=True):
+    """The same collections, with a lazy object of the library in place of each of Dask's."""
+    dasks = [one for one in collections if not is_collection(one)]
+    if not dasks:
+        return collections
+    from ._from_dask import results_of
+    made = iter(results_of(dasks, optimize_graph))
+    return [one if is_collection(one) else next(made) for one in collections]
+
+
+def frames_of(args, optimize_graph=False):
+    """The array of frames keeps its lazy objects alive."""
     lazies = []
     for arg in args:
-        collect(arg, lazies, is_collection)
+        collect(arg, lazies, is_dask_collection)
     if not lazies:
         raise TypeError("nothing lazy among the arguments")
+    lazies = own_lazies(lazies, optimize_graph)
     _context.settle_memory()  # the plan depends on both
     _context.settle_optimizer()
-    return (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies)), len(lazies)
+    frames = (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies))
+    frames.lazies = lazies
+    return frames, len(lazies)
 
 
 def explain(*args, analyze=False, **options):
@@ -127,7 +154,8 @@ def explain(*args, analyze=False, **options):
 
 
 def visualize(*args, filename="mydask", format=None, color=None, rankdir=None, full_keys=False,
-              all_tasks=False):
+              all_tasks=False, graph_attr=None, node_attr=None, edge_attr=None, optimize_graph=False, engine=None,
+              verbose=False, collapse_outputs=False, traverse=True):
     """Draws the tasks that would be run.
 
     Follows :func:`dask.visualize`.
@@ -150,6 +178,12 @@ def visualize(*args, filename="mydask", format=None, color=None, rankdir=None, f
     all_tasks : bool
         Whether to draw every task. Otherwise, of more than 24 tasks, those that do the same are drawn as the first, the
         last, and one box for the others.
+    graph_attr, node_attr, edge_attr : dict, optional
+        Attributes of Graphviz, such as ``node_attr={"penwidth": "6"}``.
+    optimize_graph : bool
+        Whether Dask optimizes the graphs of its collections first. cdask's dataframes are always optimized.
+    engine, verbose, collapse_outputs, traverse
+        Ignored; accepted for compatibility with Dask. Graphviz draws the picture.
 
     Returns
     -------
@@ -163,7 +197,7 @@ def visualize(*args, filename="mydask", format=None, color=None, rankdir=None, f
     OSError
         The file cannot be written, or Graphviz is missing.
     """
-    frames, count = frames_of(args)
+    frames, count = frames_of(args, optimize_graph)
     graph, keys = _abi.graph_p(), (_abi.dk_task_id * count)()
     _errors.call(_abi.dk_frame_graph, frames, count, ctypes.byref(graph), keys)
     try:
@@ -172,6 +206,7 @@ def visualize(*args, filename="mydask", format=None, color=None, rankdir=None, f
         dot = _errors.text(_abi.dk_graph_draw, graph, keys, count, ctypes.byref(options))
     finally:
         _abi.dk_graph_free(graph)
+    dot = with_attributes(dot, graph=graph_attr, node=node_attr, edge=edge_attr)
     if filename is None:
         return dot
     filename = os.fspath(filename)

@@ -3,12 +3,15 @@ import contextlib
 import contextvars
 import ctypes
 import operator
+import sys
 import threading
 from concurrent.futures import CancelledError
 
 from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _signals, _tasks, _values, config
 from ._annotations import SubmitOptions
+from ._dask_protocol import default_dask_client, is_dask_client
 from ._errors import check, taken, tell_part
+from ._lifetime import as_persisted
 from ._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
@@ -24,9 +27,9 @@ class Options:
     Parameters
     ----------
     scheduler : str or callable, optional
-        "threads", "processes", "sync" or another of their names, a client of a cluster, or one of the package's `get`
-        functions. Default: `get`, then the configured "scheduler", then the library's default: the newest client, else
-        threads.
+        "threads", "processes", "sync" or another of their names, a client of cdask's or Dask's, or one of the package's
+        `get` functions. Default: `get`, then the configured "scheduler", then cdask's newest client, then Dask's default
+        client, else threads.
     get : callable, optional
         An older way to choose the scheduler: `cdask.threaded.get`, `cdask.multiprocessing.get`, `cdask.get_sync`.
     num_workers : int, optional
@@ -47,6 +50,9 @@ class Options:
                 raise TypeError(f"compute() got an unexpected keyword argument {name!r}")
         chosen = chosen_scheduler(scheduler, get)
         self.name, self.client, self.submit = scheduler_name(chosen), client_of(chosen), SubmitOptions(**wishes)
+        self.dask_client = None
+        if is_dask_client(self.client):
+            self.dask_client, self.client = self.client, None
         self.cancel = ctypes.c_int(0)
         self.error = _abi.dk_error()
         self.filled = _abi.dk_compute_options(error=ctypes.pointer(self.error))
@@ -128,7 +134,18 @@ def chosen_scheduler(scheduler=None, get=None):
     for chosen in (scheduler, get, config.get("scheduler", None)):
         if chosen is not None:
             return chosen
-    return open_current_client()
+    return open_current_client() or fallback_client()
+
+
+def fallback_client():
+    """Dask's default client, unless the library has a default client of its own."""
+    client = default_dask_client()
+    return None if client is None or has_default_client() else client
+
+
+def has_default_client():
+    opened = sys.modules.get("cdask.distributed.opened")
+    return any(client._is_default for client in list(getattr(opened, "open_clients", ())))
 
 
 def open_current_client():
@@ -140,7 +157,7 @@ def open_current_client():
 def client_of(chosen):
     """The client that the user has chosen, directly or through its method `get`; or None."""
     if isinstance(chosen, str) and chosen.lower() == "distributed":
-        return open_current_client()
+        return open_current_client() or fallback_client()
     client = getattr(chosen, "__self__", chosen)
     return client if hasattr(client, "scheduler_info") else None
 
@@ -183,7 +200,13 @@ def persist(lazies, **options):
     kept = (_abi.dk_frame * len(lazies))()
     with Told():
         _run(_abi.dk_persist, lazies, options, kept)
-        return [lazy._kept(frame) for lazy, frame in zip(lazies, kept)]
+        return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
+
+
+def computed_values(lazies, options):
+    """Computes lazy objects into the library's values, whose references belong to the caller."""
+    with Told():
+        return _results(lazies, options)
 
 
 def _results(lazies, options):
@@ -270,6 +293,8 @@ def perform(options, function, *arguments):
     """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it."""
     _context.settle_memory()
     _context.settle_optimizer()
+    if options.dask_client is not None:
+        return _perform_on_dask(options, function, arguments)
     if options.is_processes:
         _exceptions.open_crossing()
 
@@ -288,4 +313,13 @@ def perform(options, function, *arguments):
             status = _signals.aside(called, options.cancel, lambda: not runs_callables())
         else:
             status = _signals.watched(called, options.cancel)
+    options.fail(status)
+
+
+def _perform_on_dask(options, function, arguments):
+    """Dask's client waits in Python, which handles signals itself."""
+    from ._to_dask import on_client
+    get = on_client(options.filled, options.dask_client, options.submit.wished, persists=function is _abi.dk_persist)
+    status = function(*arguments)
+    get.check()
     options.fail(status)

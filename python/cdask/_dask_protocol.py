@@ -1,18 +1,13 @@
-"""Lazy objects of cdask and of Dask in one program. Dask is imported only after the program has imported it."""
+"""Dask's collection protocol for cdask's lazy objects. Dask is imported only after the program has imported it."""
 from __future__ import annotations
 
-import ctypes
 import functools
 import operator
-import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping
 from typing import Any
 
-from . import _abi, _errors
-
-DASK_SCHEDULERS = ("threads", "threading", "processes", "multiprocessing", "sync", "synchronous", "single-threaded")
-SALT = os.urandom(8).hex()  # delayed calls are numbered in each process, and processes may share a cluster of Dask's
+from . import _abi, _context, _forked, _pickling, _values
 
 
 def is_dask_collection(thing: Any) -> bool:
@@ -22,87 +17,114 @@ def is_dask_collection(thing: Any) -> bool:
     return "dask" in sys.modules and sys.modules["dask"].is_dask_collection(thing)
 
 
-def run_in_dask(verb: str, collections: Sequence[Any], options: dict[str, Any]) -> Sequence[Any]:
-    """dask.compute() or dask.persist() of Dask's collections, with those of cdask's `options` that Dask understands."""
-    passed = {name: options[name] for name in ("num_workers", "optimize_graph") if options.get(name) is not None}
-    if isinstance(options.get("scheduler"), str) and options["scheduler"].lower() in DASK_SCHEDULERS:
-        passed["scheduler"] = options["scheduler"].lower()
-    # One call for each class: Dask refuses some mixtures, and returns the results of others in the wrong order.
-    results: dict[int, Any] = {}
-    for kind in dict.fromkeys(map(type, collections)):
-        alike = [one for one in collections if type(one) is kind]
-        results.update(zip(map(id, alike), getattr(sys.modules["dask"], verb)(*alike, **passed), strict=True))
-    return [results[id(one)] for one in collections]
+def is_dask_future(thing: Any) -> bool:
+    kind: Any = getattr(sys.modules.get("distributed"), "Future", None)
+    return type(thing) is kind and thing.client is not None
 
 
-def key_of(frame: Any) -> str:
-    """The key of the task that gives the result of an expression. Equal work has equal keys, and other work has others."""
-    graph, task, key = _abi.graph_p(), (_abi.dk_task_id * 1)(), ctypes.create_string_buffer(_abi.DK_ERROR_KEY_MAX)
-    _errors.call(_abi.dk_frame_graph, (_abi.dk_frame * 1)(frame), 1, ctypes.byref(graph), task)
-    _abi.dk_graph_key_text(graph, task[0], key)
-    _abi.dk_graph_free(graph)
-    return key.value.decode(errors="replace")
+def is_dask_client(thing: Any) -> bool:
+    return isinstance(thing, getattr(sys.modules.get("distributed"), "Client", ()))
 
 
-class ComputeInDask:
-    """A cdask task that computes a collection of Dask's."""
-
-    __name__ = "dask-compute"
-
-    def __init__(self, collection: Any) -> None:
-        self.collection = collection
-
-    def __call__(self) -> Any:
-        return self.collection.compute()
-
-
-class ComputeInCdask:
-    """A Dask task that computes a lazy object of cdask's. Other processes get the result, as expressions cannot be pickled."""
-
-    def __init__(self, lazy: Any) -> None:
-        self.lazy = lazy
-
-    @functools.cached_property
-    def result(self) -> Any:
-        return self.lazy.compute()
-
-    def __call__(self) -> Any:
-        return self.result
-
-    def __reduce__(self) -> Any:
-        return functools.partial, (operator.getitem, [self.result], 0)
-
-    def __dask_tokenize__(self) -> Any:
-        return self.lazy.__dask_keys__()
+def default_dask_client() -> Any:
+    """The open client of Dask's that computations use by default, or None."""
+    find = getattr(sys.modules.get("distributed"), "default_client", None)
+    if find is None or _forked.is_forked():
+        return None
+    try:
+        client = find()
+    except ValueError:
+        return None
+    return None if hasattr(type(client), "cdask_client") or client.asynchronous else client
 
 
 class DaskCollection:
-    """Dask's collection protocol for cdask's lazy objects: each is a graph of one task."""
+    """The keys of a dataframe are its partitions, whose results are tables of the library."""
 
     __slots__ = ()
     _frame: Any
+    _handle: Any
+
+    def _dask_graph(self) -> Any:
+        """Dask asks for the graph and its keys many times, and they must fit each other."""
+        frame, handle = self._frame, self._handle
+        if handle.dask_graph is None:
+            from ._to_dask import partition_graph
+            handle.dask_graph = partition_graph(frame, self._planned_for())
+        return handle.dask_graph
+
+    def _planned_for(self) -> Any:
+        """The client whose workers' memory the plan should fit, or None."""
+        return getattr(sys.modules.get("cdask.distributed.for_dask"), "newest_default", lambda: None)() or default_dask_client()
+
+    def __dask_graph__(self) -> Mapping[Any, Any]:
+        return self._dask_graph().layers
+
+    def __dask_keys__(self) -> list[Any]:
+        return list(self._dask_graph().keys)
+
+    def __dask_layers__(self) -> list[str]:
+        graph = self._dask_graph()
+        return list(map(str, graph.keys)) if graph.annotations else list(graph.layers.layers)
 
     def __dask_tokenize__(self) -> Any:
-        return self.__dask_keys__()[0]
+        return self.__class__.__name__, self.__dask_keys__()
 
-    def __dask_keys__(self) -> list[str]:
-        return [f"cdask-{type(self).__name__}-{key_of(self._frame)}-{SALT}"]
-
-    def __dask_graph__(self) -> dict[str, Any]:
-        return {self.__dask_keys__()[0]: (ComputeInCdask(self),)}
-
-    def __dask_optimize__(self, graph: Any, keys: Any, **options: Any) -> Any:
-        """Not static: Dask moves collections with an equal optimizer next to each other, and their results with them."""
-        return graph
+    @property
+    def __dask_optimize__(self) -> Any:
+        """Always another object: Dask moves collections with an equal optimizer next to each other, and their results too."""
+        from dask.base import dont_optimize
+        return functools.partial(dont_optimize)
 
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
-        return operator.itemgetter(0), ()
+        from ._schema import Schema
+        from ._to_dask import finisher
+        return finisher(_pickling.pickled(Schema(self))), ()
 
-    def __dask_postpersist__(self) -> Any:
-        raise TypeError(f"Dask cannot persist or optimize a {type(self).__name__} of cdask: use cdask.persist(), or its method "
-                        "persist()")
+    def __dask_postpersist__(self) -> tuple[Any, tuple]:
+        return self._of_dask_results, ()
+
+    def _of_dask_results(self, graph: Mapping[Any, Any], rename: Any = None) -> Any:
+        """This object with results or futures for its keys. dask.optimize() passes tasks, which change nothing."""
+        from dask._task_spec import GraphNode
+
+        from ._native_value import value_of
+        from ._to_dask import FutureRef
+        if rename:
+            raise TypeError(f"Dask cannot clone or bind a {type(self).__name__} of cdask: pass it to dask.delayed() first")
+        results = [graph.get(key) for key in self.__dask_keys__()]
+        if any(key not in graph or isinstance(graph[key], GraphNode) for key in self.__dask_keys__()):
+            return self
+        values = [one.future._kept_value() if isinstance(one, FutureRef) else value_of(one) for one in results]
+        try:
+            return self._of_values_kept(values, results)
+        finally:
+            _values.drop(values)
+
+    def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
+        from ._schema import Schema
+        return Schema(self).of(values)
 
     @property
     def __dask_scheduler__(self) -> Any:
         from dask.threaded import get
         return get
+
+
+class DaskDelayed(DaskCollection):
+    """The one key of a delayed call is its result."""
+
+    __slots__ = ()
+    _kept: Any
+
+    def _planned_for(self) -> Any:
+        """Programs make delayed calls by the thousand, and each question to a scheduler takes milliseconds."""
+        return None
+
+    def __dask_postcompute__(self) -> tuple[Any, tuple]:
+        return operator.itemgetter(0), ()
+
+    def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
+        from dask._task_spec import TaskRef
+        function = b"cluster.result" if isinstance(results[0], TaskRef) else b"frame.value"
+        return self._kept(_abi.dk_delayed(_context.current(), function, (_abi.dk_value * 1)(_abi.dk_value_ref(values[0])), 1))

@@ -10,7 +10,7 @@ class Handle:
     Errors: raises the error that the frame carries, if it could not be built.
     """
 
-    __slots__ = ("frame", "names")
+    __slots__ = ("frame", "names", "dask_graph", "is_persisted")
 
     def __init__(self, frame):
         try:
@@ -24,10 +24,18 @@ class Handle:
             raise problem
         self.frame = frame
         self.names = None  # of the columns, once somebody has asked for them
+        self.dask_graph = None  # once Dask has asked for it
+        self.is_persisted = False  # itself, and not only what it is made of
 
     def __del__(self, is_open=_context.is_open, forget=_abi.dk_forget):
         if hasattr(self, "frame") and is_open():
             forget(self.frame)
+
+
+def as_persisted(lazy):
+    """Marks a lazy object whose partitions are results as they are."""
+    lazy._handle.is_persisted = True
+    return lazy
 
 
 class Lazy:

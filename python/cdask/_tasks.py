@@ -89,6 +89,7 @@ def filled(thing, results):
 
 # Running
 
+_CONVERSIONS = _values.python_of, _values.value_of  # of the arguments and the result of a Call
 _here = threading.local()  # .task: the dk_task that runs in this thread
 
 
@@ -107,19 +108,39 @@ def running():
     task = getattr(_here, "task", None)
     worker = task and _abi.dk_task_worker(task)
     if not worker:
-        return None
+        return _dasks_host()
     return Host(worker.decode(), _abi.dk_task_worker_name(task).decode(), _abi.dk_task_worker_nthreads(task),
                 os.fsdecode(_abi.dk_task_folder(task)), _abi.dk_task_scheduler(task).decode())
 
 
+def _dasks_host():
+    """The same on a worker of Dask's, whose threads know it."""
+    state = getattr(sys.modules.get("distributed.utils"), "thread_state", None)
+    worker = getattr(state, "execution_state", {}).get("worker")
+    return worker and Host(worker.address, str(worker.name), worker.state.nthreads, worker.local_directory,
+                           worker.scheduler.address)
+
+
+def _task_of_worker():
+    """The task that holds the calling thread's slot on a worker of cdask's, or None. A task of Dask's may wrap the library's."""
+    tasks = getattr(_here, "task", None), getattr(_here, "wrapper", None)
+    return next((task for task in tasks if task and _abi.dk_task_worker(task)), None)
+
+
 def secede():
     """Frees the slot of the calling task on its worker."""
-    _abi.dk_task_secede(_here.task)
+    if task := _task_of_worker():
+        _abi.dk_task_secede(task)
+    else:
+        sys.modules["distributed"].secede()
 
 
 def rejoin():
     """Waits for a free slot again."""
-    _abi.dk_task_rejoin(_here.task)
+    if task := _task_of_worker():
+        _abi.dk_task_rejoin(task)
+    else:
+        sys.modules["distributed"].rejoin()
 
 
 class Reschedule(Exception):
@@ -161,9 +182,10 @@ def _run_here(task, args, nargs, result, error):
             answer = _values.object_of(args[nargs - 1]).run([_values.python_of(args[i]) for i in range(nargs - 1)])
             result[0] = _values.partition_value(answer)
         else:
-            results = [_values.python_of(args[i]) for i in range(1, nargs)]
-            answer = _values.object_of(args[0]).run(results)
-            result[0] = _values.value_of(_awaited(answer) if _abi.dk_task_worker(task) else answer)
+            call = _values.object_of(args[0])
+            object_of, value_of = getattr(call, "conversions", _CONVERSIONS)
+            answer = call.run([object_of(args[i]) for i in range(1, nargs)])
+            result[0] = value_of(_awaited(answer) if _abi.dk_task_worker(task) else answer)
         return _abi.DK_OK
     except BaseException as problem:  # every exception has to reach the caller
         if isinstance(problem, Reschedule):
@@ -183,6 +205,7 @@ def _for_others(work):
     @_abi.dk_function
     def run(task, args, nargs, result, error):
         outer, _here.task = getattr(_here, "task", None), task
+        _here.wrapper = task
         try:
             result[0] = _values.value_of(work(*(_values.python_of(args[i]) for i in range(nargs))))
             return _abi.DK_OK
@@ -197,7 +220,7 @@ def _for_others(work):
                 _abi.dk_task_reschedule(task)
             return _exceptions.send(task, problem, error, side.pickled_error)
         finally:
-            _here.task = outer
+            _here.task, _here.wrapper = outer, None
             _forked.flush()
     return run
 

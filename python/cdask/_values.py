@@ -69,7 +69,7 @@ class Unreadable:
 @FIELDS["nbytes"]
 def _nbytes(address):
     try:
-        return nbytes(object_at(address))
+        return int(sizeof(object_at(address)))
     except Exception:
         return 0
 
@@ -165,8 +165,11 @@ def nbytes(thing):
     if type(thing) in (list, tuple, set, frozenset, dict) and thing:
         parts = list(itertools.islice(thing, SAMPLE))
         parts += [thing[part] for part in parts] if type(thing) is dict else []
-        size += sum(map(nbytes, parts)) * len(thing) // min(len(thing), SAMPLE)
+        size += sum(map(sizeof, parts)) * len(thing) // min(len(thing), SAMPLE)
     return size
+
+
+sizeof = functools.singledispatch(nbytes)  # programs register their classes through cdask.sizeof
 
 
 def _address(thing):

@@ -6,7 +6,7 @@ import operator
 
 from . import _abi, _compute, _context, _tasks, _values
 from ._annotations import annotations_of_call
-from ._dask_protocol import ComputeInDask, DaskCollection, is_dask_collection
+from ._dask_protocol import DaskDelayed, is_dask_collection, is_dask_future
 from ._lifetime import Lazy
 from ._tasks import Apply, Call, Slot
 
@@ -65,12 +65,15 @@ def is_collection(thing):
 
 def is_lazy(thing):
     """Whether `thing` is lazy. Futures and Dask's collections count, because as arguments they stand for their results."""
-    return hasattr(type(thing), "_as_lazy") or is_dask_collection(thing)
+    return hasattr(type(thing), "_as_lazy") or is_dask_collection(thing) or is_dask_future(thing)
 
 
 def as_lazy(thing):
     """The lazy object of cdask that stands for `thing` among the arguments of a call."""
-    return make(ComputeInDask(thing), ()) if is_dask_collection(thing) else thing._as_lazy()
+    if hasattr(type(thing), "_as_lazy"):
+        return thing._as_lazy()
+    from ._from_dask import argument_of, lazy_of_future
+    return lazy_of_future(thing) if is_dask_future(thing) else argument_of(thing)
 
 
 PLAIN = {int, float, str, bytes, bool, type(None)}
@@ -140,7 +143,7 @@ def _slot(arg, lazies):
     return Slot(len(lazies) - 1)
 
 
-class Delayed(DaskCollection, Lazy):
+class Delayed(DaskDelayed, Lazy):
     """The result of a call that has not been run yet.
 
     Operators, attributes, items and method calls give further Delayed objects. A Delayed has no truth value, and can be
@@ -253,6 +256,12 @@ def _apply(function, args, kwargs):
     return function(*args, **kwargs)
 
 
+def _made_of(lazy):
+    """The call behind a function or an attribute, which is made when its frame is first needed."""
+    _ = lazy._frame
+    return lazy._made
+
+
 class DelayedFunction(Delayed):
     """A function whose calls are lazy. If it is computed itself, the result is the function."""
 
@@ -269,6 +278,9 @@ class DelayedFunction(Delayed):
         if self._made is None:
             self._made = make(_identity, (self._function,), name=self._label)
         return self._made._frame
+
+    def _dask_graph(self):
+        return _made_of(self)._dask_graph()
 
     def __call__(self, *args, dask_key_name=None, pure=None, **kwargs):
         return make(self._function, args, kwargs, dask_key_name or self._name, self._call_nout,
@@ -301,6 +313,9 @@ class DelayedAttribute(Delayed):
         if self._made is None:
             self._made = make(getattr, (self._owner, self._attribute), name=self._label)
         return self._made._frame
+
+    def _dask_graph(self):
+        return _made_of(self)._dask_graph()
 
     def __call__(self, *args, **kwargs):
         return make(_call_method, (self._owner, self._attribute, args, kwargs),

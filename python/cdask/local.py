@@ -9,14 +9,26 @@ stands for itself.
 """
 import ctypes
 import operator
+import sys
 
 from . import _abi, _compute, _context, _tasks, _values
 from ._errors import call, check
 from .delayed import _identity
 
 
+def is_dask_graph(dsk):
+    """Whether it is an expression or a HighLevelGraph of Dask's, or a dict with its Task objects."""
+    spec = sys.modules.get("dask._task_spec")
+    if spec is None or not isinstance(dsk, dict):
+        return spec is not None and (hasattr(dsk, "__dask_graph__") or hasattr(dsk, "layers"))
+    return any(isinstance(task, (spec.GraphNode, spec.TaskRef)) for task in dsk.values())
+
+
 def _getter(name, title):
     def get(dsk, keys, num_workers=None, **unknown):
+        if is_dask_graph(dsk):
+            from . import _from_dask
+            return _from_dask.get(dsk, keys, **unknown, scheduler=name, **({"num_workers": num_workers} if num_workers else {}))
         return _run(dsk, keys, _compute.Options(name, num_workers=num_workers, **unknown))
     get.__name__ = get.__qualname__ = title
     get.__doc__ = f"""Runs a graph under the scheduler "{name}".
@@ -24,13 +36,14 @@ def _getter(name, title):
     Parameters
     ----------
     dsk : dict
-        The graph. The documentation of :mod:`cdask.local` describes its form.
+        The graph. The documentation of :mod:`cdask.local` describes its form. It may also be a graph or an expression of
+        Dask's, so this function can be Dask's `scheduler`.
     keys : key or list of keys, also nested
         The keys whose results are wanted.
     num_workers : int, optional
         Number of threads or processes. Default: the CPUs that this process may use.
     **unknown
-        Other options are refused.
+        Other options are refused, unless the graph is Dask's.
 
     Returns
     -------

@@ -51,7 +51,7 @@ def test_harmless_values_are_taken(plain, options):
 
 
 @pytest.mark.parametrize(("options", "advice"), [
-    ({"nrows": 1}, "head"), ({"chunksize": 10}, "blocksize"), ({"converters": {"id": str}}, "map_partitions")])
+    ({"nrows": 1}, "head"), ({"chunksize": 10}, "blocksize")])
 def test_other_values_get_advice(plain, options, advice):
     """An option that is not supported says what to do instead."""
     with pytest.raises(ValueError, match=advice):

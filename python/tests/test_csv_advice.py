@@ -169,15 +169,6 @@ def test_numbers_beyond_int64(tmp_path: Path, options: dict[str, Any]) -> None:
     assert table(dd.read_csv(path, dtype={"a": "uint64"})) == [["a"], [1], [2**64 - 1]]
 
 
-def test_converters_get_the_text(tmp_path: Path) -> None:
-    """By the time of map_partitions leading zeros would be lost."""
-    path = write(tmp_path / "a.csv", "zip\n01067\n")
-    with pytest.raises(ValueError, match="dtype={name: str}.*map_partitions"):
-        dd.read_csv(path, converters={"zip": "D-{}".format})
-    texts = dd.read_csv(path, dtype={"zip": str})
-    assert table(texts.map_partitions(lambda part: part.map("D-{}".format))) == [["zip"], ["D-01067"]]
-
-
 def test_a_wrong_byte_in_the_header(tmp_path: Path) -> None:
     """The number of the field does not look like a name."""
     path = tmp_path / "a.csv"

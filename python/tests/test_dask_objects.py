@@ -7,7 +7,6 @@ import dask
 import dask.array as da
 import dask.bag
 import pandas as pd
-import pytest
 
 import cdask
 import cdask.dataframe as dd
@@ -41,13 +40,25 @@ def test_dask_computes_cdasks_objects():
     assert (got[0].a.tolist(), got[1][0].a.tolist(), got[1][1], *got[2:]) == ([1, 2], [3, 4], 3, 3, 2, abs)
     assert dask.delayed(lambda x, y: len(x) + y)(one, number).compute() == 5
     assert [x.tolist() for x in dask.compute(one.a.to_dask_array(), other.a.to_dask_array())] == [[1, 2], [3, 4]]
-    with pytest.raises(TypeError, match=r"use cdask\.persist"):
-        dask.persist(one)
 
 
-def test_other_processes_get_the_result():
-    [(task,)] = rows(1, 2).a.sum().__dask_graph__().values()
-    assert b"cdask" not in pickle.dumps(task) and pickle.loads(pickle.dumps(task))() == 3
+def test_dask_persists_cdasks_objects():
+    calls = []
+    frame = rows(1, 2).map_partitions(lambda part: calls.append(1) or part, meta={"a": "int64"})
+    kept, number = dask.persist(frame, cdask.delayed(lambda: calls.append(1) or 5)())
+    assert len(calls) == 3
+    assert (type(kept), kept.npartitions, kept.a.sum().compute(), number.compute()) == (dd.DataFrame, 2, 3, 5)
+    assert len(calls) == 3
+
+
+def test_graphs_can_be_unpickled_without_cdask():
+    """A scheduler of Dask's unpickles them."""
+    total = rows(1, 2).a.sum()
+    data = pickle.dumps((total.__dask_graph__(), total.__dask_postcompute__()))
+    program = "import pickle, sys; sys.modules['cdask'] = None; pickle.load(sys.stdin.buffer)"
+    subprocess.run([sys.executable, "-c", program], input=data, check=True)
+    graph, (finish, _) = pickle.loads(data)
+    assert finish(dask.get(graph, total.__dask_keys__())) == 3
 
 
 def test_client():

@@ -6,7 +6,8 @@ import re
 import pytest
 
 MODULES = ["cdask", "cdask.config", "cdask.dataframe", "cdask.diagnostics", "cdask.distributed", "cdask.local",
-           "cdask.multiprocessing", "cdask.threaded"]
+           "cdask.multiprocessing", "cdask.threaded", "cdask.base", "cdask.datasets", "cdask.dataframe.demo",
+           "cdask.sizeof", "cdask.utils"]
 SECTIONS = ["Parameters", "Returns", "Raises", "Attributes", "Notes", "Examples"]
 GIVE_NOTHING = ("register", "unregister", "Profiler.clear", "refresh", "GroupBy.compute", "Plugin.setup", "Plugin.teardown")
 

@@ -63,8 +63,8 @@ def test_groups_for_which_apply_gives_none(function, meta, npartitions):
 def test_errors_name_lazy_objects_of_dask():
     theirs = pytest.importorskip("dask.dataframe").from_pandas(TABLE, 2)
     ours = dd.from_pandas(TABLE, 2)
-    for call in (lambda: dd.concat([ours, theirs]), lambda: ours.merge(theirs), lambda: ours.x + theirs.x.sum(),
-                 lambda: ours.x > theirs.x, lambda: dd.from_map(lambda _: theirs, [0], meta=TABLE[:0]).compute()):
+    for call in (lambda: ours.x + theirs.x.sum(), lambda: ours.x > theirs.x,
+                 lambda: dd.from_map(lambda _: theirs, [0], meta=TABLE[:0]).compute()):
         with pytest.raises(TypeError, match=r"is Dask's, not cdask's: compute\(\) it first"):
             call()
     with pytest.raises(TypeError, match="a delayed object"):

@@ -28,7 +28,7 @@ from ._pivot import crosstab, pivot, pivot_table
 from ._reshaping import cut, get_dummies, melt, qcut
 from ._scalars import Row, Scalar
 from ._writing import to_csv, to_hdf, to_json
-from . import _earlier_calls, extensions
+from . import _earlier_calls, demo, extensions
 from .utils import assert_eq
 
 _earlier_calls.accept_earlier_calls()
@@ -36,7 +36,7 @@ _redact.guard_readers_and_writers(globals(), DataFrame, Series)
 
 __getattr__ = _absent.module_getattr(__name__, _absent.DATAFRAMES, _pandas)
 __all__ = ["Aggregation", "DataFrame", "GroupBy", "Index", "Row", "Scalar", "Series", "assert_eq", "compute", "concat",
-           "crosstab", "cut", "delayed", "from_array", "from_arrow", "from_dask_array", "from_delayed", "from_dict",
+           "crosstab", "cut", "delayed", "demo", "from_array", "from_arrow", "from_dask_array", "from_delayed", "from_dict",
            "from_map", "from_pandas", "get_dummies", "isna", "isnull", "map_overlap", "map_partitions", "melt",
            "merge", "merge_asof", "notna", "notnull", "pivot", "pivot_table", "qcut", "read_csv", "read_feather",
            "read_fwf", "read_hdf", "read_json", "read_orc", "read_parquet", "read_table", "repartition", "to_bag",

@@ -51,13 +51,14 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     TypeError
         Columns of one name have types that do not go together, such as numbers and text.
     """
+    from ._dask_collections import own_rows
     from ._frames import DataFrame, Series
     if join not in ("outer", "inner"):
         raise ValueError(f"'join' must be 'inner' or 'outer', not {join!r}")
     refuse("concat", {"sort": sort, "axis": axis}, sort=(False,), axis=(0, 1, "index", "columns"))
     if isinstance(dfs, (DataFrame, Series, pd.DataFrame, pd.Series, str)) or hasattr(dfs, "keys"):
         raise TypeError("dfs must be a list of DataFrames/Series objects")
-    given = [one for one in dfs if one is not None]
+    given = [own_rows(one) for one in dfs if one is not None]
     if not given:
         raise ValueError("No objects to concatenate")
     for one in given:

@@ -12,6 +12,7 @@ from .._sizes import parse_bytes
 from .._warnings import Told, advise
 from ._arguments import name_list
 from ._csv_categories import types_of_cells, with_given_categories
+from ._csv_converters import as_written, converted
 from ._csv_dates import index_as_dates, set_dates
 from ._csv_dialect import set_dialect, set_lines
 from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable
@@ -129,6 +130,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
              date_format: Any = None, dayfirst: bool = False,
              encoding: str | None = None, encoding_errors: str | None = "strict",
              compression: str | Mapping[str, Any] | None = "infer",
+             converters: Mapping[Any, Callable[[str], Any]] | None = None,
              **others: Any) -> DataFrame:
     r"""Reads CSV files into a lazy dataframe. Only samples of the files are read now.
 
@@ -227,6 +229,9 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     compression : "infer", "gzip", "bz2", "xz", "zip", "zstd", "lz4", None or dict
         How the files are compressed, or a dict with this as its "method". "infer": as their first bytes say. None: not
         at all. A zip archive holds one file.
+    converters : dict of column name or position to callable, optional
+        Functions that get each cell of a column as it is written, also an empty one. Their results for the first rows, which are
+        read now, give the column's type.
     **others
         The other options of pandas and Dask are taken if their value asks for what happens anyway, such as
         ``engine="c"``. Else the error says what to do instead.
@@ -280,7 +285,11 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     usecols = None if usecols is None else _labels.listed(usecols)
     keys = Keys(options.no_header, None if names is None else list(names), usecols, lambda: header_of_files.names)
     dtype = keys.of_fields(dtype)
-    for option, words_of in missing_words(keys.of_fields(na_values) if na_filter else None).items():
+    na_values = keys.of_fields(na_values) if na_filter else None
+    conversions: list[Any] = []
+    if converters:
+        dtype, na_values, conversions = as_written(options, keys.of_fields(converters), header_of_files.names, dtype, na_values)
+    for option, words_of in missing_words(na_values).items():
         setattr(options, option, words_of)
     if dtype is not None:
         types = column_types(types_of_cells(dtype))
@@ -294,6 +303,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         data = opened(urlpath, options)
     if dtype is not None:
         data = with_given_categories(with_given_types(data, dtype), dtype)
+    data = converted(data, conversions)
     labels = list(map(label, data.columns))
     if any(map(_labels.is_number, labels)):
         data.columns = labels

@@ -19,8 +19,6 @@ OPTIONS = {
     "float_precision": Option((None, "high", "round_trip"), "numbers are always read exactly; leave it out"),
     "storage_options": Option((None, {}), "only files of this machine are read; leave it out"),
     "enforce": Option((False,), "a file that lacks a column of the first one is always an error; leave it out"),
-    "converters": Option((None, {}), "read these columns as they are written, by dtype={name: str}, which keeps leading "
-                                     f"zeros, and convert them then: {FUNCTION}"),
     "skipfooter": Option((0,), "skiprows takes a list of the numbers of lines, from 0"),
     "nrows": Option((None,), "read_csv(...).head(n) reads only what the first n rows need"),
     "iterator": Option((False,), f"a dataframe is read in partitions of blocksize bytes; {FUNCTION}"),

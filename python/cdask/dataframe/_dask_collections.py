@@ -3,15 +3,16 @@ round."""
 from __future__ import annotations
 
 import importlib
-import threading
 from collections.abc import Callable, Sequence
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _tasks
-from ._meta import is_near
+from .. import _abi, _pickling, _tasks
+from .._dask_protocol import is_dask_collection
+from .._dask_settings import TASK_SHUFFLES
+from .._schema import Schema
 
 
 def package(name: str) -> Any:
@@ -32,65 +33,25 @@ def is_array(thing: Any) -> bool:
     return bool(getattr(thing, "ndim", 0)) and hasattr(thing, "shape") and hasattr(thing, "dtype") and not is_of_pandas
 
 
-class Source:
-    """Lazy rows whose partitions are asked for one by one, by any thread. Where a partition needs all others, as behind a sort,
-    all are computed by the first who asks."""
+def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tuple[Any, str]:
+    """A graph of Dask's with what `function` makes of each partition, under the keys (name, number, *tail); and that name."""
+    from dask._task_spec import TaskRef
+    from dask.base import tokenize
+    from dask.highlevelgraph import HighLevelGraph
 
-    def __init__(self, rows: Any) -> None:
-        self.rows, self.is_ready, self.lock = rows, is_near(rows), threading.Lock()
-        self.token = rows.__dask_tokenize__()
-
-    def partition(self, number: int) -> Any:
-        with self.lock:
-            if not self.is_ready:
-                self.rows, self.is_ready = self.rows.persist(), True
-        return self.rows.partitions[number].compute(scheduler="sync")
-
-
-class Part:
-    """A partition as an argument of Dask's tasks. Other processes get its values."""
-
-    def __init__(self, source: Source, number: int) -> None:
-        self.source, self.number = source, number
-        self.token = source.token, number
-
-    def computed(self) -> Any:
-        return self.source.partition(self.number)
-
-    def __reduce__(self) -> Any:
-        return Values, (self.computed(),)
-
-    def __dask_tokenize__(self) -> Any:
-        return self.token
-
-
-class Values:
-    """A partition that was computed in another process."""
-
-    def __init__(self, values: Any) -> None:
-        self.values = values
-
-    def computed(self) -> Any:
-        return self.values
-
-
-def block_of(part: Part, function: Callable, *args: Any) -> Any:
-    return function(part.computed(), *args)
-
-
-def blocks_of(rows: Any, function: Callable, *args: Any) -> list[Any]:
-    """Delayed objects of Dask with what `function` makes of each partition."""
-    from dask import delayed
-    source = Source(rows)
-    return [delayed(block_of, pure=True)(Part(source, i), function, *args) for i in range(rows.npartitions)]
+    from .._to_dask import entered
+    schema, convert = _pickling.pickled(Schema(rows, of_one_partition=True)), _pickling.pickled((function, args))
+    name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
+    tasks = [entered((name, i, *tail), "convert", schema, convert, TaskRef(key)) for i, key in enumerate(rows.__dask_keys__())]
+    graph = rows.__dask_graph__()
+    layers = {**graph.layers, name: {task.key: task for task in tasks}}
+    return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name
 
 
 def array_of(rows: Any, function: Callable, *args: Any, lengths: Any = None, meta: Any = None) -> Any:
     """An array of Dask: what `function` makes of the partitions, one below the other. `lengths` is how many rows they have, or
     True: they are counted now.   Errors: ValueError."""
     import dask.array as da
-    from dask.base import tokenize
-    from dask.highlevelgraph import HighLevelGraph
     if lengths is True:
         lengths = rows.map_partitions(len, meta=pd.Series(dtype="int64")).compute().tolist()
     if not isinstance(lengths, (list, tuple, type(None))):
@@ -101,9 +62,7 @@ def array_of(rows: Any, function: Callable, *args: Any, lengths: Any = None, met
     example = function(rows._example(), *args)[:0] if meta is None else meta
     example = example.view(np.ndarray) if isinstance(example, np.ndarray) else example  # as joined results are
     sizes: Sequence[Any] = [np.nan] * rows.npartitions if lengths is None else lengths
-    blocks, others = blocks_of(rows, function, *args), (0,) * (example.ndim - 1)
-    name = f"{_tasks.name_of(function)}-{tokenize([block.key for block in blocks])}"
-    graph = HighLevelGraph.from_collections(name, {(name, i, *others): block.key for i, block in enumerate(blocks)}, blocks)
+    graph, name = blocks_of(rows, function, *args, tail=(0,) * (example.ndim - 1))
     return da.Array(graph, name, (tuple(sizes), *((size,) for size in example.shape[1:])), meta=example)
 
 
@@ -154,7 +113,8 @@ def to_bag(df: Any, index: bool = False, format: str = "tuple") -> Any:
     bags = package("bag")
     if bags is None:
         raise ImportError("to_bag() makes a bag of Dask: pip install dask")
-    return bags.from_delayed(blocks_of(df, unchanged) if format == "frame" else blocks_of(df, items_of, index, format))
+    graph, name = blocks_of(df, unchanged) if format == "frame" else blocks_of(df, items_of, index, format)
+    return bags.Bag(graph, name, df.npartitions)
 
 
 def unchanged(part: Any) -> Any:
@@ -194,3 +154,25 @@ def beside(rows: Any, array: Any) -> Any:
     call = _tasks.Call(Beside(), (_tasks.Slot(0), _tasks.Slot(1)), {}, True)
     meta = blocks._example().set_axis(labels._example().index)
     return labels._mapped(call, _tasks.register(Beside()), meta, _abi.dk_map_rows, [blocks])
+
+
+def own_rows(thing: Any) -> Any:
+    """A dataframe or series of Dask's as one of cdask's, without computing it; anything else as it is."""
+    if not (is_dask_collection(thing) and isinstance(getattr(thing, "_meta", None), (pd.DataFrame, pd.Series))):
+        return thing
+    import dask
+
+    from ._mapped import from_delayed
+    with dask.config.set(TASK_SHUFFLES):
+        optimized = thing.optimize()
+        return from_delayed(optimized.to_delayed(), meta=thing._meta, divisions=optimized.divisions, prefix="from-dask")
+
+
+def dask_rows(rows: Any) -> Any:
+    """The reverse: a dataframe or series of Dask's with the same partitions.   Errors: ImportError."""
+    frames = package("dataframe")
+    if frames is None:
+        raise ImportError("to_dask() makes a dataframe of Dask: pip install 'cdask[dask]'")
+    graph, name = blocks_of(rows, unchanged)
+    meta = frames.utils.clear_known_categories(rows._meta) if hasattr(rows._meta, "index") else rows._meta
+    return frames.from_graph(dict(graph), meta, rows.divisions, [(name, i) for i in range(rows.npartitions)], "from-cdask")

@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ._io import from_pandas
-from ._mapped import from_map
+from ._mapped import from_lazy_calls, from_map, result_of
 from ._outputs import Array
 
 
@@ -36,8 +36,8 @@ def part_of(array: Any, start: int, stop: int, columns: Any) -> Any:
     return rows_of(array[start:stop], start, columns)
 
 
-def block_of(array: Any, number: int, start: int, columns: Any) -> Any:
-    return rows_of(array.blocks[number].compute(scheduler="sync"), start, columns)
+def rows_of_block(block: Any, start: int, columns: Any) -> Any:
+    return rows_of(result_of(block), start, columns)
 
 
 def from_array(arr: Any, chunksize: int = 50_000, columns: Any = None, meta: Any = None) -> Any:
@@ -71,7 +71,7 @@ def from_array(arr: Any, chunksize: int = 50_000, columns: Any = None, meta: Any
 
 
 def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = None) -> Any:
-    """Makes a lazy dataframe or column of an array of Dask, which computes its blocks. Each is a partition.
+    """Makes a lazy dataframe or column of an array of Dask. Each block is a partition.
 
     Follows :func:`dask.dataframe.from_dask_array`.
 
@@ -103,7 +103,8 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
     starts = [0, *ends[:-1]]
     meta = rows_of(np.empty((0, *x.shape[1:]), x.dtype), 0, columns) if meta is None else meta
     divisions = [*starts, max(ends[-1] - 1, 0)] if is_known and all(sizes) else None
-    made = from_map(block_of, [x] * len(starts), range(len(starts)), starts, args=(columns,), meta=meta, divisions=divisions)
+    calls = [(block, start, columns) for block, start in zip(x.to_delayed().ravel(), starts)]
+    made = from_lazy_calls(rows_of_block, calls, meta, divisions, "from-dask-array")
     if index is None:
         return made
     if index.npartitions != made.npartitions:

@@ -377,7 +377,9 @@ def length_of(tolerance: Any) -> bytes:
 
 def side(what: str, data: Any) -> Any:
     """`data` as a lazy dataframe.   Errors: TypeError, ValueError."""
+    from ._dask_collections import own_rows
     from ._frames import DataFrame, Series
+    data = own_rows(data)
     if not isinstance(data, (DataFrame, Series, pd.DataFrame, pd.Series)):
         refuse_lazy(data, "merge()")
         raise TypeError(f"merge(): {what} is a {type(data).__name__}: only DataFrames and Series can be joined")

@@ -14,6 +14,7 @@ from .._dask_protocol import is_dask_collection
 from ..delayed import Delayed, collect, delayed
 from ._carried_labels import plain_labels
 from ._collections import Collection
+from ._from_futures import are_on_cluster, from_futures
 from ._meta import as_described, example_index, has_index
 from ._nullable import as_for_user
 from ._typed import Typed
@@ -107,8 +108,8 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
     Parameters
     ----------
-    dfs : Delayed or list of Delayed
-        They are computed to pandas objects.
+    dfs : Delayed, Future, or a list of them
+        They are computed to pandas objects. If they need results on a cluster, they start now, and their results stay there.
     meta : DataFrame or Series, optional
         An example of the results. Default: the first one is computed now.
     divisions : list, optional
@@ -122,7 +123,16 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
     -------
     DataFrame or Series
     """
-    return from_map(result_of, [dfs] if is_delayed(dfs) else list(dfs), meta=meta, divisions=divisions, label=prefix)
+    items = [dfs] if is_delayed(dfs) or hasattr(dfs, "add_done_callback") else dfs
+    return from_lazy_calls(result_of, [(item,) for item in items], meta, divisions, prefix)
+
+
+def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str) -> Any:
+    """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
+    if not are_on_cluster([call[0] for call in calls]):
+        return from_calls(Made(func, calls, (), {}, label), meta, divisions)
+    made = from_futures(func, calls, meta, label)
+    return made if divisions is None or None in divisions else divided(made, divisions)
 
 
 class Overlapping(Collection):

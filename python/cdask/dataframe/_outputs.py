@@ -10,7 +10,7 @@ from ..delayed import Delayed, delayed
 from ._by_pandas import Method
 from ._collections import Collection
 from ._dask_collections import array_of as dask_array_of
-from ._dask_collections import package, records_of, to_bag, values_of
+from ._dask_collections import dask_rows, package, records_of, to_bag, values_of
 
 SERIES = "to_dict to_string to_markdown to_excel to_latex to_clipboard to_pickle"
 DATAFRAME = "to_dict to_string to_markdown to_excel to_latex to_clipboard to_pickle to_html to_xml to_stata"
@@ -94,6 +94,21 @@ class Arrays(Collection):
     def values(self) -> Array:
         """The values as an array of numpy, which is computed by compute() or when numpy needs it."""
         return array_of(self, "to_numpy")
+
+    def to_dask(self) -> Any:
+        """The same rows as a collection of Dask's, for libraries that insist on its classes. Nothing is computed.
+
+        Returns
+        -------
+        dask.dataframe.DataFrame or dask.dataframe.Series
+            It has the same partitions and divisions. Its categories are unknown.
+
+        Raises
+        ------
+        ImportError
+            Dask is not installed.
+        """
+        return dask_rows(self)
 
     def to_dask_array(self, lengths: Any = None, meta: Any = None, optimize: bool = True) -> Array:
         """The values as an array of Dask, of which each partition is a block.

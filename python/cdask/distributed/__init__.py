@@ -13,6 +13,7 @@ from builtins import TimeoutError
 from concurrent.futures import CancelledError
 
 from .. import _absent
+from .actors import Actor, ActorFuture
 from .adaptive import Adaptive
 from .cancelled import FutureCancelledError, FuturesCancelledError
 from .client import Client, Security, default_client, get_client
@@ -30,7 +31,8 @@ from .waiting import as_completed, wait
 from .worker import Reschedule, Worker, get_worker, rejoin, secede, worker_client
 
 __getattr__ = _absent.module_getattr(__name__, _absent.DISTRIBUTED)
-__all__ = ["Adaptive", "CancelledError", "Client", "Event", "Future", "FutureCancelledError", "FuturesCancelledError",
+__all__ = ["Actor", "ActorFuture", "Adaptive", "CancelledError", "Client", "Event", "Future",
+           "FutureCancelledError", "FuturesCancelledError",
            "KilledWorker", "LocalCluster", "Lock", "MultiLock", "NoValidWorkerError", "NoWorkerError", "Queue",
            "Reschedule", "Security", "Semaphore", "TimeoutError", "Variable", "Worker", "WorkerPlugin", "as_completed",
            "default_client", "fire_and_forget", "futures_of", "get_client", "get_task_stream", "get_worker",

@@ -1,10 +1,11 @@
 """Collections in pickles. Persisted ones are rebuilt from their futures by other clients of the same cluster; others take their
 values along."""
-import ctypes
-
-from .. import _abi, _arrow, _compute, _context, _values
-from .._errors import call
+from .. import _abi, _arrow, _compute, _values
+from .._dask_protocol import is_dask_client
+from .._lifetime import as_persisted
+from .._schema import description_of, frame_of
 from ..delayed import Delayed, delayed
+from .futures import Future
 from .futures_of import futures_of
 
 
@@ -20,25 +21,24 @@ def described(lazy):
     tuple
     """
     futures = futures_of(lazy)
+    is_kept = bool(futures) and getattr(getattr(lazy, "_handle", None), "is_persisted", False)
     if isinstance(lazy, Delayed):
-        return Delayed, None, None, futures if len(futures) == 1 else [lazy.compute()]
-    description, divisions = _abi.dk_value(), _abi.table_p()
-    results = futures if len(futures) == lazy.npartitions else values_of(lazy)
-    call(_abi.dk_frame_description, lazy._frame, ctypes.byref(description))
-    call(_abi.dk_frame_divisions, lazy._frame, ctypes.byref(divisions))
-    try:
-        bounds = _arrow.pandas(divisions) if divisions else None
-    finally:
-        _abi.dk_table_unref(divisions)
-    return type(lazy), _values.taken([description])[0], bounds, results
+        return Delayed, None, None, futures if is_kept else [lazy.compute(scheduler=scheduler_while_pickling())]
+    results = futures if is_kept and len(futures) == lazy.npartitions else values_of(lazy, futures[0].client if futures else "threads")
+    return type(lazy), *description_of(lazy), results
 
 
-def values_of(lazy):
+def scheduler_while_pickling():
+    """Dask's client cannot be used while it pickles a graph."""
+    return "threads" if is_dask_client(_compute.client_of(_compute.chosen_scheduler())) else None
+
+
+def values_of(lazy, scheduler):
     """The partitions of a collection, which are computed together, as Arrow's batches."""
     parts = list(lazy.partitions) if hasattr(lazy, "partitions") else [lazy]
     tables = []
     try:
-        tables += [_compute.table(part._frame) for part in _compute.persist(parts, scheduler="threads")]
+        tables += [_compute.table(part._frame, scheduler=scheduler) for part in _compute.persist(parts, scheduler=scheduler)]
         return [_arrow.batch_of(table) for table in tables]
     finally:
         for table in tables:
@@ -71,12 +71,9 @@ def adopted(kind, description, divisions, results):
         A collection of that class.
     """
     if kind is Delayed:
-        return delayed(results[0])
-    told = _values.plain(description)
-    bounds = None if divisions is None else _arrow.table(divisions)
-    values = (_abi.dk_value * len(results))(*map(value_of, results))
+        return as_persisted(delayed(results[0])) if isinstance(results[0], Future) else delayed(results[0])
+    values = list(map(value_of, results))
     try:
-        return kind(_abi.dk_adopt(_context.current(), told, bounds, values, len(values)))
+        return as_persisted(kind(frame_of(description, divisions, values)))
     finally:
-        _values.drop([told, *values])
-        _abi.dk_table_unref(bounds)
+        _values.drop(values)

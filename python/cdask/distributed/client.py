@@ -6,6 +6,7 @@ import weakref
 
 from .. import _compute, _tasks, config
 from .._waiting import seconds
+from . import for_dask
 from .absent import Absent
 from .administration import Administration
 from .callbacks import Callbacks
@@ -37,7 +38,7 @@ class Client(Connection, Submitting, Results, Administration, Publishing, Record
         Ignored; accepted for compatibility with Dask.
     timeout : number or str, optional
         Seconds in which the connection must succeed; default: 30. Until then it is tried again: a scheduler may
-        start after its clients.
+        start after its clients. It is also how long the client waits for the restart of a crashed scheduler.
     set_as_default : bool
         Whether computations that name no scheduler run on this cluster.
     scheduler_file : str, optional
@@ -125,6 +126,23 @@ class Client(Connection, Submitting, Results, Administration, Publishing, Record
             yield self
         finally:
             _compute.current_client.reset(token)
+
+    def to_dask(self):
+        """This connection as an object of Dask's class, for libraries that insist on it. Nothing is computed.
+
+        Libraries that look for Dask's default client get this object by themselves. It is closed with this client.
+
+        Returns
+        -------
+        distributed.Client
+
+        Raises
+        ------
+        ImportError
+            Dask's package `distributed` is not installed.
+        """
+        self._open()
+        return for_dask.twin_of(self)
 
     # Showing
 

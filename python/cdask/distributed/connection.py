@@ -3,8 +3,11 @@
 Source: distributed.client.Client.
 """
 import asyncio
+import concurrent.futures
 import contextlib
+import contextvars
 import ctypes
+import inspect
 import json
 import logging
 import os
@@ -13,8 +16,8 @@ import time
 
 from .. import _abi, _compute, _context, _tasks, _values, config
 from .._errors import call
-from .._waiting import waited, waited_with
-from . import said
+from .._waiting import seconds, waited, waited_with
+from . import for_dask, said
 from .answers import raised_in
 from .futures import done_soon
 from .gathering import direct_of
@@ -23,6 +26,7 @@ from .opened import by_handle, end_with_interpreter, lock, open_clients
 from .shown import dashboard_link
 
 log = logging.getLogger("distributed.client")
+_synced = contextvars.ContextVar("synced", default=None)  # the client whose sync() runs the caller
 
 
 class Security:
@@ -105,6 +109,7 @@ class Connection:
         with lock:
             open_clients.append(self)
         end_with_interpreter()
+        for_dask.announce_clients()
         for topic, handler in said.HANDLERS.items():
             self.subscribe_topic(topic, handler)
 
@@ -152,6 +157,7 @@ class Connection:
             if self in open_clients:
                 open_clients.remove(self)
         if handle and _context.is_open():
+            for_dask.withdraw(self)
             for future in list(self._futures):
                 future.release()
             self._end_watch(handle)
@@ -222,9 +228,55 @@ class Connection:
 
     # Waiting
 
-    def _do(self, work, future=None):
+    @property
+    def asynchronous(self):
+        """Whether methods that would wait return coroutines: it was opened so, or the caller runs in :meth:`sync`."""
+        return self._asynchronous or _synced.get() is self
+
+    @asynchronous.setter
+    def asynchronous(self, value):
+        self._asynchronous = value
+
+    def sync(self, func, *args, asynchronous=None, callback_timeout=None, **kwargs):
+        """Runs a coroutine function to its end. Inside it, this client is asynchronous.
+
+        Follows :meth:`dask.distributed.Client.sync`.
+
+        Parameters
+        ----------
+        func : callable
+        *args
+            Arguments of `func`.
+        asynchronous : bool, optional
+            Whether to return a coroutine instead of waiting. Default: whether the client is asynchronous.
+        callback_timeout : number or str, optional
+            Seconds to wait at most.
+        **kwargs
+            Keyword arguments of `func`.
+
+        Returns
+        -------
+        object
+        """
+        async def run():
+            token = _synced.set(self)
+            try:
+                answer = func(*args, **kwargs)
+                return await asyncio.wait_for(answer, seconds(callback_timeout)) if inspect.isawaitable(answer) else answer
+            finally:
+                _synced.reset(token)
+
+        if self.asynchronous if asynchronous is None else asynchronous:
+            return run()
+        thread = concurrent.futures.ThreadPoolExecutor(1)  # the caller's may have a loop already, as in notebooks
+        try:
+            return thread.submit(contextvars.copy_context().run, asyncio.run, run()).result()
+        finally:
+            thread.shutdown(wait=False)
+
+    def _do(self, work, future=None, asynchronous=None):
         """Returns work(). For an asynchronous client, returns a coroutine that does the work once `future` is done."""
-        if not self.asynchronous:
+        if not (asynchronous or self.asynchronous):
             return work()
 
         async def soon():
@@ -330,9 +382,12 @@ class Connection:
 
         Returns
         -------
-        {"running", "closed"}
+        {"running", "connecting", "closed"}
+            "connecting": the scheduler has crashed, and the client waits for its restart.
         """
         handle = self._handle
+        if handle and _abi.dk_client_is_reconnecting(handle):
+            return "connecting"
         return "running" if handle and _abi.dk_client_is_connected(handle) else "closed"
 
     @property

@@ -178,6 +178,12 @@ class LocalCluster:
         return Client(self, set_as_default=False, timeout=timeout)
 
     @property
+    def scheduler(self):
+        """A view of the scheduler, with `address`, `identity()` and `workers`, whose values have `pid`, `name` and `nthreads`."""
+        from .scheduler_view import SchedulerView
+        return SchedulerView(self)
+
+    @property
     def scheduler_info(self):
         """Describes the scheduler and its workers.
 

@@ -36,7 +36,7 @@ class Results:
             Whether to fetch results directly from workers instead of through the scheduler. Default: as the client was
             opened.
         asynchronous : bool, optional
-            Ignored; accepted for compatibility with Dask.
+            Whether to return a coroutine, also if the client is not asynchronous.
 
         Returns
         -------
@@ -53,7 +53,22 @@ class Results:
             raise ValueError(f"Bad value, `errors={errors}`")
         if isinstance(futures, Iterator):
             return (self.gather(one, errors, direct) for one in futures)
-        return self._do(lambda: self._gather(futures, errors, direct))
+        return self._do(lambda: self._gather(futures, errors, direct), asynchronous=asynchronous)
+
+    def futures_of(self, futures):
+        """Finds the futures inside an object, as :func:`futures_of` does.
+
+        Follows :meth:`dask.distributed.Client.futures_of`.
+
+        Parameters
+        ----------
+        futures : object
+
+        Returns
+        -------
+        list of Future
+        """
+        return futures_of(futures)
 
     def _gather(self, nested, errors, direct=None):
         futures = futures_of(nested)
@@ -90,7 +105,7 @@ class Results:
         timeout : number or str, optional
             Seconds to wait for a worker; default: 30.
         asynchronous : bool, optional
-            Ignored; accepted for compatibility with Dask.
+            Whether to return a coroutine, also if the client is not asynchronous.
 
         Returns
         -------
@@ -106,7 +121,7 @@ class Results:
         """
         if isinstance(data, Iterator):
             raise TypeError(f"scatter: make a list of this {type(data).__name__}, iterators are not scattered")
-        return self._do(lambda: self._scatter(data, workers, broadcast, hash, seconds(timeout, 30)))
+        return self._do(lambda: self._scatter(data, workers, broadcast, hash, seconds(timeout, 30)), asynchronous=asynchronous)
 
     def _scatter(self, data, workers, broadcast, hash, timeout):
         def named(thing):
@@ -154,7 +169,7 @@ class Results:
         ----------
         futures : Future or list of Future
         asynchronous : bool, optional
-            Ignored; accepted for compatibility with Dask.
+            Whether to return a coroutine, also if the client is not asynchronous.
         force : bool
             Whether to cancel them even if other clients want their results.
         reason : str, optional
@@ -174,7 +189,7 @@ class Results:
                 if handle := future._handle:
                     call(_abi.dk_future_cancel, handle, ctypes.byref(options))
                     future._cancelled_for = reason, msg
-        return self._do(work)
+        return self._do(work, asynchronous=asynchronous)
 
     def retry(self, futures, asynchronous=None):
         """Runs failed tasks again, and the failed tasks that they depend on.
@@ -185,7 +200,7 @@ class Results:
         ----------
         futures : Future or list of Future
         asynchronous : bool, optional
-            Ignored; accepted for compatibility with Dask.
+            Whether to return a coroutine, also if the client is not asynchronous.
 
         Returns
         -------
@@ -195,7 +210,7 @@ class Results:
         def work():
             for future in futures_of(futures):
                 call(_abi.dk_future_retry, handle_of(future))
-        return self._do(work)
+        return self._do(work, asynchronous=asynchronous)
 
     def replicate(self, futures, n=None, workers=None, branching_factor=2, **kwargs):
         """Copies results to more workers, or drops copies if there are more than `n`.

@@ -11,6 +11,7 @@ from .._errors import call
 from .._lifetime import Lazy
 from .._waiting import sent, waited
 from ..delayed import DelayedFunction, collect, delayed
+from . import actors as _actors
 from .executor import ClientExecutor
 from .futures import Future
 from .futures_of import futures_of
@@ -50,7 +51,7 @@ class Submitting:
             Whether `workers` is only a preference.
         actor : bool
         actors : bool
-            Not supported yet.
+            Whether `func` is a class whose instance stays on its worker. The result is then an :class:`Actor`.
         pure : bool
             Whether equal calls have equal results.
         **kwargs
@@ -68,9 +69,11 @@ class Submitting:
         if not callable(func):
             raise TypeError("First input to submit must be a callable function")
         func = _eager(func)
-        _refuse_actors(actor or actors)
         if allow_other_workers and workers is None:
             raise ValueError("Only use allow_other_workers= if using workers=")
+        if actor or actors:
+            return _actors.submit(self, func, args, kwargs,
+                                  SubmitOptions(key, workers, resources, retries, priority, allow_other_workers))
         if key is None:
             key = f"{_tasks.name_of(func)}-{token_of(func, args, kwargs) if pure else uuid.uuid4()}"
         _check_task_key(key)
@@ -157,10 +160,9 @@ class Submitting:
         if not callable(func):
             raise TypeError("First input to map must be a callable function")
         func = _eager(func)
-        _refuse_actors(actor or actors)
         if allow_other_workers and workers is None:
             raise ValueError("Only use allow_other_workers= if using workers=")
-        calls = list(zip(*iterables))
+        calls, pure = list(zip(*iterables)), pure and not (actor or actors)
         if isinstance(key, list):
             if len(key) != len(calls):
                 raise ValueError(f"there are {len(key)} keys for {len(calls)} calls")
@@ -172,6 +174,8 @@ class Submitting:
             keys = [f"{name}-{token_of(func, args, kwargs)}" if pure else f"{name}-{call_id}-{i}"
                     for i, args in enumerate(calls)]
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers)
+        if actor or actors:
+            return [_actors.submit(self, func, args, kwargs, options.renamed(key)) for key, args in zip(keys, calls)]
         remote = []
         collect((calls, kwargs), remote, _is_remote)
         if remote or options.by_key:
@@ -223,11 +227,11 @@ class Submitting:
         Parameters
         ----------
         collections : DataFrame, Series, Scalar, Delayed, or a list of them
-            A collection of Dask's is computed by Dask in one task.
+            Dask's collections may be among them.
         sync : bool
             Whether to wait and return the results instead of futures.
         optimize_graph : bool
-            Ignored; accepted for compatibility with Dask.
+            Whether Dask optimizes the graphs of its collections.
         workers : str or list of str, optional
         allow_other_workers : bool
         resources : dict, optional
@@ -246,6 +250,8 @@ class Submitting:
         """
         many = isinstance(collections, (list, tuple, set, frozenset))
         things = [_as_collection(thing, traverse) for thing in (collections if many else [collections])]
+        lazies = iter(_collections.own_lazies([one for one in things if _collections.is_dask_collection(one)], optimize_graph))
+        things = [next(lazies) if _collections.is_dask_collection(one) else one for one in things]
         _refuse_actors(actors)
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers, as_named=False)
         futures = self._begun_of(things, options)
@@ -302,8 +308,8 @@ class Submitting:
         return list(made) if many else made[0]
 
     def get(self, dsk, keys, workers=None, allow_other_workers=None, resources=None, sync=True, asynchronous=None,
-            direct=None, retries=None, priority=0, fifo_timeout="60s", actors=None):
-        """Runs a graph that is a dict, in the form that :func:`cdask.get_sync` takes.
+            direct=None, retries=None, priority=0, fifo_timeout="60s", actors=None, **kwargs):
+        """Runs a graph in a form that :func:`cdask.get_sync` takes: a dict, or a graph of Dask's.
 
         Follows :meth:`dask.distributed.Client.get`.
 
@@ -317,7 +323,6 @@ class Submitting:
         sync : bool
             Whether to wait and return the results instead of futures.
         asynchronous : bool, optional
-            Ignored; accepted for compatibility with Dask.
         direct : bool, optional
             As for :meth:`gather`.
         retries : int, optional
@@ -325,6 +330,8 @@ class Submitting:
             As for :meth:`submit`.
         fifo_timeout : str
         actors : bool, optional
+        **kwargs
+            Ignored: Dask passes the options of all schedulers.
 
         Returns
         -------
@@ -339,13 +346,17 @@ class Submitting:
             The exception of a task that failed.
         """
         wanted = local._flat(keys)
-        for key in wanted:
-            if key not in dsk:
-                raise KeyError(f"{key!r} is not in the graph")
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers, as_named=False)
-        futures = iter(self._begin(local._Graph(dsk), wanted, options))
-        nested = _nested(keys, futures)
-        return self.gather(nested, direct=direct) if sync else nested
+        if local.is_dask_graph(dsk):
+            from .._from_dask import Converter
+            futures = self._begun_of(Converter(dsk, shares=False).lazies(wanted), options)
+        else:
+            for key in wanted:
+                if key not in dsk:
+                    raise KeyError(f"{key!r} is not in the graph")
+            futures = self._begin(local._Graph(dsk), wanted, options)
+        nested = _nested(keys, iter(futures))
+        return self.gather(nested, direct=direct, asynchronous=asynchronous) if sync else nested
 
     get.scheduler_name = "distributed"
 
@@ -406,11 +417,11 @@ def _eager(func):
 
 
 def _as_collection(thing, traverse):
-    """A Delayed for a collection of Dask's, or for a container of lazy objects; anything else as it is."""
+    """A Delayed for a container of lazy objects; anything else as it is."""
     found = []
-    if traverse or _collections.is_any_collection(thing):
-        collect(thing, found, _collections.is_any_collection)
-    return delayed(thing) if found and not isinstance(thing, Lazy) else thing
+    if traverse and not _collections.is_dask_collection(thing):
+        collect(thing, found, _collections.is_dask_collection)
+    return delayed(thing) if found else thing
 
 
 def _is_remote(thing):
@@ -437,7 +448,7 @@ def fire_and_forget(obj):
 
 def _refuse_actors(wanted):
     if wanted:
-        raise NotImplementedError("actors are not supported yet")
+        raise NotImplementedError("collections cannot have actors: make them with submit(cls, actor=True)")
 
 
 def token_of(*things):

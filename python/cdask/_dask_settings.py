@@ -1,0 +1,81 @@
+"""Makes cdask the scheduler of Dask's collections, through Dask's configuration. What a program has set there stays."""
+from __future__ import annotations
+
+import importlib
+import sys
+from collections.abc import Sequence
+from typing import Any
+
+from . import local
+
+# Dask's other shuffles need its own workers, or one machine.
+TASK_SHUFFLES = {"dataframe.shuffle.method": "tasks", "array.rechunk.method": "tasks"}
+SCHEDULERS = {"sync": local.get_sync, "synchronous": local.get_sync, "single-threaded": local.get_sync,
+              "threads": local.get_threads, "threading": local.get_threads,
+              "processes": local.get_processes, "multiprocessing": local.get_processes}
+
+_for_clients: dict[str, Any] = {}  # the settings that last while a client is open
+
+
+def get(dsk: Any, keys: Any, **options: Any) -> Any:
+    """Runs a graph. One of Dask's runs on the scheduler that :func:`cdask.compute` would choose, and a dict in this thread.
+
+    Follows :func:`dask.get`. With ``dask.config.set(scheduler=cdask.get)``, Dask's collections follow cdask's configuration and
+    its open client.
+
+    Parameters
+    ----------
+    dsk : dict, or a graph or expression of Dask's
+        See :mod:`cdask.local`.
+    keys : key or list of keys, also nested
+        The keys whose results are wanted.
+    **options
+        `num_workers` as in :func:`cdask.compute`. Those of other schedulers are ignored.
+
+    Returns
+    -------
+    object or tuple
+        The result. For lists of keys, tuples of results.
+    """
+    if not local.is_dask_graph(dsk):
+        return local.get_sync(dsk, keys)
+    from ._dask_scheduler import get_by_default
+    return get_by_default(dsk, keys, options)
+
+
+def persist(collections: Sequence[Any], **options: Any) -> list[Any]:
+    from ._dask_scheduler import persist_by_default
+    return persist_by_default(collections, options)
+
+
+get.persist = persist  # type: ignore[attr-defined]  # dask.persist() looks for it, as on a client
+
+
+def adopt(name: str) -> dict[str, Any]:
+    """The public names of a module of Dask's, whose collections cdask computes from now on.   Errors: ImportError."""
+    try:
+        module = importlib.import_module(f"dask.{name}")
+    except ImportError as error:
+        raise ImportError(f"cdask.{name} is Dask's own dask.{name} on cdask's schedulers, and it cannot be imported ({error}): "
+                          "pip install 'cdask[dask]'") from error
+    dask = sys.modules["dask"]
+    _for_clients.pop("scheduler", None)
+    if not dask.config.get("scheduler", None):
+        dask.config.set(scheduler=get)
+    dask.base.named_schedulers.update(SCHEDULERS)
+    for loaded, submodule in list(sys.modules.items()):
+        if loaded.startswith(f"dask.{name}."):
+            sys.modules[f"c{loaded}"] = submodule
+    return {name: thing for name, thing in vars(module).items() if not name.startswith("_")}
+
+
+def follow_clients(is_open: bool) -> None:
+    """Sets what an open client of cdask's needs, or takes it back. Dask is imported."""
+    config = sys.modules["dask"].config
+    if is_open:
+        unset = {name: value for name, value in {"scheduler": get, **TASK_SHUFFLES}.items() if not config.get(name, None)}
+        _for_clients.update(unset)
+        config.set(unset)
+    else:
+        config.set({name: None for name, value in _for_clients.items() if config.get(name, None) == value})
+        _for_clients.clear()

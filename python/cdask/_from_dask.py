@@ -1,0 +1,246 @@
+"""Graphs of Dask's as delayed calls of the library, so that cdask's schedulers run them, alone or with its own collections."""
+from __future__ import annotations
+
+import functools
+import re
+import sys
+import weakref
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+import dask
+from dask._expr import FinalizeCompute
+from dask._task_spec import Alias, DataNode, TaskRef, convert_legacy_graph
+from dask.base import collections_to_expr
+from dask.core import flatten
+from dask.utils import ensure_dict, key_split
+
+from . import _abi, _compute, _context, _native_value, _tasks, _values
+from ._annotations import Annotations
+from ._dask_settings import TASK_SHUFFLES
+from ._lifetime import Lazy
+from ._to_dask import KEPT, FutureRef
+
+TOKEN = re.compile(r"[0-9a-f]{32}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+
+
+class Node:
+    """The first argument of the library's task, like _tasks.Call. `keys` are those of the other arguments."""
+
+    __slots__ = ("task", "keys")
+    conversions = _native_value.object_of, _native_value.value_of  # a graph of Dask's may contain one of the library's
+
+    def __init__(self, task: Any, keys: tuple) -> None:
+        self.task, self.keys = task, keys
+
+    def run(self, results: Sequence[Any]) -> Any:
+        return self.task(dict(zip(self.keys, results)))
+
+    def __reduce__(self) -> Any:
+        return Node, (self.task, self.keys)
+
+
+class Result(Lazy):
+    """The result of a task of Dask's. `inputs` keeps those of its graph alive for `shared`."""
+
+    __slots__ = ("inputs",)
+    inputs: list[Lazy]
+
+    def _kept(self, frame: Any) -> Result:
+        return Result(frame)
+
+
+shared: weakref.WeakValueDictionary[Any, Lazy] = weakref.WeakValueDictionary()  # by keys that contain a token of their work
+
+
+def name_of(key: Any) -> Any:
+    return key[0] if type(key) is tuple and key else key
+
+
+@functools.lru_cache(1000)
+def function_for(name: Any) -> bytes:
+    """The name that profiles and dashboards show."""
+    return _tasks.register_name(key_split(name)[:50].replace(".", "-").replace("\0", "") or "task")
+
+
+@functools.lru_cache(1000)
+def has_token(name: Any) -> bool:
+    return isinstance(name, str) and bool(TOKEN.search(name))
+
+
+def lazy_of_future(future: Any) -> Lazy:
+    """What stands for a future of Dask's among the arguments of a call."""
+    if hasattr(type(future.client), "cdask_client"):
+        return future.client.cdask_future(future)._as_lazy()
+    return Result(_abi.dk_delayed(_context.current(), KEPT.encode(), (_abi.dk_value * 1)(_values.object_value(future)), 1))
+
+
+def future_at(key: Any) -> Lazy:
+    """A key that the graph needs and lacks is that of a future: Dask's optimizers drop those."""
+    if (found := FutureRef.alive.get(key)) is not None:
+        return found.future._as_lazy()
+    distributed: Any = sys.modules.get("distributed")
+    for client in list(distributed.Client._instances) if distributed else ():
+        if key in client.futures:
+            return lazy_of_future(distributed.Future(key, client))
+    raise KeyError(f"{key!r} is not in the graph, and no open client has a future of it: if it was persisted, persist it again")
+
+
+class Converter:
+    """Converts the tasks of one graph. With `shares`, a task that another live graph has converted is the same call."""
+
+    def __init__(self, graph: Any, shares: bool) -> None:
+        self.annotations = {} if isinstance(graph, Mapping) else graph.__dask_annotations__()
+        self.tasks = convert_legacy_graph(ensure_dict(graph if isinstance(graph, Mapping) else graph.__dask_graph__()))
+        self.shares = shares
+        self.made: dict[Any, Lazy] = {}
+
+    def lazies(self, keys: Iterable[Any]) -> list[Lazy]:
+        return [self.lazy(key) for key in keys]
+
+    def lazy(self, wanted: Any) -> Lazy:
+        """Depth first, without recursion: chains may be long."""
+        made, stack, begun = self.made, [wanted], set()
+        while stack:
+            key = stack[-1]
+            if key in made:
+                stack.pop()
+            elif (task := self.tasks.get(key)) is None:
+                made[key] = future_at(key)
+            elif key in begun or not task.dependencies:
+                made[key] = self.call(key, task)
+            elif (known := self.known(key, task)) is not None:
+                made[key] = known
+            else:
+                begun.add(key)
+                stack.extend(reversed(ordered(task.dependencies)))
+        return made[wanted]
+
+    def known(self, key: Any, task: Any) -> Lazy | None:
+        """An alias or a value is cheaper than what may be known under its key."""
+        return shared.get(key) if self.shares and type(task) not in (Alias, DataNode) else None
+
+    def call(self, key: Any, task: Any) -> Lazy:
+        keys = tuple(task.dependencies)
+        if not all(map(self.made.__contains__, keys)):
+            raise RuntimeError(f"Cycle detected in Dask: {key!r} depends on itself")
+        inputs = [self.made[one] for one in keys]
+        if type(task) is Alias:
+            return inputs[0]
+        if (known := self.known(key, task)) is not None:
+            return known
+        if type(task).__name__ == "P2PBarrierTask":
+            raise NotImplementedError("cdask does not run Dask's P2P shuffles: compute the collection with Dask's client, or "
+                                      "build it with method='tasks'")
+        values = (_abi.dk_value * (len(keys) + 1))(_values.object_value(Node(task, keys)),
+                                                   *[_abi.dk_lazy(one._handle.frame) for one in inputs])
+        asked = self.annotated(key) if self.annotations else None
+        made = Result(_abi.dk_delayed_annotated(_context.current(), function_for(name_of(key)), values, len(values),
+                                                asked and asked.filled))
+        if self.shares and has_token(name_of(key)):
+            made.inputs, shared[key] = inputs, made
+        return made
+
+    def annotated(self, key: Any) -> Annotations | None:
+        asked = {name: self.annotations[name][key] for name in _compute.WISHES if key in self.annotations.get(name, ())}
+        return Annotations(**asked) if asked else None
+
+
+def ordered(keys: Iterable[Any]) -> list[Any]:
+    """Dependencies are sets. Neighbouring chunks should run one after the other, and in the same order every time."""
+    try:
+        return sorted(keys)
+    except TypeError:
+        return sorted(keys, key=str)
+
+
+def by_class(collections: Sequence[Any]) -> list[list[Any]]:
+    """Dask refuses some mixtures of classes, and returns the results of others in the wrong order."""
+    return [[one for one in collections if type(one) is kind] for kind in dict.fromkeys(map(type, collections))]
+
+
+def results_of(collections: Sequence[Any], optimize_graph: bool = True) -> list[Lazy]:
+    """For each collection of Dask's, the call that gives what its compute() returns."""
+    found: dict[int, Lazy] = {}
+    for alike in by_class(list({id(one): one for one in collections}.values())):
+        with dask.config.set(TASK_SHUFFLES):
+            expression = FinalizeCompute(collections_to_expr(alike, optimize_graph)).optimize()
+            converter = Converter(expression, shares=True)
+        found.update(zip(map(id, alike), converter.lazies(flatten(expression.__dask_keys__())), strict=True))
+    return [found[id(one)] for one in collections]
+
+
+_of_graphs: dict[int, Converter] = {}  # by the id of a live graph
+
+
+def argument_of(collection: Any) -> Lazy:
+    """The same for an argument of a delayed call. The objects of to_delayed() have one graph, which is converted once."""
+    if not isinstance(collection, sys.modules["dask.delayed"].Delayed) or type(collection.dask) is dict:
+        return results_of([collection])[0]
+    graph = collection.dask
+    if id(graph) not in _of_graphs:
+        _of_graphs[id(graph)] = Converter(graph, shares=True)
+        weakref.finalize(graph, _of_graphs.pop, id(graph))
+    return _of_graphs[id(graph)].lazy(collection.key)
+
+
+def persisted(collections: Sequence[Any], own: Sequence[Any], options: dict[str, Any]) -> tuple[list[Any], list[Any]]:
+    """Persists collections of Dask's, and lazy objects of cdask's with them."""
+    waiting, kept_own = list(own), []
+
+    def keep(graph: Any, keys: list[Any]) -> list[Any]:
+        kept = _compute.persist([*waiting, *Converter(graph, shares=True).lazies(keys)], **options)
+        kept_own.extend(kept[:len(waiting)])
+        del kept[:len(waiting)], waiting[:]
+        return results_in(kept)
+
+    found: dict[int, Any] = {}
+    for alike in by_class(collections):
+        with dask.config.set(TASK_SHUFFLES):
+            found.update(zip(map(id, alike), dask.persist(*alike, scheduler=keep,
+                                                          optimize_graph=options.get("optimize_graph", True))))
+    return [found[id(one)] for one in collections], kept_own
+
+
+def results_in(kept: Sequence[Lazy]) -> list[Any]:
+    """What a graph of Dask's has for persisted calls: futures, or the values themselves."""
+    if "cdask.distributed" in sys.modules and kept:
+        from .distributed import futures_of
+        if futures_of(kept[0]):
+            return [FutureRef.of(futures_of(one)[0]) for one in kept]
+    return values_of(kept, scheduler="sync")
+
+
+def values_of(lazies: Sequence[Lazy], **options: Any) -> list[Any]:
+    """Computes them. Tables stay tables, since only the library's tasks make and read them."""
+    if not lazies:
+        return []
+    values = _compute.computed_values(lazies, options)
+    try:
+        return [_native_value.object_of(value) for value in values]
+    finally:
+        _values.drop(values)
+
+
+def nested(keys: Any, results: Any) -> Any:
+    return tuple(nested(key, results) for key in keys) if isinstance(keys, list) else next(results)
+
+
+def get(graph: Any, keys: Any, **options: Any) -> Any:
+    """A `get` function as Dask calls it."""
+    lazies = Converter(graph, shares=False).lazies(flatten([keys]))
+    return nested(keys, iter(values_of(lazies, **own_options(options))))
+
+
+def own_options(options: dict[str, Any]) -> dict[str, Any]:
+    """Dask passes all keywords of compute() on, and its schedulers ignore those of others."""
+    known = {name: options[name] for name in ("scheduler", "num_workers", *_compute.WISHES) if name in options}
+    return {"num_workers": dask.config.get("num_workers", None), **known}
+
+
+def futures_in(collection: Any) -> list[TaskRef]:
+    """The futures of either package in the graph of a collection."""
+    graph = collection.__dask_graph__()
+    layers = getattr(graph, "layers", {None: graph}).values()
+    return [task for layer in layers if getattr(layer, "is_materialized", lambda: True)()
+            for task in layer.values() if isinstance(task, TaskRef)]

@@ -1,0 +1,199 @@
+"""The library's task graphs as graphs of Dask's, and Dask's client as a scheduler of the library.
+
+A scheduler of Dask's unpickles every task and may not have cdask. So the tasks consist of builtins and Dask's own classes.
+"""
+from __future__ import annotations
+
+import ctypes
+import functools
+import os
+import uuid
+import weakref
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import toolz
+from dask._task_spec import Task, TaskRef
+from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
+
+from . import _abi, _context, _errors, _native_value, _tasks, _values
+from ._dask_worker import BUILD
+from ._native_value import NativeValue
+
+KEPT = "cluster.result"  # the function of tasks that stand for persisted results
+ENTRY = Task(None, eval, _abi.dk_python_entry().decode())
+SALT = os.urandom(8).hex()  # delayed calls are numbered in each process, and processes may share a cluster
+
+
+def entered(key: Any, verb: str, *arguments: Any) -> Task:
+    """A task that calls a function of _dask_worker."""
+    return Task(key, toolz.apply, ENTRY, BUILD, verb, *arguments)
+
+
+def finisher(description: bytes) -> Callable[[Any], Any]:
+    """A function from the partitions of a collection to its result."""
+    return toolz.compose(entered(None, "finish", description, TaskRef("parts")), functools.partial(dict.fromkeys, ["parts"]))
+
+
+class Constants(NativeValue):
+    """The arguments of a task. They are packed only if the task leaves this process."""
+
+    __slots__ = ()
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        return tuple, ([bytes(part) for part in self.parts()],)
+
+    def __dask_tokenize__(self) -> str:
+        return "cdask-constants"  # the task's key identifies them
+
+
+class FutureRef(TaskRef):
+    """A future of cdask's client in a graph of Dask's. Dask's optimizers keep only its key, so `alive` finds it again."""
+
+    __slots__ = ("future", "__weakref__")
+    future: Any
+    alive: weakref.WeakValueDictionary[Any, FutureRef] = weakref.WeakValueDictionary()
+
+    @classmethod
+    def of(cls, future: Any) -> FutureRef:
+        made = cls(future.key)
+        made.future = future
+        return cls.alive.setdefault(future.key, made)
+
+
+def kept_future(value: Any) -> Any:
+    """The future of either package that stands for a persisted result."""
+    kept = _native_value.object_of(value)
+    if not isinstance(kept, NativeValue):
+        return kept
+    from .distributed.futures_of import future_of_value
+    return FutureRef.of(future_of_value(value))
+
+
+def annotations_of(graph: Any, task: Any) -> dict[str, Any]:
+    found = _abi.dk_graph_annotations(graph, task)
+    if not found:
+        return {}
+    asked = found[0]
+    wishes = {"priority": asked.priority, "retries": asked.retries, "allow_other_workers": asked.allow_other_workers,
+              "workers": [name.decode() for name in asked.workers[:asked.nworkers]],
+              "resources": {asked.resources[i].decode(): asked.amounts[i] for i in range(asked.nresources)}}
+    return {name: wish for name, wish in wishes.items() if wish}
+
+
+class DaskGraph:
+    """The tasks that `wanted` need, as a graph of Dask's. It does not need the library's graph afterwards."""
+
+    def __init__(self, graph: Any, wanted: Any, nwanted: int, suffix: str) -> None:
+        _native_value.register_with_dask()
+        self.suffix = suffix
+        self.tasks: dict[Any, Any] = {}
+        self.annotations: dict[Any, dict[str, Any]] = {}
+        self.key_of: dict[int, Any] = {}
+        order, count = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))(), ctypes.c_size_t()
+        _errors.call(_abi.dk_graph_order, graph, wanted, nwanted, order, ctypes.byref(count))
+        for task in order[:count.value]:
+            self.key_of[task.id] = self.add(graph, task)
+        self.keys = [self.key_of[wanted[i].id] for i in range(nwanted)]
+
+    def add(self, graph: Any, task: Any) -> Any:
+        """Returns the task's key. It includes those of the dependencies, since plans may compute a result in several ways."""
+        count, named = ctypes.c_size_t(), _abi.dk_graph_key(graph, task)
+        arguments = _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value]
+        name, function = named.name.decode(errors="replace"), _abi.dk_graph_function(graph, task)
+        if function == KEPT.encode():
+            return self.add_kept(kept_future(arguments[0]), is_partition=name != KEPT)
+        positions = tuple(i for i, one in enumerate(arguments) if one.kind == _abi.DK_KIND_TASK)
+        needed = tuple(self.key_of[arguments[i].as_.task] for i in positions)
+        key = (f"{name}-{self.suffix}", 0 if named.index == _abi.DK_NO_INDEX else named.index, hash(needed) % 2**48)
+        constants = [_abi.dk_value() if one.kind == _abi.DK_KIND_TASK else _abi.dk_value_ref(one) for one in arguments]
+        self.tasks[key] = entered(key, "run_function", "python" if _tasks.is_registered(function) else function.decode(),
+                                  Constants(_values._container(_abi.dk_value_list, constants)), positions,
+                                  *map(TaskRef, needed))
+        if annotations := annotations_of(graph, task):
+            self.annotations[key] = annotations
+        return key
+
+    def add_kept(self, future: TaskRef, is_partition: bool) -> Any:
+        self.tasks[future.key] = future
+        if not is_partition or not isinstance(future, FutureRef):
+            return future.key
+        key = (f"persisted-{self.suffix}", 0, hash(future.key) % 2**48)
+        self.tasks[key] = entered(key, "as_table", TaskRef(future.key))
+        return key
+
+    @functools.cached_property
+    def layers(self) -> HighLevelGraph:
+        """Dask annotates layers, so annotated graphs have a layer for each task."""
+        if not self.annotations:
+            name = f"cdask-{uuid.uuid4().hex}"
+            return HighLevelGraph({name: MaterializedLayer(self.tasks)}, {name: set()})
+        return HighLevelGraph(
+            {str(key): MaterializedLayer({key: task}, self.annotations.get(key)) for key, task in self.tasks.items()},
+            {str(key): set(map(str, getattr(task, "dependencies", ()))) for key, task in self.tasks.items()})
+
+
+def workers_of(client: Any) -> list[dict[str, Any]]:
+    """What the scheduler of a client of either package says of its workers. In an event loop it cannot be asked."""
+    if client is None or client.asynchronous:
+        return []
+    return list(client.scheduler_info(n_workers=-1)["workers"].values())
+
+
+class ExternalGet:
+    """Makes `options`, a dk_compute_options, plan for a cluster and call run(graph), which returns the wanted results."""
+
+    def __init__(self, options: Any, run: Callable[[DaskGraph], Sequence[Any]], client: Any, suffix: str = SALT) -> None:
+        self.problems: list[BaseException] = []
+        problems = self.problems
+
+        @_abi.dk_get
+        def get(context: Any, graph: Any, keys: Any, nkeys: int, unused: Any, results: Any, error: Any) -> int:
+            try:
+                for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix))):
+                    results[i] = _native_value.value_of(result)
+                return _abi.DK_OK
+            except BaseException as problem:  # also Ctrl-C, which cannot pass through the library
+                problems.append(problem)
+                return _abi.DK_ECANCELED
+
+        workers = workers_of(client)
+        self.scheduler = _abi.dk_external_scheduler(
+            get, (ctypes.c_int32 * len(workers))(*(worker["nthreads"] for worker in workers)),
+            (ctypes.c_int64 * len(workers))(*(int(worker.get("memory_limit") or 0) for worker in workers)), len(workers))
+        options.scheduler, options.get, options.run.caller = None, _abi.dk_get_external, ctypes.addressof(self.scheduler)
+
+    def check(self) -> None:
+        """Raises the exception of `run`."""
+        if self.problems:
+            raise self.problems.pop()
+
+
+def on_client(options: Any, client: Any, wishes: dict[str, Any], persists: bool) -> ExternalGet:
+    """Computes on the cluster of a client of Dask's. Persisted results of equal work are shared, as on cdask's clusters."""
+    def run(graph: DaskGraph) -> Sequence[Any]:
+        for future in graph.tasks.values():
+            if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
+                raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
+        return client.get(graph.layers, graph.keys, sync=not persists, **{name: wish for name, wish in wishes.items() if wish})
+    return ExternalGet(options, run, client, SALT if persists else uuid.uuid4().hex)
+
+
+def partition_graph(frame: Any, client: Any) -> DaskGraph:
+    """The graph whose keys are the partitions of a frame, or the result of a delayed call. `client` will probably run it."""
+    found: list[DaskGraph] = []
+
+    def keep(graph: DaskGraph) -> Sequence[Any]:
+        found.append(graph)
+        return [None] * len(graph.keys)
+
+    _context.settle_memory()  # the plan depends on both
+    _context.settle_optimizer()
+    error, kept = _abi.dk_error(), (_abi.dk_frame * 1)()
+    options = _abi.dk_compute_options(error=ctypes.pointer(error))
+    get = ExternalGet(options, keep, client)
+    status = _abi.dk_persist((_abi.dk_frame * 1)(frame), 1, ctypes.byref(options), kept)
+    get.check()
+    _errors.check(status, error)
+    _abi.dk_forget(kept[0])
+    return found.pop()

@@ -1,0 +1,128 @@
+"""Generated data for examples and tests.   Source: dask.datasets."""
+from __future__ import annotations
+
+import ctypes
+import operator
+import secrets
+from collections.abc import Mapping
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from . import _abi, _arrow, _context, _dask_settings
+from .dataframe import DataFrame
+from .dataframe._arguments import name_list
+
+__all__ = ["make_people", "timeseries"]
+
+# Programs that are written for Dask select rows by these names.
+NAMES = """Alice Bob Charlie Dan Edith Frank George Hannah Ingrid Jerry Kevin Laura Michael Norbert Oliver Patricia Quinn
+    Ray Sarah Tim Ursula Victor Wendy Xavier Yvonne Zelda""".split()
+OPTIONS = {_abi.DK_INT64: {"lam"}, _abi.DK_FLOAT64: set(), _abi.DK_TEXT: {"choices", "nunique"}}
+
+
+def timeseries(start: Any = "2000-01-01", end: Any = "2000-01-31", freq: Any = "1s", partition_freq: Any = "1D",
+               dtypes: Mapping[str, Any] | None = None, seed: int | None = None, **kwargs: Any) -> DataFrame:
+    """A lazy dataframe of random values at regular timestamps.
+
+    Follows :func:`dask.datasets.timeseries`, with other random numbers. Floats are uniform from -1 to 1, integers are
+    Poisson-distributed, and strings are first names.
+
+    Parameters
+    ----------
+    start, end : str or datetime
+        The divisions are ``pandas.date_range(start, end, freq=partition_freq)``. The last one has no row.
+    freq : str or timedelta
+        The fixed time between two rows.
+    partition_freq : str
+        The time that a partition covers, such as "1D" or "1ME".
+    dtypes : dict, optional
+        The columns and their types: floats, integers, `str` or "category". Default: name, id, x and y.
+    seed : int, optional
+        Equal seeds give equal values for a column and a timestamp. Default: a random one.
+    **kwargs
+        Options of a column, after its name: ``id_lam=1000`` is the mean of integers. ``name_choices=[...]`` lists the strings,
+        and ``name_nunique=10`` numbers them.
+
+    Returns
+    -------
+    DataFrame
+
+    Raises
+    ------
+    ValueError
+        There is no whole partition, `freq` is not fixed, or a type cannot be generated.
+    TypeError
+        An option belongs to no column.
+    """
+    dtypes = {"name": str, "id": int, "x": float, "y": float} if dtypes is None else dtypes
+    divisions = pd.date_range(start, end, freq=partition_freq)
+    if len(divisions) < 2:
+        raise ValueError(f"timeseries(): there is no whole partition of {partition_freq!r} from {start} to {end}: pass a shorter "
+                         "partition_freq")
+    made = [random_column(name, dtype, kwargs) for name, dtype in dtypes.items()]
+    if kwargs:
+        raise TypeError(f"timeseries() got an unexpected keyword argument {next(iter(kwargs))!r}: columns of integers take "
+                        "NAME_lam, and those of strings NAME_choices or NAME_nunique")
+    step, bounds = step_of(freq), divisions.as_unit("ns").asi8
+    columns = (_abi.dk_random_column * len(made))(*(column for column, _ in made))
+    options = _abi.dk_timeseries_options(
+        divisions=bounds.ctypes.data_as(ctypes.POINTER(ctypes.c_int64)), ndivisions=len(bounds), step_ns=step,
+        index_type=_arrow.kind_of((divisions.as_unit("ns") if step % 1000 else divisions).dtype),
+        seed=secrets.randbits(64) if seed is None else operator.index(seed) % 2**64, columns=columns, ncolumns=len(columns))
+    rows = DataFrame(_abi.dk_timeseries(_context.current(), ctypes.byref(options)))
+    casts = {name: dtype for name, (_, dtype) in zip(dtypes, made) if dtype is not None}
+    return rows.astype(casts) if casts else rows
+
+
+def step_of(freq: Any) -> int:
+    try:
+        return int(pd.tseries.frequencies.to_offset(freq).nanos)
+    except ValueError as error:
+        raise ValueError(f"timeseries(): freq must be a fixed time, such as '10s' or '1D': {error}") from None
+
+
+def random_column(name: str, given: Any, kwargs: dict[str, Any]) -> tuple[Any, Any]:
+    """The column to generate, and the type to cast it to or None. Removes its options from `kwargs`."""
+    dtype = pd.api.types.pandas_dtype(given)
+    kind = {"i": _abi.DK_INT64, "u": _abi.DK_INT64, "f": _abi.DK_FLOAT64, "O": _abi.DK_TEXT, "U": _abi.DK_TEXT}.get(dtype.kind)
+    if kind is None or not isinstance(name, str):
+        raise ValueError(f"timeseries(): cannot generate the column {name!r} of type {dtype}: names are strings, and types are "
+                         "floats, integers, str or 'category'")
+    options = {option: kwargs.pop(f"{name}_{option}") for option in OPTIONS[kind] if f"{name}_{option}" in kwargs}
+    if kind != _abi.DK_TEXT:
+        column = _abi.dk_random_column(name.encode(), kind, options.get("lam", 1000))
+        return column, None if dtype in (np.int64, np.float64) else dtype
+    choices = choices_of(**options)
+    column = _abi.dk_random_column(name.encode(), kind, choices=name_list(choices))
+    return column, pd.CategoricalDtype(choices) if isinstance(dtype, pd.CategoricalDtype) else None
+
+
+def choices_of(choices: Any = None, nunique: int | None = None) -> list[str]:
+    if nunique is not None:
+        return [f"{number:0{len(str(nunique))}}" for number in range(1, nunique + 1)]
+    if choices is not None and not all(isinstance(one, str) and "\0" not in one for one in choices):
+        raise ValueError("timeseries(): choices must be strings without NUL")
+    return NAMES if choices is None else list(choices)
+
+
+def make_people(npartitions: int = 10, records_per_partition: int = 1000, seed: int | None = None, locale: str = "en") -> Any:
+    """A bag of random people. It is Dask's own, and needs Dask and mimesis.
+
+    Follows :func:`dask.datasets.make_people`.
+
+    Parameters
+    ----------
+    npartitions : int
+    records_per_partition : int
+    seed : int, optional
+    locale : str
+
+    Returns
+    -------
+    dask.bag.Bag
+    """
+    _dask_settings.adopt("bag")
+    import dask.datasets
+    return dask.datasets.make_people(npartitions, records_per_partition, seed, locale)

@@ -1,0 +1,162 @@
+"""Actors: objects with state that live on a worker. Their methods run beside its tasks.   Source: distributed.actor."""
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import functools
+import threading
+import uuid
+import weakref
+from collections.abc import Callable, Generator
+from typing import Any
+
+from .. import _tasks
+from .._waiting import seconds
+
+_instances: dict[str, tuple[Any, threading.RLock]] = {}  # of this process, by their actors' keys
+
+
+def _create(key: str, kind: type, /, *args: Any, **kwargs: Any) -> Actor:
+    _instances[key] = kind(*args, **kwargs), threading.RLock()
+    return Actor(kind, _tasks.running().address, key)
+
+
+def _use(key: str, name: str, call: tuple[tuple, dict[str, Any]] | None) -> Any:
+    """Calls a method, or reads an attribute."""
+    if key not in _instances:
+        raise RuntimeError(f"the actor {key} is gone: its future was released, or its worker has restarted")
+    instance, lock = _instances[key]
+    with lock:
+        found = getattr(instance, name)
+        return found if call is None else _tasks._awaited(found(*call[0], **call[1]))
+
+
+def _destroy(key: str) -> None:
+    _instances.pop(key, None)
+
+
+class Owner:
+    """Shared by an actor's future and its proxies in the process that has made it. The instance goes with it."""
+
+    def __init__(self, client: Any, key: str) -> None:
+        self.client = client
+        weakref.finalize(self, self.release, weakref.ref(client), key).atexit = False
+
+    @staticmethod
+    def release(client: Callable[[], Any], key: str) -> None:
+        def destroy() -> None:
+            with contextlib.suppress(Exception):  # the client or the workers are gone
+                _ran(client(), _destroy, key)
+        threading.Thread(target=destroy, daemon=True, name="cdask-actor").start()  # a finalizer must not wait
+
+    def attach(self, actor: Actor) -> Actor:
+        actor._owner = self
+        return actor
+
+
+def _ran(client: Any, function: Callable[..., Any], *args: Any, **options: Any) -> Any:
+    """client.run(), in a thread without an event loop."""
+    answer = client.run(function, *args, **options)
+    return asyncio.run(answer) if asyncio.iscoroutine(answer) else answer
+
+
+def submit(client: Any, kind: type, args: tuple, kwargs: dict[str, Any], options: Any) -> Any:
+    """The future of a new actor."""
+    key = f"{_tasks.name_of(kind)}-{uuid.uuid4()}"
+    future = client._submit(_create, (key, kind, *args), kwargs, options.renamed(options.key or key))
+    future._finish = Owner(client, key).attach
+    return future
+
+
+class ActorFuture:
+    """The result of a call of an actor's method. It can be awaited.
+
+    Parameters
+    ----------
+    future : concurrent.futures.Future
+    """
+
+    def __init__(self, future: concurrent.futures.Future[Any]) -> None:
+        self._future = future
+
+    def result(self, timeout: Any = None) -> Any:
+        """Waits for the method, and returns its result or raises its exception.
+
+        Parameters
+        ----------
+        timeout : number or str, optional
+            Seconds to wait at most.
+
+        Returns
+        -------
+        object
+        """
+        return self._future.result(seconds(timeout))
+
+    def done(self) -> bool:
+        """Whether the method has returned or failed.
+
+        Returns
+        -------
+        bool
+        """
+        return self._future.done()
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        return asyncio.wrap_future(self._future).__await__()
+
+
+class Actor:
+    """A proxy of an object on a worker: the result of ``client.submit(cls, actor=True)``.
+
+    Follows :class:`dask.distributed.Actor`. Methods return an :class:`ActorFuture`, and run one at a time, those of one proxy in
+    the order of their calls. Other attributes are fetched when they are read. Tasks can take a proxy as an argument. The object
+    lives as long as its client has the future or a proxy, and is lost with its worker.
+
+    Parameters
+    ----------
+    cls : type
+    address : str
+        The address of the worker.
+    key : str
+    """
+
+    def __init__(self, cls: type, address: str, key: str) -> None:
+        self._cls, self._address, self.key = cls, address, key
+        self._owner: Owner | None = None
+        self._calls = concurrent.futures.ThreadPoolExecutor(1, thread_name_prefix="cdask-actor")
+
+    def __reduce__(self) -> Any:
+        return Actor, (self._cls, self._address, self.key)
+
+    def __repr__(self) -> str:
+        return f"<Actor: {self._cls.__name__}, key={self.key}>"
+
+    def __dir__(self) -> list[str]:
+        return sorted({"key", *(name for name in dir(self._cls) if not name.startswith("_"))})
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(f"'Actor' object has no attribute {name!r}")
+        method = getattr(self._cls, name, None)
+        if callable(method):
+            return functools.wraps(method)(lambda *args, **kwargs: self._begin(name, (args, kwargs)))
+        future = self._begin(name, None)
+        return future if self._owner is not None and self._owner.client.asynchronous else future.result()
+
+    def _begin(self, name: str, call: Any) -> ActorFuture:
+        if self.key in _instances:
+            return ActorFuture(self._calls.submit(self._use_here, name, call))
+        from .client import get_client
+        client = self._owner.client if self._owner is not None else get_client()
+        return ActorFuture(self._calls.submit(self._use_there, client, name, call))
+
+    def _use_here(self, name: str, call: Any) -> Any:
+        return _use(self.key, name, call)
+
+    def _use_there(self, client: Any, name: str, call: Any) -> Any:
+        answers = _ran(client, _use, self.key, name, call, workers=[self._address])
+        if self._address not in answers:
+            raise RuntimeError(f"the actor {self.key} is gone: its worker at {self._address} has left")
+        return answers[self._address]

@@ -1,0 +1,49 @@
+"""Lets Dask, and libraries that are built on it, find cdask's default client. Neither package is imported for that."""
+from __future__ import annotations
+
+import sys
+import weakref
+from typing import Any
+
+from .. import _dask_settings, _forked
+from .._after_import import after_import
+from .opened import open_clients
+
+twins: weakref.WeakKeyDictionary[Any, Any] = weakref.WeakKeyDictionary()  # objects of Dask's class, by cdask's client
+DEFAULT_RANK = -1  # among Dask's default clients, which are numbered from 0: any of those wins
+
+
+def newest_default() -> Any:
+    return next((client for client in reversed(list(open_clients)) if client._is_default and not client.asynchronous), None)
+
+
+def twin_of(client: Any) -> Any:
+    from .twin import TwinClient
+    if client not in twins or twins[client].status == "closed":
+        twins[client] = TwinClient(client)
+    return twins[client]
+
+
+def _announce_scheduler() -> None:
+    _dask_settings.follow_clients(newest_default() is not None and not _forked.is_forked())
+
+
+def _announce_twin() -> None:
+    defaults, client = sys.modules["distributed.client"]._global_clients, newest_default()
+    if client is None or _forked.is_forked():
+        defaults.pop(DEFAULT_RANK, None)
+    else:
+        defaults[DEFAULT_RANK] = twin_of(client)
+
+
+def announce_clients() -> None:
+    """Called whenever the open clients have changed."""
+    after_import("dask", _announce_scheduler)
+    after_import("distributed", _announce_twin)
+
+
+def withdraw(client: Any) -> None:
+    """Called while a client closes, before its cluster does."""
+    if (twin := twins.pop(client, None)) is not None:
+        twin.close()
+    announce_clients()

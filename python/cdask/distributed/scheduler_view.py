@@ -1,0 +1,31 @@
+"""What programs read of `LocalCluster.scheduler`. The scheduler itself is native."""
+from __future__ import annotations
+
+import os
+import types
+from typing import Any
+
+
+class SchedulerView:
+    """The scheduler of a LocalCluster: `address`, `workers` and `identity()`. Each use asks the scheduler."""
+
+    def __init__(self, cluster: Any) -> None:
+        self._cluster = cluster
+
+    @property
+    def address(self) -> str:
+        return str(self._cluster.scheduler_address)
+
+    def identity(self) -> dict[str, Any]:
+        return dict(self._cluster.scheduler_info)
+
+    @property
+    def workers(self) -> dict[str, types.SimpleNamespace]:
+        """By address: objects with `address`, `pid`, and the entries of Client.scheduler_info(), such as `name`."""
+        with self._cluster._own_client() as client:
+            found, pids = client._identity()["workers"], client.run(os.getpid, on_error="ignore")
+        return {address: types.SimpleNamespace(**{**worker, "address": address, "pid": pids[address]})
+                for address, worker in found.items() if address in pids}
+
+    def __repr__(self) -> str:
+        return f"<Scheduler {self.address!r}>"

@@ -1,0 +1,85 @@
+"""cdask's client as an object of Dask's class: a second connection to the same scheduler, which is made at its first use."""
+from __future__ import annotations
+
+import threading
+import weakref
+from typing import Any
+
+import distributed
+from dask._expr import LLGExpr
+from dask._task_spec import convert_legacy_graph
+from dask.utils import ensure_dict
+
+from .deploy import LocalCluster
+from .futures import Future
+
+
+class TwinClient(distributed.Client):
+    """Dask asks in many places whether there is a client. That alone does not connect. Dask recognizes a scheduler
+    that is a client by the name of its class."""
+
+    def __init__(self, client: Any) -> None:
+        self._cdask_client, self._connecting = weakref.ref(client), threading.RLock()
+        self._has_begun = self.is_connected = False
+        self.status = "running"
+
+    @property
+    def cdask_client(self) -> Any:
+        return self._cdask_client()
+
+    def __getattr__(self, name: str) -> Any:
+        """Called for the attributes that Dask's constructor sets."""
+        if not name.startswith("__") and "_connecting" in vars(self):
+            self._connect()
+        return object.__getattribute__(self, name)
+
+    def _connect(self) -> None:
+        with self._connecting:
+            client = self.cdask_client
+            if self._has_begun or self.status == "closed" or client is None:
+                return
+            self._has_begun = True
+            super().__init__(client.address, timeout=client._timeout, set_as_default=False, security=security_of(client))
+            self.is_connected = True
+
+    @property
+    def loop(self) -> Any:
+        if not self._has_begun:
+            self._connect()
+        return super().loop
+
+    @loop.setter
+    def loop(self, loop: Any) -> None:
+        distributed.Client.loop.fset(self, loop)  # type: ignore[attr-defined]
+
+    @property
+    def asynchronous(self) -> bool:
+        return self._has_begun and bool(super().asynchronous)
+
+    def close(self, *args: Any, **kwargs: Any) -> Any:
+        if self._has_begun:
+            return super().close(*args, **kwargs)
+        self.status = "closed"
+        return None
+
+    def _graph_to_futures(self, expr: Any, *args: Any, **kwargs: Any) -> Any:
+        """The scheduler of a LocalCluster has no Python helper, so it gets plain tasks."""
+        if isinstance(self.cdask_client.cluster, LocalCluster) and type(expr) is not LLGExpr:
+            expr = LLGExpr(convert_legacy_graph(ensure_dict(expr.__dask_graph__())), _determ_token=expr._name)
+        return super()._graph_to_futures(expr, *args, **kwargs)
+
+    def cdask_future(self, future: Any) -> Future:
+        """cdask's future of the same result. It waits, since the scheduler may hear of this connection's tasks later."""
+        with self.as_current():
+            distributed.wait([future])
+        made = Future(future.key, self.cdask_client)
+        made._wait()
+        return made
+
+
+def security_of(client: Any) -> Any:
+    given = client._security
+    if given is None or not client.address.startswith("tls://"):
+        return None
+    files = given if isinstance(given, dict) else vars(given)
+    return distributed.Security(**{name: value for name, value in files.items() if value})

@@ -1,0 +1,27 @@
+"""The sizes of objects, by which workers place and spill results.   Source: dask.sizeof."""
+from __future__ import annotations
+
+from typing import Any
+
+from ._values import sizeof as _sizeof
+
+__all__ = ["sizeof"]
+
+
+def sizeof(o: Any) -> int:
+    """The approximate size of an object in bytes. Of containers only some items are looked at.
+
+    Follows :func:`dask.sizeof.sizeof`. ``@sizeof.register(cls)`` adds a function for a class, in this process.
+
+    Parameters
+    ----------
+    o : object
+
+    Returns
+    -------
+    int
+    """
+    return int(_sizeof(o))
+
+
+sizeof.register = _sizeof.register  # type: ignore[attr-defined]

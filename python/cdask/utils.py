@@ -1,0 +1,85 @@
+"""Small helpers that programs for Dask use. Other names of :mod:`dask.utils` are Dask's own, if it is installed."""
+from __future__ import annotations
+
+import importlib
+from typing import Any
+
+from . import _sizes, _waiting
+
+__all__ = ["format_bytes", "parse_bytes", "parse_timedelta"]
+
+
+def parse_bytes(s: float | str) -> int:
+    """The number of bytes in an amount such as "5.4 kB" or "1 GiB".
+
+    Follows :func:`dask.utils.parse_bytes`.
+
+    Parameters
+    ----------
+    s : str or number
+        A unit without a number is one of it.
+
+    Returns
+    -------
+    int
+
+    Raises
+    ------
+    ValueError
+        It is no amount of bytes.
+    """
+    found = _sizes.parse_bytes(s if any(map(str.isdigit, str(s))) else f"1{s}") if isinstance(s, str) else s
+    if found is None:
+        raise ValueError(f"Could not interpret {s!r} as an amount of bytes, such as '100 MB' or '1.5 GiB'")
+    return int(found)
+
+
+def format_bytes(n: int) -> str:
+    """An amount of bytes as a string such as "1.21 kiB".
+
+    Follows :func:`dask.utils.format_bytes`.
+
+    Parameters
+    ----------
+    n : int
+
+    Returns
+    -------
+    str
+    """
+    from .distributed.shown import bytes_text
+    return str(bytes_text(n))
+
+
+def parse_timedelta(s: Any, default: str = "seconds") -> float | None:
+    """The seconds in a duration such as "300ms" or "2 minutes".
+
+    Follows :func:`dask.utils.parse_timedelta`.
+
+    Parameters
+    ----------
+    s : str, number, timedelta or None
+    default : str
+        The unit of a number.
+
+    Returns
+    -------
+    int, float or None
+
+    Raises
+    ------
+    ValueError
+        It is no duration.
+    """
+    is_number = isinstance(s, (int, float)) or isinstance(s, str) and not s.rstrip()[-1:].isalpha()
+    found = _waiting.seconds(f"{s}{default}" if is_number else s)
+    return int(found) if found is not None and found == int(found) else found
+
+
+def __getattr__(name: str) -> Any:
+    if name.startswith("_"):
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}", name=name)
+    try:
+        return getattr(importlib.import_module("dask.utils"), name)
+    except ImportError:
+        raise AttributeError(f"cdask.utils has no {name}; for Dask's own, pip install 'cdask[dask]'", name=name) from None
