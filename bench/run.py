@@ -14,8 +14,8 @@ import sys
 from pathlib import Path
 
 from contenders import PROGRAMS, ROOT, note
-from rows import (analysis, cluster, core, everyday, files, frames, growth, metg, page, parquet, python_face, queries, questions,
-                  sorting, tasks)
+from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, metg, page, parquet, python_face,
+                  queries, questions, sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -27,6 +27,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
+        "collections": dask_collections.measure_collections,
         "core": core.measure_core, "growth": growth.measure_growth}
 
 LONG = ("everyday", "growth", "large", "programs", "questions")
