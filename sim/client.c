@@ -72,6 +72,21 @@ static struct wire_value key_of(const struct cluster *cluster, uint32_t number)
     return wire_packed(keys_packed(&cluster->work.keys, number));
 }
 
+/* The scheduler knows a barrier by the beginning of its code (core/scheduler/barriers.c). */
+static struct wire_bytes code_of(const struct sim_task *task)
+{
+    const char *code = "code";
+    if (task->role == SIM_BARRIER)
+        code = "\x94\xa5"
+               "cdask\xad"
+               "frame.barrier\x90";
+    if (task->role == SIM_RESTARTING_BARRIER)
+        code = "\x94\xa5"
+               "cdask\xb8"
+               "frame.barrier.restarting\x90";
+    return (struct wire_bytes){code, strlen(code)};
+}
+
 static struct wire_value describe(struct cluster *cluster, struct wire_builder *builder,
                                   uint32_t number, uint32_t order)
 {
@@ -83,7 +98,7 @@ static struct wire_value describe(struct cluster *cluster, struct wire_builder *
     wire_add(&parts, key_of(cluster, number));
     wire_add(&parts, wire_end_array(&needs));
     wire_add(&parts, wire_int(order));
-    wire_add(&parts, wire_bin((struct wire_bytes){"code", 4}));
+    wire_add(&parts, wire_bin(code_of(task)));
     return wire_end_array(&parts);
 }
 

@@ -46,6 +46,14 @@ enum sim_status {
     SIM_CONNECTED
 };
 
+/* The shards that a worker has served and fetched. */
+struct sim_traffic {
+    double sent_nbytes;
+    double received_nbytes;
+    double nrequests;
+    double npeers;
+};
+
 struct sim_worker {
     uint32_t number;
     uint32_t life; /* how often it has begun anew */
@@ -67,6 +75,8 @@ struct sim_worker {
     struct channel down;
     int64_t frozen_until_us;
     int64_t deadline_us; /* when it is woken; INT64_MAX: it is not */
+    int64_t map_nbytes;  /* of the map outputs that it holds */
+    struct sim_traffic traffic;
     double slowness;
     int64_t latency_us;
     double bandwidth;
@@ -201,6 +211,16 @@ void sim_data_asked(struct cluster *cluster, struct transfer *transfer);
 void sim_data_comes(struct cluster *cluster, struct transfer *transfer);
 void sim_free_transfer(struct cluster *cluster, struct transfer *transfer);
 
+/* ---- shards.c ---- */
+
+/* Whether some worker holds each map output of a reducer of SIM_SHUFFLE. */
+bool sim_has_shards(const struct cluster *cluster, const struct sim_task *reducer);
+/* Counts the traffic of a reducer of SIM_TPCH_JOIN, and returns how long it takes. */
+int64_t sim_fetch_shards(struct cluster *cluster, struct sim_worker *worker,
+                         const struct sim_task *reducer);
+void sim_sum_traffic(const struct cluster *cluster, struct sim_traffic *mean,
+                     struct sim_traffic *most);
+
 /* ---- client.c ---- */
 
 void sim_client_init(struct cluster *cluster, struct sim_client *client);
@@ -248,6 +268,8 @@ struct sim_result {
     uint32_t nrestarts;
     int64_t now_us;
     struct sim_watch watch;
+    struct sim_traffic mean_traffic; /* over the workers */
+    struct sim_traffic most_traffic;
     bool has_failed;
 };
 

@@ -29,6 +29,18 @@ static void print_measures(const struct sim_result *result)
            (double)watch->peak_nbytes / 1e6);
 }
 
+static void print_join(const struct sim_result *result)
+{
+    const struct sim_watch *watch = &result->watch;
+    const struct sim_traffic *mean = &result->mean_traffic, *most = &result->most_traffic;
+    printf("  %.2f s of the scheduler's time in all\n",
+           (double)(watch->step_ns + watch->wire_ns + watch->graph_ns) / 1e9);
+    printf("  a worker, mean (most): %.0f (%.0f) peers, %.0f (%.0f) requests, %.2f (%.2f) GB sent, "
+           "%.2f (%.2f) GB received\n",
+           mean->npeers, most->npeers, mean->nrequests, most->nrequests, mean->sent_nbytes / 1e9,
+           most->sent_nbytes / 1e9, mean->received_nbytes / 1e9, most->received_nbytes / 1e9);
+}
+
 static uint32_t run_all(const struct sim_options *options)
 {
     uint32_t nfailed = 0;
@@ -42,6 +54,8 @@ static uint32_t run_all(const struct sim_options *options)
             print_run(&result, drawn.seed);
         if (options->measures)
             print_measures(&result);
+        if (options->measures && drawn.shape == SIM_TPCH_JOIN)
+            print_join(&result);
     }
     if (options->runs > 1)
         printf("hash of all %016" PRIx64 "\n", hash);

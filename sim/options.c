@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "sim/chance.h"
+#include "sim/tpch_join.h"
 
 enum kind { FLAG, COUNT, SEED, NUMBER, SHAPE };
 
@@ -35,7 +36,7 @@ static const struct option options_known[] = {
     {"clients", COUNT, AT(clients), 1, 1, 3, "that share the graphs"},
     {"graphs", COUNT, AT(graphs), 1, 1, 6, "one after the other"},
     {"tasks", COUNT, AT(tasks), 100, 10, 200, "of all graphs together"},
-    {"shape", SHAPE, AT(shape), SIM_LAYERS, 0, SIM_NSHAPES - 1, "of the graphs"},
+    {"shape", SHAPE, AT(shape), SIM_LAYERS, 0, SIM_SHUFFLE, "of the graphs"},
     {"retries", COUNT, AT(retries), 0, 0, 2, "of each task"},
     {"task", NUMBER, AT(task_s), 0.05, 0.001, 0.4, "seconds that one takes"},
     {"nbytes", NUMBER, AT(nbytes), 1e5, 10, 3e6, "of its result"},
@@ -61,12 +62,13 @@ static const struct option options_known[] = {
     {"cancels", NUMBER, AT(cancels), 0, 0, 2, "of keys by clients, a second"},
     {"restarts", NUMBER, AT(restarts), 0, 0, 0.8, "of the scheduler after a crash, a second"},
     {"early-clients", NUMBER, AT(early_clients), 0, 0, 1, "fraction that return before workers"},
+    {"scale", NUMBER, AT(scale), 1, 0, 0, "factor of the shape tpch-join; 1000 is 1 TB"},
 };
 
 #define NOPTIONS (sizeof(options_known) / sizeof(*options_known))
 
-static const char *const shape_names[SIM_NSHAPES] = {"independent", "chains", "trees", "layers",
-                                                     "merge"};
+static const char *const shape_names[SIM_NSHAPES] = {"independent", "chains",  "trees",    "layers",
+                                                     "merge",       "shuffle", "tpch-join"};
 
 static void put(struct sim_options *options, const struct option *option, double value)
 {
@@ -124,6 +126,8 @@ static dk_status check(const struct sim_options *options, dk_error *err)
         !options->graphs || options->tasks < options->graphs)
         return error_set(err, DK_EINVAL,
                          "there must be 1 to 10,000 workers, threads, clients, and a task a graph");
+    if (!(options->scale > 0 && options->scale <= 1e6))
+        return error_set(err, DK_EINVAL, "--scale must be above 0 and at most 1,000,000");
     return DK_OK;
 }
 
@@ -170,6 +174,11 @@ struct sim_options sim_options_of(const struct sim_options *options, uint64_t se
         double value = draw(&chance, &options_known[i]);
         if (options_known[i].most > 0 && !(options->given >> i & 1))
             put(&drawn, &options_known[i], value);
+    }
+    if (drawn.shape == SIM_TPCH_JOIN) {
+        struct sim_stage stages[NSTAGES];
+        drawn.tasks = sim_tpch_stages(&drawn, stages);
+        drawn.graphs = 1;
     }
     if (drawn.tasks < drawn.graphs)
         drawn.graphs = drawn.tasks;

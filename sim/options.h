@@ -13,6 +13,8 @@ enum sim_shape {
     SIM_TREES,       /* reductions, four inputs a task */
     SIM_LAYERS,      /* ten layers, each task of up to four random ones of the layer before */
     SIM_MERGE,       /* independent ones, and one that needs them all */
+    SIM_SHUFFLE,     /* map tasks, a barrier, and reducers */
+    SIM_TPCH_JOIN,   /* tpch_join.h; it is never drawn */
     SIM_NSHAPES
 };
 
@@ -31,6 +33,7 @@ struct sim_options {
     uint32_t tasks; /* of all graphs together */
     uint32_t shape;
     uint32_t retries;
+    double scale; /* of SIM_TPCH_JOIN, which sets `tasks` and `graphs` */
     double task_s;
     double nbytes; /* of a result */
     double latency_s;

@@ -314,6 +314,8 @@ struct sim_result sim_run(const struct sim_options *options)
     if (!cluster.has_failed) {
         let_clients_leave(&cluster);
         go_on(&cluster);
+        while (!cluster.has_failed && cluster.deadline_us <= cluster.now_us)
+            sim_tick(&cluster); /* a large graph is forgotten in several steps */
         if (!cluster.has_failed)
             sim_judge_end(&cluster);
     }
@@ -328,6 +330,7 @@ struct sim_result sim_run(const struct sim_options *options)
                                 .nrestarts = cluster.nrestarts,
                                 .now_us = cluster.now_us,
                                 .watch = cluster.watch};
+    sim_sum_traffic(&cluster, &result.mean_traffic, &result.most_traffic);
     deinit(&cluster);
     result.has_failed = cluster.has_failed;
     if (cluster.has_failed && !had_failed)

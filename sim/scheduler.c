@@ -294,7 +294,7 @@ static struct wire_value registration(struct cluster *cluster, const struct sim_
     wire_put(&map, "status", wire_text("init"));
     wire_put(&map, "nthreads", wire_int(cluster->options->threads));
     wire_put(&map, "name", wire_text(worker->address));
-    wire_put(&map, "memory_limit", wire_int((int64_t)4 << 30));
+    wire_put(&map, "memory_limit", wire_int((int64_t)cluster->options->threads << 32));
     wire_put(&map, "extra", wire_end_map(&extra));
     wire_put(&map, "stimulus_id", wire_text("worker-connect"));
     return wire_end_map(&map);

@@ -173,10 +173,11 @@ static bool has_only_restarts(const struct sim_options *options)
 
 static void judge_runs(struct cluster *cluster)
 {
-    for (uint32_t number = 0; number < sim_ntasks(&cluster->work); number++)
-        if (sim_task_at(&cluster->work, number)->nruns != 1)
-            sim_fail(cluster, number, "no result was lost, and it has run %u times",
-                     sim_task_at(&cluster->work, number)->nruns);
+    for (uint32_t number = 0; number < sim_ntasks(&cluster->work); number++) {
+        const struct sim_task *task = sim_task_at(&cluster->work, number);
+        if (task->nruns != 1 && !sim_is_barrier(task))
+            sim_fail(cluster, number, "no result was lost, and it has run %u times", task->nruns);
+    }
 }
 
 void sim_judge(struct cluster *cluster)

@@ -4,6 +4,7 @@
 
 #include "sim/chance.h"
 #include "sim/must.h"
+#include "sim/tpch_join.h"
 
 #define CHAIN_LENGTH 10
 #define TREE_INPUTS  4
@@ -17,6 +18,7 @@ struct maker {
     uint32_t graph;
     uint32_t first;
     uint32_t count;
+    const char *name; /* of the next tasks; NULL: they are named by their layer */
 };
 
 static uint32_t nfailures_of(struct maker *maker)
@@ -35,7 +37,9 @@ static void name_task(struct maker *maker, uint32_t layer)
     uint32_t number = sim_ntasks(work) - 1, id;
     bool is_new;
     vector_init(&packed, work->memory, 1);
-    if (maker->graph % 2)
+    if (maker->name) /* as long as a real one */
+        snprintf(name, sizeof(name), "%s-34b00726f7d0-b53a18eb0e1a1f1d-1", maker->name);
+    else if (maker->graph % 2)
         snprintf(name, sizeof(name), "layer%u-%u", layer, number);
     else
         snprintf(name, sizeof(name), "layer%u-%08x", layer, (unsigned)maker->graph);
@@ -46,7 +50,7 @@ static void name_task(struct maker *maker, uint32_t layer)
     vector_deinit(&packed);
 }
 
-static void begin_task(struct maker *maker, uint32_t layer)
+static struct sim_task *begin_task(struct maker *maker, uint32_t layer)
 {
     struct sim_task *task = must(vector_push(&maker->work->tasks));
     task->first_dependency = (uint32_t)maker->work->dependencies.count;
@@ -54,6 +58,7 @@ static void begin_task(struct maker *maker, uint32_t layer)
     task->nbytes = chance_around(&maker->chance, (int64_t)maker->options->nbytes);
     task->takes_us = 1 + chance_around(&maker->chance, (int64_t)(maker->options->task_s * 1e6));
     name_task(maker, layer);
+    return task;
 }
 
 /* The newest task needs the one with this number; once only. */
@@ -120,9 +125,63 @@ static void make_merge(struct maker *maker)
         depend(maker, maker->first + i);
 }
 
+static void make_shuffle(struct maker *maker)
+{
+    uint32_t nmaps = maker->count / 2;
+    if (maker->count < 3) {
+        make_independent(maker);
+        return;
+    }
+    for (uint32_t i = 0; i < nmaps; i++)
+        begin_task(maker, 0)->role = SIM_MAP;
+    enum sim_role role = chance_below(&maker->chance, 2) ? SIM_BARRIER : SIM_RESTARTING_BARRIER;
+    begin_task(maker, 1)->role = role;
+    for (uint32_t i = 0; i < nmaps; i++)
+        depend(maker, maker->first + i);
+    for (uint32_t i = nmaps + 1; i < maker->count; i++) {
+        begin_task(maker, 2)->role = SIM_REDUCER;
+        depend(maker, maker->first + nmaps);
+    }
+}
+
+/* `firsts` has the number of the first task of each stage so far. */
+static void link_tpch_task(struct maker *maker, int stage, uint32_t index, const uint32_t *firsts)
+{
+    if (stage == STAGE_JOIN) {
+        depend(maker, firsts[STAGE_BARRIER_LINEITEM]);
+        depend(maker, firsts[STAGE_BARRIER_ORDERS]);
+    } else if (stage == STAGE_BARRIER_LINEITEM || stage == STAGE_BARRIER_ORDERS) {
+        for (uint32_t map = firsts[stage - 1]; map < firsts[stage]; map++)
+            depend(maker, map);
+    } else if (stage != STAGE_SCAN_LINEITEM && stage != STAGE_SCAN_ORDERS) {
+        depend(maker, firsts[stage - 1] + index);
+    }
+}
+
+static void make_tpch_join(struct maker *maker)
+{
+    struct sim_stage stages[NSTAGES];
+    uint32_t firsts[NSTAGES] = {0};
+    sim_tpch_stages(maker->options, stages);
+    for (int i = 0; i < NSTAGES; i++) {
+        const struct sim_stage *stage = &stages[i];
+        int64_t mean_us = (int64_t)(stage->seconds * 1e6 / stage->ntasks);
+        firsts[i] = sim_ntasks(maker->work);
+        maker->name = stage->name;
+        for (uint32_t index = 0; index < stage->ntasks; index++) {
+            struct sim_task *task = begin_task(maker, 0);
+            task->role = stage->role;
+            task->nbytes = (int64_t)(stage->nbytes / stage->ntasks);
+            task->takes_us = 1 + chance_around(&maker->chance, mean_us);
+            link_tpch_task(maker, i, index, firsts);
+        }
+    }
+}
+
 static void (*const makers[SIM_NSHAPES])(struct maker *maker) = {
     [SIM_INDEPENDENT] = make_independent, [SIM_CHAINS] = make_chains, [SIM_TREES] = make_trees,
-    [SIM_LAYERS] = make_layers,           [SIM_MERGE] = make_merge,
+    [SIM_LAYERS] = make_layers,           [SIM_MERGE] = make_merge,   [SIM_SHUFFLE] = make_shuffle,
+    [SIM_TPCH_JOIN] = make_tpch_join,
 };
 
 /* ---- all ---- */

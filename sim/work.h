@@ -5,7 +5,11 @@
 #include "core/keys.h"
 #include "sim/options.h"
 
+/* A task's part in a shuffle. A restarting barrier's map tasks may give other rows each time. */
+enum sim_role { SIM_PLAIN, SIM_MAP, SIM_BARRIER, SIM_RESTARTING_BARRIER, SIM_REDUCER };
+
 struct sim_task {
+    enum sim_role role;
     uint32_t first_dependency; /* in sim_work.dependencies */
     uint32_t ndependencies;
     uint32_t ndependents;
@@ -38,6 +42,11 @@ static inline const uint32_t *sim_dependencies(const struct sim_work *work,
                                                const struct sim_task *task)
 {
     return (const uint32_t *)work->dependencies.data + task->first_dependency;
+}
+
+static inline bool sim_is_barrier(const struct sim_task *task)
+{
+    return task->role == SIM_BARRIER || task->role == SIM_RESTARTING_BARRIER;
 }
 
 static inline uint32_t sim_ntasks(const struct sim_work *work)

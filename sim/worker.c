@@ -45,6 +45,7 @@ static void close_core(struct sim_worker *worker)
     wkr_instructions_deinit(&worker->out);
     vector_deinit(&worker->holds);
     vector_deinit(&worker->runs);
+    worker->map_nbytes = 0;
     worker->life++;
     worker->status = SIM_GONE;
 }
@@ -211,6 +212,8 @@ static void execute(struct cluster *cluster, struct sim_worker *worker,
     const struct sim_task *task = sim_task_at(&cluster->work, number);
     struct occasion ends = occasion_of(worker, SIM_RUN_ENDS, cluster->now_us);
     int64_t takes_us = (int64_t)((double)task->takes_us * worker->slowness);
+    if (task->role == SIM_REDUCER && cluster->options->shape == SIM_TPCH_JOIN)
+        takes_us += sim_fetch_shards(cluster, worker, task);
     ends.task = instruction->task.number;
     ends.run_id = instruction->run_id;
     if (*run_of(worker, ends.task))
@@ -228,7 +231,9 @@ static void execute(struct cluster *cluster, struct sim_worker *worker,
 
 static enum wkr_event_kind outcome_of(struct cluster *cluster, struct sim_task *task)
 {
-    if (chance_hits(&cluster->chance, cluster->options->rescheduling))
+    bool lacks_shards = task->role == SIM_REDUCER && cluster->options->shape == SIM_SHUFFLE &&
+                        !sim_has_shards(cluster, task);
+    if (lacks_shards || chance_hits(&cluster->chance, cluster->options->rescheduling))
         return WKR_EXECUTE_RESCHEDULED;
     task->nruns++;
     bool fails = task->nfailures == SIM_ALWAYS || task->nruns <= task->nfailures;
@@ -298,6 +303,10 @@ static void hold(struct cluster *cluster, struct sim_worker *worker,
         sim_fail(cluster, sim_number(cluster, instruction->key),
                  "worker %u is told to %s data twice", worker->number, holds ? "keep" : "release");
     *place = holds;
+    const struct sim_task *task =
+        sim_task_at(&cluster->work, sim_number(cluster, instruction->key));
+    if (task->role == SIM_MAP)
+        worker->map_nbytes += holds ? task->nbytes : -task->nbytes;
 }
 
 /* ---- steps ---- */
