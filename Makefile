@@ -61,6 +61,8 @@ sim:     ## simulate SIM_RUNS small clusters with faults, then 10,000 workers
 	@build/release/bin/cdask-sim --draw --runs $(SIM_RUNS)
 	@build/release/bin/cdask-sim --workers 10000 --tasks 100000 --task 1 --deaths 5 --joins 5 --cuts 5
 	@build/release/bin/cdask-sim --workers 10000 --tasks 1000000 --task 1 --shape layers --measure
+	@build/release/bin/cdask-sim --shape tpch-join --scale 1000 --workers 100 --threads 8 --bandwidth 1.25e9 --measure
+	@build/release/bin/cdask-sim --shape tpch-join --scale 10000 --workers 1000 --threads 8 --bandwidth 1.25e9 --measure
 
 differential: ## run 20,000 random programs in Python, with pandas as the oracle
 	@tools/bootstrap.sh check
