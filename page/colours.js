@@ -2,6 +2,7 @@
 // by the first 32 bits of the name's MD5.
 
 import { colours, isDark, onThemeChange } from "./canvas.js";
+import { operatorOf } from "./operators.js";
 
 const PALETTE = [
   "#440154", "#471669", "#472a79", "#433c84", "#3c4d8a", "#355d8c", "#2e6c8e", "#287a8e", "#23898d",
@@ -54,7 +55,7 @@ const known = new Map();
 export function colourOf(name) {
   let colour = known.get(name);
   if (!colour) {
-    const step = hash(name) % PALETTE.length;
+    const step = hash(operatorOf(name)) % PALETTE.length;
     known.set(name, (colour = (isDark() && ON_DARK[step]) || PALETTE[step]));
   }
   return colour;

@@ -4,6 +4,7 @@
 import { colourOf } from "./colours.js";
 import { add } from "./dom.js";
 import { bytes, count, duration } from "./format.js";
+import { sumByOperator } from "./operators.js";
 
 class Row {
   constructor(parent) {
@@ -41,7 +42,7 @@ export class Progress {
   }
 
   update() {
-    const shown = this.model.prefixes.filter((prefix) => prefix.tasks);
+    const shown = sumByOperator(this.model.prefixes.filter((prefix) => prefix.tasks));
     shown.sort((a, b) => b.tasks - a.tasks || (a.name < b.name ? -1 : 1));
     while (this.rows.length < shown.length) this.rows.push(new Row(this.list));
     while (this.rows.length > shown.length) this.rows.pop().row.remove();

@@ -361,6 +361,22 @@ def test_task_labels(cluster, browser):
     assert browser.run("return window.labels") == list(labels.values())
 
 
+def test_a_join_is_one_progress_bar(cluster, browser):
+    """Its stages are summed under the operator's name."""
+    import pandas as pd
+
+    import cdask.dataframe as dd
+
+    table = dd.from_pandas(pd.DataFrame({"k": range(100)}), npartitions=4)
+    with PythonClient(cluster.address):
+        joined = table.merge(table + 1, on="k", how="outer", broadcast=False).persist()
+        assert len(joined) == 101
+        browser.open(cluster.url + "/individual-progress")
+        names = "[...document.querySelectorAll('.progress .name')].map((name) => name.textContent)"
+        browser.until(f"return {names}.includes('shuffle-join')")
+        assert [name for name in browser.run(f"return {names}") if "join" in name] == ["shuffle-join"]
+
+
 def distributed_client(cluster):
     return PythonClient(cluster.address, set_as_default=False)
 

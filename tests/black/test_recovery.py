@@ -120,7 +120,7 @@ def test_work_during_the_outage(cluster: RestartableCluster, tmp_path: pathlib.P
         first = client.submit(counted, log, 1, gate)
         until(log.exists)
         cluster.kill()
-        until(lambda: native_client.abi.dk_client_is_reconnecting(client._handle))
+        until(lambda: client.status == "connecting")
         gate.touch()
         second = client.submit(operator.add, first, 1)
         unwanted = client.submit(abs, -1, workers="nobody")
