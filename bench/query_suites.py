@@ -8,6 +8,8 @@ from __future__ import annotations
 import importlib
 import re
 from collections.abc import Callable
+from datetime import date
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
@@ -47,6 +49,12 @@ def prepare(suite: str, library: str, name: str, folder: Path, scale: float, thr
     return {"cdask": on_cdask, "polars": on_polars}[library](query, folder, scale)
 
 
+def as_duckdb_gives(column: pd.Series) -> pd.Series:
+    """Its dataframes have floats for decimals, and timestamps for dates."""
+    first = column.iloc[0] if len(column) and column.dtype == object else None
+    return column.astype(float) if isinstance(first, Decimal) else pd.to_datetime(column) if type(first) is date else column
+
+
 def difference(answer: Any, expected: pd.DataFrame, *, ordered: bool = True) -> str:
     """How `answer` differs from `expected` in column names or values, or "". A scalar or a Series stands for one row.
 
@@ -58,6 +66,7 @@ def difference(answer: Any, expected: pd.DataFrame, *, ordered: bool = True) -> 
         return f"the columns are {list(answer.columns)}, not {list(expected.columns)}"
     if len(answer) != len(expected):
         return f"there are {len(answer)} rows, not {len(expected)}"
+    answer = answer.assign(**{name: as_duckdb_gives(answer[name]) for name in answer})
     floats = list(expected.select_dtypes("float").columns)
     if not ordered:
         keys = [name for name in expected if name not in floats] + floats

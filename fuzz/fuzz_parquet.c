@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "column/logical/annotation.h"
 #include "column/table.h"
 #include "column/nullable.h"
 #include "io/parquet.h"
@@ -57,6 +58,11 @@ static dk_status write_seed(struct memory *memory, uint8_t choice, const char *p
     dk_status status = DK_OK;
     for (int i = 0; i < NCOLUMNS && status == DK_OK; i++)
         status = make_column(memory, types[i], &columns[i]);
+    if (status == DK_OK && choice & 64)
+        status = column_annotate(&columns[0], decimal_type(15, 2, false));
+    if (status == DK_OK && choice & 64)
+        status =
+            column_annotate(&columns[3], choice & 1 ? decimal_type(38, 2, false) : BINARY_TYPE);
     if (status == DK_OK)
         status = table_new(memory, NROWS, NCOLUMNS, names, columns, NULL, NULL, false, &table);
     dk_to_parquet_options options = {.compression = codecs[choice % 5],
@@ -161,7 +167,8 @@ static void read_file(struct memory *memory, int fd)
     struct source *source = NULL;
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
     compare_and_summarize(memory, path);
-    if (parquet_source_open(memory, NULL, paths, 1, NULL, 1000, &source, NULL) != DK_OK)
+    if (parquet_source_open(memory, NULL, paths, 1, &(dk_parquet_options){.logical_types = true},
+                            1000, &source, NULL) != DK_OK)
         return;
     for (int32_t i = 0; i < source->type->npartitions(source) && i < 8; i++) {
         read_partition(memory, source, i, false);

@@ -78,6 +78,26 @@ def measure_tpch(settings: Namespace) -> tuple[dict[str, Any], bool]:
     return measure_suite("tpch", f"Queries derived from TPC-H, scale {settings.scale:g}", folder, settings)
 
 
+def measure_tpch_types(settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """What the row "tpch_types" prints: the queries on decimals and dates, and cdask's time against its time on floats."""
+    exact = tpch.dataset.generate(DATA / f"tpch-types-{settings.scale:g}", settings.scale, exact=True)
+    floats = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
+    title = f"Queries derived from TPC-H on decimals and dates, scale {settings.scale:g}"
+    found, ok = measure_suite("tpch", title, exact, settings)
+    ratios = []
+    with tempfile.TemporaryDirectory() as temporary:
+        for name in found["tpch"]:
+            scripts = [script(label, "pandas", "table_queries", "tpch", "cdask", name, folder, settings.scale, settings.threads,
+                              Path(temporary, label)) for label, folder in (("decimals", exact), ("floats", floats))]
+            seconds = medians(take_turns(scripts, settings.rounds), "seconds")
+            ratios.append(seconds["decimals"] / seconds["floats"])
+    if ratios:
+        mean = geometric_mean(ratios)
+        print_table("cdask on decimals and dates / on floats and timestamps", ["time", "time, worst query", "target", "met"],
+                    [[f"{mean:.2f}", f"{max(ratios):.2f}", *at_most(mean, 1.2, "x")]])
+    return {"tpch_types": found["tpch"]}, ok
+
+
 def measure_page_views(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "page_views" prints."""
     nrows = round(settings.scale * 1_000_000)

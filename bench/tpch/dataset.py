@@ -24,8 +24,10 @@ def with_pandas_type(column: pa.ChunkedArray) -> pa.ChunkedArray:
     return column.cast(pa.timestamp("ms")) if pa.types.is_date(column.type) else column
 
 
-def generate(folder: Path, scale: float, *, file_rows: int = 3_000_000, row_group_rows: int = 500_000) -> Path:
-    """Writes the tables to `folder`, unless it exists. An interrupted run leaves no `folder`."""
+def generate(folder: Path, scale: float, *, file_rows: int = 3_000_000, row_group_rows: int = 500_000,
+             exact: bool = False) -> Path:
+    """Writes the tables to `folder`, unless it exists. An interrupted run leaves no `folder`. With `exact` they keep the decimals
+    and dates of the specification, in the physical types that the generator writes."""
     if folder.exists():
         return folder
     folder.parent.mkdir(parents=True, exist_ok=True)
@@ -38,8 +40,10 @@ def generate(folder: Path, scale: float, *, file_rows: int = 3_000_000, row_grou
             (converted / name).mkdir(parents=True)
             for part in range(nfiles):
                 table = pq.read_table(generated / name / f"{name}.{part + 1}.parquet")
-                table = pa.table([with_pandas_type(column) for column in table.columns], names=table.column_names)
-                pq.write_table(table, converted / name / f"part-{part:04}.parquet", row_group_size=row_group_rows)
+                if not exact:
+                    table = pa.table([with_pandas_type(column) for column in table.columns], names=table.column_names)
+                pq.write_table(table, converted / name / f"part-{part:04}.parquet", row_group_size=row_group_rows,
+                               store_decimal_as_integer=True)
             shutil.rmtree(generated)
         converted.rename(folder)
     return folder

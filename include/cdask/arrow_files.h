@@ -18,7 +18,10 @@ typedef struct dk_arrow_options {
      * equal parts of larger ones that are not compressed. 0: min(64 MB, memory / cores / 10); -1:
      * one partition per file. */
     int64_t blocksize;
-    uint64_t reserved[16];
+    /* Read all times in a unit coarser than nanoseconds as wide ones (cdask/types.h). Otherwise
+     * only columns are wide that need it in the first record batch of the first files. */
+    bool wide_times;
+    uint64_t reserved[15];
 } dk_arrow_options;
 
 #ifdef __cplusplus

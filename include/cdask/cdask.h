@@ -35,6 +35,7 @@
 #include <cdask/status.h>
 #include <cdask/storage.h>
 #include <cdask/table.h>
+#include <cdask/types.h>
 #include <cdask/value.h>
 
 #endif

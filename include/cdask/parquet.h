@@ -48,7 +48,11 @@ typedef struct dk_parquet_options {
     /* Read only these of the files, by the paths that dk_parquet_keys() gives; none: all. Keys have
      * the same types as if all were read. */
     dk_names files;
-    uint64_t reserved[9];
+    /* Read the types of cdask/types.h: decimals exactly and not as float64, binary columns as such
+     * and not as strings, and times as wide ones if statistics show that they need it. */
+    bool logical_types;
+    bool wide_times; /* read all times in a unit coarser than nanoseconds as wide ones */
+    uint64_t reserved[8];
 } dk_parquet_options;
 
 #define DK_PARQUET_KEYS_MAX 64

@@ -237,7 +237,8 @@ class dk_json_options(Structure):
 # arrow_files.h
 
 class dk_arrow_options(Structure):
-    _fields_ = [("index", c_char_p), ("index_off", c_bool), ("blocksize", c_int64), ("reserved", c_uint64 * 16)]
+    _fields_ = [("index", c_char_p), ("index_off", c_bool), ("blocksize", c_int64), ("wide_times", c_bool),
+                ("reserved", c_uint64 * 15)]
 
 
 # parquet.h
@@ -246,7 +247,8 @@ class dk_parquet_options(Structure):
     _fields_ = [("columns", dk_names), ("index", c_char_p), ("index_off", c_bool), ("categories", dk_names),
                 ("blocksize", c_int64), ("row_groups", c_int32), ("extensions", dk_names), ("calculate_divisions", c_bool),
                 ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names), ("key_types", dk_names),
-                ("key_folders", dk_names), ("keys_off", c_bool), ("files", dk_names), ("reserved", c_uint64 * 9)]
+                ("key_folders", dk_names), ("keys_off", c_bool), ("files", dk_names), ("logical_types", c_bool),
+                ("wide_times", c_bool), ("reserved", c_uint64 * 8)]
 
 
 DK_PARQUET_KEYS_MAX = 64
@@ -806,6 +808,22 @@ functions(
     dk_transform=of_two_frames,
     dk_gather_groups=(dk_frame, dk_frame, dk_frame, c_bool),
     dk_return_rows=of_two_frames,
+)
+
+# types.h
+
+DK_DECIMAL_TEXT_MAX = 48
+
+functions(
+    keep,
+    dk_type_decimal=(dk_type, c_int32, c_int32),
+    dk_type_precision=(c_int32, dk_type),
+    dk_type_scale=(c_int32, dk_type),
+    dk_type_narrow=(dk_type, dk_type),
+    dk_decimal=(dk_frame, context_p, c_char_p),
+    dk_table_logical_type=(dk_type, table_p, c_int32),
+    dk_table_decimal=(c_size_t, table_p, c_int32, c_int64, c_char_p),
+    dk_table_with_type=(dk_status, table_p, c_int32, c_char_p, POINTER(table_p), error_p),
 )
 
 # sorting.h

@@ -101,7 +101,8 @@ def array(series, what):
     if series.dtype == object and pa.types.is_temporal(made.type):
         check_times(series, what)
     made = _zones.with_name(made, series)
-    if pa.types.is_nested(made.type) or pa.types.is_decimal(made.type) or pa.types.is_binary(made.type):
+    is_object = series.dtype == object and (pa.types.is_decimal(made.type) or pa.types.is_time(made.type))
+    if pa.types.is_nested(made.type) or is_object or pa.types.is_binary(made.type):
         raise TypeError(f"{what} has values of type {type(next(iter(series.dropna()))).__name__}, and others were expected: pass "
                         "an example that has some, such as meta=pd.Series([[1, 2]])")
     if pa.types.is_null(made.type):  # an object column with missing values only
@@ -165,6 +166,8 @@ def values(column):
         return made
     if pa.types.is_dictionary(kind):
         return categorical(column)
+    if pa.types.is_decimal(kind) or pa.types.is_large_binary(kind) or kind == pa.uuid():
+        return pd.arrays.ArrowExtensionArray(column)  # of which _logical.restored() makes objects
     return column.to_pandas().array
 
 

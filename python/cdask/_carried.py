@@ -1,7 +1,8 @@
 """Values that the library does not know, and the ones that stand for them in its tables.
 
-Objects of Python, such as lists, dicts and what is of several types, are pickles there, decimals texts of digits in their
-order, and periods and times of day whole numbers. src/column/nullable.h says what the library does with such columns.
+Objects of Python, such as lists, dicts and what is of several types, are pickles there, and periods and times of day whole
+numbers. src/column/nullable.h says what the library does with such columns. The functions here also take the types of
+_logical.py, with which the library computes.
 """
 from __future__ import annotations
 
@@ -14,7 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from . import _abi
+from . import _abi, _logical
 
 CARRIED = 0x4000
 KIND, DETAILS = 0xFFFF, 16  # of the number of a type: what it is, and where it tells more
@@ -22,9 +23,6 @@ OBJECT, PERIOD = _abi.DK_TEXT | CARRIED, _abi.DK_INT64 | CARRIED
 OBJECTS = np.dtype(object, metadata={"cdask": "object"})
 TIME = PERIOD | 0x4000 << DETAILS  # microseconds since midnight
 TIMES = np.dtype(object, metadata={"cdask": "time"})  # of day, without a zone
-DIGITS = 6  # bits
-MOST_DIGITS = 38
-LEAST = np.uint64(1 << 63)
 
 ENDS = "DEC JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV".split()
 FREQUENCIES = [None, "M", "D", "h", "min", "s", "ms", "us", "ns", "B", *(f"Y-{end}" for end in ENDS),
@@ -34,22 +32,13 @@ FREQUENCIES = [None, "M", "D", "h", "min", "s", "ms", "us", "ns", "B", *(f"Y-{en
 # ---- types ----
 
 
-def decimals(precision: int, scale: int, is_arrow: bool) -> int:
-    """The number of a type of decimals; `is_arrow`: pandas has them as an Arrow array, and not as objects."""
-    return OBJECT | (precision | scale << DIGITS | is_arrow << 2 * DIGITS) << DETAILS
-
-
 def kind_of(dtype: Any) -> int | None:
     """The number of such a type; None: it is another one."""
     if isinstance(dtype, pd.PeriodDtype) and str(dtype)[len("period["):-1] in FREQUENCIES:
         return PERIOD | FREQUENCIES.index(str(dtype)[len("period["):-1]) << DETAILS
-    if isinstance(dtype, pd.ArrowDtype) and pa.types.is_decimal128(dtype.pyarrow_dtype) and dtype.pyarrow_dtype.scale >= 0:
-        return decimals(dtype.pyarrow_dtype.precision, dtype.pyarrow_dtype.scale, True)
     metadata: Any = dtype.metadata if isinstance(dtype, np.dtype) else None
     mark = metadata and metadata.get("cdask")
-    if isinstance(mark, tuple):
-        return decimals(mark[0], mark[1], False)
-    return OBJECT if mark == "object" else TIME if mark == "time" else None
+    return OBJECT if mark == "object" else TIME if mark == "time" else _logical.kind_of(dtype)
 
 
 def dtype_of(kind: int) -> Any:
@@ -59,12 +48,7 @@ def dtype_of(kind: int) -> Any:
     details = kind >> DETAILS
     if kind & KIND == PERIOD and 0 < details < len(FREQUENCIES):
         return pd.PeriodDtype(FREQUENCIES[details])
-    if kind & KIND != OBJECT:
-        return None
-    precision, scale = details & (1 << DIGITS) - 1, details >> DIGITS & (1 << DIGITS) - 1
-    if details >> 2 * DIGITS:
-        return pd.ArrowDtype(pa.decimal128(precision, scale))
-    return np.dtype(object, metadata={"cdask": (precision, scale)}) if details else OBJECTS
+    return OBJECTS if kind == OBJECT else _logical.dtype_of(kind)
 
 
 def is_carried(dtype: Any) -> bool:
@@ -85,19 +69,9 @@ def is_time(value: Any) -> bool:
     return type(value) is datetime.time and value.tzinfo is None and not value.fold
 
 
-def is_decimal(dtype: Any) -> bool:
-    kind = kind_of(dtype)
-    return kind is not None and kind & KIND == OBJECT != kind
-
-
-def scale_of(dtype: Any) -> int:
-    """How many digits decimals have behind the point."""
-    return (kind_of(dtype) or 0) >> DETAILS + DIGITS & (1 << DIGITS) - 1
-
-
 def plain_dtype(dtype: Any) -> Any:
     """The same as pandas has it: any objects are of one type there."""
-    return np.dtype(object) if isinstance(dtype, np.dtype) and dtype.kind == "O" else dtype
+    return np.dtype(object) if isinstance(dtype, np.dtype) and dtype.kind == "O" else _logical.as_in_pandas(dtype)
 
 
 def type_of(column: pd.Series) -> Any:
@@ -105,18 +79,21 @@ def type_of(column: pd.Series) -> Any:
     if isinstance(column.dtype, pd.ArrowDtype) and pa.types.is_time(column.dtype.pyarrow_dtype):
         return TIMES
     if column.dtype != object:
-        return OBJECTS if isinstance(column.dtype, pd.IntervalDtype) else column.dtype if is_carried(column.dtype) else None
+        if isinstance(column.dtype, pd.IntervalDtype):
+            return OBJECTS
+        return column.dtype if is_carried(column.dtype) else _logical.wide_type_of(column)
     inferred = pd.api.types.infer_dtype(column, skipna=True)
     if inferred == "decimal":
         try:
             found = pa.array(column, from_pandas=True).type
         except pa.ArrowInvalid:  # more digits than there is room for
             return OBJECTS
-        return dtype_of(decimals(MOST_DIGITS, found.scale, False)) if pa.types.is_decimal128(found) and found.scale >= 0 \
-            else OBJECTS
+        return _logical.decimals(_logical.MOST_DIGITS, found.scale) if _logical.is_arrow_decimal(found) else OBJECTS
+    if inferred == "bytes":
+        return _logical.BINARY
     if inferred == "time" and all(map(is_time, column.dropna())):
         return TIMES
-    return OBJECTS if inferred in ("mixed", "mixed-integer", "bytes", "time", "complex", "interval", "period") else None
+    return OBJECTS if inferred in ("mixed", "mixed-integer", "time", "complex", "interval", "period") else None
 
 
 # ---- values ----
@@ -125,23 +102,16 @@ def type_of(column: pd.Series) -> Any:
 def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     """What stands for the values of a column.   Errors: TypeError, ValueError: there are others than those of the type."""
     kind = kind_of(dtype) or 0
+    if _logical.name_of(dtype):
+        return _logical.encoded(column, dtype)
     if kind == TIME:
         return microseconds(column)
     if kind & KIND == PERIOD:
         numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
-    if kind == OBJECT:
-        is_there = column.notna().to_numpy()
-        texts = [pickle.dumps(value, 5).decode("latin-1") if there else None for value, there in zip(column, is_there)]
-        return pd.Series(texts, column.index, dtype="str", name=column.name)
-    found = dtype_of(kind | 1 << DETAILS + 2 * DIGITS).pyarrow_dtype
-    try:
-        column = column if isinstance(column.dtype, pd.ArrowDtype) else column.astype(object)
-        values = pa.array(column, type=found, from_pandas=True)
-    except pa.ArrowException as problem:
-        raise TypeError(f"column {column.name!r}: {problem}") from None
-    values = values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values
-    return pd.Series(ordered(values), column.index, dtype="str", name=column.name)
+    is_there = column.notna().to_numpy()
+    texts = [pickle.dumps(value, 5).decode("latin-1") if there else None for value, there in zip(column, is_there)]
+    return pd.Series(texts, column.index, dtype="str", name=column.name)
 
 
 def microseconds(times: pd.Series) -> pd.Series:
@@ -153,40 +123,25 @@ def microseconds(times: pd.Series) -> pd.Series:
     return pd.Series(pd.Int64Dtype().__from_arrow__(numbers), times.index, name=times.name)  # type: ignore[attr-defined]
 
 
-def ordered(values: pa.Array) -> list[str | None]:
-    """Decimals as texts that are in their order: 32 digits of the whole number that they are without a point."""
-    halves = np.frombuffer(values.buffers()[1] or b"", np.uint64)[2 * values.offset:2 * (values.offset + len(values))]
-    halves = halves.reshape(-1, 2)[:, ::-1].copy()
-    halves[:, 0] ^= LEAST
-    digits = halves.astype(">u8").tobytes().hex()
-    missing = values.is_null().to_numpy(zero_copy_only=False)
-    return [None if none else digits[32 * i:32 * i + 32] for i, none in enumerate(missing)]
-
-
 def restored(column: pd.Series, dtype: Any) -> pd.Series:
     """The opposite of encoded()."""
+    if _logical.name_of(dtype):
+        return _logical.restored(column, dtype)
     kind, missing = kind_of(dtype) or 0, column.isna().to_numpy()
+    if kind == TIME and column.dtype == object:  # results have their type
+        return column
     if kind == TIME:
         times = pa.array(pd.array(column, dtype="Int64")).cast(pa.time64("us")).to_numpy(zero_copy_only=False)
         return pd.Series(times, column.index, dtype=object, name=column.name)
     if kind & KIND == PERIOD:
         numbers = pd.array(column, dtype="Int64").fillna(np.iinfo(np.int64).min).to_numpy(np.int64)
         return pd.Series(pd.PeriodIndex.from_ordinals(numbers, freq=dtype.freq), column.index, name=column.name)
-    if kind == OBJECT:
-        values = np.empty(len(column), dtype=object)
-        values[:] = None
-        for i, (text, none) in enumerate(zip(column, missing)):
-            if not none:
-                values[i] = pickle.loads(text.encode("latin-1"))
-        return pd.Series(values, column.index, dtype=object, name=column.name)
-    found = dtype_of(kind | 1 << DETAILS + 2 * DIGITS)
-    texts = "".join("0" * 32 if none else text for text, none in zip(column, missing))
-    halves = np.frombuffer(bytes.fromhex(texts), ">u8").astype(np.uint64).reshape(-1, 2).copy()
-    halves[:, 0] ^= LEAST
-    there = pa.array(~missing).buffers()[1]
-    values = pa.Array.from_buffers(found.pyarrow_dtype, len(column), [there, pa.py_buffer(halves[:, ::-1].tobytes())])
-    made = pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)  # type: ignore[attr-defined]
-    return made if isinstance(dtype, pd.ArrowDtype) else made.astype(object).where(~missing, None)
+    values = np.empty(len(column), dtype=object)
+    values[:] = None
+    for i, (text, none) in enumerate(zip(column, missing)):
+        if not none:
+            values[i] = pickle.loads(text.encode("latin-1"))
+    return pd.Series(values, column.index, dtype=object, name=column.name)
 
 
 def has_map(of: pa.DataType) -> bool:

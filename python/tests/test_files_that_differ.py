@@ -51,7 +51,7 @@ def test_append_of_other_periods(tmp_path, second):
 
 @pytest.mark.parametrize("form, first, second", [
     ("parquet", [0.5], [Decimal("0.1")]), ("parquet", [Decimal("0.1")], [0.5]), ("parquet", ["a"], [b"a"]),
-    ("feather", ["a"], [Decimal("0.1")]),
+    ("feather", [0.5], [Decimal("0.1")]),
     *((form, [datetime.date(2020, 1, 1)], pd.to_datetime(["2020-01-01 12:00"])) for form in ("parquet", "feather")),
     *((form, *(pd.to_datetime([0]).tz_localize(zone) for zone in ("UTC", "Asia/Tokyo"))) for form in ("parquet", "feather"))])
 def test_conversion_warns(tmp_path, form, first, second):

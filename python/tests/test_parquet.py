@@ -112,9 +112,9 @@ def test_arrow_types(tmp_path: Path) -> None:
 
 
 def test_far_times(tmp_path: Path) -> None:
-    """Times that do not fit are an error, which says which do."""
+    """Times that do not fit, and that no statistics announce, are an error, which says which do."""
     frame = pd.DataFrame({"t": pd.Series(["2020-01-01", "3000-01-01"]).astype("datetime64[us]"), "x": [1, 2]})
-    frame.to_parquet(tmp_path / "a.parquet")
+    frame.to_parquet(tmp_path / "a.parquet", write_statistics=False)
     df = dd.read_parquet(tmp_path / "a.parquet")
     with pytest.raises(OverflowError, match="column 't'.*before 1677 or behind 2262"):
         df.compute()

@@ -3,11 +3,13 @@ import functools
 import subprocess
 import sys
 
+import duckdb
 import pandas as pd
 import pytest
 from tree import BUILD, ROOT
 
 import cdask
+import cdask.dataframe as dd
 from cdask.distributed import Client
 
 sys.path.append(str(ROOT / "bench"))
@@ -54,6 +56,25 @@ def test_cdask_agrees_with_duckdb(scheduler, folders, expected, suite, name):
 @pytest.mark.parametrize(("suite", "name"), QUERIES)
 def test_polars_is_asked_the_same(folders, expected, suite, name):
     assert difference(prepare(suite, "polars", name, folders[suite], SCALE)(), expected(suite, name)) == ""
+
+
+@pytest.fixture(scope="module")
+def exact_folder(tmp_path_factory):
+    return tpch.dataset.generate(tmp_path_factory.mktemp("types") / "tpch", SCALE, file_rows=20_000, row_group_rows=6_000,
+                                 exact=True)
+
+
+@pytest.mark.parametrize("name", queries_of("tpch", "duckdb"))
+def test_decimals_and_dates_need_no_python(exact_folder, name):
+    """Sums of decimals equal DuckDB's in every digit."""
+    query = queries_of("tpch", "cdask")[name](lambda table: dd.read_parquet(exact_folder / table), SCALE)
+    assert "Map" not in query.explain().replace("Map frame.isin_build", "")
+    answer = query.compute()
+    assert difference(answer, prepare("tpch", "duckdb", name, exact_folder, SCALE)()) == ""
+    if name == "q1":
+        files = exact_folder / "lineitem" / "*.parquet"
+        assert sum(answer.sum_charge) == duckdb.sql(f"select sum(l_extendedprice * (1 - l_discount) * (1 + l_tax)) from '{files}' "
+                                                    "where l_shipdate <= '1998-09-02'").fetchall()[0][0]
 
 
 def test_example_in_c_agrees_with_duckdb(folders, expected):

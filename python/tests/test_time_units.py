@@ -127,9 +127,12 @@ def test_files(tmp_path: Path) -> None:
 
 
 def test_range() -> None:
-    """A time beyond nanoseconds is an error that names the limit."""
-    with pytest.raises((ValueError, OverflowError), match="1677"):
-        dd.from_pandas(pd.DataFrame({"a": pd.to_datetime(["9999-12-31"])}), 1).compute()
+    """A time beyond nanoseconds that a function gives, and its meta does not announce, is an error that names the limit."""
+    near, far = (pd.DataFrame({"a": pd.to_datetime([day])}) for day in ("2024-01-01", "9999-12-31"))
+    rows = dd.from_pandas(near, 1)
+    with pytest.raises(OverflowError, match="1677"):
+        rows.map_partitions(lambda part: far, meta=near).compute()
+    pd.testing.assert_frame_equal(rows.map_partitions(lambda part: far, meta=far).compute(), far)
 
 
 @pytest.mark.parametrize("unit", [None, "s", "ms", "D"])

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/cast/number_text.h"
+#include "column/logical/annotation.h"
 #include "column/table.h"
 #include "column/vec.h"
 #include "frame/expr/expression.h"
@@ -75,9 +76,12 @@ static dk_status compute_text(dk_frame frame, struct text *text, dk_error *err)
 {
     dk_compute_options options = {.error = err};
     if (frame.expression->shape == SHAPE_SCALAR) {
-        dk_table *table = NULL;
+        dk_table *table = NULL, *printable = NULL;
         DK_TRY(dk_compute(frame, &options, &table));
-        dk_status status = write_scalar(table, text, err);
+        dk_status status = table_printable(table, &printable) == DK_OK
+                               ? write_scalar(printable, text, err)
+                               : error_nomem(err);
+        dk_table_unref(printable);
         dk_table_unref(table);
         return status;
     }

@@ -50,6 +50,7 @@ void column_unref(struct column *column)
     if (atomic_fetch_sub_explicit(&column->refs, 1, memory_order_acq_rel) > 1)
         return;
     release_parts(column->data, column->offsets, column->validity, column->dictionary);
+    buffer_unref(column->annotation);
     memory_free(column->memory, column, sizeof(*column));
 }
 
@@ -58,8 +59,10 @@ struct column *column_slice(struct column *column, int64_t start, int64_t nrows)
     struct column *slice = column_new(column->memory, column->view.type, nrows,
                                       buffer_ref(column->data), buffer_ref(column->offsets),
                                       buffer_ref(column->validity), column_ref(column->dictionary));
-    if (slice)
-        slice->view = view_slice(&column->view, start, nrows);
+    if (!slice)
+        return NULL;
+    slice->view = view_slice(&column->view, start, nrows);
+    slice->annotation = buffer_ref(column->annotation);
     return slice;
 }
 

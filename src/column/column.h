@@ -54,7 +54,8 @@ struct column {
     struct buffer *offsets;
     struct buffer *validity;
     struct column *dictionary;
-    bool is_ordered; /* of a dictionary: its words are in an order that means something */
+    struct buffer *annotation; /* its logical type (logical/annotation.h); NULL: none */
+    bool is_ordered;           /* of a dictionary: its words are in an order that means something */
     /* Words of a dictionary that stand as they came, such as those of a file: a column that is made
      * with them gets them sorted. */
     bool is_unsorted;

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "column/level_categories.h"
+#include "column/logical/annotation.h"
 #include "column/nullable.h"
 
 #define MARK 1
@@ -125,6 +126,8 @@ dk_status levels_columns(const dk_table *table, const struct level *levels, int3
     for (int32_t i = 0; i < nlevels && status == DK_OK; i++) {
         if (levels[i].categories.nbytes)
             status = level_categories_apply(table->memory, levels[i].categories, &out[i], err);
+        else if (column_annotate(&out[i], levels[i].type) != DK_OK)
+            status = error_nomem(err);
     }
     for (int32_t i = 0; i < nlevels && status != DK_OK; i++) {
         column_unref(out[i]);
@@ -214,7 +217,7 @@ static dk_status name_index(const dk_table *table, int32_t nlevels, struct text 
         text_init(&categories[i], table->memory);
         level_categories_write(&categories[i], table->columns[at]->dictionary);
         status = status == DK_OK ? text_status(&categories[i]) : status;
-        levels[i] = (struct level){table->columns[at]->view.type,
+        levels[i] = (struct level){column_logical_type(table->columns[at]),
                                    called,
                                    called ? strlen(called) : 0,
                                    {categories[i].data, categories[i].length}};

@@ -8,10 +8,10 @@
  * Nullable types, times and days may be marked as Arrow-backed. Such times follow the three-valued
  * logic of nullable types, and isin() matches their missing values as Arrow does.
  *
- * Carried types are days, times of day, objects of Python, decimals and periods. Whoever makes such
- * a column writes its values as timestamps, texts or numbers, and reads them again
- * (python/cdask/_carried.py). The library filters, moves and joins them as these, but for days does
- * not calculate with them. Objects have no order, and are not told apart. */
+ * Carried types are days, objects of Python, periods, and those of logical/types.h. Their values
+ * are stored as timestamps, strings or integers, and the library filters, moves and joins them as
+ * these. It does not calculate with objects and periods, which python/cdask/_carried.py encodes.
+ * Objects have no order, and are not told apart. */
 #ifndef COLUMN_NULLABLE_H
 #define COLUMN_NULLABLE_H
 
@@ -44,7 +44,7 @@ static inline unsigned type_details(dk_type type)
 #define DATE_TYPE ((dk_type)(DK_TIMESTAMP | CARRIED))
 /* Times of day; tables have the microseconds since midnight. Periods have smaller details. */
 #define TIME_OF_DAY_TYPE ((dk_type)(DK_INT64 | CARRIED | 0x4000U << 16))
-/* Any objects; decimals are texts as well, with details. */
+/* Any objects. */
 #define OBJECT_TYPE ((dk_type)(DK_TEXT | CARRIED))
 
 static inline bool type_is_date(dk_type type)

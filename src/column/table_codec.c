@@ -1,5 +1,7 @@
 #include "column/table_codec.h"
 
+#include "column/logical/annotation.h"
+
 enum part { HAS_DATA = 1, HAS_OFFSETS = 2, HAS_VALIDITY = 4, HAS_DICTIONARY = 8, IS_ORDERED = 16 };
 
 struct place {
@@ -53,8 +55,9 @@ static dk_status put_validity(struct writer *out, struct pieces *pieces, const s
     return DK_OK;
 }
 
-static dk_status put_column(struct writer *out, struct pieces *pieces, const struct view *view)
+static dk_status put_column(struct writer *out, struct pieces *pieces, const struct column *column)
 {
+    const struct view *view = &column->view;
     unsigned parts = HAS_DATA;
     if (view->type == DK_TEXT)
         parts |= HAS_OFFSETS;
@@ -64,7 +67,7 @@ static dk_status put_column(struct writer *out, struct pieces *pieces, const str
         parts |= HAS_DICTIONARY;
     if (view->dictionary && view->dictionary->is_ordered)
         parts |= IS_ORDERED;
-    writer_u32(out, (uint32_t)view->type);
+    writer_u32(out, (uint32_t)column_logical_type(column));
     writer_u8(out, (uint8_t)parts);
     writer_u64(out, (uint64_t)view->nrows);
     DK_TRY(put_data(out, pieces, view));
@@ -73,7 +76,7 @@ static dk_status put_column(struct writer *out, struct pieces *pieces, const str
     if (parts & HAS_VALIDITY)
         DK_TRY(put_validity(out, pieces, view));
     if (parts & HAS_DICTIONARY)
-        return put_column(out, pieces, &view->dictionary->view);
+        return put_column(out, pieces, view->dictionary);
     return DK_OK;
 }
 
@@ -85,10 +88,10 @@ dk_status table_put(struct writer *out, struct pieces *pieces, const dk_table *t
     writer_u8(out, table->index != NULL);
     writer_text(out, table->index_name);
     if (table->index)
-        DK_TRY(put_column(out, pieces, &table->index->view));
+        DK_TRY(put_column(out, pieces, table->index));
     for (int32_t i = 0; i < table->ncolumns; i++) {
         writer_text(out, table->names[i]);
-        DK_TRY(put_column(out, pieces, &table->columns[i]->view));
+        DK_TRY(put_column(out, pieces, table->columns[i]));
     }
     return out->failed ? DK_ENOMEM : DK_OK;
 }
@@ -169,7 +172,8 @@ static dk_status get_parts(struct reader *reader, dk_type type, int64_t nrows, u
 static dk_status get_column(struct reader *reader, int64_t wanted, struct column **out)
 {
     struct parts parts = {0};
-    dk_type type = (dk_type)cursor_u32(reader->cursor);
+    dk_type logical = (dk_type)cursor_u32(reader->cursor);
+    dk_type type = type_is_logical(logical) ? type_plain(logical) : logical;
     unsigned which = cursor_u8(reader->cursor);
     int64_t nrows = cursor_i64(reader->cursor);
     bool fits = wanted < 0 ? nrows >= 0 && nrows < NROWS_MAX : nrows == wanted;
@@ -188,7 +192,7 @@ static dk_status get_column(struct reader *reader, int64_t wanted, struct column
     if (!*out)
         return DK_ENOMEM;
     (*out)->view.validity_offset = parts.validity_offset;
-    return DK_OK;
+    return column_annotate(out, logical);
 }
 
 /* A table while it is read. */

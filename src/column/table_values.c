@@ -2,8 +2,10 @@
 #include <math.h>
 
 #include <cdask/arrays.h>
+#include <cdask/types.h>
 
 #include "column/kernels/cast/category.h"
+#include "column/logical/decimal.h"
 #include "column/table.h"
 
 /* The index of numbered rows has no column; its labels are the row numbers. */
@@ -69,8 +71,11 @@ double dk_table_float(const dk_table *table, int32_t column, int64_t row)
     const struct view *view = view_of(table, column);
     int64_t whole;
     double number;
+    dk_type type = dk_table_logical_type(table, column);
     if (!view)
         return (double)row;
+    if (type_is_decimal(type) && !view_is_null(view, row))
+        return decimal_to_double(decimal_at(view, row), decimal_scale(type));
     if (read_category(view, row, &whole, &number))
         return number;
     if (is_text(view) || !view_is_valid(view, row))
@@ -79,13 +84,22 @@ double dk_table_float(const dk_table *table, int32_t column, int64_t row)
     return direct ? as_float(view, row) : (double)as_int(view, row);
 }
 
+static int64_t integer_part(const struct view *view, dk_type type, int64_t row)
+{
+    int128 whole = decimal_at(view, row) / (int128)decimal_power(decimal_scale(type));
+    return view_is_null(view, row) || whole != (int64_t)whole ? INT64_MIN : (int64_t)whole;
+}
+
 int64_t dk_table_int(const dk_table *table, int32_t column, int64_t row)
 {
     const struct view *view = view_of(table, column);
     int64_t whole;
     double number;
+    dk_type type = dk_table_logical_type(table, column);
     if (!view)
         return row;
+    if (type_is_decimal(type))
+        return integer_part(view, type, row);
     if (read_category(view, row, &whole, &number))
         return whole;
     if (is_text(view))
@@ -108,7 +122,8 @@ static const char *text_at(const struct view *view, int64_t row, size_t *nbytes)
 const char *dk_table_text(const dk_table *table, int32_t column, int64_t row, size_t *nbytes)
 {
     const struct view *view = view_of(table, column);
-    if (!view || !is_text(view) || view_is_null(view, row))
+    if (!view || !is_text(view) || view_is_null(view, row) ||
+        type_is_decimal(dk_table_logical_type(table, column)))
         return NULL;
     if (view->type == DK_TEXT)
         return text_at(view, row, nbytes);

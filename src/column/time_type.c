@@ -1,4 +1,4 @@
-#include "column/nullable.h"
+#include "column/logical/types.h"
 
 #define NAMES_OF(kind, behind)                                                                     \
     {                                                                                              \
@@ -90,6 +90,21 @@ static const char *arrow_name(dk_type type)
                                           : arrow_timestamps[type_zone(type)][type_unit(type)];
 }
 
+static const char *carried_name(dk_type type)
+{
+    if (type_is_decimal(type))
+        return "decimal";
+    if (type_is_wide(type))
+        return type_is_date(type_narrowed(type))               ? "wide date"
+               : type_base(type_narrowed(type)) == DK_DURATION ? "wide duration"
+                                                               : "wide timestamp";
+    if (type_is_bytes(type))
+        return type == BINARY_TYPE ? "binary" : "uuid";
+    if (type == DATE_TYPE || type == TIME_OF_DAY_TYPE)
+        return type == DATE_TYPE ? "date" : "time";
+    return type_base(type) == DK_TEXT ? "object" : "period";
+}
+
 const char *dk_type_name(dk_type type)
 {
     if (type_is_arrow(type))
@@ -97,11 +112,7 @@ const char *dk_type_name(dk_type type)
     if (type_is_nullable(type))
         return nullables[type_base(type)];
     if (type_is_carried(type))
-        return type == DATE_TYPE            ? "date"
-               : type == TIME_OF_DAY_TYPE   ? "time"
-               : type == OBJECT_TYPE        ? "object"
-               : type_base(type) == DK_TEXT ? "decimal"
-                                            : "period";
+        return carried_name(type);
     if (!type_is_valid(type))
         return "unknown";
     if (type_base(type) == DK_TIMESTAMP)
@@ -149,6 +160,9 @@ dk_type type_named(const char *name, size_t nbytes)
             return (dk_type)type;
         else if (nullables[type] && is_called(nullables[type], name, nbytes))
             return (dk_type)((unsigned)type | NULLABLE);
+    dk_type logical = logical_type_named(name, nbytes);
+    if (logical != DK_TYPE_COUNT)
+        return logical;
     dk_type time = time_named(name, nbytes, durations, timestamps);
     return time == DK_TYPE_COUNT ? arrow_type_named(name, nbytes) : time;
 }

@@ -1,5 +1,7 @@
 /* Computing frames: lower, run, hand out. */
 #include "column/kernels/cast/category.h"
+#include "column/logical/annotation.h"
+#include "frame/expr/logical.h"
 #include "frame/plan/job.h"
 #include "frame/ops/repartition/limit.h"
 #include "frame/expr/unset.h"
@@ -31,6 +33,31 @@ dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out,
 
 /* ---- running ---- */
 
+static void drop_values(dk_value *values, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        dk_value_unref(values[i]);
+        values[i] = dk_value_null();
+    }
+}
+
+/* Gives the tables among the results their logical types. Takes all values on failure. */
+static dk_status annotate(const dk_frame *frames, size_t nframes, dk_value *values, dk_error *err)
+{
+    for (size_t i = 0; i < nframes; i++) {
+        dk_table *table = NULL;
+        if (values[i].kind != DK_KIND_TABLE)
+            continue;
+        if (logical_result(frames[i].expression, values[i].as.table, &table) != DK_OK) {
+            drop_values(values, nframes);
+            return error_nomem(err);
+        }
+        dk_value_unref(values[i]);
+        values[i] = dk_value_table(table);
+    }
+    return DK_OK;
+}
+
 /* Gives one value a frame. */
 static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
                      const dk_compute_options *options, dk_task_id *keys, dk_value *values)
@@ -44,7 +71,7 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows 
     DK_TRY(build_graph(frames, nframes, wanted, get, &graph, keys, err));
     dk_status status = job_run_graph(dk, graph, get, keys, nframes, wanted.run, values, err);
     dk_graph_free(graph);
-    return status;
+    return status == DK_OK ? annotate(frames, nframes, values, err) : status;
 }
 
 static dk_status run_limited(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
@@ -58,7 +85,12 @@ static dk_status run_limited(const dk_frame *frames, size_t nframes, struct want
     dk_task_id *keys = memory_alloc(memory, nframes * sizeof(*keys));
     if (!keys)
         return error_nomem(err);
+    /* The frames are looked at again with their results; who has them may forget them meanwhile. */
+    for (size_t i = 0; i < nframes; i++)
+        frame_hold(frames[i]);
     dk_status status = run(frames, nframes, wanted, options, keys, values);
+    for (size_t i = 0; i < nframes; i++)
+        dk_forget(frames[i]);
     memory_free(memory, keys, nframes * sizeof(*keys));
     return status;
 }
@@ -143,6 +175,22 @@ static dk_status check_fits(const struct view *view, dk_error *err)
         (unsigned long long)value);
 }
 
+/* A decimal as its digits, and binary values as bytes. */
+static dk_status unpack_logical(const dk_table *table, dk_value *out)
+{
+    char digits[DECIMAL_TEXT_MAX];
+    const struct column *column = table->columns[0];
+    dk_type type = column_logical_type(column);
+    if (view_is_null(&column->view, 0))
+        return DK_OK;
+    if (type_is_decimal(type))
+        return value_text(table->memory, digits,
+                          decimal_format(decimal_at(&column->view, 0), decimal_scale(type), digits),
+                          out);
+    struct word bytes = word_at(&column->view, 0);
+    return value_bytes(table->memory, bytes.bytes, bytes.nbytes, out);
+}
+
 /* The one value of a scalar's table; takes the value, also on failure. */
 static dk_status unpack(dk_value *value, dk_error *err)
 {
@@ -153,7 +201,10 @@ static dk_status unpack(dk_value *value, dk_error *err)
     if (status != DK_OK)
         return error_nomem(err);
     const struct view *view = &table->columns[0]->view;
-    if (view->type == DK_TEXT || view->type == DK_CATEGORY) {
+    dk_type type = column_logical_type(table->columns[0]);
+    if (type_is_decimal(type) || type_is_bytes(type)) {
+        status = unpack_logical(table, value) == DK_OK ? DK_OK : error_nomem(err);
+    } else if (view->type == DK_TEXT || view->type == DK_CATEGORY) {
         size_t nbytes = 0;
         const char *text = dk_table_text(table, 0, 0, &nbytes);
         if (text && value_text(table->memory, text, nbytes, value) != DK_OK)
@@ -180,12 +231,8 @@ static dk_status compute_values(const dk_frame *frames, size_t nframes,
         if (unpacked != DK_OK)
             status = unpacked;
     }
-    if (status == DK_OK)
-        return DK_OK;
-    for (size_t i = 0; i < nframes; i++) {
-        dk_value_unref(out[i]);
-        out[i] = dk_value_null();
-    }
+    if (status != DK_OK)
+        drop_values(out, nframes);
     return status;
 }
 

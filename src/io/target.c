@@ -5,6 +5,7 @@
 
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
+#include "column/logical/annotation.h"
 #include "io/csv.h"
 #include "io/remote/listing.h"
 #include "io/remote/upload.h"
@@ -130,6 +131,12 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
     encoded_init(out, rows);
     out->precisions = precisions;
     dk_status status = options->no_index ? table_relabel(rows, 0, NULL, NULL, &shown) : DK_OK;
+    if (status == DK_OK && type->is_text) {
+        dk_table *typed = shown;
+        shown = NULL;
+        status = table_printable(typed ? typed : rows, &shown);
+        dk_table_unref(typed);
+    }
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
     else if (status == DK_OK)

@@ -143,11 +143,30 @@ def test_lossy_columns(tmp_path: Path, values: Any, what: str) -> None:
     frame = pd.DataFrame({"n": [1], "x": values})
     frame.to_parquet(tmp_path / "a.parquet")
     frame.to_feather(tmp_path / "a.feather")
-    for source, target in itertools.product(("a.parquet", "a.feather"), ("b.parquet", "b.csv", "b.jsonl", "b.arrow")):
+    sources = ("a.parquet", "a.feather") if what == "periods" else ("a.parquet",)
+    for source, target in itertools.product(sources, ("b.parquet", "b.csv", "b.jsonl", "b.arrow")):
         result = cdask("convert", source, target, cwd=tmp_path)
         check_refused(result, FAILED, source, f"column 'x' has {what}", "--columns", f".read_{source[2:]}(...).to_")
         assert not (tmp_path / target).exists()
         assert cdask("convert", "--force", "--columns", "n", source, f"n{target}", cwd=tmp_path).returncode == SUCCESS
+
+
+def test_logical_types_of_arrow(tmp_path: Path) -> None:
+    """The library's own writers keep them, as pyarrow reads the files."""
+    table = pa.table({
+        "narrow": pa.array([Decimal("-1.50"), None], pa.decimal128(15, 2)),
+        "wide": [Decimal("-1234567890123456789012.5"), Decimal(128)],
+        "day": [datetime.date(9999, 12, 31), None],
+        "end": pa.array([datetime.datetime(9999, 12, 31), None], pa.timestamp("s")),
+        "clock": [datetime.time(10, 30), None], "bytes": [b"\xff", None]})
+    with pa.ipc.new_file(tmp_path / "a.arrow", table.schema) as sink:
+        sink.write_table(table)
+    for target in ("b.parquet", "b.arrow", "b.csv"):
+        assert cdask("convert", "a.arrow", target, cwd=tmp_path).returncode == SUCCESS
+    for found in (pq.read_table(tmp_path / "b.parquet"), pa.ipc.open_file(tmp_path / "b.arrow").read_all()):
+        assert found.to_pydict() == table.to_pydict() and len(found.to_pandas()) == 2
+    assert (tmp_path / "b.csv").read_text().splitlines()[1:] == [
+        "-1.50,-1234567890123456789012.5,9999-12-31,9999-12-31 00:00:00,10:30:00,b'\\xff'", ",128.0,,,,"]
 
 
 def test_short_decimals(tmp_path: Path) -> None:

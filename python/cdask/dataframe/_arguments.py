@@ -4,12 +4,13 @@ import datetime
 import operator
 import os
 from collections.abc import Iterable
+from decimal import Decimal
 from typing import Any, SupportsIndex
 
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _carried, _context, _labels, _lifetime
+from .. import _abi, _carried, _context, _labels, _lifetime, _logical
 from .._dask_protocol import is_dask_collection
 from ..delayed import Delayed
 
@@ -34,13 +35,18 @@ def literal(value):
     if make is not None:
         return make(_context.current(), value)
     if isinstance(value, (datetime.date, np.datetime64)) and value is not pd.NaT:
-        value = pd.Timestamp(value)
+        value = pd.Timestamp(value) if type(value) is not datetime.date or is_near(pd.Timestamp(value)) else value
+        if type(value) is datetime.date or not is_near(value):
+            return wide_time(value)
         made = _abi.dk_timestamp(_context.current(), value.as_unit("ns").value)
         return made if value.tzinfo is None else in_utc(_lifetime.Lazy(made))
     if _carried.is_time(value):
         return time_of_day(value)
     if isinstance(value, (datetime.timedelta, np.timedelta64)):
-        return _abi.dk_duration(_context.current(), pd.Timedelta(value).as_unit("ns").value)
+        value = pd.Timedelta(value)
+        return _abi.dk_duration(_context.current(), value.as_unit("ns").value) if is_near(value) else wide_time(value)
+    if isinstance(value, Decimal):
+        return decimal(value)
     if isinstance(value, np.generic) and type(value.item()) in LITERALS:
         return literal(value.item())
     if isinstance(value, np.ndarray) and value.ndim == 0:  # as numpy's numbers come when they are compared
@@ -51,6 +57,30 @@ def literal(value):
     refuse_lazy(value, "an operand")
     remedy = ": isna() and notna() tell which values are missing" if value is None else NO_ROWS if np.ndim(value) else ""
     raise TypeError(f"cannot combine a lazy object with {type(value).__name__}{remedy}")
+
+
+def is_near(time):
+    """Whether nanoseconds hold a Timestamp or Timedelta."""
+    return time is pd.NaT or abs(int(time.asm8.view("i8"))) * _logical.NANOSECONDS.get(time.unit, 1) < 2**63
+
+
+def wide_time(time):
+    """A literal that is a date, Timestamp or Timedelta beyond that range."""
+    if type(time) is datetime.date:
+        count, dtype = (time - datetime.date(1970, 1, 1)).days, _logical.WIDE_DATES
+    else:
+        plain = pd.DatetimeTZDtype(time.unit, "UTC") if getattr(time, "tzinfo", None) else time.asm8.dtype
+        count, dtype = int(time.asm8.view("i8")), _logical.widened(plain)
+    number = operand(count)
+    return _abi.dk_astype(number._frame, _logical.kind_of(dtype))
+
+
+def decimal(value):
+    """A literal that is a Decimal.   Errors: TypeError, so that pandas takes what the library does not hold."""
+    _, digits, exponent = value.as_tuple()
+    if not value.is_finite() or max(len(digits) + max(exponent, 0), -exponent) > _logical.MOST_DIGITS:
+        raise TypeError(f"{value!r} is not a finite decimal of at most {_logical.MOST_DIGITS} digits")
+    return _abi.dk_decimal(_context.current(), str(value).encode())
 
 
 def in_utc(time):

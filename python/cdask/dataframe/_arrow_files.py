@@ -8,10 +8,10 @@ from typing import Any
 from .. import _abi, _context
 from .._warnings import Told
 from ._arguments import name_list, refuse
-from ._arrow_objects import ColumnReader, foreign_fields, is_stream, read_first, schemas_of
+from ._arrow_objects import ColumnReader, is_stream, read_first, schemas_of
 from ._csv import nbytes
 from ._file_categories import with_one_order
-from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
+from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
 from ._frames import DataFrame
 from ._listing import rows_of_partitions
 from ._second_reader import united_schema, with_foreign
@@ -23,7 +23,7 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
 
 def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: bool = True, storage_options: Any = None,
                  dtype_backend: Any = None, *, index: str | bool | None = None,
-                 blocksize: int | str | None = "default") -> DataFrame:
+                 blocksize: int | str | None = "default", wide_times: bool = False) -> DataFrame:
     """Reads Feather files, and Arrow files and streams, into a lazy dataframe. Only what the files say of themselves is read
     now.
 
@@ -45,6 +45,9 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     blocksize : int or str, optional
         Bytes per partition, as the values lie in the files. Record batches are not divided if they are compressed.
         None: each file is a partition.
+    wide_times : bool
+        Read all dates, timestamps and durations over the whole range of their unit. Without it, that is done for columns with a
+        value outside 1677 to 2262 in the first record batch of one of the first 16 files.
 
     Returns
     -------
@@ -66,7 +69,7 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
 
     def read(index: str | bool | None, size: int) -> Any:
         options = _abi.dk_arrow_options(index=index.encode() if isinstance(index, str) else None, index_off=index is False,
-                                        blocksize=size)
+                                        blocksize=size, wide_times=bool(wide_times))
         with Told():
             return DataFrame(_abi.dk_read_arrow(_context.current(), name_list(path), ctypes.byref(options)))
 
@@ -78,8 +81,9 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     labels = index_columns(schema, index)
     levels = levels_made_here(schema, labels, index)
     wanted = None if columns is None else [name for name in columns if name not in levels]
-    fields = [one for one in foreign_fields(schema)
-              if one.name in levels or one.name not in labels and (wanted is None or one.name in wanted)]
+    types = dict(zip(df._names(), df._types()))
+    fields = [one for one in schema if is_unread(one, types.get(one.name))
+              and (one.name in levels or one.name not in labels and (wanted is None or one.name in wanted))]
     if fields:
         df = read(False if levels else index, -1 if any(map(is_stream, files)) else size)  # streams are read from their beginning
         partitions = rows_of_partitions(df)

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterator
 
 import pyarrow as pa
 
-from ._file_types import is_foreign
 from ._listing import Rows
 
 MAGIC = b"ARROW1\0\0"
@@ -26,10 +25,6 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
                 yield (pa.ipc.open_stream if is_stream(path) else pa.ipc.open_file)(source).schema
     except (OSError, pa.ArrowException):
         return
-
-
-def foreign_fields(schema: pa.Schema) -> list[pa.Field]:
-    return [field for field in schema if is_foreign(field.type) or pa.types.is_time(field.type)]
 
 
 def width_of(field: pa.Field) -> int:

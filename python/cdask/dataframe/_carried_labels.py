@@ -6,13 +6,13 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _arrow, _carried
+from .. import _abi, _arrow, _carried, _logical
 from ._arrow_backed import backed_dtype, is_arrow_time, is_time, with_level_kinds
 
 
 def are_numbers(dtype: Any) -> bool:
-    """Whether whole numbers stand for labels of this type."""
-    return isinstance(dtype, pd.PeriodDtype) or _carried.is_times(dtype)
+    """Whether labels of this type have to be encoded."""
+    return isinstance(dtype, pd.PeriodDtype) or _carried.is_times(dtype) or _logical.name_of(dtype) is not None
 
 
 def is_marked(dtype: Any) -> bool:
@@ -28,7 +28,12 @@ def kind_of_labels(dtype: Any, plain: int) -> int:
 
 
 def type_of_level(level: pd.Index) -> Any:
-    """Its type, where times of day are told from other objects."""
+    """Its type, where times of day, decimals and bytes are told from other objects, and wide times from others."""
+    if level.dtype == object and level.inferred_type in ("decimal", "bytes"):
+        found = _carried.type_of(level.to_series())
+        return found if are_numbers(found) else level.dtype
+    if (wide := _logical.wide_type_of(level, level.dtype == object and level.inferred_type == "date")) is not None:
+        return wide
     is_times = level.dtype == object and level.inferred_type == "time" and all(map(_carried.is_time, level.dropna()))
     return _carried.TIMES if is_times else level.dtype
 
@@ -38,15 +43,14 @@ def type_of_labels(index: pd.Index) -> Any:
     if index.nlevels > 1:
         types = [type_of_level(level) for level in index.levels]  # type: ignore[attr-defined]
         return types if any(map(is_marked, types)) else None
-    if _carried.is_times(type_of_level(index)):
-        return _carried.TIMES
-    return index.dtype if is_marked(index.dtype) else None
+    found = type_of_level(index)
+    return found if is_marked(found) else None
 
 
 def plain_labels(labels: Iterable[Any], dtype: Any) -> pd.Series:
     """What stands for labels of an index of this type.   Errors: TypeError, ValueError: they are others."""
     column = labels if isinstance(labels, pd.Series) else pd.Series(list(labels))
-    return _carried.encoded(column.astype(dtype), dtype) if are_numbers(dtype) else column
+    return _carried.encoded(column.astype(_logical.as_in_pandas(dtype)), dtype) if are_numbers(dtype) else column
 
 
 def with_plain_labels(data: Any, dtype: Any) -> Any:
@@ -68,10 +72,12 @@ def with_type_of_labels(rows: Any, dtype: Any) -> Any:
 
 def with_index_kind(rows: Any, kind: int) -> Any:
     from ._columns import with_labels
+    if kind == _abi.dk_frame_index_dtype(rows._frame) and _logical.dtype_of(kind) is not None:
+        return rows
     made = with_labels(rows, lambda labels: labels._like(_abi.dk_astype(labels._frame, kind)))
     if not rows.known_divisions:
         return made
-    table = _arrow.table(pd.Series(rows.divisions))
+    table = _arrow.table(plain_labels(rows.divisions, rows._index_type))
     try:
         return made._like(_abi.dk_with_divisions(made._frame, table))
     finally:

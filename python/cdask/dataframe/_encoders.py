@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _labels, _tasks, _values
+from .. import _abi, _arrow, _carried, _labels, _logical, _tasks, _values
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
 from ._stored_types import converted, guessed_map, stored_like, united
@@ -162,12 +162,14 @@ class JsonEncoder(Encoder):
 def declared_type(of: Any) -> pa.DataType | None:
     """The Arrow type of a column whose values in one partition may suggest another: integers and bools beside nulls, objects
     that are all null, decimals with few digits."""
-    if _arrow.is_dates(of):
+    if _arrow.is_dates(of) or _logical.is_wide(of) and of.kind == "O":
         return pa.date32()
+    if _logical.is_bytes(of):
+        return pa.binary() if _logical.name_of(of) == "binary" else pa.uuid()
     if _carried.is_times(of):
         return pa.time64("us")
-    if _carried.is_decimal(of) and not isinstance(of, pd.ArrowDtype):
-        return pa.decimal128(_carried.MOST_DIGITS, _carried.scale_of(of))
+    if _logical.is_decimal(of) and not isinstance(of, pd.ArrowDtype):
+        return pa.decimal128(_logical.MOST_DIGITS, _logical.scale_of(of))
     return pa.from_numpy_dtype(of) if isinstance(of, np.dtype) and of.kind in "iub" else None
 
 

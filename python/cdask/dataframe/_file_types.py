@@ -6,7 +6,7 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _labels
+from .. import _abi, _arrow, _carried, _labels, _logical
 from ._arrow_backed import with_marked_levels, with_marks
 from ._carried_labels import with_backed_index, with_type_of_labels
 from ._native import made_of
@@ -32,18 +32,22 @@ def is_bytes(of: pa.DataType) -> bool:
 
 
 def is_foreign(of: pa.DataType) -> bool:
-    """Whether pyarrow has to read such a column: lists, structs, maps, decimals, bytes, intervals."""
+    """Whether pyarrow has to read such a column: lists, structs, maps, intervals, and some decimals and bytes."""
     if isinstance(of, pa.BaseExtensionType):
         return period_of(of) is None and of.extension_name != "arrow.uuid" and (
             of.extension_name == "pandas.period" or is_foreign(of.storage_type))
     return pa.types.is_nested(of) or pa.types.is_decimal(of) or is_bytes(of)
 
 
+def is_unread(field: pa.Field, found: Any) -> bool:
+    """Whether pyarrow has to read a column for which the library has found the type `found`."""
+    is_read = _logical.name_of(found) or _carried.is_times(found)
+    return is_foreign(field.type) and (not is_read or isinstance(field.type, pa.BaseExtensionType))
+
+
 def type_made(of: pa.DataType) -> Any:
     """The type of a column that pyarrow has read."""
-    if pa.types.is_decimal(of) and not pa.types.is_decimal256(of) and of.scale >= 0:
-        return _carried.dtype_of(_carried.decimals(_carried.MOST_DIGITS, of.scale, False))
-    return _carried.OBJECTS
+    return _logical.decimals(_logical.MOST_DIGITS, of.scale) if _logical.is_arrow_decimal(of) else _carried.OBJECTS
 
 
 def with_intervals(part: pd.DataFrame, objects: list[Any]) -> pd.DataFrame:
@@ -86,8 +90,8 @@ def name_noted(schema: pa.Schema, column: str) -> str | None:
 
 
 def levels_made_here(schema: pa.Schema, labels: list[str], index: Any) -> dict[str, str | None]:
-    """The index columns with their names, if the library cannot make the index: it has several levels, or decimals."""
-    if len(labels) < 2 and not any(field.name in labels and pa.types.is_decimal(field.type) for field in schema):
+    """The index columns with their names, if the library cannot make the index: of several levels, or 256-bit decimals."""
+    if len(labels) < 2 and not any(field.name in labels and pa.types.is_decimal256(field.type) for field in schema):
         return {}
     return {name: name_noted(schema, name) if index is None else name for name in labels}
 
@@ -100,7 +104,7 @@ def with_index_of(rows: Any, levels: dict[str, str | None]) -> Any:
         return others.set_index(keys[0], sort=False)
     kinds = [_arrow.kind_of(key.dtype) for key in keys]
     if any(kind == _abi.DK_CATEGORY or kind != _arrow.plain_kind_of(key.dtype) or _carried.is_carried(key.dtype) or
-           _arrow.is_dates(key.dtype) for kind, key in zip(kinds, keys) if not _carried.is_decimal(key.dtype)):
+           _arrow.is_dates(key.dtype) for kind, key in zip(kinds, keys) if not _logical.is_decimal(key.dtype)):
         return with_levels(others, keys, drop=True, append=False)
     labels = made_of("row_key_with_missing", keys[0], keys[1:])
     name = _labels.levels_text(list(zip(kinds, levels.values())))

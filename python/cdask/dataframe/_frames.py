@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _shown, _tasks, _values, _words
+from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _logical, _shown, _tasks, _values, _words
 from .._collections import compute
 from .._warnings import Told
 from ..delayed import collect
@@ -31,11 +31,12 @@ from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
 from ._mapped import Overlapping, is_delayed
 from ._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
+from ._logical_columns import WideDatetimes, carried_type, cast_natively, logical_labels_made, wide_types_made
 from ._meta import (
     as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
     types_behind_object, without_words)
 from ._numbered import is_for_rows, is_mask, placed
-from ._nullable import Plain, arrow_of, is_arrow_date, is_nullable, plain, receiving, restoring, types_of, with_types
+from ._nullable import Plain, Restored, arrow_of, is_arrow_date, is_nullable, plain, receiving, restoring, types_of, with_types
 from ._outputs import define_outputs
 from ._orc import OrcWriting
 from ._parquet_writing import ParquetWriting
@@ -251,7 +252,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         if not isinstance(self, Series):
             return self.astype(dict.fromkeys(self._names(), dtype))
         if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
-            return converted(self, _carried.plain_dtype(dtype))
+            made = cast_natively(self, dtype)
+            return converted(self, _carried.plain_dtype(dtype)) if made is None else made
         if _arrow.is_dates(self.dtype) and _arrow.kind_of(dtype) == _abi.DK_TEXT:
             return self.dt.strftime("%Y-%m-%d")
         if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
@@ -335,11 +337,14 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         meta = as_meta(meta)
         types = {**(self._types_made(meta) if types is None else types), **(behind_object or {})}
         carried = {key: of for key, of in types.items() if _carried.is_carried(of) or _arrow.is_dates(of)}
-        labels = type_of_labels(meta.index)
+        declared = logical_labels_made(meta.index, self)
+        labels = type_of_labels(meta.index) if declared is None else declared
         if carried or labels is not None:
             slots = tuple(map(_tasks.Slot, range(1 + len(given) + (build is _abi.dk_map_numbered_partitions))))
-            call = _tasks.Call(Plain(call, carried), slots, {}, True)
-        table = _arrow.table(plain(meta, types))
+            call = _tasks.Call(Plain(call, carried, declared), slots, {}, True)
+            if _logical.name_of(self._index_type):  # also for functions that only pass the index on
+                call.received = {0: Restored({}, {0: self._index_type})}
+        table = _arrow.table(plain(meta, types, declared))
         values = (_abi.dk_value * (len(given) + 1))(*(_abi.dk_lazy(one._frame) for one in given), _values.object_value(call))
         try:
             made = build(self._frame, name, values, len(values), table)
@@ -353,11 +358,9 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         return with_index_mark_of(rows, self) if marks_times else rows
 
     def _types_made(self, meta):
-        """The types that tables do not have, of what a function makes of these rows. New decimals may have any digits, and new
-        times of day a zone, so they are objects."""
-        own = {_carried.kind_of(of) for of in self._types()}
-        return {name: _carried.OBJECTS if (_carried.is_decimal(of) or _carried.is_times(of)) and _carried.kind_of(of) not in own
-                else of for name, of in types_of(meta).items()}
+        """The types that tables do not have, of what a function makes of these rows."""
+        own = self._types()
+        return {name: carried_type(of, own) for name, of in types_of(meta).items()} | wide_types_made(meta, self._names(), own)
 
     def groupby(self, by=None, sort=True, dropna=True, group_keys=True, observed=None, *, level=None, as_index=True):
         """Groups the rows by one or several keys.
@@ -474,6 +477,8 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
         """Fields of timestamps, and rounding: see :class:`Datetimes`."""
         if isinstance(self.dtype, pd.PeriodDtype):
             return Accessor(self, "dt")
+        if _logical.is_wide(self.dtype):
+            return WideDatetimes(self)
         if _carried.is_times(self.dtype):
             from ._dates import on_first_day
             from ._rowwise import rowwise
@@ -487,7 +492,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
         """Methods of texts, see :class:`Texts`, and of lists."""
         if _carried.is_objects(self.dtype):
             return Parts(self) if hasattr(self, "_cut") else Accessor(self, "str")
-        return Texts(self)
+        return Accessor(self, "str") if _logical.is_bytes(self.dtype) else Texts(self)
 
     def _example(self):
         index = example_index(self._frame)
@@ -514,7 +519,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
     def __dir__(self):
         known = {"str": self.dtype == "str" or str(self.dtype) == "string" or _carried.is_objects(self.dtype),
                  "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _arrow.is_dates(self.dtype)
-                 or _carried.is_times(self.dtype),
+                 or _carried.is_times(self.dtype) or _logical.is_wide(self.dtype),
                  "cat": self.dtype == "category"}
         return [name for name in super().__dir__() if known.get(name, True)]
 

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _carried
+from .. import _abi, _carried, _logical
 from ._categories import is_ordered
 
 OF_NUMPY = {np.sum: "sum", np.min: "min", np.max: "max", np.mean: "mean", np.median: "median", np.prod: "prod"}
@@ -28,6 +28,8 @@ def is_native(groups: Any, column: Any, func: str) -> bool:
     of = rows.dtype if column is None else rows[column].dtype if column in rows._names() else None
     if isinstance(of, pd.CategoricalDtype) and func in ("min", "max"):  # whose order the library does not know
         return False
+    if _logical.is_decimal(of) and func in ("sum", "mean"):
+        return True
     return not _carried.is_carried(of) or func in ("count", "size", "first", "last", "min", "max", "nunique")
 
 

@@ -3,7 +3,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _context
+from .. import _abi, _arrow, _carried, _context, _logical
 from .._lifetime import Lazy
 from ._carried_labels import type_of_labels, with_type_of_labels
 from ._frames import DataFrame, Series
@@ -45,13 +45,13 @@ def from_arrow(data, npartitions=1, index=None):
             types[field.name] = _carried.type_of(column) or _carried.OBJECTS
             table = table.set_column(i, field.name, pa.array(_carried.encoded(column, types[field.name]), pa.large_string()))
     batch = pa.RecordBatch.from_arrays([_arrow.joined(column) for column in table.columns], names=table.column_names)
-    return with_types(cut(_arrow.import_batch(batch, index), npartitions, DataFrame), types)
+    rows = cut(_arrow.import_batch(batch, index), npartitions, DataFrame)
+    return with_types(rows, {name: of for name, of in types.items() if not _logical.is_wide(rows[name].dtype)})
 
 
 def is_foreign(of: pa.DataType) -> bool:
     """Whether the library has to carry what Arrow has in such a column."""
-    return any(kind(of) for kind in (pa.types.is_nested, pa.types.is_decimal, pa.types.is_binary, pa.types.is_large_binary,
-                                     pa.types.is_time, pa.types.is_fixed_size_binary))
+    return pa.types.is_nested(of) or pa.types.is_decimal(of) and not _logical.is_arrow_decimal(of)
 
 
 def cut(table, npartitions, made):
@@ -70,7 +70,7 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     Parameters
     ----------
     data : pandas.DataFrame or Series
-        It is copied. Column names must be strings or whole numbers. Columns of lists, decimals, periods and other objects
+        It is copied. Column names must be strings or whole numbers. Columns of lists, periods and other objects
         are carried along: pandas calculates with them, partition by partition.
     npartitions : int, optional
         Number of partitions. Default: 1.

@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _labels, _lifetime
+from .. import _abi, _arrow, _labels, _lifetime, _logical
 from ._arguments import literal
 from ._carried_labels import plain_labels, span_of
+from ._logical_columns import rows_by_index
 from ._numbered import placed
 from ._outputs import Array
 from ._replacing import put
@@ -68,7 +69,10 @@ def rows_of(rows: Any, key: Any) -> Any:
         key = computed(key)
     if isinstance(rows._index_type, pd.PeriodDtype):
         return of_periods(rows, key)
-    if isinstance(rows._index_type, pd.CategoricalDtype):
+    is_logical = _logical.name_of(rows._index_type) is not None
+    if is_logical and not pd.api.types.is_list_like(key) and getattr(key, "step", None) in (None, 1):
+        return rows_by_index(rows, key)
+    if is_logical or isinstance(rows._index_type, pd.CategoricalDtype):
         key = key if isinstance(key, slice) or pd.api.types.is_list_like(key) else [key]
         return rows.repartition(npartitions=1).map_partitions(by_categories, key, meta=rows._example())
     if isinstance(key, slice):
@@ -101,7 +105,7 @@ def of_periods(rows: Any, key: Any) -> Any:
 
 
 def by_categories(rows: Any, key: Any) -> Any:
-    """Rows whose labels are categories, which pandas finds."""
+    """Rows whose labels are categories or of a logical type, which pandas finds."""
     return rows.loc[key]
 
 

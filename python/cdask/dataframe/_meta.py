@@ -7,7 +7,7 @@ from decimal import Decimal
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _carried, _labels, _lifetime, _tasks
+from .. import _abi, _arrow, _carried, _labels, _lifetime, _logical, _tasks
 from .._dask_protocol import is_dask_collection
 from .._warnings import advise
 from ._level_words import with_known_categories
@@ -21,14 +21,18 @@ WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"
 
 def example(dtype, index=None):
     """Two made-up values of a type."""
+    if _logical.is_bytes(dtype):
+        return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
+    if _logical.is_wide(dtype):
+        return example(_arrow.DATES if dtype.kind == "O" else _logical.as_in_pandas(dtype), index)
     if _arrow.is_dates(dtype):
         return pd.Series(EXAMPLES["M"].date, index, dtype=object)
     if _carried.is_times(dtype):
         return pd.Series([datetime.time(1), datetime.time(2)], index, dtype=object)
     if isinstance(dtype, pd.PeriodDtype):
         return pd.Series(pd.period_range("2000-01-01", periods=2, freq=dtype.freq), index)
-    if _carried.is_decimal(dtype):
-        places = _carried.scale_of(dtype)
+    if _logical.is_decimal(dtype):
+        places = _logical.scale_of(dtype)
         first = 10 ** max(places - 1, 0)  # with as many digits as there are behind the point, as a type may have no more
         values = pd.Series([Decimal(f"{first + 1}e-{places}"), Decimal(f"{2 * first + 1}e-{places}")], index, dtype=object)
         return values.astype(dtype) if isinstance(dtype, pd.ArrowDtype) else values

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _labels, _tasks
+from .. import _abi, _arrow, _carried, _labels, _logical, _tasks
 from ._arrow_backed import (
     arrow_times,
     as_backed,
@@ -51,6 +51,8 @@ class Restored:
         self.columns, self.levels = columns, levels
 
     def __call__(self, thing: Any) -> Any:
+        if self.levels:  # first, because pandas looks attributes up in an index of strings, which stored decimals are not
+            thing = thing.set_axis(self.labels(thing.index), axis=0)
         if isinstance(thing, pd.Series) and self.columns:
             thing = typed(thing, self.columns[0])
         elif isinstance(thing, pd.DataFrame) and self.columns:
@@ -58,7 +60,7 @@ class Restored:
                     for i, (_, column) in enumerate(thing.items())]
             names, thing = thing.columns, pd.concat(dict(enumerate(made)), axis=1)
             thing.columns = names
-        return thing.set_axis(self.labels(thing.index), axis=0) if self.levels else thing
+        return thing
 
     def labels(self, index: Any) -> Any:
         if not isinstance(index, pd.MultiIndex):
@@ -139,7 +141,7 @@ def type_of(column: pd.Series) -> Any:
     if has_mark(column.dtype):
         return column.dtype
     if column.dtype == object and pd.api.types.infer_dtype(column) == "date":
-        return _arrow.DATES
+        return _logical.wide_type_of(column, are_dates=True) or _arrow.DATES
     return column.dtype if is_nullable(column.dtype) else _carried.type_of(column)
 
 
@@ -148,14 +150,16 @@ def types_of(like: Any) -> dict[Any, Any]:
     if isinstance(like, pd.Series):
         found = type_of(like)
         return {} if found is None else {None: found}
-    if all(isinstance(of, np.dtype) and of.kind != "O" for of in like.dtypes):
+    if all(isinstance(of, np.dtype) and of.kind not in "OmM" for of in like.dtypes):
         return {}
     return {name: found for name, column in like.items() if (found := type_of(column)) is not None}
 
 
-def plain(thing: Any, types: dict[Any, Any]) -> Any:
-    """A pandas object with what stands for values that the library has to carry.   Errors: TypeError, they are others."""
-    carried, labels = {name: of for name, of in types.items() if _carried.is_carried(of)}, type_of_labels(thing.index)
+def plain(thing: Any, types: dict[Any, Any], labels: Any = None) -> Any:
+    """A pandas object with what stands for values that the library has to carry. `labels` is the type of its index, if the
+    values do not have to tell it.   Errors: TypeError, they are others."""
+    carried = {name: of for name, of in types.items() if _carried.is_carried(of)}
+    labels = type_of_labels(thing.index) if labels is None else labels
     thing = thing if labels is None else with_plain_labels(thing, labels)
     for name in (name for name, of in types.items() if _arrow.is_dates(of)):  # without any, they would be taken for strings
         if isinstance(thing, pd.Series) and thing.dtype == object and thing.isna().all():
@@ -172,7 +176,9 @@ def plain(thing: Any, types: dict[Any, Any]) -> Any:
 def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
     """What was computed of lazy `rows`, with the values of Arrow's types."""
     for i, of in enumerate(types_with_labels(rows)[:table.num_columns]):
-        if _carried.is_carried(of):
+        if _logical.name_of(of) == "binary":
+            table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.binary()))
+        elif _carried.is_carried(of) and not _logical.name_of(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])
             table = table.set_column(i, table.column_names[i], _carried.in_arrow(column, of))
     return table.rename_columns([_labels.without_number(name)[0] for name in table.column_names])
@@ -181,14 +187,14 @@ def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
 class Plain:
     """Runs a call, whose result gets what stands for its values."""
 
-    def __init__(self, call: _tasks.Call, types: dict[Any, Any]) -> None:
-        self.call, self.types = call, types
+    def __init__(self, call: _tasks.Call, types: dict[Any, Any], labels: Any = None) -> None:
+        self.call, self.types, self.labels = call, types, labels
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
         if None in self.types and not isinstance(made, pd.Series):
             made = pd.Series([made])  # one value of a partition
-        return plain(made, self.types) if isinstance(made, (pd.DataFrame, pd.Series)) else made
+        return plain(made, self.types, self.labels) if isinstance(made, (pd.DataFrame, pd.Series)) else made
 
 
 def with_types(lazy: Any, types: dict[Any, Any]) -> Any:

@@ -17,7 +17,7 @@ from ._arguments import name_list, refuse
 from ._csv import nbytes
 from ._file_categories import with_one_order
 from ._file_systems import place_of
-from ._file_types import index_columns, is_foreign, levels_made_here, with_index_of, with_noted_types
+from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
 from ._frames import DataFrame, Series
 from ._key_filters import prune
@@ -91,9 +91,7 @@ class Dataset:
         """These columns (None: all), and the index. `labels` is the column that the library makes the index, if any."""
         rows = self.open_columns(names)
         types = dict(zip(rows._names(), rows._types()))
-        if any(pa.types.is_integer(field.type) and str(types.get(field.name)).lower() == "float64" for field in schema):
-            schema = united_schema(schemas_of(self.files), schema.names, asks_all=True)  # later files may have decimals
-        fields = [field for field in schema if is_foreign(field.type) and field.name in types]
+        fields = [field for field in schema if field.name in types and is_unread(field, types[field.name])]
         rows = with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
         return with_one_order(rows, schema, labels, self.files, read_first)
 
@@ -149,7 +147,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                  blocksize: int | str | None = "default", aggregate_files: bool | str | None = None,
                  parquet_file_extension: str | Sequence[str] | None = (".parq", ".parquet", ".pq"),
                  filesystem: Any = "fsspec", engine: str | None = None, arrow_to_pandas: Any = None,
-                 dataset: Mapping[str, Any] | None = None) -> DataFrame | Series:
+                 dataset: Mapping[str, Any] | None = None, *, wide_times: bool = False) -> DataFrame | Series:
     """Reads Parquet files into a lazy dataframe. Only what the files say of themselves is read now.
 
     Follows :func:`pandas.read_parquet` and :func:`dask.dataframe.read_parquet`.
@@ -200,6 +198,9 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         ``{"partitioning": {"flavor": "hive", "schema": pyarrow.schema([("month", pyarrow.int8())])}}`` gives the types of the
         keys in Hive folders such as month=01/. The partitioning may also be one of :func:`pyarrow.dataset.partitioning`, a list
         of names for folders that have only values (2024/01/), or None: folders are no columns.
+    wide_times : bool
+        Read all dates, timestamps and durations over the whole range of their unit. Without it, that is done for columns whose
+        statistics show a value outside 1677 to 2262.
 
     Returns
     -------
@@ -233,7 +234,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       index=index.encode() if isinstance(index, str) else None,
                                       index_off=index is False or isinstance(index, (list, tuple)),
                                       categories=name_list(list(categories or ())), extensions=name_list(endings),
-                                      calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files))
+                                      calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files),
+                                      logical_types=True, wide_times=bool(wide_times))
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
     if system is None:

@@ -1,11 +1,12 @@
 """Scalar and Row: the results of reductions."""
 import functools
 import operator
+from decimal import Decimal
 
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _carried, _labels
+from .. import _abi, _arrow, _carried, _labels, _logical
 from .._absent import missing
 from ..delayed import delayed
 from ._arguments import operand
@@ -70,6 +71,8 @@ class Scalar(Collection):
         return self._types()[0]
 
     def _finish(self, value):
+        if isinstance(value, str) and _logical.is_decimal(self.dtype):
+            return Decimal(value)
         if is_marked(self.dtype):
             return carried_value(self.dtype, [value])
         if getattr(self, "_is_count", False):

@@ -1,4 +1,4 @@
-"""Columns of Parquet and Arrow files that the library does not read, such as lists and decimals.
+"""Columns of Parquet and Arrow files that the library does not read, such as lists and structs.
 
 pyarrow reads them when they are wanted, for exactly the rows that the library has put into each partition.
 """
@@ -22,26 +22,19 @@ from ._typed import type_with_na
 ReadColumn = Callable[[Rows, str], pa.ChunkedArray | None]
 
 
-def widened(field: pa.Field, other: pa.Field) -> pa.Field:
-    """The field of two files that says more: any type rather than none, and decimals with the larger scale."""
-    if pa.types.is_decimal(other.type) and (pa.types.is_integer(field.type) or
-                                            pa.types.is_decimal(field.type) and other.type.scale > field.type.scale):
-        return other
-    return other if pa.types.is_null(field.type) else field
-
-
-def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = (), asks_all: bool = False) -> pa.Schema:
-    """The columns of the first file, and those in `asked` that only later ones have. Without `asks_all`, `schemas` is
-    consumed only while a column is missing, has no type or has decimals."""
+def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = ()) -> pa.Schema:
+    """The columns of the first file, and those in `asked` that only later ones have. `schemas` is consumed only while a
+    column is missing or has no type."""
     fields: dict[str, pa.Field] = {}
     notes = None
     for number, schema in enumerate(schemas):
         notes = notes or schema.metadata
         for field in schema:
             if field.name in fields or number == 0 or field.name in asked:
-                fields[field.name] = widened(fields.get(field.name, field), field)
-        is_open = any(pa.types.is_null(one.type) or pa.types.is_decimal(one.type) for one in fields.values())
-        if not asks_all and not is_open and all(name in fields for name in asked):
+                known = fields.get(field.name, field)
+                fields[field.name] = field if pa.types.is_null(known.type) else known
+        is_open = any(pa.types.is_null(one.type) for one in fields.values())
+        if not is_open and all(name in fields for name in asked):
             break
     return pa.schema(list(fields.values()), notes)
 

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "column/logical/annotation.h"
+
 #define DEFAULT_MAX_ROWS 60
 #define DEFAULT_MIN_ROWS 10
 #define DEFAULT_WIDTH    80
@@ -75,7 +77,11 @@ dk_status dk_table_format(const dk_table *table, const dk_print_options *options
     struct text text;
     arena_init(&arena, table->memory);
     text_init(&text, table->memory);
-    dk_status status = print_table(&arena, table, &filled, &text);
+    dk_table *printable = NULL;
+    dk_status status = table_printable(table, &printable);
+    if (status == DK_OK)
+        status = print_table(&arena, printable, &filled, &text);
+    dk_table_unref(printable);
     if (status == DK_OK)
         status = text_export(&text, out);
     text_deinit(&text);

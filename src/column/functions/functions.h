@@ -84,6 +84,7 @@ extern const struct column_function time_functions[];
 extern const struct column_function choice_functions[];
 extern const struct column_function missing_functions[];
 extern const struct column_function conversion_functions[];
+extern const struct column_function logical_functions[];
 
 /* The function called `name`; NULL: there is none. */
 const struct column_function *function_find(const char *name);

@@ -3,8 +3,12 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include <cdask/types.h>
+
 #include "base/error.h"
 #include "column/kernels/elementwise/elementwise.h"
+#include "column/levels.h"
+#include "column/logical/annotation.h"
 #include "column/table.h"
 #include "graph/context.h"
 #include "graph/task.h"
@@ -15,7 +19,8 @@ static dk_status wrong_type(const char *what, const char *name, dk_type given, d
     return error_set(err, DK_ETYPE,
                      "the function gave %s '%s' as %s for a partition, and meta says %s: pass a "
                      "meta that fits all partitions, or convert in the function",
-                     what, name ? name : "", dk_type_name(given), dk_type_name(promised));
+                     what, name ? name : "", logical_type_name(given).text,
+                     logical_type_name(promised).text);
 }
 
 /* A whole number or bool where a float was promised, or times in another unit. */
@@ -39,11 +44,21 @@ static bool loses_digits(const struct view *given, const struct vec *made)
 /* Without rows there are no values, from which a function often gets its types: a column without
  * rows is of any type. */
 static dk_status conform_column(struct memory *memory, const char *what, const char *name,
-                                struct column *given, dk_type promised, struct column **out,
+                                struct column *given, dk_type wanted, struct column **out,
                                 dk_error *err)
 {
-    dk_type type = given->view.type;
+    dk_type type = given->view.type, logical = column_logical_type(given);
+    dk_type promised = type_plain(wanted);
     bool has_rows = given->view.nrows > 0;
+    if (type_is_wide(logical) && type_is_temporal(promised))
+        return error_set(err, DK_EOVERFLOW,
+                         "the function gave %s '%s' with a time outside 1677 to 2262, and meta has "
+                         "none: pass a meta with such a value",
+                         what, name ? name : "");
+    if (has_rows && type_is_logical(logical) && type_is_logical(wanted) &&
+        (decimal_scale(logical) != decimal_scale(wanted) ||
+         type_tick_ns(logical) != type_tick_ns(wanted)))
+        return wrong_type(what, name, logical, wanted, err);
     if (type == promised) {
         *out = column_ref(given);
         return DK_OK;
@@ -61,17 +76,32 @@ static dk_status conform_column(struct memory *memory, const char *what, const c
     return status;
 }
 
+/* Row keys do not show the scale or the unit of their parts. */
+static dk_status check_levels(const dk_table *meta, const dk_table *given, dk_error *err)
+{
+    struct level wanted[ROW_KEY_MAX], found[ROW_KEY_MAX];
+    int32_t nlevels = levels_read(meta->index_name, wanted);
+    if (!given->nrows || levels_read(given->index_name, found) != nlevels)
+        return DK_OK;
+    for (int32_t i = 0; i < nlevels; i++)
+        if (decimal_scale(found[i].type) != decimal_scale(wanted[i].type) ||
+            type_tick_ns(found[i].type) != type_tick_ns(wanted[i].type))
+            return wrong_type("a level of the index", NULL, found[i].type, wanted[i].type, err);
+    return DK_OK;
+}
+
 static dk_status conform_index(const dk_table *meta, const dk_table *given, struct column **out,
                                dk_error *err)
 {
     *out = NULL;
+    DK_TRY(check_levels(meta, given, err));
     if (!given->index && dk_table_index_dtype(meta) == DK_INT64)
         return DK_OK;
     struct column *labels = table_index_column(given);
     if (!labels)
         return error_nomem(err);
     dk_status status = conform_column(given->memory, "the index", meta->index_name, labels,
-                                      dk_table_index_dtype(meta), out, err);
+                                      dk_table_logical_type(meta, -1), out, err);
     column_unref(labels);
     return status;
 }
@@ -109,7 +139,7 @@ static dk_status conform_into(const dk_table *meta, const dk_table *given, struc
 {
     for (int32_t i = 0; i < meta->ncolumns; i++)
         DK_TRY(conform_column(given->memory, "column", meta->names[i], given->columns[i],
-                              meta->columns[i]->view.type, &columns[i], err));
+                              column_logical_type(meta->columns[i]), &columns[i], err));
     struct column *index = NULL;
     DK_TRY(conform_index(meta, given, &index, err));
     dk_status status =

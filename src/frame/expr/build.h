@@ -19,6 +19,8 @@ dk_frame list_literal(dk_context *dk, const dk_frame *values, size_t count);
 dk_frame call_function(const char *name, const dk_frame *inputs, size_t ninputs);
 /* What dk_astype() gives. (build_functions.c) */
 dk_frame as_type(dk_frame x, dk_type type);
+/* The series whose stored values `x` has. */
+dk_frame stored_as(dk_frame x, dk_type type);
 
 /* `groups`, the aggregates of the bins that have rows, with those that have none. `keys` are the
  * groups that all aggregates of the same bins share. (ops/window/bins.c) */

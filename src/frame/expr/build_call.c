@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "frame/expr/build.h"
+#include "frame/expr/logical.h"
 #include "frame/expr/operate.h"
 
 bool is_series(dk_frame frame)
@@ -245,9 +246,23 @@ static dk_frame call(const struct request *request)
                       request->function->name);
 }
 
+static bool has_logical_series(const dk_frame *inputs, size_t ninputs)
+{
+    for (size_t i = 0; i < ninputs; i++)
+        if (is_series(inputs[i]) && type_is_logical(inputs[i].expression->columns[0]->type))
+            return true;
+    return false;
+}
+
 /* All inputs behind the first in one. */
 static dk_frame call_with_list(const struct request *request, size_t ninputs)
 {
+    if (has_logical_series(request->inputs, ninputs))
+        return strcmp(request->function->name, "isin") == 0
+                   ? logical_isin(request->inputs[0], request->inputs + 1, ninputs - 1)
+                   : frame_fail(request->dk, DK_ETYPE,
+                                "%s does not take decimals, wide times or binary: use where()",
+                                request->function->name);
     const dk_frame inputs[] = {request->inputs[0],
                                list_literal(request->dk, request->inputs + 1, ninputs - 1)};
     if (inputs[1].expression->error)

@@ -1,7 +1,7 @@
 /* dk_call(), and the functions that are typed often enough to have names of their own. */
 #include <stdio.h>
 
-#include "column/nullable.h"
+#include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
@@ -80,11 +80,24 @@ static dk_frame mark_series(dk_frame x, dk_type type)
     return frame_series(x.dk, series->rows, series->names[0], column);
 }
 
+/* Integers become wide times and times of day as they are: as counts of their unit. */
+static bool are_counts(dk_frame x, dk_type type)
+{
+    return (type_is_wide(type) || type == TIME_OF_DAY_TYPE) && !x.expression->error &&
+           is_series(x) && type_is_integral(x.expression->columns[0]->type);
+}
+
 dk_frame as_type(dk_frame x, dk_type type)
 {
-    if (type_is_foreign(type))
+    if (type_is_foreign(type) && (!type_is_logical(type) || are_counts(x, type)))
         return mark_series(x, type);
-    return call_function("astype", (dk_frame[]){x, text_literal(x.dk, dk_type_name(type))}, 2);
+    dk_frame name = text_literal(x.dk, logical_type_name(type).text);
+    return call_function("astype", (dk_frame[]){x, name}, 2);
+}
+
+dk_frame stored_as(dk_frame x, dk_type type)
+{
+    return type_is_foreign(type) ? mark_series(x, type) : as_type(x, type);
 }
 
 dk_frame dk_astype(dk_frame x, dk_type type)

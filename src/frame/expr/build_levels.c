@@ -93,7 +93,7 @@ static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_
         series = call_function("row_key_part", inputs, ninputs);
     }
     if (type_plain(levels[i].type) != levels[i].type && !series.expression->error)
-        series = as_type(series, levels[i].type);
+        series = stored_as(series, levels[i].type);
     text_deinit(&types);
     text_deinit(&categories);
     return series.expression->error ? series : name_series(series, &levels[i]);

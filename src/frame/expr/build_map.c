@@ -1,6 +1,8 @@
 /* A function of the program's own over every partition. */
 #include <string.h>
 
+#include <cdask/types.h>
+
 #include "column/levels.h"
 #include "column/nullable.h"
 #include "column/table.h"
@@ -54,8 +56,9 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
         lazy[call.nlazy] = value_lazy(args[i]);
         kept[i] = dk_value_task((dk_task_id){(uint32_t)call.nlazy++});
     }
-    dk_type index_type = dk_table_index_dtype(meta), old_type = frame.expression->rows->index_type;
-    if (mapping == MAP_ROWS && type_plain(old_type) == index_type)
+    dk_type index_type = dk_table_logical_type(meta, -1);
+    dk_type old_type = frame.expression->rows->index_type;
+    if (mapping == MAP_ROWS && type_plain(old_type) == type_plain(index_type))
         index_type = old_type; /* the labels stay, and tables do not tell what they stand for */
     const char *old_name = frame.expression->rows->index_name;
     bool keeps_levels = mapping == MAP_ROWS && are_same_levels(old_name, meta->index_name);

@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/expression.h"
 #include "column/nullable.h"
+#include "frame/expr/logical.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/unset.h"
 
@@ -325,6 +326,11 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
     struct col wanted = {.kind = COL_AGGREGATE, .rows = rows, .number = (int32_t)spec.agg};
     struct view part = {.type = DK_FLOAT64, .nrows = 1, .data = &spec.part};
     wanted.a = x.expression->columns[i];
+    const struct col *column = NULL;
+    if (type_is_decimal(wanted.a->type) && (spec.agg == AGG_SUM || spec.agg == AGG_MEAN) &&
+        !x.expression->bins.step)
+        return logical_aggregate(x.dk, rows, spec.agg, wanted.a, &column, err) == DK_OK ? column
+                                                                                        : NULL;
     if (foreign_aggregate(agg_name(spec.agg), wanted.a->type, err) != DK_OK ||
         agg_type(spec.agg, type_plain(wanted.a->type), &wanted.type, err) != DK_OK)
         return NULL;
@@ -341,7 +347,7 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
         wanted.type = type_with_arrow(wanted.type);
     if (spec.agg == AGG_QUANTILE && column_copy(x.dk->memory, &part, &wanted.literal, err) != DK_OK)
         return NULL;
-    const struct col *column = col_intern(x.dk->expressions, &wanted);
+    column = col_intern(x.dk->expressions, &wanted);
     if (!column)
         error_nomem(err);
     return column;
@@ -465,7 +471,8 @@ static dk_frame aggregate_named(dk_frame x, const char *name)
 {
     name = name ? name : "";
     for (int agg = 0; agg < AGG_COUNT_OF; agg++) {
-        if (!agg_takes_two((enum agg)agg) && strcmp(agg_name((enum agg)agg), name) == 0)
+        if (!agg_takes_two((enum agg)agg) && agg != AGG_DECIMAL_SUM &&
+            strcmp(agg_name((enum agg)agg), name) == 0)
             return aggregate(x, (struct agg_spec){.agg = (enum agg)agg, .part = 0.5});
     }
     return frame_fail(

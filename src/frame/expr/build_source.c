@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/cast/number_text.h"
+#include "column/logical/annotation.h"
 #include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/expr/build_source.h"
@@ -291,7 +292,7 @@ dk_frame frame_of_table(dk_context *dk, const struct rowset *rows, const dk_tabl
     if (schema_init(&schema, dk->memory, table->ncolumns) == DK_OK) {
         for (int32_t i = 0; i < schema.ncolumns; i++) {
             schema.names[i] = table->names[i];
-            schema.types[i] = table->columns[i]->view.type;
+            schema.types[i] = column_logical_type(table->columns[i]);
         }
         frame = frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types);
     }
@@ -318,7 +319,7 @@ static dk_frame partitions_of(dk_context *dk, dk_table *table, int32_t npartitio
     struct rowset wanted = {
         .kind = ROWS_SOURCE,
         .npartitions = npartitions,
-        .index_type = dk_table_index_dtype(table),
+        .index_type = table->index ? column_logical_type(table->index) : DK_INT64,
         .index_name = table->index_name,
         .numbered = !table->index && npartitions == 1,
         .source = source,

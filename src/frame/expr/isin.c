@@ -6,9 +6,10 @@
 #include <cdask/expressions.h>
 
 #include "column/kernels/hash/member_set.h"
-#include "column/nullable.h"
+#include "column/logical/types.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
+#include "frame/expr/operate.h"
 #include "frame/expr/unheld.h"
 #include "frame/expr/unset.h"
 
@@ -74,9 +75,24 @@ static dk_frame set_scalar(dk_frame values, dk_type type)
 static bool are_comparable(dk_type type, dk_type members)
 {
     if (type_is_carried(type) || type_is_carried(members))
-        return type_is_date(type) && type_is_date(members);
+        return (type_is_date(type) && type_is_date(members)) ||
+               (type == members && type_is_logical(type));
     return !(type_plain(type) == DK_CATEGORY && type_plain(members) == DK_CATEGORY) &&
            member_set_accepts(type_plain(type), type_plain(members));
+}
+
+static dk_frame probe_set(dk_frame series, dk_frame set)
+{
+    const struct dk_expression *expression = series.expression;
+    const struct col *found = NULL;
+    dk_error err = {0};
+    if (set.expression->error || !type_is_logical(expression->columns[0]->type))
+        return call_function("isin_set", (dk_frame[]){series, set}, 2);
+    const struct col *inputs[] = {expression->columns[0], set.expression->columns[0]};
+    if (column_call_stored(series.dk, function_find("isin_set"), inputs, 2, DK_BOOL, &found,
+                           &err) != DK_OK)
+        return frame_error(series.dk, &err);
+    return frame_series(series.dk, found->rows, expression->names[0], found);
 }
 
 static dk_frame semi_join(dk_frame series, dk_frame values)
@@ -88,6 +104,11 @@ static dk_frame semi_join(dk_frame series, dk_frame values)
                           "isin takes two series: pick a column with dk_col()");
     dk_type type = series.expression->columns[0]->type,
             members = values.expression->columns[0]->type;
+    dk_type common = type_is_logical(type) || type_is_logical(members)
+                         ? logical_common_type(type, members)
+                         : DK_TYPE_COUNT;
+    if (common != DK_TYPE_COUNT && type != members)
+        return semi_join(as_type(series, common), as_type(values, common));
     if (!are_comparable(type, members))
         return frame_fail(series.dk, DK_ETYPE,
                           "isin cannot compare %s with %s: convert one with astype",
@@ -96,7 +117,7 @@ static dk_frame semi_join(dk_frame series, dk_frame values)
         values = unheld(dk_dropna(values, NULL));
     if (values.expression->error)
         return values;
-    return call_function("isin_set", (dk_frame[]){series, set_scalar(values, type_plain(type))}, 2);
+    return probe_set(series, set_scalar(values, type_plain(type)));
 }
 
 dk_frame dk_isin(dk_frame series, dk_frame values)

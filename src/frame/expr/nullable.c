@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "column/logical/types.h"
+
 static bool is_one_of(const char *name, const char *const *names)
 {
     while (*names && strcmp(*names, name) != 0)
@@ -39,7 +41,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
     for (int32_t i = 0; i < count; i++) {
         is_nullable |= type_is_nullable(inputs[i]->type) && inputs[i]->type != STRING_CATEGORY_TYPE;
-        is_arrow |= type_is_arrow(inputs[i]->type);
+        is_arrow |= type_is_arrow(inputs[i]->type) || type_is_arrow_decimal(inputs[i]->type);
     }
     if (is_arrow)
         return type_with_arrow(type_with_na(found));
@@ -103,7 +105,7 @@ dk_status foreign_check(const struct column_function *function, const struct col
         return error_set(err, DK_ETYPE,
                          "%s: the library does not calculate with values of type %s: convert them "
                          "by astype(), or call a function with each partition by map_partitions()",
-                         function->name, dk_type_name(inputs[i]->type));
+                         function->name, logical_type_name(inputs[i]->type).text);
     }
     return DK_OK;
 }

@@ -5,6 +5,7 @@
 #include "column/kernels/join/align.h"
 #include "column/levels.h"
 #include "frame/expr/beside.h"
+#include "frame/expr/logical.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/operator.h"
 
@@ -68,11 +69,18 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
         .left = left,
         .right = right,
     };
+    bool is_logical = type_is_logical(left->index_type) || type_is_logical(right->index_type);
     DK_TRY(check_levels(left, right, err));
+    if (is_logical && left->index_type != right->index_type)
+        return error_set(
+            err, DK_ETYPE, "cannot align an index of %s with one of %s: convert one with astype()",
+            logical_type_name(left->index_type).text, logical_type_name(right->index_type).text);
     DK_TRY(align_type(type_plain(left->index_type), type_plain(right->index_type),
                       &wanted.index_type, err));
     if (type_is_date(left->index_type) && type_is_date(right->index_type))
         wanted.index_type = DATE_TYPE;
+    if (is_logical)
+        wanted.index_type = left->index_type;
     if (type_is_nullable(left->index_type) || type_is_nullable(right->index_type))
         wanted.index_type = type_with_na(wanted.index_type);
     meeting->rows = rowset_intern(dk->expressions, &wanted);
@@ -267,13 +275,14 @@ static dk_status retype(dk_context *dk, const struct col *column, dk_type type,
 
 /* The inputs are over the same rows here. */
 static dk_status call(dk_context *dk, struct calling *calling, struct meeting *meeting,
-                      const struct col **out, dk_error *err)
+                      dk_type type, const struct col **out, dk_error *err)
 {
     DK_TRY(function_resolve(&calling->use, err));
     if (use_forms(dk, calling, meeting) != DK_OK)
         return error_nomem(err);
-    dk_type type =
-        nullable_result(meeting->function, meeting->inputs, meeting->count, calling->use.type);
+    if (type == DK_TYPE_COUNT)
+        type =
+            nullable_result(meeting->function, meeting->inputs, meeting->count, calling->use.type);
     bool is_first = calling->use.is_first || has_nothing_to_fill(&calling->use, meeting);
     if (is_first || is_renamed_type(&calling->use))
         return retype(dk, meeting->inputs[0], is_first ? meeting->inputs[0]->type : type, out, err);
@@ -298,19 +307,48 @@ dk_status column_mark(dk_context *dk, const struct col *column, dk_type type,
                      dk_type_name(column->type), dk_type_name(type));
 }
 
+static dk_status meet_all(dk_context *dk, struct meeting *meeting, const struct col *const *inputs,
+                          int32_t ninputs, dk_error *err)
+{
+    for (; meeting->count < ninputs; meeting->count++) {
+        meeting->inputs[meeting->count] = inputs[meeting->count];
+        DK_TRY(meet(dk, meeting, err));
+    }
+    return DK_OK;
+}
+
+static dk_status call_met(dk_context *dk, struct meeting *meeting, dk_type type,
+                          const struct col **out, dk_error *err)
+{
+    struct calling calling;
+    calling_init(&calling, dk, meeting);
+    dk_status status = call(dk, &calling, meeting, type, out, err);
+    calling_deinit(&calling);
+    return status;
+}
+
+dk_status column_call_stored(dk_context *dk, const struct column_function *function,
+                             const struct col *const *inputs, int32_t ninputs, dk_type type,
+                             const struct col **out, dk_error *err)
+{
+    struct meeting meeting = {.function = function};
+    DK_TRY(meet_all(dk, &meeting, inputs, ninputs, err));
+    return call_met(dk, &meeting, type, out, err);
+}
+
 dk_status column_call(dk_context *dk, const struct column_function *function,
                       const struct col *const *inputs, int32_t ninputs, const struct col **out,
                       dk_error *err)
 {
-    struct calling calling;
+    const struct col *lowered = NULL;
     struct meeting meeting = {.function = function};
-    for (; meeting.count < ninputs; meeting.count++) {
-        meeting.inputs[meeting.count] = inputs[meeting.count];
-        DK_TRY(meet(dk, &meeting, err));
+    DK_TRY(meet_all(dk, &meeting, inputs, ninputs, err));
+    DK_TRY(logical_lower(&(struct logical_call){dk, function, meeting.inputs, ninputs, err},
+                         &lowered));
+    if (lowered) {
+        *out = lowered;
+        return DK_OK;
     }
     DK_TRY(foreign_check(function, meeting.inputs, meeting.count, err));
-    calling_init(&calling, dk, &meeting);
-    dk_status status = call(dk, &calling, &meeting, out, err);
-    calling_deinit(&calling);
-    return status;
+    return call_met(dk, &meeting, DK_TYPE_COUNT, out, err);
 }

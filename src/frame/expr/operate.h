@@ -12,6 +12,12 @@ dk_status column_call(dk_context *dk, const struct column_function *function,
                       const struct col *const *inputs, int32_t ninputs, const struct col **out,
                       dk_error *err) DK_NODISCARD;
 
+/* The same for the stored values of inputs over the same rows, whatever they stand for. `type` is
+ * what the result stands for; DK_TYPE_COUNT: as usual. */
+dk_status column_call_stored(dk_context *dk, const struct column_function *function,
+                             const struct col *const *inputs, int32_t ninputs, dk_type type,
+                             const struct col **out, dk_error *err) DK_NODISCARD;
+
 /* `column` as one of a type that tables do not have, for which its values stand
  * (column/nullable.h). Errors: DK_ETYPE (they cannot), DK_ENOMEM. */
 dk_status column_mark(dk_context *dk, const struct col *column, dk_type type,

@@ -1,6 +1,6 @@
 #include "frame/ops/cast.h"
 
-#include "column/nullable.h"
+#include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
 
@@ -11,7 +11,7 @@ dk_status cast_column(dk_context *dk, const struct col *column, dk_type type,
     *out = column;
     if (column->type == type)
         return DK_OK;
-    const struct dk_expression *name = text_literal(dk, dk_type_name(type)).expression;
+    const struct dk_expression *name = text_literal(dk, logical_type_name(type).text).expression;
     if (name->error)
         return error_nomem(err);
     const struct col *inputs[] = {column, name->columns[0]};

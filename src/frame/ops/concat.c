@@ -16,7 +16,7 @@
 #include "frame/ops/join/merge.h"
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
-#include "column/nullable.h"
+#include "column/logical/types.h"
 
 static dk_status emit_concat(struct regroup_job *job)
 {
@@ -77,6 +77,8 @@ struct concat {
 /* The type that holds the values of both.   False: there is none but pandas' object. */
 static bool common_type(dk_type a, dk_type b, dk_type *out)
 {
+    if (type_is_logical(a) || type_is_logical(b))
+        return (*out = logical_common_type(a, b)) != DK_TYPE_COUNT;
     if (a != b && (type_is_foreign(a) || type_is_foreign(b)))
         return false;
     if (a != b && (type_plain(a) != a || type_plain(b) != b)) {

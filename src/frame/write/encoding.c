@@ -1,4 +1,5 @@
 /* Rows become bytes: by the library, or by the program's encoder. */
+#include "frame/expr/logical.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"
 
@@ -23,8 +24,8 @@ void write_job_deinit(struct write_job *job)
     arena_deinit(&job->arena);
 }
 
-dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table **out,
-                          dk_error *err)
+static dk_status with_index(const struct write_job *job, dk_table *rows, dk_table **out,
+                            dk_error *err)
 {
     const struct write_plan *plan = &job->plan;
     if (plan->file.no_index || (plan->is_numbered && !rows->index)) {
@@ -36,6 +37,17 @@ dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table 
     dk_status status = index ? table_relabel(rows, 0, name, index, out) : DK_ENOMEM;
     column_unref(index);
     return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table **out,
+                          dk_error *err)
+{
+    dk_table *typed = NULL;
+    if (logical_types_apply(job->plan.types, rows, &typed) != DK_OK)
+        return error_nomem(err);
+    dk_status status = with_index(job, typed, out, err);
+    dk_table_unref(typed);
+    return status;
 }
 
 static dk_status call_encoder(const struct write_job *job, const dk_value *all, size_t count,

@@ -25,6 +25,7 @@ struct write_plan {
     const char *id;         /* of the staging's run */
     dk_file_options file;   /* without the callback and the encoder's argument */
     const char *nullables;  /* as of parquet_write(), for all columns of the frame */
+    const char *types;      /* as logical_types_text() writes them; NULL: all are plain */
     const char *precisions; /* as of csv_format_with(); NULL: each partition has its own */
     bool is_numbered;       /* the index only counts the rows, and need not be a column */
     /* Of a dataset: */

@@ -4,8 +4,11 @@
 
 #include "column/bits.h"
 #include "column/kernels/cast/half.h"
+#include "column/logical/annotation.h"
 #include "column/vec.h"
 #include "io/arrow/import.h"
+#include "io/arrow/logical.h"
+#include "io/arrow/metadata.h"
 
 struct arrow_owner *arrow_owner_new(struct memory *memory, struct ArrowArray *array)
 {
@@ -167,15 +170,6 @@ static dk_status import_float(const struct arrow_source *source, struct column *
     return *out ? DK_OK : nomem(source);
 }
 
-static dk_status overflow(const struct arrow_source *source, int64_t row)
-{
-    return error_set(source->err, DK_EOVERFLOW,
-                     "column '%s', row %lld: the timestamp or duration does not fit into "
-                     "nanoseconds (1677 to 2262)%s",
-                     source->name, (long long)(source->first_row + row),
-                     source->far_time ? source->far_time : "");
-}
-
 /* What lies under a null is arbitrary and may overflow. */
 static dk_status scale(const struct arrow_source *source, int64_t *to)
 {
@@ -194,7 +188,7 @@ static dk_status scale(const struct arrow_source *source, int64_t *to)
         if (!__builtin_mul_overflow(value, source->format.factor, &to[i]))
             continue;
         if (!bitmap || bit_get(bitmap, source->offset + i))
-            return overflow(source, i);
+            return DK_EOVERFLOW;
         to[i] = 0;
     }
     return DK_OK;
@@ -222,6 +216,46 @@ static dk_status import_converted(const struct arrow_source *source, struct colu
     return arrow_make_column(source, source->format.type, data, NULL, out);
 }
 
+static dk_status import_values(const struct arrow_source *source, struct column **out)
+{
+    dk_type type = source->format.type;
+    enum arrow_way way = source->format.way;
+    if (!source->nrows || way == ARROW_NOTHING)
+        return arrow_make_empty(source, type, source->nrows, out);
+    if (way == ARROW_LOGICAL)
+        return arrow_import_logical(source, source->format.logical, out);
+    if (type == DK_TEXT)
+        return arrow_import_text(source, out);
+    if (type_is_float(type))
+        return import_float(source, out);
+    if (way != ARROW_SHARE)
+        return import_converted(source, out);
+    struct buffer *data = share_values(source, type_nbytes(type));
+    return arrow_make_column(source, type, data, NULL, out);
+}
+
+static dk_status import_annotated(const struct arrow_source *source, struct column **out)
+{
+    struct column *column = NULL;
+    const struct arrow_format *format = &source->format;
+    dk_type type = format->logical;
+    dk_status status = import_values(source, &column);
+    if (status == DK_EOVERFLOW && type_is_temporal(format->type)) {
+        type = type_widened(format->way == ARROW_SCALE32 ? DATE_TYPE : format->type);
+        status = arrow_import_logical(source, type, &column);
+    }
+    DK_TRY(status);
+    if (type == BINARY_TYPE && format->width == 16 &&
+        arrow_metadata_has(source->schema->metadata, ARROW_KEY_EXTENSION, ARROW_UUID))
+        type = UUID_TYPE;
+    if (column_annotate(&column, type) != DK_OK) {
+        column_unref(column);
+        return nomem(source);
+    }
+    *out = column;
+    return DK_OK;
+}
+
 dk_status arrow_import_column(struct arrow_source *source, struct column **out)
 {
     const char *format = source->schema->format;
@@ -234,17 +268,5 @@ dk_status arrow_import_column(struct arrow_source *source, struct column **out)
     }
     if (source->schema->dictionary)
         return arrow_import_dictionary(source, out);
-    dk_type type = source->format.type;
-    enum arrow_way way = source->format.way;
-    if (!source->nrows || way == ARROW_NOTHING) {
-        return arrow_make_empty(source, type, source->nrows, out);
-    }
-    if (type == DK_TEXT)
-        return arrow_import_text(source, out);
-    if (type_is_float(type))
-        return import_float(source, out);
-    if (way != ARROW_SHARE)
-        return import_converted(source, out);
-    struct buffer *data = share_values(source, type_nbytes(type));
-    return arrow_make_column(source, type, data, NULL, out);
+    return import_annotated(source, out);
 }

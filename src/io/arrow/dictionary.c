@@ -33,7 +33,8 @@ static dk_status import_words(const struct arrow_source *source, struct column *
         .name = source->name,
         .err = source->err,
     };
-    if (!arrow_format_find(words.schema->format, &words.format) || words.schema->dictionary) {
+    if (!arrow_format_find(words.schema->format, &words.format) || words.schema->dictionary ||
+        words.format.logical) {
         error_set(
             source->err, DK_ENOTSUP,
             "column '%s': a dictionary of Arrow format '%s' is not supported; decode the column",
@@ -41,6 +42,13 @@ static dk_status import_words(const struct arrow_source *source, struct column *
         return DK_ENOTSUP;
     }
     DK_TRY(arrow_import_column(&words, &values));
+    if (values->annotation) {
+        column_unref(values);
+        return error_set(
+            source->err, DK_EOVERFLOW,
+            "column '%s': categories must lie between 1677 and 2262; decode the column",
+            source->name);
+    }
     if (values->view.type == DK_TEXT) {
         *out = values;
         return DK_OK;
@@ -175,7 +183,7 @@ dk_status arrow_import_codes(const struct arrow_source *source, const struct arr
 
 dk_status arrow_import_dictionary(const struct arrow_source *source, struct column **out)
 {
-    if (!type_is_integer(source->format.type)) {
+    if (!type_is_integer(source->format.type) || source->format.logical) {
         return error_set(source->err, DK_EINVAL,
                          "column '%s': the codes of a dictionary are integers, not of Arrow format "
                          "'%s'",

@@ -6,9 +6,11 @@
 #include "column/kernels/cast/category.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
+#include "column/logical/annotation.h"
 #include "column/nullable.h"
 #include "io/arrow.h"
 #include "io/arrow/export_schema.h"
+#include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
 
 struct exported_array {
@@ -113,6 +115,18 @@ static dk_status count_days(struct exported_array *exported, const struct view *
     return DK_OK;
 }
 
+static dk_status convert_logical(struct exported_array *exported, dk_type type)
+{
+    const struct view *view = &exported->column->view;
+    exported->packed =
+        buffer_new(exported->memory, (size_t)view->nrows * arrow_logical_width(type));
+    if (!exported->packed)
+        return DK_ENOMEM;
+    arrow_logical_write(view, type, exported->packed->data);
+    exported->buffers[1] = exported->packed->data;
+    return DK_OK;
+}
+
 static dk_status fill_buffers(struct exported_array *exported, struct ArrowArray *array)
 {
     static const char nothing[8] = "";
@@ -120,7 +134,11 @@ static dk_status fill_buffers(struct exported_array *exported, struct ArrowArray
     if (array->null_count)
         DK_TRY(export_validity(exported, view));
     const void *values = view->data ? view->data : nothing;
-    if (view->type == DK_TEXT) {
+    dk_type logical = column_logical_type(exported->column);
+    if (arrow_logical_width(logical)) {
+        array->n_buffers = 2;
+        DK_TRY(convert_logical(exported, logical));
+    } else if (view->type == DK_TEXT) {
         exported->buffers[1] = view->offsets;
         exported->buffers[2] = values;
     } else if (view->type == DK_BOOL) {

@@ -6,7 +6,9 @@
 #include "base/text.h"
 #include "column/kernels/cast/category.h"
 #include "column/kernels/temporal/zone.h"
+#include "column/logical/annotation.h"
 #include "column/nullable.h"
+#include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
 
 static const char *format_of(dk_type type)
@@ -85,6 +87,9 @@ static dk_status begin_schema(struct memory *memory, const char *format, const c
 /* With the zone of timestamps, for which there is `room`. */
 static const char *whole_format(dk_type type, char room[48])
 {
+    type = type_narrowed(type);
+    if (type_is_logical(type))
+        return arrow_logical_format(type, room);
     if (type == DATE_TYPE || !type_zone(type))
         return format_of(type);
     snprintf(room, 48, "%s%s", format_of(type), zone_arrow_name(type_zone(type)));
@@ -96,9 +101,14 @@ static dk_status export_column(struct memory *memory, const struct column *colum
 {
     DK_TRY(begin_schema(memory, NULL, name, schema));
     struct exported_schema *exported = schema->private_data;
-    schema->format = whole_format(column->view.type, exported->format);
+    schema->format = whole_format(column_logical_type(column), exported->format);
+    if (column_logical_type(column) == UUID_TYPE) {
+        arrow_metadata_begin(&exported->metadata, 1);
+        arrow_metadata_add(&exported->metadata, ARROW_KEY_EXTENSION, ARROW_UUID);
+        schema->metadata = exported->metadata.data;
+    }
     if (column->view.type != DK_CATEGORY)
-        return DK_OK;
+        return text_status(&exported->metadata);
     dk_type type = column->dictionary ? category_type(&column->dictionary->view) : DK_TEXT;
     exported->words = (struct ArrowSchema){.format = whole_format(type, exported->words_format),
                                            .name = "",

@@ -29,12 +29,15 @@ enum arrow_way {
     ARROW_TEXT32, /* offsets widened */
     ARROW_TEXT64,
     ARROW_TEXT_VIEW,
+    ARROW_LOGICAL, /* of `width` bytes, see logical.h */
 };
 
 struct arrow_format {
     dk_type type;
     enum arrow_way way;
     int64_t factor;
+    dk_type logical; /* what the values stand for; 0: they are plain */
+    int64_t width;
 };
 
 /* False when no column type of ours can hold the format. Dictionaries: the format of the codes or
@@ -49,12 +52,12 @@ struct arrow_source {
     struct arrow_format format;
     int64_t offset;
     int64_t nrows;
-    const char *name;     /* for errors, */
-    int64_t first_row;    /* which number the rows from here on, */
-    const char *far_time; /* and say this behind times that do not fit; NULL: nothing */
+    const char *name;  /* for errors, */
+    int64_t first_row; /* which number the rows from here on */
     dk_error *err;
 };
 
+/* Times become wide ones if a value needs that, and logical types are annotated. */
 dk_status arrow_import_column(struct arrow_source *source, struct column **out) DK_NODISCARD;
 /* A column whose schema has a dictionary. */
 dk_status arrow_import_dictionary(const struct arrow_source *source,

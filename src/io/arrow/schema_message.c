@@ -1,13 +1,24 @@
 #include "io/arrow/schema_message.h"
 
 #include "column/kernels/temporal/zone.h"
+#include "column/logical/types.h"
 #include "io/arrow/flat.h"
+#include "io/arrow/logical.h"
 
-enum { VERSION_5 = 4, TYPE_LARGE_UTF8 = 20 };
+enum { VERSION_5 = 4 };
+enum {
+    TYPE_BINARY = 4,
+    TYPE_DECIMAL = 7,
+    TYPE_DATE,
+    TYPE_TIME,
+    TYPE_FIXED_BINARY = 15,
+    TYPE_LARGE_BINARY = 19,
+    TYPE_LARGE_UTF8
+};
 
 /* The numbers of the types in Arrow's schema, and their one or two parameters. That of times is the
  * unit, from seconds on. */
-static const struct {
+static const struct arrow_type {
     uint8_t number;
     uint8_t nparameters;
     int32_t parameters[2];
@@ -19,18 +30,38 @@ static const struct {
     [DK_DURATION] = {18, 1, {0}},  [DK_TEXT] = {5, 0, {0}},
 };
 
+/* `type` is no wide one. */
+static struct arrow_type arrow_type_of(dk_type type, bool is_long)
+{
+    struct arrow_type found = types[type_base(type)];
+    if (type_is_decimal(type))
+        return (struct arrow_type){TYPE_DECIMAL, 2, {decimal_precision(type), decimal_scale(type)}};
+    if (type == DATE_TYPE)
+        return (struct arrow_type){TYPE_DATE, 1, {0}};
+    if (type == TIME_OF_DAY_TYPE)
+        return (struct arrow_type){TYPE_TIME, 2, {UNIT_S - UNIT_US, 64}};
+    if (type == UUID_TYPE)
+        return (struct arrow_type){TYPE_FIXED_BINARY, 1, {16}};
+    if (type == BINARY_TYPE)
+        found.number = is_long ? TYPE_LARGE_BINARY : TYPE_BINARY;
+    else if (type == DK_TEXT && is_long)
+        found.number = TYPE_LARGE_UTF8;
+    else if (type_is_temporal(type))
+        found.parameters[0] = UNIT_S - (int32_t)type_unit(type);
+    return found;
+}
+
 static uint32_t put_type(struct writer *out, dk_type type)
 {
     static const uint8_t sizes[] = {4, 4};
     uint32_t places[2];
-    dk_type base = type_base(type);
-    uint32_t table = flat_table(out, sizes, types[base].nparameters + !!type_zone(type), places);
-    for (int i = 0; i < types[base].nparameters; i++)
-        flat_set(out, places[i], types[base].parameters[i]);
-    if (type_is_temporal(type))
-        flat_set(out, places[0], UNIT_S - type_unit(type));
-    if (type_zone(type))
-        flat_refer(out, places[1], flat_text(out, zone_arrow_name(type_zone(type))));
+    struct arrow_type found = arrow_type_of(type, false);
+    int32_t zone = type_zone(type_plain(type));
+    uint32_t table = flat_table(out, sizes, found.nparameters + !!zone, places);
+    for (int i = 0; i < found.nparameters; i++)
+        flat_set(out, places[i], found.parameters[i]);
+    if (zone)
+        flat_refer(out, places[1], flat_text(out, zone_arrow_name(zone)));
     return table;
 }
 
@@ -46,24 +77,6 @@ static uint32_t put_dictionary(struct writer *out, int32_t number, bool is_order
     return table;
 }
 
-static uint32_t put_field(struct writer *out, const struct arrow_field *field, int32_t number)
-{
-    enum { NAME, IS_NULLABLE, TYPE_NUMBER, TYPE, DICTIONARY, CHILDREN, COUNT };
-    const uint8_t sizes[COUNT] = {4, 4, 4, 4, field->type == DK_CATEGORY ? 4 : 0, 4};
-    uint32_t places[COUNT];
-    uint32_t table = flat_table(out, sizes, COUNT, places);
-    flat_set(out, places[IS_NULLABLE], 1);
-    dk_type type = field->type == DK_CATEGORY ? field->values : field->type;
-    flat_set(out, places[TYPE_NUMBER],
-             field->is_long && type == DK_TEXT ? TYPE_LARGE_UTF8 : types[type_base(type)].number);
-    flat_refer(out, places[NAME], flat_text(out, field->name));
-    flat_refer(out, places[TYPE], put_type(out, type));
-    if (field->type == DK_CATEGORY)
-        flat_refer(out, places[DICTIONARY], put_dictionary(out, number, field->is_ordered));
-    flat_refer(out, places[CHILDREN], flat_list(out, 0));
-    return table;
-}
-
 static void put_pair(struct writer *out, uint32_t place, const char *key, const char *value)
 {
     static const uint8_t sizes[] = {4, 4};
@@ -71,6 +84,29 @@ static void put_pair(struct writer *out, uint32_t place, const char *key, const 
     flat_refer(out, place, flat_table(out, sizes, 2, pair));
     flat_refer(out, pair[0], flat_text(out, key));
     flat_refer(out, pair[1], flat_text(out, value));
+}
+
+static uint32_t put_field(struct writer *out, const struct arrow_field *field, int32_t number)
+{
+    enum { NAME, IS_NULLABLE, TYPE_NUMBER, TYPE, DICTIONARY, CHILDREN, METADATA, COUNT };
+    const uint8_t sizes[COUNT] = {4, 4, 4, 4, field->type == DK_CATEGORY ? 4 : 0, 4, 4};
+    bool is_uuid = field->type == UUID_TYPE;
+    uint32_t places[COUNT];
+    uint32_t table = flat_table(out, sizes, is_uuid ? COUNT : METADATA, places);
+    flat_set(out, places[IS_NULLABLE], 1);
+    dk_type type = field->type == DK_CATEGORY ? field->values : type_narrowed(field->type);
+    flat_set(out, places[TYPE_NUMBER], arrow_type_of(type, field->is_long).number);
+    flat_refer(out, places[NAME], flat_text(out, field->name));
+    flat_refer(out, places[TYPE], put_type(out, type));
+    if (field->type == DK_CATEGORY)
+        flat_refer(out, places[DICTIONARY], put_dictionary(out, number, field->is_ordered));
+    flat_refer(out, places[CHILDREN], flat_list(out, 0));
+    if (is_uuid) {
+        uint32_t pairs = flat_list(out, 1);
+        flat_refer(out, places[METADATA], pairs);
+        put_pair(out, pairs + 4, ARROW_KEY_EXTENSION, ARROW_UUID);
+    }
+    return table;
 }
 
 uint32_t arrow_begin_message(struct writer *out, int32_t kind, int64_t nbody)

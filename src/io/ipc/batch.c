@@ -5,6 +5,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "column/logical/annotation.h"
+#include "column/logical/values.h"
 #include "column/vec.h"
 #include "io/parquet/footer.h"
 
@@ -386,8 +388,6 @@ static dk_status import(const struct ipc_open_batch *batch, const struct ipc_fie
                                   .nrows = nrows,
                                   .name = field->name,
                                   .first_row = batch->first_row + first,
-                                  .far_time = ": leave the column out by columns=[...], which "
-                                              "names the others",
                                   .err = err};
     dk_status status;
     if (!words)
@@ -424,6 +424,28 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
 
 /* ---- words ---- */
 
+dk_type ipc_decoded_type(dk_type logical)
+{
+    if (type_is_decimal(logical))
+        return decimal_type(DECIMAL_DIGITS_MAX, decimal_scale(logical), false);
+    return type_is_bytes(logical) ? BINARY_TYPE : DK_CATEGORY;
+}
+
+static dk_status write_words(struct column *values, const struct ipc_field *field, const char *path,
+                             struct column **out, dk_error *err)
+{
+    dk_type type = column_logical_type(values);
+    if (type_is_decimal(type))
+        return logical_cast_column(values->memory, &values->view, type, ipc_decoded_type(type), out,
+                                   err);
+    if (type_is_logical(type))
+        return error_set(err, DK_ENOTSUP,
+                         "%s: column '%s' is a dictionary of %s, which is not supported: write it "
+                         "decoded",
+                         path, field->name, logical_type_name(type).text);
+    return arrow_write_words(values, field->words.format, out) == DK_OK ? DK_OK : error_nomem(err);
+}
+
 static dk_status read_part(const struct ipc_dictionary *dictionary, const struct ipc_field *field,
                            struct parquet_codecs *codecs, struct fs_input input, const char *path,
                            struct column **out, dk_error *err)
@@ -441,9 +463,9 @@ static dk_status read_part(const struct ipc_dictionary *dictionary, const struct
         return status;
     struct column *values = *out;
     *out = NULL;
-    status = arrow_write_words(values, field->words.format, out);
+    status = write_words(values, field, path, out, err);
     column_unref(values);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    return status;
 }
 
 /* Reads the dictionary, and those that add to it, into `parts`. */

@@ -40,6 +40,10 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
                            const struct arrow_words *words, int64_t first, int64_t nrows,
                            struct column **out, dk_error *err) DK_NODISCARD;
 
+/* The type of a column whose dictionary has values of the type `logical` (0: plain ones): a
+ * category, or what it is decoded to. The words are then stored values of that type. */
+dk_type ipc_decoded_type(dk_type logical);
+
 /* All words that a category has in batches behind `ndictionaries` dictionaries.   Errors: as those
  * two. */
 dk_status ipc_words_read(struct arrow_words *out, const struct ipc_contents *contents,

@@ -1,6 +1,8 @@
-/* Checks that the files agree in what their columns mean. */
+/* What the columns of the files mean: checks that the files agree, and chooses wide types. */
 #include <string.h>
 
+#include "column/logical/types.h"
+#include "io/ipc/batch.h"
 #include "io/ipc/labels.h"
 #include "io/ipc/plan.h"
 #include "io/logical_type.h"
@@ -78,4 +80,73 @@ dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings
         status = check_file(&checking, &plan->files[i], &arena, warnings, err);
     arena_deinit(&arena);
     return status;
+}
+
+/* ---- wide times ---- */
+
+#define SAMPLED_FILES 16
+#define SAMPLED_ROWS  65536
+
+static dk_type wide_type_of(const struct ipc_column *column)
+{
+    bool is_date = column->is_date && column->type == type_plain(DATE_TYPE);
+    return type_is_temporal(column->type) ? type_widened(is_date ? DATE_TYPE : column->type)
+                                          : DK_TYPE_COUNT;
+}
+
+/* What is wrong with a file is reported when it is read. */
+static dk_status sample_columns(const struct ipc_plan *plan, const struct ipc_contents *contents,
+                                struct ipc_open_batch *batch, struct ipc_column *columns)
+{
+    int64_t nrows = ipc_batch_at(contents, 0)->nrows;
+    for (int32_t i = 0; i < plan->ncolumns; i++) {
+        struct column *values = NULL;
+        const struct ipc_field *field =
+            type_is_wide(wide_type_of(&columns[i]))
+                ? ipc_find_field(&contents->schema, columns[i].name, columns[i].at)
+                : NULL;
+        if (field && type_is_temporal(ipc_type_of(field)) &&
+            ipc_batch_column(batch, field, NULL, 0, nrows < SAMPLED_ROWS ? nrows : SAMPLED_ROWS,
+                             &values, NULL) == DK_ENOMEM)
+            return DK_ENOMEM;
+        if (values && values->annotation)
+            columns[i].type = wide_type_of(&columns[i]);
+        column_unref(values);
+    }
+    return DK_OK;
+}
+
+static dk_status sample_file(const struct ipc_plan *plan, const struct ipc_file *file,
+                             struct ipc_column *columns)
+{
+    const struct ipc_contents *contents = atomic_load(&file->contents);
+    struct parquet_codecs codecs = {.memory = plan->arena.memory};
+    struct ipc_open_batch batch = {0};
+    struct fs_input input = FS_INPUT_CLOSED;
+    if (!contents->nrows)
+        return DK_OK;
+    dk_status status = data_file_open(&file->file, &input, NULL);
+    if (status == DK_OK)
+        status = ipc_batch_open(&batch, &codecs, input, &ipc_batch_at(contents, 0)->block,
+                                file->file.path, NULL);
+    if (status == DK_OK)
+        status = sample_columns(plan, contents, &batch, columns);
+    ipc_batch_close(&batch);
+    parquet_codecs_deinit(&codecs);
+    fs_input_close(&input);
+    return status == DK_ENOMEM ? status : DK_OK;
+}
+
+dk_status ipc_choose_wide_types(const struct ipc_plan *plan, bool widens_all,
+                                struct ipc_column *columns)
+{
+    bool is_open = false;
+    for (int32_t i = 0; i < plan->ncolumns; i++) {
+        dk_type wide = wide_type_of(&columns[i]);
+        columns[i].type = widens_all && type_is_wide(wide) ? wide : columns[i].type;
+        is_open |= !widens_all && type_is_wide(wide);
+    }
+    for (int32_t i = 0; is_open && i < plan->nfiles && i < SAMPLED_FILES; i++)
+        DK_TRY(sample_file(plan, &plan->files[i], columns));
+    return DK_OK;
 }

@@ -3,9 +3,11 @@
 #include <string.h>
 
 #include "column/kernels/cast/unite.h"
+#include "column/logical/types.h"
 #include "column/table.h"
 #include "io/arrow/import.h"
 #include "io/csv/name_map.h"
+#include "io/ipc/batch.h"
 #include "io/ipc/labels.h"
 #include "io/ranges.h"
 #include "io/remote/remote_file.h"
@@ -186,15 +188,19 @@ const struct ipc_field *ipc_find_field(const struct ipc_schema *schema, const ch
 dk_type ipc_type_of(const struct ipc_field *field)
 {
     struct arrow_format format;
+    if (!arrow_format_find(field->has_words ? field->words.format : field->type.format, &format))
+        return field->has_words ? DK_CATEGORY : DK_TEXT;
     if (field->has_words)
-        return DK_CATEGORY;
-    return arrow_format_find(field->type.format, &format) ? format.type : DK_TEXT;
+        return ipc_decoded_type(format.logical);
+    return field->is_uuid ? UUID_TYPE : format.logical ? format.logical : format.type;
 }
 
 /* What has a format that no table here has; NULL: something else. */
 static const char *find_lost(const struct ipc_field *field)
 {
     const char *format = field->has_words ? field->words.format : field->type.format;
+    if (type_is_logical(ipc_type_of(field)))
+        return NULL;
     if (strncmp(format, "d:", 2) == 0)
         return "decimals";
     return strncmp(format, "tt", 2) == 0 ? "times of day" : NULL;
@@ -409,6 +415,8 @@ dk_status ipc_plan_make(struct ipc_plan *plan, const char *const *paths, size_t 
     if (find_partitions(plan, blocksize) != DK_OK)
         return error_nomem(err);
     DK_TRY(find_columns(plan, &columns, err));
+    if (ipc_choose_wide_types(plan, options->wide_times, columns) != DK_OK)
+        return error_nomem(err);
     DK_TRY(find_labels(plan, options, columns, err));
     make_token(plan);
     return DK_OK;

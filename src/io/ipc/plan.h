@@ -11,7 +11,7 @@
 
 struct ipc_column {
     const char *name;
-    dk_type type;
+    dk_type type; /* may be a logical one */
     int32_t at; /* its place in the first file, where it probably is in others, too; -1: the labels
                    of rows that are numbered */
     bool is_date;     /* in all files */
@@ -73,6 +73,11 @@ dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, struct
  * Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings *warnings,
                                   dk_error *err) DK_NODISCARD;
+
+/* Gives columns of times their wide types, as dk_arrow_options.wide_times says.   (logical_types.c)
+ * Errors: DK_ENOMEM. */
+dk_status ipc_choose_wide_types(const struct ipc_plan *plan, bool widens_all,
+                                struct ipc_column *columns) DK_NODISCARD;
 
 /* Finds files, partitions, columns and the labels.   (plan.c)   Errors: those of ipc_source_open().
  */

@@ -1,7 +1,10 @@
 #include "io/ipc/scan.h"
 
+#include "column/kernels/cast/cast.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/cast/unite.h"
+#include "column/logical/annotation.h"
+#include "column/logical/values.h"
 #include "column/vec.h"
 #include "io/ipc/batch.h"
 
@@ -52,7 +55,9 @@ static dk_status find_field(struct ipc_scan *scan, struct shown *shown, dk_error
                          "%s: column '%s' has lists, structs or maps, which cannot be read yet: "
                          "choose other columns",
                          path, column->name);
-    if (unite_types(ipc_type_of(field), column->type) != column->type)
+    if (type_is_logical(column->type)
+            ? !logical_can_cast(ipc_type_of(field), column->type)
+            : unite_types(ipc_type_of(field), column->type) != column->type)
         return error_set(err, DK_EPARSE, "%s: column '%s' has %s, and not %s as in other files",
                          path, column->name, dk_type_name(ipc_type_of(field)),
                          dk_type_name(column->type));
@@ -208,7 +213,7 @@ static dk_status make_missing(const struct ipc_scan *scan, dk_type type, struct 
 {
     struct vec vec;
     int64_t nrows = scan->end - scan->begin;
-    vec_init(&vec, scan->memory, type);
+    vec_init(&vec, scan->memory, type_plain(type));
     dk_status status = vec_reserve(&vec, nrows);
     for (int64_t i = 0; i < nrows && status == DK_OK; i++)
         status = vec_append_null(&vec);
@@ -232,13 +237,34 @@ static dk_status read_words(struct ipc_scan *scan, struct shown *shown, dk_error
     return DK_OK;
 }
 
+/* Replaces the codes of a dictionary of decimals or bytes by these. */
+static dk_status decode_values(struct ipc_scan *scan, struct shown *shown, dk_error *err)
+{
+    struct vec values;
+    vec_init(&values, scan->memory, DK_TEXT);
+    dk_status status = cast_from_words(&shown->values->view, &values, err);
+    column_unref(shown->values);
+    shown->values = NULL;
+    if (status == DK_OK && (vec_freeze(&values, &shown->values) != DK_OK ||
+                            column_annotate(&shown->values, ipc_type_of(shown->field)) != DK_OK))
+        status = error_nomem(err);
+    vec_deinit(&values);
+    return status;
+}
+
 /* Values of the type that the column has in all files together. */
 static dk_status unite_values(struct ipc_scan *scan, struct shown *shown, dk_error *err)
 {
     struct column *own = shown->values;
     const char *name = shown->column->name;
-    if (own->view.type == shown->column->type)
+    if (column_logical_type(own) == shown->column->type)
         return DK_OK;
+    if (type_is_wide(column_logical_type(own)) && !type_is_wide(shown->column->type))
+        return error_set(
+            err, DK_EOVERFLOW,
+            "%s: column '%s' has a time outside 1677 to 2262, which nanoseconds cannot "
+            "hold: set wide_times, or leave the column out by columns=[...]",
+            scan->file->file.path, name);
     shown->values = NULL;
     dk_status status = unite_cast(scan->memory, own, shown->column->type, &shown->values, err);
     column_unref(own);
@@ -269,6 +295,8 @@ static dk_status find_values(struct ipc_scan *scan, struct shown *shown, dk_erro
     if (values->view.type == DK_TEXT && nrows)
         scan->nbytes += values->view.offsets[nrows] - values->view.offsets[0];
     shown->values = values;
+    if (field->has_words && type_is_logical(ipc_type_of(field)))
+        DK_TRY(decode_values(scan, shown, err));
     return unite_values(scan, shown, err);
 }
 

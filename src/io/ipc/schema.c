@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/utf8.h"
+#include "io/arrow/logical.h"
 
 #define NESTED_MAX 64
 
@@ -44,7 +45,8 @@ enum {
     FIELD_TYPE_NUMBER,
     FIELD_TYPE,
     FIELD_DICTIONARY,
-    FIELD_CHILDREN
+    FIELD_CHILDREN,
+    FIELD_METADATA
 };
 
 /* ---- types ---- */
@@ -248,6 +250,31 @@ static void read_dictionary(struct flat_in *in, uint64_t dictionary, struct ipc_
     out->is_ordered = flat_int(in, dictionary, 2, 1, 0);
 }
 
+/* The value of `wanted` in the metadata of a schema or field; NULL: there is none. */
+static const char *find_metadata(struct flat_in *in, uint64_t table, unsigned place,
+                                 const char *wanted)
+{
+    uint32_t count;
+    uint64_t pairs = flat_items(in, table, place, 4, &count);
+    for (uint32_t i = 0; i < count && !in->is_damaged; i++) {
+        uint64_t pair = flat_follow(in, pairs + 4 * (uint64_t)i);
+        const char *key = flat_string(in, pair, 0);
+        if (key && strcmp(key, wanted) == 0)
+            return flat_string(in, pair, 1);
+        /* Others may hold anything, such as zeros. */
+        in->is_damaged = false;
+    }
+    return NULL;
+}
+
+static bool is_uuid(struct flat_in *in, uint64_t field, const struct ipc_type *type)
+{
+    const char *name = strcmp(type->format, "w:16") == 0
+                           ? find_metadata(in, field, FIELD_METADATA, ARROW_KEY_EXTENSION)
+                           : NULL;
+    return name && strcmp(name, ARROW_UUID) == 0;
+}
+
 static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t field,
                             struct places *places, struct ipc_field *out)
 {
@@ -263,6 +290,7 @@ static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t fi
                               .nviews = places->nviews};
     if (!out->type.format)
         return DK_ENOMEM;
+    out->is_uuid = is_uuid(in, field, &out->type);
     if (dictionary)
         read_dictionary(in, dictionary, out);
     if (out->type.layout != IPC_NESTED) {
@@ -273,21 +301,6 @@ static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t fi
     places->buffer += count_nested_buffers(in, number, parameters);
     pass_children(arena, in, field, places, 0);
     return DK_OK;
-}
-
-static const char *find_pandas(struct flat_in *in, uint64_t schema)
-{
-    uint32_t count;
-    uint64_t pairs = flat_items(in, schema, 2, 4, &count);
-    for (uint32_t i = 0; i < count && !in->is_damaged; i++) {
-        uint64_t pair = flat_follow(in, pairs + 4 * (uint64_t)i);
-        const char *key = flat_string(in, pair, 0);
-        if (key && strcmp(key, "pandas") == 0)
-            return flat_string(in, pair, 1);
-        /* Others may hold anything, such as zeros. */
-        in->is_damaged = false;
-    }
-    return NULL;
 }
 
 dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t table,
@@ -307,6 +320,6 @@ dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t tabl
     out->nnodes = places.node;
     out->nbuffers = places.buffer;
     if (!in->is_damaged)
-        out->pandas = find_pandas(in, table);
+        out->pandas = find_metadata(in, table, 2, "pandas");
     return DK_OK;
 }

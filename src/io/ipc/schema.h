@@ -28,6 +28,7 @@ struct ipc_field {
     struct ipc_type words;
     int64_t dictionary; /* the number of its words */
     bool is_ordered;
+    bool is_uuid;
     /* In a record batch, from 0: its first node, its first buffer if there were no views before it,
      * and how many columns of views there are before it. */
     int32_t node;

@@ -94,7 +94,7 @@ static dk_type describe_column(const struct source *self, int32_t column, const 
     const struct ipc_column *described = &ipc_of(self)->plan->columns[column];
     if (name)
         *name = described->name;
-    return described->type;
+    return type_plain(described->type);
 }
 
 static dk_type outer_type(const struct source *self, int32_t column)

@@ -1,5 +1,6 @@
 /* Sources on their way to another process. The plan travels, and what is in the files is read again
  * there. */
+#include "column/logical/types.h"
 #include "io/ipc/plan.h"
 #include "io/remote/remote_file.h"
 
@@ -74,7 +75,8 @@ static dk_status get_columns(struct ipc_plan *plan, struct cursor *in)
         DK_TRY(get_text(plan, in, &columns[i].name));
         columns[i].type = (dk_type)cursor_u32(in);
         columns[i].at = (int32_t)cursor_u32(in);
-        in->overrun |= !columns[i].name || !type_is_valid(columns[i].type) || columns[i].at < -1 ||
+        bool is_type = type_is_valid(columns[i].type) || type_is_logical(columns[i].type);
+        in->overrun |= !columns[i].name || !is_type || columns[i].at < -1 ||
                        (columns[i].at < 0 && columns[i].type != DK_INT64);
     }
     plan->columns = columns;

@@ -6,7 +6,9 @@
 #include "column/bits.h"
 #include "column/dictionary.h"
 #include "column/kernels/cast/category.h"
+#include "column/logical/annotation.h"
 #include "io/arrow/flat.h"
+#include "io/arrow/logical.h"
 #include "io/arrow/schema_message.h"
 #include "io/parquet/compress.h"
 #include "io/parquet/write_pandas.h"
@@ -139,6 +141,16 @@ static void put_column(struct body *body, const struct view *view, const void *v
         put_buffer(body, values, nbytes, view->type == DK_CATEGORY ? at : NULL);
 }
 
+/* The same for values of a logical type that have `width` bytes in Arrow. */
+static void put_converted(struct body *body, const struct view *view, const void *values,
+                          size_t width)
+{
+    int64_t nmissing = view_count_missing(view);
+    put_pair(body, &body->nodes, view->nrows, nmissing);
+    put_validity(body, view, nmissing);
+    put_buffer(body, values, (size_t)view->nrows * width, NULL);
+}
+
 /* ---- messages ---- */
 
 static uint32_t put_numbers(struct writer *out, const struct vector *pairs)
@@ -250,8 +262,11 @@ static dk_status encode_columns(const dk_table *rows, const struct ArrowArray *a
         body.bytes.failed = true;
     for (int64_t i = 0; i < array->n_children && status == DK_OK; i++) {
         const struct column *column = i < rows->ncolumns ? rows->columns[i] : rows->index;
-        size_t at = 0;
-        put_column(&body, &column->view, array->children[i]->buffers[1], &at);
+        size_t at = 0, width = arrow_logical_width(column_logical_type(column));
+        if (width)
+            put_converted(&body, &column->view, array->children[i]->buffers[1], width);
+        else
+            put_column(&body, &column->view, array->children[i]->buffers[1], &at);
         struct codes found = {(uint64_t)i, at, (uint64_t)rows->nrows};
         if (column->view.type == DK_CATEGORY)
             status = vector_append(&codes, &found, 1);
@@ -351,7 +366,7 @@ static dk_status describe_columns(struct target *target, struct state *state, dk
         word_set_init(&state->words[i], target->memory);
         state->fields[i] = (struct arrow_field){
             .name = state->columns.all[i].name,
-            .type = view->type,
+            .type = state->columns.all[i].logical ? state->columns.all[i].logical : view->type,
             .values = view->dictionary ? category_type(&view->dictionary->view) : DK_TEXT,
             .is_ordered = view->dictionary && view->dictionary->is_ordered,
             .is_long = true};
@@ -402,7 +417,11 @@ static dk_status put_dictionary_values(struct body *body, const struct view *wor
     if (status == DK_OK)
         status = dk_table_to_arrow(table, &schema, &array, NULL);
     if (status == DK_OK) {
-        put_column(body, &values->view, array.children[0]->buffers[1], NULL);
+        const void *buffer = array.children[0]->buffers[1];
+        if (values->view.type == DATE_TYPE)
+            put_converted(body, &values->view, buffer, sizeof(int32_t));
+        else
+            put_column(body, &values->view, buffer, NULL);
         array.release(&array);
         schema.release(&schema);
     }

@@ -4,6 +4,7 @@
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/join/key_filter.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/logical_values.h"
 
 /* -1, 0 or 1 as the value is less than the literal, perhaps equal, or greater. Whole numbers that
  * doubles cannot tell apart are perhaps equal. */
@@ -21,9 +22,37 @@ static int compare_words(struct parquet_bytes bytes, const struct view *literal)
     return word_compare((struct word){bytes.data, bytes.nbytes}, word_at(literal, 0));
 }
 
+/* Of a decimal or a wide time. */
+static bool read_logical_bound(const struct parquet_element *element, dk_type type,
+                               struct parquet_bytes bound, int128 *out)
+{
+    struct word bytes = {bound.data, bound.nbytes};
+    return bound.data && !type_is_bytes(type) && parquet_logical_converts(element, type) &&
+           (element->physical == PARQUET_BYTES || bound.nbytes == parquet_width(element)) &&
+           parquet_logical_value(element, bytes, type, out, NULL) == DK_OK;
+}
+
+/* The literal is stored as the values are. */
+static int compare_logical(const struct parquet_element *element, dk_type type,
+                           struct parquet_bytes bound, const struct view *literal)
+{
+    int128 value = 0;
+    if (literal->type != type_plain(type) || view_is_null(literal, 0) ||
+        !read_logical_bound(element, type, bound, &value))
+        return 0;
+    return (value > decimal_at(literal, 0)) - (value < decimal_at(literal, 0));
+}
+
 bool parquet_read_bound(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes bound, int64_t *out)
 {
+    int128 value = 0;
+    if (type_is_logical(type)) {
+        bool is_read =
+            type_plain(type) == DK_INT64 && read_logical_bound(element, type, bound, &value);
+        *out = (int64_t)value;
+        return is_read;
+    }
     return bound.data && element->physical <= PARQUET_DOUBLE &&
            element->physical != PARQUET_INT96 && bound.nbytes == parquet_width(element) &&
            parquet_convert(element, bound.data, 1, type, out, NULL) == DK_OK;
@@ -35,6 +64,8 @@ static int compare_bound(const struct parquet_element *element, dk_type type,
 {
     int64_t value = 0;
     bool is_text = type == DK_TEXT;
+    if (type_is_logical(type))
+        return compare_logical(element, type, bound, literal);
     if (!bound.data || view_is_null(literal, 0) || is_text != (literal->type == DK_TEXT))
         return 0;
     if (is_text)
@@ -61,8 +92,8 @@ static bool may_be_among(const struct parquet_element *element, dk_type type,
     size_t width = type_nbytes(type);
     memcpy(bounds, &least, width);
     memcpy((char *)bounds + width, &greatest, width);
-    return key_filter_overlaps_numbers(filter,
-                                       &(struct view){.type = type, .nrows = 2, .data = bounds});
+    return key_filter_overlaps_numbers(
+        filter, &(struct view){.type = type_plain(type), .nrows = 2, .data = bounds});
 }
 
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
@@ -89,12 +120,11 @@ static bool is_float_zero(dk_type type, const void *bound)
     return value == 0;
 }
 
-static bool append_number(const struct parquet_element *element, struct parquet_bytes bound,
-                          struct vec *out)
+static bool append_number(const struct parquet_element *element, dk_type type,
+                          struct parquet_bytes bound, struct vec *out)
 {
     int64_t value = 0;
-    return parquet_read_bound(element, out->type, bound, &value) &&
-           !is_float_zero(out->type, &value) &&
+    return parquet_read_bound(element, type, bound, &value) && !is_float_zero(out->type, &value) &&
            vec_append_view(out, &(struct view){.type = out->type, .nrows = 1, .data = &value}) ==
                DK_OK;
 }
@@ -108,15 +138,15 @@ static bool append_string(const struct parquet_element *element, struct parquet_
            text_is_utf8(bound.data, bound.nbytes) && vec_append_view(out, &string) == DK_OK;
 }
 
-bool parquet_exact_bounds(const struct parquet_element *element, const struct parquet_chunk *chunk,
-                          struct vec *out)
+bool parquet_exact_bounds(const struct parquet_element *element, dk_type type,
+                          const struct parquet_chunk *chunk, struct vec *out)
 {
     const struct parquet_statistics *statistics = &chunk->statistics;
     if (!chunk->has_exact_bounds || out->type == DK_CATEGORY || vec_reset(out, 0) != DK_OK)
         return false;
-    if (out->type != DK_TEXT)
-        return append_number(element, statistics->min, out) &&
-               append_number(element, statistics->max, out);
+    if (type != DK_TEXT)
+        return append_number(element, type, statistics->min, out) &&
+               append_number(element, type, statistics->max, out);
     /* Writers truncated long strings before the format had flags for that. */
     return statistics->nflags_exact == 2 && append_string(element, statistics->min, out) &&
            append_string(element, statistics->max, out);

@@ -16,7 +16,7 @@ bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
 
 /* Gives two rows of the vec's type, the least and the greatest value of a chunk. False: its
  * statistics may be other values, or there is no memory. */
-bool parquet_exact_bounds(const struct parquet_element *element, const struct parquet_chunk *chunk,
-                          struct vec *out);
+bool parquet_exact_bounds(const struct parquet_element *element, dk_type type,
+                          const struct parquet_chunk *chunk, struct vec *out);
 
 #endif

@@ -443,6 +443,8 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
     DK_TRY(find_places(source, found, scratch, err));
     DK_TRY(make_categories(source, found, options->categories, err));
     DK_TRY(find_labels(source, found, options, err));
+    for (size_t i = 0; i < found->columns.count; i++)
+        parquet_choose_logical_type(source, options, column_at(found, i));
     DK_TRY(choose_columns(source, found, options->columns, err));
     if (source->nskipped)
         warnings_tell(warnings,

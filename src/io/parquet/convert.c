@@ -6,6 +6,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/cast/half.h"
 #include "column/kernels/cast/unite.h"
+#include "io/parquet/logical_values.h"
 
 /* Values are converted this many at a time, in a place where they are aligned. */
 #define BLOCK              512
@@ -72,6 +73,8 @@ static bool is_plain(dk_type type)
 bool parquet_converts(const struct parquet_element *element, dk_type type)
 {
     dk_type own = parquet_type(element);
+    if (type_is_logical(type))
+        return element->meaning == MEANS_NOTHING || parquet_logical_converts(element, type);
     return own == type || times_are_alike(own, type) || (own == DK_TEXT && type == DK_CATEGORY) ||
            element->meaning == MEANS_NOTHING || (is_plain(own) && is_plain(type)) ||
            (own == DK_INT64 && type_base(type) == DK_DURATION);
@@ -91,7 +94,7 @@ dk_status parquet_refuse_far_time(dk_error *err)
 {
     return error_set(err, DK_EOVERFLOW,
                      "has a time before 1677 or behind 2262, which a timestamp in nanoseconds "
-                     "cannot hold: leave the column out by columns=[...], which names the others");
+                     "cannot hold: set wide_times, or leave the column out by columns=[...]");
 }
 
 /* `from` may lie anywhere, also where `to` does. */
@@ -149,10 +152,24 @@ static double read_decimal(const char *bytes, size_t nbytes)
     return is_small ? (double)(int64_t)low : ldexp((double)(int64_t)high, 64) + (double)low;
 }
 
-dk_status parquet_convert_words(const struct parquet_element *element, const struct word *words,
-                                int64_t n, double *to, dk_error *err)
+static dk_status convert_logical_words(const struct parquet_element *element,
+                                       const struct word *words, int64_t n, dk_type type,
+                                       int64_t *to, dk_error *err)
 {
-    double scale = pow(10, element->scale);
+    for (int64_t i = 0; i < n; i++) {
+        int128 value = 0;
+        DK_TRY(parquet_logical_value(element, words[i], type, &value, err));
+        to[i] = (int64_t)value;
+    }
+    return DK_OK;
+}
+
+dk_status parquet_convert_words(const struct parquet_element *element, const struct word *words,
+                                int64_t n, dk_type type, void *values, dk_error *err)
+{
+    double scale = pow(10, element->scale), *to = values;
+    if (type_is_logical(type))
+        return convert_logical_words(element, words, n, type, values, err);
     for (int64_t i = 0; i < n; i++) {
         if (words[i].nbytes > DECIMAL_NBYTES_MAX)
             return error_set(err, DK_EOVERFLOW, "has decimals of more than 38 digits");
@@ -216,6 +233,8 @@ bool parquet_is_copied(const struct parquet_element *element, dk_type type)
                                    [PARQUET_FLOAT] = DK_FLOAT32, [PARQUET_DOUBLE] = DK_FLOAT64};
     static const dk_type unsigned_ones[] = {
         [PARQUET_INT32] = DK_UINT32, [PARQUET_INT64] = DK_UINT64};
+    if (type_is_logical(type))
+        return parquet_logical_is_copied(element, type);
     if (element->is_unsigned)
         return type == unsigned_ones[element->physical];
     return element->physical < PARQUET_BYTES && element->meaning != MEANS_DECIMAL &&
@@ -230,6 +249,8 @@ dk_status parquet_convert(const struct parquet_element *element, const char *fro
     bool fits = true;
     size_t width = parquet_width(element);
     double scale = element->meaning == MEANS_DECIMAL ? pow(10, element->scale) : 1;
+    if (type_is_logical(type))
+        return parquet_logical_values(element, from, n, type, to, err);
     if (parquet_is_copied(element, type)) {
         if (n)
             memcpy(to, from, (size_t)n * width);

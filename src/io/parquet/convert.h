@@ -33,6 +33,6 @@ dk_status parquet_convert(const struct parquet_element *element, const char *fro
                           dk_type type, void *to, dk_error *err) DK_NODISCARD;
 /* The same for decimals that are bytes of any number. */
 dk_status parquet_convert_words(const struct parquet_element *element, const struct word *words,
-                                int64_t n, double *to, dk_error *err) DK_NODISCARD;
+                                int64_t n, dk_type type, void *values, dk_error *err) DK_NODISCARD;
 
 #endif

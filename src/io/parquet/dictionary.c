@@ -58,9 +58,10 @@ static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values
         if (has_words ? !parquet_values_words(values, n, reader->room->words)
                       : !parquet_values_fixed(values, n, reader->room->fixed, &from))
             return damaged(err);
-        dk_status status =
-            has_words ? parquet_convert_words(reader->element, reader->room->words, n, to, err)
-                      : parquet_convert(reader->element, from, n, reader->type, to, err);
+        dk_status status = has_words
+                               ? parquet_convert_words(reader->element, reader->room->words, n,
+                                                       reader->type, to, err)
+                               : parquet_convert(reader->element, from, n, reader->type, to, err);
         if (status == DK_EOVERFLOW && type_is_temporal(reader->type))
             dictionary->has_far_times = true;
         else
@@ -135,11 +136,11 @@ static dk_status read_texts(struct parquet_reader *reader, struct parquet_values
         return error_nomem(err);
     for (uint32_t done = 0; done < dictionary->count;) {
         int64_t n = next_part(dictionary, done);
-        if (!parquet_values_words(values, n, reader->room->words))
-            return damaged(err);
+        dk_status status = parquet_reader_words(reader, values, n, err);
+        DK_TRY(status == DK_EPARSE ? damaged(err) : status);
         if (parquet_fill_words(&dictionary->texts, n, NULL, reader->room->words, NULL) != DK_OK)
             return error_nomem(err);
-        if (!parquet_fill_is_text(&dictionary->texts, n))
+        if (!type_is_logical(reader->type) && !parquet_fill_is_text(&dictionary->texts, n))
             return refuse_texts(err);
         done += (uint32_t)n;
     }
@@ -160,8 +161,8 @@ dk_status parquet_dictionary_make_column(struct parquet_reader *reader)
     if (dictionary->column)
         return DK_OK;
     struct view numbers = {
-        .type = reader->type, .nrows = dictionary->count, .data = dictionary->fixed.data};
-    if (reader->type != DK_TEXT)
+        .type = reader->stored, .nrows = dictionary->count, .data = dictionary->fixed.data};
+    if (reader->stored != DK_TEXT)
         return column_copy(reader->memory, &numbers, &dictionary->column, NULL);
     vec_init(&strings, reader->memory, DK_TEXT);
     dk_status status = parquet_fill_words(&strings, dictionary->count, NULL, words, NULL);
@@ -188,7 +189,7 @@ dk_status parquet_dictionary_read(struct parquet_reader *reader, dk_error *err)
         return damaged(err);
     dk_status status = parquet_values_open(&values, reader->memory, element, ENCODING_PLAIN, bytes,
                                            dictionary->page.nvalues, err);
-    bool is_text = reader->type == DK_TEXT || reader->type == DK_CATEGORY;
+    bool is_text = reader->stored == DK_TEXT || reader->type == DK_CATEGORY;
     if (status == DK_OK)
         status = is_text ? read_texts(reader, &values, err) : read_fixed(reader, &values, err);
     parquet_values_deinit(&values, reader->memory);

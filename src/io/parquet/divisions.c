@@ -1,5 +1,6 @@
 /* Divisions, by what each group of rows says of its least and greatest label. */
 #include "column/kernels/sort/sort_keys.h"
+#include "column/nullable.h"
 #include "column/table.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/convert.h"
@@ -18,7 +19,7 @@ static dk_status add_end(struct ends *ends, const struct parquet_element *elemen
 {
     int64_t value = 0;
     dk_type type = ends->labels->type;
-    struct view view = {.type = type, .nrows = 1, .data = &value};
+    struct view view = {.type = type_plain(type), .nrows = 1, .data = &value};
     if (type == DK_TEXT) {
         *is_known = bound.data && element->physical == PARQUET_BYTES;
         return *is_known ? vec_append_text(&ends->values, bound.data, bound.nbytes) : DK_OK;
@@ -101,7 +102,7 @@ dk_status parquet_find_divisions(struct parquet_source *source, dk_error *err)
     struct ends ends = {.labels = labels, .places = memory_alloc(source->memory, nbytes)};
     if (!ends.places)
         return error_nomem(err);
-    vec_init(&ends.values, source->memory, labels->type);
+    vec_init(&ends.values, source->memory, type_plain(labels->type));
     dk_status status = find_ends(&ends, source, &are_known);
     if (status == DK_OK && are_known)
         status = make_divisions(source, &ends);

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "column/nullable.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/plan.h"
 
@@ -27,10 +28,11 @@ static double bound_value(const struct parquet_element *element, dk_type type,
                           struct parquet_bytes bound)
 {
     int64_t value = 0;
-    if ((!type_is_number(type) && !type_is_temporal(type)) ||
+    dk_type stored = type_plain(type);
+    if ((!type_is_number(stored) && !type_is_temporal(stored)) ||
         !parquet_read_bound(element, type, bound, &value))
         return NAN;
-    return estimate_value(&(struct view){.type = type, .nrows = 1, .data = &value}, 0);
+    return estimate_value(&(struct view){.type = stored, .nrows = 1, .data = &value}, 0);
 }
 
 static void add_footer(struct totals *totals, const struct parquet_footer *footer,

@@ -1,83 +1,15 @@
 /* The values and types of keys as strings, in both directions.
  * Source: str() of Python and pandas; python/cdask/_carried.py for what stands for carried types.
  */
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "base/plain.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/cast/category.h"
 #include "column/kernels/temporal/datetime.h"
-#include "column/nullable.h"
+#include "column/logical/values.h"
 #include "io/parquet/hive.h"
 #include "io/parquet/hive_times.h"
 
 #define STRING_MAX 96 /* more than any value needs that is no string itself */
-
-/* ---- decimals: 32 hexadecimal digits of the unscaled integer, with the sign bit flipped ---- */
-
-__extension__ typedef unsigned __int128 uint128;
-
-#define DECIMAL_DIGITS_MAX 38
-#define DECIMAL_SIGN       ((uint128)1 << 127)
-#define DECIMAL_IS_ARROW   (1U << 12)
-
-static bool is_decimal(dk_type type)
-{
-    return type_is_carried(type) && type_base(type) == DK_TEXT && type != OBJECT_TYPE;
-}
-
-static int precision_of(dk_type type)
-{
-    return (int)(type_details(type) & 63);
-}
-
-static int scale_of(dk_type type)
-{
-    return (int)(type_details(type) >> 6 & 63);
-}
-
-static void format_decimal(struct text *out, int scale, struct word hex)
-{
-    char digits[STRING_MAX];
-    int ndigits = 0;
-    uint128 value = 0;
-    for (size_t i = 0; i < hex.nbytes; i++)
-        value = value << 4 | ((hex.bytes[i] & 15U) + (hex.bytes[i] > '9' ? 9U : 0U));
-    bool is_negative = value < DECIMAL_SIGN;
-    value = is_negative ? DECIMAL_SIGN - value : value - DECIMAL_SIGN;
-    for (; value || ndigits <= scale; value /= 10)
-        digits[ndigits++] = (char)('0' + (int)(value % 10));
-    text_puts(out, is_negative ? "-" : "");
-    while (ndigits--) {
-        text_putc(out, digits[ndigits]);
-        text_puts(out, ndigits && ndigits == scale ? "." : "");
-    }
-}
-
-static dk_status parse_decimal(const char *string, dk_type type, struct vec *out)
-{
-    const char *whole = string + (*string == '-');
-    int nwhole = (int)strspn(whole, "0123456789"), scale = scale_of(type), ndigits = 0;
-    const char *fraction = whole + nwhole + (whole[nwhole] == '.');
-    int nfraction = (int)strspn(fraction, "0123456789");
-    uint128 value = 0;
-    if (!nwhole || fraction[nfraction] ||
-        (nfraction > scale && fraction[(size_t)scale + strspn(fraction + scale, "0")]))
-        return DK_EPARSE;
-    for (int i = -nwhole; i < scale; i++) {
-        int digit = i < 0 ? whole[nwhole + i] - '0' : i < nfraction ? fraction[i] - '0' : 0;
-        value = value * 10 + (unsigned)digit;
-        ndigits += value != 0;
-        if (ndigits > precision_of(type))
-            return DK_EPARSE;
-    }
-    char hex[33];
-    value = *string == '-' ? DECIMAL_SIGN - value : DECIMAL_SIGN + value;
-    (void)snprintf(hex, sizeof(hex), "%016llx%016llx", (unsigned long long)(value >> 64),
-                   (unsigned long long)value);
-    return vec_append_text(out, hex, 32);
-}
 
 /* ---- formatting ---- */
 
@@ -116,8 +48,8 @@ dk_status hive_format_value(struct text *out, dk_type type, const struct view *v
     double widened = type == DK_FLOAT32 ? *(const float *)value.data : 0;
     if (type == DK_FLOAT32) /* as pandas has it among the keys of groups */
         value = (struct view){.type = DK_FLOAT64, .nrows = 1, .data = &widened};
-    if (is_decimal(type))
-        format_decimal(out, scale_of(type), word_at(values, row));
+    if (type_is_decimal(type) || type_is_wide(type))
+        text_puts(out, logical_value_text(type, decimal_at(values, row)).text);
     else if (value.type == DK_TEXT)
         text_append(out, word_at(values, row).bytes, word_at(values, row).nbytes);
     else if (type == TIME_OF_DAY_TYPE)
@@ -180,17 +112,31 @@ static bool is_utf8(struct word string)
     return true;
 }
 
+static dk_status parse_logical(const char *string, dk_type type, struct vec *out)
+{
+    int64_t offsets[2] = {0, (int64_t)strlen(string)};
+    struct view in = {.type = DK_TEXT, .nrows = 1, .data = string, .offsets = offsets};
+    struct column *value = NULL;
+    dk_status status = logical_can_cast(DK_TEXT, type)
+                           ? logical_cast_column(out->memory, &in, DK_TEXT, type, &value, NULL)
+                           : DK_EPARSE;
+    if (status == DK_OK)
+        status = vec_append_view(out, &value->view);
+    column_unref(value);
+    return status == DK_OK || status == DK_ENOMEM ? status : DK_EPARSE;
+}
+
 dk_status hive_parse_value(struct word string, dk_type type, struct vec *out)
 {
     char copy[STRING_MAX] = {0};
     int64_t value = 0;
-    if (out->type == DK_TEXT && !is_decimal(type))
+    if (out->type == DK_TEXT && !type_is_logical(type))
         return is_utf8(string) ? vec_append_text(out, string.bytes, string.nbytes) : DK_EPARSE;
     if (!string.nbytes || string.nbytes >= sizeof(copy) || memchr(string.bytes, 0, string.nbytes))
         return DK_EPARSE;
     memcpy(copy, string.bytes, string.nbytes);
-    if (is_decimal(type))
-        return parse_decimal(copy, type, out);
+    if (type_is_logical(type) && type != TIME_OF_DAY_TYPE)
+        return parse_logical(copy, type, out);
     if (out->type == DK_BOOL)
         return parse_bool(copy, out);
     if (!type_is_temporal(type) && !type_is_carried(type))
@@ -205,27 +151,9 @@ dk_status hive_parse_value(struct word string, dk_type type, struct vec *out)
 void hive_format_type(struct text *out, dk_type type)
 {
     char frequency[HIVE_FREQUENCY_MAX];
-    text_puts(out, dk_type_name(type));
-    if (is_decimal(type))
-        text_printf(out, "(%d, %d)%s", precision_of(type), scale_of(type),
-                    type_details(type) & DECIMAL_IS_ARROW ? "[pyarrow]" : "");
-    else if (type_is_foreign(type) && hive_name_frequency(type_details(type), frequency))
+    text_puts(out, logical_type_name(type).text);
+    if (type_is_foreign(type) && hive_name_frequency(type_details(type), frequency))
         text_printf(out, "[%s]", frequency);
-}
-
-/* `details` are what follows "decimal(". */
-static dk_type parse_decimal_type(const char *details)
-{
-    char *at = NULL;
-    unsigned long precision = strtoul(details, &at, 10);
-    if (*at != ',' || !precision || precision > DECIMAL_DIGITS_MAX)
-        return DK_TYPE_COUNT;
-    unsigned long scale = strtoul(at + 1, &at, 10);
-    bool is_arrow = strcmp(at, ")[pyarrow]") == 0;
-    if (scale > DECIMAL_DIGITS_MAX || (!is_arrow && strcmp(at, ")") != 0))
-        return DK_TYPE_COUNT;
-    return (dk_type)(OBJECT_TYPE | (precision | scale << 6 | (is_arrow ? DECIMAL_IS_ARROW : 0))
-                                       << 16);
 }
 
 /* `details` are what follows "period[". */
@@ -242,9 +170,7 @@ static dk_type parse_period_type(const char *details)
 
 dk_type hive_parse_type(const char *name)
 {
-    if (strncmp(name, "decimal(", 8) == 0)
-        return parse_decimal_type(name + 8);
     if (strncmp(name, "period[", 7) == 0)
         return parse_period_type(name + 7);
-    return strcmp(name, "time") == 0 ? TIME_OF_DAY_TYPE : dk_type_named(name);
+    return dk_type_named(name);
 }

@@ -1,6 +1,8 @@
-/* Checks that the files agree in what their columns mean. */
+/* What the columns of the files mean: checks that the files agree, and chooses logical types. */
 #include "io/logical_type.h"
+#include "io/parquet/bounds.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/logical_values.h"
 #include "io/parquet/plan.h"
 
 static enum logical_kind kind_of(const struct parquet_element *element)
@@ -51,4 +53,83 @@ dk_status parquet_check_logical_types(const struct parquet_source *source,
             DK_TRY(check_column(source, &source->columns[i], warnings, err));
     }
     return DK_OK;
+}
+
+/* ---- choosing ---- */
+
+/* NULL: the file has no values of the column. */
+static const struct parquet_field *field_in(const struct parquet_source *source, int32_t file,
+                                            const struct parquet_column *column)
+{
+    const struct parquet_field *field =
+        parquet_field_of(atomic_load(&source->files[file].footer), column);
+    return field && field->element->meaning != MEANS_NOTHING ? field : NULL;
+}
+
+/* Whether statistics show a time that nanoseconds cannot hold. */
+static bool has_far_time(const struct parquet_footer *footer, const struct parquet_field *field)
+{
+    dk_type wide = parquet_wide_type(field->element);
+    for (int32_t i = 0; wide != DK_TYPE_COUNT && i < footer->ngroups; i++) {
+        const struct parquet_statistics *statistics =
+            &footer->groups[i].chunks[field->chunk].statistics;
+        const struct parquet_bytes bounds[] = {statistics->min, statistics->max};
+        for (size_t k = 0; k < 2; k++) {
+            int64_t count = 0;
+            if (parquet_read_bound(field->element, wide, bounds[k], &count) &&
+                __builtin_mul_overflow(count, type_tick_ns(wide), &count))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* The logical type that holds the values of all files; DK_TYPE_COUNT: there is none. */
+static dk_type common_type(const struct parquet_source *source, const struct parquet_column *column,
+                           dk_type (*type_of)(const struct parquet_element *))
+{
+    dk_type common = DK_TYPE_COUNT;
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        const struct parquet_field *field = field_in(source, i, column);
+        dk_type type = field && !field->is_nested ? type_of(field->element) : DK_TYPE_COUNT;
+        if (!field || (common == BINARY_TYPE && type == DK_TEXT))
+            continue;
+        if (type_is_integer(type) && type_is_integer(common))
+            common = decimal_precision(type) > decimal_precision(common) ? type : common;
+        else
+            common = common == DK_TYPE_COUNT ? type : logical_common_type(common, type);
+        if (common == DK_TYPE_COUNT)
+            return common;
+    }
+    return type_is_logical(common) ? common : DK_TYPE_COUNT;
+}
+
+static bool needs_wide(const struct parquet_source *source, const struct parquet_column *column)
+{
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        const struct parquet_field *field = field_in(source, i, column);
+        if (field && !field->is_nested &&
+            has_far_time(atomic_load(&source->files[i].footer), field))
+            return true;
+    }
+    return false;
+}
+
+void parquet_choose_logical_type(const struct parquet_source *source,
+                                 const dk_parquet_options *options, struct parquet_column *column)
+{
+    dk_type type = DK_TYPE_COUNT;
+    if (column->place != PLACE_FILE)
+        return;
+    if (type_is_temporal(column->type)) {
+        if (options->wide_times || (options->logical_types && needs_wide(source, column)))
+            type = common_type(source, column, parquet_wide_type);
+    } else if (options->logical_types && (column->type == DK_FLOAT64 || column->type == DK_TEXT)) {
+        type = common_type(source, column, parquet_logical_type);
+    }
+    if (type == DK_TYPE_COUNT)
+        return;
+    column->type = type;
+    column->is_nullable = false;
+    column->loss = (struct loss){0};
 }

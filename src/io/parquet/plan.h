@@ -18,7 +18,7 @@ enum parquet_place {
 
 struct parquet_column {
     const char *name;
-    dk_type type;
+    dk_type type; /* of a file: may be a logical one */
     enum parquet_place place;
     int32_t at;           /* its place in the first file, where it probably is in others, too */
     int32_t key;          /* of a path: the first, the second ... */
@@ -115,6 +115,10 @@ dk_status parquet_find_files(struct parquet_source *source, const char *const *p
 /* Compares the logical types of the chosen columns in all files.   (logical_types.c) */
 dk_status parquet_check_logical_types(const struct parquet_source *source,
                                       const dk_warnings *warnings, dk_error *err) DK_NODISCARD;
+/* Gives a column the logical type that the options ask for, if its values have one.
+ * (logical_types.c) */
+void parquet_choose_logical_type(const struct parquet_source *source,
+                                 const dk_parquet_options *options, struct parquet_column *column);
 /* Reads all footers.   (columns.c) */
 dk_status parquet_read_footers(struct parquet_source *source, dk_error *err) DK_NODISCARD;
 /* Cuts the files into partitions; `blocksize` as for parquet_source_open(). (partitions.c) */

@@ -5,6 +5,7 @@
 #include "io/parquet/convert.h"
 #include "io/parquet/dictionary.h"
 #include "io/parquet/fill.h"
+#include "io/parquet/logical_values.h"
 
 /* With fewer rows for each entry of the dictionary, codes save no work. */
 #define ROWS_PER_ENTRY 4
@@ -18,6 +19,7 @@ void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, c
     *reader = (struct parquet_reader){.memory = memory,
                                       .name = name,
                                       .type = type,
+                                      .stored = type_plain(type),
                                       .element = field ? field->element : NULL,
                                       .place = field ? field->chunk : 0,
                                       .pages = {.memory = memory}};
@@ -223,12 +225,43 @@ static dk_status take_codes(struct parquet_reader *reader, const struct part *pa
     return take_codes_to(reader, part, nthere, reader->room->codes, err);
 }
 
+/* Of integers in the file, too. */
+static bool read_words(struct parquet_values *values, int64_t n, struct word *out)
+{
+    const char *from = NULL;
+    size_t width = parquet_width(values->element);
+    if (values->element->physical >= PARQUET_BYTES)
+        return parquet_values_words(values, n, out);
+    if (!parquet_values_fixed(values, n, NULL, &from))
+        return false;
+    for (int64_t i = 0; i < n; i++)
+        out[i] = (struct word){from + (size_t)i * width, width};
+    return true;
+}
+
+dk_status parquet_reader_words(struct parquet_reader *reader, struct parquet_values *values,
+                               int64_t n, dk_error *err)
+{
+    struct word *words = reader->room->words;
+    char *encoded = reader->room->fixed;
+    if (!read_words(values, n, words))
+        return too_short(err);
+    if (!type_is_decimal(reader->type) || reader->stored != DK_TEXT)
+        return DK_OK;
+    for (int64_t i = 0; i < n; i++) {
+        int128 value = 0;
+        DK_TRY(parquet_logical_value(reader->element, words[i], reader->type, &value, err));
+        words[i] = (struct word){encoded, decimal_encode(value, encoded)};
+        encoded += words[i].nbytes;
+    }
+    return DK_OK;
+}
+
 static dk_status take_words(struct parquet_reader *reader, const struct part *part, int64_t nthere,
                             dk_error *err)
 {
     struct parquet_room *room = reader->room;
-    if (!parquet_values_words(&reader->values, nthere, room->words))
-        return too_short(err);
+    DK_TRY(parquet_reader_words(reader, &reader->values, nthere, err));
     for (int64_t i = 0; part->is_picked && i < part->nthere; i++)
         room->words[i] = room->words[room->places[i]];
     return DK_OK;
@@ -260,7 +293,8 @@ static dk_status take_numbers(struct parquet_reader *reader, const struct part *
     }
     if (parquet_has_words(reader->element)) {
         DK_TRY(take_words(reader, part, nthere, err));
-        return parquet_convert_words(reader->element, room->words, part->nthere, to, err);
+        return parquet_convert_words(reader->element, room->words, part->nthere, reader->type, to,
+                                     err);
     }
     if (!parquet_values_fixed(&reader->values, nthere, room->fixed, &from))
         return too_short(err);
@@ -315,7 +349,7 @@ static dk_status fill_texts(struct parquet_reader *reader, const struct part *pa
     if (parquet_fill_words(out, part->nrows, part->there, words, is_coded ? room->codes : NULL) !=
         DK_OK)
         return error_nomem(err);
-    if (!is_coded && !parquet_fill_is_text(out, part->nrows))
+    if (!is_coded && reader->type == DK_TEXT && !parquet_fill_is_text(out, part->nrows))
         return error_set(err, DK_EPARSE, "has bytes that are no text in UTF-8");
     return DK_OK;
 }
@@ -323,8 +357,8 @@ static dk_status fill_texts(struct parquet_reader *reader, const struct part *pa
 static dk_status fill_values(struct parquet_reader *reader, const struct part *part, int64_t nthere,
                              struct vec *out, int64_t at, dk_error *err)
 {
-    return reader->type == DK_TEXT ? fill_texts(reader, part, nthere, out, err)
-                                   : fill_numbers(reader, part, nthere, out, at, err);
+    return reader->stored == DK_TEXT ? fill_texts(reader, part, nthere, out, err)
+                                     : fill_numbers(reader, part, nthere, out, at, err);
 }
 
 /* Appends to `reader->codes`. At the first part that cannot be given so, the rows before it are
@@ -338,7 +372,7 @@ static dk_status fill_codes(struct parquet_reader *reader, const struct part *pa
         dictionary->count <= codes->nrows / ROWS_PER_ENTRY)
         return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
-    if (reader->type != DK_TEXT)
+    if (reader->stored != DK_TEXT)
         parquet_fill_take(out->data, dictionary->fixed.data, type_nbytes(reader->type), codes->data,
                           at);
     else if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)

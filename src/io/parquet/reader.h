@@ -3,6 +3,7 @@
 #define IO_PARQUET_READER_H
 
 #include "column/dictionary.h"
+#include "column/logical/decimal.h"
 #include "io/parquet/values.h"
 
 /* The most rows that are asked for at a time. */
@@ -14,7 +15,7 @@ struct parquet_room {
     uint8_t chosen[PARQUET_BATCH / 8 + 8]; /* the same of those that are wanted */
     uint32_t codes[PARQUET_BATCH];
     uint32_t places[PARQUET_BATCH];
-    char fixed[PARQUET_BATCH * 16 + PARQUET_SLACK];
+    char fixed[PARQUET_BATCH * DECIMAL_LARGE_NBYTES + PARQUET_SLACK];
     char gathered[PARQUET_BATCH * 16 + PARQUET_SLACK];
     char spread[PARQUET_BATCH * 8 + PARQUET_SLACK]; /* values on their way to their rows */
     struct word words[PARQUET_BATCH];
@@ -37,7 +38,8 @@ struct parquet_reader {
     struct memory *memory;
     struct parquet_room *room; /* borrowed, as the codecs are: who loads rows sets both */
     const char *name;
-    dk_type type;
+    dk_type type;                          /* which may be a logical one */
+    dk_type stored;                        /* of the vecs */
     const struct parquet_element *element; /* NULL: the file does not have the column */
     int32_t place;                         /* of its chunk in each group */
     struct parquet_pages pages;
@@ -59,6 +61,10 @@ struct parquet_reader {
 void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, const char *name,
                          dk_type type, const struct parquet_field *field);
 void parquet_reader_deinit(struct parquet_reader *reader);
+/* The next `n` plain values of a column that is stored as strings, as `room->words`. Wide decimals
+ * are encoded. */
+dk_status parquet_reader_words(struct parquet_reader *reader, struct parquet_values *values,
+                               int64_t n, dk_error *err) DK_NODISCARD;
 /* Gives back what it has read ahead. It has to begin with a chunk then. */
 void parquet_reader_rest(struct parquet_reader *reader);
 /* Begins with the chunk of another group of `nrows` rows. */

@@ -136,7 +136,7 @@ dk_status parquet_scan_open(struct memory *memory, const struct source *self, in
     scan->input = FS_INPUT_CLOSED;
     scan->indexed = -1;
     vec_init(&scan->last, source->memory,
-             source->labels < 0 ? DK_INT64 : source->columns[source->labels].type);
+             source->labels < 0 ? DK_INT64 : type_plain(source->columns[source->labels].type));
     dk_status status = start(scan, partition, err);
     if (status == DK_OK)
         *out = (struct source_scan *)scan;
@@ -215,6 +215,7 @@ static bool may_have_all(struct parquet_scan *scan, const struct parquet_group *
     for (int32_t i = 0; i < count; i++) {
         const struct parquet_reader *reader = &scan->readers[conditions[i].column];
         if (conditions[i].comparison == SOURCE_EQUAL && reader->element &&
+            !type_is_logical(reader->type) &&
             !parquet_may_have(scan->input, reader->element, &group->chunks[reader->place],
                               conditions[i].literal))
             return false;
@@ -359,7 +360,8 @@ bool parquet_scan_bounds(struct source_scan *self, int32_t column, struct vec *o
     struct parquet_scan *scan = (struct parquet_scan *)self;
     const struct parquet_reader *reader = &scan->readers[column];
     const struct parquet_group *group = find_whole_group(scan, column);
-    return group && parquet_exact_bounds(reader->element, &group->chunks[reader->place], out);
+    return group &&
+           parquet_exact_bounds(reader->element, reader->type, &group->chunks[reader->place], out);
 }
 
 int64_t parquet_scan_pass(struct source_scan *self)

@@ -179,7 +179,7 @@ static dk_type describe_column(const struct source *self, int32_t column, const 
 {
     if (name)
         *name = parquet_of(self)->columns[column].name;
-    return parquet_of(self)->columns[column].type;
+    return type_plain(parquet_of(self)->columns[column].type);
 }
 
 static dk_type outer_type(const struct source *self, int32_t column)

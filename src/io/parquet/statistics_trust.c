@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "column/kernels/strings/words.h"
+#include "column/logical/decimal.h"
 
 /* ---- writers ---- */
 
@@ -13,11 +14,12 @@ enum fault {
     WRONG_UNSIGNED = 1 << 0, /* of 32 and 64 bits */
     WRONG_FLOATS = 1 << 1,
     WRONG_STRINGS = 1 << 2,
-    WRONG_MERGE = 1 << 3,           /* page bounds are right, but merged wrongly for those three */
-    WRONG_DICTIONARY = 1 << 4,      /* bounds of dictionary-encoded chunks */
-    UNSTATED_ORDER = 1 << 5,        /* uses the type's order, but writes no column_orders */
-    UNSTATED_EXACTNESS = 1 << 6,    /* may be inexact without saying so */
-    WRONG_DICTIONARY_NULLS = 1 << 7 /* null counts of dictionary-encoded chunks */
+    WRONG_MERGE = 1 << 3,            /* page bounds are right, but merged wrongly for those three */
+    WRONG_DICTIONARY = 1 << 4,       /* bounds of dictionary-encoded chunks */
+    UNSTATED_ORDER = 1 << 5,         /* uses the type's order, but writes no column_orders */
+    UNSTATED_EXACTNESS = 1 << 6,     /* may be inexact without saying so */
+    WRONG_DICTIONARY_NULLS = 1 << 7, /* null counts of dictionary-encoded chunks */
+    WRONG_DECIMALS = 1 << 8 /* of fixed length, which writers of wrong strings get wrong, too */
 };
 
 #define VERSION(major, minor) ((major)*1000 + (minor))
@@ -39,7 +41,9 @@ static const struct {
     /* parquet-cpp-arrow began at version 4. Before 6, dictionary arrays have a null count of 0
      * (ARROW-12513). */
     {"parquet-cpp", VERSION(1, 3), WRONG_UNLESS_SIGNED | WRONG_DICTIONARY_NULLS},
-    {"parquet-cpp", VERSION(1, 5), WRONG_FLOATS | WRONG_DICTIONARY_NULLS}, /* NaN (PARQUET-1225) */
+    /* NaN (PARQUET-1225), and before 4 the bytes of decimals compare as signed (PARQUET-1655). */
+    {"parquet-cpp", VERSION(1, 5), WRONG_FLOATS | WRONG_DECIMALS | WRONG_DICTIONARY_NULLS},
+    {"parquet-cpp", VERSION(4, 0), WRONG_DECIMALS | WRONG_DICTIONARY_NULLS},
     {"parquet-cpp", VERSION(6, 0), WRONG_DICTIONARY_NULLS},
     {"parquet-cpp", ANY_VERSION, 0},
     {"parquet-rs", ANY_VERSION, 0},
@@ -93,7 +97,7 @@ uint32_t parquet_writer_faults(struct parquet_bytes created_by)
             version < WRITERS[i].before)
             return WRITERS[i].faults;
     }
-    return UNSTATED_EXACTNESS;
+    return UNSTATED_EXACTNESS | WRONG_DECIMALS;
 }
 
 /* The fault that would concern this column; 0: its values compare as signed integers. */
@@ -101,6 +105,8 @@ static uint32_t fault_of_type(const struct parquet_element *element)
 {
     if (element->physical == PARQUET_FLOAT || element->physical == PARQUET_DOUBLE)
         return WRONG_FLOATS;
+    if (element->physical == PARQUET_FIXED && element->meaning == MEANS_DECIMAL)
+        return WRONG_STRINGS | WRONG_DECIMALS;
     if (element->physical == PARQUET_BYTES)
         return WRONG_STRINGS;
     return element->is_unsigned && element->width >= 32 ? WRONG_UNSIGNED : 0;
@@ -169,6 +175,10 @@ static bool is_range(const struct parquet_element *element, struct parquet_bytes
     if (physical == PARQUET_BOOL)
         return min.nbytes == 1 && max.nbytes == 1 && (uint8_t)*min.data <= (uint8_t)*max.data &&
                (uint8_t)*max.data <= 1;
+    if (physical == PARQUET_FIXED && element->meaning == MEANS_DECIMAL)
+        return min.nbytes == (size_t)element->length && max.nbytes == min.nbytes &&
+               decimal_from_big_endian(min.data, min.nbytes) <=
+                   decimal_from_big_endian(max.data, max.nbytes);
     if (physical == PARQUET_BYTES)
         return element->meaning != MEANS_DECIMAL &&
                word_compare((struct word){min.data, min.nbytes},

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/kernels/strings/words.h"
+#include "column/logical/types.h"
 #include "io/parquet/plan.h"
 #include "io/remote/remote_file.h"
 
@@ -130,8 +131,10 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     column->place = (enum parquet_place)cursor_u8(in);
     column->at = (int32_t)cursor_u32(in);
     column->is_index = cursor_u8(in) == 1;
-    if (!column->name || !type_is_valid(column->type) || column->place > PLACE_LABELS ||
-        column->at < 0 || (column->place == PLACE_LABELS && column->type != DK_INT64))
+    bool is_logical = column->place == PLACE_FILE && type_is_logical(column->type);
+    if (!column->name || (!type_is_valid(column->type) && !is_logical) ||
+        column->place > PLACE_LABELS || column->at < 0 ||
+        (column->place == PLACE_LABELS && column->type != DK_INT64))
         in->overrun = true;
     if (column->place != PLACE_PATH || in->overrun)
         return DK_OK;

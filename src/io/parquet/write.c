@@ -23,6 +23,7 @@ struct writing {
     struct vector groups; /* struct parquet_out_group */
     struct vector chunks; /* struct parquet_out_chunk */
     struct vector pages;  /* struct parquet_out_page: those with values */
+    bool is_unordered;    /* of the column at hand */
 };
 
 /* ---- bytes ---- */
@@ -145,7 +146,8 @@ static dk_status write_pages(struct writing *writing, const struct view *rows, i
             return error_nomem(err);
         DK_TRY(write_page(writing, false, page.nrows, encoding, chunk, err));
         page.nbytes = chunk->nbytes - nbytes;
-        parquet_find_bounds(&values, &page.bounds);
+        if (!writing->is_unordered)
+            parquet_find_bounds(&values, &page.bounds);
         add_bounds(rows->type, &page, chunk);
         if (vector_append(&writing->pages, &page, 1) != DK_OK)
             return error_nomem(err);
@@ -181,6 +183,7 @@ static dk_status write_group(struct writing *writing, int64_t first, int64_t nro
         return error_nomem(err);
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view rows = view_slice(&writing->columns.views[i], first, nrows);
+        writing->is_unordered = writing->columns.all[i].is_unordered;
         DK_TRY(write_chunk(writing, &rows, err));
     }
     return DK_OK;
@@ -222,6 +225,8 @@ static dk_status begin(struct writing *writing, dk_table *table, const char *nul
     DK_TRY(parquet_columns_open(&writing->columns, table, nullables, err));
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view *view = &writing->columns.views[i];
+        if (writing->columns.all[i].logical)
+            DK_TRY(parquet_store_logical(&writing->columns, i, err));
         view->type = type_in_file(view->type);
         writing->columns.all[i].physical = parquet_physical_of(view->type);
     }

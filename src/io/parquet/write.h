@@ -16,7 +16,10 @@ struct parquet_out_column {
     const char *name;
     const struct view *values;
     enum parquet_physical physical;
-    bool is_nullable; /* pandas has missing values as <NA> */
+    bool is_nullable;  /* pandas has missing values as <NA> */
+    bool is_unordered; /* the order of the stored values is not theirs, so they get no bounds */
+    dk_type logical;   /* 0: the values are plain */
+    struct column *converted; /* owns the values, if they are not the table's */
 };
 
 /* What a table has in a file: its columns, and behind them those of its index. */
@@ -35,6 +38,13 @@ struct parquet_columns {
 dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
                                const char *nullables, dk_error *err) DK_NODISCARD;
 void parquet_columns_close(struct parquet_columns *columns);
+
+/* Gives column `i`, of a logical type, the values and the type that the file has.
+ * (write_logical.c)   Errors: DK_EOVERFLOW, DK_ENOMEM. */
+dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i,
+                                dk_error *err) DK_NODISCARD;
+/* Annotates the element of a decimal, a date or a time of day. Other types need nothing here. */
+void parquet_put_logical_type(struct thrift_out *out, dk_type type);
 
 /* The least and greatest of some values, as they lie in the file. */
 struct parquet_bounds {

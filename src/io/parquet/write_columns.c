@@ -1,3 +1,4 @@
+#include "column/logical/annotation.h"
 #include "io/parquet/write.h"
 
 static dk_status find_columns(struct parquet_columns *columns)
@@ -19,6 +20,7 @@ static dk_status find_columns(struct parquet_columns *columns)
             name ? levels_shown(name, columns->names[i]) : (is_index ? "__index_level_0__" : "0");
         columns->views[i] = column->view;
         columns->all[i] = (struct parquet_out_column){.name = name, .values = &columns->views[i]};
+        columns->all[i].logical = column->annotation ? column_logical_type(column) : 0;
     }
     columns->nlevels += has_index;
     return DK_OK;
@@ -52,6 +54,8 @@ void parquet_columns_close(struct parquet_columns *columns)
     size_t count = (size_t)columns->count;
     if (!columns->memory)
         return;
+    for (size_t i = 0; columns->all && i < count; i++)
+        column_unref(columns->all[i].converted);
     memory_free(columns->memory, columns->all, count * sizeof(*columns->all));
     memory_free(columns->memory, columns->views, count * sizeof(*columns->views));
     memory_free(columns->memory, columns->names, count * sizeof(*columns->names));

@@ -1,7 +1,7 @@
 /* What a file says of itself at its end. */
 #include <stdio.h>
 
-#include "column/time_type.h"
+#include "column/logical/types.h"
 #include "io/parquet/pages.h"
 #include "io/parquet/write.h"
 #include "io/parquet/write_pandas.h"
@@ -42,12 +42,14 @@ static void put_timestamp(struct thrift_out *out, dk_type type)
 
 static void put_column(struct thrift_out *out, const struct parquet_out_column *column)
 {
-    dk_type type = column->values->type;
+    dk_type type = column->logical ? type_narrowed(column->logical) : column->values->type;
     thrift_begin(out, 0);
     thrift_put_int(out, 1, THRIFT_I32, column->physical);
     thrift_put_int(out, 3, THRIFT_I32, PARQUET_OPTIONAL);
     thrift_put_text(out, 4, column->name);
-    if (column->physical == PARQUET_BYTES) {
+    if (type_is_carried(type)) {
+        parquet_put_logical_type(out, column->logical);
+    } else if (column->physical == PARQUET_BYTES) {
         thrift_put_int(out, 6, THRIFT_I32, 0);
         thrift_begin(out, 10);
         thrift_begin(out, 1);

@@ -1,7 +1,7 @@
 #include "io/parquet/write_pandas.h"
 
 #include "column/kernels/temporal/zone.h"
-#include "column/nullable.h"
+#include "column/logical/types.h"
 
 static void put_text(struct text *out, const char *text)
 {
@@ -23,13 +23,25 @@ static bool is_unnamed(const char *name)
     return strncmp(name, "__index_level_", 14) == 0;
 }
 
+/* Of a logical type, or of dates, which pandas has as objects. */
+static void put_object_type(struct text *out, dk_type type)
+{
+    const char *kind = type_is_bytes(type) ? "bytes" : dk_type_name(type);
+    text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"object\", \"metadata\": ", kind);
+    if (type_is_decimal(type))
+        text_printf(out, "{\"precision\": %d, \"scale\": %d}}", decimal_precision(type),
+                    decimal_scale(type));
+    else
+        text_puts(out, "null}");
+}
+
 static void put_column(struct text *out, const struct parquet_out_column *column, bool is_index)
 {
     static const char *const types[DK_TYPE_COUNT] = {[DK_TIMESTAMP] = "datetime",
                                                      [DK_DURATION] = "timedelta",
                                                      [DK_TEXT] = "unicode",
                                                      [DK_CATEGORY] = "categorical"};
-    dk_type type = column->values->type;
+    dk_type type = column->logical ? type_narrowed(column->logical) : column->values->type;
     const char *kind = type_zone(type) ? "datetimetz" : types[type_base(type)];
     dk_type values = type_is_temporal(type) ? time_type(type_base(type), type_unit(type), 0) : type;
     if (column->is_nullable)
@@ -42,6 +54,10 @@ static void put_column(struct text *out, const struct parquet_out_column *column
         put_text(out, column->name);
     text_puts(out, ", \"field_name\": ");
     put_text(out, column->name);
+    if (type_is_carried(type)) {
+        put_object_type(out, type);
+        return;
+    }
     text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"%s\", \"metadata\": ",
                 kind ? kind : dk_type_name(type),
                 type == DK_CATEGORY ? "int32" : dk_type_name(values));

@@ -27,7 +27,8 @@ void parquet_describe_types(struct text *out, const struct text *pandas,
     for (int32_t i = 0; fields && i < ncolumns; i++) {
         const struct column *words = columns[i].values->dictionary;
         fields[i] = (struct arrow_field){.name = columns[i].name,
-                                         .type = columns[i].values->type,
+                                         .type = columns[i].logical ? columns[i].logical
+                                                                    : columns[i].values->type,
                                          .values = DK_TEXT,
                                          .is_ordered = words && words->is_ordered};
     }

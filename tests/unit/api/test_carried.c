@@ -2,8 +2,7 @@
  * them, and what would calculate with them is refused. */
 #include "api_support.h"
 
-#define OBJECTS  ((dk_type)(DK_TEXT | 0x4000))
-#define DECIMALS ((dk_type)(DK_TEXT | 0x4000 | 38 << 16 | 2 << 22))
+#define OBJECTS ((dk_type)(DK_TEXT | 0x4000))
 
 /* Three rows, of which one has no text. */
 static dk_frame texts_of(dk_context *dk)
@@ -54,28 +53,10 @@ static void test_objects(void **state)
     dk_close(dk);
 }
 
-/* Texts in the order of the values are sorted, grouped and compared with their like. */
-static void test_decimals(void **state)
-{
-    (void)state;
-    dk_context *dk = dk_open(NULL);
-    dk_frame df = texts_of(dk), decimal = dk_astype(dk_col(df, "t"), DECIMALS);
-    assert_int_equal(dk_frame_column_dtype(dk_max(decimal), 0), DECIMALS);
-    assert_int_equal(dk_frame_column_dtype(dk_count(decimal), 0), DK_INT64);
-    dk_table *groups = computed(dk_sum(dk_groupby(dk_col(df, "n"), decimal)));
-    assert_int_equal(dk_table_int(groups, 0, 0), 3); /* that of "a" */
-    dk_table_unref(groups);
-    assert_null(dk_frame_error(dk_lt(decimal, decimal)));
-    expect_refusal(dk_lt(decimal, dk_col(df, "t")), "lt: the library does not calculate");
-    expect_refusal(dk_sum(decimal), "dtype 'decimal' does not support operation 'sum'");
-    dk_close(dk);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_objects),
-        cmocka_unit_test(test_decimals),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -346,7 +346,7 @@ static void test_refused(void **state)
 {
     (void)state;
     static const int64_t values[] = {INT64_MAX, 5};
-    static const char *const formats[] = {"+l", "z",   "d:10,2", "w:2", "tss:Europe/Atlantis",
+    static const char *const formats[] = {"+l", "d:39,2", "d:10,-1", "w:0", "tss:Europe/Atlantis",
                                           "ts", "tsx:"};
     struct foreign foreign;
     for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
@@ -354,7 +354,7 @@ static void test_refused(void **state)
         foreign.buffers[1] = values;
         check_refused(&foreign, NULL, DK_ENOTSUP, formats[i]);
     }
-    foreign_init(&foreign, "tss:", 2);
+    foreign_init(&foreign, "d:18,2,64", 2);
     foreign.buffers[1] = values;
     check_refused(&foreign, NULL, DK_EOVERFLOW, "column 'x', row 0");
     foreign_init(&foreign, "l", 2);

@@ -35,6 +35,8 @@ static bool is_possible(enum agg agg, dk_type in)
     case AGG_CORR_FIRST:
     case AGG_CORR_SECOND:
         return !is_words(in) && !type_is_temporal(in);
+    case AGG_DECIMAL_SUM:
+        return in == DK_INT64 || in == DK_TEXT;
     case AGG_MIN:
     case AGG_MAX:
         return in != DK_CATEGORY;
@@ -82,6 +84,9 @@ dk_status agg_type(enum agg agg, dk_type in, dk_type *out, dk_error *err)
         *out = in == DK_FLOAT32 ? in : DK_FLOAT64;
         if (type_is_temporal(in))
             *out = time_type(DK_DURATION, type_unit(in), 0);
+        break;
+    case AGG_DECIMAL_SUM:
+        *out = DK_TEXT;
         break;
     case AGG_COUNT:
     case AGG_SIZE:

@@ -44,11 +44,24 @@ static dk_status sort_keys(const struct groups *groups, int64_t *order, int64_t 
     return status;
 }
 
-static dk_status make_columns(const struct groups *groups, const int64_t *order, int64_t n,
-                              struct column **columns)
+static dk_status refuse_overflow(enum agg agg, dk_error *err)
 {
-    for (int32_t i = 0; i < groups->nspecs; i++)
-        DK_TRY(make_column(groups, &groups->specs[i], order, n, &columns[i]));
+    if (agg == AGG_DECIMAL_SUM)
+        return error_set(err, DK_EOVERFLOW,
+                         "a sum of decimals has more than 38 digits: round() them, or convert them "
+                         "to float64 with astype()");
+    return error_set(err, DK_EOVERFLOW,
+                     "a sum or standard deviation of times is outside the range of 64-bit "
+                     "nanoseconds (292 years): divide the durations first");
+}
+
+static dk_status make_columns(const struct groups *groups, const int64_t *order, int64_t n,
+                              struct column **columns, dk_error *err)
+{
+    for (int32_t i = 0; i < groups->nspecs; i++) {
+        dk_status status = make_column(groups, &groups->specs[i], order, n, &columns[i]);
+        DK_TRY(status == DK_EOVERFLOW ? refuse_overflow(groups->specs[i].agg, err) : status);
+    }
     return DK_OK;
 }
 
@@ -65,7 +78,7 @@ dk_status groups_result(const struct groups *groups, const char *const *names, c
     if (status == DK_OK)
         status = sort_keys(groups, order, n, &index);
     if (status == DK_OK)
-        status = make_columns(groups, order, n, columns);
+        status = make_columns(groups, order, n, columns, err);
     if (status == DK_OK)
         status = table_new(memory, n, groups->nspecs, names, columns,
                            groups->has_key ? key_name : NULL, index, is_series, out);
@@ -74,9 +87,5 @@ dk_status groups_result(const struct groups *groups, const char *const *names, c
     column_unref(index);
     memory_free(memory, columns, columns_nbytes);
     memory_free(memory, order, order_nbytes);
-    if (status == DK_EOVERFLOW)
-        return error_set(err, status,
-                         "a sum or standard deviation of times is outside the range of 64-bit "
-                         "nanoseconds (292 years): divide the durations first");
-    return groups_error(status, err);
+    return status == DK_EOVERFLOW ? status : groups_error(status, err);
 }

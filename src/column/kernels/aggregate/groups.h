@@ -31,7 +31,8 @@
     X(AGG_COV, "cov")                                                                              \
     X(AGG_CORR, "corr")                                                                            \
     X(AGG_CORR_FIRST, "corr_first")                                                                \
-    X(AGG_CORR_SECOND, "corr_second")
+    X(AGG_CORR_SECOND, "corr_second")                                                              \
+    X(AGG_DECIMAL_SUM, "decimal_sum")
 
 enum agg {
 #define AGG_ENUM(name, text) name,
@@ -42,7 +43,8 @@ enum agg {
 
 const char *agg_name(enum agg agg);
 
-/* Whether it takes two columns. The last two are the correlation of one of them with itself. */
+/* Whether it takes two columns. The last two such are the correlation of one of them with itself.
+ */
 static inline bool agg_takes_two(enum agg agg)
 {
     return agg >= AGG_COV && agg <= AGG_CORR_SECOND;
@@ -54,7 +56,8 @@ static inline bool agg_takes_two(enum agg agg)
  * duration, sum is refused; var of both is refused. Products are as sums, of numbers and bools;
  * medians as means, and quantiles float64, not of bools. Covariances (ddof 1) and correlations are
  * float64, of the rows in which both numbers are finite. Text: min, max, first, last, count, size,
- * nunique only; categories: the same without min and max. Errors: DK_ETYPE in pandas' words. */
+ * nunique only; categories: the same without min and max. decimal_sum takes decimals as they are
+ * stored, and gives wide ones (column/logical/decimal.h). Errors: DK_ETYPE in pandas' words. */
 dk_status agg_type(enum agg agg, dk_type in, dk_type *out, dk_error *err) DK_NODISCARD;
 
 struct agg_spec {

@@ -6,12 +6,16 @@
 #include "base/error.h"
 #include "column/bits.h"
 #include "column/kernels/elementwise/elementwise.h"
+#include "column/logical/annotation.h"
+#include "column/logical/values.h"
 
 dk_type unite_types(dk_type a, dk_type b)
 {
     dk_type both = DK_TYPE_COUNT;
     if (a == b)
         return a;
+    if (type_is_logical(a) || type_is_logical(b))
+        return logical_common_type(a, b);
     if (times_are_alike(a, b))
         return type_of_times(a, b);
     if ((a == DK_TEXT && b == DK_CATEGORY) || (a == DK_CATEGORY && b == DK_TEXT))
@@ -64,6 +68,8 @@ dk_status unite_cast(struct memory *memory, const struct column *column, dk_type
 {
     const struct view *view = &column->view;
     struct vec vec;
+    if (column->annotation || type_is_logical(type))
+        return logical_cast_column(memory, view, column_logical_type(column), type, out, err);
     DK_TRY(unite_check(view->type, view->data, view->validity, view->validity_offset, view->nrows,
                        type, err));
     vec_init(&vec, memory, type);

@@ -11,7 +11,7 @@
 #include "frame/expr/build.h"
 #include "frame/ops/shuffle/facts.h"
 #include "frame/ops/index/loc.h"
-#include "column/nullable.h"
+#include "frame/expr/logical.h"
 
 /* An end of what is looked for. */
 struct end {
@@ -25,7 +25,8 @@ struct word literal_word(const struct col *literal)
 {
     if (literal->type == DK_TEXT)
         return word_at(&literal->literal->view, 0);
-    return (struct word){literal->text, strlen(literal->text)};
+    return literal->text ? (struct word){literal->text, strlen(literal->text)}
+                         : (struct word){"", 0};
 }
 
 static dk_status no_such_label(const struct end *end, dk_error *err)
@@ -123,6 +124,24 @@ static dk_status read_end(const struct end *end, struct label *out, int64_t *uni
     return DK_OK;
 }
 
+/* Of an index of a logical type. */
+static dk_status read_logical_end(dk_context *dk, const struct end *end, struct label *out,
+                                  dk_error *err)
+{
+    const struct col *bound = NULL;
+    bool is_exact = false;
+    dk_type type = end->rows->index_type;
+    if (type_plain(type) == DK_TEXT)
+        return error_set(err, DK_ENOTSUP, "loc: the index is %s: filter by a comparison instead",
+                         logical_type_name(type).text);
+    if (end->literal->kind == COL_LITERAL && end->literal->type != DK_TEXT)
+        DK_TRY(logical_bound(dk, end->literal, type, end->is_first, &bound, &is_exact, err));
+    if (!bound || (end->is_label && !is_exact))
+        return no_such_label(end, err);
+    *out = (struct label){.kind = LABEL_INT, .integer = view_int(&bound->literal->view, 0)};
+    return DK_OK;
+}
+
 dk_status read_labels(const struct rowset *rows, dk_frame first, dk_frame last, bool is_label,
                       struct wanted_labels *out, dk_error *err)
 {
@@ -140,7 +159,12 @@ dk_status read_labels(const struct rowset *rows, dk_frame first, dk_frame last, 
                              "loc: index values must be literals, as dk_text() makes them: compute "
                              "others first");
         struct end end = {rows, expression->columns[0], i == 0, is_label};
-        DK_TRY(read_end(&end, ends[i], &out->unit_ns, err));
+        if (type_is_logical(rows->index_type))
+            DK_TRY(read_logical_end(given[i].dk, &end, ends[i], err));
+        else if (type_is_logical(end.literal->type))
+            return no_such_label(&end, err);
+        else
+            DK_TRY(read_end(&end, ends[i], &out->unit_ns, err));
     }
     /* A date in text is compared with each time, and a missing one is not behind it. */
     if (!last.expression && type_base(rows->index_type) == DK_TIMESTAMP &&

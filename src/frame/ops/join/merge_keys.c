@@ -7,7 +7,7 @@
 #include "frame/expr/operate.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
-#include "column/nullable.h"
+#include "column/logical/types.h"
 
 /* ---- types ---- */
 
@@ -18,6 +18,8 @@ static bool compared_type(dk_type left, dk_type right, dk_type *out)
         *out = DK_TEXT;
         return true;
     }
+    if (type_is_logical(left) || type_is_logical(right))
+        return (*out = logical_common_type(left, right)) != DK_TYPE_COUNT;
     if (left == OBJECT_TYPE || (left != right && (type_is_foreign(left) || type_is_foreign(right))))
         return false;
     if (left != right && (type_plain(left) != left || type_plain(right) != right)) {
@@ -61,12 +63,16 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
     for (int32_t i = 0; i < merge->nkeys; i++) {
         struct merge_key *key = &merge->keys[i];
         dk_type types[2] = {key->values[0]->type, key->values[1]->type}, type = types[0];
-        if (!compared_type(types[0], types[1], &type))
+        /* The divisions of an index would not follow it to another scale or unit. */
+        bool rescales_index = key->numbers[0] < 0 && key->numbers[1] < 0 && types[0] != types[1] &&
+                              (type_is_logical(types[0]) || type_is_logical(types[1]));
+        if (rescales_index || !compared_type(types[0], types[1], &type))
             return error_set(
                 err, DK_EINVAL,
                 "You are trying to merge on %s and %s columns for key '%s': convert one "
                 "of them with astype()",
-                dk_type_name(types[0]), dk_type_name(types[1]), key->name ? key->name : "");
+                logical_type_name(types[0]).text, logical_type_name(types[1]).text,
+                key->name ? key->name : "");
         if (types_differ_in_sign(types[0], types[1])) {
             DK_TRY(compare_integers(merge, key, type, err));
             continue;
@@ -76,7 +82,7 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
             if (types[0] == types[1])
                 DK_TRY(compared_column(merge->dk, values, &values, err));
             DK_TRY(cast_column(merge->dk, values, type, &key->compared[side], err));
-            if (type_plain(types[0]) != type_plain(types[1]))
+            if (type_plain(types[0]) != type_plain(types[1]) || type_is_logical(type))
                 key->values[side] = key->compared[side];
         }
     }

@@ -4,7 +4,7 @@
 
 #include "column/kernels/sort/ordering.h"
 #include "column/kernels/sort/top_k.h"
-#include "column/nullable.h"
+#include "column/logical/types.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
@@ -225,7 +225,8 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
         if (key.expression->error)
             return key;
         keys[i] = key.expression->columns[0];
-        if (type_plain(keys[i]->type) == DK_TEXT || type_plain(keys[i]->type) == DK_CATEGORY)
+        dk_type stored = type_plain(keys[i]->type);
+        if ((stored == DK_TEXT && !type_is_decimal(keys[i]->type)) || stored == DK_CATEGORY)
             return frame_fail(frame.dk, DK_ETYPE,
                               "%s: column '%s' is %s, and numbers or timestamps are needed: "
                               "sort_values() sorts by any column",

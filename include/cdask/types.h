@@ -1,0 +1,64 @@
+/* Logical types: decimals, wide times, times of day, binary and UUIDs.
+ *
+ *     dk_type_named()              values
+ *     "decimal(15, 2)"             exact numbers of up to 38 digits, here 2 of them after the point
+ *     "datetime64[us][wide]"       timestamps, durations and dates ("date[wide]") over the whole
+ *                                  range of their unit, not only from 1677 to 2262
+ *     "time"                       times of day, in microseconds
+ *     "binary", "uuid"             bytes; a UUID has 16
+ *
+ * They come from dk_astype(), from Arrow, and from Parquet files that are read with
+ * `logical_types`. dk_frame_column_dtype() gives them. In tables they are stored as DK_INT64 or
+ * DK_TEXT, which is what dk_table_column_dtype() says, and dk_table_logical_type() tells the rest.
+ * Of a decimal, dk_table_float() gives the nearest double and dk_table_int() the integer part. Of a
+ * time, both give the count of its unit. dk_table_text() gives the bytes of binary values.
+ *
+ * Thread: any, for all functions here. */
+#ifndef CDASK_TYPES_H
+#define CDASK_TYPES_H
+
+#include <cdask/frame.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Returns the type of decimals with `precision` digits, 1 to 38, of which `scale`, 0 to 38, are
+ * after the point; DK_TYPE_COUNT: there is none. */
+DK_API dk_type dk_type_decimal(int32_t precision, int32_t scale);
+
+/* Return these of a decimal type, and 0 of other types. */
+DK_API int32_t dk_type_precision(dk_type type);
+DK_API int32_t dk_type_scale(dk_type type);
+
+/* Returns the type of a wide time that stores nanoseconds, such as that called "datetime64[us]",
+ * and any other type as it is. */
+DK_API dk_type dk_type_narrow(dk_type type);
+
+/* Returns a decimal literal with the digits that `text` shows, such as "-12.50" or "1e-3".
+ * Errors (carried): DK_EPARSE (it is no number, or has more than 38 digits). */
+DK_API dk_frame dk_decimal(dk_context *dk, const char *text);
+
+/* Returns the logical type of `column` (-1: the index); of other columns their dtype. */
+DK_API dk_type dk_table_logical_type(const dk_table *table, int32_t column);
+
+#define DK_DECIMAL_TEXT_MAX 48
+
+/* Writes the decimal in `column` (-1: the index) at `row` with all its digits, such as "-12.50",
+ * and returns its length; 0: the value is missing, or is no decimal. `out` has room for
+ * DK_DECIMAL_TEXT_MAX bytes. */
+DK_API size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t row, char *out);
+
+/* Makes a table in which `column` has the logical type of that name. Its values are not converted:
+ * the int64 150 is 1.50 as a "decimal(15, 2)". Task functions get partitions without logical types,
+ * and call this to give them back.
+ *
+ * Ownership: `*out` is the caller's.
+ * Errors: DK_EINVAL (no such column), DK_ETYPE (the type is stored otherwise), DK_ENOMEM. */
+DK_API dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type,
+                                    dk_table **out, dk_error *err) DK_NODISCARD;
+
+#ifdef __cplusplus
+}
+#endif
+#endif

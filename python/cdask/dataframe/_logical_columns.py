@@ -1,0 +1,108 @@
+"""Casts, accessors and function results of columns with logical types (../_logical.py)."""
+from __future__ import annotations
+
+import functools
+import operator
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .. import _abi, _arrow, _carried, _logical
+from ._carried_labels import type_of_level
+from ._nullable import types_with_labels
+
+
+def cast_natively(column: Any, dtype: Any) -> Any:
+    """astype() from or to a logical type; None: pandas has to do it. Wide times stay wide in every unit that can be."""
+    source, wanted = column.dtype, pd.api.types.pandas_dtype(dtype)
+    if _logical.is_decimal(wanted):
+        is_native = _logical.is_decimal(source) or source.kind in "iuf" or isinstance(source, pd.StringDtype)
+    elif _logical.is_decimal(source):
+        is_native = isinstance(wanted, np.dtype) and wanted.kind == "f" and wanted.itemsize >= 4
+    else:
+        is_native = _logical.is_wide(source) and _logical.unit_of(wanted) is not None
+        wanted = _logical.widened(wanted) or wanted
+    try:
+        return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(wanted))) if is_native else None
+    except TypeError:
+        return None
+
+
+class WideDatetimes:
+    """The `dt` of wide times. The library finds their fields, and pandas does the rest with each partition."""
+
+    def __init__(self, column: Any) -> None:
+        self._series = column.astype("datetime64[s]") if column.dtype.kind == "O" else column
+
+    def __getattr__(self, name: str) -> Any:
+        from ._lists import Accessor
+        if name in ("tz", "unit"):
+            return getattr(pd.Series(dtype=self._series.dtype).dt, name)
+        if name.startswith("_"):
+            raise AttributeError(name)
+        try:
+            return type(self._series)(_abi.dk_dt(self._series._frame, name.encode()))
+        except (TypeError, ValueError):
+            return getattr(Accessor(self._series, "dt"), name)
+
+
+def carried_type(dtype: Any, own: list[Any]) -> Any:
+    """The type for a function's result that has `dtype` for made-up rows of the types `own`. New decimals may have any digits,
+    new times of day a zone, and new bytes other values among them, so they are objects."""
+    if _logical.is_decimal(dtype):
+        scale = _logical.scale_of(dtype)
+        is_known = any(of == dtype and _logical.scale_of(of) == scale for of in filter(_logical.is_decimal, own))
+    elif _carried.is_times(dtype) or _logical.is_bytes(dtype):
+        is_known = _carried.kind_of(dtype) in map(_carried.kind_of, own)
+    else:
+        return dtype
+    return dtype if is_known else _carried.OBJECTS
+
+
+def wide_types_made(meta: Any, names: list[Any], own: list[Any]) -> dict[Any, Any]:
+    """The times that a function makes of rows with wide ones are wide, too, except in columns that had the same name and were
+    not."""
+    if not any(map(_logical.is_wide, own)):
+        return {}
+    near = {name for name, of in zip(names, own) if not _logical.is_wide(of)} if meta.ndim == 2 else set()
+    columns = meta.items() if meta.ndim == 2 else [(None, meta)]
+    return {name: wide for name, column in columns if name not in near and (wide := wide_type_like(column)) is not None}
+
+
+def wide_type_like(example: Any) -> Any:
+    is_date = example.dtype == object and pd.api.types.infer_dtype(example) == "date"
+    return _logical.WIDE_DATES if is_date else _logical.widened(example.dtype)
+
+
+def logical_level_made(level: pd.Index, own: Any) -> Any:
+    """The logical type of a function's index values that look like those of type `own` that it got; else None."""
+    if _logical.name_of(own) is None:
+        return None
+    if _logical.is_wide(own):
+        return wide_type_like(level)
+    return own if level.dtype == own and level.inferred_type in ("decimal", "bytes", "empty", "unknown-array") else None
+
+
+def logical_labels_made(index: pd.Index, rows: Any) -> Any:
+    """The same for the index that a function of `rows` gives, or a list for its levels. It may have been a column."""
+    from ._group_keys import levels_of
+    if not any(map(_logical.name_of, types_with_labels(rows))):
+        return None
+    own = dict(zip(rows._names(), rows._types())) | {level.name: level.dtype for level in levels_of(rows)}
+    levels = [index.get_level_values(i) for i in range(index.nlevels)]
+    found = [logical_level_made(level, own.get(level.name)) for level in levels]
+    if len(found) == 1 or all(of is None for of in found):
+        return found[0]
+    return [type_of_level(level) if of is None else of for level, of in zip(levels, found)]
+
+
+def rows_by_index(rows: Any, key: Any) -> Any:
+    """`rows.loc[key]` for a slice or a value of an index of a logical type. A string means a whole year, month or day."""
+    index = rows.index.to_series()
+    first, last = (key.start, key.stop) if isinstance(key, slice) else (key, key)
+    if isinstance(last, str) and index.dtype.kind == "M":
+        period = pd.Period(last)
+        last = pd.Timestamp(np.datetime64(period.asfreq("us", "end").ordinal, "us")).tz_localize(getattr(index.dtype, "tz", None))
+    masks = [compare(end) for end, compare in ((first, index.ge), (last, index.le)) if end is not None]
+    return rows[functools.reduce(operator.and_, masks)] if masks else rows

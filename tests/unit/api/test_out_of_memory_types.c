@@ -1,0 +1,104 @@
+/* Every allocation fails once with decimals, wide times and binary values, which stay exact. */
+#include "out_of_memory.h"
+
+static dk_status read_strings(dk_context *dk, dk_frame *out)
+{
+    static const char *const prices[] = {"0.10", NULL, "-12345678901234567890.25", "0.10"};
+    static const char *const days[] = {"9999-12-31", "2024-02-29", NULL, "0001-01-01"};
+    const dk_array arrays[] = {{.name = "price", .type = DK_TEXT, .values = prices},
+                               {.name = "day", .type = DK_TEXT, .values = days}};
+    dk_table *table = NULL;
+    DK_TRY(dk_table_from_arrays(dk, arrays, 2, 4, &table, NULL));
+    *out = dk_from_table(dk, table, 2);
+    dk_table_unref(table);
+    return built(*out);
+}
+
+static dk_frame price_of(dk_frame df)
+{
+    return dk_astype(dk_col(df, "price"), dk_type_decimal(25, 2));
+}
+
+static dk_frame day_of(dk_frame df)
+{
+    return dk_astype(dk_col(df, "day"), dk_type_named("date[wide]"));
+}
+
+static void check_decimal(const dk_table *table, const void *wanted)
+{
+    char digits[DK_DECIMAL_TEXT_MAX];
+    dk_type type = dk_table_logical_type(table, 0);
+    assert_int_equal(dk_type_precision(type), 38);
+    assert_int_equal(dk_type_scale(type), 3);
+    assert_int_equal(dk_table_decimal(table, 0, 0, digits), strlen(wanted));
+    assert_string_equal(digits, wanted);
+    assert_true(dk_table_float(table, 0, 0) == strtod(wanted, NULL));
+}
+
+static dk_status summed(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_strings(dk, &df));
+    dk_frame scaled = dk_mul(dk_neg(price_of(df)), dk_decimal(dk, "1.5"));
+    DK_TRY(compute_checked(dk_sum(scaled), check_decimal, "18518518351851851835.075"));
+    return refused(built(dk_decimal(dk, "1.2.3")), DK_EPARSE);
+}
+
+static dk_status compared(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_strings(dk, &df));
+    dk_frame price = price_of(df), day = day_of(df);
+    dk_frame is_small = dk_call("isin", (dk_frame[]){price, dk_float(dk, 0.1)}, 2);
+    dk_frame is_late = dk_gt(day, dk_text(dk, "2300-01-01"));
+    is_late = dk_and(is_late, dk_eq(dk_dt(day, "year"), dk_int(dk, 9999)));
+    assert_int_equal(dk_type_narrow(dk_type_named("date[wide]")), dk_type_named("date"));
+    return compute_rows(dk_filter(price, dk_and(is_small, is_late)), 1);
+}
+
+static dk_status through_arrow(dk_context *dk, dk_table *table)
+{
+    struct ArrowSchema schema;
+    struct ArrowArray array;
+    dk_table *back = NULL;
+    char *printed = NULL;
+    DK_TRY(dk_table_to_arrow(table, &schema, &array, NULL));
+    assert_string_equal(schema.children[0]->format, "d:25,2");
+    DK_TRY(dk_table_from_arrow(dk, &schema, &array, NULL, &back, NULL));
+    dk_status status = dk_table_format(back, NULL, &printed, NULL);
+    if (status == DK_OK)
+        assert_true(strstr(printed, "-12345678901234567890.25") && strstr(printed, "9999-12-31") &&
+                    strstr(printed, "b'2024-02-29'"));
+    dk_text_free(printed);
+    dk_table_unref(back);
+    return status;
+}
+
+static dk_status exported(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    dk_table *table = NULL, *typed = NULL;
+    DK_TRY(read_strings(dk, &df));
+    const dk_frame columns[] = {price_of(df), day_of(df), dk_col(df, "day")};
+    DK_TRY(compute(dk_to_frame(columns, DK_NAMES("price", "day", "bytes")), &table));
+    dk_status status = dk_table_with_type(table, 2, "binary", &typed, NULL);
+    if (status == DK_OK)
+        status = through_arrow(dk, typed);
+    dk_table_unref(typed);
+    dk_table_unref(table);
+    return status;
+}
+
+static const struct scenario scenarios[] = {
+    {"summed", summed},
+    {"compared", compared},
+    {"exported", exported},
+};
+
+int main(void)
+{
+    return run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
+}
