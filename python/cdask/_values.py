@@ -5,6 +5,7 @@ table is needed. Everything else is passed as an object of this interpreter, and
 
 pandas is imported where it is needed: workers and clients that have no tables begin in a quarter of the time without.
 """
+import _ctypes
 import ctypes
 import functools
 import itertools
@@ -178,17 +179,15 @@ def _address(thing):
     return id(thing)
 
 
-def object_at(address):
-    """The Python object at an address."""
-    return ctypes.cast(address, ctypes.py_object).value
+object_at = _ctypes.PyObj_FromPtr  # the Python object at an address; ctypes.cast() takes 20 times as long
 
 
 def object_value(thing):
     """A value that holds a reference to `thing`."""
     value = _abi.dk_value()
     address = _address(thing)
-    check(_abi.dk_value_object(_context.current(), ctypes.byref(OBJECT), address,
-                               ctypes.byref(value)), _abi.dk_error())
+    if status := _abi.dk_value_object(_context.current(), OBJECT, address, value):
+        check(status, _abi.dk_error())
     return value
 
 
