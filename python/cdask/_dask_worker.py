@@ -54,9 +54,8 @@ def run_packed(task: bytes, *inputs: Any) -> Any:
 def run_function(function: str, constants: NativeValue | tuple[bytes, ...], positions: Sequence[int], *inputs: Any) -> Any:
     """A task of Dask's client. `constants` is the list of all arguments, in which the inputs have the `positions`."""
     held = constants if isinstance(constants, NativeValue) else _native_value.unpacked(*constants)
-    count = ctypes.c_size_t()
-    items = _abi.dk_value_items(held.value, ctypes.byref(count))
-    arguments = (_abi.dk_value * count.value)(*items[:count.value])
+    items = held.items()
+    arguments = (_abi.dk_value * len(items))(*items)
 
     def run(values: list[Any], result: Any) -> None:
         for position, value in zip(positions, values, strict=True):

@@ -48,6 +48,11 @@ class NativeValue:
     def __repr__(self) -> str:
         return f"<cdask {_abi.dk_kind_name(self.value.kind).decode()} of {self.nbytes} bytes>"
 
+    def items(self) -> list[Any]:
+        """The values in a list, which are borrowed from it."""
+        count = ctypes.c_size_t()
+        return list(_abi.dk_value_items(self.value, ctypes.byref(count))[:count.value])
+
     def parts(self) -> list[memoryview]:
         """The packed value. Large buffers are not copied."""
         packed, count = Packed(self.value), ctypes.c_size_t()
@@ -100,6 +105,15 @@ def object_of(value: Any) -> Any:
 def value_of(thing: Any) -> Any:
     """The reverse. The caller owns the reference."""
     return _abi.dk_value_ref(thing.value) if type(thing) is NativeValue else _values.value_of(thing)
+
+
+def arguments_of(graph: Any, task: Any, kind: type[NativeValue] = NativeValue) -> tuple[NativeValue, dict[int, int]]:
+    """The list of a task's arguments, with nulls for the results of other tasks; and the ids of those by their positions."""
+    count = ctypes.c_size_t()
+    arguments = _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value]
+    inputs = {i: one.as_.task for i, one in enumerate(arguments) if one.kind == _abi.DK_KIND_TASK}
+    constants = [_abi.dk_value() if i in inputs else _abi.dk_value_ref(one) for i, one in enumerate(arguments)]
+    return kind(_values._container(_abi.dk_value_list, constants)), inputs
 
 
 def register_with_dask() -> None:

@@ -340,6 +340,11 @@ def is_registered(name):
     return name in _registered
 
 
+def sent_name(name):
+    """What other processes call the task function of this name, as bytes."""
+    return b"python" if is_registered(name) else name
+
+
 def any_registered():
     """Whether Python callables can run in this process."""
     return bool(_registered)

@@ -16,7 +16,7 @@ import toolz
 from dask._task_spec import Task, TaskRef
 from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
-from . import _abi, _context, _errors, _native_value, _tasks, _values
+from . import _abi, _context, _errors, _native_value, _tasks
 from ._dask_worker import BUILD
 from ._native_value import NativeValue
 
@@ -98,18 +98,13 @@ class DaskGraph:
 
     def add(self, graph: Any, task: Any) -> Any:
         """Returns the task's key. It includes those of the dependencies, since plans may compute a result in several ways."""
-        count, named = ctypes.c_size_t(), _abi.dk_graph_key(graph, task)
-        arguments = _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value]
-        name, function = named.name.decode(errors="replace"), _abi.dk_graph_function(graph, task)
-        if function == KEPT.encode():
-            return self.add_kept(kept_future(arguments[0]), is_partition=name != KEPT)
-        positions = tuple(i for i, one in enumerate(arguments) if one.kind == _abi.DK_KIND_TASK)
-        needed = tuple(self.key_of[arguments[i].as_.task] for i in positions)
+        named, function = _abi.dk_graph_key(graph, task), _tasks.sent_name(_abi.dk_graph_function(graph, task)).decode()
+        name, (constants, inputs) = named.name.decode(errors="replace"), _native_value.arguments_of(graph, task, Constants)
+        if function == KEPT:
+            return self.add_kept(kept_future(constants.items()[0]), is_partition=name != KEPT)
+        needed = tuple(self.key_of[one] for one in inputs.values())
         key = (f"{name}-{self.suffix}", 0 if named.index == _abi.DK_NO_INDEX else named.index, hash(needed) % 2**48)
-        constants = [_abi.dk_value() if one.kind == _abi.DK_KIND_TASK else _abi.dk_value_ref(one) for one in arguments]
-        self.tasks[key] = entered(key, "run_function", "python" if _tasks.is_registered(function) else function.decode(),
-                                  Constants(_values._container(_abi.dk_value_list, constants)), positions,
-                                  *map(TaskRef, needed))
+        self.tasks[key] = entered(key, "run_function", function, constants, tuple(inputs), *map(TaskRef, needed))
         if annotations := annotations_of(graph, task):
             self.annotations[key] = annotations
         return key

@@ -145,7 +145,7 @@ def test_on_a_cluster(client):
     x, (lazy, wanted) = da.from_array(VALUES, (5, 3)), monthly_means()
     assert dask.delayed(os.getpid)().compute() in client.run(os.getpid).values()
     xr.testing.assert_equal(lazy.persist().compute(), wanted)
-    kept = (x + 1).persist()
+    kept = (x + 1).persist().persist()
     assert len(wait(kept).done) == len(futures_of(kept)) == 6
     assert client.gather(client.compute([kept.sum(), dd.from_pandas(TABLE).k.sum()])) == [(VALUES + 1).sum(), 12]
     assert kept.sum().compute(scheduler=client) == cdask.delayed(np.sum)(kept).compute()
@@ -161,11 +161,26 @@ def test_conversions_of_persisted_data(client):
     check_conversions(*cdask.persist(*collections()))
 
 
+def test_from_delayed_runs_each_call_once_on_a_worker(client, tmp_path):
+    def part(number, rows):
+        with open(tmp_path / "log", "a") as log:
+            log.write(f"{os.getpid()}\n")
+        return rows.assign(k=number)
+
+    rows = dd.from_pandas(TABLE, npartitions=2).sort_values("x")
+    made = dd.from_delayed([cdask.delayed(part)(cdask.delayed(abs)(-i), rows) for i in range(3)], meta=TABLE.iloc[:0])
+    assert not (tmp_path / "log").exists()
+    assert made.k.sum().compute() == 18
+    pids = list(map(int, (tmp_path / "log").read_text().split()))
+    assert len(pids) == 3 and set(pids) <= set(client.run(os.getpid).values())
+
+
 def test_joblib(client):
     with joblib.parallel_config("dask"):
         pids = joblib.Parallel()(joblib.delayed(os.getpid)() for _ in range(4))
     assert set(pids) <= set(client.run(os.getpid).values())
     assert isinstance(client.to_dask(), distributed.Client)
+    assert client.to_dask().run_on_scheduler(lambda dask_scheduler: dask_scheduler.address) == client.address
 
 
 def test_lightgbm(client):

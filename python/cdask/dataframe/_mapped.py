@@ -11,6 +11,7 @@ import pandas as pd
 
 from .. import _abi, _arrow, _tasks
 from .._dask_protocol import is_dask_collection
+from .._portable import Portable
 from ..delayed import Delayed, collect, delayed
 from ._carried_labels import plain_labels
 from ._collections import Collection
@@ -97,6 +98,8 @@ def is_delayed(thing: Any) -> bool:
 
 
 def result_of(thing: Any) -> Any:
+    if isinstance(thing, Portable):
+        return thing.compute()
     return thing.compute(scheduler="sync") if is_delayed(thing) else thing
 
 
@@ -130,6 +133,7 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
     if not are_on_cluster([call[0] for call in calls]):
+        calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
         return from_calls(Made(func, calls, (), {}, label), meta, divisions)
     made = from_futures(func, calls, meta, label)
     return made if divisions is None or None in divisions else divided(made, divisions)

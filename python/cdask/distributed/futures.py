@@ -32,6 +32,11 @@ class _Kept(Lazy):
 
     __slots__ = ("_received",)
 
+    def _kept(self, frame):
+        kept = _Kept(frame)
+        kept._received = self._received
+        return kept
+
 
 class Future:
     """A result on the cluster, which may still have to be computed.

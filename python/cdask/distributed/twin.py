@@ -1,6 +1,8 @@
 """cdask's client as an object of Dask's class: a second connection to the same scheduler, which is made at its first use."""
 from __future__ import annotations
 
+import asyncio
+import inspect
 import threading
 import weakref
 from typing import Any
@@ -10,6 +12,7 @@ from dask._expr import LLGExpr
 from dask._task_spec import convert_legacy_graph
 from dask.utils import ensure_dict
 
+from .. import _tasks
 from .deploy import LocalCluster
 from .futures import Future
 
@@ -67,6 +70,19 @@ class TwinClient(distributed.Client):
         if isinstance(self.cdask_client.cluster, LocalCluster) and type(expr) is not LLGExpr:
             expr = LLGExpr(convert_legacy_graph(ensure_dict(expr.__dask_graph__())), _determ_token=expr._name)
         return super()._graph_to_futures(expr, *args, **kwargs)
+
+    async def _run_on_scheduler(self, function: Any, *args: Any, wait: bool = True, **kwargs: Any) -> Any:
+        """The scheduler of a LocalCluster is a thread of this process."""
+        cluster = self.cdask_client.cluster
+        if not isinstance(cluster, LocalCluster):
+            return await super()._run_on_scheduler(function, *args, wait=wait, **kwargs)
+        if "dask_scheduler" in _tasks.parameters_of(function):
+            kwargs["dask_scheduler"] = cluster.scheduler
+        answer = await asyncio.to_thread(function, *args, **kwargs)
+        if inspect.isawaitable(answer) and not wait:
+            self.loop.add_callback(lambda: answer)
+            return None
+        return await answer if inspect.isawaitable(answer) else answer
 
     def cdask_future(self, future: Any) -> Future:
         """cdask's future of the same result. It waits, since the scheduler may hear of this connection's tasks later."""
