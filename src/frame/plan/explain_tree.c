@@ -1,6 +1,7 @@
 /* The optimized plan as a tree: one operator a line, its inputs indented below it. */
 #include <math.h>
 
+#include "base/redact.h"
 #include "diagnostics/human.h"
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/join/join.h"
@@ -25,12 +26,21 @@ static void put_columns(struct text *text, const struct col *const *columns, int
     }
 }
 
+/* It may be a URL with a password or a signature. */
+static void put_path(struct text *text, const char *path)
+{
+    size_t begin = text->length;
+    text_printf(text, " %s", path);
+    if (!text->failed)
+        text->length = begin + redact_urls(text->data + begin, text->length - begin);
+}
+
 static void put_scan(struct text *text, const struct dag_node *node)
 {
     const struct source *source = node->rows->source;
     text_printf(text, "Scan %s", source->type->name);
     if (source_is_read(source) && source->type->path)
-        text_printf(text, " %s", source->type->path(source));
+        put_path(text, source->type->path(source));
     text_puts(text, node->outputs.count ? ": " : "");
     put_columns(text, node->outputs.items, node->outputs.count);
 }

@@ -85,7 +85,7 @@ static void test_home_and_urls(void **state)
     text_deinit(&text);
     assert_int_equal(fixture_read(fixture, "~nobody-of-this-name/a.csv", NULL, &text), DK_ENOFILE);
     assert_int_equal(fixture_read(fixture, "unknown://bucket/a.csv", NULL, &text), DK_ENOTSUP);
-    assert_non_null(strstr(fixture->err.message, "only files of this machine are read"));
+    assert_non_null(strstr(fixture->err.message, "are built in"));
     assert_int_equal(home ? setenv("HOME", home, 1) : unsetenv("HOME"), 0);
     free(home);
 }
