@@ -29,9 +29,17 @@ def current():
                 options = _abi.dk_options(fork_hooks=ctypes.pointer(_fork_hooks()),
                                           warnings=ctypes.pointer(_warnings.hook()))
                 call(_abi.dk_open_with, ctypes.byref(options), ctypes.byref(handle))
+                call(_abi.dk_set_storage_driver, handle, _serve_storage)
                 atexit.register(_close)
                 _handle = handle
     return _handle
+
+
+@_abi.dk_storage_driver
+def _serve_storage(file_system, request, error):
+    """Every process has it, as any worker may be sent a file of fsspec."""
+    from ._storage_driver import serve
+    return serve(file_system, request[0], error[0])
 
 
 def _fork_hooks():

@@ -44,8 +44,6 @@ def test_stripes(tmp_path: Path) -> None:
 def test_refused(tmp_path: Path) -> None:
     """What has no effect is an error."""
     FRAME[:9].to_orc(tmp_path / "a.orc")
-    with pytest.raises(NotImplementedError, match="storage_options.*mount or copy"):
-        dd.read_orc(tmp_path, storage_options={"key": 1})
     with pytest.raises(ValueError, match="nothing"):
         dd.read_orc(tmp_path, columns=["nothing"])
     with pytest.raises(FileNotFoundError):

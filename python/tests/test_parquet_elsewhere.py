@@ -70,8 +70,6 @@ def test_files_that_are_not_there(store) -> None:
         dd.read_parquet("memory://nowhere")
     with pytest.raises(ValueError, match="nonsense"):
         dd.read_parquet("nonsense://a")
-    with pytest.raises(NotImplementedError, match="copy it"):
-        dd.from_pandas(pd.DataFrame({"a": [1]}), npartitions=1).to_parquet("memory://a", append=True)
 
 
 def test_schema(tmp_path: Path, frame: pd.DataFrame) -> None:

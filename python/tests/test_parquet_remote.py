@@ -64,10 +64,9 @@ def test_only_the_columns_are_downloaded():
     class Counting(MemoryFileSystem):
         store, pseudo_dirs = {}, [""]
 
-        def _open(self, path, mode="rb", **options):
-            file = super()._open(path, mode, **options)
-            file.read = lambda n=-1: (data := type(file).read(file, n), nbytes.append(len(data)))[0]
-            return file
+        def cat_file(self, path, start=None, end=None, **options):
+            nbytes.append(len(data := super().cat_file(path, start, end, **options)))
+            return data
 
     rows = pd.DataFrame(np.random.default_rng(0).random((50_000, 10))).add_prefix("c")
     system = Counting()
@@ -79,7 +78,7 @@ def test_only_the_columns_are_downloaded():
 def test_errors_name_the_remote_file(places, tmp_path):
     with zipfile.ZipFile(tmp_path / "a.zip", "w") as archive:
         archive.writestr("t/page.parquet", "<html>Not found</html>")
-    with pytest.raises(ValueError, match="^t/page.parquet: the file is an HTML page"):
+    with pytest.raises(ValueError, match="^zip://t/page.parquet: the file is an HTML page"):
         dd.read_parquet(f"zip://t/page.parquet::{tmp_path}/a.zip")
     with pytest.raises(ValueError, match="different file systems"):
         dd.read_parquet([places[1], f"zip://t::{tmp_path}/a.zip"])

@@ -11,6 +11,7 @@ from ._arguments import name_list, refuse
 from ._arrow_objects import ColumnReader, is_stream, read_first, schemas_of
 from ._csv import nbytes
 from ._file_categories import with_one_order
+from ._file_systems import with_storage
 from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
 from ._frames import DataFrame
 from ._listing import rows_of_partitions
@@ -18,9 +19,10 @@ from ._second_reader import united_schema, with_foreign
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "storage_options": (None, {}), "dtype_backend": (None,), "use_threads": (True, False)}
+    "dtype_backend": (None,), "use_threads": (True, False)}
 
 
+@with_storage
 def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: bool = True, storage_options: Any = None,
                  dtype_backend: Any = None, *, index: str | bool | None = None,
                  blocksize: int | str | None = "default", wide_times: bool = False) -> DataFrame:
@@ -38,7 +40,8 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
         Columns to read.
     use_threads
         Makes no difference: the scheduler decides.
-    storage_options : None
+    storage_options : dict, optional
+        For URLs: credentials, the endpoint and other options of the file system.
     dtype_backend : None
     index : str or False, optional
         The column that becomes the index. Default: what it was when pandas wrote the files. False: none.
@@ -64,7 +67,7 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     NotImplementedError
         For Feather files of version 1.
     """
-    refuse("read_feather", {"storage_options": storage_options, "dtype_backend": dtype_backend, "use_threads": use_threads},
+    refuse("read_feather", {"dtype_backend": dtype_backend, "use_threads": use_threads},
            **ACCEPTED)
 
     def read(index: str | bool | None, size: int) -> Any:

@@ -8,12 +8,13 @@ from collections.abc import Callable, Iterator
 import pyarrow as pa
 
 from ._listing import Rows
+from ._storage import arrow_file, open_file
 
 MAGIC = b"ARROW1\0\0"
 
 
 def is_stream(path: str) -> bool:
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         return file.read(len(MAGIC)) != MAGIC
 
 
@@ -21,7 +22,7 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
     """Their schemas, up to a file that pyarrow cannot read."""
     try:
         for path in files:
-            with pa.memory_map(path) as source:
+            with arrow_file(path) as source:
                 yield (pa.ipc.open_stream if is_stream(path) else pa.ipc.open_file)(source).schema
     except (OSError, pa.ArrowException):
         return
@@ -35,7 +36,7 @@ def width_of(field: pa.Field) -> int:
 def starts_of(path: str) -> list[int]:
     """The first row of each record batch of a file, and behind them how many rows there are. Of the batches only the narrowest
     column is looked at."""
-    with pa.memory_map(path) as source:
+    with arrow_file(path) as source:
         schema = pa.ipc.open_file(source).schema
         narrowest = min(range(len(schema)), key=lambda i: width_of(schema.field(i)))
         batches = pa.ipc.open_file(source, options=pa.ipc.IpcReadOptions(included_fields=[narrowest]))
@@ -50,7 +51,7 @@ class ColumnReader:
 
     def __call__(self, rows: Rows, name: str) -> pa.ChunkedArray | None:
         starts = self.starts[rows.path]
-        with pa.memory_map(rows.path) as source:
+        with arrow_file(rows.path) as source:
             open_it: Callable = pa.ipc.open_file if starts else pa.ipc.open_stream
             at = open_it(source).schema.get_field_index(name)
             if at < 0:
@@ -67,7 +68,7 @@ class ColumnReader:
 def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:
     """The first record batch, with those of the columns that the file has."""
     open_it: Callable = pa.ipc.open_stream if is_stream(path) else pa.ipc.open_file
-    with pa.memory_map(path) as source:
+    with arrow_file(path) as source:
         fields = [i for i, name in enumerate(open_it(source).schema.names) if name in names]
         source.seek(0)
         reader = open_it(source, options=pa.ipc.IpcReadOptions(included_fields=fields))

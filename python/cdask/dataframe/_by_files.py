@@ -1,31 +1,30 @@
 """Files that pandas reads: each one, or each table in it, is a partition, or several."""
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable
 from typing import Any
 
 import pandas as pd
 
 from .. import _tasks
-from ._file_systems import is_address
+from ._file_systems import with_storage
 from ._listing import list_files
 from ._mapped import Made, from_calls
 from ._meta import as_meta
+from ._storage import is_url, read_by
 from ._typed import Typed
 
 
-def files_of(paths: Any) -> list[str]:
-    """The files behind paths and patterns, as read_csv finds them. Addresses stay as they are.   Errors: OSError."""
-    given = [os.fspath(one) for one in ([paths] if isinstance(paths, (str, os.PathLike)) else paths)]
-    if not any(map(is_address, given)):
-        return list_files(given)
-    return [file for path in given for file in ([path] if is_address(path) else list_files(path))]
+def local_files(call: str, paths: Any) -> list[str]:
+    """The files behind paths and patterns, for a reader that opens them itself.   Errors: OSError."""
+    if any(map(is_url, paths if isinstance(paths, (list, tuple)) else [paths])):
+        raise OSError(f"{call}: only files of this machine can be read: download them first")
+    return list_files(paths)
 
 
 def read_files(reader: Callable, paths: Any, meta: Any = None, **options: Any) -> Any:
     """A partition for each file, which `reader` makes of its path."""
-    files = files_of(paths)
+    files = list_files(paths)
     meta = reader(files[0], **options) if meta is None else as_meta(meta)
     if isinstance(meta, pd.DataFrame) and meta.columns.is_unique:
         reader, options = Typed(_tasks.Call(reader, (_tasks.Slot(0),), options, True), meta, only_missing=True), {}
@@ -40,6 +39,11 @@ def from_parts(reader: Callable, parts: list[Any], meta: Any = None, divisions: 
     return from_calls(Made(reader, [(part,) for part in parts], (), {}, None), meta, divisions, files)
 
 
+def read_fixed_widths(path: str, **options: Any) -> Any:
+    return read_by(pd.read_fwf, path, options)
+
+
+@with_storage
 def read_fwf(urlpath: Any, blocksize: Any = "default", storage_options: Any = None, meta: Any = None, **kwargs: Any) -> Any:
     """Reads files whose columns have fixed widths. pandas reads them, each into a partition.
 
@@ -52,7 +56,7 @@ def read_fwf(urlpath: Any, blocksize: Any = "default", storage_options: Any = No
     blocksize
         Ignored: each file is a partition.
     storage_options : dict, optional
-        For paths that are addresses.
+        For URLs: credentials, the endpoint and other options of the file system.
     meta : DataFrame, optional
         An example of a partition. Default: the first file is read now.
     **kwargs
@@ -62,7 +66,7 @@ def read_fwf(urlpath: Any, blocksize: Any = "default", storage_options: Any = No
     -------
     DataFrame
     """
-    return read_files(pd.read_fwf, urlpath, meta, storage_options=storage_options, **kwargs)
+    return read_files(read_fixed_widths, urlpath, meta, **kwargs)
 
 
 def read_table(urlpath: Any, *args: Any, sep: str = "\t", **kwargs: Any) -> Any:

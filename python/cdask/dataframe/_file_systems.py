@@ -1,9 +1,16 @@
-"""Where files are: on this machine, whose files the library reads itself, or elsewhere, which fsspec reaches."""
+"""Finds the storage of a reader's or writer's paths: this machine, the library's S3 and HTTP, or a file system of fsspec."""
 from __future__ import annotations
 
+import functools
+import inspect
 import os
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar, cast
 
+from ._storage import Storage, is_url
+from ._storage_options import native_options
+
+Function = TypeVar("Function", bound=Callable[..., Any])
 BY_NAME = (None, "fsspec", "arrow", "pyarrow")
 
 
@@ -43,32 +50,77 @@ def of_object(call: str, system: Any) -> tuple[Any, str]:
                     "names")
 
 
-def is_address(path: str) -> bool:
-    return "://" in path and not path.startswith(("file://", "local://"))
+def is_address(path: Any) -> bool:
+    """Also a chain of fsspec, such as simplecache::s3://bucket/key."""
+    return isinstance(path, str) and "://" in path and is_url(path.rpartition("::")[2] if not is_url(path) else path)
 
 
-def place_of(call: str, path: Any, filesystem: Any = None, storage_options: Any = None) -> tuple[Any, Any]:
-    """The paths in the file system that has them, which is None for this machine.
+def in_fsspec(system: Any, paths: list[str]) -> tuple[list[str], Storage]:
+    """The URLs and the storage for paths of a file system."""
+    from .._storage_driver import FileSystem, name_of
+    protocol = system.protocol if isinstance(system.protocol, str) else system.protocol[0]
+    is_plain = not any(map(is_url, paths))
+    root = "/" if is_plain and all(one.startswith("/") for one in paths) else ""
+    made = FileSystem(system, f"{protocol if is_url(f'{protocol}://') else 'fsspec'}://" if is_plain else "", root)
+    concurrency = "16" if made.is_concurrent and not made.is_archive else "1"
+    return list(map(made.url_of, paths)), Storage(["file_system", name_of(made), "max_concurrency", concurrency])
+
+
+def of_urls(call: str, urls: list[str], storage_options: Any) -> tuple[list[str], Storage]:
+    options = native_options(list(filter(is_address, urls)), storage_options or {})
+    if options is not None:
+        return urls, Storage(options)
+    try:
+        from fsspec.core import url_to_fs
+    except ImportError as error:
+        raise ImportError(f"{call}: this URL or one of its storage options needs fsspec: pip install fsspec") from error
+    found = [url_to_fs(one, **(storage_options or {})) for one in urls]
+    if any(other != found[0][0] for other, _ in found):
+        raise ValueError(f"{call}: the paths are on different file systems: read them separately, and combine them with concat()")
+    return in_fsspec(found[0][0], [one for _, one in found])
+
+
+def place_of(call: str, paths: list[str], filesystem: Any, storage_options: Any) -> tuple[list[str], Storage | None]:
+    """The paths as the library takes them, and their storage; None: they are on this machine.
 
     Errors: ImportError (names the package that reaches it), TypeError, ValueError."""
-    is_one = isinstance(path, (str, os.PathLike))
-    paths = [os.fsdecode(one) for one in ([path] if is_one else path)]
     if isinstance(filesystem, str) and filesystem not in BY_NAME:
         raise ValueError(f"{call}(filesystem={filesystem!r}): expected 'fsspec', 'arrow', or a file system")
-    system, root = (None, "") if filesystem in BY_NAME else of_object(call, filesystem)
     if filesystem in BY_NAME and any(map(is_address, paths)):
-        try:
-            from fsspec.core import url_to_fs
-        except ImportError as error:
-            raise ImportError(f"{call}: install fsspec to reach files of other machines, or copy them to this one: "
-                              "pip install fsspec") from error
-        found = [url_to_fs(one, **(storage_options or {})) for one in paths]
-        if any(other != found[0][0] for other, _ in found):
-            raise ValueError(f"{call}: the paths are on different file systems: read them separately, and combine them with "
-                             "concat()")
-        return [one for _, one in found], found[0][0]
+        return of_urls(call, paths, storage_options)
+    system, root = (None, "") if filesystem in BY_NAME else of_object(call, filesystem)
     paths = [os.path.join(root, one.lstrip("/") if root else one) for one in paths]
     if system is not None:
-        return [system._strip_protocol(one) for one in paths], system
-    paths = [one.removeprefix("local://") for one in paths]
-    return paths[0] if is_one else paths, None
+        return in_fsspec(system, [system._strip_protocol(one) for one in paths])
+    return [one.removeprefix("local://") for one in paths], None
+
+
+def with_storage(function: Function) -> Function:
+    """Decorates a reader or writer whose first parameter has its paths. It takes `storage_options` and `filesystem` away, and
+    calls the function with URLs of the storage that is in use meanwhile."""
+    names = [name for name, one in inspect.signature(function).parameters.items() if one.kind is one.POSITIONAL_OR_KEYWORD]
+    path_name = names[names[0] == "self"]
+
+    @functools.wraps(function)
+    def call(*args: Any, **kwargs: Any) -> Any:
+        positional, rest = dict(zip(names, args)), args[len(names):]
+
+        def exchange(name: str, value: Any) -> Any:
+            holder = positional if name in positional else kwargs
+            before = holder.pop(name, None) if holder is kwargs else holder[name]
+            holder.update({name: value} if holder is positional or value is not None else {})
+            return before
+
+        options = exchange("storage_options", None)
+        system = exchange("filesystem", None) if "filesystem" in names else None
+        path, storage = {**kwargs, **positional}.get(path_name), None
+        given: list[Any] = list(path) if isinstance(path, (list, tuple)) else [path]
+        is_named = all(isinstance(one, (str, os.PathLike)) for one in given)
+        if is_named and (system not in BY_NAME or any("://" in os.fsdecode(one) for one in given)):
+            paths, storage = place_of(function.__name__, list(map(os.fsdecode, given)), system, options)
+            exchange(path_name, paths if isinstance(path, (list, tuple)) else paths[0])
+        if storage is None:
+            return function(*positional.values(), *rest, **kwargs)
+        with storage.in_use():
+            return function(*positional.values(), *rest, **kwargs)
+    return cast(Function, call)

@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import _abi, _context, _errors
 from ..delayed import Delayed, delayed
-from ._by_files import files_of, from_parts
+from ._by_files import from_parts, local_files
 from ._hdf_process import ask
 
 
@@ -62,7 +62,7 @@ def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, co
     if chunksize <= 0:
         raise ValueError("Chunksize must be a positive integer")
     parts, labels = [], []
-    for path in files_of(pattern):
+    for path in local_files("read_hdf", pattern):
         more, ends = ask("parts_of", path, key, start, stop, chunksize, sorted_index)
         parts += more
         labels += ends

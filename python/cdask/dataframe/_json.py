@@ -10,15 +10,18 @@ import pandas as pd
 
 from .. import _abi, _arrow, _context
 from ._arguments import name_list
-from ._by_files import files_of, from_parts, read_files
+from ._by_files import from_parts, read_files
 from ._csv import column_types, nbytes
 from ._csv_files import compression_name
+from ._file_systems import with_storage
 from ._frames import DataFrame
+from ._listing import list_files
 from ._meta import as_meta
+from ._storage import open_file, read_by, size_of
 
 # Options that ask for what the library does. With others pandas reads the files.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "orient": ("records",), "lines": (None, True), "storage_options": (None, {}), "errors": ("strict",),
+    "orient": ("records",), "lines": (None, True), "errors": ("strict",),
     "encoding": (None, "utf-8", "utf8", "UTF-8"), "engine": (None, "ujson", pd.read_json), "include_path_column": (False,),
     "path_converter": (None,), "convert_dates": (True,), "keep_default_dates": (True,), "convert_axes": (None, True),
     "precise_float": (False, True), "date_unit": (None,), "typ": ("frame",)}
@@ -38,7 +41,7 @@ def read_whole(path: str, function: Callable[..., Any], column: str | None, conv
                options: dict[str, Any]) -> Any:
     """The rows of a file, with its path in a column."""
     try:
-        rows = function(path, **options)
+        rows = read_by(function, path, options)
     except ValueError:
         if function is pd.read_json:
             refuse_other_format(path)
@@ -48,7 +51,7 @@ def read_whole(path: str, function: Callable[..., Any], column: str | None, conv
     if column in rows.columns:
         raise ValueError(f"Files already contain the column name: {column!r}, so the path column cannot use this name: set "
                          "`include_path_column` to another one")
-    name = converter(path) if converter else path
+    name = converter(path) if converter else str(path)
     return rows.assign(**{column: pd.Categorical([name] * len(rows), categories=[name])})
 
 
@@ -64,7 +67,7 @@ def size_of_blocks(blocksize: int | str) -> int:
 
 def lines_between(path: str, start: int, end: int) -> bytes:
     """The lines that begin in a part of a file."""
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         if start:  # The end of a line that began before is looked for in this part only, however long the line is.
             file.seek(start - 1)
             if not file.readline(end - start).endswith(b"\n"):
@@ -79,7 +82,7 @@ def read_block(block: tuple[str, int, int], function: Callable[..., Any], option
 
 def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
     """Parts of files, each with its path, its beginning and its end."""
-    sizes = [(path, os.path.getsize(path)) for path in files_of(paths)]
+    sizes = [(path, size_of(path)) for path in list_files(paths)]
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 
@@ -92,7 +95,7 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
     options["encoding_errors"] = options.pop("errors", "strict")
     is_cut = (blocksize is not None and options["lines"] and not column and engine in ACCEPTED["engine"]
               and options.get("encoding") in ACCEPTED["encoding"] and options.get("compression") in (None, "infer"))
-    if is_cut and not any(path.endswith(COMPRESSED) for path in files_of(paths)):
+    if is_cut and not any(path.endswith(COMPRESSED) for path in list_files(paths)):
         blocks = blocks_of(paths, size_of_blocks(blocksize))
         return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, options=options)
     if blocksize is not None:
@@ -102,6 +105,7 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
                       column="path" if column is True else column or None, converter=converter, options=options)
 
 
+@with_storage
 def read_json(url_path: Any, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
               blocksize: int | str | None = None, sample: int = 2**20, encoding: str | None = "utf-8",
               errors: str = "strict", compression: str | None = "infer", *, dtype: Any = None,
@@ -119,7 +123,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     lines : bool, optional
         Whether each row is a line. Default: if `orient` is "records". Other files are read by pandas, too.
     storage_options : dict, optional
-        For paths that are addresses, which pandas reads.
+        For URLs: credentials, the endpoint and other options of the file system.
     blocksize : int or str, optional
         Bytes per partition, for example "64MB". None: one partition per file.
     sample : int
@@ -153,7 +157,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
         There is no such option.
     """
     meta = others.pop("meta", None)
-    given = {"orient": orient, "lines": lines, "storage_options": storage_options, "errors": errors, "encoding": encoding,
+    given = {"orient": orient, "lines": lines, "errors": errors, "encoding": encoding,
              **others}
     unknown = [name for name in others if name not in ACCEPTED]
     if unknown:

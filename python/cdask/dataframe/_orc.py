@@ -17,16 +17,19 @@ from ._arguments import refuse
 from ._by_files import from_parts
 from ._collections import Collection
 from ._encoders import OrcEncoder
+from ._file_systems import with_storage
 from ._file_types import is_foreign, type_made
 from ._listing import list_files
 from ._meta import example
+from ._storage import is_url, open_file
 from ._user_meta import with_index_of
-from ._write_calls import is_local, lazy_files, local_path, path_when_written, tell_of_older
+from ._write_calls import files_like, lazy_files, local_path, path_when_written, tell_of_older
 
 # The path of a file, and the numbers of those of its stripes that a partition has; None: all.
 Stripes = tuple[str, Sequence[int] | None]
 
 
+@with_storage
 def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None = None, index: str | None = None,
              split_stripes: Any = 1, aggregate_files: Any = None, storage_options: Any = None, meta: Any = None) -> Any:
     """Reads ORC files by pyarrow.
@@ -46,7 +49,8 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
         How many stripes of a file make a partition. False: all of them.
     aggregate_files : bool, optional
         Whether stripes of several files may make a partition together.
-    storage_options : None
+    storage_options : dict, optional
+        For URLs: credentials, the endpoint and other options of the file system.
     meta : DataFrame, optional
         An example of a partition. Default: the first one is read now.
 
@@ -54,23 +58,26 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     -------
     DataFrame
     """
-    refuse("read_orc", {"engine": engine, "storage_options": storage_options}, engine=("pyarrow", None),
-           storage_options=(None, {}))
+    refuse("read_orc", {"engine": engine}, engine=("pyarrow", None))
     files, columns = list_files(path, [".orc"]), None if columns is None else list(columns)
     parts = parts_of(files, int(split_stripes or 0), bool(aggregate_files))
     meta = example_of(parts, columns, index) if meta is None else meta
     return from_parts(read_stripes, parts, meta, files=files, columns=columns, index=index)
 
 
+def open_orc(path: str) -> Any:
+    from pyarrow import orc  # which takes a while
+    return orc.ORCFile(open_file(path) if is_url(path) else path)
+
+
 def stored_types(paths: Iterable[str], names: list[str]) -> dict[str, pa.DataType]:
     """The types of these columns, unless they are strings in all files: to_orc() writes those where it has no value."""
-    from pyarrow import orc
     found: dict[str, pa.DataType] = {}
     for path in paths:
         if len(found) == len(names):
             break
         with naming(path):
-            schema = orc.ORCFile(path).schema
+            schema = open_orc(path).schema
         found = {field.name: field.type for field in schema if field.name in names and field.type != pa.string()} | found
     return found
 
@@ -91,13 +98,12 @@ def example_of(parts: list[list[Stripes]], columns: list[str] | None, index: str
 
 def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Stripes]]:
     """What each partition has: at most so many stripes; 0: whole files."""
-    from pyarrow import orc  # which takes a while
     if not nstripes:
         return [[(path, None)] for path in paths]
     stripes = []
     for path in paths:
         with naming(path):
-            stripes.append([(path, i) for i in range(orc.ORCFile(path).nstripes)])
+            stripes.append([(path, i) for i in range(open_orc(path).nstripes)])
     groups = [[one for file in stripes for one in file]] if are_joined else stripes
     cut = [group[i:i + nstripes] for group in groups for i in range(0, len(group), nstripes)]
     parts: list[list[Stripes]] = [
@@ -137,12 +143,11 @@ def with_untyped_nulls(table: pa.Table) -> pa.Table:
 
 
 def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | None) -> pd.DataFrame:
-    from pyarrow import orc
     wanted = columns if columns is None or index in (None, *columns) else [*columns, index]
     tables = []
     for path, stripes in part:
         with naming(path):
-            file = orc.ORCFile(path)
+            file = open_orc(path)
             missing = set(wanted or ()) - set(file.schema.names)
             if missing:
                 raise ValueError(f"{path}: no column {missing.pop()!r}; there are: {', '.join(file.schema.names)}")
@@ -164,6 +169,7 @@ class OrcWriting(Collection):
 
     __slots__ = ()
 
+    @with_storage
     def to_orc(self, path: Any, engine: str = "pyarrow", write_index: bool = True, storage_options: Any = None,
                compute: bool = True, compute_kwargs: dict[str, Any] | None = None) -> Any:
         """Writes an ORC file for each partition: part.0.orc, part.1.orc and so on. pyarrow does it.
@@ -177,7 +183,8 @@ class OrcWriting(Collection):
         engine : "pyarrow"
         write_index : bool
             Whether the labels of the rows are written, as the first column.
-        storage_options : None
+        storage_options : dict, optional
+            For URLs: credentials, the endpoint and other options of the file system.
         compute : bool
             False: a delayed object that writes the files, and gives their paths.
         compute_kwargs : dict, optional
@@ -187,14 +194,11 @@ class OrcWriting(Collection):
         -------
         None or Delayed
         """
-        refuse("to_orc", {"engine": engine, "storage_options": storage_options}, engine=("pyarrow", None),
-               storage_options=(None, {}))
+        refuse("to_orc", {"engine": engine}, engine=("pyarrow", None))
         rows: Any = self
         paths = [os.path.join(local_path(path), f"part.{i}.orc") for i in range(rows.npartitions)]
-        if not is_local(paths[0]):
-            raise NotImplementedError("to_orc: files are written on this machine only: write the folder here, and copy it")
         options = _abi.dk_file_options(compression=b"none", no_index=not write_index, make_folders=True)
-        tell_of_older(paths, glob.glob(os.path.join(glob.escape(os.path.dirname(paths[0])), "*.orc")), "to_orc",
+        tell_of_older(paths, files_like(os.path.join(glob.escape(os.path.dirname(paths[0])), "*.orc")), "to_orc",
                       "Remove what is no longer wanted")
         written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)), 1)
         if not compute:

@@ -4,7 +4,8 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import functools
-from collections.abc import Callable, Mapping, Sequence
+import os
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import pandas as pd
@@ -16,7 +17,7 @@ from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._csv import nbytes
 from ._file_categories import with_one_order
-from ._file_systems import place_of
+from ._file_systems import with_storage
 from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
 from ._frames import DataFrame, Series
@@ -24,7 +25,6 @@ from ._key_filters import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_keys import key_options, keys_of
 from ._parquet_pyarrow import read_column, read_first, schemas_of
-from ._parquet_remote import Mirror
 from ._second_reader import united_schema, with_foreign
 
 # Options that ask for what happens anyway, or that make no difference here.
@@ -51,7 +51,7 @@ def nullable_type(dtype: Any) -> str | None:
 
 
 class Dataset:
-    """Files of this machine with the options to read them, without those that the filters on Hive keys rule out."""
+    """Files with the options to read them, without those that the filters on Hive keys rule out."""
 
     def __init__(self, paths: Any, options: _abi.dk_parquet_options, groups: Groups) -> None:
         self.paths, self.options, self.groups = paths, options, groups
@@ -113,9 +113,8 @@ def names_in(columns: str | Sequence[str] | None) -> list[str] | None:
     return [columns] if isinstance(columns, str) else None if columns is None else list(columns)
 
 
-def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence[str] | None, index: Any,
-             dtype_backend: Any) -> Any:
-    """The dataframe that the caller has asked for. `read` is the method of `dataset`, or stands for it."""
+def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, dtype_backend: Any) -> Any:
+    """The dataframe that the caller has asked for."""
     wanted = names_in(columns)
     schema = united_schema(schemas_of(dataset.files))
     asked = [name for name in (*(wanted or ()), *columns_of(dataset.groups))
@@ -127,10 +126,10 @@ def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence
         dataset.options.index, dataset.options.index_off = None, True
         wanted = wanted and [name for name in wanted if name not in levels]
     labels = [] if levels or len(labels) > 1 else [name for name in labels if name not in (wanted or ())]
-    df = read(None if wanted is None else [*wanted, *levels], schema, labels)
+    df = dataset.read(None if wanted is None else [*wanted, *levels], schema, labels)
     if dataset.groups:
         more = [name for name in columns_of(dataset.groups) if name not in df.columns and name != df.index.name]
-        df = read([*df.columns, *more], schema, labels) if more else df
+        df = dataset.read([*df.columns, *more], schema, labels) if more else df
         df = df[mask_of(df, dataset.groups)]
     if dtype_backend is not None:
         df = df.astype({name: nullable_type(dtype) for name, dtype in df.dtypes.items() if nullable_type(dtype)})
@@ -140,6 +139,7 @@ def selected(dataset: Dataset, read: Callable[..., Any], columns: str | Sequence
     return df if wanted is None or list(df.columns) == wanted else df[wanted]
 
 
+@with_storage
 def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, filters: Any = None,
                  categories: Any = None, index: str | Sequence[str] | bool | None = None, storage_options: Any = None,
                  dtype_backend: Any = None, calculate_divisions: bool = False, ignore_metadata_file: bool = False,
@@ -169,7 +169,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         The column that becomes the index, or those that are its levels. Default: what it was when pandas or Dask wrote the
         files. False: none.
     storage_options : dict, optional
-        What fsspec is told of addresses such as s3://bucket/folder.
+        For URLs such as s3://bucket/folder: credentials, the endpoint and other options of the file system.
     dtype_backend : "numpy_nullable", optional
         Columns get types whose missing values are <NA>: Int64, Float64, boolean, string.
     calculate_divisions : bool
@@ -189,8 +189,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         How the names of files in a folder end. None: in any way. With the default, a warning tells of Parquet files that are
         left out.
     filesystem : "fsspec", "arrow" or a file system of these, optional
-        Where the paths are. Remote files give the same values and types as local ones. Each is one partition, whose task
-        downloads the columns that are asked for.
+        Where the paths are. Remote files give the same values, types and partitions as local ones.
     engine : str, optional
         The library reads the files itself.
     arrow_to_pandas : None
@@ -220,7 +219,6 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         An option has another value than those above.
     """
     refuse("read_parquet", {"dtype_backend": dtype_backend, "engine": engine, "arrow_to_pandas": arrow_to_pandas}, **ACCEPTED)
-    path, system = place_of("read_parquet", path, filesystem, storage_options)
     if isinstance(aggregate_files, str):
         raise NotImplementedError(f"read_parquet(aggregate_files={aggregate_files!r}): with True, files of neighbouring folders "
                                   "come together, too; or read the folders one by one, and put them together by concat()")
@@ -238,13 +236,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       logical_types=True, wide_times=bool(wide_times))
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
-    if system is None:
-        files = Dataset(path, options, groups)
-        if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
-            files.open_early(names_in(columns))
-        return selected(files, files.read, columns, index, dtype_backend)
-    mirror = Mirror(system, path, endings)
-    with mirror.made():
-        files = Dataset(mirror.paths, options, groups)
-        mirror.fetch_footers(files.files)
-        return selected(files, functools.partial(mirror.read, files), columns, index, dtype_backend)
+    files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups)
+    if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
+        files.open_early(names_in(columns))
+    return selected(files, columns, index, dtype_backend)

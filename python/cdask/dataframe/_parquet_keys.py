@@ -12,6 +12,7 @@ import pyarrow as pa
 from .. import _abi, _arrow, _context, _errors
 from ._arguments import name_list
 from ._nullable import is_restored, typed
+from ._storage import located
 
 # Parameters of pyarrow's partitionings, with the values that the library's rules match.
 FIXED = {"null_fallback": ("__HIVE_DEFAULT_PARTITION__", None), "segment_encoding": ("uri",), "dictionaries": (None, "infer")}
@@ -89,4 +90,4 @@ def keys_of(paths: Any, options: _abi.dk_parquet_options) -> tuple[list[str], pd
     for name, column, kind in zip(batch.schema.names, columns, kinds):
         values = pd.Series(_arrow.values_of_table(column))
         keys[name] = typed(values, _arrow.dtype(kind)) if is_restored(kind) else values
-    return list(map(os.fsdecode, files.cast(pa.large_binary()).to_pylist())), keys
+    return [located(os.fsdecode(one)) for one in files.cast(pa.large_binary()).to_pylist()], keys

@@ -12,6 +12,7 @@ import pyarrow as pa
 
 from ._file_types import ARROW_KEYS
 from ._listing import Rows
+from ._storage import open_file
 
 
 def open_parquet(file: Any) -> Any:
@@ -44,7 +45,7 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
     empty, has_rows = [], False
     try:
         for path in files:
-            with open(path, "rb") as opened:
+            with open_file(path) as opened:
                 schema, nrows = read_schema(opened)
             if nrows:
                 has_rows = True
@@ -58,7 +59,7 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
 
 def read_column(rows: Rows, name: str) -> pa.ChunkedArray | None:
     """Reads the row groups that have these rows."""
-    with open(rows.path, "rb") as opened, open_parquet(opened) as file:
+    with open_file(rows.path) as opened, open_parquet(opened) as file:
         if name not in file.schema_arrow.names:
             return None
         starts = [0, *itertools.accumulate(file.metadata.row_group(i).num_rows for i in range(file.num_row_groups))]
@@ -69,8 +70,8 @@ def read_column(rows: Rows, name: str) -> pa.ChunkedArray | None:
 
 def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:
     """The first row, which comes with the dictionaries of its row group."""
-    with open(path, "rb") as opened, open_parquet(opened) as file:
+    with open_file(path) as opened, open_parquet(opened) as file:
         try:
             return next(file.iter_batches(1, columns=names), None)
-        except (OSError, pa.ArrowException):  # the library says what is wrong; the mirror of a remote file has no pages
+        except (OSError, pa.ArrowException):  # the library says what is wrong
             return None

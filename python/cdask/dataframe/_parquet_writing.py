@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ctypes
+import glob
 import os
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -12,11 +13,11 @@ from ._arguments import label_list, name_list, refuse
 from ._arrow_backed import arrow_times
 from ._collections import Collection
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
-from ._file_systems import place_of
+from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
-from ._remote_writing import upload_folder
+from ._storage import is_url
 from ._stored_types import types_to_append
-from ._write_calls import local_path, tell_of_older
+from ._write_calls import files_like, local_path, tell_of_older
 
 # Options that ask for what happens anyway.
 ACCEPTED: dict[str, tuple[Any, ...]] = {"engine": (None, "auto", "pyarrow", "fastparquet")}
@@ -91,6 +92,7 @@ class ParquetWriting(Collection):
 
     __slots__ = ()
 
+    @with_storage
     def to_parquet(self, path: Any, compression: str | None = "snappy", write_index: bool = True, append: bool = False,
                    overwrite: bool = False, ignore_divisions: bool = False, partition_on: Any = None,
                    storage_options: Any = None, custom_metadata: Any = None, write_metadata_file: bool | None = None,
@@ -119,7 +121,7 @@ class ParquetWriting(Collection):
         partition_on : str or list of str, optional
             Columns whose values become folders: year=2024/part.0.parquet. Each partition has a file in each folder of its values.
         storage_options : dict, optional
-            What fsspec is told of addresses such as s3://bucket/folder.
+            For URLs such as s3://bucket/folder: credentials, the endpoint and other options of the file system.
         custom_metadata : dict, optional
             Texts that are written into each file, beside the columns.
         write_metadata_file : bool, optional
@@ -147,16 +149,6 @@ class ParquetWriting(Collection):
         refuse("to_parquet", {"engine": engine}, **ACCEPTED)
         if shared := _labels.shared(self._names()):
             raise ValueError(f"Duplicate column names found: {shared}: give each column of the file a name of its own")
-        path, system = place_of("to_parquet", path, filesystem, storage_options)
-        if system is not None:
-            if append or not compute:
-                raise NotImplementedError("to_parquet: files of other machines are written at once, and none are appended: write "
-                                          "the folder on this machine, and copy it")
-            upload_folder(system, path if isinstance(path, str) else path[0], overwrite, lambda made: self.to_parquet(
-                made, compression, write_index, partition_on=partition_on, custom_metadata=custom_metadata, schema=schema,
-                write_metadata_file=write_metadata_file, compute_kwargs=compute_kwargs, name_function=name_function,
-                row_group_size=row_group_size))
-            return None
         if compression is not None and not isinstance(compression, str):
             raise TypeError(f"to_parquet(compression={compression!r}): expected one name for all columns, or None")
         frame: Any = self
@@ -179,8 +171,9 @@ class ParquetWriting(Collection):
             return written
         paths = written.compute(**(compute_kwargs or {})).path
         if not append and not overwrite:
-            tell_of_older(list(paths), map(str, Path(folder).rglob("*.parquet")), "to_parquet",
-                          "Pass overwrite=True to replace the folder")
+            there = (files_like(f"{glob.escape(folder.rstrip('/'))}/**/*.parquet") if is_url(folder) else
+                     map(str, Path(folder).rglob("*.parquet")))
+            tell_of_older(list(paths), there, "to_parquet", "Pass overwrite=True to replace the folder")
         return None
 
 

@@ -13,6 +13,8 @@ from ..delayed import Delayed, delayed
 from ._arguments import name_list
 from ._encoders import Encoder, encoding_with
 from ._file_places import from_root
+from ._listing import list_files
+from ._storage import is_url, with_current_storage
 
 # What writes a file: the library's options, and an encoder where these are not enough.
 Format = tuple[Any, Encoder | None]
@@ -24,8 +26,12 @@ def local_path(path: Any) -> Any:
     return from_root(path.partition("://")[2] if is_url else path)
 
 
-def is_local(path: Any) -> bool:
-    return isinstance(path, (str, os.PathLike)) and "://" not in os.fspath(path)
+def files_like(pattern: str) -> list[str]:
+    """Of a URL, those that the user may list."""
+    try:
+        return list_files(pattern) if is_url(pattern) else glob.glob(pattern)
+    except OSError:
+        return []
 
 
 def tell_of_older(paths: Sequence[str], there: Iterable[str], method: str, remedy: str) -> None:
@@ -66,10 +72,10 @@ def paths_of(filename: Any, count: int, name_function: Callable[[int], str] | No
     if pattern.count("*") > 1:
         raise ValueError(f"{method}(): {pattern!r} has more than one *, which stands for the partition")
     paths = [pattern.replace("*", one) for one in names]
-    if is_local(pattern):
+    if not is_url(pattern):
         check_parent(os.path.dirname(pattern.partition("*")[0]))
-    if is_local(pattern) and not is_added:
-        there = glob.glob("*".join(map(glob.escape, pattern.split("*"))))
+    if not is_added:
+        there = files_like("*".join(map(glob.escape, pattern.split("*"))))
         tell_of_older(paths, there, method, "Remove what is no longer wanted")
     return paths
 
@@ -88,7 +94,7 @@ def write_file(rows: Any, path: Any, how: Format, compute_options: dict[str, Any
     """Writes all partitions into one file."""
     options, encoder = how
     with encoding_with(encoder, options):
-        _compute.to_file(rows._frame, os.fsencode(path), options, **compute_options)
+        _compute.to_file(rows._frame, os.fsencode(path), options, with_current_storage(_abi.dk_to_file), **compute_options)
 
 
 def path_when_written(written: Any, path: Any) -> Any:

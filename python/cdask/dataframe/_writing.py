@@ -1,21 +1,24 @@
 """Dataframes as CSV, JSON, Feather and HDF5 files: translates the options of Dask and pandas for the library's writers."""
 from __future__ import annotations
 
+import io
 import os
+import shutil
+import tempfile
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import IO, Any, cast
 
 import pandas as pd
 
 from .. import _abi
-from .._collections import compute as compute_all
 from ..delayed import delayed
-from ._collections import Collection
 from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, needs_encoder
+from ._file_systems import with_storage
 from ._hdf import discard_hdf, hdf_writes
 from ._nullable import with_plain_times
-from ._remote_writing import upload_file, write_partition
-from ._write_calls import Format, delayed_files, is_local, lazy_files, local_path, paths_of, write_file
+from ._sql_writing import SqlWriting
+from ._storage import size_of
+from ._write_calls import Format, delayed_files, lazy_files, local_path, paths_of, write_file
 
 # As pandas infers them, the longest first.
 ENDINGS = {".tar.gz": "tar", ".tar.bz2": "tar", ".tar.xz": "tar", ".tar": "tar", ".gz": "gzip", ".bz2": "bz2", ".zip": "zip",
@@ -46,7 +49,7 @@ def mode_of(method: str, mode: str, compression: Any, paths: Sequence[Any]) -> s
     plain = mode.translate(dict.fromkeys(map(ord, "tb+")))
     if plain not in ("w", "a", "x"):
         raise ValueError(f"{method}(mode={mode!r}): expected 'w' to replace files, 'a' to append, or 'x' to create them")
-    if plain == "a" and is_pandas_archive(compression) and any(map(os.path.exists, paths)):
+    if plain == "a" and is_pandas_archive(compression) and any(os.path.exists(one) or has_bytes(one) for one in paths):
         raise ValueError(f"{method}(): rows cannot be appended to an archive: use gzip, zstd, bz2 or xz")
     return plain
 
@@ -91,7 +94,7 @@ def json_format(rows: Any, given: dict[str, Any], mode: str) -> Format:
 
 
 def has_bytes(path: Any) -> bool:
-    return os.path.isfile(path) and os.path.getsize(path) > 0
+    return size_of(path) > 0
 
 
 def write_csv_file(rows: Any, path: Any, given: dict[str, Any], mode: str, options: dict[str, Any] | None) -> list[Any]:
@@ -119,19 +122,26 @@ def write_files(rows: Any, target: Any, paths: list[Any], format_of: Callable[[i
     return paths
 
 
-def write_remote(rows: Any, method: str, urls: list[Any], settings: list[dict[str, Any]],
-                 options: dict[str, Any] | None) -> list[Any]:
-    """The same for URLs, to which pandas writes with these settings."""
-    parts = with_plain_times(rows).partitions
-    writes = [delayed(write_partition)(part, method, url, one) for part, url, one in zip(parts, urls, settings)]
-    return writes if options is None else list(compute_all(*writes, **options))
+def is_path(target: Any) -> bool:
+    return isinstance(target, (str, os.PathLike))
 
 
-class Writing(Collection):
+def write_open_file(target: Any, encoding: str, write: Callable[[str], Any]) -> Any:
+    """Has a temporary file written, and copies it when it is complete."""
+    with tempfile.TemporaryDirectory(prefix="cdask-") as folder:
+        write(made := os.path.join(folder, "file"))
+        is_text = isinstance(target, io.TextIOBase)
+        with open(made, encoding=encoding, newline="") if is_text else open(made, "rb") as source:
+            shutil.copyfileobj(cast(IO[Any], source), target)
+    return target
+
+
+class Writing(SqlWriting):
     """The methods of DataFrame and Series that write files."""
 
     __slots__ = ()
 
+    @with_storage
     def to_csv(self, filename: Any = None, single_file: bool = False, encoding: str = "utf-8", mode: str = "wt",
                name_function: Callable[[int], str] | None = None, compression: str | None = "infer", compute: bool = True,
                scheduler: Any = None, storage_options: dict[str, Any] | None = None,
@@ -160,7 +170,7 @@ class Writing(Collection):
         scheduler
             As in :func:`cdask.compute`.
         storage_options : dict, optional
-            For paths that are addresses.
+            For URLs: credentials, the endpoint and other options of the file system.
         header_first_partition_only : bool, optional
             Whether only the first partition has the names of the columns. Default: if there is one file.
         compute_kwargs : dict, optional
@@ -181,28 +191,25 @@ class Writing(Collection):
             raise ValueError("header_first_partition_only cannot be False in the single file mode.")
         given = {"encoding": encoding or "utf-8", "compression": compression, **kwargs}
         options = {**({} if scheduler is None else {"scheduler": scheduler}), **(compute_kwargs or {})} if compute else None
-        if single_file and is_local(path := local_path(filename)):
+        if single_file and is_path(path := local_path(filename)):
             return write_csv_file(rows, path, given, mode, options)
         if single_file:
-            def upload() -> Any:
-                upload_file(path, mode[0], given["encoding"], storage_options,
-                            lambda made: write_csv_file(rows, made, given, "w", options or {}))
-                return path
-            return [upload() if compute else delayed(upload)()]
+            def copy() -> Any:
+                return write_open_file(path, given["encoding"],
+                                       lambda made: write_csv_file(rows, made, given, "w", options or {}))
+            return [copy() if compute else delayed(copy)()]
         paths = paths_of(filename, rows.npartitions, name_function, "to_csv", "a" in mode)
 
         def given_from(first: int) -> dict[str, Any]:
             return {**given, "header": False} if first and first_only else given
 
-        if not all(map(is_local, paths)):
-            remote = {"mode": mode.replace("t", ""), "storage_options": storage_options}
-            return write_remote(rows, "to_csv", paths, [{**given_from(i), **remote} for i in range(len(paths))], options)
         given["compression"] = compression_of(paths, compression)
         mode = mode_of("to_csv", mode, given["compression"], paths)
         has_mark = not (mode == "a" and any(map(has_bytes, paths)))
         return write_files(rows, filename, paths,
                            lambda i: csv_format(rows, given_from(i), mode, first_only, (has_mark, has_mark), False), options)
 
+    @with_storage
     def to_json(self, url_path: Any = None, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
                 compute: bool = True, encoding: str = "utf-8", errors: str = "strict", compression: str | None = "infer",
                 compute_kwargs: dict[str, Any] | None = None, name_function: Callable[[int], str] | None = None,
@@ -222,7 +229,7 @@ class Writing(Collection):
         lines : bool, optional
             Whether each row is a line. Default: if `orient` is "records".
         storage_options : dict, optional
-            For paths that are addresses.
+            For URLs: credentials, the endpoint and other options of the file system.
         compute : bool
             False: a list of delayed objects that write the files.
         encoding : "utf-8"
@@ -249,15 +256,13 @@ class Writing(Collection):
         mode, options = kwargs.pop("mode", "w"), (compute_kwargs or {}) if compute else None
         given = {"orient": orient, "lines": orient == "records" if lines is None else lines, "compression": compression, **kwargs}
         paths = paths_of(url_path, rows.npartitions, name_function, "to_json", "a" in mode)
-        if not all(map(is_local, paths)):
-            remote = {**given, "mode": mode, "storage_options": storage_options}
-            return write_remote(rows, "to_json", paths, [remote] * len(paths), options)
         given["compression"] = compression_of(paths, compression)
         mode = mode_of("to_json", mode, given["compression"], paths)
         if mode == "a" and not given["lines"]:
             raise ValueError("mode='a' (append) is only supported when lines is True and orient is 'records'")
         return write_files(rows, url_path, paths, lambda _: json_format(rows, given, mode), options)
 
+    @with_storage
     def to_feather(self, path: Any, compression: str | None = "lz4", chunksize: int | None = None, *, stream: bool = False,
                    **options: Any) -> None:
         """Writes all partitions into one Feather file, which is an Arrow file. A failure leaves the old file as it was.
@@ -274,7 +279,7 @@ class Writing(Collection):
         stream : bool
             Whether it is written as Arrow's stream, for readers that begin before the end is there.
         **options
-            `scheduler`, `get` and `num_workers` as in :func:`cdask.compute`.
+            `scheduler`, `get` and `num_workers` as in :func:`cdask.compute`, and `storage_options` for a URL.
 
         Returns
         -------
@@ -286,10 +291,10 @@ class Writing(Collection):
         encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows) else None
         if encoder is not None:
             rows, filled.compression = rows.repartition(npartitions=1), b"none"
-        if is_local(path := local_path(path)):
+        if is_path(path := local_path(path)):
             write_file(rows, path, (filled, encoder), options)
         else:
-            upload_file(path, "w", "", None, lambda made: write_file(rows, made, (filled, encoder), options))
+            write_open_file(path, "utf-8", lambda made: write_file(rows, made, (filled, encoder), options))
 
     def to_hdf(self, path_or_buf: Any, key: str, mode: str = "a", append: bool = False, scheduler: Any = None,
                name_function: Callable[[int], str] | None = None, compute: bool = True, lock: Any = None,

@@ -1,0 +1,286 @@
+"""Reads SQL tables and queries by SQLAlchemy, a range of an index column for each partition."""
+from __future__ import annotations
+
+import contextlib
+import datetime
+import decimal
+import math
+import operator
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ._by_files import from_parts
+from ._csv import nbytes
+from ._database import Database, sqlalchemy
+from ._filters import groups_of
+from ._meta import as_meta
+
+COMPARISONS = {"=": operator.eq, "==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt,
+               ">=": operator.ge}
+# A value for a column that has none in the first rows, by the type that the database declares.
+EXAMPLES = {int: 1, float: 1.5, decimal.Decimal: 1.5, bool: True, str: "a", bytes: b"a", datetime.date: datetime.date(2000, 1, 1),
+            datetime.datetime: datetime.datetime(2000, 1, 1), datetime.time: datetime.time(),
+            datetime.timedelta: datetime.timedelta()}
+
+
+def plain(value: Any) -> Any:
+    """As drivers take it for a parameter."""
+    if isinstance(value, (pd.Timestamp, np.datetime64)):
+        return pd.Timestamp(value).to_pydatetime()
+    return value.item() if isinstance(value, np.generic) else value
+
+
+def column_of(columns: Any, name: str) -> Any:
+    if name not in columns:
+        raise KeyError(f"no column {name!r}; there are: {', '.join(columns.keys())}")
+    return columns[name]
+
+
+def condition_of(column: Any, how: str, value: Any) -> Any:
+    """As in pandas, a missing value is unequal to any other."""
+    if how in ("in", "not in"):
+        found = column.in_([plain(one) for one in value if not pd.isna(one)])
+        if any(map(pd.isna, value)):
+            return found | column.is_(None) if how == "in" else ~found & column.is_not(None)
+        return found if how == "in" else ~found | column.is_(None)
+    if how in ("is", "is not") or pd.isna(value) and how in ("=", "==", "!="):
+        return column.is_not(None) if how in ("is not", "!=") else column.is_(None)
+    found = COMPARISONS[how](column, plain(value))
+    return found | column.is_(None) if how == "!=" else found
+
+
+def filtered(query: Any, columns: Any, filters: Any) -> Any:
+    if not filters:
+        return query
+    sa = sqlalchemy()
+    return query.where(sa.or_(*(sa.and_(*(condition_of(column_of(columns, name), how, value) for name, how, value in group))
+                                for group in groups_of(filters))))
+
+
+def without_masks(column: pd.Series) -> pd.Series:
+    """pandas' usual types. Integers and bools keep <NA> where they need it: as floats, large integers would lose digits."""
+    if isinstance(column.dtype, pd.StringDtype):
+        return column.astype("str")
+    is_masked = isinstance(column.array, (pd.arrays.IntegerArray, pd.arrays.FloatingArray, pd.arrays.BooleanArray))
+    return column.astype(column.dtype.numpy_dtype) if is_masked and (column.dtype.kind == "f" or column.notna().all()) else column
+
+
+def declared_type(column: Any) -> Any:
+    with contextlib.suppress(NotImplementedError):
+        return column.type.python_type
+    return None
+
+
+class Reader:
+    """Reads the rows of a subquery, or those between two bounds of its index."""
+
+    def __init__(self, database: Database, rows: Any, index: str, options: dict[str, Any]) -> None:
+        self.database, self.rows, self.index, self.options = database, rows, index, options
+        self.meta: Any = None
+
+    def is_given(self, name: str) -> bool:
+        """Whether pandas' options decide the type of a column."""
+        given = self.options.get("dtype") or {}
+        return "dtype_backend" in self.options or not isinstance(given, Mapping) or name in given
+
+    def frame_of(self, query: Any) -> pd.DataFrame:
+        with self.database.transaction() as connection:
+            rows = pd.read_sql_query(query, connection, **{"dtype_backend": "numpy_nullable", **self.options})
+        return pd.DataFrame({str(name): column if self.is_given(name) else without_masks(column) for name,
+                             column in rows.items()})
+
+    def some_values(self, name: str, first: pd.Series) -> pd.Series:
+        """Values of a column for its type: those of the first rows, or else a made-up one, or else any."""
+        column, values = self.rows.c[name], first.dropna()
+        kind = declared_type(column)
+        if values.empty and kind in EXAMPLES or kind in (float, decimal.Decimal) and values.dtype.kind in "iu":  # in SQLite
+            values = pd.Series([EXAMPLES[kind]])
+            return values.dt.tz_localize("UTC") if kind is datetime.datetime and column.type.timezone else values
+        if values.empty:
+            values = self.frame_of(sqlalchemy().select(self.rows).where(column.is_not(None)).limit(1))[name]
+        return values if len(values) else pd.Series(["a"])
+
+    def example(self, nrows: int) -> tuple[pd.DataFrame, float]:
+        """A row with the types of all, and the bytes of a row."""
+        rows = self.frame_of(sqlalchemy().select(self.rows).limit(nrows))
+        columns = {name: column.iloc[:1] if self.is_given(name) and len(column) else without_masks(self.some_values(name, column))
+                   for name, column in rows.items()}
+        example = pd.DataFrame({name: column.iloc[:1].reset_index(drop=True) for name, column in columns.items()})
+        return example.set_index(self.index), rows.memory_usage(deep=True).sum() / max(len(rows), 1)
+
+    def __call__(self, part: tuple[Any, Any, bool, bool]) -> pd.DataFrame:
+        lower, upper, is_last, has_nulls = part
+        index = self.rows.c[self.index]
+        query = sqlalchemy().select(self.rows).order_by(index)
+        if lower is not None:
+            wanted = (index >= plain(lower)) & (index <= plain(upper) if is_last else index < plain(upper))
+            query = query.where(wanted | index.is_(None) if is_last and has_nulls else wanted)
+        rows = self.frame_of(query)
+        if rows.empty:
+            return self.meta.iloc[:0]
+        labels = rows.pop(self.index)
+        if labels.isna().all():
+            labels = pd.Series(self.meta.index[:1]).convert_dtypes().reindex([-1] * len(labels))
+        floats = {name: of for name, of in self.meta.dtypes.items() if of.kind == "f" and name in rows}
+        return rows.astype(floats).set_axis(pd.Index(labels.array, name=self.index))
+
+
+def even_divisions(least: Any, greatest: Any, npartitions: int) -> list[Any]:
+    """Both ends stay exactly as the database has them.   Errors: TypeError."""
+    if isinstance(least, bool) or not isinstance(least, (int, float, decimal.Decimal, datetime.date)):
+        raise TypeError(f"the index column has values of type {type(least).__name__}, which cannot be divided evenly: pass "
+                        "divisions=, or choose a column of numbers or timestamps")
+    divide = operator.floordiv if isinstance(least, (int, datetime.date)) else operator.truediv
+    inner = {least + divide((greatest - least) * i, npartitions) for i in range(1, npartitions)}
+    return [least, *sorted(one for one in inner if least < one < greatest), greatest]
+
+
+def read_rows(database: Database, query: Any, index: str, divisions: Any, npartitions: int | None, limits: Any,
+              bytes_per_chunk: int | str, head_rows: int, meta: Any, options: dict[str, Any]) -> Any:
+    sa = sqlalchemy()
+    if divisions is not None and npartitions:
+        raise TypeError("Must supply either 'divisions' or 'npartitions', not both")
+    if not head_rows and (meta is None or divisions is None and not npartitions):
+        raise ValueError("Must provide 'meta', and 'divisions' or 'npartitions', if 'head_rows' is 0")
+    reader = Reader(database, query.subquery(), index, options)
+    column = column_of(reader.rows.c, index)
+    example, row_nbytes = reader.example(head_rows) if head_rows else (None, 0)
+    reader.meta = example if meta is None else as_meta(meta)
+    with database.transaction() as connection:
+        nrows, nvalues, *bounds = connection.execute(sa.select(sa.func.count(), sa.func.count(column), sa.func.min(column),
+                                                               sa.func.max(column))).one()
+    npartitions = npartitions or max(math.ceil(nrows * row_nbytes / nbytes(bytes_per_chunk)), 1)
+    if divisions is None and limits is None and (not nvalues or npartitions == 1 and isinstance(bounds[0], str)):
+        return from_parts(reader, [(None, None, True, True)], reader.meta)
+    least, greatest = map(plain, limits or bounds)
+    divisions = even_divisions(least, greatest, npartitions) if divisions is None else list(divisions)
+    if len(divisions) < 2 or not isinstance(divisions[0], str) and divisions != sorted(divisions):
+        raise ValueError("divisions: expected two or more values in ascending order")
+    parts = [(lower, upper, i == len(divisions) - 2, nvalues < nrows) for i,
+             (lower, upper) in enumerate(zip(divisions, divisions[1:]))]
+    are_known = nvalues == nrows and reader.meta.index.dtype.kind in "iufM"  # a database sorts strings in its own way
+    return from_parts(reader, parts, reader.meta, divisions if are_known else None)
+
+
+def read_sql_query(sql: Any, con: str, index_col: Any, divisions: Sequence[Any] | None = None, npartitions: int | None = None,
+                   limits: tuple[Any, Any] | None = None, bytes_per_chunk: int | str = "256 MiB", head_rows: int = 5,
+                   meta: Any = None, engine_kwargs: Mapping[str, Any] | None = None, *, filters: Any = None,
+                   **kwargs: Any) -> Any:
+    """Reads the result of a query into a lazy dataframe. Each partition runs the query for a range of the index.
+
+    Follows :func:`dask.dataframe.read_sql_query`. Rows whose index is null are in the last partition.
+
+    Parameters
+    ----------
+    sql : SQLAlchemy selectable
+        Such as ``select(table)``, or ``text("SELECT ...").columns(column("id"), ...)``.
+    con : str
+        The URL of the database, as SQLAlchemy takes it.
+    index_col : str or SQLAlchemy column
+        The column that becomes the index. The database should have an index on it.
+    divisions : list, optional
+        The least index value of each partition, and the greatest of the last. Rows outside of them are not read.
+    npartitions : int, optional
+        Divides the range of a numeric or timestamp index evenly. Default: by `bytes_per_chunk`.
+    limits : tuple, optional
+        The range to read and divide. Default: from the least to the greatest value.
+    bytes_per_chunk : int or str
+        About the size of a partition.
+    head_rows : int
+        Rows that are read now, for the types and the size of a row.
+    meta : DataFrame, optional
+        An example of a partition.
+    engine_kwargs : dict, optional
+        Parameters of :func:`sqlalchemy.create_engine`.
+    filters : list, optional
+        As of :func:`read_parquet`. They become a WHERE clause with bound parameters.
+    **kwargs
+        As of :func:`pandas.read_sql_query`.
+
+    Returns
+    -------
+    DataFrame
+    """
+    database = Database("read_sql_query", con, engine_kwargs)
+    if not hasattr(sql, "subquery"):
+        raise ValueError("read_sql_query: expected a selectable of SQLAlchemy, such as select(table) or "
+                         "text('SELECT ...').columns(column('id'), ...); read_sql_table() takes the name of a table")
+    name = name_of_index(index_col)
+    if name not in sql.selected_columns and hasattr(sql, "add_columns"):
+        sql = sql.add_columns(sqlalchemy().column(name) if isinstance(index_col, str) else index_col)
+    if filters:
+        inner = sql.subquery()
+        sql = filtered(sqlalchemy().select(inner), inner.c, filters)
+    return read_rows(database, sql, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs)
+
+
+def name_of_index(index_col: Any) -> str:
+    name = index_col if isinstance(index_col, str) else getattr(index_col, "name", None)
+    if not isinstance(name, str):
+        raise ValueError("index_col: expected the name of a column, or a column of SQLAlchemy with a label")
+    return str(name)
+
+
+def read_sql_table(table_name: str, con: str, index_col: Any, divisions: Sequence[Any] | None = None,
+                   npartitions: int | None = None, limits: tuple[Any, Any] | None = None, columns: Sequence[Any] | None = None,
+                   bytes_per_chunk: int | str = "256 MiB", head_rows: int = 5, schema: str | None = None, meta: Any = None,
+                   engine_kwargs: Mapping[str, Any] | None = None, *, filters: Any = None, **kwargs: Any) -> Any:
+    """Reads a table of a database into a lazy dataframe. Each partition selects a range of the index.
+
+    Follows :func:`dask.dataframe.read_sql_table`. Rows whose index is null are in the last partition.
+
+    Parameters
+    ----------
+    table_name : str
+    con, index_col, divisions, npartitions, limits
+        As of :func:`read_sql_query`.
+    columns : list of str or of SQLAlchemy columns, optional
+        The columns to select. Default: all.
+    bytes_per_chunk, head_rows
+        As of :func:`read_sql_query`.
+    schema : str, optional
+        The schema that has the table.
+    meta, engine_kwargs, filters
+        As of :func:`read_sql_query`.
+    **kwargs
+        As of :func:`pandas.read_sql_query`.
+
+    Returns
+    -------
+    DataFrame
+    """
+    sa, database, name = sqlalchemy(), Database("read_sql_table", con, engine_kwargs), name_of_index(index_col)
+    if not isinstance(table_name, str):
+        raise TypeError(f"read_sql_table: expected the name of a table, not a {type(table_name).__name__}")
+    with database.transaction() as connection:
+        table = sa.Table(table_name, sa.MetaData(), autoload_with=connection, schema=schema, resolve_fks=False)
+    chosen = [column_of(table.c, one) if isinstance(one, str) else one for one in (table.c if columns is None else columns)]
+    chosen = [one for one in chosen if one.name != name] + [column_of(table.c, name) if isinstance(index_col, str) else index_col]
+    # A column of another Table object would add that to the FROM clause.
+    chosen = [table.c.get(one.name, one) if isinstance(one, sa.Column) else one for one in chosen]
+    query = filtered(sa.select(*chosen).select_from(table), table.c, filters)
+    return read_rows(database, query, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs)
+
+
+def read_sql(sql: Any, con: str, index_col: Any, **kwargs: Any) -> Any:
+    """Reads a table by its name, or a query.
+
+    Follows :func:`dask.dataframe.read_sql`.
+
+    Parameters
+    ----------
+    sql : str or SQLAlchemy selectable
+    con : str
+        The URL of the database.
+    index_col : str or SQLAlchemy column
+    **kwargs
+        As of :func:`read_sql_table` or :func:`read_sql_query`.
+
+    Returns
+    -------
+    DataFrame
+    """
+    return (read_sql_table if isinstance(sql, str) else read_sql_query)(sql, con, index_col, **kwargs)
