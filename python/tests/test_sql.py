@@ -1,0 +1,116 @@
+"""Tables of SQLite and PostgreSQL are read and written with all their rows, once."""
+import datetime
+import itertools
+
+import numpy as np
+import pandas as pd
+import pytest
+import servers
+
+import cdask.dataframe as dd
+from cdask.dataframe import _sql_writing
+
+sa = pytest.importorskip("sqlalchemy")
+same = pd.testing.assert_frame_equal
+ODD = 'a "b"; drop --'
+ROWS = pd.DataFrame({"x": np.arange(50) / 4, ODD: [f"it's {i % 3}" for i in range(50)], "flag": np.arange(50) % 2 == 0,
+                     "at": pd.date_range("2024-01-01", periods=50, freq="7h", unit="us")}, pd.Index(np.arange(50) * 3, name="id"))
+NAMES = (f"Table {i}" for i in itertools.count())
+
+
+@pytest.fixture(scope="module", params=["sqlite", "postgresql"])
+def url(request, tmp_path_factory):
+    if request.param == "sqlite":
+        yield f"sqlite:///{tmp_path_factory.mktemp('sql')}/a.db"
+        return
+    pytest.importorskip("psycopg")
+    if not servers.program("postgres"):
+        pytest.skip("needs PostgreSQL")
+    with servers.postgres_server() as made:
+        yield made
+
+
+@pytest.fixture
+def engine(url):
+    made = sa.create_engine(url)
+    yield made
+    made.dispose()
+
+
+def written(url, rows=ROWS, **options):
+    dd.from_pandas(rows, npartitions=4).to_sql(name := next(NAMES), url, **options)
+    return name
+
+
+@pytest.mark.parametrize("options", [{}, {"npartitions": 7}, {"divisions": [0, 1, 2, 100, 147]}, {"bytes_per_chunk": 1000}])
+def test_round_trip(url, engine, options):
+    name = written(url, parallel=bool(options))
+    same(pd.read_sql_table(name, engine, index_col="id").sort_index(), ROWS)
+    df = dd.read_sql(name, url, "id", **options)
+    assert df.divisions[0] == 0 and df.divisions[-1] == 147 and (df.npartitions > 1) == bool(options)
+    same(df.compute(scheduler="processes" if "npartitions" in options else "threads"), ROWS)
+    same(df.loc[30:60].compute(), ROWS.loc[30:60])
+
+
+def test_other_indexes(url):
+    name = written(url)
+    for index in ("at", "x"):
+        same(dd.read_sql_table(name, url, index, npartitions=7).compute(), ROWS.reset_index().set_index(index))
+    assert len(dd.read_sql_table(name, url, "id", limits=(3, 9), npartitions=50)) == 3
+    assert len(dd.read_sql_table(name, url, ODD, divisions=["a", "it's 1", "z"])) == len(ROWS)
+    with pytest.raises(TypeError, match="pass divisions"):
+        dd.read_sql_table(name, url, ODD, npartitions=2)
+    with pytest.raises(KeyError, match="no column .*nothing"):
+        dd.read_sql_table(name, url, "nothing")
+
+
+def test_nulls_and_empty_tables(url):
+    rows = pd.DataFrame({"id": pd.array([*range(8), None, None], "Int64"),
+                         "late": pd.array([None] * 7 + [2**60 + 1] * 3, "Int64"),
+                         "day": [datetime.date(2024, 1, 1 + i) for i in range(10)]})
+    df = dd.read_sql_table(written(url, rows, index=False), url, "id", npartitions=3)
+    assert not df.known_divisions and len(df) == 10 and df.late.max().compute() == 2**60 + 1
+    assert sorted(df.day.compute()) == rows.day.tolist()
+    assert dd.read_sql_table(written(url, ROWS[:0]), url, "id").compute().dtypes.to_dict() == ROWS.dtypes.to_dict()
+
+
+def test_columns_and_filters_are_in_the_query(url):
+    name, statements = written(url), []
+
+    def record(connection, cursor, statement, *_):
+        statements.append(statement)
+
+    df = dd.read_sql_table(name, url, "id", npartitions=2, columns=["x"], filters=[(ODD, "in", ["it's 1"]), ("x", ">", 2)])
+    sa.event.listen(sa.Engine, "before_cursor_execute", record)
+    try:
+        same(df.compute(), ROWS[(ROWS[ODD] == "it's 1") & (ROWS.x > 2)][["x"]])
+    finally:
+        sa.event.remove(sa.Engine, "before_cursor_execute", record)
+    selects = [one for one in statements if name in one]
+    assert len(selects) == 2 and not any("it's" in one or "flag" in one for one in selects)
+
+
+def test_queries(url, engine):
+    table = sa.Table(written(url), sa.MetaData(), autoload_with=engine)
+    same(dd.read_sql(sa.select(table.c.x).where(table.c.flag), url, table.c.id, npartitions=3).compute(), ROWS[ROWS.flag][["x"]])
+    text = sa.text(f'SELECT id, x FROM "{table.name}" ORDER BY id LIMIT 5').columns(sa.column("id"), sa.column("x"))
+    same(dd.read_sql_query(text, url, "id", npartitions=2).compute(), ROWS[["x"]][:5])
+    with pytest.raises(ValueError, match="selectable"):
+        dd.read_sql_query("SELECT 1", url, "id")
+
+
+def test_tasks_that_run_twice_double_no_rows(url, engine, monkeypatch):
+    name = written(url)
+    with pytest.raises(ValueError, match="already exists"):
+        dd.from_pandas(ROWS, npartitions=2).to_sql(name, url)
+    write = _sql_writing.TableWriter.write_partition
+
+    def twice(self, part, *arguments):
+        write(self, part, *arguments)
+        self.create_table(part, "replace")
+        return write(self, part, *arguments)
+
+    monkeypatch.setattr(_sql_writing.TableWriter, "write_partition", twice)
+    dd.to_sql(dd.from_pandas(ROWS, npartitions=3), name, url, if_exists="append", compute=False).compute()
+    assert len(pd.read_sql_table(name, engine)) == 2 * len(ROWS)
+    assert not any(one.startswith("cdask_") for one in sa.inspect(engine).get_table_names())
