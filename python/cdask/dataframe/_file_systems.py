@@ -4,7 +4,7 @@ from __future__ import annotations
 import functools
 import inspect
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any, TypeVar, cast
 
 from ._storage import Storage, is_url
@@ -114,6 +114,8 @@ def with_storage(function: Function) -> Function:
         options = exchange("storage_options", None)
         system = exchange("filesystem", None) if "filesystem" in names else None
         path, storage = {**kwargs, **positional}.get(path_name), None
+        if isinstance(path, Iterable) and not isinstance(path, (str, bytes, list, tuple)) and not hasattr(path, "read"):
+            exchange(path_name, path := list(path))
         given: list[Any] = list(path) if isinstance(path, (list, tuple)) else [path]
         is_named = all(isinstance(one, (str, os.PathLike)) for one in given)
         if is_named and (system not in BY_NAME or any("://" in os.fsdecode(one) for one in given)):

@@ -60,12 +60,14 @@ def filtered(query: Any, columns: Any, filters: Any) -> Any:
                                 for group in groups_of(filters))))
 
 
-def without_masks(column: pd.Series) -> pd.Series:
-    """pandas' usual types. Integers and bools keep <NA> where they need it: as floats, large integers would lose digits."""
-    if isinstance(column.dtype, pd.StringDtype):
-        return column.astype("str")
-    is_masked = isinstance(column.array, (pd.arrays.IntegerArray, pd.arrays.FloatingArray, pd.arrays.BooleanArray))
-    return column.astype(column.dtype.numpy_dtype) if is_masked and (column.dtype.kind == "f" or column.notna().all()) else column
+def series_of(values: Sequence[Any]) -> pd.Series:
+    """With the type that pandas' read_sql() gives, but integers and bools keep <NA>: as floats, large ones would lose digits."""
+    kind, first = pd.api.types.infer_dtype(values, skipna=True), next((one for one in values if one is not None), None)
+    if kind in ("integer", "boolean") and None in values:
+        return pd.Series(pd.array(list(values)))
+    if kind == "datetime" and first is not None and first.tzinfo is not None:
+        return pd.Series(pd.to_datetime(list(values), utc=True))
+    return pd.Series(values, dtype="float64" if kind == "decimal" else None)
 
 
 def declared_type(column: Any) -> Any:
@@ -81,33 +83,31 @@ class Reader:
         self.database, self.rows, self.index, self.options = database, rows, index, options
         self.meta: Any = None
 
-    def is_given(self, name: str) -> bool:
-        """Whether pandas' options decide the type of a column."""
-        given = self.options.get("dtype") or {}
-        return "dtype_backend" in self.options or not isinstance(given, Mapping) or name in given
-
     def frame_of(self, query: Any) -> pd.DataFrame:
         with self.database.transaction() as connection:
-            rows = pd.read_sql_query(query, connection, **{"dtype_backend": "numpy_nullable", **self.options})
-        return pd.DataFrame({str(name): column if self.is_given(name) else without_masks(column) for name,
-                             column in rows.items()})
+            if self.options:
+                return pd.read_sql_query(query, connection, **self.options).rename(columns=str)
+            result = connection.execute(query)
+            names, records = list(map(str, result.keys())), result.fetchall()
+        return pd.DataFrame(dict(zip(names, map(series_of, zip(*records)))), columns=names)
 
     def some_values(self, name: str, first: pd.Series) -> pd.Series:
         """Values of a column for its type: those of the first rows, or else a made-up one, or else any."""
         column, values = self.rows.c[name], first.dropna()
         kind = declared_type(column)
+        if self.options and (len(values) or first.dtype != object):
+            return values if len(values) else first.reindex([0])
         if values.empty and kind in EXAMPLES or kind in (float, decimal.Decimal) and values.dtype.kind in "iu":  # in SQLite
             values = pd.Series([EXAMPLES[kind]])
             return values.dt.tz_localize("UTC") if kind is datetime.datetime and column.type.timezone else values
         if values.empty:
             values = self.frame_of(sqlalchemy().select(self.rows).where(column.is_not(None)).limit(1))[name]
-        return values if len(values) else pd.Series(["a"])
+        return pd.Series(values.tolist() or ["a"]) if values.dtype.kind in "iub" or values.empty else values
 
     def example(self, nrows: int) -> tuple[pd.DataFrame, float]:
         """A row with the types of all, and the bytes of a row."""
         rows = self.frame_of(sqlalchemy().select(self.rows).limit(nrows))
-        columns = {name: column.iloc[:1] if self.is_given(name) and len(column) else without_masks(self.some_values(name, column))
-                   for name, column in rows.items()}
+        columns = {name: self.some_values(name, column) for name, column in rows.items()}
         example = pd.DataFrame({name: column.iloc[:1].reset_index(drop=True) for name, column in columns.items()})
         return example.set_index(self.index), rows.memory_usage(deep=True).sum() / max(len(rows), 1)
 
@@ -198,7 +198,7 @@ def read_sql_query(sql: Any, con: str, index_col: Any, divisions: Sequence[Any] 
     filters : list, optional
         As of :func:`read_parquet`. They become a WHERE clause with bound parameters.
     **kwargs
-        As of :func:`pandas.read_sql_query`.
+        As of :func:`pandas.read_sql_query`, which then decides the types.
 
     Returns
     -------
@@ -246,7 +246,7 @@ def read_sql_table(table_name: str, con: str, index_col: Any, divisions: Sequenc
     meta, engine_kwargs, filters
         As of :func:`read_sql_query`.
     **kwargs
-        As of :func:`pandas.read_sql_query`.
+        As of :func:`pandas.read_sql_query`, which then decides the types.
 
     Returns
     -------
