@@ -9,10 +9,12 @@ build="gcc libc6-dev make cmake ninja-build pkg-config libjemalloc-dev graphviz
        $(sed -n 's/^[^#]* //p' cmake/libraries.txt)"
 # iproute2: networks for the tests of several hosts. libunistring: GnuTLS names it when one
 # links statically, as the install test does. libcairo2 draws PNG pictures. g++: other people's
-# libraries. locales: other people's numbers. abigail-tools: abidiff.
+# libraries. locales: other people's numbers. abigail-tools: abidiff. nginx-light, postgresql:
+# servers that tests start on loopback.
 fuzz="clang libclang-rt-dev"
 check="$fuzz ccache mold libcmocka-dev clang-format clang-tidy python3 python3-venv
-       libunistring-dev libcairo2 iproute2 openssl g++ locales abigail-tools"
+       libunistring-dev libcairo2 iproute2 openssl g++ locales abigail-tools
+       nginx-light postgresql"
 bench="libtbb-dev"
 # A browser for the live page. Elsewhere it has other names, and the tests that want it are skipped.
 if grep -qsx 'ID=debian' /etc/os-release; then check="$check chromium-driver"; fi
@@ -110,12 +112,29 @@ install_python() {
     fi
 }
 
+# install_without_dependencies FILE: into build/venv, whose other versions stay as they are.
+install_without_dependencies() {
+    local stamp=build/venv/$(sha256sum "$1" | cut -c1-16).installed
+    [ -e "$stamp" ] || { install_into build/venv --no-deps -r "$1" && touch "$stamp"; } ||
+        echo "bootstrap: packages of $1 could not be installed (build/pip.log): tests with S3 are skipped"
+}
+
+# An S3 server that checks signatures. Debian has none.
+install_s3_server() {
+    [ ! -e build/servers/bin/weed ] && ! command -v weed >/dev/null || return 0
+    echo "bootstrap: installing seaweedfs into build/servers"
+    micromamba create -y -q -p "$PWD/build/servers" --override-channels -c conda-forge seaweedfs=4.18 >>build/pip.log 2>&1 ||
+        echo "bootstrap: SeaweedFS needs micromamba, or its program weed on PATH: tests with S3 are skipped"
+}
+
 install_packages
 [ "${2:-}" != --no-python ] || exit 0
 case $step in
 check|bench)
     mkdir -p build
     install_python tests/requirements.txt build/venv "tests and benchmarks beside other libraries are skipped"
+    install_without_dependencies tests/requirements-s3.txt
+    install_s3_server
     ;;&
 check)
     install_python tests/requirements-2022.txt build/venv-2022 "tests with Dask 2022.12 are skipped"

@@ -12,7 +12,7 @@ FRAMES = {  # names of pandas' and Dask's dataframes and columns, by what to do 
     "np.asarray() gives the values": "array to_records",
     "len(df) == 0 computes it, which may be expensive": "empty",
     "compute() both and combine those": "append compare corrwith update",
-    "compute().to_...() writes the result": "to_orc to_sql",
+    "compute().to_...() writes the result": "to_orc",
     "explain() shows how it is computed": "analyze expr optimize pprint simplify tree_repr",
     PANDAS: """columns dask dependencies deterministic_token
         dtypes finalize_compute find_operations from_dict fuse lower_completely lower_once
@@ -35,10 +35,7 @@ MODULE = {  # of the package, for which Dask's name is dask
         context core hashing highlevelgraph istask layers system typing widgets""",
 }
 DATAFRAMES = {  # the module dask.dataframe
-    "from_pandas() takes what pandas' function of that name reads": "read_sql read_sql_query read_sql_table",
     "from_pandas() takes a dataframe, and map_partitions() makes others of it": "from_graph",
-    "compute() the dataframes and use pandas' function":
-        "to_sql",
     "it is a method of dataframes": "groupby rolling shuffle",
     PANDAS: """accessor annotations backends categorical core dask dask_expr dispatch
         get_collection_type hyperloglog io methods multi partitionquantiles""",

@@ -27,6 +27,8 @@ from ._parquet_writing import to_parquet
 from ._pivot import crosstab, pivot, pivot_table
 from ._reshaping import cut, get_dummies, melt, qcut
 from ._scalars import Row, Scalar
+from ._sql import read_sql, read_sql_query, read_sql_table
+from ._sql_writing import to_sql
 from ._writing import to_csv, to_hdf, to_json
 from . import _earlier_calls, demo, extensions
 from .utils import assert_eq
@@ -41,4 +43,4 @@ __all__ = ["Aggregation", "DataFrame", "GroupBy", "Index", "Row", "Scalar", "Ser
            "merge", "merge_asof", "notna", "notnull", "pivot", "pivot_table", "qcut", "read_csv", "read_feather",
            "read_fwf", "read_hdf", "read_json", "read_orc", "read_parquet", "read_table", "repartition", "to_bag",
            "to_csv", "to_datetime", "to_hdf", "to_json", "to_numeric", "to_orc", "to_parquet", "to_records",
-           "to_timedelta"]
+           "to_timedelta", "read_sql", "read_sql_query", "read_sql_table", "to_sql"]

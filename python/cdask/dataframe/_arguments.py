@@ -123,7 +123,8 @@ def of_all_rows(value):
     if value is not None and value is not pd.NA and value is not pd.NaT:
         return operand(value)
     nothing = operand(float("nan"))
-    return _lifetime.Lazy(_abi.dk_astype(nothing._frame, _abi.dk_type_named(b"datetime64[ns]") if value is pd.NaT else _abi.DK_TEXT))
+    return _lifetime.Lazy(_abi.dk_astype(nothing._frame, _abi.dk_type_named(b"datetime64[ns]") if value is pd.NaT
+                                         else _abi.DK_TEXT))
 
 
 def name_list(words):
@@ -146,8 +147,6 @@ def number_list(numbers: Iterable[SupportsIndex]) -> _abi.dk_numbers:
 
 # What to do instead of giving a parameter a value that is refused.
 REMEDIES = {
-    "storage_options": "files are read and written on this machine: mount or copy them, or read them by "
-                       "from_map(pandas.read_parquet, addresses, storage_options=...) or the like",
     "engine": "the library reads and writes the files itself, so leave it out",
     "dtype_backend": "compute() first, then convert_dtypes(dtype_backend=...)",
     "arrow_to_pandas": "compute() gives the types of pandas, which astype() changes",

@@ -19,6 +19,7 @@ from ._csv_files import codec_name, compression_name, is_open_file, read_open_fi
 from ._csv_keys import Keys
 from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
+from ._file_systems import with_storage
 from ._frames import DataFrame
 from ._nullable import with_given_types
 
@@ -117,6 +118,7 @@ def labels_by_name(no_header: bool, names: Any) -> Callable[[str], Any]:
     return lambda name: known.get(name, name)
 
 
+@with_storage
 def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int = 256000,
              assume_missing: bool = False, include_path_column: bool | str = False, *, sep: Any = ",",
              delimiter: Any = None, header: Any = "infer", names: Any = None, index_col: Any = None,
@@ -233,6 +235,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         Functions that get each cell of a column as it is written, also an empty one. Their results for the first rows, which are
         read now, give the column's type.
     **others
+        `storage_options` for URLs: credentials, the endpoint and other options of the file system.
         The other options of pandas and Dask are taken if their value asks for what happens anyway, such as
         ``engine="c"``. Else the error says what to do instead.
 

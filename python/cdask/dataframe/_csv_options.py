@@ -17,7 +17,6 @@ OPTIONS = {
     "memory_map": Option((True, False), "leave it out"),
     "cache_dates": Option((True, False), "leave it out"),
     "float_precision": Option((None, "high", "round_trip"), "numbers are always read exactly; leave it out"),
-    "storage_options": Option((None, {}), "only files of this machine are read; leave it out"),
     "enforce": Option((False,), "a file that lacks a column of the first one is always an error; leave it out"),
     "skipfooter": Option((0,), "skiprows takes a list of the numbers of lines, from 0"),
     "nrows": Option((None,), "read_csv(...).head(n) reads only what the first n rows need"),

@@ -18,6 +18,7 @@ import pyarrow as pa
 from .. import _abi, _arrow, _carried, _labels, _logical, _tasks, _values
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
+from ._storage import open_file
 from ._stored_types import converted, guessed_map, stored_like, united
 
 UNITS = {"D": "D", "s": "s", "m": "ms", "u": "us", "n": "ns"}
@@ -226,6 +227,12 @@ def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
     return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
 
 
+def schema_of(path: bytes) -> pa.Schema:
+    from pyarrow import parquet
+    with open_file(os.fsdecode(path)) as file:
+        return parquet.read_schema(file)
+
+
 class ParquetEncoder(ArrowEncoder):
     """`options` are those of pyarrow's write_table()."""
 
@@ -252,11 +259,11 @@ class ParquetEncoder(ArrowEncoder):
         Errors: TypeError."""
         from pyarrow import parquet
         try:
-            schemas = [parquet.read_schema(os.fsdecode(one)) for one in examples]
+            schemas = list(map(schema_of, examples))
             common = united(schemas)
             if old is not None:
-                common = stored_like(common, parquet.read_schema(os.fsdecode(old)))
-            with parquet.ParquetFile(os.fsdecode(path)) as file:
+                common = stored_like(common, schema_of(old))
+            with open_file(os.fsdecode(path)) as opened, parquet.ParquetFile(opened) as file:
                 if file.schema_arrow.types == common.types:
                     return None
                 table = file.read()
