@@ -13,7 +13,7 @@ import cloudpickle
 import native_client
 import pandas as pd
 import pytest
-from cluster import CDASK, Process
+from cluster import CDASK, DASK, Process
 
 import cdask.dataframe as dd
 from cdask.distributed import Client, Queue, wait
@@ -213,6 +213,24 @@ def test_c_client_and_native_workers(cluster: RestartableCluster) -> None:
         cluster.restart()
         cluster.restart()
         assert client.gather([first, client.submit("test.add", first, 4)]) == [3, 7]
+
+
+def test_peers_of_dask(cluster: RestartableCluster) -> None:
+    """As with Dask's scheduler, its worker exits, and its client cancels its futures and reconnects."""
+    import distributed
+
+    dasks = Process(DASK, "worker", cluster.address, "--no-nanny", "--no-dashboard", "--host", "127.0.0.1", "--nthreads", 1,
+                    "--local-directory", cluster.folder)
+    cluster.workers.append(dasks)
+    cluster.add_worker("--no-nanny", "--name", "ours")
+    with distributed.Client(cluster.address, set_as_default=False, timeout=TIMEOUT) as client:
+        client.wait_for_workers(2)
+        old = client.submit(abs, -1, key="x", workers="ours")
+        assert old.result() == 1
+        cluster.restart()
+        dasks.popen.wait(TIMEOUT)
+        until(lambda: old.cancelled() and client.status == "running" and any(client.has_what().values()))
+        assert client.submit(abs, -2, key="x").result() == 2
 
 
 def test_no_restart(cluster: RestartableCluster) -> None:

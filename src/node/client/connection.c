@@ -320,11 +320,11 @@ static void try_later(dk_client *client, const dk_error *why)
 static void on_comm_closed(void *self, const dk_error *why)
 {
     dk_client *client = self;
-    bool is_crash = client->recovery.is_reconnecting && why && !comm_is_refused(client->comm);
+    bool is_crash = client->recovery.is_reconnecting && !comm_is_refused(client->comm);
     bool may_come = (is_crash || comm_is_unreachable(client->comm)) &&
                     uv_is_active((uv_handle_t *)&client->deadline);
     client->comm = NULL;
-    if (may_come)
+    if (why && may_come)
         try_later(client, why);
     else
         lose_by(client, why);
