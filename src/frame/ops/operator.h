@@ -74,6 +74,7 @@ struct regroup {
         struct top_k_parameters top_k;
         struct limit_parameters limit;
         struct distinct_parameters distinct;
+        struct quantile_parameters quantile;
         struct concat_parameters concat;
         struct group_key_parameters group_key;
     };

@@ -76,4 +76,9 @@ struct concat_parameters {
     bool has_index_column; /* the key of each input is its new index */
 };
 
+struct quantile_parameters {
+    double part; /* from 0 to 1 */
+    bool is_median;
+};
+
 #endif

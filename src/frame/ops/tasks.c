@@ -7,6 +7,7 @@
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
+#include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "graph/shards.h"
@@ -78,6 +79,9 @@ static const struct {
     {"frame.distinct_bucket", reduce_distinct_bucket},
     {"frame.row_offsets", sum_row_counts},
     {"frame.shard_evenly", shard_evenly},
+    {"frame.count_present", count_present},
+    {"frame.around_quantile", take_around_quantile},
+    {"frame.interpolate_quantile", interpolate_quantile},
 };
 
 dk_status rows_register(dk_context *dk, dk_error *err)

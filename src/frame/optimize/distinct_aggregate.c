@@ -39,9 +39,11 @@ static bool counts_many_values(struct dag *dag, const struct dag_node *node)
     if (node->aggregates.count != 1 || node->aggregates.items[0]->number != AGG_NUNIQUE)
         return false;
     struct distinct_columns columns = list_columns(node);
+    /* On a cluster, one worker would have to hold all values. */
+    bool takes_any_type = dag->target->is_cluster && columns.count == 1;
     for (int32_t i = 0; i < columns.count; i++) {
         const struct col *col = columns.items[i];
-        if (type_plain(col->type) != col->type || !key_can_be_hashed(col))
+        if ((!takes_any_type && type_plain(col->type) != col->type) || !key_can_be_hashed(col))
             return false;
     }
     return columns.count <= ROW_KEY_MAX &&

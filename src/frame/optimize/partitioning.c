@@ -11,6 +11,7 @@
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/shuffle/buckets.h"
 #include "frame/ops/sort/sort.h"
+#include "frame/ops/sort/sorted_quantile.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -108,6 +109,20 @@ static double nbytes_of_partials(struct dag *dag, const struct dag_node *node, i
            PAIR_NBYTES * nvalues;
 }
 
+/* `input` is sorted by its first column. */
+static const struct rowset *sort_rows(struct dag *dag, const struct dk_expression *input,
+                                      int32_t npartitions, const struct rowset *indexed)
+{
+    const struct regroup regroup = {
+        .operator= & sort_operator,
+        .inputs = &input,
+        .ninputs = 1,
+        .nkeys = 1,
+        .sort = {.ordering = {.nkeys = 1}},
+    };
+    return dag_operator(dag, &regroup, npartitions, indexed);
+}
+
 /* Sorts unordered `groups` by their key, and maps the aggregates of `node` to that. */
 static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag_node *node,
                                                const struct rowset *groups, int32_t npartitions)
@@ -117,14 +132,7 @@ static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag
     for (int32_t i = 0; i < node->aggregates.count; i++)
         dag_append(dag, &columns, rewrite_aggregate(dag, node->aggregates.items[i], groups));
     const struct dk_expression *input = dag_frame(dag, groups, columns.items, columns.count);
-    const struct regroup regroup = {
-        .operator= & sort_operator,
-        .inputs = &input,
-        .ninputs = 1,
-        .nkeys = 1,
-        .sort = {.ordering = {.nkeys = 1}},
-    };
-    const struct rowset *sorted = dag_operator(dag, &regroup, npartitions, node->rows);
+    const struct rowset *sorted = sort_rows(dag, input, npartitions, node->rows);
     for (int32_t i = 0; i < node->aggregates.count; i++)
         rewrite_output(dag, node->aggregates.items[i],
                        dag_output(dag, sorted, i, node->aggregates.items[i]));
@@ -165,6 +173,59 @@ static void plan_groups(struct dag *dag, struct dag_node *node, struct partition
         plan->npartitions = is_one ? 1 : count_tasks(dag, result_nbytes, ninputs);
     }
     edit_replace(dag, node, replace_groups, plan);
+}
+
+/* ---- a quantile of a whole column ---- */
+
+/* The row with the quantile `wanted` of `values`. */
+static const struct rowset *quantile_by_sorting(struct dag *dag, const struct col *wanted,
+                                                const struct rowset *rows, const struct col *values,
+                                                int32_t npartitions)
+{
+    const struct col *const key_and_values[] = {values, values};
+    const struct rowset *sorted =
+        sort_rows(dag, dag_frame(dag, rows, key_and_values, 2), npartitions, NULL);
+    const struct col *sorted_values = dag_output(dag, sorted, 0, values);
+    const struct dk_expression *input = dag_frame(dag, sorted, &sorted_values, 1);
+    bool is_median = wanted->number == AGG_MEDIAN;
+    const struct regroup regroup = {
+        .operator= & sorted_quantile_operator,
+        .inputs = &input,
+        .ninputs = 1,
+        .quantile = {is_median ? 0.5 : *(const double *)wanted->literal->view.data, is_median},
+    };
+    return dag_operator(dag, &regroup, 1, NULL);
+}
+
+static const struct rowset *replace_quantile(struct dag *dag, struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    const struct col *wanted = node->aggregates.items[0];
+    const struct rowset *input = rewrite_input_rows(dag, node, 0);
+    const struct col *values = rewrite_over(dag, wanted->a, input);
+    struct rowset reduced = *node->rows;
+    reduced.left = quantile_by_sorting(dag, wanted, input, values, plan->nbuckets);
+    if (!reduced.left)
+        return NULL;
+    struct col of_one_row = *wanted;
+    of_one_row.rows = dag_rows(dag, &reduced);
+    of_one_row.number = AGG_MAX;
+    of_one_row.literal = NULL;
+    of_one_row.a = dag_output(dag, reduced.left, 0, wanted);
+    rewrite_output(dag, wanted, dag_col(dag, &of_one_row));
+    return of_one_row.rows;
+}
+
+static void plan_reduction(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct col *only = node->aggregates.count == 1 ? node->aggregates.items[0] : NULL;
+    if (!only || (only->number != AGG_MEDIAN && only->number != AGG_QUANTILE) ||
+        type_is_foreign(only->a->type) || !key_can_be_hashed(only->a))
+        return;
+    int32_t ninputs = count_of_input(dag, node, 0);
+    plan->nbuckets = count_tasks(dag, PAIR_NBYTES * estimate_rows(dag, node->rows->left), ninputs);
+    if (ninputs > 1 && plan->nbuckets >= SHUFFLED_TASKS_MIN)
+        edit_replace(dag, node, replace_quantile, plan);
 }
 
 /* ---- distinct rows ---- */
@@ -303,6 +364,8 @@ static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows
         plan->npartitions = count_of_input(dag, node, 0);
     else if (rows->kind == ROWS_GROUP)
         plan_groups(dag, node, plan);
+    else if (rows->kind == ROWS_REDUCE)
+        plan_reduction(dag, node, plan);
     else if (rows->regroup)
         plan_operator(dag, node, plan);
     return plan;

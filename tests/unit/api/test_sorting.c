@@ -103,10 +103,24 @@ static void assert_refused(dk_context *dk, const char *function, const dk_value 
 static void test_tasks_check_their_arguments(void **state)
 {
     (void)state;
-    static const char *const functions[] = {
-        "frame.facts", "frame.bounds",  "frame.split",  "frame.hot",  "frame.tally",
-        "frame.cells", "frame.resplit", "frame.gather", "frame.sort", "frame.label",
-        "frame.count", "frame.number",  "frame.places", "frame.near"};
+    static const char *const functions[] = {"frame.facts",
+                                            "frame.bounds",
+                                            "frame.split",
+                                            "frame.hot",
+                                            "frame.tally",
+                                            "frame.cells",
+                                            "frame.resplit",
+                                            "frame.gather",
+                                            "frame.sort",
+                                            "frame.label",
+                                            "frame.count",
+                                            "frame.number",
+                                            "frame.places",
+                                            "frame.near",
+                                            "frame.shard_evenly",
+                                            "frame.count_present",
+                                            "frame.around_quantile",
+                                            "frame.interpolate_quantile"};
     struct days days;
     days_make(&days, 1);
     dk_context *dk = dk_open(NULL);
