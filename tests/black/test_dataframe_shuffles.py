@@ -1,0 +1,223 @@
+"""Dataframes that no worker can hold: a cluster gives the rows that threads give, in their order."""
+import contextlib
+import functools
+import os
+import pathlib
+import signal
+import urllib.request
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+from cluster import CDASK, SCHEDULERS, Cluster, Process
+
+import cdask.dataframe as dd
+from cdask.distributed import Client, get_task_stream
+
+NFILES, NROWS = 12, 10_000
+# Many threads make for small tasks.
+SMALL_WORKER = ("--memory-limit", "30MB", "--no-nanny")
+Tables = tuple[dd.DataFrame, dd.DataFrame]
+Query = Callable[[dd.DataFrame, dd.DataFrame], Any]
+
+
+def write_table(folder: pathlib.Path, name: str, seed: int) -> str:
+    """`k` has few rows a value; `hot` is 7 in nine rows of ten; `id` is unique."""
+    random = np.random.default_rng(seed)
+    total = NFILES * NROWS
+    k = random.integers(0, total, total)
+    ids = random.permutation(total)
+    table = pd.DataFrame({
+        "k": k, "id": ids, "hot": np.where(random.random(total) < 0.9, 7, k), "g": k % 100,
+        "text": pd.array([f"text {one:040}" if one % 50 else None for one in k], "string"),
+        name: random.integers(0, 1000, total), "x": np.where(k % 9, random.random(total), np.nan),
+        "time": pd.to_datetime(ids, unit="s"), **{f"{name}{i}": ids + i for i in range(3)}})
+    (folder / name).mkdir()
+    for i in range(NFILES):
+        table[i * NROWS:(i + 1) * NROWS].to_parquet(folder / name / f"{i:02}.parquet", index=False)
+    return str(folder / name)
+
+
+@pytest.fixture(scope="module")
+def tables(tmp_path_factory: pytest.TempPathFactory) -> Tables:
+    folder = tmp_path_factory.mktemp("tables")
+    return dd.read_parquet(write_table(folder, "a", 0)), dd.read_parquet(write_table(folder, "b", 1))
+
+
+def assert_same(got: Any, wanted: Any) -> None:
+    if isinstance(wanted, pd.DataFrame):
+        pd.testing.assert_frame_equal(got, wanted, check_exact=True)
+    elif isinstance(wanted, pd.Series):
+        pd.testing.assert_series_equal(got, wanted, check_exact=True)
+    else:
+        assert repr(got) == repr(wanted)
+
+
+def total(df: dd.DataFrame) -> Any:
+    """Observes all columns, but neither the order nor the labels of the rows."""
+    return df.count()
+
+
+def some(df: dd.DataFrame) -> dd.DataFrame:
+    """Few enough of the rows of a join for one worker to collect them."""
+    return df[(df.a.fillna(0) + df.b.fillna(0)) % 16 == 0]
+
+
+QUERIES: dict[str, Query] = {
+    "inner": lambda a, b: some(a.merge(b, on="k")),
+    "left": lambda a, b: some(a.dropna(subset=["text"]).merge(b, on="text", how="left")),
+    "right": lambda a, b: some(a.merge(b, on=["k", "g"], how="right")),
+    "outer": lambda a, b: some(a.merge(b, on="k", how="outer")),
+    "unordered": lambda a, b: total(a.merge(b, on="k", how="left")),
+    "asked for": lambda a, b: total(a.merge(b[["id"]], on="id", broadcast=False)),
+    "hot left": lambda a, b: some(a.merge(b, left_on="hot", right_on="id", validate="m:1")),
+    "hot right": lambda a, b: some(a[["id", "a"]].merge(b, left_on="id", right_on="hot", how="left")),
+    "hot unordered": lambda a, b: total(a.merge(b, left_on="id", right_on="hot", how="left")),
+    "hot outer": lambda a, b: some(a.merge(b, left_on="hot", right_on="id", how="outer")),
+    "semi": lambda a, b: a[["text", "a"]].merge(b[["text"]], on="text", how="leftsemi"),
+    "no rows": lambda a, b: total(a[a.a + a.g < 0].merge(b, on="k", how="right")),
+    "groups": lambda a, b: a.groupby("k").agg({"a": ["sum", "first", "last"], "text": "max"}),
+    "groups of texts": lambda a, b: a.groupby(["text", "g"], dropna=False).a.mean(),
+    "groups unordered": lambda a, b: (a.groupby("hot").a.sum() ** 2).sum(),
+    "largest groups": lambda a, b: a.groupby("k").a.sum().nlargest(10),
+    "medians": lambda a, b: a.groupby("g").x.median(),
+    "distinct in groups": lambda a, b: a.groupby("hot").id.nunique(),
+    "split_out": lambda a, b: a.groupby("k").a.sum(split_out=5).partitions[3],
+    "groups joined": lambda a, b: b.merge(a.groupby("k").a.max().reset_index(), on="k"),
+    "first duplicates": lambda a, b: a.drop_duplicates("hot"),
+    "last duplicates": lambda a, b: a.drop_duplicates(["text", "g"], keep="last"),
+    "unique": lambda a, b: a.text.unique(),
+    "nunique": lambda a, b: a.text.nunique(),
+    "value_counts": lambda a, b: a.text.value_counts(),
+    "quantile": lambda a, b: a.x.quantile(0.3),
+    "last quantile": lambda a, b: a.id.astype("Int64").quantile(1.0),
+    "median of an even count": lambda a, b: a.id.astype("float32").median(),
+    "median of an odd count": lambda a, b: a.id.where(a.id > 0).median(),
+    "median of times": lambda a, b: a.time.median(),
+    "median of nothing": lambda a, b: a.x.where(a.x > 2).median(),
+    "sort": lambda a, b: a.sort_values(["hot", "text"], ascending=[False, True]),
+    "set_index": lambda a, b: a.set_index("k"),
+    "transform": lambda a, b: a.groupby("k").a.transform("sum"),
+}
+
+
+@contextlib.contextmanager
+def connected(folder: pathlib.Path, start_worker: Callable[[Cluster], Process], nworkers: int) -> Iterator[Client]:
+    with contextlib.closing(Cluster(folder)) as cluster:
+        for _ in range(nworkers):
+            start_worker(cluster)
+        with Client(cluster.address, set_as_default=False) as client:
+            client.wait_for_workers(nworkers, timeout=60)
+            yield client
+
+
+@pytest.fixture(scope="module")
+def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
+    with connected(tmp_path_factory.mktemp("workers"),
+                   lambda cluster: cluster.start_native_worker(*SMALL_WORKER, nthreads=4), 3) as client:
+        yield client
+
+
+def compute_as_on_threads(client: Client, query: Any) -> list[str]:
+    """The keys of the tasks that it took."""
+    with get_task_stream(client) as stream:
+        got = query.compute(scheduler=client)
+    assert_same(got, query.compute(scheduler="threads"))
+    return [str(task["key"]) for task in stream.data]
+
+
+@pytest.mark.parametrize("name", QUERIES)
+def test_as_on_threads(client: Client, tables: Tables, name: str) -> None:
+    keys = compute_as_on_threads(client, QUERIES[name](*tables))
+    assert any("barrier" in key for key in keys)
+
+
+def test_small_side_is_broadcast(client: Client, tables: Tables) -> None:
+    a, b = tables
+    few = b[b.id < 1000].persist(scheduler=client)
+    with get_task_stream(client) as stream:
+        assert total(a.merge(few, on="id")).compute(scheduler=client)["id"] == 1000
+    assert stream.data and not any("barrier" in str(task["key"]) for task in stream.data)
+
+
+def test_repeated_keys_are_refused(client: Client, tables: Tables) -> None:
+    a, b = tables
+    with pytest.raises(ValueError, match="not unique in right"):
+        total(a.merge(b, on="hot", validate="m:1")).compute(scheduler=client)
+
+
+@pytest.fixture(scope="module")
+def client_of_dask() -> Iterator[Client]:
+    scheduler = Process(*SCHEDULERS["dask"], "--port", 0)
+    address = scheduler.wait_for(r"Scheduler at:\s*(\S+)").group(1)
+    workers = [Process(CDASK, "worker", address, "--nthreads", 2, "--memory-limit", "60MB", "--no-nanny") for _ in range(2)]
+    with Client(address, set_as_default=False) as client:
+        client.wait_for_workers(2, timeout=60)
+        yield client
+    for process in [*workers, scheduler]:
+        process.stop()
+
+
+@pytest.mark.parametrize("name", ["inner", "groups", "last duplicates", "sort"])
+def test_on_dasks_scheduler(client_of_dask: Client, tables: Tables, name: str) -> None:
+    query = QUERIES[name](*tables)
+    assert_same(query.compute(scheduler=client_of_dask), query.compute(scheduler="threads"))
+
+
+def test_tasks_grow_with_the_partitions(client: Client) -> None:
+    """Not with their square."""
+    npartitions = 60
+    rows = dd.from_pandas(pd.DataFrame({"k": range(100_000), "x": 1}), npartitions=npartitions)
+    keys = compute_as_on_threads(client, rows.merge(rows, on="k", how="outer").x_x.cumsum().sum())
+    assert len(keys) < 20 * npartitions
+
+
+def bytes_spilled(client: Client) -> float:
+    (worker,) = client.scheduler_info()["workers"].values()
+    address = f"http://127.0.0.1:{worker['services']['dashboard']}/metrics"
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(address, timeout=30) as page:
+        return next(float(line.split()[-1]) for line in page.read().decode().splitlines()
+                    if line.startswith('dask_worker_spill_bytes_total{activity="disk-write"}'))
+
+
+def test_result_is_spilled_once(tables: Tables, tmp_path: pathlib.Path) -> None:
+    options = ("--memory-limit", "80MB", "--memory-target", "0.05", "--no-nanny")
+    with connected(tmp_path, lambda cluster: cluster.start_native_worker(*options), 1) as client:
+        kept = tables[0].persist(scheduler=client)
+        for _ in range(5):
+            total(kept).compute(scheduler=client)
+        assert 0 < bytes_spilled(client) < 2 * tables[0].memory_usage(deep=True).sum().compute(scheduler="threads")
+
+
+def dying_once(marker: pathlib.Path, df: dd.DataFrame, after: int) -> dd.DataFrame:
+    """Kills the worker that calls it after so many others. Gives the rows in another order each time."""
+    def pass_on(rows: pd.DataFrame) -> pd.DataFrame:
+        with open(marker, "ab", buffering=0) as calls:
+            calls.write(b".")
+            if calls.tell() == after + 1:
+                os.kill(os.getpid(), signal.SIGKILL)
+        return rows.sample(frac=1)
+
+    return df.map_partitions(pass_on, meta=df._meta)
+
+
+Dying = Callable[[dd.DataFrame, int], dd.DataFrame]
+PHASES: dict[str, Callable[[dd.DataFrame, dd.DataFrame, Dying], dd.DataFrame]] = {
+    "map": lambda a, b, dying: dying(a, 8).merge(b, on="id", broadcast=False),
+    "join": lambda a, b, dying: dying(a.merge(b, on="id", broadcast=False), 1),
+    "way back": lambda a, b, dying: dying(b.merge(dying(a, -1), on="id"), NFILES + 1),
+    "sort": lambda a, b, dying: dying(dying(a, -1).sort_values("hot"), NFILES + 1),
+}
+
+
+def test_lost_workers(tables: Tables, tmp_path: pathlib.Path) -> None:
+    """Every id is there once, whenever a worker dies."""
+    a, b = (table[["id", "hot"]] for table in tables)
+    with connected(tmp_path, lambda cluster: cluster.start_hosted_worker("--memory-limit", "2GB", "--no-nanny"),
+                   len(PHASES) + 1) as client:
+        for nlost, (name, phase) in enumerate(PHASES.items(), 1):
+            rows = phase(a, b, functools.partial(dying_once, tmp_path / name))
+            assert sorted(rows.id.compute(scheduler=client)) == list(range(NFILES * NROWS)), name
+            assert len(client.nthreads()) == len(PHASES) + 1 - nlost, name
