@@ -15,7 +15,7 @@ from pathlib import Path
 
 from contenders import PROGRAMS, ROOT, note
 from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, metg, page, parquet, python_face,
-                  queries, questions, remote, sorting, tasks)
+                  queries, questions, remote, shuffles, sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -31,7 +31,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "collections": dask_collections.measure_collections,
         "core": core.measure_core, "growth": growth.measure_growth}
 
-LONG = ("everyday", "growth", "large", "programs", "questions")
+LONG = ("everyday", "growth", "large", "local_cluster", "programs", "questions", "small_workers")
 
 
 def machine():
