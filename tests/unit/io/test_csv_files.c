@@ -1,5 +1,6 @@
 /* Several files: patterns, columns by each file's own header, sampling, the path column, tokens. */
 #include "csv_fixture.h"
+#include "io/remote/storage.h"
 
 static void expect_files(struct fixture *fixture, const char *pattern,
                          const dk_csv_options *options, const char *expected)
@@ -86,6 +87,7 @@ static void test_home_and_urls(void **state)
     assert_int_equal(fixture_read(fixture, "~nobody-of-this-name/a.csv", NULL, &text), DK_ENOFILE);
     assert_int_equal(fixture_read(fixture, "unknown://bucket/a.csv", NULL, &text), DK_ENOTSUP);
     assert_non_null(strstr(fixture->err.message, "are built in"));
+    storages_close(fixture->memory);
     assert_int_equal(home ? setenv("HOME", home, 1) : unsetenv("HOME"), 0);
     free(home);
 }
