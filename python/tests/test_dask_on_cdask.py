@@ -175,6 +175,15 @@ def test_from_delayed_runs_each_call_once_on_a_worker(client, tmp_path):
     assert len(pids) == 3 and set(pids) <= set(client.run(os.getpid).values())
 
 
+def test_arrays_and_bags_of_cdasks_calls_and_futures(client):
+    for make in (lambda *call: cdask.delayed(call[0])(*call[1:]), client.submit):
+        ones, letters = make(np.ones, 3), make(list, "ab")
+        assert (da.from_delayed(ones, (3,), float) * 2).sum().compute() == 6
+        assert db.from_delayed([letters]).map(str.upper).compute() == ["A", "B"]
+    rows = client.compute(dd.from_pandas(TABLE, npartitions=2))
+    assert dask.delayed(len)(rows).compute() == 6
+
+
 def test_joblib(client):
     with joblib.parallel_config("dask"):
         pids = joblib.Parallel()(joblib.delayed(os.getpid)() for _ in range(4))

@@ -8,11 +8,13 @@ import threading
 import time
 
 from .. import _abi, _context, _pickled_exceptions, _values
+from .._dask_protocol import DaskDelayed
 from .._errors import call
 from .._lifetime import Lazy
 from .._shown import escaped
 from .._values import typename
 from .._waiting import seconds
+from ..delayed import delayed
 from .cancelled import FutureCancelledError
 from .completion import until
 from .gathering import gathered, handle_of
@@ -38,7 +40,7 @@ class _Kept(Lazy):
         return kept
 
 
-class Future:
+class Future(DaskDelayed):
     """A result on the cluster, which may still have to be computed.
 
     Follows :class:`dask.distributed.Future`. The cluster keeps the result as long as there is a future of its key. As
@@ -53,7 +55,7 @@ class Future:
     """
 
     __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_lock", "_callbacks",
-                 "__weakref__")
+                 "_for_dask", "__weakref__")
 
     def __init__(self, key, client=None):
         from .client import get_client
@@ -67,7 +69,7 @@ class Future:
 
     def _init(self, client, handle, key=None, lazy=None):
         self._client, self._handle, self._cancelled_for = client, FutureHandle(handle), None
-        self._finish = self._received = None
+        self._finish = self._received = self._for_dask = None
         if lazy is not None:
             self._finish, self._received = lazy._finish_part, lazy._received
         self._lock, self._callbacks = threading.Lock(), None
@@ -359,6 +361,18 @@ class Future:
         lazy._received = self._received
         return lazy
 
+    def _dask_graph(self):
+        """In graphs of Dask's, too, a future stands for its result."""
+        if self._for_dask is None:
+            self._for_dask = delayed(self)._dask_graph()
+        return self._for_dask
+
+    def _of_dask_results(self, graph, rename=None):
+        return self
+
+    def __dask_tokenize__(self):
+        return "cdask-future", self.key
+
     def release(self):
         """Releases the result. The cluster may forget it if there is no other future of its key.
 
@@ -366,7 +380,7 @@ class Future:
         -------
         None
         """
-        self._handle = None
+        self._handle = self._for_dask = None
 
     def __reduce__(self):
         return _unpickled, (self.key,)
