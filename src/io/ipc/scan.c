@@ -252,6 +252,17 @@ static dk_status decode_values(struct ipc_scan *scan, struct shown *shown, dk_er
     return status;
 }
 
+/* The first wide time that nanoseconds cannot hold; the number of rows if there is none. */
+static int64_t first_far_row(const struct column *times)
+{
+    const int64_t *counts = times->view.data;
+    int64_t limit = INT64_MAX / type_tick_ns(column_logical_type(times));
+    for (int64_t row = 0; row < times->view.nrows; row++)
+        if (view_is_valid(&times->view, row) && (counts[row] > limit || counts[row] < -limit))
+            return row;
+    return times->view.nrows;
+}
+
 /* Values of the type that the column has in all files together. */
 static dk_status unite_values(struct ipc_scan *scan, struct shown *shown, dk_error *err)
 {
@@ -260,11 +271,12 @@ static dk_status unite_values(struct ipc_scan *scan, struct shown *shown, dk_err
     if (column_logical_type(own) == shown->column->type)
         return DK_OK;
     if (type_is_wide(column_logical_type(own)) && !type_is_wide(shown->column->type))
-        return error_set(
-            err, DK_EOVERFLOW,
-            "%s: column '%s' has a time outside 1677 to 2262, which nanoseconds cannot "
-            "hold: set wide_times, or leave the column out by columns=[...]",
-            scan->file->file.path, name);
+        return error_set(err, DK_EOVERFLOW,
+                         "%s: column '%s', row %lld: the time is outside 1677 to 2262, which "
+                         "nanoseconds cannot hold: set wide_times, or leave the column out by "
+                         "columns=[...]",
+                         scan->file->file.path, name,
+                         (long long)(scan->begin + first_far_row(own)));
     shown->values = NULL;
     dk_status status = unite_cast(scan->memory, own, shown->column->type, &shown->values, err);
     column_unref(own);
