@@ -73,8 +73,8 @@ def test_decimals_and_dates_need_no_python(exact_folder, name):
     assert difference(answer, prepare("tpch", "duckdb", name, exact_folder, SCALE)()) == ""
     if name == "q1":
         files = exact_folder / "lineitem" / "*.parquet"
-        assert sum(answer.sum_charge) == duckdb.sql(f"select sum(l_extendedprice * (1 - l_discount) * (1 + l_tax)) from '{files}' "
-                                                    "where l_shipdate <= '1998-09-02'").fetchall()[0][0]
+        query = f"select sum(l_extendedprice * (1 - l_discount) * (1 + l_tax)) from '{files}' where l_shipdate <= '1998-09-02'"
+        assert sum(answer.sum_charge) == duckdb.sql(query).fetchall()[0][0]
 
 
 def test_example_in_c_agrees_with_duckdb(folders, expected):
