@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import ctypes
 import glob
 import json
 import os
@@ -19,6 +20,7 @@ from ports import free_port
 
 ROOT = Path(__file__).resolve().parent.parent
 KEY, SECRET = "TESTKEY", "test-secret-0123456789"
+PRCTL, SET_PARENT_DEATH_SIGNAL = ctypes.CDLL(None).prctl, 1  # so that a test that is killed leaves no server
 STARTS_WITHIN = 120  # seconds, on a busy machine
 
 
@@ -44,7 +46,8 @@ def listens(port: int) -> bool:
 def running(command: list[Any], folder: Path, is_ready: Callable[[], bool], stop: int = signal.SIGKILL,
             user: str | None = None) -> Iterator[None]:
     with open(folder / "log", "wb") as log:
-        process = subprocess.Popen(command, stdout=log, stderr=log, cwd=folder, env=isolated(dict(os.environ)), user=user)
+        process = subprocess.Popen(command, stdout=log, stderr=log, cwd=folder, env=isolated(dict(os.environ)), user=user,
+                                   preexec_fn=lambda: PRCTL(SET_PARENT_DEATH_SIGNAL, int(stop)))
     try:
         deadline = time.monotonic() + STARTS_WITHIN
         while not is_ready():
