@@ -17,8 +17,8 @@ import cdask.dataframe as dd
 from cdask.distributed import Client, get_task_stream
 
 NFILES, NROWS = 12, 10_000
-# Many threads make for small tasks.
-SMALL_WORKER = ("--memory-limit", "30MB", "--no-nanny")
+# The process itself takes most of such a limit, so it must not pause.
+SMALL_WORKER = ("--memory-limit", "30MB", "--memory-pause", "no", "--no-nanny")
 Tables = tuple[dd.DataFrame, dd.DataFrame]
 Query = Callable[[dd.DataFrame, dd.DataFrame], Any]
 

@@ -310,7 +310,10 @@ static dk_status finish_shards(struct group_shuffle *shuffle, struct vector *sha
         partials.nrows += partial->tables[0]->nrows + (partial->rows ? partial->rows->nrows : 0);
     }
     shuffle->aggregate.partials = &partials;
-    return hash_aggregate_finish(&shuffle->aggregate, 0, GROUP_PARTS, out, shuffle->err);
+    dk_status status =
+        hash_aggregate_finish(&shuffle->aggregate, 0, GROUP_PARTS, out, shuffle->err);
+    shuffle->aggregate.partials = NULL;
+    return status;
 }
 
 dk_status finish_bucket(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

@@ -22,7 +22,7 @@
 #define SHUFFLED_TASKS_MIN 3
 /* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
 #define PARALLEL_NBYTES 4e6
-#define TASKS_MAX       (BUCKETS_MAX / BUCKETS_PER_JOIN_TASK / 2)
+#define TASKS_MAX       (BUCKETS_MAX / 2.0 / BUCKETS_PER_JOIN_TASK)
 
 #define STATE_NBYTES 24 /* of one aggregate of a group */
 #define PAIR_NBYTES  16 /* of one value of nunique or a quantile */

@@ -140,10 +140,12 @@ dk_status restore_rows(dk_task *task, const dk_value *args, size_t nargs, dk_val
     int64_t partition = args[1].as.integer;
     DK_TRY(
         shuffle_read_table(&input, shuffle_buckets(&input, partition, partition + 1), &rows, err));
-    dk_status status = rows->ncolumns
-                           ? sort_table(&by_position, rows,
-                                        rows->index ? SORTED_LABELS : SORTED_NUMBERED, &sorted, err)
-                           : refuse_positions(err);
+    if (!rows->ncolumns) {
+        dk_table_unref(rows);
+        return refuse_positions(err);
+    }
+    dk_status status =
+        sort_table(&by_position, rows, rows->index ? SORTED_LABELS : SORTED_NUMBERED, &sorted, err);
     dk_table_unref(rows);
     DK_TRY(status);
     if (args[0].as.boolean && number_from(shuffle_rows_before(&input, partition), &sorted) != DK_OK)
