@@ -56,7 +56,9 @@ def measure_query(client: Any, library: str, name: str, folder: Path, scale: flo
         answer, seconds = timed(lambda: compute(library, name, folder, scale))
     except Exception as error:
         return {**report, "problem": repr(error)[:200]}
-    problem = difference(answer, wanted if isinstance(wanted, pd.DataFrame) else pd.DataFrame([wanted]), ordered=False)
+    if not isinstance(wanted, pd.DataFrame):
+        wanted = pd.DataFrame([wanted if isinstance(wanted, pd.Series) else {"value": wanted}])
+    problem = difference(answer, wanted, ordered=False)
     moved = {field: total - before[field] for field, total in megabytes_moved(client).items()}
     return {**report, "problem": problem} if problem else {**report, "seconds": seconds, **moved}
 
