@@ -49,7 +49,8 @@ def megabytes_moved(client: Any) -> dict[str, float]:
 
 
 def measure_query(client: Any, library: str, name: str, folder: Path, scale: float) -> dict[str, Any]:
-    wanted, on_threads = timed(lambda: compute("cdask", name, folder, scale, scheduler="threads"))
+    wanted = compute("cdask", name, folder, scale, scheduler="threads")  # pays for imports and cold files
+    _, on_threads = timed(lambda: compute("cdask", name, folder, scale, scheduler="threads"))
     report = {"name": name, "version": sys.modules[library].__version__, "seconds": None, "threads_seconds": on_threads}
     before = megabytes_moved(client)
     try:
