@@ -8,6 +8,7 @@
 #define ARROW_FLAG_MAP_KEYS_SORTED 4
 #define ARROW_FLAG_NULLABLE 2
 #define DK_API
+#define DK_DECIMAL_TEXT_MAX 48
 #define DK_ERROR_KEY_MAX 128
 #define DK_ERROR_MESSAGE_MAX 1024
 #define DK_NAMES(...)
@@ -263,7 +264,8 @@ typedef struct dk_arrow_options {
     const char *index;
     bool index_off;
     int64_t blocksize;
-    uint64_t reserved[16];
+    bool wide_times;
+    uint64_t reserved[15];
 } dk_arrow_options;
 int dk_main(dk_context *host, int argc, char **argv);
 typedef enum dk_kind {
@@ -321,6 +323,27 @@ dk_value dk_value_find(dk_value map, const char *key);
 void *dk_value_as_object(dk_value value, const dk_object_type *type);
 int64_t dk_value_nbytes(dk_value value);
 const char *dk_kind_name(dk_kind kind);
+typedef struct dk_file_options {
+    const char *format;
+    const char *compression;
+    dk_names metadata;
+    bool no_index;
+    int64_t group_rows;
+    char sep;
+    bool no_header;
+    const char *na_rep;
+    int32_t double_precision;
+    bool force_ascii;
+    const char *date_unit;
+    void (*progress)(void *self, int32_t done, int32_t npartitions);
+    void *progress_self;
+    const char *mode;
+    const char *encoder;
+    dk_value encoder_argument;
+    bool make_folders;
+    int64_t check_inputs;
+    uint64_t reserved[10];
+} dk_file_options;
 typedef struct dk_task dk_task;
 typedef dk_status (*dk_function)(dk_task *task, const dk_value *args, size_t nargs, dk_value *result, dk_error *err);
 dk_context *dk_task_context(const dk_task *task);
@@ -400,135 +423,6 @@ dk_status dk_find_scheduler(const char *name, dk_get *out, dk_error *err);
 const char *dk_scheduler_name(dk_get get);
 dk_status dk_graph_order(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, dk_task_id *order, size_t *count, dk_error *err);
 dk_status dk_graph_to_dot(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, char **out, dk_error *err);
-dk_status dk_serve_dashboard(dk_context *dk, const char *address, dk_error *err);
-const char *dk_dashboard_link(const dk_context *dk);
-typedef struct dk_progress dk_progress;
-typedef struct dk_progress_options {
-    double minimum_s;
-    double dt_s;
-    int32_t width;
-    bool force;
-    uint64_t reserved[16];
-} dk_progress_options;
-dk_status dk_progress_new(dk_context *dk, int fd, const dk_progress_options *options, dk_progress **out, dk_error *err);
-void dk_progress_free(dk_progress *progress);
-dk_callbacks dk_progress_callbacks(dk_progress *progress);
-typedef struct dk_profile_line {
-    const char *name;
-    bool is_kernel;
-    int64_t calls;
-    int64_t total_ns;
-    int64_t self_ns;
-    int64_t wait_ns;
-    int64_t nrows;
-    int64_t nbytes;
-    uint64_t reserved[2];
-} dk_profile_line;
-typedef struct dk_profile_summary {
-    double wall_s;
-    double user_s;
-    double system_s;
-    double busy_s;
-    double utilisation;
-    int32_t num_workers;
-    int64_t ntasks;
-    bool is_incomplete;
-    uint64_t reserved[8];
-} dk_profile_summary;
-dk_status dk_profile_new(dk_context *dk, dk_profile **out);
-void dk_profile_free(dk_profile *profile);
-size_t dk_profile_lines(const dk_profile *profile, dk_profile_line *lines, size_t nlines);
-dk_profile_summary dk_profile_sum(const dk_profile *profile);
-dk_status dk_profile_text(const dk_profile *profile, char **out);
-typedef struct dk_recorder dk_recorder;
-typedef struct dk_task_record {
-    const char *key;
-    const char *function;
-    int32_t worker;
-    dk_status status;
-    int64_t start_ns;
-    int64_t end_ns;
-    int64_t result_nbytes;
-    uint64_t reserved[2];
-} dk_task_record;
-dk_status dk_recorder_new(dk_context *dk, dk_recorder **out);
-void dk_recorder_free(dk_recorder *recorder);
-dk_callbacks dk_recorder_callbacks(dk_recorder *recorder);
-size_t dk_recorder_count(const dk_recorder *recorder);
-dk_task_record dk_recorder_at(const dk_recorder *recorder, size_t i);
-int64_t dk_recorder_ndropped(const dk_recorder *recorder);
-dk_status dk_recorder_csv(const dk_recorder *recorder, char **out);
-dk_status dk_recorder_json(const dk_recorder *recorder, char **out);
-typedef struct dk_resources dk_resources;
-typedef struct dk_resource_reading {
-    int64_t time_ns;
-    double cpu_percent;
-    int64_t rss_nbytes;
-    int64_t ledger_nbytes;
-    int32_t nchildren;
-    uint64_t reserved[2];
-} dk_resource_reading;
-dk_status dk_resources_start(dk_context *dk, double dt_s, dk_resources **out, dk_error *err);
-void dk_resources_stop(dk_resources *resources);
-void dk_resources_free(dk_resources *resources);
-size_t dk_resources_count(const dk_resources *resources);
-dk_resource_reading dk_resources_at(const dk_resources *resources, size_t i);
-dk_status dk_resources_csv(const dk_resources *resources, char **out);
-typedef struct dk_stacks dk_stacks;
-dk_status dk_stacks_start(dk_context *dk, double dt_s, int32_t max_samples, dk_stacks **out, dk_error *err);
-void dk_stacks_stop(dk_stacks *stacks);
-void dk_stacks_free(dk_stacks *stacks);
-size_t dk_stacks_count(const dk_stacks *stacks);
-size_t dk_stacks_ndropped(const dk_stacks *stacks);
-dk_status dk_stacks_text(const dk_stacks *stacks, char **out);
-dk_status dk_stacks_folded(const dk_stacks *stacks, char **out);
-typedef struct dk_report {
-    double wall_s;
-    double user_s;
-    double system_s;
-    int64_t ntasks;
-    int64_t read_nbytes;
-    int64_t peak_rss_nbytes;
-    int64_t peak_ledger_nbytes;
-    struct { dk_context *context; int64_t wall_ns; int64_t user_ns; int64_t system_ns; int64_t read_nbytes; int64_t put_on_disk; } begin;
-    int64_t put_on_disk_nbytes;
-    uint64_t reserved[8];
-} dk_report;
-void dk_report_begin(dk_context *dk, dk_report *report);
-void dk_report_end(dk_report *report);
-dk_callbacks dk_report_callbacks(dk_report *report);
-void dk_report_text(const dk_report *report, char out[256]);
-typedef struct dk_draw_options {
-    const char *color;
-    const char *direction;
-    bool full_keys;
-    bool all_tasks;
-    uint64_t reserved[16];
-} dk_draw_options;
-dk_status dk_graph_draw(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_draw_options *options, char **out, dk_error *err);
-dk_status dk_draw_dot(const char *dot, const char *path, dk_error *err);
-dk_status dk_draw_timeline(const dk_recorder *recorder, const dk_resources *resources, const char *path, dk_error *err);
-typedef struct dk_file_options {
-    const char *format;
-    const char *compression;
-    dk_names metadata;
-    bool no_index;
-    int64_t group_rows;
-    char sep;
-    bool no_header;
-    const char *na_rep;
-    int32_t double_precision;
-    bool force_ascii;
-    const char *date_unit;
-    void (*progress)(void *self, int32_t done, int32_t npartitions);
-    void *progress_self;
-    const char *mode;
-    const char *encoder;
-    dk_value encoder_argument;
-    bool make_folders;
-    int64_t check_inputs;
-    uint64_t reserved[10];
-} dk_file_options;
 typedef struct dk_json_options {
     const dk_column_type *dtype;
     size_t ndtype;
@@ -554,7 +448,9 @@ typedef struct dk_parquet_options {
     dk_names key_folders;
     bool keys_off;
     dk_names files;
-    uint64_t reserved[9];
+    bool logical_types;
+    bool wide_times;
+    uint64_t reserved[8];
 } dk_parquet_options;
 typedef enum dk_summary {
     DK_SUMMARY_KEEP = 0,
@@ -741,6 +637,132 @@ typedef struct dk_resample_options {
     uint64_t reserved[16];
 } dk_resample_options;
 dk_frame dk_resample(dk_frame frame, const char *rule, const dk_resample_options *options);
+typedef struct dk_random_column {
+    const char *name;
+    dk_type type;
+    double mean;
+    dk_names choices;
+    uint64_t reserved[8];
+} dk_random_column;
+typedef struct dk_timeseries_options {
+    const int64_t *divisions;
+    size_t ndivisions;
+    int64_t step_ns;
+    dk_type index_type;
+    uint64_t seed;
+    const dk_random_column *columns;
+    size_t ncolumns;
+    uint64_t reserved[16];
+} dk_timeseries_options;
+dk_frame dk_timeseries(dk_context *dk, const dk_timeseries_options *options);
+dk_status dk_serve_dashboard(dk_context *dk, const char *address, dk_error *err);
+const char *dk_dashboard_link(const dk_context *dk);
+typedef struct dk_progress dk_progress;
+typedef struct dk_progress_options {
+    double minimum_s;
+    double dt_s;
+    int32_t width;
+    bool force;
+    uint64_t reserved[16];
+} dk_progress_options;
+dk_status dk_progress_new(dk_context *dk, int fd, const dk_progress_options *options, dk_progress **out, dk_error *err);
+void dk_progress_free(dk_progress *progress);
+dk_callbacks dk_progress_callbacks(dk_progress *progress);
+typedef struct dk_profile_line {
+    const char *name;
+    bool is_kernel;
+    int64_t calls;
+    int64_t total_ns;
+    int64_t self_ns;
+    int64_t wait_ns;
+    int64_t nrows;
+    int64_t nbytes;
+    uint64_t reserved[2];
+} dk_profile_line;
+typedef struct dk_profile_summary {
+    double wall_s;
+    double user_s;
+    double system_s;
+    double busy_s;
+    double utilisation;
+    int32_t num_workers;
+    int64_t ntasks;
+    bool is_incomplete;
+    uint64_t reserved[8];
+} dk_profile_summary;
+dk_status dk_profile_new(dk_context *dk, dk_profile **out);
+void dk_profile_free(dk_profile *profile);
+size_t dk_profile_lines(const dk_profile *profile, dk_profile_line *lines, size_t nlines);
+dk_profile_summary dk_profile_sum(const dk_profile *profile);
+dk_status dk_profile_text(const dk_profile *profile, char **out);
+typedef struct dk_recorder dk_recorder;
+typedef struct dk_task_record {
+    const char *key;
+    const char *function;
+    int32_t worker;
+    dk_status status;
+    int64_t start_ns;
+    int64_t end_ns;
+    int64_t result_nbytes;
+    uint64_t reserved[2];
+} dk_task_record;
+dk_status dk_recorder_new(dk_context *dk, dk_recorder **out);
+void dk_recorder_free(dk_recorder *recorder);
+dk_callbacks dk_recorder_callbacks(dk_recorder *recorder);
+size_t dk_recorder_count(const dk_recorder *recorder);
+dk_task_record dk_recorder_at(const dk_recorder *recorder, size_t i);
+int64_t dk_recorder_ndropped(const dk_recorder *recorder);
+dk_status dk_recorder_csv(const dk_recorder *recorder, char **out);
+dk_status dk_recorder_json(const dk_recorder *recorder, char **out);
+typedef struct dk_resources dk_resources;
+typedef struct dk_resource_reading {
+    int64_t time_ns;
+    double cpu_percent;
+    int64_t rss_nbytes;
+    int64_t ledger_nbytes;
+    int32_t nchildren;
+    uint64_t reserved[2];
+} dk_resource_reading;
+dk_status dk_resources_start(dk_context *dk, double dt_s, dk_resources **out, dk_error *err);
+void dk_resources_stop(dk_resources *resources);
+void dk_resources_free(dk_resources *resources);
+size_t dk_resources_count(const dk_resources *resources);
+dk_resource_reading dk_resources_at(const dk_resources *resources, size_t i);
+dk_status dk_resources_csv(const dk_resources *resources, char **out);
+typedef struct dk_stacks dk_stacks;
+dk_status dk_stacks_start(dk_context *dk, double dt_s, int32_t max_samples, dk_stacks **out, dk_error *err);
+void dk_stacks_stop(dk_stacks *stacks);
+void dk_stacks_free(dk_stacks *stacks);
+size_t dk_stacks_count(const dk_stacks *stacks);
+size_t dk_stacks_ndropped(const dk_stacks *stacks);
+dk_status dk_stacks_text(const dk_stacks *stacks, char **out);
+dk_status dk_stacks_folded(const dk_stacks *stacks, char **out);
+typedef struct dk_report {
+    double wall_s;
+    double user_s;
+    double system_s;
+    int64_t ntasks;
+    int64_t read_nbytes;
+    int64_t peak_rss_nbytes;
+    int64_t peak_ledger_nbytes;
+    struct { dk_context *context; int64_t wall_ns; int64_t user_ns; int64_t system_ns; int64_t read_nbytes; int64_t put_on_disk; } begin;
+    int64_t put_on_disk_nbytes;
+    uint64_t reserved[8];
+} dk_report;
+void dk_report_begin(dk_context *dk, dk_report *report);
+void dk_report_end(dk_report *report);
+dk_callbacks dk_report_callbacks(dk_report *report);
+void dk_report_text(const dk_report *report, char out[256]);
+typedef struct dk_draw_options {
+    const char *color;
+    const char *direction;
+    bool full_keys;
+    bool all_tasks;
+    uint64_t reserved[16];
+} dk_draw_options;
+dk_status dk_graph_draw(const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_draw_options *options, char **out, dk_error *err);
+dk_status dk_draw_dot(const char *dot, const char *path, dk_error *err);
+dk_status dk_draw_timeline(const dk_recorder *recorder, const dk_resources *resources, const char *path, dk_error *err);
 typedef enum dk_keep {
     DK_KEEP_FIRST = 0,
     DK_KEEP_LAST = 1,
@@ -819,6 +841,7 @@ void dk_client_disconnect(dk_client *client);
 void dk_client_close(dk_client *client);
 const char *dk_client_address(const dk_client *client);
 bool dk_client_is_connected(dk_client *client);
+bool dk_client_is_reconnecting(dk_client *client);
 const char *dk_client_id(const dk_client *client);
 typedef struct dk_wait_options {
     double timeout_s;
@@ -910,6 +933,26 @@ typedef struct dk_variable {
 } dk_variable;
 dk_frame dk_query(dk_frame frame, const char *condition, const dk_variable *variables, size_t nvariables);
 dk_frame dk_eval(dk_frame frame, const char *expression, const dk_variable *variables, size_t nvariables);
+const char *dk_build_id(void);
+const char *dk_python_entry(void);
+typedef struct dk_external_scheduler {
+    dk_get get;
+    const int32_t *nthreads;
+    const int64_t *memory_limits;
+    size_t nworkers;
+    uint64_t reserved[8];
+} dk_external_scheduler;
+dk_status dk_get_external(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
+dk_key dk_graph_key(const dk_graph *graph, dk_task_id task);
+const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task, size_t *count);
+const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task);
+dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *args, size_t nargs, dk_value *result, dk_error *err);
+dk_status dk_run_packed_task(dk_context *dk, dk_part task, const dk_value *inputs, size_t ninputs, dk_value *result, dk_error *err);
+typedef struct dk_packed dk_packed;
+dk_status dk_value_pack(dk_context *dk, dk_value value, dk_packed **out, dk_error *err);
+const dk_part *dk_packed_parts(const dk_packed *packed, size_t *count);
+void dk_packed_free(dk_packed *packed);
+dk_status dk_value_unpack(dk_context *dk, const dk_part *parts, size_t nparts, dk_value *out, dk_error *err);
 dk_frame dk_cumcount(dk_frame groups, bool from_end);
 dk_frame dk_may_be_top(dk_frame groups, int64_t count);
 dk_frame dk_transform(dk_frame groups, dk_frame aggregates);
@@ -1007,3 +1050,60 @@ typedef struct dk_sort_options {
 } dk_sort_options;
 dk_frame dk_sort_values(dk_frame frame, dk_names by, const dk_sort_options *options);
 dk_frame dk_sort_index(dk_frame frame, const dk_sort_options *options);
+typedef struct dk_storage dk_storage;
+dk_status dk_storage_open(dk_context *dk, dk_names options, dk_storage **out, dk_error *err);
+dk_status dk_storage_begin(dk_storage *storage, const volatile int *cancel, dk_error *err);
+void dk_storage_end(void);
+dk_storage *dk_storage_current(void);
+typedef enum dk_storage_operation {
+    DK_STORAGE_STAT = 0,
+    DK_STORAGE_LIST = 1,
+    DK_STORAGE_LIST_ALL = 2,
+    DK_STORAGE_READ = 3,
+    DK_STORAGE_WRITE = 4,
+    DK_STORAGE_BEGIN_UPLOAD = 5,
+    DK_STORAGE_UPLOAD_PART = 6,
+    DK_STORAGE_END_UPLOAD = 7,
+    DK_STORAGE_ABORT_UPLOAD = 8,
+    DK_STORAGE_COPY = 9,
+    DK_STORAGE_REMOVE = 10,
+    DK_STORAGE_CREDENTIALS = 11,
+} dk_storage_operation;
+typedef struct dk_storage_entry {
+    const char *name;
+    const char *version;
+    int64_t nbytes;
+    int64_t mtime_ns;
+    bool has_no_ranges;
+    uint64_t reserved[4];
+} dk_storage_entry;
+typedef struct dk_storage_request {
+    dk_storage_operation operation;
+    const char *url;
+    const char *argument;
+    int64_t offset;
+    int64_t nbytes;
+    void *bytes;
+    int32_t part;
+    bool is_exclusive;
+    dk_status (*found)(void *self, const dk_storage_entry *entry);
+    void *self;
+    uint64_t reserved[4];
+} dk_storage_request;
+dk_status dk_storage_call(dk_storage *storage, const dk_storage_request *request, dk_error *err);
+typedef dk_status (*dk_storage_driver)(const char *file_system, const dk_storage_request *request, dk_error *err);
+dk_status dk_set_storage_driver(dk_context *dk, dk_storage_driver driver, dk_error *err);
+typedef struct dk_traffic {
+    int64_t nrequests;
+    int64_t nbytes_read;
+    int64_t nbytes_written;
+} dk_traffic;
+dk_traffic dk_context_traffic(const dk_context *dk);
+dk_type dk_type_decimal(int32_t precision, int32_t scale);
+int32_t dk_type_precision(dk_type type);
+int32_t dk_type_scale(dk_type type);
+dk_type dk_type_narrow(dk_type type);
+dk_frame dk_decimal(dk_context *dk, const char *text);
+dk_type dk_table_logical_type(const dk_table *table, int32_t column);
+size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t row, char *out);
+dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, dk_table **out, dk_error *err);
