@@ -44,7 +44,7 @@ def run_queries(libraries: list[str], folder: Path, nworkers: int, limit: int, s
 
 def median_of(turns: Turns, label: str, name: str, field: str) -> float | None:
     """None if the query failed in any round."""
-    values = [line.get(field) for lines in turns.get(label, []) for line in lines if line["name"] == name]
+    values: list[Any] = [line.get(field) for lines in turns.get(label, []) for line in lines if line["name"] == name]
     return median(values) if values and None not in values else None
 
 
@@ -79,7 +79,8 @@ def measure_local_cluster(settings: Namespace) -> tuple[dict[str, Any], bool]:
     times = {name: [medians(turns, field, name)["cdask"] for field in ("seconds", "threads_seconds")]
              for name in names_of(settings)}
     mean = geometric_mean(cluster / threads for cluster, threads in times.values())
-    rows = [[name, shown(cluster), shown(threads), shown(cluster / threads), "", ""] for name, (cluster, threads) in times.items()]
+    rows = [[name, shown(cluster), shown(threads), shown(cluster / threads), "", ""]
+            for name, (cluster, threads) in times.items()]
     print_table(f"TPC-H, scale {settings.scale:g}, on {settings.threads} workers and on threads: seconds",
                 ["query", "cluster", "threads", "cluster / threads", "target", "met"],
                 [*rows, ["geometric mean", "", "", shown(mean), *at_most(mean, 1.25, "x")]])

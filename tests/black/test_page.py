@@ -353,7 +353,8 @@ def test_zoom_in_the_graph(cluster, browser):
 
 def test_task_labels(cluster, browser):
     """The graph names a task by its words and its index, without hashes."""
-    labels = {"('read-parquet-0f3a9c2e71b4-5d41402abc4b2a76-7', 3)": "read-parquet 3", "inc-5d41402abc4b2a76b9719d911017c592": "inc",
+    labels = {"('read-parquet-0f3a9c2e71b4-5d41402abc4b2a76-7', 3)": "read-parquet 3",
+              "inc-5d41402abc4b2a76b9719d911017c592": "inc",
               "('sum-0f3a9c2e71b4', 1, 2)": "sum 1, 2", "load-2024": "load-2024", "17": "17"}
     browser.open(cluster.url + "/graph")
     browser.run(f"import('/page/format.js').then((format) => window.labels = {list(labels)}.map(format.taskLabel))")

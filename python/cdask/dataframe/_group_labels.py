@@ -42,8 +42,8 @@ def with_keys_as_columns(made: Any) -> Any:
 
 class Labelled:
     """Called with the aggregates of all groups, sorted by the words of their keys; with each column of categories, the words of
-    a single one; for unobserved categories with the combinations of the other keys; and unless the result is sorted with the places
-    of the groups."""
+    a single one; for unobserved categories with the combinations of the other keys; and unless the result is sorted with the
+    places of the groups."""
 
     needs_all, keeps_rows, __name__ = True, False, "label_groups"
 
