@@ -759,14 +759,20 @@ def test_nobody_there():
 
 
 def test_sorted_rows_travel_without_others():
-    """What a partition gets of another one, when rows are sorted, is a result of its own: nobody is sent all of them."""
-    rows = pd.DataFrame({"key": np.random.default_rng(5).permutation(6000), "text": [f"row {i}" for i in range(6000)]})
-    with LocalCluster(n_workers=2, threads_per_worker=1, dashboard_address=":0") as cluster, Client(cluster) as client:
-        made = dd.from_pandas(rows, npartitions=4).set_index("key").compute()
+    """A worker fetches only its own shard of each partition, so no row of a sort is sent twice."""
+    rows = pd.DataFrame(np.random.default_rng(5).random((60_000, 5)), columns=["key", *"abcd"])
+    with (LocalCluster(n_workers=4, threads_per_worker=1, dashboard_address=":0", worker_dashboard_address=":0") as cluster,
+          Client(cluster) as client):
+        made, nbytes_sent = dd.from_pandas(rows, npartitions=4).set_index("key").persist(), 0
+        wait(made)
+        for worker in client.scheduler_info()["workers"].values():
+            with urllib.request.urlopen(f"http://127.0.0.1:{worker['services']['dashboard']}/metrics") as page:
+                nbytes_sent += int(re.search(r"outgoing_bytes_total (\d+)", page.read().decode())[1])
         with urllib.request.urlopen(client.dashboard_link.replace("/status", "/metrics")) as page:
             metrics = page.read().decode()
-    pd.testing.assert_frame_equal(made, rows.set_index("key").sort_index(), check_index_type=False)
-    assert re.search(r'prefix_state_totals_total\{[^}]*"part[^}]*\} 16', metrics), metrics
+        pd.testing.assert_frame_equal(made.compute(), rows.set_index("key").sort_index())
+    assert {"set_index-split", "set_index-barrier"} <= set(re.findall(r'task_prefix_name="([^"]+)"', metrics))
+    assert nbytes_sent < 1.2 * rows.memory_usage().sum()
 
 
 def test_a_worker_gives_memory_back(commands, tmp_path):
