@@ -191,18 +191,21 @@ CPU_AVX512_VBMI static inline void parse_positions(struct window *window, size_t
 /* `in` has more than MARGIN bytes. */
 CPU_AVX512_VBMI static void parse_window(struct window *window, const struct cursor *in)
 {
-    uint8_t positions[64], interleaving[64];
-    for (uint8_t i = 0; i < 64; i++) {
-        positions[i] = i;
-        interleaving[i] = (uint8_t)(i / 2 + i % 2 * 64);
-    }
+    /* Not from arrays: GCC's address sanitizer misaligns those that it loads as one vector. */
+    const __m512i positions = _mm512_add_epi8(
+        _mm512_set1_epi64(0x0706050403020100),
+        _mm512_mullo_epi32(_mm512_set_epi32(7, 7, 6, 6, 5, 5, 4, 4, 3, 3, 2, 2, 1, 1, 0, 0),
+                           BYTES(8)));
+    const __m512i lower = _mm512_cvtepu8_epi16(_mm512_castsi512_si256(positions));
+    const __m512i interleaving =
+        _mm512_add_epi16(/* 0, 64, 1, 65, ... */
+                         _mm512_mullo_epi16(lower, BYTES(1)), _mm512_set1_epi16(64 << 8));
     size_t nbytes = (cursor_left(in) - 64) / 64 * 64;
     nbytes = nbytes < WINDOW ? nbytes : WINDOW;
     window->begin = in->at;
     window->end = in->at + nbytes;
     for (size_t at = 0; at < nbytes; at += 64)
-        parse_positions(window, at, _mm512_loadu_si512(positions),
-                        _mm512_loadu_si512(interleaving));
+        parse_positions(window, at, positions, interleaving);
 }
 
 /* Decodes what begins before position `end`. False: it stopped at an element that it cannot. */
