@@ -552,13 +552,24 @@ def test_days_beside_times(tmp_path: Path) -> None:
     assert found.tolist() == [pd.Timestamp("2024-01-01"), pd.Timestamp("2024-01-02 12:30")]
 
 
-@pytest.mark.parametrize("options", [{}, {"use_dictionary": False}, {"use_deprecated_int96_timestamps": True}])
-def test_times_that_do_not_fit(tmp_path, options):
-    """A date such as 9999-12-31 is refused with its row and a remedy, and only if somebody wants that row."""
+def write_far_time(path, **options):
     days = [None if i % 3 == 0 else datetime.datetime(2024, 1, 1) + datetime.timedelta(i % 50) for i in range(10000)]
     days[7777] = datetime.datetime(9999, 12, 31)
     table = pa.table({"n": range(10000), "until": pa.array(days, pa.timestamp("us"))})
-    pq.write_table(table, tmp_path / "a.parquet", row_group_size=3000, **options)
+    pq.write_table(table, path, row_group_size=3000, **options)
+
+
+@pytest.mark.parametrize("options", [{}, {"use_dictionary": False}])
+def test_times_beyond_the_range_of_nanoseconds(tmp_path, options):
+    write_far_time(tmp_path / "a.parquet", **options)
+    df, expected = dd.read_parquet(tmp_path / "a.parquet"), pd.read_parquet(tmp_path / "a.parquet")
+    for choose in (lambda d: d, lambda d: d[d.n > 7000], lambda d: d[d.n % 7 == 0]):
+        pd.testing.assert_frame_equal(choose(df).compute().reset_index(drop=True), choose(expected).reset_index(drop=True))
+
+
+def test_times_that_do_not_fit(tmp_path):
+    """INT96 counts nanoseconds: 9999-12-31 is refused with its row and a remedy, and only if somebody wants that row."""
+    write_far_time(tmp_path / "a.parquet", use_deprecated_int96_timestamps=True)
     df = dd.read_parquet(tmp_path / "a.parquet")
     for wanted in (df, df[df.n > 7000], df[df.n % 7 == 0]):  # 7777 = 7 * 1111
         with pytest.raises(OverflowError, match=r"'until', row 7777: .* leave the column out by columns=\[...\]"):

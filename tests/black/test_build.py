@@ -8,8 +8,8 @@ import sys
 from test_cli import ROOT
 
 LIBRARIES = dict(line.split() for line in (ROOT / "cmake/libraries.txt").read_text().splitlines() if line[0] != "#")
-# libbz2 has no file for pkg-config: a build looks for its header.
-BY_PKG_CONFIG = {name: debian for name, debian in LIBRARIES.items() if name != "bzip2"}
+# A build looks for the headers of these two: libbz2 has no file for pkg-config, and libcurl is loaded at run time.
+BY_PKG_CONFIG = {name: debian for name, debian in LIBRARIES.items() if name not in ("bzip2", "libcurl")}
 
 
 def configure(folder: pathlib.Path, *options: str, **environment: str) -> str:

@@ -7,10 +7,12 @@
 #include <cdask/command.h>
 #include <cdask/context.h>
 #include <cdask/csv.h>
+#include <cdask/datasets.h>
 #include <cdask/diagnostics.h>
 #include <cdask/distinct.h>
 #include <cdask/distributed.h>
 #include <cdask/expressions.h>
+#include <cdask/external.h>
 #include <cdask/files.h>
 #include <cdask/frame.h>
 #include <cdask/graph.h>
@@ -25,7 +27,9 @@
 #include <cdask/series.h>
 #include <cdask/sorting.h>
 #include <cdask/status.h>
+#include <cdask/storage.h>
 #include <cdask/table.h>
+#include <cdask/types.h>
 #include <cdask/value.h>
 
 #include <cstdarg>
@@ -132,6 +136,7 @@ int main()
     static_assert(sizeof(err.message) == DK_ERROR_MESSAGE_MAX, "");
     static_assert(sizeof(err.key) == DK_ERROR_KEY_MAX, "");
     static_assert(DK_PARQUET_KEYS_MAX >= 64, "");
+    static_assert(DK_DECIMAL_TEXT_MAX >= sizeof("-0.") + 38, "");
     CHECK(dk_key_text("sum").index == DK_NO_INDEX);
     CHECK(complain("%s!", "no") == 3 && !std::strcmp(name_of(DK_EPARSE), "DK_EPARSE"));
     CHECK(count_types() == DK_TYPE_COUNT);

@@ -136,7 +136,8 @@ static void test_no_folder(void **state)
     memory_close(memory);
 }
 
-/* Proves that the accounts of memory and disk follow a result to disk and back. */
+/* Proves that the accounts of memory and disk follow a result to disk and back, and that its file
+ * stays until the result is released. */
 static void test_accounts(void **state)
 {
     (void)state;
@@ -158,8 +159,17 @@ static void test_accounts(void **state)
     assert_true(list_is_empty(&store.by_use));
     store_set_value(&store, stored, dk_value_int(1));
     assert_int_equal(store.memory_nbytes, 100);
-    assert_int_equal(store.spilled_nbytes + store.disk_nbytes, 0);
+    assert_int_equal(store.spilled_nbytes, 0);
+    assert_int_equal(store.disk_nbytes, spilled_nbytes(spilled));
     assert_false(list_is_empty(&store.by_use));
+    store_evict(&store, stored);
+    assert_int_equal(store.memory_nbytes, 0);
+    assert_int_equal(store.spilled_nbytes, 100);
+    assert_int_equal(store.disk_nbytes, spilled_nbytes(spilled));
+    assert_int_equal(count_files(place), 1);
+    store_set_value(&store, stored, dk_value_int(1));
+    store_release(&store, first);
+    assert_int_equal(store.memory_nbytes + store.spilled_nbytes + store.disk_nbytes, 0);
     assert_int_equal(rmdir(place), 0);
     store_deinit(&store);
     assert_int_equal(memory_use(memory).current, 0);
