@@ -132,7 +132,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
              date_format: Any = None, dayfirst: bool = False,
              encoding: str | None = None, encoding_errors: str | None = "strict",
              compression: str | Mapping[str, Any] | None = "infer",
-             converters: Mapping[Any, Callable[[str], Any]] | None = None,
+             converters: Mapping[Any, Callable[[str], Any]] | None = None, storage_options: Any = None,
              **others: Any) -> DataFrame:
     r"""Reads CSV files into a lazy dataframe. Only samples of the files are read now.
 
@@ -234,8 +234,9 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     converters : dict of column name or position to callable, optional
         Functions that get each cell of a column as it is written, also an empty one. Their results for the first rows, which are
         read now, give the column's type.
+    storage_options : dict, optional
+        For URLs: credentials, the endpoint and other options of the file system.
     **others
-        `storage_options` for URLs: credentials, the endpoint and other options of the file system.
         The other options of pandas and Dask are taken if their value asks for what happens anyway, such as
         ``engine="c"``. Else the error says what to do instead.
 
