@@ -310,10 +310,10 @@ dk_status column_mark(dk_context *dk, const struct col *column, dk_type type,
 static dk_status meet_all(dk_context *dk, struct meeting *meeting, const struct col *const *inputs,
                           int32_t ninputs, dk_error *err)
 {
-    for (; meeting->count < ninputs; meeting->count++) {
+    do { /* every function has an input */
         meeting->inputs[meeting->count] = inputs[meeting->count];
         DK_TRY(meet(dk, meeting, err));
-    }
+    } while (++meeting->count < ninputs);
     return DK_OK;
 }
 

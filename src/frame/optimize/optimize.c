@@ -5,7 +5,6 @@
 
 #include "frame/optimize/cost.h"
 #include "frame/optimize/partitioning.h"
-#include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"

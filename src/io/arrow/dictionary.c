@@ -44,10 +44,10 @@ static dk_status import_words(const struct arrow_source *source, struct column *
     DK_TRY(arrow_import_column(&words, &values));
     if (values->annotation) {
         column_unref(values);
-        return error_set(
-            source->err, DK_EOVERFLOW,
-            "column '%s': categories must lie between 1677 and 2262; decode the column",
-            source->name);
+        error_set(source->err, DK_EOVERFLOW,
+                  "column '%s': categories must lie between 1677 and 2262; decode the column",
+                  source->name);
+        return DK_EOVERFLOW;
     }
     if (values->view.type == DK_TEXT) {
         *out = values;
