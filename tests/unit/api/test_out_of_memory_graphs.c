@@ -173,6 +173,31 @@ static dk_status run_processes(dk_context *dk, struct trial *trial)
     return status;
 }
 
+static dk_status forward_to_sync(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                                 size_t nkeys, const dk_get_options *options, dk_value *results,
+                                 dk_error *err)
+{
+    (void)options;
+    return dk_get_sync(dk, graph, keys, nkeys, NULL, results, err);
+}
+
+static dk_status run_externally(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_graph *graph = NULL;
+    dk_task_id keys[2];
+    dk_value results[2];
+    dk_external_scheduler scheduler = {.get = forward_to_sync};
+    dk_get_options options = {.caller = &scheduler};
+    dk_status status = make_graph(dk, &graph, keys);
+    if (status == DK_OK)
+        status = dk_get_external(dk, graph, keys, 2, &options, results, NULL);
+    if (status == DK_OK)
+        check_results(results);
+    dk_graph_free(graph);
+    return status;
+}
+
 static dk_status ordering(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -274,6 +299,7 @@ static const struct scenario scenarios[] = {
     {"run_sync", run_sync},
     {"run_threads", run_threads},
     {"run_processes", run_processes},
+    {"run_externally", run_externally},
     {"run_wide", run_wide},
     {"ordering", ordering},
     {"drawing", drawing},
