@@ -3,7 +3,7 @@ import operator
 import re
 from typing import Any
 
-from .. import _abi, _labels
+from .. import _abi, _compute, _labels
 from .._warnings import advise
 from ._arguments import name_list, number_list
 
@@ -40,21 +40,13 @@ def set_columns(options: _abi.dk_csv_options, usecols: Any) -> None:
         raise ValueError("'usecols' must either be list-like of all strings, all unicode, all integers or a callable.")
 
 
-def has_default_client() -> bool:
-    from ..distributed import default_client  # few programs ask, and the others need not import it
-    try:
-        return default_client() is not None
-    except ValueError:
-        return False
-
-
 def set_rows(options: _abi.dk_csv_options, index_col: Any, on_bad_lines: Any) -> None:
     """pandas' `index_col`, if it is False, and `on_bad_lines`.   Errors: ValueError."""
     if on_bad_lines not in BAD_LINES:
         raise ValueError(f"on_bad_lines={on_bad_lines!r}: expected one of {', '.join(map(repr, BAD_LINES))}")
     options.index_col_off = index_col is False
     options.on_bad_lines = BAD_LINES[on_bad_lines]
-    if on_bad_lines == "warn" and has_default_client():
+    if on_bad_lines == "warn" and _compute.has_default_client():
         advise("on_bad_lines='warn': the workers of a cluster leave lines out without a warning. To see which, compute once with "
                "scheduler='threads'; on_bad_lines='skip' silences this message")
 

@@ -12,7 +12,6 @@ import dataclasses
 import functools
 import inspect
 import itertools
-import sys
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
@@ -146,10 +145,8 @@ def from_all_results(mapping: Mapping, complete: Callable[[Any], Any], options: 
 
 def count_at_once(options: dict[str, Any] | None) -> int:
     """How many partitions to compute first. If all are about to be computed, one for each thread: none stays idle then."""
-    from ._csv_rows import has_default_client
     chosen = None if options is None else _compute.Options(**options)
-    if chosen is None or not chosen.is_threads or chosen.name is None and "cdask.distributed" in sys.modules and (
-            has_default_client()):
+    if chosen is None or not chosen.is_threads or chosen.name is None and _compute.has_default_client():
         return 1
     return chosen.filled.run.num_workers or _abi.dk_cpu_count()
 
