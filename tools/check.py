@@ -29,6 +29,7 @@ from functools import lru_cache, partial
 import interpreters
 import layers
 import out_of_memory
+import python_layers
 import python_style
 from layers import ROOT
 from tidy import tidy
@@ -91,6 +92,10 @@ def check_format():
 def check_layers():
     allowed = layers.table()
     return count({path: "\n".join(layers.complaints(path, allowed)) for path in layers.sources()})
+
+
+def check_python_layers():
+    return count(python_layers.complaints())
 
 
 def check_locale():
@@ -359,6 +364,7 @@ def prepare_python():
 SOURCES = [
     ("format", check_format),
     ("layers", check_layers),
+    ("python layers", check_python_layers),
     ("locale", check_locale),
     ("python style", check_python_style),
 ]
