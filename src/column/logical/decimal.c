@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/plain.h"
+#include "column/logical/block.h"
 
 #define DIGITS_OF_WORD   19
 #define EXACT_POWERS_MAX 22 /* of ten, in a double */
@@ -80,12 +81,8 @@ dk_status decimal_append_small(struct vec *out, const int64_t *values, int64_t n
         return DK_OK;
     }
     DK_TRY(vec_reserve_text(out, (size_t)n * DECIMAL_SMALL_NBYTES));
-    char *restrict pool = (char *)out->data + out->pool_nbytes;
-    int64_t *restrict ends = out->offsets + out->nrows + 1, first = (int64_t)out->pool_nbytes;
-    for (int64_t i = 0; i < n; i++)
-        decimal_store_small(pool + i * DECIMAL_SMALL_NBYTES, values[i]);
-    for (int64_t i = 0; i < n; i++)
-        ends[i] = first + (i + 1) * DECIMAL_SMALL_NBYTES;
+    block_kernels()->store(values, n, (char *)out->data + out->pool_nbytes,
+                           (int64_t)out->pool_nbytes, out->offsets + out->nrows + 1);
     out->pool_nbytes += (size_t)n * DECIMAL_SMALL_NBYTES;
     out->nrows += n;
     return DK_OK;

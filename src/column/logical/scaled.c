@@ -2,6 +2,7 @@
 
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/elementwise/validity.h"
+#include "column/logical/block.h"
 #include "column/logical/values.h"
 
 #define QUOTIENT_SCALE_MIN    4
@@ -106,9 +107,7 @@ const int64_t *scaled_block(const struct view *view, int64_t start, int64_t n, i
         return load_with_nulls(view, start, n, room);
     if (view->offsets[start + n] - view->offsets[start] != n * DECIMAL_SMALL_NBYTES)
         return NULL;
-    const char *words = (const char *)view->data + view->offsets[start];
-    for (int64_t i = 0; i < n; i++)
-        room[i] = decimal_load_small(words + i * DECIMAL_SMALL_NBYTES);
+    block_kernels()->load((const char *)view->data + view->offsets[start], n, room);
     return room;
 }
 
@@ -122,14 +121,6 @@ struct side {
     int64_t room[BLOCK_ROWS];
 };
 
-static uint64_t bound_of(const int64_t *values, int64_t n)
-{
-    uint64_t bits = 0;
-    for (int64_t i = 0; i < n; i++)
-        bits |= (uint64_t)values[i] ^ (0 - ((uint64_t)values[i] >> 63));
-    return bits + 1;
-}
-
 static void side_load(struct side *side, int64_t start, int64_t n)
 {
     const int64_t *values = scaled_block(side->scaled.view, start, n, side->room);
@@ -137,7 +128,7 @@ static void side_load(struct side *side, int64_t start, int64_t n)
     if (!values || side->factor >= DECIMAL_SMALL)
         return;
     int64_t factor = (int64_t)side->factor;
-    uint128 bound = (uint128)bound_of(values, n) * (uint64_t)factor;
+    uint128 bound = (uint128)block_kernels()->bound(values, n) * (uint64_t)factor;
     if (bound >= DECIMAL_SMALL)
         return;
     for (int64_t i = 0; factor != 1 && i < n; i++)
@@ -307,12 +298,7 @@ static bool compute_block(const struct arithmetic *how, int64_t n, int64_t *rest
     uint128 bound = how->op == OP_MUL ? left * right : left + right;
     if (bound >= how->limit || bound >= DECIMAL_SMALL)
         return false;
-    for (int64_t i = 0; how->op == OP_ADD && i < n; i++)
-        out[i] = a[i] + b[i];
-    for (int64_t i = 0; how->op == OP_SUB && i < n; i++)
-        out[i] = a[i] - b[i];
-    for (int64_t i = 0; how->op == OP_MUL && i < n; i++)
-        out[i] = a[i] * b[i];
+    block_kernels()->apply(how->op, a, b, n, out);
     return true;
 }
 

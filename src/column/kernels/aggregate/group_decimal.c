@@ -1,7 +1,9 @@
 /* Exact sums of decimals. A sum has 192 bits, so no order of its terms overflows on the way to a
  * result that fits. Its lowest word is signed, and the upper 128 bits are touched only when that
  * overflows: sums that fit 64 bits cost what integer sums do. */
+#include "column/kernels/aggregate/group_lanes.h"
 #include "column/kernels/aggregate/group_state.h"
+#include "column/logical/block.h"
 #include "column/logical/scaled.h"
 
 struct decimal_state {
@@ -49,10 +51,23 @@ static dk_status add_large(struct decimal_state *sums, uint32_t group, int128 va
     return add_small(sums, sums->low.data, group, low);
 }
 
+static dk_status add_in_lanes(struct decimal_state *sums, const struct group_rows *rows,
+                              const int64_t *values)
+{
+    uint64_t totals[GROUP_LANES_MAX] = {0};
+    group_lanes_sum(rows, sums->low.capacity, values, totals);
+    for (uint32_t group = 0; group < sums->low.capacity; group++)
+        DK_TRY(add_small(sums, sums->low.data, group, (int64_t)totals[group]));
+    return DK_OK;
+}
+
 static dk_status add_block(struct decimal_state *sums, const struct group_rows *rows,
                            const int64_t *values)
 {
     int64_t *low = sums->low.data;
+    if (group_lanes_pay(rows, sums->low.capacity) &&
+        block_kernels()->bound(values, rows->nrows) <= (uint64_t)(INT64_MAX / rows->nrows))
+        return add_in_lanes(sums, rows, values);
     for (int64_t i = 0; rows->scattered && i < rows->nrows; i++) {
         group_rows_prefetch(rows, i, low, sizeof(*low));
         if (rows->groups[i] != GROUP_NONE)

@@ -1,6 +1,7 @@
 /* Counts, and sums of integers: one 64-bit integer a group. */
 #include <math.h>
 
+#include "column/kernels/aggregate/group_lanes.h"
 #include "column/kernels/aggregate/group_state.h"
 
 struct tally_state {
@@ -113,7 +114,10 @@ static dk_status count_update(struct group_state *state, const struct group_rows
         count_f64(tally->tallies.data, rows, values->data);
         break;
     default:
-        count_rows(tally->tallies.data, rows);
+        if (group_lanes_pay(rows, tally->tallies.capacity))
+            group_lanes_count(rows, tally->tallies.capacity, tally->tallies.data);
+        else
+            count_rows(tally->tallies.data, rows);
     }
     return DK_OK;
 }
