@@ -30,8 +30,10 @@
 #include <cdask/parquet.h>
 #include <cdask/partitions.h>
 #include <cdask/plot.h>
+#include <cdask/reshaping.h>
 #include <cdask/series.h>
 #include <cdask/sorting.h>
+#include <cdask/statistics.h>
 #include <cdask/status.h>
 #include <cdask/storage.h>
 #include <cdask/table.h>

@@ -5,9 +5,10 @@
 #define NSLOTS (2 * GROUP_LANES_MAX)
 
 /* `values` NULL: each row counts 1. */
-__attribute__((always_inline)) static inline void
-add_in_lanes(const struct group_rows *rows, int64_t ngroups, const int64_t *values,
-             uint64_t *totals)
+__attribute__((always_inline)) static inline void add_in_lanes(const struct group_rows *rows,
+                                                               int64_t ngroups,
+                                                               const int64_t *values,
+                                                               uint64_t *totals)
 {
     uint64_t lanes[NLANES][NSLOTS] = {{0}};
     const uint32_t *groups = rows->groups;

@@ -1,0 +1,59 @@
+/* Summaries, ranks, and the index values of extremes.
+ *
+ * Thread: any, for all functions here.
+ * Source of names and semantics: pandas. */
+#ifndef CDASK_STATISTICS_H
+#define CDASK_STATISTICS_H
+
+#include <cdask/frame.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Which quantiles dk_describe() shows. All zero: the quartiles. */
+typedef struct dk_describe_options {
+    const double *percentiles; /* from 0 to 1, in the order of their rows; NULL: 0.25, 0.5, 0.75 */
+    size_t npercentiles;
+    dk_names percentile_names; /* their index values, one for each; none: such as "25%" */
+    uint64_t reserved[16];
+} dk_describe_options;
+
+/* The count, mean, std, min, quantiles and max of a series, or of each numeric column of a frame,
+ * as float64 and with these names as the index. Decimals count as numbers; bools do not. Quantiles
+ * are exact. `options` may be NULL.
+ * Errors (carried): DK_ETYPE (no column is numeric), DK_EINVAL.
+ * Source: pandas DataFrame.describe. */
+DK_API dk_frame dk_describe(dk_frame x, const dk_describe_options *options);
+
+/* How dk_rank() ranks. All zero: pandas' defaults. */
+typedef struct dk_rank_options {
+    /* The rank of equal values: "average" (NULL), "min", "max", "first" (in the order of the rows)
+     * or "dense" (as "min", without gaps between ranks). */
+    const char *method;
+    /* The rank of missing values: "keep" (NULL) leaves it missing; "top" or "bottom". */
+    const char *na_option;
+    bool descending;
+    bool pct; /* divide by the number of ranked rows, or for "dense" by the highest rank */
+    uint64_t reserved[16];
+} dk_rank_options;
+
+/* The rank of each value in its column, from 1, as float64. The result has the rows of `x`, a
+ * series or frame. The distinct values of a column must fit into memory. Categories rank as their
+ * strings. `options` may be NULL.
+ * Errors (carried): DK_EINVAL, DK_ETYPE (the values have no order).
+ * Source: pandas DataFrame.rank. */
+DK_API dk_frame dk_rank(dk_frame x, const dk_rank_options *options);
+
+/* The index value of the first row that has the greatest, or least, value: of a series a scalar, of
+ * a frame one row, and of a groupby a row for each group. It is missing where all values are.
+ * Errors (carried): DK_ETYPE (as dk_max()), DK_ENOTSUP (the index has several levels, or the groups
+ * are those of dk_resample()), DK_EINVAL.
+ * Source: pandas DataFrame.idxmax, DataFrameGroupBy.idxmax. */
+DK_API dk_frame dk_idxmax(dk_frame x);
+DK_API dk_frame dk_idxmin(dk_frame x);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

@@ -1,0 +1,176 @@
+/* dk_pivot() and dk_pivot_table(): a join gives each row the position of its key, and one task
+ * spreads the values. */
+#include <cdask/distinct.h>
+#include <cdask/expressions.h>
+#include <cdask/joins.h>
+#include <cdask/reshaping.h>
+#include <cdask/sorting.h>
+
+#include <string.h>
+
+#include "base/arena.h"
+#include "column/kernels/sort/row_key.h"
+#include "frame/expr/unset.h"
+#include "frame/ops/tables/by_column.h"
+#include "frame/ops/tables/spread.h"
+
+/* ---- with known keys ---- */
+
+/* A frame with the column "position", indexed by the keys. */
+static dk_frame positions_of(dk_frame keys)
+{
+    const dk_frame columns[] = {keys, int_literal(keys.dk, 1)};
+    dk_frame both = unheld(dk_to_frame(columns, DK_NAMES("key", "position")));
+    dk_frame ones = pick_column(both, "position");
+    dk_frame positions = call_binary("sub", unheld(dk_cumsum(ones)), ones);
+    both = unheld(dk_assign(both, "position", positions));
+    return unheld(dk_set_index_column(both, "key", &(dk_set_index_options){.no_sort = true}));
+}
+
+/* The columns "key", "value" and, in the same type, "fill". */
+static dk_frame make_cells(dk_frame values, dk_frame columns, dk_frame fill)
+{
+    dk_frame series[] = {columns, values, values};
+    dk_names names = DK_NAMES("key", "value", "fill");
+    if (!fill.dk)
+        return unheld(dk_to_frame(series, (dk_names){names.names, 2}));
+    const dk_frame filling[] = {values, unheld(dk_bool(values.dk, true)), fill};
+    bool is_typed = fill.expression->shape == SHAPE_SERIES && !fill.expression->error &&
+                    fill.expression->columns[0]->type == values.expression->columns[0]->type;
+    series[1] = is_typed ? values : call_function("where", filling, 3);
+    series[2] = is_typed ? fill : call_function("mask", filling, 3);
+    return unheld(dk_to_frame(series, names));
+}
+
+static dk_frame pivot_by_keys(dk_frame values, dk_frame columns, const dk_pivot_options *options)
+{
+    dk_error err = {0};
+    dk_names inputs = DK_NAMES("position", "value", "fill");
+    const dk_merge_options by_key = {
+        .how = "left", .left_on = DK_NAMES("key"), .right_index = true};
+    if (check_texts(options->names, "pivot: name", &err) != DK_OK)
+        return frame_error(values.dk, &err);
+    dk_frame cells = make_cells(values, columns, options->fill_value);
+    cells = unheld(dk_repartition(cells, 1));
+    if (!options->is_sorted)
+        cells = unheld(dk_sort_index(cells, &(dk_sort_options){.missing_first = true}));
+    cells = unheld(dk_merge(cells, positions_of(options->keys), &by_key));
+    inputs.count -= !options->fill_value.dk;
+    return spread_cells(pick_columns(unheld(dk_repartition(cells, 1)), inputs), options->names);
+}
+
+/* ---- finding the keys ---- */
+
+/* The distinct keys in ascending order, and their strings. */
+static dk_status compute_keys(dk_frame columns, const dk_compute_options *given, dk_table **out,
+                              dk_error *err)
+{
+    dk_compute_options options = given ? *given : (dk_compute_options){0};
+    dk_frame keys = unheld(dk_dropna(columns, NULL));
+    keys = unheld(dk_drop_duplicates(keys, (dk_names){0}, DK_KEEP_FIRST, true));
+    keys = unheld(dk_sort_values(keys, (dk_names){0}, &(dk_sort_options){.npartitions = 1}));
+    const dk_frame both[] = {keys, as_type(keys, DK_TEXT)};
+    options.error = err;
+    return dk_compute(unheld(dk_to_frame(both, DK_NAMES("key", "name"))), &options, out);
+}
+
+/* NULL: out of memory. */
+static const char **copy_names(struct arena *arena, const dk_table *keys)
+{
+    const char **names = arena_alloc(arena, (size_t)(keys->nrows + 1) * sizeof(*names));
+    for (int64_t i = 0; names && i < keys->nrows; i++) {
+        size_t nbytes = 0;
+        const char *text = dk_table_text(keys, 1, i, &nbytes);
+        char *name = arena_calloc(arena, nbytes + 1);
+        if (!name)
+            return NULL;
+        names[i] = nbytes ? memcpy(name, text, nbytes) : name;
+    }
+    return names;
+}
+
+static dk_frame pivot_by_found_keys(dk_frame values, dk_frame columns, dk_pivot_options options)
+{
+    dk_error err = {0};
+    dk_table *keys = NULL;
+    struct arena arena;
+    if (compute_keys(columns, options.compute, &keys, &err) != DK_OK)
+        return frame_error(values.dk, &err);
+    arena_init(&arena, values.dk->memory);
+    options.keys = pick_column(unheld(dk_from_table(values.dk, keys, 1)), "key");
+    options.names = (dk_names){copy_names(&arena, keys), (size_t)keys->nrows};
+    dk_frame made =
+        options.names.names ? pivot_by_keys(values, columns, &options) : frame_nomem(values.dk);
+    arena_deinit(&arena);
+    dk_table_unref(keys);
+    return made;
+}
+
+/* ---- dk_pivot() ---- */
+
+static dk_frame pivot(dk_frame values, dk_frame columns, const dk_pivot_options *options)
+{
+    const dk_frame series[] = {values, columns, options->keys.dk ? options->keys : columns};
+    for (size_t i = 0; i < 3; i++) {
+        if (series[i].expression->error)
+            return series[i];
+        if (series[i].expression->shape != SHAPE_SERIES)
+            return frame_fail(values.dk, DK_EINVAL,
+                              "pivot: values, columns and keys have to be series");
+    }
+    if (options->keys.dk)
+        return pivot_by_keys(values, columns, options);
+    if (options->names.count)
+        return frame_fail(values.dk, DK_EINVAL, "pivot: `names` needs the `keys` that they name");
+    return pivot_by_found_keys(values, columns, *options);
+}
+
+dk_frame dk_pivot(dk_frame values, dk_frame columns, const dk_pivot_options *options)
+{
+    NEED_FRAMES(values, columns);
+    building_begin(values.dk);
+    return hand_out(pivot(values, columns, options ? options : &(dk_pivot_options){0}));
+}
+
+/* ---- dk_pivot_table() ---- */
+
+/* The same rows, indexed by the first `count` levels of their index. */
+static dk_frame keep_levels(dk_frame rows, size_t count)
+{
+    dk_frame levels[ROW_KEY_MAX];
+    for (size_t i = 0; i < count; i++)
+        levels[i] = index_level(rows, (int32_t)i);
+    dk_frame groups = group_by_keys(rows, levels, count, false);
+    const struct dk_expression *keyed = groups.expression;
+    if (keyed->error)
+        return groups;
+    return relabel_rows(rows, frame_series(rows.dk, keyed->rows, keyed->key_name, keyed->key));
+}
+
+static dk_frame pivot_table(dk_frame frame, dk_names index, const char *columns, const char *values,
+                            const char *aggfunc, dk_pivot_options options)
+{
+    dk_frame keys[ROW_KEY_MAX];
+    if (!index.count || index.count >= ROW_KEY_MAX)
+        return frame_fail(frame.dk, DK_EINVAL,
+                          "pivot_table: `index` takes 1 to %d columns, not %zu", ROW_KEY_MAX - 1,
+                          index.count);
+    for (size_t i = 0; i <= index.count; i++)
+        keys[i] = pick_column(frame, i < index.count ? index.names[i] : columns);
+    dk_frame groups = group_by_keys(pick_column(frame, values), keys, index.count + 1, false);
+    dk_frame found = unheld(dk_aggregate(groups, aggfunc ? aggfunc : "mean"));
+    found = unheld(dk_dropna(found, NULL));
+    const dk_frame both[] = {found, index_level(found, (int32_t)index.count)};
+    dk_frame cells = keep_levels(unheld(dk_to_frame(both, DK_NAMES("value", "key"))), index.count);
+    options.is_sorted = true;
+    return pivot(pick_column(cells, "value"), pick_column(cells, "key"), &options);
+}
+
+dk_frame dk_pivot_table(dk_frame frame, dk_names index, const char *columns, const char *values,
+                        const char *aggfunc, const dk_pivot_options *options)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    return hand_out(pivot_table(frame, index, columns, values, aggfunc,
+                                options ? *options : (dk_pivot_options){0}));
+}
