@@ -1,8 +1,6 @@
 #include "node/http.h"
 
-#include <errno.h>
 #include <microhttpd.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -12,9 +10,9 @@
 
 #include "base/error.h"
 #include "base/list.h"
-#include "base/plain.h"
 #include "node/callers.h"
 #include "node/http_call.h"
+#include "node/https.h"
 
 #define CONNECTIONS_MAX 256
 #define HEAD_NBYTES_MAX 16384 /* and what is being sent */
@@ -34,12 +32,11 @@ struct http_server {
     struct memory *memory;
     struct http_options options;
     struct node_address address;
-    struct text cert; /* in PEM; empty: it is HTTP */
-    struct text key;
+    struct https *https; /* NULL: it is HTTP */
     struct MHD_Daemon *daemon;
     uv_poll_t poll;      /* the descriptor of its epoll */
     uv_timer_t timer;    /* when it wants to look at its connections by itself */
-    unsigned nopen;      /* of these two */
+    unsigned nopen;      /* of these two, and `https` */
     struct list readers; /* of struct reader: who follow a page */
     struct list calls;   /* of struct http_call */
     struct callers callers;
@@ -463,18 +460,21 @@ static void on_readable(uv_poll_t *poll, int status, int events)
     turn(poll->data);
 }
 
-static void on_handle_closed(uv_handle_t *handle)
+static void on_part_closed(void *part_of)
 {
-    struct http_server *server = handle->data;
+    struct http_server *server = part_of;
     if (--server->nopen)
         return;
     void (*closed)(void *self) = server->options.closed;
     void *self = server->options.self;
-    text_deinit(&server->cert);
-    text_deinit(&server->key);
     memory_free(server->memory, server, sizeof(*server));
     if (closed)
         closed(self);
+}
+
+static void on_handle_closed(uv_handle_t *handle)
+{
+    on_part_closed(handle->data);
 }
 
 void http_server_close(struct http_server *server)
@@ -492,56 +492,54 @@ void http_server_close(struct http_server *server)
     LIST_EACH (at, &server->calls)
         http_call_resume(LIST_ENTRY(at, struct http_call, link));
     MHD_stop_daemon(server->daemon);
+    if (server->https)
+        https_close(server->https);
     uv_close((uv_handle_t *)&server->poll, on_handle_closed);
     uv_close((uv_handle_t *)&server->timer, on_handle_closed);
 }
 
 /* ---- opening ---- */
 
-/* A file in PEM. */
-static dk_status read_file(const char *path, struct text *out, dk_error *err)
+static void on_decrypted_connection(void *self, int fd)
 {
-    char block[4096];
-    FILE *file = fopen(path, "rbe");
-    if (!file)
-        return error_set(err, DK_EINVAL, "%s: cannot be read: %s", path, plain_strerror(errno));
-    for (size_t nbytes; (nbytes = fread(block, 1, sizeof(block), file));)
-        text_append(out, block, nbytes);
-    bool is_read = !ferror(file);
-    fclose(file);
-    if (!is_read)
-        return error_set(err, DK_EINVAL, "%s: cannot be read", path);
-    return text_status(out) == DK_OK ? DK_OK : error_nomem(err);
+    struct http_server *server = self;
+    const struct sockaddr peer = {.sa_family = AF_UNIX};
+    (void)MHD_add_connection(server->daemon, fd, &peer, sizeof(peer)); /* which takes `fd` */
+    run_soon(server);
 }
 
 static dk_status read_certificate(struct http_server *server, dk_error *err)
 {
-    const struct tls_files *tls = server->options.tls;
-    if (!tls || !tls->cert_file)
+    const struct https_options options = {.files = server->options.tls,
+                                          .max_connections = CONNECTIONS_MAX,
+                                          .stall_s = SILENCE_S,
+                                          .unread_nbytes = UNREAD_NBYTES,
+                                          .self = server,
+                                          .accepted = on_decrypted_connection,
+                                          .closed = on_part_closed};
+    if (!options.files || !options.files->cert_file)
         return DK_OK;
-    DK_TRY(read_file(tls->cert_file, &server->cert, err));
-    return read_file(tls->key_file ? tls->key_file : tls->cert_file, &server->key, err);
+    return https_new(server->loop, server->memory, &options, &server->https, err);
 }
 
+/* With HTTPS the listening socket `fd` is not the daemon's. */
 static struct MHD_Daemon *start_daemon(struct http_server *server, int fd)
 {
-    bool is_secure = server->cert.length;
-    struct MHD_OptionItem certificate[] = {{MHD_OPTION_HTTPS_MEM_CERT, 0, server->cert.data},
-                                           {MHD_OPTION_HTTPS_MEM_KEY, 0, server->key.data},
-                                           {MHD_OPTION_END, 0, NULL}};
+    struct MHD_OptionItem listener[] = {{MHD_OPTION_LISTEN_SOCKET, fd, NULL},
+                                        {MHD_OPTION_END, 0, NULL}};
     return MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (is_secure ? MHD_USE_TLS : 0), 0, NULL, NULL,
-        on_request, server, MHD_OPTION_ARRAY, is_secure ? certificate : &certificate[2],
-        MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
-        MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_URI_LOG_CALLBACK,
-        on_address, server, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HEAD_NBYTES_MAX,
-        MHD_OPTION_NOTIFY_COMPLETED, on_completed, server, MHD_OPTION_CONNECTION_TIMEOUT,
-        (unsigned)SILENCE_S, MHD_OPTION_END);
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (server->https ? MHD_USE_NO_LISTEN_SOCKET : 0),
+        0, NULL, NULL, on_request, server, MHD_OPTION_ARRAY,
+        server->https ? &listener[1] : listener, MHD_OPTION_CONNECTION_LIMIT,
+        (unsigned)CONNECTIONS_MAX, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
+        MHD_OPTION_URI_LOG_CALLBACK, on_address, server, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)HEAD_NBYTES_MAX, MHD_OPTION_NOTIFY_COMPLETED, on_completed, server,
+        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SILENCE_S, MHD_OPTION_END);
 }
 
 /* Whether MHD_start_daemon() closes the socket when it fails depends on the cause and the version:
- * 0.9.75 does after a bad certificate and does not after a failed epoll_create(), 1.0 does after
- * both. Another thread may have the number by now, so the inode tells whose it is. */
+ * 0.9.75 does not after a failed epoll_create(), 1.0 does. Another thread may have the number by
+ * now, so the inode tells whose it is. */
 static void close_unless_closed(int fd, const struct stat *given)
 {
     struct stat now;
@@ -557,9 +555,6 @@ static dk_status start(struct http_server *server, int fd, dk_error *err)
     server->daemon = start_daemon(server, fd);
     if (!server->daemon) {
         close_unless_closed(fd, &given);
-        if (server->cert.length)
-            return error_set(err, DK_EINVAL, "%s: cannot serve HTTPS with this certificate and key",
-                             server->options.tls->cert_file);
         return error_set(err, DK_EIO, "%s: cannot serve HTTP there", server->address.text);
     }
     const union MHD_DaemonInfo *info =
@@ -567,6 +562,7 @@ static dk_status start(struct http_server *server, int fd, dk_error *err)
     int status = info ? uv_poll_init(server->loop, &server->poll, info->epoll_fd) : UV_EINVAL;
     if (status < 0) {
         MHD_stop_daemon(server->daemon);
+        close_unless_closed(fd, &given);
         return error_set(err, DK_EIO, "%s: cannot serve HTTP there: %s", server->address.text,
                          uv_strerror(status));
     }
@@ -575,6 +571,23 @@ static dk_status start(struct http_server *server, int fd, dk_error *err)
     server->nopen = 2;
     uv_poll_start(&server->poll, UV_READABLE, on_readable);
     return DK_OK;
+}
+
+/* *Takes* `fd`. The server's handles are on the loop by now, so a failure closes it. */
+static dk_status start_https(struct http_server *server, int fd, dk_error *err)
+{
+    int status = https_listen(server->https, fd);
+    if (status == 0) {
+        server->nopen++;
+        return DK_OK;
+    }
+    close(fd);
+    https_free(server->https);
+    server->https = NULL;
+    server->options.closed = NULL;
+    http_server_close(server);
+    return error_set(err, DK_EIO, "%s: cannot serve HTTPS there: %s", server->address.text,
+                     uv_strerror(status));
 }
 
 dk_status http_server_new(uv_loop_t *loop, struct memory *memory,
@@ -590,19 +603,18 @@ dk_status http_server_new(uv_loop_t *loop, struct memory *memory,
     list_init(&server->readers);
     list_init(&server->calls);
     callers_init(&server->callers, memory);
-    text_init(&server->cert, memory);
-    text_init(&server->key, memory);
     dk_status status = read_certificate(server, err);
     if (status == DK_OK)
         status = listening_open(loop, &where, &fd, &server->address, err);
     if (status == DK_OK)
         status = start(server, fd, err);
     if (status != DK_OK) {
-        text_deinit(&server->cert);
-        text_deinit(&server->key);
+        https_free(server->https);
         memory_free(memory, server, sizeof(*server));
         return status;
     }
+    if (server->https)
+        DK_TRY(start_https(server, fd, err));
     *out = server;
     return DK_OK;
 }
@@ -614,5 +626,5 @@ const struct node_address *http_server_address(const struct http_server *server)
 
 bool http_server_is_secure(const struct http_server *server)
 {
-    return server->cert.length > 0;
+    return server->https != NULL;
 }

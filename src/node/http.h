@@ -1,4 +1,5 @@
-/* Answers GET and POST for a few pages, on the loop: HTTP itself is libmicrohttpd's.
+/* Answers GET and POST for a few pages, on the loop: HTTP itself is libmicrohttpd's, and
+ * TLS is https.h's.
  *
  * Hostile clients are limited: by the bytes that a request's head may have, by how long a
  * connection may be silent, and by the number of connections, of which the most silent one goes

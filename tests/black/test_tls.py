@@ -1,10 +1,12 @@
 """Scheduler, workers and clients under TLS: with certificates of one authority they are a cluster, and nobody
 else gets in; Dask's own client is one of them."""
+import contextlib
 import ctypes
 import os
 import pathlib
 import re
 import signal
+import socket
 import ssl
 import subprocess
 import urllib.request
@@ -176,6 +178,16 @@ def test_pages_are_https(folder):
         trust.check_hostname = False  # certificates of clusters name no hosts
         with urllib.request.urlopen(url + "/health", context=trust, timeout=30) as answer:
             assert answer.read() == b"ok"
+        with urllib.request.urlopen(url + "/metrics", context=trust, timeout=30) as answer:
+            assert b"dask_scheduler_workers" in answer.read()
+        address = "127.0.0.1", int(url.rpartition(":")[2])
+        with contextlib.ExitStack() as silent:  # more than the server keeps
+            for _ in range(300):
+                silent.enter_context(socket.create_connection(address, timeout=30))
+            with trust.wrap_socket(socket.create_connection(address, timeout=30)) as connection:
+                request = b"GET /health HTTP/1.1\r\nHost: here\r\n%s\r\n"
+                connection.sendall(request % b"" * 2 + request % b"Connection: close\r\n")
+                assert connection.makefile("rb").read().count(b"200 OK") == 3
         with pytest.raises(OSError):
             urllib.request.urlopen(url.replace("https", "http") + "/health", timeout=10)
     finally:

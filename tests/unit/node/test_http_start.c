@@ -24,7 +24,7 @@ static int lowest_free_descriptor(void)
     return fd;
 }
 
-/* Proves it for a file that is no certificate, after which libmicrohttpd closes the socket. */
+/* Proves it for a file that is no certificate. */
 static void test_bad_certificate(void **state)
 {
     (void)state;
