@@ -1,9 +1,10 @@
+#define UNW_LOCAL_ONLY
 #include "diagnostics/symbols.h"
 
-#include <elfutils/libdwfl.h>
+#include <dlfcn.h>
+#include <libunwind.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/hash.h"
 
@@ -12,36 +13,14 @@ struct symbol {
     const char *name;
 };
 
-/* Symbol tables of the files that are mapped do: nothing is looked for elsewhere, on disk or by
- * network. */
-static int find_no_debuginfo(Dwfl_Module *module, void **data, const char *name, Dwarf_Addr base,
-                             const char *file, const char *link, GElf_Word crc, char **found)
-{
-    (void)module, (void)data, (void)name, (void)base, (void)file, (void)link, (void)crc,
-        (void)found;
-    return -1;
-}
-
-static const Dwfl_Callbacks callbacks = {
-    .find_elf = dwfl_linux_proc_find_elf,
-    .find_debuginfo = find_no_debuginfo,
-};
-
 void symbols_init(struct symbols *symbols, struct memory *memory)
 {
-    *symbols = (struct symbols){.memory = memory, .dwfl = dwfl_begin(&callbacks)};
+    *symbols = (struct symbols){.memory = memory};
     arena_init(&symbols->arena, memory);
-    if (!symbols->dwfl)
-        return;
-    dwfl_report_begin(symbols->dwfl);
-    dwfl_linux_proc_report(symbols->dwfl, getpid());
-    dwfl_report_end(symbols->dwfl, NULL, NULL);
 }
 
 void symbols_deinit(struct symbols *symbols)
 {
-    if (symbols->dwfl)
-        dwfl_end(symbols->dwfl);
     memory_free(symbols->memory, symbols->slots, symbols->nslots * sizeof(*symbols->slots));
     arena_deinit(&symbols->arena);
 }
@@ -53,19 +32,33 @@ static size_t length_of_source_name(const char *name)
     return point ? (size_t)(point - name) : strlen(name);
 }
 
+/* libunwind reads the symbol table of the mapped file, and finds the nearest name before the
+ * address. In a stripped file that may be another function's, which the unwind table shows. */
+static bool find_function_name(uintptr_t address, char *name, size_t capacity)
+{
+    unw_proc_info_t function;
+    unw_word_t offset = 0;
+    int found = unw_get_accessors(unw_local_addr_space)
+                    ->get_proc_name(unw_local_addr_space, address, name, capacity, &offset, NULL);
+    if (found != 0 && found != -UNW_ENOMEM) /* which means that the name is cut off */
+        return false;
+    return unw_get_proc_info_by_ip(unw_local_addr_space, address, &function, NULL) == 0 &&
+           address - offset >= function.start_ip;
+}
+
 static const char *look_up(struct symbols *symbols, uintptr_t address)
 {
-    Dwfl_Module *module = symbols->dwfl ? dwfl_addrmodule(symbols->dwfl, address) : NULL;
-    if (!module)
+    char name[512];
+    void *pointer;
+    Dl_info file;
+    memcpy(&pointer, &address, sizeof(pointer));
+    if (!dladdr(pointer, &file) || !file.dli_fname)
         return arena_strdup(&symbols->arena, "(unknown)");
-    const char *name = dwfl_module_addrname(module, address);
-    if (name)
+    if (find_function_name(address, name, sizeof(name)))
         return arena_text(&symbols->arena, name, length_of_source_name(name));
-    const char *path = dwfl_module_info(module, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
-    const char *file = path ? strrchr(path, '/') : NULL;
-    char text[256];
-    snprintf(text, sizeof(text), "(%s)", file ? file + 1 : path ? path : "unknown");
-    return arena_strdup(&symbols->arena, text);
+    const char *slash = strrchr(file.dli_fname, '/');
+    snprintf(name, sizeof(name), "(%s)", slash ? slash + 1 : file.dli_fname);
+    return arena_strdup(&symbols->arena, name);
 }
 
 /* The slot of `address`, or the free one where it belongs. */

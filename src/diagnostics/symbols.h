@@ -10,7 +10,6 @@ struct symbols {
     struct symbol *slots; /* what has been looked up, by address: open addressing */
     size_t nslots;        /* a power of two */
     size_t nused;
-    struct Dwfl *dwfl; /* NULL: nothing has a name */
 };
 
 void symbols_init(struct symbols *symbols, struct memory *memory);
