@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/linux_constants.h"
 #include "base/plain.h"
 
 /* ---- putting ---- */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <sys/random.h>
+#include <sys/syscall.h>
 
 #include "base/hash.h"
 #include "base/time.h"
@@ -25,7 +26,7 @@ void staging_new_id(char out[STAGING_ID_SIZE])
 {
     uint64_t bits = 0;
     if (getrandom(&bits, sizeof(bits), 0) != sizeof(bits))
-        bits = hash_u64((uint64_t)time_now_ns() ^ (uint64_t)gettid() << 40);
+        bits = hash_u64((uint64_t)time_now_ns() ^ (uint64_t)syscall(SYS_gettid) << 40);
     (void)snprintf(out, STAGING_ID_SIZE, "%016llx", (unsigned long long)bits);
 }
 

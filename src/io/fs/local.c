@@ -12,6 +12,7 @@
 #include <sys/vfs.h>
 #include <sys/xattr.h>
 
+#include "base/linux_constants.h"
 #include "io/fs/fs.h"
 
 #define LINKS_MAX     40 /* as in Linux */

@@ -13,6 +13,19 @@
 /* A machine that kills every process it is given will not do the work. */
 #define CRASHES_MAX 3
 
+/* sigabbrev_np() needs glibc 2.32. These are the signals that end a process. */
+static const char *signal_name(int number)
+{
+#define NAMED(name) [SIG##name] = #name
+    static const char *const names[] = {
+        NAMED(HUP),  NAMED(INT),  NAMED(QUIT),   NAMED(ILL),  NAMED(TRAP),   NAMED(ABRT),
+        NAMED(BUS),  NAMED(FPE),  NAMED(KILL),   NAMED(USR1), NAMED(SEGV),   NAMED(USR2),
+        NAMED(PIPE), NAMED(ALRM), NAMED(TERM),   NAMED(XCPU), NAMED(STKFLT), NAMED(XFSZ),
+        NAMED(PROF), NAMED(POLL), NAMED(VTALRM), NAMED(PWR),  NAMED(SYS)};
+#undef NAMED
+    return (size_t)number < sizeof(names) / sizeof(*names) && names[number] ? names[number] : "?";
+}
+
 static dk_status describe(int status, dk_error *error)
 {
     if (status < 0)
@@ -22,10 +35,9 @@ static dk_status describe(int status, dk_error *error)
                          WEXITSTATUS(status));
     }
     int number = WTERMSIG(status);
-    const char *name = sigabbrev_np(number);
     const char *hint = number == SIGKILL ? ", perhaps by the system for want of memory" : "";
     return error_set(error, DK_ECRASH, "the worker process was killed by SIG%s (signal %d)%s",
-                     name ? name : "?", number, hint);
+                     signal_name(number), number, hint);
 }
 
 static const struct handed *first_handed(const struct process *process)

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/linux_constants.h"
 #include "local/processes/fork.h"
 #include "local/processes/processes.h"
 

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/linux_constants.h"
 #include "local/processes/pipe_message.h"
 
 #define REBASED_COUNT ((size_t)1024) /* offsets rewritten at a time */
