@@ -140,16 +140,14 @@ static void find_scalar(struct csv_structure *structure, const char *bytes, uint
     csv_structure_scalar(structure, bytes, begin, end, separator);
 }
 
+#if defined(__x86_64__)
 static bool has_avx2(void)
 {
-#if defined(__x86_64__)
     return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi") &&
            __builtin_cpu_supports("bmi2") && __builtin_cpu_supports("popcnt") &&
            __builtin_cpu_supports("pclmul");
-#else
-    return false;
-#endif
 }
+#endif
 
 void csv_structure_find(struct csv_structure *structure, enum csv_engine engine, const char *bytes,
                         uint32_t begin, uint32_t end, char separator)
@@ -159,6 +157,9 @@ void csv_structure_find(struct csv_structure *structure, enum csv_engine engine,
 #if defined(__x86_64__)
     } else if (engine == CSV_ENGINE_BEST && has_avx2()) {
         csv_structure_avx2(structure, bytes, begin, end, separator);
+#elif defined(__aarch64__)
+    } else if (engine == CSV_ENGINE_BEST) {
+        csv_structure_neon(structure, bytes, begin, end, separator);
 #endif
     } else {
         csv_structure_portable(structure, bytes, begin, end, separator);

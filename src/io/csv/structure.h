@@ -46,6 +46,8 @@ void csv_structure_portable(struct csv_structure *structure, const char *bytes, 
                             uint32_t end, char separator);
 void csv_structure_avx2(struct csv_structure *structure, const char *bytes, uint32_t begin,
                         uint32_t end, char separator);
+void csv_structure_neon(struct csv_structure *structure, const char *bytes, uint32_t begin,
+                        uint32_t end, char separator);
 
 /* Position of the quote that opens the field in which bytes[begin .. end), which start a row, stop;
  * `end` when they do not stop inside quotes. */
