@@ -195,7 +195,11 @@ static void set_trust(struct exchange *exchange)
         SET(CURLOPT_CAINFO, verify);
     } else if (ca_file) {
         SET(CURLOPT_CAINFO, ca_file);
+    } else if (exchange->curl->ca_file) {
+        SET(CURLOPT_CAINFO, exchange->curl->ca_file);
     }
+    if (exchange->curl->ca_file)
+        SET(CURLOPT_PROXY_CAINFO, exchange->curl->ca_file);
 }
 
 /* HTTP/1.1: stores limit the bandwidth of a connection, so each transfer has its own anyway. */

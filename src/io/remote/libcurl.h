@@ -1,5 +1,5 @@
 /* libcurl, loaded when the first URL is used: it and its libraries take longer to load than many a
- * query runs. */
+ * query runs. The manylinux wheel has a small one linked in (CDASK_BUNDLE_LIBCURL). */
 #ifndef IO_REMOTE_LIBCURL_H
 #define IO_REMOTE_LIBCURL_H
 
@@ -29,6 +29,7 @@ struct libcurl {
 #define LIBCURL_MEMBER(name) __typeof__ (&curl_##name)(name);
     LIBCURL_FUNCTIONS(LIBCURL_MEMBER)
 #undef LIBCURL_MEMBER
+    const char *ca_file; /* the system's certificate authorities; NULL: libcurl knows them */
 };
 
 /* NULL: it is not installed, or older than 7.66.   Thread: any. */
