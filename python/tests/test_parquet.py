@@ -568,11 +568,11 @@ def test_times_beyond_the_range_of_nanoseconds(tmp_path, options):
 
 
 def test_times_that_do_not_fit(tmp_path):
-    """INT96 counts nanoseconds: 9999-12-31 is refused with its row and a remedy, and only if somebody wants that row."""
-    write_far_time(tmp_path / "a.parquet", use_deprecated_int96_timestamps=True)
+    """Without statistics, 9999-12-31 is refused with its row and a remedy, and only if somebody wants that row."""
+    write_far_time(tmp_path / "a.parquet", write_statistics=False)
     df = dd.read_parquet(tmp_path / "a.parquet")
     for wanted in (df, df[df.n > 7000], df[df.n % 7 == 0]):  # 7777 = 7 * 1111
-        with pytest.raises(OverflowError, match=r"'until', row 7777: .* leave the column out by columns=\[...\]"):
+        with pytest.raises(OverflowError, match=r"'until', row 7777: .*9999-12-31.* leave the column out by columns=\[...\]"):
             wanted.compute()
     assert dd.read_parquet(tmp_path / "a.parquet", columns=["n"]).n.sum().compute() == 49995000
     others = df[df.n != 7777].compute()

@@ -27,7 +27,8 @@ static bool read_logical_bound(const struct parquet_element *element, dk_type ty
                                struct parquet_bytes bound, int128 *out)
 {
     struct word bytes = {bound.data, bound.nbytes};
-    return bound.data && !type_is_bytes(type) && parquet_logical_converts(element, type) &&
+    return bound.data && !type_is_bytes(type) && element->physical != PARQUET_INT96 &&
+           parquet_logical_converts(element, type) &&
            (element->physical == PARQUET_BYTES || bound.nbytes == parquet_width(element)) &&
            parquet_logical_value(element, bytes, type, out, NULL) == DK_OK;
 }

@@ -4,6 +4,7 @@
 #include "column/kernels/cast/unite.h"
 #include "io/csv/name_map.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/int96.h"
 #include "io/parquet/plan.h"
 #include "io/parquet/prefetch.h"
 
@@ -445,6 +446,8 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
     DK_TRY(find_labels(source, found, options, err));
     for (size_t i = 0; i < found->columns.count; i++)
         parquet_choose_logical_type(source, options, column_at(found, i));
+    for (size_t i = 0; i < found->columns.count; i++)
+        DK_TRY(parquet_int96_choose_type(source, options, column_at(found, i), err));
     DK_TRY(choose_columns(source, found, options->columns, err));
     if (source->nskipped)
         warnings_tell(warnings,

@@ -6,11 +6,12 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/cast/half.h"
 #include "column/kernels/cast/unite.h"
+#include "column/logical/values.h"
+#include "io/parquet/int96.h"
 #include "io/parquet/logical_values.h"
 
 /* Values are converted this many at a time, in a place where they are aligned. */
 #define BLOCK              512
-#define JULIAN_DAY_OF_1970 2440588
 #define DECIMAL_NBYTES_MAX 16
 
 /* ---- types ---- */
@@ -90,11 +91,28 @@ size_t parquet_width(const struct parquet_element *element)
 
 /* ---- times ---- */
 
-dk_status parquet_refuse_far_time(dk_error *err)
+dk_status parquet_refuse_far_time(const struct parquet_element *element, const char *value,
+                                  dk_error *err)
 {
+    int128 count = 0;
+    dk_type wide = parquet_wide_type(element);
+    bool is_shown = wide != DK_TYPE_COUNT &&
+                    parquet_logical_value(element, (struct word){value, parquet_width(element)},
+                                          wide, &count, NULL) == DK_OK;
     return error_set(err, DK_EOVERFLOW,
-                     "has a time before 1677 or behind 2262, which a timestamp in nanoseconds "
-                     "cannot hold: set wide_times, or leave the column out by columns=[...]");
+                     "has a time before 1677 or behind 2262%s%s, which a timestamp in nanoseconds "
+                     "cannot hold: set wide_times, or leave the column out by columns=[...]",
+                     is_shown ? ", such as " : "",
+                     is_shown ? logical_value_text(wide, count).text : "");
+}
+
+const char *parquet_find_far_time(const struct parquet_element *element, const char *from,
+                                  const int64_t *times, int64_t n)
+{
+    int64_t i = 0;
+    while (i + 1 < n && times[i] != PARQUET_FAR_TIME)
+        i++;
+    return from + (size_t)i * parquet_width(element);
 }
 
 /* `from` may lie anywhere, also where `to` does. */
@@ -120,18 +138,11 @@ static bool are_scaled(const struct parquet_element *element, dk_type type)
            type_is_temporal(type);
 }
 
-/* Nanoseconds of a day, and its number. */
 static bool read_int96(const char *from, int64_t n, int64_t *to)
 {
     bool fit = true;
-    for (int64_t i = 0; i < n; i++, from += 12) {
-        int64_t ns;
-        uint32_t day;
-        memcpy(&ns, from, sizeof(ns));
-        memcpy(&day, from + sizeof(ns), sizeof(day));
-        int64_t begin = ((int64_t)day - JULIAN_DAY_OF_1970) * 86400;
-        bool fits = !__builtin_mul_overflow(begin, NS_PER_SECOND, &begin) &&
-                    !__builtin_add_overflow(begin, ns, &to[i]);
+    for (int64_t i = 0; i < n; i++, from += PARQUET_INT96_NBYTES) {
+        bool fits = parquet_int96_ns(from, &to[i]);
         to[i] = fits ? to[i] : PARQUET_FAR_TIME;
         fit &= fits;
     }
@@ -256,9 +267,10 @@ dk_status parquet_convert(const struct parquet_element *element, const char *fro
             memcpy(to, from, (size_t)n * width);
         return DK_OK;
     }
-    if (are_scaled(element, type))
-        return scale_times(from, n, element->unit_ns, to) ? DK_OK : parquet_refuse_far_time(err);
-    for (int64_t i = 0; i < n; i += BLOCK) {
+    bool is_scaled = are_scaled(element, type);
+    if (is_scaled)
+        fits = scale_times(from, n, element->unit_ns, to);
+    for (int64_t i = 0; !is_scaled && i < n; i += BLOCK) {
         int64_t count = n - i < BLOCK ? n - i : BLOCK;
         char *out = (char *)to + (size_t)i * type_nbytes(type);
         dk_type found = DK_INT64;
@@ -270,5 +282,7 @@ dk_status parquet_convert(const struct parquet_element *element, const char *fro
         for (int64_t j = 0; scale > 1 && type == DK_FLOAT64 && j < count; j++)
             ((double *)out)[j] /= scale;
     }
-    return fits ? DK_OK : parquet_refuse_far_time(err);
+    if (fits)
+        return DK_OK;
+    return parquet_refuse_far_time(element, parquet_find_far_time(element, from, to, n), err);
 }

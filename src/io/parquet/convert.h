@@ -24,8 +24,12 @@ size_t parquet_width(const struct parquet_element *element);
 bool parquet_is_copied(const struct parquet_element *element, dk_type type);
 /* Stands for a time that does not fit into nanoseconds. */
 #define PARQUET_FAR_TIME INT64_MIN
-/* DK_EOVERFLOW, with a text that goes on from the name of the column. */
-dk_status parquet_refuse_far_time(dk_error *err) DK_NODISCARD;
+/* The first of the `n` values at `from` that was converted to that in `times`. */
+const char *parquet_find_far_time(const struct parquet_element *element, const char *from,
+                                  const int64_t *times, int64_t n);
+/* DK_EOVERFLOW, with a text that goes on from the name of the column. `value` is as in the file. */
+dk_status parquet_refuse_far_time(const struct parquet_element *element, const char *value,
+                                  dk_error *err) DK_NODISCARD;
 
 /* Converts `n` of them, which lie anywhere.   Errors: DK_EOVERFLOW, with a text that goes on from
  * the name of the column; all times are converted also then. */

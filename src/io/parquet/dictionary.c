@@ -37,6 +37,15 @@ static bool has_own_values(const struct parquet_reader *reader, const struct par
            cursor_left(&values->in) / type_nbytes(reader->type) >= reader->dictionary.count;
 }
 
+static void note_far_time(struct parquet_reader *reader, const char *value)
+{
+    struct parquet_dictionary *dictionary = &reader->dictionary;
+    size_t width = parquet_width(reader->element);
+    if (!dictionary->has_far_times && width <= sizeof(dictionary->far_time))
+        memcpy(dictionary->far_time, value, width);
+    dictionary->has_far_times = true;
+}
+
 static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values *values,
                             dk_error *err)
 {
@@ -62,8 +71,8 @@ static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values
                                ? parquet_convert_words(reader->element, reader->room->words, n,
                                                        reader->type, to, err)
                                : parquet_convert(reader->element, from, n, reader->type, to, err);
-        if (status == DK_EOVERFLOW && type_is_temporal(reader->type))
-            dictionary->has_far_times = true;
+        if (status == DK_EOVERFLOW && type_is_temporal(reader->type) && from)
+            note_far_time(reader, parquet_find_far_time(reader->element, from, to, n));
         else
             DK_TRY(status);
         done += (uint32_t)n;
@@ -176,7 +185,7 @@ dk_status parquet_dictionary_read(struct parquet_reader *reader, dk_error *err)
 {
     struct parquet_dictionary *dictionary = &reader->dictionary;
     const struct parquet_element *element = reader->element;
-    struct parquet_values values = {0};
+    struct parquet_values values = {.keeps_uuids = reader->values.keeps_uuids};
     struct parquet_bytes bytes = {0};
     if (dictionary->is_read)
         return DK_OK;

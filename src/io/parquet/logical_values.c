@@ -3,6 +3,9 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/values.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/int96.h"
+
+#define NS_PER_US 1000
 
 /* ---- types ---- */
 
@@ -21,8 +24,17 @@ dk_type parquet_logical_type(const struct parquet_element *element)
     return parquet_type(element);
 }
 
+dk_type parquet_time_or_uuid_type(const struct parquet_element *element)
+{
+    if (element->meaning == MEANS_TIME && !element->is_duration && element->unit_ns >= NS_PER_US)
+        return TIME_OF_DAY_TYPE;
+    return element->meaning == MEANS_UUID ? UUID_TYPE : DK_TYPE_COUNT;
+}
+
 dk_type parquet_wide_type(const struct parquet_element *element)
 {
+    if (element->physical == PARQUET_INT96)
+        return type_widened(time_type(DK_TIMESTAMP, UNIT_US, 0));
     dk_type type = type_widened(element->meaning == MEANS_DATE ? DATE_TYPE : parquet_type(element));
     return type_is_wide(type) && element->physical <= PARQUET_INT64 ? type : DK_TYPE_COUNT;
 }
@@ -33,6 +45,8 @@ bool parquet_logical_converts(const struct parquet_element *element, dk_type typ
     if (type_is_decimal(type))
         return (type_is_decimal(own) || is_integer(element)) &&
                decimal_scale(own) <= decimal_scale(type);
+    if (type == TIME_OF_DAY_TYPE || type == UUID_TYPE)
+        return parquet_time_or_uuid_type(element) == type;
     if (type_is_wide(type))
         return logical_times_are_alike(own, type) && type_tick_ns(own) >= type_tick_ns(type);
     return type == BINARY_TYPE && (own == BINARY_TYPE || element->meaning == MEANS_TEXT);
@@ -44,6 +58,8 @@ static uint128 factor_of(const struct parquet_element *element, dk_type type)
     if (type_is_decimal(type))
         return decimal_power(decimal_scale(type) -
                              (element->meaning == MEANS_DECIMAL ? element->scale : 0));
+    if (type == TIME_OF_DAY_TYPE)
+        return (uint128)(element->unit_ns / NS_PER_US);
     return (uint128)(type_tick_ns(parquet_wide_type(element)) / type_tick_ns(type));
 }
 
@@ -61,6 +77,8 @@ static int128 read_value(const struct parquet_element *element, struct word byte
     int64_t word;
     if (element->physical >= PARQUET_BYTES)
         return decimal_from_big_endian(bytes.bytes, bytes.nbytes);
+    if (element->physical == PARQUET_INT96)
+        return parquet_int96_us(bytes.bytes);
     if (element->physical == PARQUET_INT32) {
         memcpy(&narrow, bytes.bytes, sizeof(narrow));
         return element->is_unsigned ? (int64_t)(uint32_t)narrow : narrow;

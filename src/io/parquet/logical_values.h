@@ -7,6 +7,8 @@
 
 /* The decimal or binary type of a column with such values, and else that of parquet_type(). */
 dk_type parquet_logical_type(const struct parquet_element *element);
+/* The type of UUIDs, and of times of day that microseconds hold; else DK_TYPE_COUNT. */
+dk_type parquet_time_or_uuid_type(const struct parquet_element *element);
 /* The wide type of dates, timestamps and durations; DK_TYPE_COUNT: the values have none. */
 dk_type parquet_wide_type(const struct parquet_element *element);
 

@@ -22,7 +22,8 @@ void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, c
                                       .stored = type_plain(type),
                                       .element = field ? field->element : NULL,
                                       .place = field ? field->chunk : 0,
-                                      .pages = {.memory = memory}};
+                                      .pages = {.memory = memory},
+                                      .values = {.keeps_uuids = type == UUID_TYPE}};
     vec_init(&reader->dictionary.texts, memory, DK_TEXT);
     word_set_init(&reader->known, memory);
 }
@@ -288,7 +289,7 @@ static dk_status take_numbers(struct parquet_reader *reader, const struct part *
         parquet_fill_take(to, reader->dictionary.fixed.data, type_nbytes(reader->type), room->codes,
                           part->nthere);
         return reader->dictionary.has_far_times && has_far_time(to, part->nthere)
-                   ? parquet_refuse_far_time(err)
+                   ? parquet_refuse_far_time(reader->element, reader->dictionary.far_time, err)
                    : DK_OK;
     }
     if (parquet_has_words(reader->element)) {

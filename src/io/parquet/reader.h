@@ -28,6 +28,7 @@ struct parquet_dictionary {
     uint32_t count;
     struct parquet_buffer fixed; /* or the page that the words lie in */
     bool has_far_times;          /* PARQUET_FAR_TIME is among them: an error, if a row needs it */
+    char far_time[12];           /* one of these, as in the file */
     struct vec texts;
     struct parquet_buffer words; /* struct word */
     struct parquet_buffer codes; /* of a category: the number of each among `known` */

@@ -262,11 +262,5 @@ dk_status parquet_rewrite(struct memory *memory, const struct parquet_element *e
                              .to = to};
     DK_TRY(finish(rewrite(&self, encoding), encoding, err));
     *bytes = (struct parquet_bytes){to->data, self.nbytes};
-    if (element->meaning != MEANS_UUID || encoding == ENCODING_PLAIN)
-        return DK_OK;
-    struct parquet_buffer plain = *to; /* of UUIDs this is only half of the way */
-    *to = (struct parquet_buffer){0};
-    dk_status status = parquet_rewrite(memory, element, ENCODING_PLAIN, nvalues, bytes, to, err);
-    parquet_buffer_free(&plain, memory);
-    return status;
+    return DK_OK;
 }

@@ -5,8 +5,8 @@
 #include "io/parquet/pages.h"
 
 /* Replaces `*bytes` by the same values as plain ones, which are in `to`: deltas, texts that begin
- * as those before them, floats whose bytes are sorted, bools in runs, and UUIDs as the texts that
- * people know. At most `nvalues` values are there. Errors: DK_EPARSE, DK_ENOTSUP (the encoding),
+ * as those before them, floats whose bytes are sorted, and bools in runs. Plain UUIDs become their
+ * strings. At most `nvalues` values are there. Errors: DK_EPARSE, DK_ENOTSUP (the encoding),
  * DK_ENOMEM. */
 dk_status parquet_rewrite(struct memory *memory, const struct parquet_element *element,
                           int32_t encoding, int64_t nvalues, struct parquet_bytes *bytes,

@@ -4,6 +4,23 @@
 #include "io/parquet/convert.h"
 #include "io/parquet/rewrite.h"
 
+static bool are_uuid_strings(const struct parquet_values *values)
+{
+    return values->element->meaning == MEANS_UUID && !values->keeps_uuids;
+}
+
+/* Their bytes may lie in `values->plain` already. */
+static dk_status rewrite_uuids(struct parquet_values *values, struct memory *memory,
+                               int64_t nvalues, struct parquet_bytes *bytes, dk_error *err)
+{
+    struct parquet_buffer before = values->plain;
+    values->plain = (struct parquet_buffer){0};
+    dk_status status = parquet_rewrite(memory, values->element, ENCODING_PLAIN, nvalues, bytes,
+                                       &values->plain, err);
+    parquet_buffer_free(&before, memory);
+    return status;
+}
+
 static dk_status open_codes(struct parquet_values *values, struct parquet_bytes bytes,
                             dk_error *err)
 {
@@ -27,8 +44,10 @@ dk_status parquet_values_open(struct parquet_values *values, struct memory *memo
     values->is_coded = false;
     if (encoding == ENCODING_DICTIONARY || encoding == ENCODING_PLAIN_DICTIONARY)
         return open_codes(values, bytes, err);
-    if (encoding != ENCODING_PLAIN || element->meaning == MEANS_UUID)
+    if (encoding != ENCODING_PLAIN)
         DK_TRY(parquet_rewrite(memory, element, encoding, nvalues, &bytes, &values->plain, err));
+    if (are_uuid_strings(values))
+        DK_TRY(rewrite_uuids(values, memory, nvalues, &bytes, err));
     values->in = (struct cursor){bytes.data, bytes.data + bytes.nbytes, false};
     return DK_OK;
 }
@@ -75,7 +94,7 @@ static bool take_words(struct cursor *in, int64_t n, struct word *out)
 
 static bool is_fixed(const struct parquet_values *values)
 {
-    return values->element->physical == PARQUET_FIXED && values->element->meaning != MEANS_UUID;
+    return values->element->physical == PARQUET_FIXED && !are_uuid_strings(values);
 }
 
 bool parquet_values_words(struct parquet_values *values, int64_t n, struct word *out)
@@ -116,7 +135,7 @@ bool parquet_values_skip(struct parquet_values *values, int64_t n)
         values->bit += n;
         return has_bits(values, 0);
     }
-    if (values->element->physical != PARQUET_BYTES && values->element->meaning != MEANS_UUID)
+    if (values->element->physical != PARQUET_BYTES && !are_uuid_strings(values))
         return cursor_skip(&values->in, (uint64_t)n * parquet_width(values->element)) != NULL;
     for (int64_t i = 0; i < n; i++) {
         if (!take_word(&values->in, &word))

@@ -11,7 +11,8 @@
 struct parquet_values {
     const struct parquet_element *element;
     struct cursor in;
-    int64_t bit; /* bools: of the next one */
+    int64_t bit;      /* bools: of the next one */
+    bool keeps_uuids; /* as their bytes; else they become strings. The owner sets it. */
     bool is_coded;
     struct parquet_runs codes;
     struct parquet_buffer plain; /* written again */

@@ -1,0 +1,23 @@
+/* INT96 timestamps, as Spark, Hive and Impala write them: the nanoseconds of a day, and its Julian
+ * number. They have no statistics, so only their values show whether nanoseconds hold them. */
+#ifndef IO_PARQUET_INT96_H
+#define IO_PARQUET_INT96_H
+
+#include "column/logical/decimal.h"
+#include "io/parquet/plan.h"
+
+#define PARQUET_INT96_NBYTES 12
+
+/* Since 1970. False: they do not fit. */
+bool parquet_int96_ns(const char *bytes, int64_t *out);
+/* Since 1970, rounded down. */
+int128 parquet_int96_us(const char *bytes);
+
+/* Makes a column of INT96 wide, in microseconds, if a sample of its pages has a value outside the
+ * range of nanoseconds, and none within it whose digits would be lost.
+ * Errors: DK_ENOMEM. Other faults are left to the scan. */
+dk_status parquet_int96_choose_type(const struct parquet_source *source,
+                                    const dk_parquet_options *options,
+                                    struct parquet_column *column, dk_error *err) DK_NODISCARD;
+
+#endif
