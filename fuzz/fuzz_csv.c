@@ -121,6 +121,14 @@ static dk_csv_options choose_options(uint8_t choice)
         options.dtype = types;
         options.ndtype = 3;
     }
+    if (choice & 16) {
+        static dk_column_type logical[3];
+        logical[0] = (dk_column_type){"a", dk_type_decimal(20, 2)};
+        logical[1] = (dk_column_type){"b", dk_type_named("date[wide]")};
+        logical[2] = (dk_column_type){"c", dk_type_named("time")};
+        options.dtype = options.ndtype ? logical : NULL;
+        options.date_type = dk_type_named("datetime64[us]");
+    }
     if (choice & 4)
         options.sep = ';';
     if (choice & 8)

@@ -18,6 +18,7 @@ _PHRASES = {
         "read_csv(parse_dates=..., date_format=...)",
     'each line has to hold an object: {"name": value, ...}':
         'each line has to hold an object: {"name": value, ...}. Pass lines=False if the file is one list of them',
+    "choose a wide date_type": "pass wide_times=True, and no dtype in nanoseconds",
     "give an empty extension to read them": "pass parquet_file_extension=None to read them",
     "cannot be read yet: choose other columns": 'cannot be read yet: choose others, as in df[["a", "b"]]',
 }

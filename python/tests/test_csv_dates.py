@@ -130,7 +130,7 @@ def test_one_form_for_all_rows(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("text", "advice"), [
-    ("-", "na_values=['-']"), ("0000-00-00", "na_values=['0000-00-00']"), ("9999-12-31", "1677-09-21 to 2262-04-11"),
+    ("-", "na_values=['-']"), ("0000-00-00", "na_values=['0000-00-00']"),
     ("2024-13-01", "date_format")])
 def test_advice(tmp_path: Path, text: str, advice: str) -> None:
     """What is no date says what helps, and it does."""

@@ -7,7 +7,7 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _arrow, _context, _labels
+from .. import _abi, _context, _labels
 from .._sizes import parse_bytes
 from .._warnings import Told, advise
 from ._arguments import name_list
@@ -22,6 +22,7 @@ from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
 from ._file_systems import with_storage
 from ._frames import DataFrame
 from ._nullable import with_given_types
+from ._text_types import kind_of_cells, kind_of_dates, with_wide_dates
 
 
 def nbytes(size: int | str) -> int:
@@ -44,7 +45,7 @@ def column_types(dtype: Any) -> Any:
         advise("dtype: the categories are those that the files have, in their order, not those given; "
                "set them after computing: .cat.set_categories(...)")
     return (_abi.dk_column_type * len(pairs))(
-        *(_abi.dk_column_type(name, _arrow.plain_kind_of(of)) for name, of in pairs))
+        *(_abi.dk_column_type(name, kind_of_cells(of)) for name, of in pairs))
 
 
 def words(given: Any) -> list[str]:
@@ -133,7 +134,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
              encoding: str | None = None, encoding_errors: str | None = "strict",
              compression: str | Mapping[str, Any] | None = "infer",
              converters: Mapping[Any, Callable[[str], Any]] | None = None, storage_options: Any = None,
-             **others: Any) -> DataFrame:
+             wide_times: bool = False, **others: Any) -> DataFrame:
     r"""Reads CSV files into a lazy dataframe. Only samples of the files are read now.
 
     Follows :func:`pandas.read_csv` and :func:`dask.dataframe.read_csv`.
@@ -198,7 +199,8 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     dtype : dtype or dict of column name to dtype, optional
         The type of all columns, or types of some. The default of a defaultdict is for all others, whose types are
         inferred otherwise. Integers and bools of any type may have missing values. A category of numbers is read as
-        these numbers, unless a CategoricalDtype lists them. Values that it does not list are missing.
+        these numbers, unless a CategoricalDtype lists them. Values that it does not list are missing. A ``pd.ArrowDtype``
+        gives decimals, dates, times of day, binary or UUIDs.
     parse_dates : list of str or int, or bool
         Columns to read as timestamps: their names, or their positions among the columns that are read. True: the column
         of `index_col`.
@@ -236,6 +238,9 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         read now, give the column's type.
     storage_options : dict, optional
         For URLs: credentials, the endpoint and other options of the file system.
+    wide_times : bool
+        Read all timestamps over the whole range of their unit. Without it, that is done for columns whose sample has a value
+        outside 1677 to 2262.
     **others
         The other options of pandas and Dask are taken if their value asks for what happens anyway, such as
         ``engine="c"``. Else the error says what to do instead.
@@ -303,10 +308,11 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     if parse_dates is None and date_format is not None and index is not None:
         parse_dates = index_as_dates(looked_at(urlpath, as_texts(options)), index, date_format, dtype)
     set_dates(options, keys.of_dates(parse_dates, index), date_format, dayfirst)
+    options.date_type = kind_of_dates(wide_times)
     with Told():
         data = opened(urlpath, options)
     if dtype is not None:
-        data = with_given_categories(with_given_types(data, dtype), dtype)
+        data = with_given_categories(with_given_types(with_wide_dates(data, dtype), dtype), dtype)
     data = converted(data, conversions)
     labels = list(map(label, data.columns))
     if any(map(_labels.is_number, labels)):

@@ -4,7 +4,7 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _arrow, _labels
+from .. import _abi, _labels
 from ._arguments import name_list, number_list
 
 FIRST_ROWS = 1000  # in which a value of the index is sought
@@ -56,4 +56,3 @@ def set_dates(options: _abi.dk_csv_options, parse_dates: Any, date_format: Any, 
     elif date_format is not None:
         options.date_format = date_format.encode()
     options.dayfirst = dayfirst
-    options.date_type = _arrow.kind_of("datetime64[us]")

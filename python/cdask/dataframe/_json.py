@@ -8,7 +8,7 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _arrow, _context
+from .. import _abi, _context
 from ._arguments import name_list
 from ._by_files import from_parts, read_files
 from ._csv import column_types, nbytes
@@ -18,6 +18,7 @@ from ._frames import DataFrame
 from ._listing import list_files
 from ._meta import as_meta
 from ._storage import open_file, read_by, size_of
+from ._text_types import kind_of_dates, with_wide_dates
 
 # Options that ask for what the library does. With others pandas reads the files.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -109,7 +110,7 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
 def read_json(url_path: Any, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
               blocksize: int | str | None = None, sample: int = 2**20, encoding: str | None = "utf-8",
               errors: str = "strict", compression: str | None = "infer", *, dtype: Any = None,
-              **others: Any) -> DataFrame:
+              wide_times: bool = False, **others: Any) -> DataFrame:
     """Reads JSON lines, files with an object in each line, into a lazy dataframe. Only samples are read now.
 
     Follows :func:`pandas.read_json` with ``lines=True`` and :func:`dask.dataframe.read_json`.
@@ -134,8 +135,11 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     compression : "infer", "gzip", "bz2", "xz", "zip", "zstd", "lz4" or None
         How the files are compressed. "infer": as their first bytes say.
     dtype : dtype or dict of column name to dtype, optional
-        The type of all columns, or types of some: bool, int64, uint64, float64, str or datetime64[ns]. By default texts
-        that are numbers are read as numbers if all of the sample are.
+        The type of all columns, or types of some: bool, int64, uint64, float64, str, timestamps, or a ``pd.ArrowDtype`` of
+        decimals, times of day, binary or UUIDs. By default texts that are numbers are read as numbers if all of the sample are.
+    wide_times : bool
+        Read all timestamps over the whole range of their unit. Without it, that is done for columns that `dtype` names and whose
+        sample has a string outside 1677 to 2262.
     **others
         The other options of pandas and Dask. With `meta`, a dataframe or a dict of types, columns get its types. With
         `include_path_column`, `path_converter`, a function as `engine`, or options of :func:`pandas.read_json` that ask for
@@ -170,9 +174,10 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
         meta = as_meta(meta)
         dtype = {name: str(kind) for name, kind in meta.dtypes.items()} if dtype is None else dtype
     options = _abi.dk_json_options(blocksize=-1 if blocksize is None else size_of_blocks(blocksize), sample=sample,
-                                   compression=compression_name(compression), date_type=_arrow.kind_of("datetime64[us]"))
+                                   compression=compression_name(compression), date_type=kind_of_dates(wide_times))
     if dtype is not None and dtype is not True:
         options.dtype = types = column_types(dtype)
         options.ndtype = len(types)
     df = DataFrame(_abi.dk_read_json(_context.current(), name_list(url_path), ctypes.byref(options)))
+    df = df if dtype is None or dtype is True else with_wide_dates(df, dtype)
     return df if meta is None else df[list(meta.columns)]

@@ -18,6 +18,7 @@ from ._hdf import discard_hdf, hdf_writes
 from ._nullable import with_plain_times
 from ._sql_writing import SqlWriting
 from ._storage import size_of
+from ._text_types import with_epochs
 from ._write_calls import Format, delayed_files, lazy_files, local_path, paths_of, write_file
 
 # As pandas infers them, the longest first.
@@ -260,6 +261,8 @@ class Writing(SqlWriting):
         mode = mode_of("to_json", mode, given["compression"], paths)
         if mode == "a" and not given["lines"]:
             raise ValueError("mode='a' (append) is only supported when lines is True and orient is 'records'")
+        if hasattr(rows, "columns") and given.get("date_format") in (None, "epoch") and orient != "table":
+            rows = with_epochs(rows, given.get("date_unit", "ms"))
         return write_files(rows, url_path, paths, lambda _: json_format(rows, given, mode), options)
 
     @with_storage

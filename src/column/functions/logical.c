@@ -69,10 +69,12 @@ static dk_status scaled_kernel(const struct column_function *function,
 
 /* ---- casts ---- */
 
+/* (values, their type, the type of the result, what errors call the values) */
 static dk_status cast_rule(struct function_use *use, dk_error *err)
 {
     use->type = named_type(use, 2);
-    return check(use, logical_can_cast(type_of(use, 0, 1), use->type), err);
+    bool is_named = has_value(&use->inputs[3]) && use->inputs[3].type == DK_TEXT;
+    return check(use, is_named && logical_can_cast(type_of(use, 0, 1), use->type), err);
 }
 
 static dk_status cast_kernel(const struct column_function *function,
@@ -80,7 +82,11 @@ static dk_status cast_kernel(const struct column_function *function,
                              dk_error *err)
 {
     (void)function, (void)ninputs;
-    return logical_cast(inputs[0], type_in(inputs[1]), out, type_in(inputs[2]), err);
+    struct word origin = word_at(inputs[3], 0);
+    dk_status status = logical_cast(inputs[0], type_in(inputs[1]), out, type_in(inputs[2]), err);
+    if (status != DK_OK && status != DK_ENOMEM && origin.nbytes)
+        error_prefix(err, "%.*s", (int)origin.nbytes, origin.bytes);
+    return status;
 }
 
 /* ---- decimals, row by row ---- */
@@ -215,7 +221,7 @@ const struct column_function logical_functions[] = {
     SCALED("le", OP_LE),
     SCALED("gt", OP_GT),
     SCALED("ge", OP_GE),
-    LOGICAL("cast", cast, 0, 3, "type dtype", "The values as another type."),
+    LOGICAL("cast", cast, 0, 4, "type dtype origin", "The values as another type."),
     LOGICAL("neg", decimal, DECIMAL_NEG, 3, "type dtype", "The negative of a decimal."),
     LOGICAL("abs", decimal, DECIMAL_ABS, 3, "type dtype", "A decimal without its sign."),
     LOGICAL("round", decimal, DECIMAL_ROUND, 4, "type dtype decimals", "A rounded decimal."),

@@ -7,6 +7,7 @@
 #include "base/utf8.h"
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/elementwise/validity.h"
+#include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/scaled.h"
 #include "column/logical/wide_time.h"
@@ -58,6 +59,8 @@ bool logical_can_cast(dk_type from, dk_type to)
         return type_plain(to) == DK_INT64;
     if (type_is_wide(from) || type_is_wide(to))
         return logical_times_are_alike(from, to) || (is_string(from) && is_timestamp(to));
+    if (to == TIME_OF_DAY_TYPE)
+        return is_string(from);
     return type_is_bytes(to) && (type_is_bytes(from) || is_string(from));
 }
 
@@ -198,6 +201,24 @@ static dk_status row_to_time(const struct cast *cast, int64_t row)
     return or_nomem(cast, decimal_append(cast->out, count));
 }
 
+static dk_status row_to_time_of_day(const struct cast *cast, int64_t row)
+{
+    char text[WIDE_TIME_TEXT_MAX] = "1970-01-01 ";
+    struct word clock = word_at(cast->in, row);
+    size_t nbytes = strlen(text) + clock.nbytes;
+    int64_t ns = -1;
+    int ahead = 0;
+    if (clock.nbytes && nbytes < sizeof(text)) {
+        memcpy(text + strlen(text), clock.bytes, clock.nbytes);
+        if (date_read_alone(text, nbytes, &ns) != DATE_READ ||
+            date_find_offset(text, nbytes, &ahead))
+            ns = -1;
+    }
+    if (ns < 0 || ns >= NS_PER_DAY || ns % 1000)
+        return refuse_value(cast, row, "write it as 23:59:59.999999, without a time zone");
+    return or_nomem(cast, decimal_append(cast->out, ns / 1000));
+}
+
 /* ---- strings and bytes ---- */
 
 static bool is_uuid_dash(size_t position)
@@ -273,6 +294,8 @@ static cast_row *find_cast(dk_type from, dk_type to)
         return row_to_string;
     if (type_is_decimal(to))
         return row_to_decimal;
+    if (to == TIME_OF_DAY_TYPE)
+        return row_to_time_of_day;
     if (is_time(to))
         return row_to_time;
     return to == UUID_TYPE ? row_to_uuid : row_to_integer;
@@ -293,6 +316,15 @@ dk_status logical_cast(const struct view *in, dk_type from, struct vec *out, dk_
         DK_TRY(view_is_valid(in, row) ? convert(&cast, row)
                                       : or_nomem(&cast, vec_append_null(out)));
     return DK_OK;
+}
+
+dk_status logical_append_parsed(struct vec *out, dk_type type, struct word text, dk_error *err)
+{
+    const int64_t offsets[] = {0, (int64_t)text.nbytes};
+    const struct view in = {.type = DK_TEXT, .nrows = 1, .data = text.bytes, .offsets = offsets};
+    const struct cast cast = {&in, DK_TEXT, out, type, err};
+    cast_row *convert = find_cast(DK_TEXT, type);
+    return convert ? convert(&cast, 0) : or_nomem(&cast, vec_append_view(out, &in));
 }
 
 dk_status logical_cast_column(struct memory *memory, const struct view *in, dk_type from,

@@ -15,7 +15,7 @@ struct value_text logical_value_text(dk_type type, int128 value);
  *     decimal       from and to decimals, integers, floats and strings
  *     wide time     from and to times that are alike, and strings; to int64
  *     binary, UUID  from and to each other and strings
- *     time of day   to strings */
+ *     time of day   from and to strings */
 bool logical_can_cast(dk_type from, dk_type to);
 
 /* Fills `out`, of type_plain(to). Floats are rounded to the nearest decimal, and times down to a
@@ -26,5 +26,8 @@ dk_status logical_cast(const struct view *in, dk_type from, struct vec *out, dk_
 /* The same into a new column. */
 dk_status logical_cast_column(struct memory *memory, const struct view *in, dk_type from,
                               dk_type to, struct column **out, dk_error *err) DK_NODISCARD;
+/* Appends the value of a logical type that `text` shows. Errors: as logical_cast(). */
+dk_status logical_append_parsed(struct vec *out, dk_type type, struct word text,
+                                dk_error *err) DK_NODISCARD;
 
 #endif

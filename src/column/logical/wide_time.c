@@ -75,6 +75,18 @@ static int leading_year(struct word text)
     return year;
 }
 
+int128 wide_time_fold_year(char digits[4])
+{
+    char folded[16];
+    int128 days = 0;
+    int year = leading_year((struct word){digits, 4});
+    if (year < 0)
+        return 0;
+    (void)snprintf(folded, sizeof(folded), "%04d", (int)fold_year(year, &days));
+    memcpy(digits, folded, 4);
+    return days;
+}
+
 static dk_status localize(int32_t number, int64_t *ns, dk_error *err)
 {
     struct zone zone;
@@ -86,17 +98,15 @@ static dk_status localize(int32_t number, int64_t *ns, dk_error *err)
 
 dk_status wide_time_parse(struct word text, int32_t zone, int128 *ns, dk_error *err)
 {
-    char copy[WIDE_TIME_TEXT_MAX], digits[16];
+    char copy[WIDE_TIME_TEXT_MAX];
     size_t nbytes = text.nbytes < sizeof(copy) ? text.nbytes : 0;
-    int year = leading_year(text), ahead = 0;
+    int ahead = 0;
     int128 days = 0;
     int64_t folded = 0;
     if (nbytes)
         memcpy(copy, text.bytes, nbytes);
-    if (year >= 0) {
-        (void)snprintf(digits, sizeof(digits), "%04d", (int)fold_year(year, &days));
-        memcpy(copy, digits, 4);
-    }
+    if (nbytes && leading_year(text) >= 0)
+        days = wide_time_fold_year(copy);
     if (!nbytes || date_read_alone(copy, nbytes, &folded) != DATE_READ)
         return error_set(err, DK_EPARSE, "cannot read '%.*s' as a timestamp (YYYY-MM-DD HH:MM:SS)",
                          (int)nbytes, nbytes ? text.bytes : "");

@@ -20,6 +20,10 @@ struct folded_time wide_time_fold(dk_type type, int64_t count);
  * 0. Errors: DK_EPARSE, and those of zone_read() and zone_to_utc(). */
 dk_status wide_time_parse(struct word text, int32_t zone, int128 *ns, dk_error *err) DK_NODISCARD;
 
+/* Replaces the four digits of a year by those of the year that stands for it, and returns the days
+ * from that to the original; 0: the year is within the range, and stays. */
+int128 wide_time_fold_year(char digits[4]);
+
 #define WIDE_TIME_TEXT_MAX 64
 /* "9999-12-31", "9999-12-31 23:59:59.999999" in UTC, or "3 days 00:00:01". Returns the length. */
 size_t wide_time_format(dk_type type, int64_t count, char out[WIDE_TIME_TEXT_MAX]);

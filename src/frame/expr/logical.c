@@ -6,6 +6,7 @@
 
 #include "column/functions/rules.h"
 #include "column/kernels/elementwise/binary.h"
+#include "column/levels.h"
 #include "column/logical/scaled.h"
 #include "column/logical/values.h"
 #include "frame/expr/build.h"
@@ -115,6 +116,26 @@ static bool keeps_values(dk_type from, dk_type to)
     return from == to;
 }
 
+/* "column 'price'" as a literal, for errors of values that come from it. NULL: out of memory. */
+static const struct col *origin_literal(dk_context *dk, const struct col *column)
+{
+    char text[LEVELS_SHOWN_MAX + 40] = "", room[LEVELS_SHOWN_MAX];
+    bool is_computed = false;
+    while (column->a || (column->kind == COL_CALL && column->ninputs)) {
+        is_computed |= column->kind == COL_CALL || column->kind == COL_AGGREGATE;
+        column = column->a ? column->a
+                           : column->inputs[column->ninputs > 1 && is_literal(column->inputs[0])];
+    }
+    const char *name = column->kind == COL_SOURCE  ? column->text
+                       : column->kind == COL_INDEX ? column->rows->index_name
+                                                   : NULL;
+    if (name && *name)
+        (void)snprintf(text, sizeof(text), "%scolumn '%s'",
+                       is_computed ? "a value computed from " : "", levels_shown(name, room));
+    const struct dk_expression *literal = text_literal(dk, text).expression;
+    return literal->error ? NULL : literal->columns[0];
+}
+
 dk_status logical_cast_col(dk_context *dk, const struct col *column, dk_type type,
                            const struct col **out, dk_error *err)
 {
@@ -126,8 +147,9 @@ dk_status logical_cast_col(dk_context *dk, const struct col *column, dk_type typ
         return error_set(err, DK_ETYPE, "cannot convert %s to %s", logical_type_name(from).text,
                          logical_type_name(type).text);
     if (!is_literal(column)) {
-        const struct col *inputs[] = {column, type_literal(dk, from), type_literal(dk, type)};
-        return call_kernel(dk, "cast", inputs, 3, type, out, err);
+        const struct col *inputs[] = {column, type_literal(dk, from), type_literal(dk, type),
+                                      origin_literal(dk, column)};
+        return call_kernel(dk, "cast", inputs, 4, type, out, err);
     }
     if (is_missing_literal(column)) {
         struct vec missing;

@@ -58,6 +58,8 @@ static dk_type describe_column(const struct source *self, int32_t number, const 
 static dk_type outer_type(const struct source *self, int32_t number)
 {
     const struct csv_column *column = &read_only_csv_of(self)->columns[number];
+    if (column->logical)
+        return column->logical;
     return column->is_nullable ? type_with_na(column->type) : column->type;
 }
 

@@ -40,6 +40,7 @@ struct csv_converter {
     const struct csv_words *words;
     const struct csv_charset *charset; /* NULL: text is taken as it is */
     dk_type type;
+    dk_type logical; /* as in struct csv_column */
     bool
         is_given; /* by the user: 1.0 then is an integer too, and 1 a bool, as for pandas' astype */
     char *scratch; /* the last quoted cell, unquoted */
@@ -105,6 +106,9 @@ size_t csv_floats_avx2(const struct csv_cells *cells, size_t first, char point, 
  * row `first` on. Returns a row at or before the first that is another. */
 size_t csv_times_avx2(const struct csv_converter *converter, const struct csv_cells *cells,
                       size_t first, int64_t *values);
+
+/* cells_time.c: reads one date, without blanks around it, in the converter's form and zone. */
+bool csv_read_time(struct csv_converter *converter, struct csv_slice slice, int64_t *out_ns);
 
 /* cells_text.c, cells_time.c: the parts csv_convert() chooses from. */
 dk_status csv_convert_text(struct csv_converter *converter, const struct csv_cells *cells,

@@ -97,6 +97,12 @@ static bool read_by_format(struct csv_converter *converter, struct csv_slice sli
     return fits_zone(converter, told.has_offset, told.ahead);
 }
 
+bool csv_read_time(struct csv_converter *converter, struct csv_slice slice, int64_t *out_ns)
+{
+    return converter->date_format ? read_by_format(converter, slice, out_ns)
+                                  : read_by_form(converter, slice, out_ns);
+}
+
 /* Any other cell. `*ok` is false when it is no timestamp; missing ones are marked in `out`. */
 static dk_status parse_timestamp(struct csv_converter *converter, const struct csv_cells *cells,
                                  size_t i, struct vec *out, bool *ok)
@@ -112,8 +118,7 @@ static dk_status parse_timestamp(struct csv_converter *converter, const struct c
         return DK_OK;
     }
     slice = csv_slice_strip(slice);
-    *ok = (converter->date_format ? read_by_format(converter, slice, &values[i])
-                                  : read_by_form(converter, slice, &values[i])) &&
+    *ok = csv_read_time(converter, slice, &values[i]) &&
           (!type_unit(converter->type) || values[i] % type_unit_ns(converter->type) == 0);
     if (*ok && slice.nbytes == SECOND_NBYTES &&
         (!converter->date_format || ends_in_clock(converter->date_format)))
@@ -129,6 +134,8 @@ static size_t read_times(const struct csv_converter *converter, const struct csv
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi"))
         return csv_times_avx2(converter, cells, first, values);
+#else
+    (void)converter, (void)cells, (void)values;
 #endif
     return first;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "io/csv/blocks.h"
+#include "io/csv/cells_logical.h"
 #include "io/csv/dates.h"
 #include "io/csv/option_fields.h"
 #include "io/csv/options.h"
@@ -86,6 +87,7 @@ dk_status csv_source_put(const struct csv_source *source, struct writer *out, dk
     for (int32_t i = 0; i < source->ncolumns; i++) {
         writer_text(out, source->columns[i].name);
         writer_u32(out, (uint32_t)source->columns[i].type);
+        writer_u32(out, (uint32_t)source->columns[i].logical);
         writer_u8(out, (uint8_t)source->columns[i].origin);
         put_form(out, &source->columns[i].date_form);
     }
@@ -204,10 +206,12 @@ static dk_status get_column(struct cursor *cursor, struct csv_source *source, dk
     struct csv_column *column = &source->columns[source->ncolumns];
     const char *name = cursor_text(cursor);
     column->type = (dk_type)cursor_u32(cursor);
+    column->logical = (dk_type)cursor_u32(cursor);
     column->origin = (enum csv_origin)cursor_u8(cursor);
     column->date_form = get_form(cursor);
     bool has_path = column->origin == CSV_PATH;
     if (!name || !type_is_valid(column->type) || type_base(column->type) == DK_DURATION ||
+        (column->logical && (has_path || !csv_has_logical_type(column->logical))) ||
         column->origin > CSV_PATH || !date_form_is_valid(&column->date_form) ||
         (has_path && (!source->options.include_path_column || column->type != DK_CATEGORY)))
         return damaged(err);

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "base/near_name.h"
+#include "column/logical/types.h"
+#include "io/csv/cells_logical.h"
 #include "io/csv/dates.h"
 #include "io/csv/name_map.h"
 #include "io/csv/options.h"
@@ -52,9 +54,9 @@ static dk_status map_names(struct choice *choice, struct arena *scratch)
 /* The type that is given to a column. `given` is its name in the header: the type of "a" is also
  * that of "a.1", the second "a". */
 static dk_type type_of(const struct choice *choice, const char *name, const char *given,
-                       enum csv_origin *origin, bool *is_nullable)
+                       struct csv_column *column)
 {
-    *origin = CSV_DATE;
+    column->origin = CSV_DATE;
     if (name_map_get(&choice->parse_dates, name))
         return csv_dates_type(&choice->source->options);
     int64_t place = name_map_get(&choice->types, name);
@@ -62,12 +64,16 @@ static dk_type type_of(const struct choice *choice, const char *name, const char
         place = name_map_get(&choice->types, given);
     if (!place)
         place = choice->default_type;
-    *origin = CSV_INFERRED;
+    column->origin = CSV_INFERRED;
     if (!place)
         return DK_TEXT;
     dk_type type = choice->source->options.dtype[place - 1].type;
-    *origin = type_base(type) == DK_TIMESTAMP ? CSV_DATE : CSV_GIVEN;
-    *is_nullable = type_is_nullable(type);
+    if (type_is_logical(type)) {
+        column->logical = type;
+        type = csv_type_beneath(type);
+    }
+    column->origin = type_base(type) == DK_TIMESTAMP ? CSV_DATE : CSV_GIVEN;
+    column->is_nullable = type_is_nullable(type);
     return type_plain(type);
 }
 
@@ -78,7 +84,7 @@ static dk_status add_column(struct csv_source *source, const struct choice *choi
     column->name = arena_strdup(&source->arena, name);
     if (!column->name)
         return error_nomem(err);
-    column->type = type_of(choice, name, given, &column->origin, &column->is_nullable);
+    column->type = type_of(choice, name, given, column);
     csv_dates_give_format(&source->options, column);
     if (csv_options_words(source, column) != DK_OK)
         return error_nomem(err);
@@ -225,6 +231,7 @@ dk_status csv_columns_choose(struct csv_source *source, struct arena *scratch,
         return DK_OK;
     DK_TRY(add_column(source, &choice, options->include_path_column, "", err));
     source->columns[source->ncolumns - 1].type = DK_CATEGORY;
+    source->columns[source->ncolumns - 1].logical = 0;
     source->columns[source->ncolumns - 1].origin = CSV_PATH;
     return DK_OK;
 }

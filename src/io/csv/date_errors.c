@@ -291,7 +291,8 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     if (read_cell(column, &column->date_form, date) == DATE_OUTSIDE)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "column '%s' failed to properly parse as dates: '%s' is outside of "
-                            "1677-09-21 to 2262-04-11, the range of datetime64[ns]. Set "
+                            "1677-09-21 to 2262-04-11, the range of datetime64[ns]. To read it, "
+                            "choose a wide date_type. Set "
                             "na_values to '%s' to read it as missing, or " CSV_DATES_AS_TEXT,
                             column->name, shown, shown, column->name);
     if (csv_dates_has_nanoseconds(date) && type_unit(column->type) &&

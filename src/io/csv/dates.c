@@ -7,6 +7,7 @@
 #include "column/kernels/temporal/date_format.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/temporal/zone.h"
+#include "column/logical/types.h"
 #include "io/csv/error.h"
 
 /* ---- options ---- */
@@ -28,7 +29,8 @@ dk_status csv_dates_check(const dk_csv_options *options, dk_error *err)
     if (options->date_format_columns.count != options->date_formats.count)
         return error_set(err, DK_EINVAL, "there are %zu date_formats for %zu date_format_columns",
                          options->date_formats.count, options->date_format_columns.count);
-    if (type_base(csv_dates_type(options)) != DK_TIMESTAMP || type_zone(options->date_type))
+    if (type_base(csv_dates_type(options)) != DK_TIMESTAMP || type_zone(csv_dates_type(options)) ||
+        type_is_date(csv_dates_type(options)))
         return error_set(err, DK_EINVAL, "date_type is %s, and dates are no such values",
                          dk_type_name(options->date_type));
     if (options->date_format)
@@ -40,7 +42,7 @@ dk_status csv_dates_check(const dk_csv_options *options, dk_error *err)
 
 dk_type csv_dates_type(const dk_csv_options *options)
 {
-    return options->date_type ? options->date_type : DK_TIMESTAMP;
+    return options->date_type ? type_narrowed(options->date_type) : DK_TIMESTAMP;
 }
 
 dk_status csv_dates_choose(struct csv_source *source, dk_error *err)
@@ -54,6 +56,7 @@ dk_status csv_dates_choose(struct csv_source *source, dk_error *err)
                              "parse_dates names the column at position %lld, and %d are read of %s",
                              (long long)given, source->ncolumns, source->files[0].path);
         source->columns[position].type = csv_dates_type(&source->options);
+        source->columns[position].logical = 0;
         source->columns[position].origin = CSV_DATE;
     }
     return DK_OK;

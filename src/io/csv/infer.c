@@ -1,6 +1,8 @@
 /* Type inference. */
 #include "io/csv/infer.h"
 
+#include "column/logical/types.h"
+#include "io/csv/cells_logical.h"
 #include "io/csv/dates.h"
 #include "io/csv/float.h"
 #include "io/csv/header.h"
@@ -88,6 +90,7 @@ struct inference {
     int32_t *fields;
     unsigned *seen;
     struct date_guess *dates; /* of the columns that are dates */
+    bool *are_far;            /* of these: one lies outside the range of nanoseconds */
     int32_t count;
     int32_t *map; /* of all columns of the source */
     int64_t nrows;
@@ -102,6 +105,19 @@ static dk_status look_at_cells(struct csv_converter *converter, const struct csv
         DK_TRY(csv_see_cell(converter, slice, seen));
     }
     return DK_OK;
+}
+
+static dk_status look_at_dates(struct inference *inference, int32_t i,
+                               struct csv_converter *converter, const struct csv_cells *cells)
+{
+    const struct csv_column *column = &inference->source->columns[inference->columns[i]];
+    struct date_guess *guess = &inference->dates[i];
+    if (csv_dates_are_open(&inference->source->options, column))
+        DK_TRY(csv_dates_look(column, converter, cells, guess));
+    /* Digits alone, such as 24010510, are more likely another format than the year 2401. */
+    if (type_unit(column->type) == UNIT_NS || (!column->date_format && !guess->form.separator))
+        return DK_OK;
+    return csv_find_far_date(converter, column, &guess->form, cells, &inference->are_far[i]);
 }
 
 /* Rows at a time: the cells of as many fit the scratch for trimmed ones. */
@@ -121,7 +137,7 @@ static dk_status look_at_rows(struct inference *inference, struct csv_rows *rows
         struct csv_cells cells =
             csv_batch_cells(rows, &batch, inference->fields, i, NULL, batch.nrows, trimmed);
         if ((type_base(column->type) == DK_TIMESTAMP
-                 ? csv_dates_look(column, converter, &cells, &inference->dates[i])
+                 ? look_at_dates(inference, i, converter, &cells)
                  : look_at_cells(converter, &cells, &inference->seen[i])) != DK_OK)
             return error_nomem(err);
     }
@@ -196,13 +212,27 @@ static void choose_category(struct csv_column *column, unsigned seen)
     column->origin = CSV_INFERRED;
 }
 
+/* The sample may show another unit or zone than the options have, or no common one. */
+static void decide_dates(const struct inference *inference, int32_t i, struct csv_column *column)
+{
+    const struct csv_source *source = inference->source;
+    bool is_wide =
+        column->logical || inference->are_far[i] || type_is_wide(source->options.date_type);
+    if (csv_dates_are_open(&source->options, column))
+        csv_dates_decide(source, column, &inference->dates[i]);
+    if (type_is_date(type_narrowed(column->logical)) && column->type != DK_TEXT)
+        return;
+    dk_type wide = type_widened(column->type);
+    column->logical = is_wide && type_is_wide(wide) ? wide : 0;
+}
+
 /* What was seen of a column says its type, or the form of its dates. */
 static void decide(const struct inference *inference, int32_t i)
 {
     struct csv_source *source = inference->source;
     struct csv_column *column = &source->columns[inference->columns[i]];
     if (type_base(column->type) == DK_TIMESTAMP) {
-        csv_dates_decide(source, column, &inference->dates[i]);
+        decide_dates(inference, i, column);
         return;
     }
     if (column->type == DK_CATEGORY) {
@@ -231,14 +261,15 @@ dk_status csv_infer(struct csv_source *source, dk_error *err)
     inference.map = arena_calloc(&arena, (ncolumns + 1) * sizeof *inference.map);
     inference.seen = arena_calloc(&arena, (ncolumns + 1) * sizeof *inference.seen);
     inference.dates = arena_calloc(&arena, (ncolumns + 1) * sizeof *inference.dates);
-    if (!inference.columns || !inference.fields || !inference.map || !inference.seen ||
-        !inference.dates) {
+    inference.are_far = arena_calloc(&arena, (ncolumns + 1) * sizeof *inference.are_far);
+    if (!inference.are_far || !inference.columns || !inference.fields || !inference.map ||
+        !inference.seen || !inference.dates) {
         status = error_nomem(err);
         goto out;
     }
     for (int32_t i = 0; i < source->ncolumns; i++)
         if (source->columns[i].origin == CSV_INFERRED || is_given_category(&source->columns[i]) ||
-            csv_dates_are_open(&source->options, &source->columns[i]))
+            type_base(source->columns[i].type) == DK_TIMESTAMP)
             inference.columns[inference.count++] = i;
     /* A first row that does not fit the header is an error even if no type is wanted. */
     DK_TRY_OUT(inference.count ? look_at_files(&inference, err) : look_at_file(&inference, 0, err));

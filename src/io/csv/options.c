@@ -1,5 +1,5 @@
 /* Options. */
-#include "column/nullable.h"
+#include "column/logical/types.h"
 #include "io/csv/options.h"
 
 #include <string.h>
@@ -42,10 +42,11 @@ static dk_status check_types(const dk_csv_options *options, dk_error *err)
     for (size_t i = 0; i < options->ndtype; i++) {
         const dk_column_type *given = &options->dtype[i];
         const char *name = given->name ? given->name : "(all others)";
-        if (!type_is_valid(given->type) && !type_is_nullable(given->type))
+        if (!type_is_valid(given->type) && !type_is_nullable(given->type) &&
+            !type_is_logical(given->type))
             return error_set(err, DK_EINVAL, "dtype of column '%s': there is no type %d", name,
                              (int)given->type);
-        if (type_base(given->type) == DK_DURATION)
+        if (type_base(type_narrowed(given->type)) == DK_DURATION)
             return error_set(
                 err, DK_EINVAL,
                 "the dtype timedelta64[ns] is not supported for parsing (column '%s'); "

@@ -45,6 +45,7 @@ enum csv_origin { CSV_INFERRED, CSV_GIVEN, CSV_DATE, CSV_PATH };
 struct csv_column {
     const char *name;
     dk_type type;
+    dk_type logical; /* what values of `type` are converted to (cells_logical.h); 0: nothing */
     enum csv_origin origin;
     bool is_nullable;           /* in expressions it is a type with <NA> */
     bool may_be_integers;       /* it is float64 for missing values only */

@@ -4,6 +4,7 @@
 
 #include "io/csv/blocks.h"
 #include "io/csv/date_errors.h"
+#include "io/csv/cells_logical.h"
 #include "io/csv/error.h"
 #include "io/csv/header.h"
 #include "io/csv/infer.h"
@@ -45,6 +46,7 @@ static void add_targets(struct csv_scan *scan, const int32_t *columns)
         target->position = i;
         csv_converter_init(&target->converter, scan->memory, column->words, column->type,
                            column->origin == CSV_GIVEN);
+        target->converter.logical = column->logical;
         target->converter.date_form = column->date_form;
         target->converter.date_format = column->date_format;
     }
@@ -205,7 +207,8 @@ static dk_status convert(struct csv_scan *scan, int32_t i, const int32_t *rows, 
     size_t nrows;
     DK_TRY(find_cells(scan, i, rows, fault->row, &cells));
     DK_TRY(vec_reset(out, (int64_t)cells.nrows));
-    DK_TRY(csv_convert(&target->converter, &cells, out, &nrows, &kind));
+    DK_TRY((target->converter.logical ? csv_convert_logical : csv_convert)(
+        &target->converter, &cells, out, &nrows, &kind));
     if (scan->source->columns[target->column].may_be_integers)
         warn_of_rounding(scan, &scan->source->columns[target->column], out->data, nrows);
     if (nrows < fault->row)
@@ -248,6 +251,14 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
                       csv_cell_end(&cells, fault->row), &text) != DK_OK ||
         csv_see_cell(&target->converter, text, &seen) != DK_OK)
         return error_nomem(err);
+    dk_error cause = {0};
+    dk_status status =
+        column->logical ? csv_logical_error(&target->converter, text, &cause) : DK_OK;
+    if (status == DK_ENOMEM)
+        return error_nomem(err);
+    if (status != DK_OK)
+        return csv_error_at(err, DK_EPARSE, source, file, offset, "column '%s': %s", column->name,
+                            cause.message);
     if (column->origin == CSV_DATE)
         return csv_dates_error(err, source, file, offset, column, text);
     return csv_error_cell(err, source, file, offset, column, text.text, text.nbytes,

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "column/nullable.h"
 #include "io/csv/blocks.h"
 #include "io/csv/columns.h"
 #include "io/csv/infer.h"
@@ -329,7 +330,8 @@ const char *csv_source_name(const struct csv_source *source, int32_t column)
 
 dk_type csv_source_type(const struct csv_source *source, int32_t column)
 {
-    return source->columns[column].type;
+    const struct csv_column *own = &source->columns[column];
+    return own->logical ? type_plain(own->logical) : own->type;
 }
 
 int32_t csv_source_nblocks(const struct csv_source *source)

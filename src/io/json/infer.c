@@ -6,8 +6,9 @@
 #include "base/utf8.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
+#include "column/logical/types.h"
 #include "io/csv/error.h"
-#include "io/json/plan.h"
+#include "io/json/logical.h"
 
 #define DEFAULT_SAMPLE (1024 * 1024)
 
@@ -25,6 +26,7 @@ struct seen {
     bool has_fraction; /* a number is not whole, or a date has more than six decimals */
     bool has_point;    /* a number is written with a point or an exponent */
     bool has_negative;
+    bool has_far;  /* a date is outside the range of nanoseconds */
     bool is_large; /* a whole number does not fit into int64 */
     bool is_huge;  /* nor into uint64 */
     double greatest;
@@ -115,7 +117,10 @@ static void see_value(struct seen *seen, const struct json_value *value)
     seen->nbools += value->kind == JSON_TRUE || value->kind == JSON_FALSE;
     seen->ntexts += value->kind == JSON_TEXT;
     seen->has_nested |= value->kind == JSON_NESTED;
-    if (value->kind == JSON_TEXT && json_read_time(value, 0, &ns))
+    bool is_near = value->kind == JSON_TEXT && json_read_time(value, 0, &ns);
+    bool is_far = !is_near && json_is_far_time(value);
+    seen->has_far |= is_far;
+    if (is_near || is_far)
         see_date(seen, value);
     if ((value->kind == JSON_NUMBER || value->kind == JSON_TEXT) && json_read_float(value, &number))
         see_number(seen, value, number);
@@ -220,14 +225,15 @@ static void choose_type(struct json_column *column, const struct seen *seen, dk_
     if (has_words)
         column->type = DK_TEXT;
     column->unit_ns = nvalues && !seen->ntexts ? unit_of(seen->greatest) : 0;
-    if (!is_name_of_dates(column->name) || seen->has_nested || seen->nbools)
+    if (!is_name_of_dates(column->name) || seen->has_nested || seen->nbools ||
+        (seen->has_far && !type_is_wide(date_type)))
         return;
     bool are_texts = seen->ntexts && seen->ntimes == seen->ntexts && seen->nnumbers == 0;
     bool are_numbers = !seen->ntexts && seen->nnumbers && seen->nlate == seen->nnumbers;
     bool is_fine = seen->has_fraction || column->unit_ns == 1;
     column->ahead = seen->ahead;
     if (are_texts || are_numbers)
-        column->type = type_of_dates(seen, is_fine ? DK_TIMESTAMP : date_type);
+        column->type = type_of_dates(seen, is_fine ? DK_TIMESTAMP : type_narrowed(date_type));
 }
 
 static dk_status give_type(struct json_source *source, struct json_column *columns,
@@ -236,7 +242,7 @@ static dk_status give_type(struct json_source *source, struct json_column *colum
     if (!json_has_type(given->type))
         return error_set(
             err, DK_EINVAL,
-            "dtype: JSON is read as bool, int64, uint64, float64, str or datetime64[ns]; "
+            "dtype: JSON is read as bool, int64, uint64, float64, str, timestamps or decimals; "
             "read column '%s' as one of these and convert it by astype()",
             given->name ? given->name : "(all others)");
     bool is_found = !given->name;
@@ -270,6 +276,9 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
         for (size_t i = 0; i < options->ndtype; i++)
             if ((options->dtype[i].name != NULL) == named)
                 DK_TRY(give_type(source, columns, &options->dtype[i], err));
+    for (size_t i = 0; i < seen->count; i++)
+        json_widen(&columns[i], all[i].has_far || type_is_wide(options->date_type),
+                   all[i].greatest);
     return DK_OK;
 }
 

@@ -7,8 +7,10 @@
 #include "base/warnings.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
+#include "column/logical/types.h"
 #include "io/csv/blocks.h"
 #include "io/csv/error.h"
+#include "io/json/logical.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.
  */
@@ -200,6 +202,16 @@ static const char *advise_type(const struct json_column *column, const struct js
     return dk_type_name(time_type(DK_TIMESTAMP, unit, zone));
 }
 
+static dk_status fail_logical(const struct json_scan *scan, const struct json_column *column,
+                              const struct json_value *value, int64_t row, dk_error *err)
+{
+    dk_error cause = {0};
+    if (json_logical_error(scan->source->memory, column, value, &cause) == DK_ENOMEM)
+        return error_nomem(err);
+    return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
+                        "column '%s': %s", column->name, cause.message);
+}
+
 static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, dk_error *err)
 {
     const struct json_column *column = &scan->source->columns[scan->columns[place]];
@@ -207,6 +219,13 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
         &scan->values[(size_t)row * (size_t)scan->ncolumns + (size_t)place];
     char shown[CSV_SHOWN_NBYTES];
     (void)csv_error_shown(value->text, value->nbytes, shown);
+    if (type_is_logical(column->type))
+        return fail_logical(scan, column, value, row, err);
+    if (type_base(column->type) == DK_TIMESTAMP && json_is_far_time(value))
+        return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
+                            "column '%s': '%s' is outside of 1677 to 2262: choose a wide "
+                            "date_type, or pass dtype={'%s': 'str'}",
+                            column->name, shown, column->name);
     if (column->type == DK_TEXT)
         return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
                             "column '%s': the text is not valid UTF-8, or has an escape that JSON "

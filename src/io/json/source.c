@@ -1,6 +1,7 @@
 /* Opening JSON lines, sending them to other processes, and the table of what the engine asks. */
 #include <string.h>
 
+#include "column/nullable.h"
 #include "io/json/scan.h"
 
 static const struct json_source *json_of(const struct source *self)
@@ -109,6 +110,11 @@ static dk_type describe_column(const struct source *self, int32_t column, const 
 {
     if (name)
         *name = json_of(self)->columns[column].name;
+    return type_plain(json_of(self)->columns[column].type);
+}
+
+static dk_type outer_type(const struct source *self, int32_t column)
+{
     return json_of(self)->columns[column].type;
 }
 
@@ -245,6 +251,7 @@ const struct source_type json_files = {
     .explain = explain_files,
     .ncolumns = count_columns,
     .column = describe_column,
+    .outer_type = outer_type,
     .file_of = file_of_block,
     .path = first_path,
     .file = source_of_file,

@@ -4,8 +4,9 @@
 
 #include "base/utf8.h"
 #include "column/kernels/temporal/date_text.h"
+#include "column/logical/types.h"
 #include "io/csv/float.h"
-#include "io/json/plan.h"
+#include "io/json/logical.h"
 
 /* Numbers are at most that long where they are looked at closely. */
 #define NUMBER_NBYTES_MAX 800
@@ -201,6 +202,8 @@ dk_status json_convert(const struct json_column *column, const struct json_value
                        int64_t *fault)
 {
     *fault = -1;
+    if (type_is_logical(column->type))
+        return json_convert_logical(column, values, stride, rows, nrows, out, fault);
     if (column->type == DK_TEXT)
         return convert_texts(values, stride, rows, nrows, out, fault);
     DK_TRY(vec_reset(out, nrows));

@@ -92,10 +92,23 @@ static dk_status exported(dk_context *dk, struct trial *trial)
     return status;
 }
 
+static dk_status parsed(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    static const char csv[] = "price,day\n0.125,31.12.9999\n,01.02.2024\n\"1.5\",01.01.0001\n";
+    const dk_column_type types[] = {{"price", dk_type_decimal(20, 3)},
+                                    {"day", dk_type_named("date[wide]")}};
+    dk_frame df = dk_read_csv_bytes(dk, "a.csv", csv, strlen(csv),
+                                    &(dk_csv_options){.dtype = types, .ndtype = 2});
+    dk_frame late = dk_filter(df, dk_gt(dk_col(df, "day"), dk_text(dk, "9999-12-30")));
+    return compute_checked(dk_sum(dk_col(late, "price")), check_decimal, "0.125");
+}
+
 static const struct scenario scenarios[] = {
     {"summed", summed},
     {"compared", compared},
     {"exported", exported},
+    {"parsed", parsed},
 };
 
 int main(void)

@@ -1,0 +1,104 @@
+#include "io/json/logical.h"
+
+#include "column/kernels/temporal/date_text.h"
+#include "column/logical/values.h"
+#include "column/logical/wide_time.h"
+#include "io/csv/error.h"
+
+#define YEAR_10000_NS 253402300800e9
+
+bool json_is_far_time(const struct json_value *value)
+{
+    int64_t ns = 0;
+    return value->kind == JSON_TEXT && value->nbytes > 4 && value->text[4] == '-' &&
+           date_read_alone(value->text, value->nbytes, &ns) == DATE_OUTSIDE;
+}
+
+void json_widen(struct json_column *column, bool is_wanted, double greatest)
+{
+    if (is_wanted && type_is_temporal(column->type))
+        column->type = type_widened(column->type);
+    if (!type_is_wide(column->type) || !column->unit_ns)
+        return;
+    column->unit_ns = 1000000000;
+    while (column->unit_ns > 1 && greatest * (double)column->unit_ns > YEAR_10000_NS)
+        column->unit_ns /= 1000;
+}
+
+/* A string has a UTC offset if, and only if, the column has a zone; "Z" does no harm. */
+static bool read_time(const struct json_column *column, const struct json_value *value,
+                      struct word text, int128 *ns)
+{
+    int64_t units = 0;
+    int ahead = 0;
+    if (value->kind == JSON_NUMBER) {
+        bool is_read = column->unit_ns && json_read_int(value, &units);
+        *ns = (int128)units * column->unit_ns;
+        return is_read;
+    }
+    if (wide_time_parse(text, 0, ns, NULL) != DK_OK)
+        return false;
+    bool has_offset = date_find_offset(text.bytes, text.nbytes, &ahead);
+    return type_zone(type_plain(type_narrowed(column->type))) ? has_offset : !ahead;
+}
+
+static dk_status refuse(const struct json_column *column, const struct json_value *value,
+                        dk_error *err)
+{
+    char shown[CSV_SHOWN_NBYTES];
+    return error_set(err, DK_EPARSE, "cannot parse '%s' as %s; pass dtype={'%s': 'str'}",
+                     csv_error_shown(value->text, value->nbytes, shown),
+                     logical_type_name(column->type).text, column->name);
+}
+
+static dk_status append_value(const struct json_column *column, const struct json_value *value,
+                              struct text *scratch, struct vec *out, dk_error *err)
+{
+    struct word text = {value->text, value->nbytes};
+    int128 ns = 0;
+    if (value->kind == JSON_NULL)
+        return vec_append_null(out);
+    if (value->has_escapes) {
+        scratch->length = 0;
+        bool is_sound = json_unescape(value, scratch);
+        if (scratch->failed || !is_sound)
+            return scratch->failed ? DK_ENOMEM : refuse(column, value, err);
+        text = (struct word){scratch->data, scratch->length};
+    }
+    if (!type_is_wide(column->type))
+        return logical_append_parsed(out, column->type, text, err);
+    int64_t tick = type_tick_ns(column->type);
+    if (!read_time(column, value, text, &ns) || ns % tick ||
+        decimal_magnitude(ns / tick) > INT64_MAX)
+        return refuse(column, value, err);
+    return decimal_append(out, ns / tick);
+}
+
+dk_status json_convert_logical(const struct json_column *column, const struct json_value *values,
+                               size_t stride, const int32_t *rows, int64_t nrows, struct vec *out,
+                               int64_t *fault)
+{
+    struct text scratch;
+    text_init(&scratch, out->memory);
+    dk_status status = vec_reset(out, 0);
+    for (int64_t i = 0; i < nrows && status == DK_OK; i++) {
+        status = append_value(column, &values[(size_t)(rows ? rows[i] : i) * stride], &scratch, out,
+                              NULL);
+        *fault = status == DK_OK ? -1 : i;
+    }
+    text_deinit(&scratch);
+    return status == DK_ENOMEM ? status : DK_OK;
+}
+
+dk_status json_logical_error(struct memory *memory, const struct json_column *column,
+                             const struct json_value *value, dk_error *err)
+{
+    struct text scratch;
+    struct vec out;
+    text_init(&scratch, memory);
+    vec_init(&out, memory, type_plain(column->type));
+    dk_status status = append_value(column, value, &scratch, &out, err);
+    vec_deinit(&out);
+    text_deinit(&scratch);
+    return status;
+}
