@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/memory_hard_budget.h"
 #include "base/plain.h"
 #include "base/traffic.h"
 
@@ -33,6 +34,7 @@ static void *resize_by_malloc(void *self, void *ptr, size_t old_nbytes, size_t n
 struct ledger {
     struct memory memory;
     struct traffic traffic;
+    atomic_bool has_hard_budget;
 };
 
 struct traffic *memory_traffic(struct memory *memory)
@@ -47,6 +49,7 @@ struct memory *memory_new(const dk_allocator *allocator, int64_t limit)
     if (!memory)
         return NULL;
     *memory_traffic(memory) = (struct traffic){0};
+    atomic_init(&((struct ledger *)memory)->has_hard_budget, false);
     memory->allocator = chosen;
     atomic_init(&memory->current, 0);
     atomic_init(&memory->peak, 0);
@@ -184,7 +187,7 @@ static void *resize_block(struct memory *memory, void *ptr, size_t old_size, siz
     return moved;
 }
 
-void *memory_alloc(struct memory *memory, size_t nbytes)
+static void *alloc_in_memory(struct memory *memory, size_t nbytes)
 {
     size_t size = at_least_one(nbytes);
     if (size > PTRDIFF_MAX || !book(memory, (int64_t)size))
@@ -196,6 +199,26 @@ void *memory_alloc(struct memory *memory, size_t nbytes)
     }
     atomic_fetch_add_explicit(&memory->holders, 1, memory_order_relaxed);
     return ptr;
+}
+
+/* Smaller blocks of any kind stay in memory. */
+#define SPILLABLE_NBYTES ((size_t)64 << 10)
+
+static bool has_hard_budget(const struct memory *memory)
+{
+    return atomic_load_explicit(&((const struct ledger *)memory)->has_hard_budget,
+                                memory_order_relaxed);
+}
+
+static bool may_spill(const struct memory *memory, size_t size)
+{
+    return size >= SPILLABLE_NBYTES && has_hard_budget(memory);
+}
+
+void *memory_alloc(struct memory *memory, size_t nbytes)
+{
+    return may_spill(memory, nbytes) ? memory_alloc_bulk(memory, nbytes)
+                                     : alloc_in_memory(memory, nbytes);
 }
 
 void memory_prepare(struct memory *memory, void *ptr, size_t nbytes)
@@ -256,6 +279,12 @@ dk_status memory_set_budget(struct memory *memory, int64_t budget, bool is_asked
     return DK_OK;
 }
 
+void memory_set_hard_budget(struct memory *memory, int64_t budget)
+{
+    atomic_store_explicit(&memory->budget, budget, memory_order_release);
+    atomic_store(&((struct ledger *)memory)->has_hard_budget, true);
+}
+
 bool memory_take_disk_failure(struct memory *memory, dk_error *err)
 {
     char place[DK_ERROR_MESSAGE_MAX / 2];
@@ -285,15 +314,26 @@ static bool is_on_disk(struct memory *memory, const void *ptr, size_t size)
     return size >= BULK_NBYTES && disk_has(&memory->disk, ptr);
 }
 
+/* The freed bytes that the process still has, which are given back if they are more than `room`.
+ * Short gaps between blocks cannot be. */
+static long long count_gaps(struct memory *memory, long long room)
+{
+    if (atomic_load_explicit(&memory->bulk.unused, memory_order_relaxed) > room)
+        (void)bulk_give_back(&memory->bulk);
+    return atomic_load_explicit(&memory->bulk.unused, memory_order_relaxed);
+}
+
 /* Whether `more` bytes in a block of `size` are better put on disk. Of what is left of a budget
  * that was asked for, a block gets half at most, so that large ones leave room for the many smaller
  * ones of tasks. */
-static bool is_for_disk(const struct memory *memory, size_t size, size_t more)
+static bool is_for_disk(struct memory *memory, size_t size, size_t more)
 {
     if (size < BULK_NBYTES)
         return false;
     long long budget = atomic_load_explicit(&memory->budget, memory_order_acquire);
     long long now = atomic_load_explicit(&memory->current, memory_order_relaxed);
+    if (has_hard_budget(memory))
+        now += count_gaps(memory, budget - now - (long long)more);
     long long left = budget > now ? budget - now : 0;
     if (atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed))
         left /= 2;
@@ -313,13 +353,13 @@ static void *alloc_on_disk(struct memory *memory, size_t size)
 void *memory_alloc_bulk(struct memory *memory, size_t nbytes)
 {
     if (!is_for_disk(memory, nbytes, nbytes))
-        return memory_alloc(memory, nbytes);
+        return alloc_in_memory(memory, nbytes);
     void *ptr = alloc_on_disk(memory, nbytes);
     long long left = atomic_load_explicit(&memory->budget, memory_order_relaxed) -
                      atomic_load_explicit(&memory->current, memory_order_relaxed);
     bool is_needed = atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed) &&
                      (long long)nbytes > left;
-    return ptr || is_needed ? ptr : memory_alloc(memory, nbytes);
+    return ptr || is_needed ? ptr : alloc_in_memory(memory, nbytes);
 }
 
 /* On failure the old block stays. */
@@ -406,7 +446,7 @@ void *memory_resize(struct memory *memory, void *ptr, size_t old_nbytes, size_t 
     size_t old_size = at_least_one(old_nbytes), new_size = at_least_one(new_nbytes);
     if (new_size > PTRDIFF_MAX)
         return NULL;
-    if (is_on_disk(memory, ptr, old_size))
+    if (may_spill(memory, new_size) || is_on_disk(memory, ptr, old_size))
         return memory_resize_bulk(memory, ptr, old_size, new_size);
     return resize_in_memory(memory, ptr, old_size, new_size);
 }

@@ -70,7 +70,9 @@ bool sched_fail_if_too_large(struct sched *sched, struct sched_task *task)
     for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
         needed += sched_task_nbytes(e->from);
     const struct sched_worker *worker = task->run->worker;
-    if (!worker->memory_limit || needed <= worker->memory_limit || sched_is_barrier(task))
+    /* See node/worker/budget.h. */
+    bool spills = task->language == SCHED_NATIVE && worker->has_native && worker->nanny;
+    if (!worker->memory_limit || needed <= worker->memory_limit || spills || sched_is_barrier(task))
         return false;
     char text[TEXT_NBYTES], key[KEY_NBYTES];
     plain_printf(

@@ -5,7 +5,7 @@
 #include "core/worker/decode.h"
 #include "node/held.h"
 #include "node/share.h"
-#include "node/worker/parts.h"
+#include "node/worker/budget.h"
 #include "payload/value.h"
 #include "wire/build.h"
 #include "wire/unpack.h"
@@ -260,7 +260,8 @@ static struct wire_value question(struct worker_node *node,
         wire_add(&keys, wire_packed(wkr_task_key(node->core, tasks[i])));
     wire_put(&message, "op", wire_text("get_data"));
     wire_put(&message, "keys", wire_end_array(&keys));
-    wire_put(&message, "who", node->cannot_map ? wire_nil() : wire_text(node->address));
+    wire_put(&message, "who",
+             !node->cannot_map && worker_may_map(node) ? wire_text(node->address) : wire_nil());
     wire_put(&message, "reply", wire_bool(true));
     return wire_end_map(&message);
 }

@@ -1,5 +1,6 @@
 #include "node/worker/parcel.h"
 
+#include "node/worker/budget.h"
 #include "payload/large.h"
 #include "payload/value.h"
 
@@ -99,7 +100,8 @@ dk_status parcel_pack(struct parcel *parcel, struct worker_node *node, bool may_
     DK_TRY(pack_value(parcel, node->options.context, err));
     if (!has_room && !is_lent(parcel))
         put_on_disk(parcel, node);
-    else if (may_share && has_room && parcel->packed.nbytes >= SHARE_NBYTES)
+    else if (may_share && has_room && worker_may_share(node, nbytes) &&
+             parcel->packed.nbytes >= SHARE_NBYTES)
         share(parcel, node);
     return DK_OK;
 }

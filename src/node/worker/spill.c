@@ -1,13 +1,14 @@
 /* Memory: what was not used for the longest time goes to disk, and a worker that is nearly full
  * takes no more tasks.   Source: distributed.worker_memory.WorkerMemoryManager. */
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 
 #include "base/error.h"
 #include "base/unused_memory.h"
 #include "node/aside.h"
 #include "node/process_memory.h"
-#include "node/worker/parts.h"
+#include "node/worker/budget.h"
 #include "payload/value.h"
 
 /* Of the memory limit, for results that are being written: packing may take as much again. */
@@ -225,7 +226,9 @@ static bool should_spill(const struct worker_node *node)
 {
     double limit = (double)node->options.memory_limit;
     int64_t left = node->store.memory_nbytes - node->spilling_nbytes;
-    if ((double)left > node->marks.target * limit || node->stuck_since_ms)
+    double target = node->marks.target * limit;
+    if ((double)left > fmax(target - (double)node->wanting_nbytes, target / 4) ||
+        node->stuck_since_ms)
         return true;
     /* Until the worker is stuck, results can be at fault only for their own share. */
     bool is_much =
@@ -333,6 +336,7 @@ static void on_monitor(uv_timer_t *timer)
         return;
     node->process_nbytes = worker_process_nbytes(node);
     give_up_unused(node);
+    worker_adjust_budget(node);
     look_whether_stuck(node);
     worker_watch_memory(node);
 }

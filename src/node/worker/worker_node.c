@@ -11,7 +11,7 @@
 #include "base/hash.h"
 #include "base/plain.h"
 #include "base/redact.h"
-#include "node/worker/parts.h"
+#include "node/worker/budget.h"
 #include "node/worker/profile.h"
 #include "payload/task.h"
 #include "wire/build.h"
@@ -341,6 +341,9 @@ static dk_status open_parts(struct worker_node *node, dk_error *err)
                          "%s: cannot make a folder there for what does not fit into "
                          "memory",
                          node->options.local_directory);
+    DK_TRY(worker_open_budget(node, err));
+    if (worker_has_budget(node)) /* the results that it fetches spill as they arrive */
+        pool.comm.limits.nbytes = INT64_MAX;
     DK_TRY(make_resources(node, err));
     DK_TRY(worker_serve(node, err));
     node->nopen++;
