@@ -598,19 +598,26 @@ bool pickle_find_bytes(struct wire_bytes pickle, struct wire_bytes *out)
     return false;
 }
 
+static bool has_space(struct wire_bytes text)
+{
+    return text.nbytes && memchr(text.data, ' ', text.nbytes);
+}
+
 bool pickle_find_last_text(struct wire_bytes pickle, struct wire_bytes *out)
 {
     struct cursor cursor = {pickle.data, pickle.data + pickle.nbytes, false};
     struct pickle_op op;
     bool is_found = false;
     while (pickle_op_next(&cursor, &op) && op.code != OP_STOP) {
-        if (pickle_op_is_text(&op)) {
-            *out = op.bytes;
-            is_found = true;
-        } else if (pickle_op_is_bytes(&op) && op.bytes.nbytes > 1 &&
-                   (unsigned char)op.bytes.data[0] == OP_PROTO && op.bytes.nbytes < pickle.nbytes) {
-            is_found |= pickle_find_last_text(op.bytes, out);
-        }
+        struct wire_bytes text = op.bytes;
+        bool is_pickle = pickle_op_is_bytes(&op) && op.bytes.nbytes > 1 &&
+                         (unsigned char)op.bytes.data[0] == OP_PROTO &&
+                         op.bytes.nbytes < pickle.nbytes;
+        if (!pickle_op_is_text(&op) && !(is_pickle && pickle_find_last_text(op.bytes, &text)))
+            continue;
+        if (!is_found || has_space(text) || !has_space(*out))
+            *out = text;
+        is_found = true;
     }
     return is_found;
 }
