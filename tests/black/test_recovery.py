@@ -246,6 +246,18 @@ def test_no_restart(cluster: RestartableCluster) -> None:
     assert worker.popen.wait(TIMEOUT) == 1
 
 
+def test_a_graph_is_not_resubmitted_for_ever(cluster: RestartableCluster) -> None:
+    """It may be what crashes the scheduler."""
+    with cluster.client() as client:
+        future = client.submit(abs, -1)
+        for _ in range(10):
+            cluster.restart()
+            cluster.scheduler.wait_for("Receive client connection")
+        cluster.restart()
+        with pytest.raises(OSError, match="lost 10 times in a row.*fewer partitions"):
+            future.result(TIMEOUT)
+
+
 def test_closed_on_purpose(cluster: RestartableCluster) -> None:
     """Nobody waits for a scheduler that has said goodbye, even with time to wait."""
     worker = cluster.add_worker("--death-timeout", "1h")

@@ -69,7 +69,9 @@ enum client_state {
 struct client_recovery {
     atomic_bool is_enabled; /* the scheduler has offered it; other threads read this member only */
     bool is_reconnecting;
-    int64_t nworkers; /* that would return to a restarted scheduler */
+    int64_t nworkers;        /* that would return to a restarted scheduler */
+    uint64_t resubmitted_ms; /* when it last resubmitted its graph */
+    int32_t nresubmissions;  /* in a row, of the same graph */
     struct lineage lineage;
     struct keys topics;    /* that are subscribed to */
     struct vector backlog; /* of struct wire_box *: messages since the connection was lost */

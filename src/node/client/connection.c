@@ -234,6 +234,7 @@ static void on_deadline(uv_timer_t *timer);
 static dk_status resubmit(dk_client *client, dk_error *err)
 {
     struct arena arena;
+    DK_TRY(recovery_count_resubmission(client, err));
     comm_set_events(
         client->comm,
         (struct comm_events){.self = client, .received = on_started, .closed = on_comm_closed});

@@ -3,6 +3,10 @@
 #include "base/error.h"
 #include "wire/box.h"
 
+#define RESUBMISSIONS_MAX 10
+/* A scheduler that lives so long with a graph has coped with it. */
+#define COPED_MS 300000
+
 void recovery_init_client(dk_client *client)
 {
     lineage_init(&client->recovery.lineage, client->memory);
@@ -65,6 +69,8 @@ static dk_status send_revival(dk_client *client)
 
 static dk_status record(dk_client *client, const struct wire_value *message)
 {
+    if (wire_text_is(wire_find(message, "op"), "client-releases-keys")) /* it gets on */
+        client->recovery.nresubmissions = 0;
     DK_TRY(note_subscription(&client->recovery.topics, message));
     DK_TRY(lineage_note_sent(&client->recovery.lineage, message));
     return lineage_has_revived(&client->recovery.lineage) ? send_revival(client) : DK_OK;
@@ -94,6 +100,23 @@ dk_status recovery_note_received(dk_client *client, const struct wire_value *mes
 }
 
 /* ---- after reconnecting ---- */
+
+dk_status recovery_count_resubmission(dk_client *client, dk_error *err)
+{
+    struct client_recovery *recovery = &client->recovery;
+    uint64_t now_ms = uv_now(&client->loop);
+    if (now_ms - recovery->resubmitted_ms > COPED_MS)
+        recovery->nresubmissions = 0;
+    recovery->resubmitted_ms = now_ms;
+    if (recovery->nresubmissions++ < RESUBMISSIONS_MAX)
+        return DK_OK;
+    return error_set(
+        err, DK_EIO,
+        "%s: the scheduler was lost %d times in a row after this client had resubmitted "
+        "its tasks, which may be too many for its memory: see its log, give it more "
+        "memory or use fewer partitions, and open a new client",
+        client->address.text, RESUBMISSIONS_MAX);
+}
 
 static dk_status subscribe_again(dk_client *client, dk_error *err)
 {

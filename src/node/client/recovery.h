@@ -18,6 +18,9 @@ dk_status recovery_send(dk_client *client, const struct wire_value *message,
 /* A message of the scheduler's stream, the first one included.   Errors: DK_ENOMEM. */
 dk_status recovery_note_received(dk_client *client, const struct wire_value *message) DK_NODISCARD;
 
+/* The client is about to resubmit its graph.
+ * Errors: DK_EIO (schedulers have crashed so often with it that it may be the cause). */
+dk_status recovery_count_resubmission(dk_client *client, dk_error *err) DK_NODISCARD;
 /* The stream is open again: subscribes anew, and sends the messages that were held back.
  * Errors: DK_ENOMEM. */
 dk_status recovery_catch_up(dk_client *client, dk_error *err) DK_NODISCARD;

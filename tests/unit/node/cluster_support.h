@@ -143,10 +143,13 @@ static inline void cluster_add_worker(struct cluster *cluster)
 
 /* ---- opening and closing ---- */
 
-static inline void cluster_open(struct cluster *cluster, size_t nworkers)
+static inline void cluster_open_with(struct cluster *cluster, size_t nworkers, bool recovers)
 {
-    struct scheduler_node_options options = {
-        .host = "127.0.0.1", .is_validated = true, .log = on_cluster_log, .self = cluster};
+    struct scheduler_node_options options = {.host = "127.0.0.1",
+                                             .recovers = recovers,
+                                             .is_validated = true,
+                                             .log = on_cluster_log,
+                                             .self = cluster};
     *cluster = (struct cluster){0};
     signal(SIGPIPE, SIG_IGN);
     assert_true(context_open(&cluster->dk, NULL));
@@ -165,6 +168,11 @@ static inline void cluster_open(struct cluster *cluster, size_t nworkers)
     assert_int_equal(pthread_create(&cluster->thread, NULL, run_cluster, cluster), 0);
     for (size_t i = 0; i < nworkers; i++)
         cluster_add_worker(cluster);
+}
+
+static inline void cluster_open(struct cluster *cluster, size_t nworkers)
+{
+    cluster_open_with(cluster, nworkers, false);
 }
 
 /* The workers end with their scheduler. */
