@@ -4,6 +4,7 @@ A scheduler of Dask's unpickles every task and may not have cdask. So the tasks 
 """
 from __future__ import annotations
 
+import collections
 import ctypes
 import functools
 import os
@@ -21,6 +22,7 @@ from ._dask_worker import BUILD
 from ._native_value import NativeValue
 
 KEPT = "cluster.result"  # the function of tasks that stand for persisted results
+SLICE = "frame.slice_shards"  # too many for a layer each
 ENTRY = Task(None, eval, _abi.dk_python_entry().decode())
 SALT = os.urandom(8).hex()  # delayed calls are numbered in each process, and processes may share a cluster
 
@@ -89,6 +91,7 @@ class DaskGraph:
         self.suffix = suffix
         self.tasks: dict[Any, Any] = {}
         self.annotations: dict[Any, dict[str, Any]] = {}
+        self.priorities: dict[Any, int] = collections.defaultdict(int)  # of the slices of shuffles
         self.key_of: dict[int, Any] = {}
         order, count = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))(), ctypes.c_size_t()
         _errors.call(_abi.dk_graph_order, graph, wanted, nwanted, order, ctypes.byref(count))
@@ -105,7 +108,10 @@ class DaskGraph:
         needed = tuple(self.key_of[one] for one in inputs.values())
         key = (f"{name}-{self.suffix}", 0 if named.index == _abi.DK_NO_INDEX else named.index, hash(needed) % 2**48)
         self.tasks[key] = entered(key, "run_function", function, constants, tuple(inputs), *map(TaskRef, needed))
-        if annotations := annotations_of(graph, task):
+        annotations = annotations_of(graph, task)
+        if function == SLICE:
+            self.priorities[key] = annotations["priority"]
+        elif annotations:
             self.annotations[key] = annotations
         return key
 
@@ -120,11 +126,12 @@ class DaskGraph:
     @functools.cached_property
     def layers(self) -> HighLevelGraph:
         """Dask annotates layers, so annotated graphs have a layer for each task."""
+        shared = {"priority": self.priorities.__getitem__} if self.priorities else None
         if not self.annotations:
             name = f"cdask-{uuid.uuid4().hex}"
-            return HighLevelGraph({name: MaterializedLayer(self.tasks)}, {name: set()})
+            return HighLevelGraph({name: MaterializedLayer(self.tasks, shared)}, {name: set()})
         return HighLevelGraph(
-            {str(key): MaterializedLayer({key: task}, self.annotations.get(key)) for key, task in self.tasks.items()},
+            {str(key): MaterializedLayer({key: task}, self.annotations.get(key, shared)) for key, task in self.tasks.items()},
             {str(key): set(map(str, getattr(task, "dependencies", ()))) for key, task in self.tasks.items()})
 
 
@@ -144,12 +151,15 @@ class ExternalGet:
 
         @_abi.dk_get
         def get(context: Any, graph: Any, keys: Any, nkeys: int, unused: Any, results: Any, error: Any) -> int:
+            problems.clear()  # the library plans again if a message tells it the real size of a join
             try:
                 for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix))):
                     results[i] = _native_value.value_of(result)
                 return _abi.DK_OK
             except BaseException as problem:  # also Ctrl-C, which cannot pass through the library
                 problems.append(problem)
+                if error:
+                    error[0].message = str(problem).encode(errors="replace")[:_abi.DK_ERROR_MESSAGE_MAX - 1]
                 return _abi.DK_ECANCELED
 
         workers = workers_of(client)

@@ -2,16 +2,20 @@
 #include "column/kernels/cast/category.h"
 #include "column/logical/annotation.h"
 #include "frame/expr/logical.h"
-#include "frame/plan/job.h"
+#include "frame/plan/build_sizes.h"
+#include "frame/plan/gathering.h"
 #include "frame/ops/repartition/limit.h"
 #include "frame/expr/unset.h"
 #include "graph/value.h"
 
-static dk_status build_graph(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
-                             dk_get get, dk_graph **out, dk_task_id *keys, dk_error *err)
+dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out, dk_task_id *keys,
+                         dk_error *err)
 {
     struct job job;
-    dk_status status = job_init(&job, frames, nframes, wanted, get, err);
+    if (!nframes)
+        return error_set(err, DK_EINVAL, "nothing to compute");
+    DK_TRY(frames_check(frames, nframes, err));
+    dk_status status = job_init(&job, frames, nframes, (struct wanted_rows){0}, NULL, err);
     if (status == DK_OK) {
         for (size_t i = 0; i < nframes; i++)
             keys[i] = job_result(&job, i);
@@ -20,15 +24,6 @@ static dk_status build_graph(const dk_frame *frames, size_t nframes, struct want
     }
     job_deinit(&job);
     return status;
-}
-
-dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out, dk_task_id *keys,
-                         dk_error *err)
-{
-    if (!nframes)
-        return error_set(err, DK_EINVAL, "nothing to compute");
-    DK_TRY(frames_check(frames, nframes, err));
-    return build_graph(frames, nframes, (struct wanted_rows){0}, NULL, out, keys, err);
 }
 
 /* ---- running ---- */
@@ -58,19 +53,68 @@ static dk_status annotate(const dk_frame *frames, size_t nframes, dk_value *valu
     return DK_OK;
 }
 
-/* Gives one value a frame. */
-static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
-                     const dk_compute_options *options, dk_task_id *keys, dk_value *values)
+/* `*graph` is the caller's. The job itself ends here, so that others may build meanwhile. */
+static dk_status plan_graph(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
+                            dk_get get, struct gathering *gathering, dk_graph **graph,
+                            dk_error *err)
 {
-    dk_context *dk = frames[0].dk;
-    dk_error *err = options ? options->error : NULL;
-    dk_get get = NULL;
+    struct job job;
+    dk_status status = job_init(&job, frames, nframes, wanted, get, err);
+    if (status == DK_OK)
+        status = gathering_plan(gathering, &job, err);
+    *graph = job.graph;
+    job.graph = NULL;
+    job_deinit(&job);
+    return status;
+}
+
+static dk_status run_graph(dk_context *dk, const dk_graph *graph, dk_get get,
+                           const struct gathering *gathering, const dk_get_options *options,
+                           dk_value *values, dk_error *err)
+{
+    size_t nkeys = gathering->keys.count;
+    dk_value *results = memory_calloc(dk->memory, nkeys * sizeof(*results));
+    if (!results)
+        return error_nomem(err);
+    dk_status status =
+        job_run_graph(dk, graph, get, gathering->keys.data, nkeys, options, results, err);
+    if (status == DK_OK)
+        status = gathering_finish(gathering, results, values, err);
+    memory_free(dk->memory, results, nkeys * sizeof(*results));
+    return status;
+}
+
+static dk_status plan_and_run(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
+                              dk_get get, dk_value *values, dk_error *err)
+{
+    struct gathering gathering;
     dk_graph *graph = NULL;
-    DK_TRY(job_get(dk, options, &get));
-    wanted.run = options ? &options->run : NULL;
-    DK_TRY(build_graph(frames, nframes, wanted, get, &graph, keys, err));
-    dk_status status = job_run_graph(dk, graph, get, keys, nframes, wanted.run, values, err);
+    gathering_init(&gathering, frames[0].dk->memory);
+    dk_status status = plan_graph(frames, nframes, wanted, get, &gathering, &graph, err);
+    if (status == DK_OK)
+        status = run_graph(frames[0].dk, graph, get, &gathering, wanted.run, values, err);
     dk_graph_free(graph);
+    gathering_deinit(&gathering);
+    return status;
+}
+
+/* Gives one value a frame. Plans again where a build side has turned out too large. */
+static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows wanted,
+                     const dk_compute_options *options, dk_value *values)
+{
+    dk_error own = {0}, *err = options && options->error ? options->error : &own;
+    struct build_sizes sizes = {0};
+    dk_get get = NULL;
+    DK_TRY(job_get(frames[0].dk, options, &get));
+    wanted.run = options ? &options->run : NULL;
+    wanted.sizes = &sizes;
+    dk_status status = plan_and_run(frames, nframes, wanted, get, values, err);
+    while (status != DK_OK && build_sizes_note(&sizes, err)) {
+        *err = (dk_error){0};
+        if (wanted.run && wanted.run->raised)
+            drop_values(wanted.run->raised, 1);
+        status = plan_and_run(frames, nframes, wanted, get, values, err);
+    }
     return status == DK_OK ? annotate(frames, nframes, values, err) : status;
 }
 
@@ -81,17 +125,12 @@ static dk_status run_limited(const dk_frame *frames, size_t nframes, struct want
     if (!nframes)
         return error_set(err, DK_EINVAL, "nothing to compute");
     DK_TRY(frames_check(frames, nframes, err));
-    struct memory *memory = frames[0].dk->memory;
-    dk_task_id *keys = memory_alloc(memory, nframes * sizeof(*keys));
-    if (!keys)
-        return error_nomem(err);
     /* The frames are looked at again with their results; who has them may forget them meanwhile. */
     for (size_t i = 0; i < nframes; i++)
         frame_hold(frames[i]);
-    dk_status status = run(frames, nframes, wanted, options, keys, values);
+    dk_status status = run(frames, nframes, wanted, options, values);
     for (size_t i = 0; i < nframes; i++)
         dk_forget(frames[i]);
-    memory_free(memory, keys, nframes * sizeof(*keys));
     return status;
 }
 

@@ -50,7 +50,7 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
     }
     bool is_delayed = wish->frame.expression->shape == SHAPE_DELAYED;
     wish->first = persisting->keys.count;
-    wish->count = is_delayed ? 1 : (size_t)wish->frame.expression->rows->npartitions;
+    wish->count = is_delayed ? 1 : (size_t)job_npartitions(job, i);
     if (vector_reserve(&persisting->keys, wish->first + wish->count) != DK_OK)
         return error_nomem(persisting->err);
     persisting->keys.count += wish->count;
@@ -86,6 +86,7 @@ static dk_status compute(struct persisting *persisting)
     dk_get get = NULL;
     DK_TRY(job_get(persisting->dk, persisting->options, &get));
     struct wanted_rows wanted = {.by_partition = true,
+                                 .may_split_groups = true,
                                  .run = persisting->options ? &persisting->options->run : NULL};
     dk_status status =
         job_init(&job, persisting->frames, persisting->nframes, wanted, get, persisting->err);
@@ -114,7 +115,7 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     const struct rowset *from = wish->frame.expression->rows;
     struct rowset wanted = {
         .kind = ROWS_SOURCE,
-        .npartitions = from->npartitions,
+        .npartitions = (int32_t)wish->count,
         .index_type = from->index_type,
         .index_name = from->index_name,
         .numbered = from->numbered,
@@ -122,7 +123,8 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     };
     dk_table *divisions = NULL;
     dk_value results = dk_value_null();
-    if (dk_frame_divisions(wish->frame, &divisions, NULL) != DK_OK)
+    if (wanted.npartitions == from->npartitions &&
+        dk_frame_divisions(wish->frame, &divisions, NULL) != DK_OK)
         return frame_nomem(dk);
     if (list_results(persisting, wish, &results) != DK_OK) {
         dk_table_unref(divisions);

@@ -10,6 +10,7 @@
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
+#include "frame/plan/build_sizes.h"
 #include "graph/shards.h"
 
 static const struct {
@@ -72,6 +73,8 @@ static const struct {
     {"frame.restore", restore_rows},
     {"frame.shard_groups", shard_groups},
     {"frame.finish_bucket", finish_bucket},
+    {"frame.build_size", measure_build_side},
+    {"frame.check_build_size", check_build_size},
     {"frame.shard_join", shard_join_side},
     {"frame.join_buckets", join_buckets},
     {"frame.gather_and_join", gather_and_join},

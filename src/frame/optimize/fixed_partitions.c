@@ -102,9 +102,12 @@ static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
 
 void find_fixed_partitions(struct dag *dag)
 {
-    for (size_t i = 0; i < dag->nroots; i++)
-        if (dag->roots[i].required & REQUIRES_PARTITIONS)
-            fix(dag, dag->roots[i].frame->rows);
+    for (size_t i = 0; i < dag->nroots; i++) {
+        const struct rowset *rows = dag->roots[i].frame->rows;
+        if (dag->roots[i].required & REQUIRES_PARTITIONS &&
+            !(dag->target->may_split_groups && groups_exceed_workers(dag, rows)))
+            fix(dag, rows);
+    }
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct dag_node *node = dag_node_at(dag, i);
         ((struct partition_plan *)node->detail)->required = node->required;

@@ -10,13 +10,12 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "frame/plan/target.h"
+#include "frame/plan/build_sizes.h"
 
-#define HASH_ENTRY_NBYTES 24
 /* A build side that turns out too large costs far more than a needless shuffle. */
 #define ESTIMATE_MARGIN 4
-/* A worker holds the input of a hash table beside it, and those of other joins of the pass. */
-#define WORKER_PART (1.0 / 5)
+/* Strings may be longer than estimated, and joins may multiply rows. */
+#define CERTAIN_MARGIN 16
 
 double used_width(const struct dag *dag, const struct dk_expression *frame)
 {
@@ -45,19 +44,93 @@ double bound_rows(struct dag *dag, const struct rowset *rows)
     return ESTIMATE_MARGIN * estimate;
 }
 
-/* One partition of an unknown size has to fit a worker anyway. */
-static bool exceeds_workers(struct dag *dag, const struct dk_expression *build)
+/* ---- on a cluster ---- */
+
+static double most_rows(struct dag *dag, const struct rowset *rows);
+
+static double find_most_rows(struct dag *dag, const struct rowset *rows)
 {
-    double nbytes = (HASH_ENTRY_NBYTES + used_width(dag, build)) * bound_rows(dag, build->rows);
-    const struct rowset *source = rowset_source(build->rows);
-    if (nbytes <= TARGET_SMALL_NBYTES)
-        return false;
+    double most = 0, estimate = estimate_rows(dag, rows);
+    if (rows->kind == ROWS_SOURCE || rows->kind == ROWS_REDUCE || isnan(estimate) ||
+        operator_kind_of(rows) == OPERATOR_LIMIT)
+        return estimate;
+    for (int32_t i = 0; i < rowset_ninputs(rows); i++)
+        most += most_rows(dag, rowset_input(rows, i));
+    if (rows->kind == ROWS_GROUP && !isnan(estimate_column(dag, rows->column).min))
+        return fmin(most, estimate_column(dag, rows->column).ndistinct);
+    return fmax(most, estimate);
+}
+
+/* As bound_rows(), if every filter passes all rows. Each node's `detail` remembers it. */
+static double most_rows(struct dag *dag, const struct rowset *rows)
+{
+    double *most = dag_node_of(dag, rows)->detail;
+    if (!(*most > 0) && !isnan(*most))
+        *most = find_most_rows(dag, rows);
+    return *most;
+}
+
+/* A user's function may have side effects, so its computation cannot start over. */
+static bool runs_once(const struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct call *call = dag_node_at(dag, i)->rows->call;
+        if (call && !function_is_repeatable(call->function))
+            return true;
+    }
+    return dag->target->runs_once;
+}
+
+enum strategy { BROADCAST, BROADCAST_IF_SMALL, SHUFFLE };
+
+/* One partition of a source has to fit a worker anyway. */
+static bool is_one_partition(const struct rowset *rows)
+{
+    const struct rowset *source = rowset_source(rows);
+    return source->npartitions == 1 && (source->kind == ROWS_SOURCE || source->kind == ROWS_MAP);
+}
+
+static enum strategy strategy_for_workers(struct dag *dag, const struct dk_expression *build)
+{
+    char id[BUILD_ID_NBYTES];
+    double width = HASH_ENTRY_NBYTES + used_width(dag, build);
+    double likely = width * bound_rows(dag, build->rows);
+    double most = width * most_rows(dag, build->rows);
+    if (likely <= TARGET_SMALL_NBYTES && most <= TARGET_SMALL_NBYTES)
+        return BROADCAST;
     if (!target_shape(dag->target)->worker_nbytes)
-        return exceeds_budget(dag, build);
-    if (isnan(nbytes) && source->npartitions == 1 &&
-        (source->kind == ROWS_SOURCE || source->kind == ROWS_MAP))
-        return false;
-    return !(nbytes <= WORKER_PART * target_worker_nbytes(dag->target));
+        return likely > TARGET_SMALL_NBYTES && exceeds_budget(dag, build) ? SHUFFLE : BROADCAST;
+    double limit = BUILD_WORKER_PART * target_worker_nbytes(dag->target);
+    if (isnan(likely) && is_one_partition(build->rows))
+        return BROADCAST;
+    build_id_of(build->rows, id);
+    if (!(likely <= limit) || build_sizes_find(dag->target->sizes, id))
+        return SHUFFLE;
+    if (CERTAIN_MARGIN * most <= limit || is_one_partition(build->rows))
+        return BROADCAST;
+    if (runs_once(dag))
+        return most <= limit ? BROADCAST : SHUFFLE;
+    return dag->target->sizes ? BROADCAST_IF_SMALL : BROADCAST;
+}
+
+/* The operator of a join with its new inputs, and the id under which its build side is measured. */
+static struct regroup identify_join(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    const struct dk_expression **inputs = dag_alloc(dag, 2 * sizeof(*inputs));
+    char *id = dag_alloc(dag, BUILD_ID_NBYTES);
+    for (int32_t side = 0; inputs && side < 2; side++)
+        inputs[side] = rewrite_input(dag, node, side);
+    if (id)
+        build_id_of(regroup.inputs[1 - join_of(&regroup).probe]->rows, id);
+    regroup.inputs = inputs;
+    regroup.text = id;
+    return regroup;
+}
+
+static const struct rowset *replace_by_checked_join(struct dag *dag, struct dag_node *node)
+{
+    return rewrite_operator(dag, node, identify_join(dag, node));
 }
 
 /* ---- the shuffle by hash ---- */
@@ -71,11 +144,8 @@ static bool observes_probe_order(const struct dag_node *node)
 /* Its tasks and partitions are left to rule_partitioning(). */
 static const struct rowset *replace_by_partitioned_join(struct dag *dag, struct dag_node *node)
 {
-    struct regroup regroup = *node->rows->regroup;
-    const struct dk_expression *inputs[] = {rewrite_input(dag, node, 0),
-                                            rewrite_input(dag, node, 1)};
+    struct regroup regroup = identify_join(dag, node);
     regroup.operator= & partitioned_join_operator;
-    regroup.inputs = inputs;
     regroup.join.is_shuffled = true;
     regroup.join.keeps_order = observes_probe_order(node);
     regroup.join.ntasks = node->rows->npartitions;
@@ -195,23 +265,34 @@ static bool serves_shards(struct dag *dag)
     return dag->target->is_cluster && target_shape(dag->target)->serves_shards;
 }
 
-static void choose_strategy(struct dag *dag, struct dag_node *node)
+static dag_replace choose_replacement(struct dag *dag, const struct dag_node *node)
 {
     struct join join = join_of(node->rows->regroup);
     const struct dk_expression *build = node->rows->regroup->inputs[1 - join.probe];
-    if (join.is_shuffled) { /* by range, which only the order of its keys calls for */
-        if (join.how != HOW_OUTER && !observes_probe_order(node) && serves_shards(dag))
-            edit_replace(dag, node, replace_by_partitioned_join, NULL);
-    } else if (!join.has_ranges &&
-               (dag->target->is_cluster ? exceeds_workers : exceeds_budget)(dag, build)) {
-        edit_replace(dag, node,
-                     serves_shards(dag) ? replace_by_partitioned_join : replace_by_shuffle, NULL);
-    }
+    if (join.is_shuffled) /* by range, which only the order of its keys calls for */
+        return join.how != HOW_OUTER && !observes_probe_order(node) && serves_shards(dag)
+                   ? replace_by_partitioned_join
+                   : NULL;
+    if (join.has_ranges)
+        return NULL;
+    if (!dag->target->is_cluster)
+        return exceeds_budget(dag, build) ? replace_by_shuffle : NULL;
+    enum strategy strategy = strategy_for_workers(dag, build);
+    if (strategy == SHUFFLE)
+        return serves_shards(dag) ? replace_by_partitioned_join : replace_by_shuffle;
+    return strategy == BROADCAST_IF_SMALL ? replace_by_checked_join : NULL;
 }
 
 void rule_join_strategy(struct dag *dag)
 {
-    for (size_t i = 0; i < dag->nodes.count; i++)
-        if (operator_kind_of(dag_node_at(dag, i)->rows) == OPERATOR_JOIN)
-            choose_strategy(dag, dag_node_at(dag, i));
+    double *most = dag_alloc(dag, dag->nodes.count * sizeof(*most));
+    for (size_t i = 0; most && i < dag->nodes.count; i++)
+        dag_node_at(dag, i)->detail = &most[i];
+    for (size_t i = 0; most && i < dag->nodes.count; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        dag_replace replace =
+            operator_kind_of(node->rows) == OPERATOR_JOIN ? choose_replacement(dag, node) : NULL;
+        if (replace)
+            edit_replace(dag, node, replace, node->detail);
+    }
 }

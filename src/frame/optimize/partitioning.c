@@ -16,7 +16,7 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "frame/plan/target.h"
+#include "frame/plan/build_sizes.h"
 
 /* One task takes so many times the usual input before a shuffle pays. */
 #define SHUFFLED_TASKS_MIN 3
@@ -175,6 +175,25 @@ static void plan_groups(struct dag *dag, struct dag_node *node, struct partition
     edit_replace(dag, node, replace_groups, plan);
 }
 
+/* Of other keys, statistics cannot tell ten groups from millions. */
+static bool has_dense_keys(struct dag *dag, const struct rowset *groups)
+{
+    struct column_statistics key = estimate_column(dag, groups->column);
+    return type_is_integer(type_plain(groups->column->type)) && key.max - key.min < key.nrows;
+}
+
+bool groups_exceed_workers(struct dag *dag, const struct rowset *rows)
+{
+    while (rows->kind == ROWS_FILTER || operator_kind_of(rows) == OPERATOR_RESET_INDEX ||
+           (rows->regroup && only_sets_index(rows->regroup)))
+        rows = rowset_input(rows, 0);
+    if (rows->kind != ROWS_GROUP || !has_dense_keys(dag, rows))
+        return false;
+    double nbytes = estimate_rows(dag, rows) * width_of_groups(dag_node_of(dag, rows));
+    return nbytes > TARGET_SMALL_NBYTES && target_shape(dag->target)->worker_nbytes &&
+           nbytes > BUILD_WORKER_PART * target_worker_nbytes(dag->target);
+}
+
 /* ---- a quantile of a whole column ---- */
 
 /* The row with the quantile `wanted` of `values`. */
@@ -240,7 +259,8 @@ static const struct rowset *replace_distinct(struct dag *dag, struct dag_node *n
     return rebuild(dag, node, regroup);
 }
 
-static void plan_distinct(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+/* How many tasks find the distinct keys of an operator; 0: one is enough. */
+static int32_t count_distinct_buckets(struct dag *dag, const struct dag_node *node)
 {
     const struct regroup *regroup = node->rows->regroup;
     const struct dk_expression *input = regroup->inputs[0];
@@ -248,17 +268,40 @@ static void plan_distinct(struct dag *dag, struct dag_node *node, struct partiti
     double ndistinct = ninputs;
     for (int32_t i = 0; i < regroup->nkeys; i++) {
         if (type_plain(input->columns[i]->type) == DK_CATEGORY)
-            return;
+            return 0;
         ndistinct *= estimate_column(dag, input->columns[i]).ndistinct;
     }
     double width = used_width(dag, input) + 2 * sizeof(int64_t);
     double nbytes = width * at_most(estimate_rows(dag, input->rows), ndistinct);
     if (ninputs == 1 || count_tasks(dag, nbytes, ninputs) < SHUFFLED_TASKS_MIN)
+        return 0;
+    return count_parallel_tasks(dag, nbytes, ninputs);
+}
+
+static void plan_distinct(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    plan->nbuckets = count_distinct_buckets(dag, node);
+    if (!plan->nbuckets)
         return;
-    plan->nbuckets = count_parallel_tasks(dag, nbytes, ninputs);
     if (!plan->is_fixed)
-        plan->npartitions = is_ordered(node) ? ninputs : plan->nbuckets;
+        plan->npartitions = is_ordered(node) ? count_of_input(dag, node, 0) : plan->nbuckets;
     edit_replace(dag, node, replace_distinct, plan);
+}
+
+static const struct rowset *replace_duplicated(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    regroup.operator= & partitioned_duplicated_operator;
+    regroup.distinct.keep = (dk_keep)regroup.numbers[0];
+    regroup.distinct.nbuckets = ((const struct partition_plan *)node->detail)->nbuckets;
+    return rebuild(dag, node, regroup);
+}
+
+static void plan_duplicated(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    plan->nbuckets = count_distinct_buckets(dag, node);
+    if (plan->nbuckets)
+        edit_replace(dag, node, replace_duplicated, plan);
 }
 
 /* ---- joins ---- */
@@ -288,7 +331,9 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         plan->npartitions = counts[join.probe];
         return;
     }
-    double nbytes = nbytes_of_input(dag, regroup, 0) + nbytes_of_input(dag, regroup, 1);
+    double measured = (double)build_sizes_find(dag->target->sizes, regroup->text);
+    double nbytes = nbytes_of_input(dag, regroup, join.probe) +
+                    (measured > 0 ? measured : nbytes_of_input(dag, regroup, 1 - join.probe));
     if (regroup->operator== & partitioned_join_operator) {
         plan->nbuckets = count_parallel_tasks(dag, nbytes, most);
         plan->npartitions = regroup->join.keeps_order ? counts[join.probe] : plan->nbuckets;
@@ -301,16 +346,39 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
 
 /* ---- what follows them ---- */
 
+/* Formats that can skip rows are about as quick to read as spill files. */
+static bool is_worth_rereading(struct dag *dag, const struct regroup *regroup)
+{
+    const struct source *source = rowset_source(regroup->inputs[0]->rows)->source;
+    double nbytes = nbytes_of_input(dag, regroup, 0);
+    if (!source || !source_is_read(source) || !source->type->skip ||
+        !(nbytes > TARGET_SMALL_NBYTES))
+        return false;
+    const struct cluster_shape *shape = target_shape(dag->target);
+    return shape->worker_nbytes && nbytes > (double)shape->nworkers * (double)shape->worker_nbytes;
+}
+
+static const struct rowset *replace_by_rereading_sort(struct dag *dag, struct dag_node *node)
+{
+    static const int64_t rereads = SORT_REREADS;
+    struct regroup regroup = *node->rows->regroup;
+    regroup.numbers = &rereads;
+    regroup.nnumbers = 1;
+    return rebuild(dag, node, regroup);
+}
+
 static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    int32_t ninputs = count_of_input(dag, node, 0);
-    if (plan->is_fixed || ninputs <= plan->npartitions)
-        return;
-    int32_t count = count_tasks(dag, nbytes_of_input(dag, node->rows->regroup, 0), ninputs);
-    if (count <= plan->npartitions)
-        return;
-    plan->npartitions = count < ninputs ? count : ninputs;
-    edit_replace(dag, node, replace_count, plan);
+    const struct regroup *regroup = node->rows->regroup;
+    int32_t ninputs = count_of_input(dag, node, 0), count = 0;
+    if (!plan->is_fixed && ninputs > plan->npartitions)
+        count = count_tasks(dag, nbytes_of_input(dag, regroup, 0), ninputs);
+    if (count > plan->npartitions) {
+        plan->npartitions = count < ninputs ? count : ninputs;
+        edit_replace(dag, node, replace_count, plan);
+    }
+    if (regroup->operator== & sort_operator && is_worth_rereading(dag, regroup))
+        edit_replace(dag, node, replace_by_rereading_sort, plan);
 }
 
 static const struct rowset *replace_split_out(struct dag *dag, struct dag_node *node)
@@ -344,6 +412,8 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
             plan->npartitions += count_of_input(dag, node, i);
     } else if (regroup->operator== & distinct_operator) {
         plan_distinct(dag, node, plan);
+    } else if (regroup->operator== & duplicated_operator) {
+        plan_duplicated(dag, node, plan);
     } else if (is_split_out(node->rows)) {
         plan_split_out(dag, node, plan);
     } else if (only_sets_index(regroup) && count_of_input(dag, node, 0) != plan->npartitions) {

@@ -8,6 +8,10 @@
  * partitions as they need, where nobody observes how many they have. (partitioning.c) */
 void rule_partitioning(struct dag *dag);
 
+/* Whether the rows are groups, perhaps filtered or with another index, that are known to be too
+ * many for one partition on a worker. */
+bool groups_exceed_workers(struct dag *dag, const struct rowset *rows);
+
 /* The `detail` of each node in that rule. */
 struct partition_plan {
     bool is_fixed;       /* a consumer depends on the partitions that it was built with */

@@ -4,6 +4,7 @@
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
+#include "frame/plan/build_sizes.h"
 #include "frame/write/guard.h"
 
 #include "base/plain.h"
@@ -70,11 +71,22 @@ static void push_limits(struct lowering *lowering)
     }
 }
 
+/* Of several results, a write may be complete when another one fails. */
+static bool are_calls_repeatable(const struct job *job)
+{
+    const struct lowered_call *calls = job->calls.data;
+    for (size_t i = 0; i < job->calls.count; i++)
+        if (job->nframes > 1 || !function_is_repeatable(calls[i].expression->call->function))
+            return false;
+    return true;
+}
+
 /* All roots are optimized and lowered together, so that they share their passes. */
 static dk_status lower_roots(struct job *job, struct vector *places)
 {
     DK_TRY(add_roots(job, places));
     struct plan_root *roots = job->roots.data;
+    job->lowering.target.runs_once = job->wanted.by_partition || !are_calls_repeatable(job);
     DK_TRY(optimize(&job->lowering.target, roots, job->roots.count));
     for (size_t i = 0; i < job->roots.count; i++) {
         struct place *place = ((struct place **)places->data)[i];
@@ -116,6 +128,8 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
     *job = (struct job){.dk = dk, .frames = frames, .nframes = nframes, .wanted = wanted};
     lowering_init(&job->lowering, dk);
     job->lowering.target = plan_target_of(dk, get, wanted.run);
+    job->lowering.target.sizes = wanted.sizes;
+    job->lowering.target.may_split_groups = wanted.may_split_groups;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));
@@ -155,9 +169,16 @@ int64_t job_bound_rows(const struct job *job, size_t i)
     return root->nrows;
 }
 
+int32_t job_npartitions(const struct job *job, size_t i)
+{
+    return lowering_pass(&job->lowering, job->places[i].pass)->source->npartitions;
+}
+
 dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err)
 {
     struct token token = job->frames[i].expression->node.token;
+    if (job_npartitions(job, i) != job->frames[i].expression->rows->npartitions)
+        token = token_mix(token, TOKEN_OF_FIELDS(job_npartitions(job, i)));
     dk_status status =
         lower_partitions(&job->lowering, job->places[i], token, job->graph, out, err);
     return status == DK_ENOMEM ? error_nomem(err) : status;

@@ -12,6 +12,9 @@ struct wanted_rows {
     int32_t npartitions;
     bool by_partition;         /* job_partitions() is going to be called */
     const dk_get_options *run; /* with which the graph is going to run; may be NULL */
+    /* As in struct plan_target. Partitions are wanted once: nobody waits to plan again. */
+    const struct build_sizes *sizes;
+    bool may_split_groups;
 };
 
 struct job {
@@ -42,6 +45,8 @@ void job_deinit(struct job *job);
 dk_task_id job_result(const struct job *job, size_t i);
 /* How many rows a frame that is not delayed probably has at most on a cluster; 0: not known. */
 int64_t job_bound_rows(const struct job *job, size_t i);
+/* How many partitions the plan gives a frame that is not delayed. */
+int32_t job_npartitions(const struct job *job, size_t i);
 /* Adds a task for each partition of frame `i`, which is not delayed: its rows there.
  * Errors: DK_ENOMEM. */
 dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err) DK_NODISCARD;

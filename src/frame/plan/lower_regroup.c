@@ -4,6 +4,7 @@
 
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/partitioned_join.h"
+#include "frame/plan/build_sizes.h"
 #include "frame/plan/shuffle_graph.h"
 
 /* ---- lowering ---- */
@@ -151,9 +152,15 @@ static dk_status take_tables(struct regroup_job *job, struct place place,
         arena_alloc(&job->emission->lowering->arena, pass->tasks.count * sizeof(*tasks));
     if (!tasks)
         return DK_ENOMEM;
+    dk_value sink = dk_value_int(place.sink);
+    if (build_side_is_checked(job->regroup, (int32_t)(input - job->inputs))) {
+        dk_task_id check = {0};
+        DK_TRY(build_side_add_check(job, input, &check));
+        sink = dk_value_task(check);
+    }
     int64_t first = (int64_t)(input - job->inputs) << 32;
     for (size_t i = 0; i < pass->tasks.count; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(place.sink)));
+        DK_TRY(regroup_push(job, sink));
         DK_TRY(regroup_push(job, dk_value_task(given[i])));
         DK_TRY(regroup_add(job, "input", first + (int64_t)i, "frame.concat", &tasks[i]));
     }

@@ -7,6 +7,9 @@
 /* With more slices than this, shards move in two steps. */
 #define SLICES_MAX (64 * 64)
 
+/* An output is cut as soon as it is there. Else it would spill, and be read for each slice. */
+#define SLICE_PRIORITY (1 << 30)
+
 enum { NAME_SLICE, NAME_WIDE_SLICE, NAME_MERGE };
 
 bool shuffles_have_barriers(struct lowering *lowering)
@@ -88,11 +91,13 @@ dk_status shuffle_graph_begin(struct shuffle_graph *shuffle)
 static dk_status add_slices(const struct shuffle_graph *shuffle, int name,
                             const dk_task_id *outputs, int32_t count, int32_t from, int32_t to)
 {
+    const dk_annotations first = {.priority = SLICE_PRIORITY};
     for (int32_t i = 0; i < count; i++) {
         dk_value args[] = {dk_value_int(from), dk_value_int(to), dk_value_task(outputs[i])};
         dk_key key = dk_key_at(shuffle->names[name], (int64_t)from * count + i);
         DK_TRY(dk_graph_add(shuffle->emission->graph, key, "frame.slice_shards", args, 3,
                             &shuffle->scratch[i], shuffle->emission->err));
+        DK_TRY(dk_graph_annotate(shuffle->emission->graph, shuffle->scratch[i], &first));
     }
     return DK_OK;
 }

@@ -209,12 +209,11 @@ static bool needs_precisions(const struct saving *saving)
 
 static dk_status compute_into_file(struct saving *saving, dk_error *err)
 {
-    bool reads_twice = needs_precisions(saving);
-    bool persists = !are_apart(saving->frame.expression, !reads_twice);
+    bool persists = !are_apart(saving->frame.expression, !needs_precisions(saving));
     if (persists)
         DK_TRY(dk_persist(&saving->frame, 1, &saving->compute, &saving->frame));
     memory_begin(saving->arena.memory); /* one computation uses what the one before has freed */
-    dk_status status = write_partitions(saving, reads_twice, err);
+    dk_status status = write_partitions(saving, needs_precisions(saving), err);
     memory_end(saving->arena.memory);
     if (persists)
         dk_forget(saving->frame);

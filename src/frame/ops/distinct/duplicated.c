@@ -4,12 +4,13 @@
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/distinct/distinct.h"
+#include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/make_table.h"
 #include "frame/ops/tasks.h"
 #include "frame/ops/distinct/thin.h"
 #include "frame/expr/unset.h"
 
-#define NKEYS 2 /* the key, and ones to count rows with */
+#define NKEYS DUPLICATED_NKEYS
 
 /* ---- frame.ordinals() ---- */
 
@@ -136,7 +137,7 @@ static dk_status emit_duplicated(struct regroup_job *job)
     return DK_OK;
 }
 
-static const struct row_operator duplicated_operator = {
+const struct row_operator duplicated_operator = {
     .name = "duplicated",
     .emit = emit_duplicated,
     .needs_all = true,

@@ -129,17 +129,23 @@ dk_status reduce_distinct_bucket(dk_task *task, const dk_value *args, size_t nar
 
 /* ---- the operator ---- */
 
-static dk_status add_maps(struct regroup_job *job, const int64_t *numbers, dk_task_id *out)
+struct distinct_shuffle {
+    const int64_t *numbers; /* of frame.distinct() */
+    size_t nnumbers;
+    bool keeps_index;
+    bool keeps_order;
+};
+
+static dk_status add_maps(struct regroup_job *job, const struct distinct_shuffle *how,
+                          dk_task_id *out)
 {
-    const struct distinct_parameters *distinct = &job->regroup->distinct;
-    bool keeps_index = !distinct->ignores_index && !job->rows->numbered;
     for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_KEEP])));
-        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_NKEYS])));
-        DK_TRY(regroup_push(job, dk_value_int(numbers[DISTINCT_COUNTED])));
-        DK_TRY(regroup_push(job, dk_value_int(distinct->nbuckets)));
-        DK_TRY(regroup_push(job, dk_value_bool(keeps_index)));
-        DK_TRY(regroup_push(job, dk_value_bool(distinct->keeps_order)));
+        DK_TRY(regroup_push(job, dk_value_int(how->numbers[DISTINCT_KEEP])));
+        DK_TRY(regroup_push(job, dk_value_int(how->numbers[DISTINCT_NKEYS])));
+        DK_TRY(regroup_push(job, dk_value_int(how->numbers[DISTINCT_COUNTED])));
+        DK_TRY(regroup_push(job, dk_value_int(job->regroup->distinct.nbuckets)));
+        DK_TRY(regroup_push(job, dk_value_bool(how->keeps_index)));
+        DK_TRY(regroup_push(job, dk_value_bool(how->keeps_order)));
         DK_TRY(regroup_push(job, dk_value_int(i)));
         DK_TRY(regroup_push_pass(job, 0, i));
         DK_TRY(regroup_add(job, "map", i, "frame.shard_distinct", &out[i]));
@@ -147,32 +153,40 @@ static dk_status add_maps(struct regroup_job *job, const int64_t *numbers, dk_ta
     return DK_OK;
 }
 
-static dk_status emit_partitioned_distinct(struct regroup_job *job)
+static dk_status add_shuffle(struct regroup_job *job, const struct distinct_shuffle *how)
 {
     const struct distinct_parameters *distinct = &job->regroup->distinct;
     struct arena *arena = &job->emission->lowering->arena;
     struct shuffle_graph shuffle;
     int32_t nmaps = job->inputs[0].ntasks, nbuckets = distinct->nbuckets;
-    size_t count = DISTINCT_OUTPUTS + (size_t)job->ncolumns + distinct->keeps_order;
-    const int64_t *numbers = distinct_numbers(job);
     dk_task_id *maps = arena_alloc(arena, (size_t)nmaps * sizeof(*maps));
     dk_task_id *reducers =
-        distinct->keeps_order ? arena_alloc(arena, (size_t)nbuckets * sizeof(*maps)) : job->out;
-    if (!numbers || !maps || !reducers)
+        how->keeps_order ? arena_alloc(arena, (size_t)nbuckets * sizeof(*maps)) : job->out;
+    if (!how->numbers || !maps || !reducers)
         return DK_ENOMEM;
-    DK_TRY(add_maps(job, numbers, maps));
+    DK_TRY(add_maps(job, how, maps));
     DK_TRY(regroup_shuffle(job, 0, maps, nmaps, nbuckets, &shuffle));
     for (int32_t i = 0; i < nbuckets; i++) {
-        DK_TRY(return_trip_push(job, 0, distinct->keeps_order));
+        DK_TRY(return_trip_push(job, 0, how->keeps_order));
         DK_TRY(regroup_push(job, dk_value_int(i)));
-        for (size_t k = 0; k < count; k++)
-            DK_TRY(regroup_push(job, dk_value_int(numbers[k])));
+        for (size_t k = 0; k < how->nnumbers; k++)
+            DK_TRY(regroup_push(job, dk_value_int(how->numbers[k])));
         DK_TRY(shuffle_graph_push(&shuffle, i, &job->args));
         DK_TRY(regroup_add(job, "reduce", i, "frame.distinct_bucket", &reducers[i]));
     }
-    return distinct->keeps_order
-               ? return_trip_emit(job, reducers, nbuckets, distinct->ignores_index)
-               : DK_OK;
+    return how->keeps_order ? return_trip_emit(job, reducers, nbuckets, distinct->ignores_index)
+                            : DK_OK;
+}
+
+static dk_status emit_partitioned_distinct(struct regroup_job *job)
+{
+    const struct distinct_parameters *distinct = &job->regroup->distinct;
+    const struct distinct_shuffle how = {
+        .numbers = distinct_numbers(job),
+        .nnumbers = DISTINCT_OUTPUTS + (size_t)job->ncolumns + distinct->keeps_order,
+        .keeps_index = !distinct->ignores_index && !job->rows->numbered,
+        .keeps_order = distinct->keeps_order};
+    return add_shuffle(job, &how);
 }
 
 static void explain_partitioned_distinct(const struct regroup *regroup, struct text *text)
@@ -190,5 +204,44 @@ const struct row_operator partitioned_distinct_operator = {
     .reads_passes = true,
     .kind = OPERATOR_SELECT,
     .numbers_rows = distinct_numbers_rows,
+    .token = distinct_token,
+};
+
+/* ---- duplicated ---- */
+
+/* The positions of the distinct rows return to their partitions, which mark all other rows. They
+ * are output twice, because the way back takes its key away. */
+static dk_status emit_partitioned_duplicated(struct regroup_job *job)
+{
+    dk_keep keep = job->regroup->distinct.keep;
+    int64_t positions = DUPLICATED_NKEYS + job->ncolumns;
+    const int64_t numbers[] = {[DISTINCT_KEEP] = keep,
+                               [DISTINCT_NKEYS] = 1,
+                               [DISTINCT_COUNTED] =
+                                   keep == DK_KEEP_NONE ? DUPLICATED_NKEYS - 1 : -1,
+                               [DISTINCT_RENUMBERS] = false,
+                               [DISTINCT_OUTPUTS] = positions,
+                               [DISTINCT_OUTPUTS + 1] = positions};
+    DK_TRY(
+        add_shuffle(job, &(struct distinct_shuffle){numbers, DISTINCT_OUTPUTS + 2, false, true}));
+    for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
+        dk_task_id rows = {0};
+        DK_TRY(regroup_push_pass(job, 0, i));
+        DK_TRY(regroup_add(job, "input", i, "frame.concat", &rows));
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        DK_TRY(regroup_push(job, dk_value_task(job->out[i])));
+        DK_TRY(regroup_push(job, dk_value_task(rows)));
+        DK_TRY(regroup_add(job, "marks", i, "frame.marks", &job->out[i]));
+    }
+    return DK_OK;
+}
+
+const struct row_operator partitioned_duplicated_operator = {
+    .name = "partitioned-duplicated",
+    .task_name = "duplicated",
+    .emit = emit_partitioned_duplicated,
+    .explain = explain_partitioned_distinct,
+    .needs_all = true,
+    .reads_passes = true,
     .token = distinct_token,
 };

@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/shuffle/reread.h"
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
 
@@ -17,6 +18,8 @@ static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels lab
         return exchange_sort(job, order, labels, 0, &job->out[0]);
     dk_task_id bounds = {0};
     DK_TRY(exchange_choose(job, order, job->regroup->sort.keeps_groups, &bounds));
+    if (job->regroup->nnumbers && job->regroup->numbers[0] == SORT_REREADS)
+        DK_TRY(reread_input(job, bounds));
     return exchange_emit(job, 0, order, labels, dk_value_task(bounds), job->out);
 }
 

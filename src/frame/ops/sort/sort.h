@@ -6,4 +6,7 @@
 
 extern const struct row_operator sort_operator;
 
+/* As its only number: it reads its input twice (shuffle/reread.h). */
+#define SORT_REREADS 1
+
 #endif

@@ -1,0 +1,128 @@
+#include "frame/plan/build_sizes.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "column/table.h"
+#include "frame/ops/join/join.h"
+#include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/plan/emission.h"
+#include "frame/write/tasks.h"
+#include "graph/value.h"
+
+/* Only its message reaches the client under every scheduler. The id and the size follow these. */
+#define BEFORE_ID   "the build side of join "
+#define BEFORE_SIZE " takes "
+
+/* A side that is a little larger than planned is not worth a second run. */
+#define TOLERANCE 1.25
+
+/* ---- in the client ---- */
+
+void build_id_of(const struct rowset *build, char id[BUILD_ID_NBYTES])
+{
+    char hex[33];
+    token_text(build->node.token, hex);
+    snprintf(id, BUILD_ID_NBYTES, "%.16s", hex);
+}
+
+int64_t build_sizes_find(const struct build_sizes *sizes, const char *id)
+{
+    for (int32_t i = 0; sizes && id && i < sizes->count; i++)
+        if (strcmp(sizes->items[i].id, id) == 0)
+            return sizes->items[i].nbytes;
+    return 0;
+}
+
+bool build_sizes_note(struct build_sizes *sizes, const dk_error *err)
+{
+    const char *id = strstr(err->message, BEFORE_ID);
+    const char *size = id ? strstr(id, BEFORE_SIZE) : NULL;
+    if (!size || sizes->count == BUILD_SIZES_MAX ||
+        (size_t)(size - id) != strlen(BEFORE_ID) + BUILD_ID_NBYTES - 1)
+        return false;
+    char *noted = sizes->items[sizes->count].id;
+    snprintf(noted, BUILD_ID_NBYTES, "%.16s", id + strlen(BEFORE_ID));
+    int64_t nbytes = strtoll(size + strlen(BEFORE_SIZE), NULL, 10);
+    if (nbytes <= 0 || build_sizes_find(sizes, noted))
+        return false;
+    sizes->items[sizes->count++].nbytes = nbytes;
+    return true;
+}
+
+bool function_is_repeatable(const struct function *function)
+{
+    return function->call == stage_partition || function->call == encode_partition ||
+           function->call == commit_partitions || function->call == find_precisions;
+}
+
+/* ---- in the graph ---- */
+
+bool build_side_is_checked(const struct regroup *regroup, int32_t input)
+{
+    return regroup->operator== & join_operator && regroup->text && input != join_of(regroup).probe;
+}
+
+dk_status build_side_add_check(struct regroup_job *job, const struct regroup_input *input,
+                               dk_task_id *out)
+{
+    struct lowering *lowering = job->emission->lowering;
+    double limit = TOLERANCE * BUILD_WORKER_PART * target_worker_nbytes(&lowering->target);
+    dk_task_id *sizes = arena_alloc(&lowering->arena, (size_t)input->ntasks * sizeof(*sizes));
+    dk_value id = dk_value_null();
+    if (!sizes)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < input->ntasks; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(input->sink)));
+        DK_TRY(regroup_push(job, dk_value_task(input->tasks[i])));
+        DK_TRY(regroup_add(job, "size", i, "frame.build_size", &sizes[i]));
+    }
+    DK_TRY(regroup_push(job, dk_value_int(input->sink)));
+    DK_TRY(value_text(lowering->memory, job->regroup->text, strlen(job->regroup->text), &id));
+    DK_TRY(regroup_push(job, id));
+    DK_TRY(regroup_push(job, dk_value_int((int64_t)limit)));
+    for (int32_t i = 0; i < input->ntasks; i++)
+        DK_TRY(regroup_push(job, dk_value_task(sizes[i])));
+    return regroup_add(job, "check", 0, "frame.check_build_size", out);
+}
+
+/* ---- on workers ---- */
+
+dk_status measure_build_side(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                             dk_error *err)
+{
+    dk_value rows = nargs == 2 ? item_of_pass(args) : dk_value_null();
+    (void)task;
+    if (rows.kind != DK_KIND_TABLE)
+        return task_wrong_arguments("frame.build_size", err);
+    *result = dk_value_int(dk_value_nbytes(rows) + HASH_ENTRY_NBYTES * rows.as.table->nrows);
+    return DK_OK;
+}
+
+enum { CHECK_VALUE, CHECK_ID, CHECK_LIMIT, CHECK_SIZES };
+
+dk_status check_build_size(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    int64_t nbytes = 0;
+    (void)task;
+    if (nargs < CHECK_SIZES || args[CHECK_ID].kind != DK_KIND_TEXT ||
+        !is_number(args[CHECK_LIMIT], INT64_MAX))
+        return task_wrong_arguments("frame.check_build_size", err);
+    for (size_t i = CHECK_SIZES; i < nargs; i++) {
+        if (!is_number(args[i], INT64_MAX - nbytes))
+            return task_wrong_arguments("frame.check_build_size", err);
+        nbytes += args[i].as.integer;
+    }
+    if (nbytes > args[CHECK_LIMIT].as.integer)
+        return error_set(err, DK_EOVERFLOW,
+                         BEFORE_ID "%s" BEFORE_SIZE "%" PRId64
+                                   " bytes, too many to broadcast to these workers: compute() "
+                                   "plans again with a shuffle, which broadcast=False asks for "
+                                   "from the start",
+                         dk_value_data(args[CHECK_ID], NULL), nbytes);
+    *result = dk_value_ref(args[CHECK_VALUE]);
+    return DK_OK;
+}

@@ -1,0 +1,52 @@
+/* Real sizes of the build sides of broadcast joins, on clusters whose workers have memory limits.
+ *
+ * The optimizer broadcasts a build side that it estimates to be small. Unless that is certain, it
+ * gives the join an id, and the plan measures the side before any worker collects it. A side that
+ * is too large fails the run with its id and size. The caller notes both and plans again. */
+#ifndef FRAME_PLAN_BUILD_SIZES_H
+#define FRAME_PLAN_BUILD_SIZES_H
+
+#include "frame/ops/operator.h"
+#include "graph/task.h"
+
+/* Of a row in a hash table. */
+#define HASH_ENTRY_NBYTES 24
+/* Of a worker's memory, for a build side. It holds the input of a hash table beside it, and those
+ * of other joins of the pass. */
+#define BUILD_WORKER_PART (1.0 / 5)
+
+#define BUILD_ID_NBYTES 17
+#define BUILD_SIZES_MAX 16
+
+/* What earlier runs of a computation have found too large. All zero: nothing. */
+struct build_sizes {
+    int32_t count;
+    struct {
+        char id[BUILD_ID_NBYTES];
+        int64_t nbytes;
+    } items[BUILD_SIZES_MAX];
+};
+
+/* The id of a join, which is the `text` of its regroup. */
+void build_id_of(const struct rowset *build, char id[BUILD_ID_NBYTES]);
+/* 0: it was not found too large. `sizes` and `id` may be NULL. */
+int64_t build_sizes_find(const struct build_sizes *sizes, const char *id);
+/* Whether the error of a run reports a size that is new. */
+bool build_sizes_note(struct build_sizes *sizes, const dk_error *err);
+/* Whether a run that has failed leaves no trace of its calls. Only those of writes are known to. */
+bool function_is_repeatable(const struct function *function);
+
+/* Whether that input of the job's operator is measured. */
+bool build_side_is_checked(const struct regroup *regroup, int32_t input);
+/* Adds the tasks that measure the `sink` of a pass. `*out` gives `sink` unless it is too large. */
+dk_status build_side_add_check(struct regroup_job *job, const struct regroup_input *input,
+                               dk_task_id *out) DK_NODISCARD;
+
+/* frame.build_size(sink, result of a pass) -> the bytes that its rows take in a hash table */
+dk_status measure_build_side(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                             dk_error *err) DK_NODISCARD;
+/* frame.check_build_size(value, id, limit, sizes...) -> the value, or DK_EOVERFLOW */
+dk_status check_build_size(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err) DK_NODISCARD;
+
+#endif

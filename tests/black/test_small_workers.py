@@ -1,0 +1,131 @@
+"""Results, groups and build sides that are larger than a worker, also where the planner's estimates are wrong: the rows are
+those that threads give, and no nanny kills its worker."""
+import contextlib
+import pathlib
+from collections.abc import Iterator
+from typing import Any
+
+import distributed
+import numpy as np
+import pandas as pd
+import pytest
+from cluster import DASK, Cluster
+from test_dataframe_shuffles import assert_same
+from test_stock_dask import stock_cluster
+
+import cdask
+import cdask.dataframe as dd
+from cdask.distributed import Client, get_task_stream, wait
+
+NFILES, NROWS, NWORKERS = 30, 50_000, 3
+TOTAL = NFILES * NROWS
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+    """`id` is unique. The statistics of `rare` suggest that few rows are 0, and nearly all are."""
+    folder, random = tmp_path_factory.mktemp("rows"), np.random.default_rng(0)
+    table = pd.DataFrame({"id": random.permutation(TOTAL), "k": random.integers(0, TOTAL, TOTAL),
+                          "rare": np.where(np.arange(TOTAL) % 1000, 0, 10**9), "x": random.random(TOTAL),
+                          "y": random.random(TOTAL)})
+    for i in range(NFILES):
+        table[i * NROWS:(i + 1) * NROWS].to_parquet(folder / f"{i:02}.parquet", index=False, use_dictionary=False)
+    return folder
+
+
+@pytest.fixture(scope="module")
+def rows(folder: pathlib.Path) -> dd.DataFrame:
+    return dd.read_parquet(folder)
+
+
+@pytest.fixture(scope="module")
+def workers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
+    with contextlib.closing(Cluster(tmp_path_factory.mktemp("workers"))) as cluster:
+        for _ in range(NWORKERS):
+            cluster.start_native_worker("--memory-limit", "50MB")
+        with Client(cluster.address, set_as_default=False) as client:
+            client.wait_for_workers(NWORKERS, timeout=60)
+            yield client
+
+
+@pytest.fixture
+def client(workers: Client) -> Iterator[Client]:
+    before = set(workers.nthreads())
+    yield workers
+    assert set(workers.nthreads()) == before
+
+
+def keys_of_run(client: Client, query: Any) -> str:
+    with get_task_stream(client) as stream:
+        got = query.compute(scheduler=client)
+    assert_same(got, query.compute(scheduler="threads"))
+    return " ".join(str(task["key"]) for task in stream.data)
+
+
+def misjudged(rows: dd.DataFrame) -> dd.DataFrame:
+    return rows[["k"]].merge(rows[rows.rare == 0], left_on="k", right_on="id", how="left")
+
+
+def test_the_client_concatenates(client: Client, rows: dd.DataFrame) -> None:
+    keys_of_run(client, rows.merge(rows[["id", "x"]], on="id"))
+
+
+def test_results_that_share_a_pass(client: Client, rows: dd.DataFrame) -> None:
+    queries = [rows[["x"]], rows[rows.id < 0], rows.y.sum(), rows[["x"]], rows.k[rows.id < 100].astype(str).astype("category")]
+    for got, wanted in zip(cdask.compute(*queries, scheduler=client), cdask.compute(*queries, scheduler="threads")):
+        assert_same(got, wanted)
+
+
+def test_large_build_side_is_shuffled_after_all(client: Client, rows: dd.DataFrame) -> None:
+    keys = keys_of_run(client, misjudged(rows).sum())
+    assert "hash-join-size" in keys and "shuffle-join" in keys and "hash-join-build" not in keys
+
+
+def test_small_build_side_is_measured_and_broadcast(client: Client, rows: dd.DataFrame) -> None:
+    keys = keys_of_run(client, rows[["k"]].merge(rows[rows.rare == 10**9], left_on="k", right_on="id").sum())
+    assert "hash-join-check" in keys and "shuffle-join" not in keys
+
+
+def test_write_that_is_planned_again(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
+    misjudged(rows)[["id"]].to_parquet(tmp_path, compute_kwargs={"scheduler": client}, write_index=False)
+    assert len(pd.read_parquet(tmp_path)) == TOTAL and len(list(tmp_path.iterdir())) == NFILES
+
+
+def test_persist_does_not_guess(client: Client, rows: dd.DataFrame) -> None:
+    query = misjudged(rows)[["x", "y"]]
+    assert_same(query.persist(scheduler=client).sum().compute(scheduler=client), query.sum().compute(scheduler="threads"))
+
+
+def test_persisted_groups_get_more_partitions(client: Client, rows: dd.DataFrame) -> None:
+    groups = rows.groupby("id")[["x", "y"]].sum()
+    kept, few = cdask.persist(groups, rows.groupby(rows.k % 7).x.sum(), scheduler=client)
+    wait(kept)
+    assert kept.npartitions > 1 and few.npartitions == 1
+    assert_same(kept.compute(scheduler=client), groups.compute(scheduler="threads"))
+
+
+@pytest.mark.parametrize("keep", ["first", "last", False])
+def test_duplicated(client: Client, rows: dd.DataFrame, keep: Any) -> None:
+    assert "duplicated-barrier" in keys_of_run(client, rows[rows.duplicated(["k", "rare"], keep=keep)].id)
+
+
+def test_tasks_that_are_larger_than_a_worker(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
+    """No plan divides these. Their memory spills."""
+    keys_of_run(client, rows.groupby("rare").x.median())
+    keys_of_run(client, rows[["x", "y", "k"]].median())
+    groups = rows.groupby("id")[["k", "x", "y"]].max()
+    groups.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
+    assert_same(pd.read_parquet(tmp_path), groups.compute(scheduler="threads"))
+
+
+def test_on_dasks_workers(folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    """Through both clients. The worker only seems small: Python alone needs more."""
+    query = misjudged(dd.read_parquet(sorted(folder.iterdir())[:5]))[["x"]].sum()
+    with stock_cluster(tmp_path, [DASK]) as address, distributed.Client(address) as dasks, Client(address) as own:
+        dasks.run_on_scheduler(lambda dask_scheduler: [setattr(worker, "memory_limit", 30_000_000)
+                                                       for worker in dask_scheduler.workers.values()])
+        for client in (dasks, own):
+            with distributed.get_task_stream(dasks) as stream:
+                assert_same(query.compute(scheduler=client), query.compute(scheduler="threads"))
+            keys = [str(task["key"]) for task in stream.data]
+            assert any("hash-join-size" in key for key in keys) and any("shuffle-join" in key for key in keys)
