@@ -44,7 +44,8 @@ def plain_loop(graph: dict[Any, Any]) -> Callable[[], None]:
     def run() -> None:
         results: dict[Any, Any] = {}
         for key in order:
-            results[key] = graph[key](results)
+            task = graph[key]  # which makes a set of all keys that it is given
+            results[key] = task({one: results[one] for one in task.dependencies})
     return run
 
 

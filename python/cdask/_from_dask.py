@@ -15,8 +15,9 @@ from dask.base import collections_to_expr
 from dask.core import flatten
 from dask.utils import ensure_dict, key_split
 
-from . import _abi, _compute, _context, _native_value, _tasks, _values
+from . import _abi, _compute, _context, _dask_in_process, _native_value, _tasks, _values
 from ._annotations import Annotations
+from ._dask_in_process import ordered
 from ._dask_settings import TASK_SHUFFLES
 from ._lifetime import Lazy
 from ._to_dask import KEPT, FutureRef
@@ -113,7 +114,7 @@ class Converter:
                 made[key] = known
             else:
                 begun.add(key)
-                stack.extend(reversed(ordered(task.dependencies)))
+                stack.extend(reversed(list(ordered(task.dependencies))))
         return made[wanted]
 
     def known(self, key: Any, task: Any) -> Lazy | None:
@@ -144,14 +145,6 @@ class Converter:
     def annotated(self, key: Any) -> Annotations | None:
         asked = {name: self.annotations[name][key] for name in _compute.WISHES if key in self.annotations.get(name, ())}
         return Annotations(**asked) if asked else None
-
-
-def ordered(keys: Iterable[Any]) -> list[Any]:
-    """Dependencies are sets. Neighbouring chunks should run one after the other, and in the same order every time."""
-    try:
-        return sorted(keys)
-    except TypeError:
-        return sorted(keys, key=str)
 
 
 def by_class(collections: Sequence[Any]) -> list[list[Any]]:
@@ -228,8 +221,9 @@ def nested(keys: Any, results: Any) -> Any:
 
 def get(graph: Any, keys: Any, **options: Any) -> Any:
     """A `get` function as Dask calls it."""
-    lazies = Converter(graph, shares=False).lazies(flatten([keys]))
-    return nested(keys, iter(values_of(lazies, **own_options(options))))
+    converter, wanted, options = Converter(graph, shares=False), list(flatten([keys])), own_options(options)
+    results = _dask_in_process.compute(converter.tasks, wanted, _compute.Options(**options))
+    return nested(keys, iter(values_of(converter.lazies(wanted), **options) if results is None else results))
 
 
 def own_options(options: dict[str, Any]) -> dict[str, Any]:

@@ -1,0 +1,196 @@
+"""Runs a graph of Dask's on the threads or sync scheduler, with the results in a dict.
+
+The library gets only the graph's structure: it orders the tasks and hands them to threads. Values of the library's would cost
+several calls through ctypes for each task, and are needed only to cross processes or to be measured.
+"""
+from __future__ import annotations
+
+import contextvars
+import ctypes
+import functools
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from . import _abi, _compute, _context, _exceptions, _tasks, _values
+from ._errors import call, check
+from .local import GETS
+
+FUNCTION = b"python.local"
+SHORT_S = 400e-6  # of processor time for a task, including what the contest for the GIL costs
+QUICK_S = 200e-6  # for a task of a thread that runs alone; Dask's scheduler hands out tasks at about this pace
+SAMPLED_TASKS = 8
+NAP_S, NAPS, RETRY_MAX_S = 2e-3, 5, 50e-3
+
+
+class Throttle:
+    """Leaves short tasks to the calling thread: handing the GIL from thread to thread costs more than such a task.
+
+    The other threads hold ready tasks, so they take turns to run a few now and then."""
+
+    def __init__(self) -> None:
+        self.caller = 0
+        self.nstarted = 0  # by the caller
+        self.samples: dict[int, list[Any]] = {}  # by thread: its tasks since the last sample, and its processor time then
+        self.queue = threading.Lock()
+        self.retry_at = 0.0
+        self.retry_s = 0.0  # grows while naps are in vain
+
+    def before_task(self) -> None:
+        thread = threading.get_ident()
+        if thread == self.caller:
+            self.nstarted += 1
+            return
+        sample = self.samples.setdefault(thread, [0, time.thread_time()])
+        if sample[0] == SAMPLED_TASKS:
+            if time.thread_time() - sample[1] < SAMPLED_TASKS * SHORT_S:
+                self.wait_while_caller_is_quick()
+            sample[:] = 0, time.thread_time()
+        sample[0] += 1
+
+    def wait_while_caller_is_quick(self) -> None:
+        with self.queue:
+            for _ in range(NAPS if time.monotonic() > self.retry_at else 0):
+                nstarted, began = self.nstarted, time.monotonic()
+                time.sleep(NAP_S)
+                if (self.nstarted - nstarted) * QUICK_S < (now := time.monotonic()) - began:
+                    self.retry_at, self.retry_s = now + self.retry_s, min(2 * self.retry_s + NAP_S / 2, RETRY_MAX_S)
+                    return
+                self.retry_s = 0.0
+
+
+class Step:
+    """A task, whose address is the library's first argument. `users` has an item for each use of `result` that is to come."""
+
+    __slots__ = ("run", "task", "inputs", "users", "result", "id")
+
+    def __init__(self, run: Run, task: Any, inputs: dict[Any, Step], number: int) -> None:
+        self.run, self.task, self.inputs, self.id = run, task, inputs, number
+        self.users: list[None] = []
+        self.result: Any = None
+
+
+@_abi.dk_function
+def run_step(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
+    try:
+        step = _values.object_at(args[0].as_.integer)
+        run, inputs = step.run, step.inputs
+        run.throttle.before_task()
+        step.result = run.variables.copy().run(step.task, {key: one.result for key, one in inputs.items()})
+        for one in inputs.values():
+            one.users.pop()  # atomic, unlike a subtraction
+            if not one.users:
+                one.result = None
+        return _abi.DK_OK
+    except BaseException as problem:  # every exception has to reach the caller
+        return _exceptions.put(problem, error)
+
+
+@functools.cache
+def register() -> None:
+    _tasks.begin()
+    call(_abi.dk_register, _context.current(), FUNCTION, run_step, None)
+
+
+class Run:
+    """What the steps of one computation share."""
+
+    def __init__(self, scheduler: str) -> None:
+        self.scheduler = scheduler
+        self.variables = contextvars.copy_context()
+        self.throttle = Throttle()
+
+    def get(self, *arguments: Any) -> int:
+        self.throttle.caller = threading.get_ident()
+        return int(GETS[self.scheduler](*arguments))
+
+
+class Graph:
+    """Owns a dk_graph and its steps. Tasks that go on after Ctrl-C keep it alive, as it is an argument of the `get`."""
+
+    def __init__(self, run: Run) -> None:
+        self.run = run
+        self.steps: dict[Any, Step] = {}
+        self._as_parameter_ = _abi.graph_p()
+        check(_abi.dk_graph_new(_context.current(), ctypes.byref(self._as_parameter_)), _abi.dk_error())
+
+    def __del__(self, is_open: Any = _context.is_open, free: Any = _abi.dk_graph_free) -> None:
+        if is_open():
+            free(self._as_parameter_)
+        for step in self.steps.values():  # or a long chain would be freed by recursion
+            step.inputs = {}
+
+    def add_all(self, tasks: Mapping[Any, Any], keys: Sequence[Any]) -> None:
+        """`keys` has each task after its dependencies."""
+        steps, handle, error, added = self.steps, self._as_parameter_, _abi.dk_error(), _abi.dk_task_id()
+        native_key, arguments = _abi.dk_key(b"task", 0), (_abi.dk_value * 0)()
+        for number, key in enumerate(keys):
+            task = tasks[key]
+            step = steps[key] = Step(self.run, task, {one: steps[one] for one in ordered(task.dependencies)}, number)
+            if len(arguments) <= len(step.inputs):
+                arguments, words = new_arguments(2 * len(step.inputs) + 1)
+            words[1] = id(step)
+            for i, one in enumerate(step.inputs.values()):
+                words[2 * i + 3] = one.id
+                one.users.append(None)
+            native_key.index = number
+            if status := _abi.dk_graph_add(handle, native_key, FUNCTION, arguments, len(step.inputs) + 1, added, error):
+                check(status, error)
+
+
+def new_arguments(count: int) -> tuple[Any, memoryview]:
+    """An integer and references to tasks, and a view of them as two words each: the kind and the payload."""
+    arguments = (_abi.dk_value * count)()
+    words = memoryview(arguments).cast("B").cast("Q")
+    for i in range(count):
+        words[2 * i] = _abi.DK_KIND_TASK if i else _abi.DK_KIND_INT
+    return arguments, words
+
+
+def ordered(keys: Any) -> Any:
+    """Dependencies are sets. Neighbouring chunks should run one after the other, and in the same order every time."""
+    if len(keys) < 2:
+        return keys
+    try:
+        return sorted(keys)
+    except TypeError:
+        return sorted(keys, key=str)
+
+
+def needed_keys(tasks: Mapping[Any, Any], wanted: Sequence[Any]) -> list[Any] | None:
+    """The keys that `wanted` needs, each after its dependencies. None: some are missing, in a cycle, or need a cluster."""
+    done: dict[Any, None] = {}
+    stack, begun = list(reversed(wanted)), set()
+    while stack:
+        key = stack.pop()
+        if key in done:
+            continue
+        if (task := tasks.get(key)) is None or type(task).__name__ == "P2PBarrierTask":
+            return None
+        if missing := [one for one in task.dependencies if one not in done]:
+            if key in begun:
+                return None
+            begun.add(key)
+            stack += key, *missing
+        else:
+            done[key] = None
+    return list(done)
+
+
+def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.Options) -> list[Any] | None:
+    """The results of `wanted`. None: this computation needs the library's values, and nothing has run."""
+    is_observed = _compute.watchers or _abi.dk_dashboard_link(_context.current())
+    is_in_process = options.is_sync or options.is_threads and (options.name or not _compute.has_default_client())
+    if is_observed or not is_in_process or not wanted or (keys := needed_keys(tasks, wanted)) is None:
+        return None
+    register()
+    graph = Graph(Run("sync" if options.is_sync else "threads"))
+    graph.add_all(tasks, keys)
+    steps = [graph.steps[key] for key in wanted]
+    for step in steps:
+        step.users.append(None)
+    ids = (_abi.dk_task_id * len(steps))(*((step.id,) for step in steps))
+    _compute.perform(options, graph.run.get, _context.current(), graph, ids, len(ids),
+                     ctypes.byref(options.filled.run), (_abi.dk_value * len(ids))(), ctypes.byref(options.error))
+    return [step.result for step in steps]
