@@ -182,3 +182,12 @@ def test_missing_values_fit():
         warnings.simplefilter("error")
         assert rows.map_partitions(lambda part: part, meta=(None, "Int8")).compute().tolist() == [1, pd.NA, 3]
         assert rows.map_partitions(lambda part: part, meta=pd.Series(dtype="float32")).sum().compute() == 4
+
+
+@pytest.mark.parametrize("dtype", ["str", object])
+def test_columns_in_another_order(dtype):
+    """They are matched with those of `meta` by name; other names are an error."""
+    made = lazy().map_partitions(lambda rows: rows, meta={"n": "int64", "k": dtype})
+    same(made.compute().astype({"k": "str"}), DATA[["n", "k"]])
+    with pytest.raises(TypeError, match="meta says 'm'"):
+        lazy().map_partitions(lambda rows: rows, meta=DATA.rename(columns={"k": "m"})).compute()

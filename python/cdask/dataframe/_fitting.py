@@ -26,8 +26,15 @@ class Fitted(Typed):
             return fitted(made, self.types) if isinstance(made, pd.Series) else made
         if not isinstance(made, pd.DataFrame) or not made.columns.is_unique:
             return made
+        made = in_order_of(made, list(self.types))
         others = [name for name, dtype in made.dtypes.items() if name in self.types and dtype != self.types[name]]
         return with_columns(made, {name: fitted(made[name], self.types[name]) for name in others}) if others else made
+
+
+def in_order_of(rows: pd.DataFrame, names: list[Any]) -> pd.DataFrame:
+    """`rows` with its columns in the order of `names`, if it has just these."""
+    found = list(rows.columns)
+    return rows[names] if found != names and len(found) == len(names) == len(set(found) & set(names)) else rows
 
 
 def as_rows(result: Any) -> Any:

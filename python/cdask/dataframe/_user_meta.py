@@ -21,7 +21,7 @@ import pandas as pd
 from .. import _abi, _arrow, _compute, _tasks, config
 from ._arrow_backed import with_marks_of
 from ._deferred_schema import Calls, Plan, deferred
-from ._fitting import Fitted, columns_of, fitted, is_numeric, numpy_dtype
+from ._fitting import Fitted, columns_of, fitted, in_order_of, is_numeric, numpy_dtype
 from ._meta import as_described, example_index, example_of_schema, has_index, is_scalar_meta
 from ._shared_work import shares_python_tasks
 from ._typed import nullable
@@ -212,6 +212,7 @@ def like_meta(columns: list[pd.Series], meta: Any) -> Any:
 
 def completed(meta: Any, real: Any) -> Any:
     """An example with the names of `meta`, and with the index and the dtypes of the `real` results."""
+    real = in_order_of(real, list(meta.columns)) if real.ndim == meta.ndim == 2 else real
     if real.ndim != meta.ndim or meta.ndim == 2 and not real.columns.equals(meta.columns):
         return real if len(real) else meta
     columns = [as_declared(*pair) for pair in zip(columns_of(real), columns_of(meta), strict=True)]
