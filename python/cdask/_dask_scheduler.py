@@ -33,7 +33,11 @@ def on_dask_client(verb: str, collections: Sequence[Any], client: Any, options: 
     passed = {name: options[name] for name in ("optimize_graph", *_compute.WISHES) if name in options}
     found: dict[int, Any] = {}
     for alike in _from_dask.by_class(collections):
-        found.update(zip(map(id, alike), getattr(dask, verb)(*alike, scheduler=client, **passed), strict=True))
+        if verb == "persist":  # dask.persist() refuses a client whose own event loop calls it, as in dask-ml's searches
+            results = client.persist(list(alike), **passed)
+        else:
+            results = dask.compute(*alike, scheduler=client, **passed)
+        found.update(zip(map(id, alike), results, strict=True))
     return [found[id(one)] for one in collections]
 
 

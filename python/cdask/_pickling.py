@@ -1,6 +1,9 @@
 """Pickles Python objects for other processes."""
 import contextlib
+import io
+import os
 import pickle
+import threading
 import traceback
 
 import cloudpickle
@@ -34,6 +37,36 @@ def serialized(thing, pickled=pickled):
         if is_forked():
             raise
         raise TypeError(f"Could not serialize object of type {type(thing).__name__}: {summary(problem)}") from problem
+
+
+_importing = threading.RLock()
+IMPORT_WAIT = 30  # seconds; the importing thread may in turn be waiting for this one
+
+
+def _new_import_lock():
+    global _importing
+    _importing = threading.RLock()
+
+
+os.register_at_fork(after_in_child=_new_import_lock)
+
+
+class _Unpickler(pickle.Unpickler):
+    """Imports in one thread at a time. Threads that enter a package by different modules at once see it half imported."""
+
+    def find_class(self, module, name):
+        lock = _importing
+        is_locked = lock.acquire(timeout=IMPORT_WAIT)
+        try:
+            return super().find_class(module, name)
+        finally:
+            if is_locked:
+                lock.release()
+
+
+def unpickled(data, buffers=None):
+    """The object of a pickle, for threads that unpickle at the same time."""
+    return _Unpickler(io.BytesIO(data), buffers=buffers).load()
 
 
 def summary(problem):

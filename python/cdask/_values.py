@@ -9,7 +9,6 @@ import _ctypes
 import ctypes
 import functools
 import itertools
-import pickle
 import sys
 
 from . import _abi, _context, _exceptions, _pickling
@@ -41,7 +40,7 @@ def _pack(context, address, out, error):
 def _unpack(context, data, nbytes, out, error):
     data = ctypes.string_at(data, nbytes)
     try:
-        out[0] = _address(pickle.loads(data))
+        out[0] = _address(_pickling.unpickled(data))
         return _abi.DK_OK
     except BaseException as problem:
         if _is_call(data):
@@ -101,7 +100,7 @@ def _place_of(part):
 def _unpack_parts(context, parts, nparts, out, error):
     try:
         data, *buffers = (_bytearray(parts[i]) for i in range(nparts))
-        out[0] = _address(pickle.loads(data, buffers=buffers))
+        out[0] = _address(_pickling.unpickled(data, buffers))
         return _abi.DK_OK
     except BaseException as problem:
         return _exceptions.put(problem, error)
