@@ -19,6 +19,11 @@ add_compile_options(
     -fno-omit-frame-pointer # the profiler and perf walk our frames
     -ffp-contract=off)      # one sum on every machine, whether it can multiply-add or not
 
+# The decoders take the sign of a byte from `char`, which has none on aarch64.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_compile_options(-fsigned-char)
+endif()
+
 # Off in release, which strangers build with compilers we have not seen.
 if(CDASK_WERROR)
     add_compile_options(-Werror)

@@ -56,7 +56,8 @@ struct dk_stacks {
 
 /* ---- in the sampled thread ---- */
 
-static int note_frames(void **frames, ucontext_t *context)
+/* libunwind's context begins as the kernel's ucontext_t does. */
+static int note_frames(void **frames, unw_context_t *context)
 {
     unw_cursor_t cursor;
     if (unw_init_local2(&cursor, context, UNW_INIT_SIGNAL_FRAME) != 0)
