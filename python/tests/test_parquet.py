@@ -412,8 +412,6 @@ def test_damage(tmp_path: Path, codec: str) -> None:
 
 
 SAMPLES = Path(os.environ.get("CDASK_PARQUET_SAMPLES", "/nowhere"))
-# Times that wrap around in pyarrow.
-REFUSED = {"int96_from_spark": "a"}
 
 
 def shown(values: Any) -> list[str]:
@@ -426,16 +424,14 @@ def test_samples() -> None:
     files = sorted(SAMPLES.glob("*.parquet"))
     assert files
     for path in files:
+        if path.stem == "int96_from_spark":  # wraps around in pyarrow: see tests/differential/test_parquet_samples.py
+            continue
         try:
             table = pq.ParquetFile(path).read()
         except pa.ArrowNotImplementedError:
             continue
         df = dd.read_parquet(path)
         for name in table.column_names:
-            if REFUSED.get(path.stem) == name:
-                with pytest.raises(OverflowError, match="nanoseconds"):
-                    df[name].compute()
-                continue
             try:
                 want = table[name].to_pandas()
             except ValueError as problem:  # such as a date in a struct that Python cannot hold

@@ -300,13 +300,15 @@ static bool has_tabs(const char *path)
     return length > 4 && plain_same_n(path + length - 4, 4, ".tsv");
 }
 
-static dk_frame open_files(dk_context *dk, struct command *command, enum format format)
+static dk_frame open_files(dk_context *dk, struct command *command, enum format format,
+                           bool logical_types)
 {
     dk_names paths = {(const char *const *)command->in, command->nin};
     dk_csv_options *csv = &command->csv.options;
     /* In a folder; Dask reads those in small letters only. */
     static const char *const endings[] = {".parquet", ".parq", ".pq", ".PARQUET", ".PARQ", ".PQ"};
-    dk_parquet_options parquet = {.index_off = true, .extensions = {endings, 6}};
+    dk_parquet_options parquet = {
+        .index_off = true, .extensions = {endings, 6}, .logical_types = logical_types};
     dk_arrow_options arrow = {.index_off = true};
     switch (format) {
     case JSON:
@@ -393,6 +395,17 @@ static void warn(void *self, const char *text)
     convert_print_message(text);
 }
 
+/* The same columns of Parquet as floats and strings, if these keep their values. */
+static dk_frame with_plain_types(dk_frame typed, struct command *command)
+{
+    if (!convert_may_be_plain(typed))
+        return typed;
+    dk_frame plain = convert_select_like(open_files(typed.dk, command, PARQUET, false), typed);
+    return convert_check_loss(plain, command->in[0], command->out, &command->to, NULL) == DK_OK
+               ? plain
+               : typed;
+}
+
 static int convert(dk_context *dk, struct command *command, enum format format)
 {
     dk_error err = {0};
@@ -401,8 +414,10 @@ static int convert(dk_context *dk, struct command *command, enum format format)
                                   .run.cancel = &command->remote.cancel,
                                   .error = &err};
     int64_t nrows = 0, nfiles = 0;
-    dk_frame frame = open_files(dk, command, format);
+    dk_frame frame = open_files(dk, command, format, true);
     dk_status status = command->columns ? choose_columns(command->columns, &frame, &err) : DK_OK;
+    if (format == PARQUET)
+        frame = with_plain_types(frame, command);
     if (status == DK_OK)
         status = convert_check_loss(frame, command->in[0], command->out, &command->to, &err);
     command->to.no_index = true; /* it is a column already, or the rows are only numbered */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "column/logical/types.h"
 #include "frame/expr/expression.h"
 #include "io/ipc.h"
 #include "io/parquet.h"
@@ -42,4 +43,21 @@ dk_status convert_check_loss(dk_frame frame, const char *in, const char *out,
                          target->is_text && target != &json_target ? "to_csv" : "to_parquet");
     }
     return DK_OK;
+}
+
+bool convert_may_be_plain(dk_frame frame)
+{
+    bool has_logical = false;
+    for (int32_t i = 0; i < dk_frame_ncolumns(frame); i++) {
+        dk_type type = dk_frame_column_dtype(frame, i);
+        if (type_is_wide(type))
+            return false;
+        has_logical |= type_is_logical(type);
+    }
+    return has_logical;
+}
+
+dk_frame convert_select_like(dk_frame frame, dk_frame like)
+{
+    return dk_select(frame, (dk_names){like.expression->names, (size_t)like.expression->ncolumns});
 }

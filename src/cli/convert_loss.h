@@ -13,4 +13,9 @@
 dk_status convert_check_loss(dk_frame frame, const char *in, const char *out,
                              const dk_file_options *options, dk_error *err) DK_NODISCARD;
 
+/* Whether the frame has columns of logical types, none of which is a wide time. */
+bool convert_may_be_plain(dk_frame frame);
+/* The columns of `frame` that `like` has. */
+dk_frame convert_select_like(dk_frame frame, dk_frame like);
+
 #endif

@@ -136,7 +136,7 @@ def test_many_columns(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("values, what", [
-    (pd.Series([Decimal("12345678901234567.89")]), "decimals"), (pd.period_range("2024-01", periods=1, freq="M"), "periods"),
+    (pd.period_range("2024-01", periods=1, freq="M"), "periods"),
     ([datetime.time(10, 30)], "times of day")])
 def test_lossy_columns(tmp_path: Path, values: Any, what: str) -> None:
     """What would become another value is refused, with what keeps it; without the column the rest is converted."""
@@ -177,7 +177,15 @@ def test_short_decimals(tmp_path: Path) -> None:
     assert cdask("convert", "a.parquet", "b.csv", cwd=tmp_path).returncode == SUCCESS
     found = (tmp_path / "b.csv").read_text().split()[1:]
     assert [Decimal(one) for one in found] == [Decimal(one) for one in amounts]
-    check_refused(cdask("convert", "a.parquet", "b.parquet", cwd=tmp_path), FAILED, "column 'eur' has decimals")
+
+
+@pytest.mark.parametrize("values", [[Decimal("-12345678901234567.89")], [Decimal("0.10")], [datetime.datetime.max]], ids=str)
+def test_logical_types_of_parquet(tmp_path: Path, values: list[Any]) -> None:
+    """What floats and nanoseconds cannot hold keeps its type."""
+    table = pa.table({"x": [*values, None]})
+    pq.write_table(table, tmp_path / "a.parquet")
+    assert cdask("convert", "a.parquet", "b.parquet", cwd=tmp_path).returncode == SUCCESS
+    assert pq.read_table(tmp_path / "b.parquet").equals(table)
 
 
 def test_whole_numbers_with_gaps(tmp_path: Path) -> None:
