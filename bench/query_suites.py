@@ -55,7 +55,7 @@ def as_duckdb_gives(column: pd.Series) -> pd.Series:
     return column.astype(float) if isinstance(first, Decimal) else pd.to_datetime(column) if type(first) is date else column
 
 
-def difference(answer: Any, expected: pd.DataFrame, *, ordered: bool = True) -> str:
+def difference(answer: Any, expected: pd.DataFrame, *, ordered: bool = True, tolerance: float = 1e-9) -> str:
     """How `answer` differs from `expected` in column names or values, or "". A scalar or a Series stands for one row.
 
     Floats may differ by what the order of a sum changes. That can also swap rows which are sorted by nearly equal sums, so large
@@ -73,6 +73,6 @@ def difference(answer: Any, expected: pd.DataFrame, *, ordered: bool = True) -> 
         answer, expected = answer.sort_values(keys), expected.sort_values(keys)
     for name in expected:
         for row, (ours, theirs) in enumerate(zip(answer[name], expected[name])):
-            if not (abs(ours - theirs) <= 1e-9 * abs(theirs) if name in floats else ours == theirs):
+            if not (abs(ours - theirs) <= tolerance * abs(theirs) if name in floats else ours == theirs):
                 return f"{name} is {ours!r} in row {row}, not {theirs!r}"
     return ""

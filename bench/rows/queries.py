@@ -17,10 +17,13 @@ from tables import at_most, print_table
 
 LIBRARIES = {"cdask": "cdask", "Polars": "polars", "DuckDB": "duckdb"}
 PEERS = ("Polars", "DuckDB")
+# How far floats may be from DuckDB's, relatively. Polars rounds each product of decimals to the scale of its factors.
+TOLERANCES = {"cdask": 1e-9, "Polars": 1e-9}
+DECIMAL_TOLERANCES = {"cdask": 1e-9, "Polars": 1e-5}
 Turns = dict[str, list[list[dict[str, Any]]]]
 
 
-def run_query(suite: str, name: str, folder: Path, settings: Namespace) -> tuple[Turns, bool]:
+def run_query(suite: str, name: str, folder: Path, settings: Namespace, tolerances: dict[str, float]) -> tuple[Turns, bool]:
     """The measurements, and whether all libraries gave DuckDB's answer."""
     with tempfile.TemporaryDirectory() as temporary:
         turns = take_turns([script(label, "pandas" if library == "cdask" else library, "table_queries", suite, library, name,
@@ -29,7 +32,8 @@ def run_query(suite: str, name: str, folder: Path, settings: Namespace) -> tuple
         answers = {label: pickle.loads(Path(temporary, label).read_bytes()) for label in turns}
     if len(answers) < len(LIBRARIES):
         return turns, False
-    differences = {label: difference(answers[label], answers["DuckDB"], ordered=False) for label in ("cdask", "Polars")}
+    differences = {label: difference(answers[label], answers["DuckDB"], ordered=False, tolerance=tolerance)
+                   for label, tolerance in tolerances.items()}
     for label, text in differences.items():
         if text:
             note(f"{name}: {label} disagrees with DuckDB: {text}")
@@ -59,12 +63,13 @@ def print_means(title: str, measured: dict[str, Turns]) -> None:
                 ["", "time", "processor time", "peak memory", "time, worst query", "target", "met"], rows)
 
 
-def measure_suite(suite: str, title: str, folder: Path, settings: Namespace) -> tuple[dict[str, Any], bool]:
+def measure_suite(suite: str, title: str, folder: Path, settings: Namespace,
+                  tolerances: dict[str, float] = TOLERANCES) -> tuple[dict[str, Any], bool]:
     """Queries that failed or gave another answer are left out of the tables, and make the benchmark fail."""
     names = [name for name in queries_of(suite, "duckdb") if not settings.queries or name in settings.queries.split(",")]
     if not names:
         note(f"--queries names none of {', '.join(queries_of(suite, 'duckdb'))}")
-    outcomes = {name: run_query(suite, name, folder, settings) for name in names}
+    outcomes = {name: run_query(suite, name, folder, settings, tolerances) for name in names}
     measured = {name: turns for name, (turns, ok) in outcomes.items() if ok}
     if measured:
         print_queries(title, measured)
@@ -83,7 +88,7 @@ def measure_tpch_types(settings: Namespace) -> tuple[dict[str, Any], bool]:
     exact = tpch.dataset.generate(DATA / f"tpch-types-{settings.scale:g}", settings.scale, exact=True)
     floats = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
     title = f"Queries derived from TPC-H on decimals and dates, scale {settings.scale:g}"
-    found, ok = measure_suite("tpch", title, exact, settings)
+    found, ok = measure_suite("tpch", title, exact, settings, DECIMAL_TOLERANCES)
     ratios = []
     with tempfile.TemporaryDirectory() as temporary:
         for name in found["tpch"]:
