@@ -96,3 +96,10 @@ def test_statistics_skip_row_groups(tmp_path, of, as_integer):
         rows.compute()
     assert rows[(rows.x >= values[110]) & (rows.x < values[190])].x.compute().tolist() == values[110:190]
     assert rows[rows.x == values[150]].x.compute().tolist() == [values[150]]
+
+
+def test_sums_of_a_dataframe_of_decimals_combine_with_floats():
+    rows = dd.from_pandas(pd.DataFrame({"a": [Decimal("1.50")] * 2, "b": [Decimal("0.25")] * 2}), npartitions=2)
+    sums = rows.sum().reset_index(drop=True)
+    pd.testing.assert_series_equal(sums.compute(), pd.Series([Decimal("3.00"), Decimal("0.50")]))
+    assert (100.0 * sums / (rows * 2).sum().reset_index(drop=True)).compute().tolist() == [50.0, 50.0]

@@ -192,6 +192,29 @@ class Row(Collection):
             return functools.partial(delayed(Method(None, name)), self)  # pandas has the values at once
         raise missing(self, name, {}, pd.Series, otherwise="compute() gives a pandas.Series")
 
+    def reset_index(self, *args, **kwargs):
+        """Numbers the values from 0.
+
+        Follows :meth:`pandas.Series.reset_index`.
+
+        Parameters
+        ----------
+        *args, **kwargs
+            As in pandas.
+
+        Returns
+        -------
+        Delayed, or Series
+            Decimals of one type stay a lazy Series with ``drop=True``, so that they combine with floats, as pandas' do not.
+        """
+        types = {_logical.name_of(dtype) for dtype in self._types()}
+        if args or kwargs != {"drop": True} or len(types) != 1 or not _logical.is_decimal(self._types()[0]):
+            return self.__getattr__("reset_index")(*args, **kwargs)
+        from ._aggregate import rows_of
+        from ._concat import concat
+        from ._rowwise import columns_of
+        return concat(columns_of(rows_of(self)), ignore_index=True).repartition(npartitions=1).rename(None)
+
     def round(self, decimals=0):
         """Rounds to some digits behind the point.
 
