@@ -4,6 +4,7 @@
 #include "base/traffic.h"
 #include "graph/context.h"
 #include "io/fs/fs.h"
+#include "io/remote/remote_file.h"
 #include "io/remote/scope.h"
 #include "io/remote/storage.h"
 
@@ -62,7 +63,7 @@ dk_status dk_storage_call(dk_storage *storage, const dk_storage_request *request
         return error_set(err, DK_EINVAL,
                          "storage_call: expected a storage, and a request with a URL and all that "
                          "its operation needs");
-    return storage_call(storage, request, err);
+    return (request->as_opened ? remote_call_as_opened : storage_call)(storage, request, err);
 }
 
 dk_status dk_set_storage_driver(dk_context *dk, dk_storage_driver driver, dk_error *err)

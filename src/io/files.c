@@ -13,6 +13,7 @@
 #include "io/commit/journal.h"
 #include "io/csv/paths.h"
 #include "io/glob.h"
+#include "io/remote/hive_listing.h"
 #include "io/remote/listing.h"
 #include "io/remote/storage.h"
 
@@ -80,6 +81,7 @@ static void sort_files(struct vector *found, size_t first, bool is_dataset)
 struct listing {
     struct arena *arena;
     dk_names endings;
+    const struct folder_filter *filter;
     struct vector *files;
     struct vector *others;
     struct fs_path *last_folder; /* of the paths so far, which mostly share it */
@@ -258,7 +260,10 @@ static dk_status add_url(const struct listing *listing, const char *url, struct 
     size_t before = listing->files->count;
     bool is_pattern = strpbrk(url, "*?[") != NULL;
     dk_names endings = listing->endings.count || is_pattern ? listing->endings : DK_NAMES("");
-    if (!file.path)
+    if (!file.path && !is_pattern && listing->filter)
+        DK_TRY(remote_glob_pruned(arena, url, endings, listing->filter, listing->files,
+                                  listing->others, err));
+    else if (!file.path)
         DK_TRY((is_pattern ? remote_glob_pattern : remote_glob_folder)(
             arena, url, endings, listing->files, listing->others, err));
     if (listing->files->count > before && !is_pattern && !listing->endings.count)
@@ -289,11 +294,11 @@ static dk_status stat_urls(struct arena *arena, dk_names names, struct data_file
 }
 
 dk_status data_files_find_all(struct arena *arena, const char *const *paths, size_t npaths,
-                              dk_names endings, struct vector *found, struct vector *others,
-                              dk_error *err)
+                              dk_names endings, const struct folder_filter *filter,
+                              struct vector *found, struct vector *others, dk_error *err)
 {
     struct fs_path last_folder = {""};
-    const struct listing listing = {arena, endings, found, others, &last_folder, err};
+    const struct listing listing = {arena, endings, filter, found, others, &last_folder, err};
     if (!npaths)
         return error_set(err, DK_ENOFILE, "an empty list of paths resolved to no files");
     struct data_file *remote = NULL;
@@ -310,7 +315,7 @@ dk_status data_files_find_all(struct arena *arena, const char *const *paths, siz
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err)
 {
-    return data_files_find_all(arena, paths, npaths, endings, found, NULL, err);
+    return data_files_find_all(arena, paths, npaths, endings, NULL, found, NULL, err);
 }
 
 /* ---- opening ---- */

@@ -20,6 +20,14 @@ struct data_file {
     const struct remote_object *remote; /* NULL: it is on this machine */
 };
 
+/* Which Hive folders of a remote dataset are listed: see dk_parquet_options.folder_filter. */
+struct folder_filter {
+    bool (*wants)(void *self, const char *const *keys, size_t count);
+    void *self;
+    dk_names keys;
+    struct vector *pruned; /* const char *: gets the URLs of the others, each with its slash */
+};
+
 /* Appends the files (struct data_file, whose paths live in `arena`) to `found`, in the order of
  * `paths`. With `endings` they are a dataset: a folder gives its files with these endings (glob.h),
  * and numbers in names sort as numbers. Without, as for CSV, a folder is refused and matches sort
@@ -29,9 +37,10 @@ struct data_file {
 dk_status data_files_find(struct arena *arena, const char *const *paths, size_t npaths,
                           dk_names endings, struct vector *found, dk_error *err) DK_NODISCARD;
 /* The same. `others` (NULL: not wanted) gets the paths (const char *), in any order, of the files
- * in folders that only their ending leaves out. */
+ * in folders that only their ending leaves out. `filter` may be NULL. */
 dk_status data_files_find_all(struct arena *arena, const char *const *paths, size_t npaths,
-                              dk_names endings, struct vector *found, struct vector *others,
+                              dk_names endings, const struct folder_filter *filter,
+                              struct vector *found, struct vector *others,
                               dk_error *err) DK_NODISCARD;
 
 /* The order of a dataset's files: numbers in names sort as numbers. */

@@ -36,6 +36,15 @@ struct source_condition {
     const struct view *literal; /* one row */
 };
 
+/* A scan that has not begun: the arguments of its open() and skip(). */
+struct source_request {
+    int32_t partition;
+    const int32_t *columns;
+    int32_t ncolumns;
+    const struct source_condition *conditions;
+    int32_t nconditions;
+};
+
 struct source_type {
     const char
         *name; /* "read_csv": in dk_explain, in profiles, and on the way to other processes */
@@ -94,6 +103,18 @@ struct source_type {
     /* The same rows with each partition cut into `nparts`, or into fewer where they would have less
      * than `nrows_min` rows; NULL: out of memory.   NULL: partitions cannot be cut. */
     struct source *(*split)(struct source *self, int32_t nparts, int64_t nrows_min);
+    /* Whether a column has one value in each partition, as a Hive key does.   NULL: none has, and
+     * the next two are NULL. */
+    bool (*is_constant)(const struct source *self, int32_t column);
+    /* Appends that value of each partition.   Errors: DK_ENOMEM. */
+    dk_status (*constants)(const struct source *self, int32_t column, struct vec *out);
+    /* The same partitions, of which the excluded ones keep their first `nrows` rows at most; NULL:
+     * out of memory. */
+    struct source *(*truncate)(struct source *self, const bool *are_excluded, int64_t nrows);
+    /* Begins to fetch what a scan of a remote file will read, as far as `room` bytes go. Returns
+     * the bytes of all that it will read, or more than `room`.   NULL: it is not known before. */
+    int64_t (*prefetch)(const struct source *self, const struct source_request *request,
+                        int64_t room);
 
     /* Writes it for another process, which may be in another directory.   Errors: DK_EIO,
      * DK_ENOFILE, DK_ENOMEM. */

@@ -12,14 +12,13 @@
 
 /* ---- bodies ---- */
 
-/* The bytes of a message behind its head, mapped until the last column has gone. Those of a
- * remote file are a copy. */
+/* The bytes of a message behind its head, mapped until the last column has gone. Of a remote
+ * file there are none: its buffers are read one by one. */
 struct ipc_body {
     atomic_int refs;
     struct memory *memory;
     void *map;
     size_t nmap;
-    char *copy;
     const char *bytes;
     int64_t nbytes;
 };
@@ -30,23 +29,7 @@ static void unref_body(struct ipc_body *body)
         return;
     if (body->nmap)
         munmap(body->map, body->nmap);
-    memory_free(body->memory, body->copy, (size_t)body->nbytes);
     memory_free(body->memory, body, sizeof(*body));
-}
-
-/* Takes the body. */
-static dk_status copy_body(struct ipc_body *body, struct fs_input input, int64_t begin,
-                           const char *path, struct ipc_body **out, dk_error *err)
-{
-    size_t nbytes = (size_t)body->nbytes;
-    body->bytes = body->copy = memory_alloc_bulk(body->memory, nbytes);
-    dk_status status = body->copy ? parquet_read_at(input, begin, body->copy, nbytes, path, err)
-                                  : error_nomem(err);
-    if (status == DK_OK)
-        *out = body;
-    else
-        unref_body(body);
-    return status;
 }
 
 static dk_status map_body(struct memory *memory, struct fs_input input,
@@ -60,8 +43,10 @@ static dk_status map_body(struct memory *memory, struct fs_input input,
     body->memory = memory;
     body->nbytes = block->nbody;
     int64_t begin = block->begin + block->nhead;
-    if (input.remote)
-        return copy_body(body, input, begin, path, out, err);
+    if (input.remote) {
+        *out = body;
+        return DK_OK;
+    }
     int64_t ahead = begin % sysconf(_SC_PAGESIZE); /* maps begin at a page */
     size_t nmap = (size_t)(block->nbody + ahead);
     void *map =
@@ -116,9 +101,13 @@ dk_status ipc_batch_open(struct ipc_open_batch *batch, struct parquet_codecs *co
                          struct fs_input input, const struct ipc_block *block, const char *path,
                          dk_error *err)
 {
-    *batch = (struct ipc_open_batch){.path = path, .codecs = codecs};
+    *batch = (struct ipc_open_batch){
+        .path = path, .codecs = codecs, .input = input, .begin = block->begin + block->nhead};
     vector_init(&batch->head.bytes, codecs->memory, 1);
-    dk_status status = ipc_head_read(&batch->head, input, block->begin, block->nhead, path, err);
+    dk_status status =
+        block->head && ipc_head_parse(&batch->head, block->head, (size_t)block->nhead)
+            ? DK_OK
+            : ipc_head_read(&batch->head, input, block->begin, block->nhead, path, err);
     if (status == DK_OK)
         status = find_parts(batch, err);
     if (status == DK_OK)
@@ -150,7 +139,7 @@ struct lent {
     const void **buffers;
     size_t *sizes;
     int64_t nbuffers;
-    struct vector expanded; /* struct expanded: buffers that were compressed */
+    struct vector expanded; /* struct expanded: buffers that were compressed or remote */
 };
 
 static void take_back(struct ArrowArray *array)
@@ -249,6 +238,21 @@ static dk_status expand(struct ipc_open_batch *batch, struct lent *lent, const c
 
 /* ---- buffers ---- */
 
+static dk_status read_remote(const struct ipc_open_batch *batch, struct lent *lent, int64_t offset,
+                             size_t nbytes, const char **out, dk_error *err)
+{
+    struct expanded *copy = vector_push(&lent->expanded);
+    if (!copy)
+        return error_nomem(err);
+    char *to = memory_alloc_bulk(lent->memory, nbytes + SLACK);
+    *copy = (struct expanded){to, nbytes + SLACK};
+    if (!to)
+        return error_nomem(err);
+    memset(to + nbytes, 0, SLACK);
+    *out = to;
+    return parquet_read_at(batch->input, batch->begin + offset, to, nbytes, batch->path, err);
+}
+
 /* Buffer `number` of the batch becomes buffer `place` of the column. */
 static dk_status lend_buffer(struct ipc_open_batch *batch, struct lent *lent, int64_t place,
                              int64_t number, dk_error *err)
@@ -261,8 +265,10 @@ static dk_status lend_buffer(struct ipc_open_batch *batch, struct lent *lent, in
     if (offset < 0 || length < 0 || offset > batch->body->nbytes ||
         length > batch->body->nbytes - offset)
         return error_set(err, DK_EPARSE, "a buffer lies outside of the record batch");
-    const char *bytes = batch->body->bytes + offset;
+    const char *bytes = batch->input.remote ? "" : batch->body->bytes + offset;
     size_t nbytes = (size_t)length;
+    if (batch->input.remote && nbytes)
+        DK_TRY(read_remote(batch, lent, offset, nbytes, &bytes, err));
     if (batch->codec != PARQUET_PLAIN && nbytes)
         DK_TRY(expand(batch, lent, &bytes, &nbytes, err));
     lent->buffers[place] = nbytes ? bytes : NULL;
@@ -417,7 +423,7 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
     if (status == DK_OK)
         return import(batch, field, words, &array, first, nrows, out, err);
     array.release(&array);
-    if (status != DK_ENOMEM)
+    if (status != DK_ENOMEM && status != DK_EIO && status != DK_ENOFILE && status != DK_ECANCELED)
         error_prefix(err, "%s: column '%s' is damaged", batch->path, field->name);
     return status;
 }

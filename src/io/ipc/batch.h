@@ -16,7 +16,9 @@ struct ipc_open_batch {
     struct parquet_codecs *codecs;
     struct ipc_head head;
     struct ipc_body *body;
-    int32_t codec; /* enum parquet_codec */
+    struct fs_input input; /* borrowed, */
+    int64_t begin;         /* and where the body is in it */
+    int32_t codec;         /* enum parquet_codec */
     uint64_t nodes;
     uint64_t buffers;
     uint64_t counts; /* how many buffers each column of views has */

@@ -1,13 +1,13 @@
 #include "io/ipc/contents.h"
 
 #include "io/foreign.h"
+#include "io/ipc/remote_heads.h"
 #include "io/parquet/footer.h"
 
-#define MARK         "ARROW1"
-#define MARK_NBYTES  6
-#define HEAD_NBYTES  8  /* the mark at the beginning, and two zeros */
-#define END_NBYTES   10 /* the length of the footer, and the mark */
-#define BLOCK_NBYTES 24
+#define MARK        "ARROW1"
+#define MARK_NBYTES 6
+#define HEAD_NBYTES 8  /* the mark at the beginning, and two zeros */
+#define END_NBYTES  10 /* the length of the footer, and the mark */
 
 /* The file while it is read. */
 struct reading {
@@ -92,6 +92,8 @@ static dk_status add_batch(struct reading *reading, const struct ipc_block *bloc
         return error_set(reading->err, DK_EPARSE,
                          "%s: the record batch at byte %lld is damaged: it cannot have %lld rows",
                          reading->path, (long long)block->begin, (long long)batch.nrows);
+    if (reading->input.remote && ipc_keep_head(contents, &reading->head, &batch) != DK_OK)
+        return error_nomem(reading->err);
     return vector_append(&contents->batches, &batch, 1) == DK_OK ? DK_OK
                                                                  : error_nomem(reading->err);
 }
@@ -126,11 +128,13 @@ static dk_status add_blocks(struct reading *reading, struct flat_in *in, uint64_
                             unsigned field, enum ipc_message kind)
 {
     uint32_t count;
-    uint64_t at = flat_items(in, footer, field, BLOCK_NBYTES, &count);
-    for (uint32_t i = 0; i < count; i++, at += BLOCK_NBYTES) {
-        struct ipc_block block = {(int64_t)flat_number(in, at, 8),
-                                  (int32_t)flat_number(in, at + 8, 4),
-                                  (int64_t)flat_number(in, at + 16, 8)};
+    uint64_t first = flat_items(in, footer, field, IPC_BLOCK_NBYTES, &count), at = first;
+    for (uint32_t i = 0; i < count; i++, at += IPC_BLOCK_NBYTES) {
+        struct ipc_block block = {.begin = (int64_t)flat_number(in, at, 8),
+                                  .nhead = (int32_t)flat_number(in, at + 8, 4),
+                                  .nbody = (int64_t)flat_number(in, at + 16, 8)};
+        if (reading->input.remote)
+            ipc_prefetch_heads(reading->input.remote, in, first, count, i);
         DK_TRY(check_block(reading, &block));
         DK_TRY(ipc_head_read(&reading->head, reading->input, block.begin, block.nhead,
                              reading->path, reading->err));

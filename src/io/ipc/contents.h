@@ -13,6 +13,15 @@ struct ipc_block {
     int64_t begin; /* in the file */
     int64_t nhead;
     int64_t nbody;
+    const char *head; /* a copy; NULL: it is read from the file */
+};
+
+#define IPC_BLOCK_NBYTES 24 /* in a footer */
+
+/* Where the buffers of a field are in the body of a record batch. */
+struct ipc_bounds {
+    int64_t begin;
+    int64_t end;
 };
 
 /* Words of categories. */
@@ -26,8 +35,9 @@ struct ipc_batch {
     struct ipc_block block;
     int64_t first_row; /* in the file */
     int64_t nrows;
-    int32_t ndictionaries; /* those that count for it are the last ones among so many */
-    bool is_packed;        /* its buffers are compressed */
+    int32_t ndictionaries;           /* those that count for it are the last ones among so many */
+    bool is_packed;                  /* its buffers are compressed */
+    const struct ipc_bounds *bounds; /* of each field; NULL: the file is local */
 };
 
 struct ipc_contents {

@@ -11,6 +11,7 @@
 #include "io/ipc/labels.h"
 #include "io/ranges.h"
 #include "io/remote/remote_file.h"
+#include "io/remote/transfers.h"
 
 struct ipc_plan *ipc_plan_new(struct memory *memory)
 {
@@ -63,6 +64,13 @@ static dk_status read_contents(struct ipc_plan *plan, struct ipc_file *file, dk_
     return status;
 }
 
+static dk_status read_remote_contents(void *self, size_t i, dk_error *err)
+{
+    struct ipc_plan *plan = self;
+    remote_prefetch_tail(&plan->files[i].file);
+    return read_contents(plan, &plan->files[i], err);
+}
+
 static const struct ipc_contents *contents_of(const struct ipc_plan *plan, int32_t file)
 {
     return atomic_load(&plan->files[file].contents);
@@ -80,9 +88,12 @@ static dk_status find_files(struct ipc_plan *plan, const char *const *paths, siz
         plan->files = arena_calloc(&plan->arena, found.count * sizeof(*plan->files));
         status = plan->files ? DK_OK : error_nomem(err);
     }
+    for (size_t i = 0; i < found.count && status == DK_OK; i++)
+        plan->files[plan->nfiles++].file = ((const struct data_file *)found.data)[i];
+    if (plan->nfiles && plan->files[0].file.remote)
+        status = transfers_for_each(plan->files[0].file.remote->storage, found.count,
+                                    read_remote_contents, plan, err);
     for (size_t i = 0; i < found.count && status == DK_OK; i++) {
-        plan->files[i].file = ((const struct data_file *)found.data)[i];
-        plan->nfiles++;
         status = read_contents(plan, &plan->files[i], err);
         if (status == DK_OK && contents_of(plan, (int32_t)i)->nrows &&
             !contents_of(plan, plan->lead)->nrows)

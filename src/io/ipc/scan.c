@@ -7,6 +7,7 @@
 #include "column/logical/values.h"
 #include "column/vec.h"
 #include "io/ipc/batch.h"
+#include "io/ipc/prefetch.h"
 
 /* A column that is read. */
 struct shown {
@@ -35,6 +36,7 @@ struct ipc_scan {
     int64_t next;     /* and the one behind them */
     int64_t last_row; /* the one behind the partition */
     int64_t nbytes;
+    struct ipc_prefetch prefetch;
 };
 
 /* ---- opening ---- */
@@ -80,6 +82,22 @@ static int32_t find_batch(const struct ipc_contents *contents, int64_t row)
     return low;
 }
 
+static dk_status plan_prefetch(struct ipc_scan *scan)
+{
+    scan->prefetch = (struct ipc_prefetch){.file = scan->input.remote,
+                                           .contents = scan->contents,
+                                           .begin = scan->next,
+                                           .end = scan->last_row};
+    vector_init(&scan->prefetch.fields, scan->memory, sizeof(int32_t));
+    for (int32_t i = 0; i < scan->ncolumns; i++) {
+        if (!scan->shown[i].field)
+            continue;
+        int32_t number = (int32_t)(scan->shown[i].field - scan->contents->schema.fields);
+        DK_TRY(vector_append(&scan->prefetch.fields, &number, 1));
+    }
+    return DK_OK;
+}
+
 static dk_status start(struct ipc_scan *scan, struct ipc_file *file,
                        const struct ipc_partition *rows, const int32_t *columns, dk_error *err)
 {
@@ -90,11 +108,6 @@ static dk_status start(struct ipc_scan *scan, struct ipc_file *file,
         return error_set(err, DK_EIO, "%s: the file has changed", file->file.path);
     scan->next = scan->row = scan->end = rows->begin;
     scan->last_row = rows->end;
-    if (scan->input.remote && rows->end > rows->begin) {
-        const struct ipc_block *last =
-            &ipc_batch_at(scan->contents, find_batch(scan->contents, rows->end - 1))->block;
-        fs_input_stream(scan->input, last->begin + last->nhead + last->nbody);
-    }
     scan->shown = memory_calloc(scan->memory, (size_t)scan->ncolumns * sizeof(*scan->shown));
     if (!scan->shown)
         return error_nomem(err);
@@ -105,7 +118,7 @@ static dk_status start(struct ipc_scan *scan, struct ipc_file *file,
             (columns[i] == scan->plan->labels && scan->file->has_range_index);
         DK_TRY(find_field(scan, &scan->shown[i], err));
     }
-    return DK_OK;
+    return !scan->input.remote || plan_prefetch(scan) == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_status ipc_scan_open(struct memory *memory, const struct source *self, int32_t partition,
@@ -152,6 +165,8 @@ void ipc_scan_close(struct source_scan *self)
         arrow_words_deinit(&scan->shown[i].words);
     parquet_codecs_deinit(&scan->codecs);
     memory_free(memory, scan->shown, (size_t)scan->ncolumns * sizeof(*scan->shown));
+    if (scan->prefetch.file)
+        vector_deinit(&scan->prefetch.fields);
     fs_input_close(&scan->input);
     memory_free(memory, scan, sizeof(*scan));
 }
@@ -173,6 +188,7 @@ static dk_status begin_batch(struct ipc_scan *scan, dk_error *err)
     int64_t end = batch->first_row + batch->nrows;
     scan->begin = scan->next;
     scan->end = end < scan->last_row ? end : scan->last_row;
+    ipc_prefetch_batch(&scan->prefetch, scan->number);
     DK_TRY(ipc_batch_open(&scan->batch, &scan->codecs, scan->input, &batch->block,
                           scan->file->file.path, err));
     scan->batch.first_row = batch->first_row;

@@ -5,6 +5,7 @@
 #include "io/csv/paths.h"
 #include "io/parquet/dataset.h"
 #include "io/parquet/plan.h"
+#include "io/remote/footer_guess.h"
 #include "io/remote/remote_file.h"
 #include "io/remote/transfers.h"
 
@@ -86,21 +87,76 @@ static dk_status count_skipped(struct parquet_source *source, const struct vecto
     return DK_OK;
 }
 
+/* Whether `folders` has the value for the key, or none at all. */
+static bool allows_value(dk_names folders, const char *key, const char *value)
+{
+    bool is_limited = false;
+    for (size_t i = 0; i + 1 < folders.count; i += 2) {
+        if (strcmp(folders.names[i], key) != 0)
+            continue;
+        if (strcmp(folders.names[i + 1], value) == 0)
+            return true;
+        is_limited = true;
+    }
+    return !is_limited;
+}
+
+static bool wants_folder(void *self, const char *const *keys, size_t count)
+{
+    const dk_parquet_options *options = self;
+    return allows_value(options->folders, keys[count - 2], keys[count - 1]) &&
+           (!options->folder_filter || options->folder_filter(options->filter_self, keys, count));
+}
+
+/* The keys of both ways to choose folders; none: all are listed. NULL names: out of memory. */
+static dk_names filtered_keys(const dk_parquet_options *options, struct arena *arena)
+{
+    size_t nown = options->folder_filter ? options->filter_keys.count : 0;
+    size_t count = nown + options->folders.count / 2;
+    const char **names = arena_calloc(arena, (count + 1) * sizeof(*names));
+    for (size_t i = 0; names && i < count; i++)
+        names[i] =
+            i < nown ? options->filter_keys.names[i] : options->folders.names[2 * (i - nown)];
+    return (dk_names){names, options->keys_off || options->key_folders.count ? 0 : count};
+}
+
+static dk_status keep_pruned(struct parquet_source *source, const struct vector *pruned)
+{
+    size_t nbytes = pruned->count * sizeof(const char *);
+    const char **urls = arena_alloc(&source->arena, nbytes);
+    if (!urls)
+        return DK_ENOMEM;
+    source->pruned = (dk_names){memcpy(urls, pruned->data, nbytes), pruned->count};
+    return DK_OK;
+}
+
 dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
                              const dk_parquet_options *options, dk_error *err)
 {
     struct arena scratch;
-    struct vector found, others;
+    struct vector found, others, pruned;
+    dk_parquet_options own = *options;
     arena_init(&scratch, source->memory);
     vector_init(&found, source->memory, sizeof(struct data_file));
     vector_init(&others, source->memory, sizeof(const char *));
-    dk_status status =
-        data_files_find_all(&source->arena, paths, npaths, endings_of(options), &found,
-                            are_usual(options->extensions) ? &others : NULL, err);
+    vector_init(&pruned, source->memory, sizeof(const char *));
+    const struct folder_filter filter = {wants_folder, &own, filtered_keys(options, &scratch),
+                                         &pruned};
+    struct footer_guess *guess =
+        npaths == 1 && paths[0] ? footer_guess_begin(source->memory, paths[0]) : NULL;
+    dk_status status = filter.keys.names ? DK_OK : error_nomem(err);
+    if (status == DK_OK)
+        status = data_files_find_all(&source->arena, paths, npaths, endings_of(options),
+                                     filter.keys.count ? &filter : NULL, &found,
+                                     are_usual(options->extensions) ? &others : NULL, err);
+    footer_guess_end(guess, status == DK_OK ? found.data : NULL);
     if (status == DK_OK)
         status = keep_files(source, &found, err);
+    if (status == DK_OK && pruned.count && keep_pruned(source, &pruned) != DK_OK)
+        status = error_nomem(err);
     if (status == DK_OK && others.count)
         status = count_skipped(source, &others, &scratch, err);
+    vector_deinit(&pruned);
     vector_deinit(&others);
     vector_deinit(&found);
     arena_deinit(&scratch);

@@ -7,6 +7,7 @@
 #include "io/csv/name_map.h"
 #include "io/parquet/key_values.h"
 #include "io/parquet/plan.h"
+#include "io/remote/remote_file.h"
 
 _Static_assert(HIVE_KEYS_MAX == DK_PARQUET_KEYS_MAX, "callers make room for all keys");
 
@@ -24,6 +25,7 @@ struct finding {
     int32_t *codes;                         /* for each file and key; -1: missing */
     bool *are_wanted;                       /* for each file */
     struct probe probes[KEY_PROBES];
+    size_t npruned; /* folders whose values have been added */
     dk_error *err;
 };
 
@@ -128,16 +130,15 @@ static dk_status name_keys(struct finding *finding)
     return DK_OK;
 }
 
-static dk_status add_value(struct finding *finding, int32_t file, int32_t key, struct word escaped)
+static dk_status add_value(struct finding *finding, int32_t key, struct word escaped, int32_t *code)
 {
-    *code_at(finding, file, key) = -1;
+    *code = -1;
     if (hive_is_missing(escaped))
         return DK_OK;
     struct word value = hive_unescape(&finding->scratch, escaped);
     const int64_t offsets[2] = {0, (int64_t)value.nbytes};
     struct view one = {.type = DK_TEXT, .nrows = 1, .data = value.bytes, .offsets = offsets};
-    return value.bytes ? word_set_add(&finding->strings[key], &one, code_at(finding, file, key))
-                       : DK_ENOMEM;
+    return value.bytes ? word_set_add(&finding->strings[key], &one, code) : DK_ENOMEM;
 }
 
 static dk_status add_file(struct finding *finding, int32_t file, const struct hive_folder *folders,
@@ -153,9 +154,30 @@ static dk_status add_file(struct finding *finding, int32_t file, const struct hi
                              "%s is in other folders than %s: read them one by one, "
                              "and put them together by concat()",
                              source->files[file].named, source->files[0].named);
-        DK_TRY(add_value(finding, file, i, folders[i].value));
+        DK_TRY(add_value(finding, i, folders[i].value, code_at(finding, file, i)));
     }
     source->files[file].keys = code_at(finding, file, 0);
+    return DK_OK;
+}
+
+/* Adds the values of the folders that were not listed, up to `path` (NULL: all). So the keys down
+ * to their level have the types and categories that they have without a filter. */
+static dk_status add_pruned(struct finding *finding, const char *path)
+{
+    const struct parquet_source *source = finding->source;
+    for (; finding->npruned < source->pruned.count; finding->npruned++) {
+        const char *url = source->pruned.names[finding->npruned], *at = strstr(url, "://") + 3;
+        struct hive_folder folder;
+        if (path && data_names_compare(url, path) > 0)
+            break;
+        for (int32_t i = 0, code = 0; i < source->nkeys && hive_next_folder(&at, &folder); i++) {
+            const char *name = name_of(finding, &finding->scratch, folder.name);
+            if (!name)
+                return DK_ENOMEM;
+            if (strcmp(name, source->keys[i].name) == 0)
+                DK_TRY(add_value(finding, i, folder.value, &code));
+        }
+    }
     return DK_OK;
 }
 
@@ -165,6 +187,7 @@ static dk_status add_files(struct finding *finding, const dk_warnings *warnings)
     for (int32_t i = 0; i < source->nfiles && !finding->options->keys_off; i++) {
         struct hive_folder folders[HIVE_KEYS_MAX];
         int32_t nfolders = split_path(finding, i, folders);
+        DK_TRY(add_pruned(finding, source->files[i].path));
         DK_TRY(add_file(finding, i, folders, nfolders));
         if (nfolders <= source->nkeys || !warnings)
             continue;
@@ -176,7 +199,7 @@ static dk_status add_files(struct finding *finding, const dk_warnings *warnings)
             folders[source->nkeys].name.bytes, source->files[0].named);
         warnings = NULL;
     }
-    return DK_OK;
+    return add_pruned(finding, NULL);
 }
 
 /* ---- files that are wanted ---- */
@@ -265,6 +288,10 @@ static dk_status probe_files(struct finding *finding)
     int32_t last = source->nfiles - 1, newest = 0;
     for (int32_t i = 1; i <= last; i++)
         newest = source->files[i].mtime_ns >= source->files[newest].mtime_ns ? i : newest;
+    const struct data_file later[2] = {parquet_data_file(&source->files[last]),
+                                       parquet_data_file(&source->files[newest])};
+    remote_prefetch_tail(&later[0]);
+    remote_prefetch_tail(&later[1]);
     DK_TRY(probe_file(finding, 0, &finding->probes[0]));
     if (last > 0)
         DK_TRY(probe_file(finding, last, &finding->probes[1]));

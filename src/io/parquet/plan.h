@@ -63,6 +63,7 @@ struct parquet_source {
     struct arena arena; /* of every array below */
     struct parquet_file *files;
     const char *first_skipped; /* of the Parquet files with another ending than the usual ones */
+    dk_names pruned;           /* the URLs of Hive folders that were not listed, in order */
     int32_t nskipped;
     int32_t nfiles;
     int32_t first_file; /* its number in partitions */
@@ -78,7 +79,8 @@ struct parquet_source {
     bool is_ordered;     /* divisions are known: labels that do not ascend are an error */
     dk_table *divisions; /* NULL: not known, or of another source */
     struct token token;
-    atomic_int nscans; /* of remote_ahead_partitions() */
+    atomic_int nscans;     /* of remote_ahead_partitions() */
+    atomic_int last_begun; /* the partition of the latest scan of a remote file */
 };
 
 static inline struct data_file parquet_data_file(const struct parquet_file *file)

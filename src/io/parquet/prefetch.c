@@ -14,7 +14,9 @@ struct walk {
     const struct parquet_file *file;
     const struct parquet_footer *footer;
     int32_t group;
-    int64_t end; /* row */
+    int64_t begin; /* rows */
+    int64_t end;
+    bool is_shared; /* another partition has rows of the batch */
     struct vector ranges;
 };
 
@@ -83,21 +85,27 @@ static int64_t plan_batch(struct walk *walk)
 {
     int64_t nbytes = 0;
     walk->ranges.count = 0;
+    walk->is_shared = false;
     for (; has_group(walk) && nbytes < BATCH_NBYTES; walk->group++) {
         const struct parquet_group *group = &walk->footer->groups[walk->group];
-        if (group->nrows && !is_excluded(walk, group))
-            nbytes += add_group(walk, group);
+        if (!group->nrows || is_excluded(walk, group))
+            continue;
+        nbytes += add_group(walk, group);
+        walk->is_shared |=
+            group->first_row < walk->begin || group->first_row + group->nrows > walk->end;
     }
     return nbytes;
 }
 
-/* False: its footer has not been read. */
+/* False: its footer has not been read. Pruning leaves a partition one row at most, which the filter
+ * drops before it needs a chunk. */
 static bool enter_partition(struct walk *walk, const struct parquet_source *source, int32_t number)
 {
     const struct parquet_partition *rows = &source->partitions[number];
     walk->file = &source->files[rows->file - source->first_file];
     walk->footer = atomic_load(&walk->file->footer);
-    walk->end = rows->end;
+    walk->begin = rows->begin;
+    walk->end = rows->end - rows->begin > 1 ? rows->end : 0;
     for (walk->group = 0; walk->footer && has_group(walk); walk->group++) {
         const struct parquet_group *group = &walk->footer->groups[walk->group];
         if (group->first_row + group->nrows > rows->begin)
@@ -106,7 +114,34 @@ static bool enter_partition(struct walk *walk, const struct parquet_source *sour
     return walk->footer != NULL;
 }
 
-/* Their scans plan the same batches, and so find them in the cache. */
+/* Returns the room that is left, which is negative if it was too small. The scan plans the same
+ * batches, and so finds them in the cache. */
+static int64_t prefetch_partition(struct walk *walk, int64_t room)
+{
+    const struct data_file file = parquet_data_file(walk->file);
+    while (has_group(walk) && (room -= plan_batch(walk)) >= 0)
+        remote_prefetch(&file, walk->ranges.data, walk->ranges.count);
+    return room;
+}
+
+int64_t parquet_prefetch_scan(const struct source *self, const struct source_request *request,
+                              int64_t room)
+{
+    const struct parquet_source *source = (const struct parquet_source *)self;
+    const struct parquet_prefetch prefetch = {.source = source,
+                                              .columns = request->columns,
+                                              .ncolumns = request->ncolumns,
+                                              .conditions = request->conditions,
+                                              .nconditions = request->nconditions};
+    struct walk walk = {.prefetch = &prefetch};
+    if (!enter_partition(&walk, source, request->partition) || !walk.file->remote)
+        return 0;
+    vector_init(&walk.ranges, source->memory, sizeof(struct byte_range));
+    int64_t left = prefetch_partition(&walk, room);
+    vector_deinit(&walk.ranges);
+    return room - left;
+}
+
 static void prefetch_later_partitions(struct walk *walk, int64_t room)
 {
     const struct parquet_source *own = walk->prefetch->source;
@@ -115,15 +150,11 @@ static void prefetch_later_partitions(struct walk *walk, int64_t room)
         return;
     int32_t first = own->files->first_partition + walk->prefetch->partition;
     int32_t count = remote_ahead_partitions(own->files->remote, first, &whole->nscans);
-    for (int32_t i = first + 1; i <= first + count && i < whole->npartitions; i++) {
-        if (!enter_partition(walk, whole, i))
+    int32_t begun = atomic_load(&whole->last_begun); /* by another thread, which may be done */
+    for (int32_t i = (begun > first ? begun : first) + 1;
+         i <= first + count && i < whole->npartitions; i++) {
+        if (!enter_partition(walk, whole, i) || (room = prefetch_partition(walk, room)) < 0)
             return;
-        const struct data_file file = parquet_data_file(walk->file);
-        while (has_group(walk)) {
-            if ((room -= plan_batch(walk)) < 0)
-                return;
-            remote_prefetch(&file, walk->ranges.data, walk->ranges.count);
-        }
     }
 }
 
@@ -152,6 +183,9 @@ void parquet_prefetch_group(struct parquet_prefetch *prefetch, int32_t group)
     int64_t room = remote_ahead_nbytes(walk.file->remote) - drop_batches(prefetch, group);
     /* The first rows may be all that is wanted, unless the scan has gone beyond them. */
     bool is_first = prefetch->group < 0 && !walk.file->first_partition && !prefetch->partition;
+    if (prefetch->group < 0 && prefetch->source->whole)
+        atomic_store(&prefetch->source->whole->last_begun,
+                     walk.file->first_partition + prefetch->partition);
     prefetch->group = group;
     walk.group = group > prefetch->next_group ? group : prefetch->next_group;
     bool had_groups = has_group(&walk);
@@ -159,7 +193,8 @@ void parquet_prefetch_group(struct parquet_prefetch *prefetch, int32_t group)
     while (has_group(&walk) && prefetch->nbatches < PREFETCH_BATCHES_MAX &&
            (!prefetch->nbatches || (room > 0 && !is_first))) {
         int64_t nbytes = plan_batch(&walk);
-        remote_file_expect(prefetch->file, walk.ranges.data, walk.ranges.count, walk.group - 1);
+        remote_file_expect(prefetch->file, walk.ranges.data, walk.ranges.count, walk.group - 1,
+                           walk.is_shared);
         room -= prefetch->nbatches ? nbytes : 0;
         prefetch->batches[prefetch->nbatches].last_group = walk.group - 1;
         prefetch->batches[prefetch->nbatches++].nbytes = nbytes;

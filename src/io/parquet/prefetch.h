@@ -29,6 +29,10 @@ struct parquet_prefetch {
  * the next ones that statistics do not exclude, also those of later partitions. */
 void parquet_prefetch_group(struct parquet_prefetch *prefetch, int32_t group);
 
+/* prefetch() of io/source.h. */
+int64_t parquet_prefetch_scan(const struct source *self, const struct source_request *request,
+                              int64_t room);
+
 /* Before the footer of file `number` is read: begins with those of the next files. */
 void parquet_prefetch_footers(const struct parquet_source *source, int32_t number);
 

@@ -1,6 +1,8 @@
 /* Opening Parquet files, sending them to other processes, and the table of what the engine asks. */
 #include "column/nullable.h"
 #include "io/parquet/estimates.h"
+#include "io/parquet/partition_keys.h"
+#include "io/parquet/prefetch.h"
 #include "io/parquet/scan.h"
 #include "io/remote/remote_file.h"
 
@@ -260,6 +262,19 @@ static struct source *split_source(struct source *self, int32_t nparts, int64_t 
                : NULL;
 }
 
+static struct source *truncate_source(struct source *self, const bool *are_excluded, int64_t nrows)
+{
+    struct parquet_source *made = source_like(parquet_of(self));
+    struct source *out = NULL;
+    if (!made)
+        return NULL;
+    made->unsplit = source_ref(self);
+    made->divisions = dk_table_ref(parquet_of(self)->divisions);
+    return hand_over(made, parquet_truncate_partitions(made, are_excluded, nrows), &out) == DK_OK
+               ? out
+               : NULL;
+}
+
 static struct source *source_of_file(struct source *self, int32_t number)
 {
     struct parquet_source *whole = (struct parquet_source *)self;
@@ -296,6 +311,10 @@ const struct source_type parquet_files = {
     .path = first_path,
     .file = source_of_file,
     .split = split_source,
+    .is_constant = parquet_is_constant,
+    .constants = parquet_constants,
+    .truncate = truncate_source,
+    .prefetch = parquet_prefetch_scan,
     .put = parquet_source_put,
     .get = parquet_source_get,
     .open = parquet_scan_open,

@@ -39,6 +39,7 @@ struct http_response {
     struct text text;
     struct text location; /* absolute */
     bool may_retry;       /* the failure may pass */
+    bool was_repeated;    /* of s3_send(): an earlier attempt may have had its effect */
 };
 
 void http_response_init(struct http_response *response, struct memory *memory);

@@ -3,7 +3,6 @@
 #include "base/time.h"
 
 #define AHEAD_NBYTES_MAX ((int64_t)32 << 20)
-#define AHEADS_CACHED    4
 #define EXPIRY_NS        ((int64_t)5000000000)
 
 int64_t fetch_ahead_nbytes(const struct memory *memory)
@@ -13,11 +12,18 @@ int64_t fetch_ahead_nbytes(const struct memory *memory)
     return room < AHEAD_NBYTES_MAX ? room : AHEAD_NBYTES_MAX;
 }
 
+static struct token name_of(const char *url, uint64_t listing)
+{
+    return token_mix(token_of_text(url), (struct token){listing, 0});
+}
+
+/* Its low half, which chooses the bucket, is known without the size and the version. */
 struct token fetch_key(const struct data_file *file)
 {
-    struct token listing = {file->remote->listing, (uint64_t)file->nbytes};
-    return token_mix(token_mix(token_of_text(file->path), listing),
-                     remote_object_token(file->remote));
+    struct token name = name_of(file->path, file->remote->listing);
+    struct token all = token_mix(token_mix(name, token_of(&file->nbytes, sizeof(file->nbytes))),
+                                 remote_object_token(file->remote));
+    return (struct token){.lo = name.lo, .hi = all.hi};
 }
 
 void fetch_cache_init(struct fetch_cache *cache)
@@ -103,7 +109,7 @@ void fetch_release(struct transfers *transfers, struct fetch *fetch, bool keeps)
         transfers_wake(transfers);
     list_append(&cache->unused, &fetch->in_queue);
     cache->nbytes_unused += cost_of(fetch);
-    shrink_cache(transfers, AHEADS_CACHED * fetch_ahead_nbytes(transfers->memory), fetch);
+    shrink_cache(transfers, FETCH_AHEADS_CACHED * fetch_ahead_nbytes(transfers->memory), fetch);
 }
 
 /* ---- finding ---- */
@@ -111,6 +117,27 @@ void fetch_release(struct transfers *transfers, struct fetch *fetch, bool keeps)
 static bool has_failed(const struct fetch *fetch)
 {
     return fetch->job.state == JOB_DONE && fetch->job.status != DK_OK;
+}
+
+static struct fetch *add_user(struct fetch_cache *cache, struct fetch *fetch)
+{
+    if (!fetch->nusers++) {
+        list_remove(&fetch->in_queue);
+        cache->nbytes_unused -= cost_of(fetch);
+    }
+    return fetch;
+}
+
+struct fetch *fetch_find_listed(struct transfers *transfers, const dk_storage *storage,
+                                uint64_t listing, const char *url)
+{
+    LIST_EACH (at, &transfers->cache.buckets[name_of(url, listing).lo % FETCH_BUCKETS]) {
+        struct fetch *fetch = LIST_ENTRY(at, struct fetch, in_bucket);
+        if (fetch->object.storage == storage && fetch->object.listing == listing &&
+            strcmp(fetch->url, url) == 0 && !has_failed(fetch))
+            return add_user(&transfers->cache, fetch);
+    }
+    return NULL;
 }
 
 struct fetch *fetch_find(struct transfers *transfers, struct token key, int64_t offset, int64_t end)
@@ -125,11 +152,7 @@ struct fetch *fetch_find(struct transfers *transfers, struct token key, int64_t 
             continue;
         if (!fetch->nusers && has_failed(fetch)) /* for another computation, perhaps */
             continue;
-        if (!fetch->nusers++) {
-            list_remove(&fetch->in_queue);
-            cache->nbytes_unused -= cost_of(fetch);
-        }
-        return fetch;
+        return add_user(cache, fetch);
     }
     return NULL;
 }
@@ -142,7 +165,7 @@ static dk_status run_fetch(struct job *job, dk_error *err)
         return error_nomem(err);
     const dk_storage_request request = {.operation = DK_STORAGE_READ,
                                         .url = fetch->url,
-                                        .argument = fetch->version,
+                                        .argument = fetch->object.version,
                                         .offset = fetch->range.begin,
                                         .nbytes = fetch->range.nbytes,
                                         .bytes = fetch->bytes};
@@ -150,7 +173,7 @@ static dk_status run_fetch(struct job *job, dk_error *err)
 }
 
 struct fetch *fetch_new(struct transfers *transfers, const struct data_file *file, struct token key,
-                        struct byte_range range, struct storage_scope *scope)
+                        struct byte_range range)
 {
     const char *version = file->remote->version;
     size_t nurl = strlen(file->path) + 1, nversion = version ? strlen(version) + 1 : 0;
@@ -165,12 +188,22 @@ struct fetch *fetch_new(struct transfers *transfers, const struct data_file *fil
     fetch->nusers = 1;
     fetch->nbytes_self = nbytes;
     memcpy(fetch->url, file->path, nurl);
-    fetch->version = version ? memcpy(fetch->url + nurl, version, nversion) : NULL;
+    fetch->listed =
+        (struct data_file){fetch->url, fetch->url, file->nbytes, file->mtime_ns, &fetch->object};
+    fetch->object = *file->remote;
+    fetch->object.version = version ? memcpy(fetch->url + nurl, version, nversion) : NULL;
     list_init(&fetch->in_queue);
     list_prepend(&transfers->cache.buckets[key.lo % FETCH_BUCKETS], &fetch->in_bucket);
+    return fetch;
+}
+
+void fetch_count(struct fetch *fetch, struct storage_scope *scope)
+{
+    if (fetch->is_counted || (scope && scope->is_planning))
+        return;
+    fetch->is_counted = true;
     if (scope) {
         atomic_fetch_add(&scope->nrequests, 1);
-        atomic_fetch_add(&scope->nbytes, range.nbytes);
+        atomic_fetch_add(&scope->nbytes, fetch->range.nbytes);
     }
-    return fetch;
 }

@@ -17,7 +17,7 @@ struct listing {
     uint64_t serial;
     const char *folder; /* of the entries, with its slash */
     struct vector *files;
-    pthread_mutex_t *lock; /* of the arena; NULL: one thread uses it */
+    pthread_mutex_t *lock; /* of the arena and the files; NULL: one thread uses them */
 };
 
 static dk_status init_listing(struct listing *listing, struct arena *arena, dk_error *err)
@@ -154,8 +154,14 @@ static dk_status keep_entry(void *self, const dk_storage_entry *entry)
     struct data_file file;
     if (!entry->name || !*fs_name(entry->name))
         return DK_OK;
-    DK_TRY(describe_file(listing, entry->name, entry, &file));
-    return vector_append(listing->files, &file, 1);
+    if (listing->lock)
+        pthread_mutex_lock(listing->lock);
+    dk_status status = describe_file(listing, entry->name, entry, &file);
+    if (status == DK_OK)
+        status = vector_append(listing->files, &file, 1);
+    if (listing->lock)
+        pthread_mutex_unlock(listing->lock);
+    return status;
 }
 
 /* `prefix` is a folder with its slash, and perhaps the beginning of a name. */
@@ -182,6 +188,35 @@ dk_status remote_list_all(struct arena *arena, const char *folder, struct vector
 {
     struct fs_path prefix;
     return list_prefix(arena, with_slash(&prefix, folder), DK_STORAGE_LIST_ALL, found, err);
+}
+
+struct folders {
+    struct listing listing;
+    dk_names urls;
+    dk_storage_operation how;
+};
+
+static dk_status list_item(void *self, size_t i, dk_error *err)
+{
+    const struct folders *folders = self;
+    struct listing listing = folders->listing;
+    listing.folder = folders->urls.names[i];
+    const dk_storage_request request = {
+        .operation = folders->how, .url = listing.folder, .found = keep_entry, .self = &listing};
+    return storage_call(listing.storage, &request, err);
+}
+
+dk_status remote_list_each(struct arena *arena, dk_names folders, dk_storage_operation how,
+                           struct vector *found, dk_error *err)
+{
+    pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    struct folders all = {.urls = folders, .how = how};
+    if (!folders.count)
+        return DK_OK;
+    DK_TRY(init_listing(&all.listing, arena, err));
+    all.listing.files = found;
+    all.listing.lock = &lock;
+    return transfers_for_each(all.listing.storage, folders.count, list_item, &all, err);
 }
 
 /* ---- patterns ---- */
@@ -260,6 +295,12 @@ static dk_status keep_fitting(struct vector *found, size_t first, size_t nfolder
     }
     found->count = count;
     return DK_OK;
+}
+
+dk_status remote_keep_dataset(struct vector *found, size_t first, size_t nfolder, dk_names endings,
+                              struct vector *others, dk_error *err)
+{
+    return keep_fitting(found, first, nfolder, NULL, endings, others, err);
 }
 
 dk_status remote_glob_folder(struct arena *arena, const char *folder, dk_names endings,

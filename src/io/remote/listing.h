@@ -21,6 +21,14 @@ dk_status remote_exists(struct memory *memory, const char *url, bool *out,
 /* Appends all files (struct data_file) below a folder, hidden ones too, in any order. */
 dk_status remote_list_all(struct arena *arena, const char *folder, struct vector *found,
                           dk_error *err) DK_NODISCARD;
+/* Appends the entries of many folders, each with its slash, in any order. `how` is DK_STORAGE_LIST,
+ * which gives folders the size -1, or DK_STORAGE_LIST_ALL. */
+dk_status remote_list_each(struct arena *arena, dk_names folders, dk_storage_operation how,
+                           struct vector *found, dk_error *err) DK_NODISCARD;
+/* Keeps those of the entries from `first` on that glob_folder() would give for the folder that is
+ * the first `nfolder` bytes of their paths.   Errors: DK_ENOMEM. */
+dk_status remote_keep_dataset(struct vector *found, size_t first, size_t nfolder, dk_names endings,
+                              struct vector *others, dk_error *err) DK_NODISCARD;
 /* As glob_folder() and glob_pattern(), but `found` gets struct data_file. With `endings` a folder
  * that a pattern matches gives its files. */
 dk_status remote_glob_folder(struct arena *arena, const char *folder, dk_names endings,

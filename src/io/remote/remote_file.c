@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/traffic.h"
 #include "io/fs/fs.h"
 #include "io/remote/fetch.h"
 
@@ -19,6 +20,7 @@
 struct held {
     struct fetch *fetch;
     int64_t stage;
+    bool is_shared;
 };
 
 struct remote_file {
@@ -86,6 +88,18 @@ int64_t remote_ahead_nbytes(const struct remote_object *object)
 {
     const dk_storage *storage = object->storage;
     return storage->max_concurrency > 1 ? fetch_ahead_nbytes(storage->arena.memory) : 0;
+}
+
+int64_t remote_file_room(const struct remote_file *file)
+{
+    return remote_ahead_nbytes(file->file.remote);
+}
+
+/* The rest of the cache is for what the scans fetch ahead themselves. */
+int64_t remote_plan_nbytes(struct memory *memory)
+{
+    bool is_used = atomic_load(&memory_traffic(memory)->transfers) != NULL;
+    return is_used ? (FETCH_AHEADS_CACHED - 1) * fetch_ahead_nbytes(memory) : 0;
 }
 
 int32_t remote_ahead_partitions(const struct remote_object *object, int32_t partition,
@@ -163,21 +177,27 @@ static size_t coalesce(const struct data_file *file, struct byte_range *ranges, 
 
 /* ---- fetching ahead: with the lock ---- */
 
-/* Without a `holder` the cache keeps it. */
-static void start_range(struct remote_file *file, struct byte_range range, struct vector *holder,
-                        int64_t stage)
+/* `held` says how the file holds it; NULL: the cache does. */
+static void start_range(struct remote_file *file, struct byte_range range, struct held *held)
 {
     struct transfers *transfers = file->transfers;
     struct fetch *fetch = fetch_find(transfers, file->key, range.begin, end_of(range));
-    if (!fetch && !(fetch = fetch_new(transfers, &file->file, file->key, range, file->scope)))
+    if (!fetch && !(fetch = fetch_new(transfers, &file->file, file->key, range)))
         return;
+    fetch_count(fetch, file->scope);
+    if (fetch->is_counted)
+        job_hurry(transfers, &fetch->job);
+    else
+        fetch->job.nbytes_early = fetch->range.nbytes;
     job_start(transfers, &fetch->job);
-    if (!holder || vector_append(holder, &(struct held){fetch, stage}, 1) != DK_OK)
+    if (held)
+        held->fetch = fetch;
+    if (!held || vector_append(&file->held, held, 1) != DK_OK)
         fetch_release(transfers, fetch, true);
 }
 
 static int64_t start_ranges(struct remote_file *file, struct byte_range *ranges, size_t count,
-                            struct vector *holder, int64_t stage)
+                            struct held *held)
 {
     int64_t nbytes = 0;
     if (file->file.remote->has_no_ranges)
@@ -188,21 +208,20 @@ static int64_t start_ranges(struct remote_file *file, struct byte_range *ranges,
         int64_t end = end_of(ranges[i]), npieces = (ranges[i].nbytes - 1) / REQUEST_NBYTES_MAX + 1;
         int64_t each = (ranges[i].nbytes - 1) / npieces + 1;
         for (int64_t at = ranges[i].begin; at < end; at += each)
-            start_range(file, (struct byte_range){at, least(each, end - at)}, holder, stage);
+            start_range(file, (struct byte_range){at, least(each, end - at)}, held);
         nbytes += ranges[i].nbytes;
     }
     pthread_mutex_unlock(&file->transfers->lock);
     return nbytes;
 }
 
-/* Another reader of a stream may need its pieces: to find where a block of CSV begins. */
 static void release_before(struct remote_file *file, int64_t stage)
 {
     struct held *held = file->held.data;
     size_t count = 0;
     for (size_t i = 0; i < file->held.count; i++) {
         const struct fetch *fetch = held[i].fetch;
-        bool is_shared = file->stream_end || end_of(fetch->range) == file->file.nbytes;
+        bool is_shared = held[i].is_shared || end_of(fetch->range) == file->file.nbytes;
         if (held[i].stage >= stage)
             held[count++] = held[i];
         else
@@ -212,7 +231,8 @@ static void release_before(struct remote_file *file, int64_t stage)
     file->held.count = count;
 }
 
-/* The stage of a piece is its last byte. A reader that stays in the first piece wants a sample. */
+/* The stage of a piece is its last byte. A reader that stays in the first piece wants a sample.
+ * Another reader may need the pieces, to find where a block of CSV begins. */
 static void read_ahead(struct remote_file *file, int64_t offset, int64_t nbytes)
 {
     if (offset < file->ahead_begin || offset > file->ahead_end) {
@@ -226,7 +246,7 @@ static void read_ahead(struct remote_file *file, int64_t offset, int64_t nbytes)
     while (file->ahead_end < end || file->ahead_end <= offset) {
         struct byte_range piece = piece_at(&file->file, file->ahead_end);
         file->ahead_end = end_of(piece);
-        start_range(file, piece, &file->held, file->ahead_end - 1);
+        start_range(file, piece, &(struct held){.stage = file->ahead_end - 1, .is_shared = true});
     }
 }
 
@@ -273,8 +293,9 @@ static dk_status await_byte(struct remote_file *file, int64_t offset, int64_t nb
     for (;;) {
         struct fetch *fetch = fetch_find(transfers, file->key, offset, offset);
         if (!fetch && !(fetch = fetch_new(transfers, &file->file, file->key,
-                                          range_for(file, offset, nbytes), file->scope)))
+                                          range_for(file, offset, nbytes))))
             return error_nomem(err);
+        fetch_count(fetch, file->scope);
         dk_status status = job_wait(transfers, &fetch->job, file->scope, err);
         if (status == DK_OK) {
             *out = fetch;
@@ -324,15 +345,56 @@ dk_status remote_file_read(struct remote_file *file, int64_t offset, void *to, s
     return DK_OK;
 }
 
+static dk_status answer_from(const struct data_file *listed, const dk_storage_request *request,
+                             dk_error *err)
+{
+    const struct remote_object *object = listed->remote;
+    struct remote_file file;
+    size_t ngot = 0;
+    if (request->operation == DK_STORAGE_STAT)
+        return storage_report(request,
+                              (dk_storage_entry){.version = object->version,
+                                                 .nbytes = listed->nbytes,
+                                                 .mtime_ns = listed->mtime_ns,
+                                                 .has_no_ranges = object->has_no_ranges},
+                              err);
+    if (request->operation != DK_STORAGE_READ ||
+        request->offset + request->nbytes > listed->nbytes ||
+        !token_equal(token_of_text(request->argument), token_of_text(object->version)) ||
+        !init_file(&file, listed))
+        return storage_call(object->storage, request, err);
+    return remote_file_read(&file, request->offset, request->bytes, (size_t)request->nbytes, &ngot,
+                            err);
+}
+
+dk_status remote_call_as_opened(dk_storage *storage, const dk_storage_request *request,
+                                dk_error *err)
+{
+    const struct storage_scope *scope = scope_current();
+    struct transfers *transfers = transfers_of(storage->arena.memory);
+    if (!transfers || !scope || !scope->listing)
+        return storage_call(storage, request, err);
+    pthread_mutex_lock(&transfers->lock);
+    struct fetch *fetch = fetch_find_listed(transfers, storage, scope->listing, request->url);
+    pthread_mutex_unlock(&transfers->lock);
+    if (!fetch)
+        return storage_call(storage, request, err);
+    dk_status status = answer_from(&fetch->listed, request, err);
+    pthread_mutex_lock(&transfers->lock);
+    fetch_release(transfers, fetch, true);
+    pthread_mutex_unlock(&transfers->lock);
+    return status;
+}
+
 void remote_file_stream(struct remote_file *file, int64_t end)
 {
     file->stream_end = end > 0 ? end : 1;
 }
 
-int64_t remote_file_expect(struct remote_file *file, struct byte_range *ranges, size_t count,
-                           int64_t stage)
+void remote_file_expect(struct remote_file *file, struct byte_range *ranges, size_t count,
+                        int64_t stage, bool are_shared)
 {
-    return start_ranges(file, ranges, count, &file->held, stage);
+    start_ranges(file, ranges, count, &(struct held){.stage = stage, .is_shared = are_shared});
 }
 
 void remote_file_release(struct remote_file *file, int64_t stage)
@@ -347,7 +409,7 @@ int64_t remote_prefetch(const struct data_file *file, struct byte_range *ranges,
     struct remote_file unopened;
     if (!file->remote || !remote_ahead_nbytes(file->remote) || !init_file(&unopened, file))
         return file->nbytes;
-    return start_ranges(&unopened, ranges, count, NULL, 0);
+    return start_ranges(&unopened, ranges, count, NULL);
 }
 
 int64_t remote_prefetch_tail(const struct data_file *file)
@@ -360,4 +422,33 @@ int64_t remote_prefetch_head(const struct data_file *file)
 {
     struct byte_range head = piece_at(file, 0);
     return remote_prefetch(file, &head, 1);
+}
+
+void remote_keep_tail(const struct data_file *file, const char *bytes, size_t nbytes)
+{
+    struct remote_file unopened;
+    struct byte_range tail = tail_of(file);
+    if (tail.nbytes != (int64_t)nbytes || !nbytes || !init_file(&unopened, file))
+        return;
+    struct transfers *transfers = unopened.transfers;
+    pthread_mutex_lock(&transfers->lock);
+    struct fetch *fetch = fetch_new(transfers, file, unopened.key, tail);
+    if (fetch && (fetch->bytes = memory_alloc_bulk(transfers->memory, nbytes))) {
+        memcpy(fetch->bytes, bytes, nbytes);
+        fetch->job.state = JOB_DONE;
+        fetch_count(fetch, unopened.scope);
+    }
+    if (fetch)
+        fetch_release(transfers, fetch, fetch->bytes != NULL);
+    pthread_mutex_unlock(&transfers->lock);
+}
+
+void remote_drop_prefetched(struct memory *memory)
+{
+    struct transfers *transfers = atomic_load(&memory_traffic(memory)->transfers);
+    if (!transfers || transfers->pid != getpid())
+        return;
+    pthread_mutex_lock(&transfers->lock);
+    fetch_cache_clear(transfers);
+    pthread_mutex_unlock(&transfers->lock);
 }

@@ -45,14 +45,19 @@ void remote_file_close(struct remote_file *file);
 dk_status remote_file_read(struct remote_file *file, int64_t offset, void *to, size_t nbytes,
                            size_t *ngot, dk_error *err) DK_NODISCARD;
 
+/* storage_call() for a request with `as_opened`. */
+dk_status remote_call_as_opened(dk_storage *storage, const dk_storage_request *request,
+                                dk_error *err) DK_NODISCARD;
+
 /* The functions below are hints, which ignore a lack of memory. */
 
 /* Reads follow one another, and will hardly go beyond `end`. */
 void remote_file_stream(struct remote_file *file, int64_t end);
 /* Begins to fetch the ranges, which it sorts and coalesces in place, and holds them until
- * remote_file_release() of a greater `stage`. Returns their bytes. */
-int64_t remote_file_expect(struct remote_file *file, struct byte_range *ranges, size_t count,
-                           int64_t stage);
+ * remote_file_release() of a greater `stage`. Then the cache keeps them if they are shared with
+ * another reader. */
+void remote_file_expect(struct remote_file *file, struct byte_range *ranges, size_t count,
+                        int64_t stage, bool are_shared);
 void remote_file_release(struct remote_file *file, int64_t stage);
 
 /* The same for a file that will be opened soon: the cache holds the ranges. */
@@ -60,9 +65,16 @@ int64_t remote_prefetch(const struct data_file *file, struct byte_range *ranges,
 /* Its tail, or the first piece of its stream. */
 int64_t remote_prefetch_tail(const struct data_file *file);
 int64_t remote_prefetch_head(const struct data_file *file);
+/* Gives the cache a copy of the file's last bytes, which were fetched in another way. */
+void remote_keep_tail(const struct data_file *file, const char *bytes, size_t nbytes);
+/* Ends the transfers that no reader has asked for yet, and empties the cache. */
+void remote_drop_prefetched(struct memory *memory);
 
 /* How many bytes and files a reader may fetch ahead. */
 int64_t remote_ahead_nbytes(const struct remote_object *object);
+int64_t remote_file_room(const struct remote_file *file);
+/* The bytes for all scans of a plan before they begin; 0: no remote file has been opened. */
+int64_t remote_plan_nbytes(struct memory *memory);
 #define REMOTE_AHEAD_FILES 64
 /* How many partitions after `partition` to prefetch, for a source that counts its scans in
  * `nscans`. It grows, as a reader may want the first rows only. It is 0 in other processes, which

@@ -8,6 +8,7 @@
 
 #define COPY_NBYTES_MAX  ((int64_t)5 << 30) /* of CopyObject */
 #define COPY_PART_NBYTES ((int64_t)1 << 30)
+#define COMPARED_NBYTES  16384
 
 struct s3_call {
     dk_storage *storage;
@@ -91,13 +92,48 @@ static dk_status list_objects(struct s3_call *call, dk_error *err)
 
 /* ---- writing ---- */
 
+/* Reads the last bytes of an object, if it has the size of the one that the call writes. */
+static bool read_tail(struct s3_call *call, const char *url, char *to, int64_t nbytes)
+{
+    const dk_storage_request read = {
+        .url = url, .offset = call->request->nbytes - nbytes, .nbytes = nbytes, .bytes = to};
+    return read_object(call, &read, NULL) == DK_OK &&
+           http_file_nbytes(&call->response) == call->request->nbytes;
+}
+
+/* If the answer to an exclusive write is lost, the next attempt finds the object there. Its size
+ * and its end, where footers are, tell it from another writer's. */
+static bool has_own_object(struct s3_call *call)
+{
+    const dk_storage_request *request = call->request;
+    char found[COMPARED_NBYTES], copied[COMPARED_NBYTES];
+    int64_t nbytes = request->nbytes < COMPARED_NBYTES ? request->nbytes : COMPARED_NBYTES;
+    if (call->response.status != 412 || !call->response.was_repeated || !nbytes ||
+        !read_tail(call, request->url, found, nbytes))
+        return false;
+    if (request->operation != DK_STORAGE_COPY)
+        return !memcmp(found, (const char *)request->bytes + request->nbytes - nbytes,
+                       (size_t)nbytes);
+    return read_tail(call, request->argument, copied, nbytes) &&
+           !memcmp(found, copied, (size_t)nbytes);
+}
+
+static dk_status send_put(struct s3_call *call, struct s3_request put, dk_error *err)
+{
+    dk_error own = {0};
+    dk_status status = send_request(call, put, &own);
+    if (status == DK_OK || (status == DK_EIO && put.is_exclusive && has_own_object(call)))
+        return DK_OK;
+    return error_set(err, status, "%s", own.message);
+}
+
 static dk_status put_bytes(struct s3_call *call, bool is_exclusive, dk_error *err)
 {
     const struct s3_request put = {.method = "PUT",
                                    .is_exclusive = is_exclusive,
                                    .body = call->request->bytes,
                                    .nbody = call->request->nbytes};
-    return send_request(call, put, err);
+    return send_put(call, put, err);
 }
 
 /* Gives the text of an element of the response. */
@@ -200,7 +236,7 @@ static dk_status copy_object(struct s3_call *call, dk_error *err)
     const dk_storage_request *request = call->request;
     const struct s3_request put = {
         .method = "PUT", .copy_source = request->argument, .is_exclusive = request->is_exclusive};
-    return request->nbytes > COPY_NBYTES_MAX ? copy_large(call, err) : send_request(call, put, err);
+    return request->nbytes > COPY_NBYTES_MAX ? copy_large(call, err) : send_put(call, put, err);
 }
 
 static dk_status dispatch(struct s3_call *call, dk_error *err)

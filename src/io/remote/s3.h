@@ -7,6 +7,7 @@
 #include "io/remote/exchange.h"
 
 #define S3_REGION_MAX 64
+#define S3_NAME_MAX   128
 
 struct s3_credentials {
     char key[256]; /* empty: there are none */
@@ -32,7 +33,8 @@ struct s3_config {
     /* These change under the lock of the transfers. */
     char region[S3_REGION_MAX]; /* the server may correct it */
     struct s3_credentials credentials;
-    int64_t loaded_ns; /* 0: the credentials have not been looked for */
+    int64_t loaded_ns;            /* 0: the credentials have not been looked for */
+    char first_name[S3_NAME_MAX]; /* of footer_guess.h; empty: none */
 };
 
 /* ---- s3_config.c ---- */
@@ -59,6 +61,7 @@ struct s3_request {
     const char *copy_source; /* a URL; NULL: none */
     const char *copy_range;  /* "bytes=0-9"; NULL: all */
     const char *if_match;    /* NULL: any version */
+    const char *header;      /* "Name: value", which is not signed; NULL: none */
     bool is_exclusive;
     const void *body;
     int64_t nbody;
@@ -83,6 +86,9 @@ dk_status s3_sign(const struct s3_config *config, const char *region,
 dk_status s3_send(dk_storage *storage, const struct s3_request *request,
                   const dk_storage_request *read, struct http_response *response,
                   dk_error *err) DK_NODISCARD;
+
+/* Of ETags, which servers give with or without quotes. */
+bool s3_are_same_tags(const char *a, const char *b);
 
 /* ---- s3_xml.c: all text may be any bytes ---- */
 

@@ -17,6 +17,7 @@ struct sending {
     struct http_response *response;
     char region[S3_REGION_MAX];
     struct s3_credentials credentials;
+    int32_t nattempts;
     struct text code; /* of the error */
     struct text scratch;
 };
@@ -126,14 +127,15 @@ static dk_status send_once(struct sending *sending, struct http_request *http, d
     arena_init(&arena, sending->transfers->memory);
     dk_status status = s3_sign(sending->storage->s3, sending->region, &sending->credentials,
                                &sending->request, time(NULL), &arena, http, err);
+    if (status == DK_OK && sending->request.header)
+        http->headers[http->nheaders++] = sending->request.header;
     if (status == DK_OK)
         status = http_exchange(sending->storage, http, sending->response, err);
     arena_deinit(&arena);
     return status;
 }
 
-/* Of ETags, which servers give with or without quotes. */
-static bool are_same_tags(const char *a, const char *b)
+bool s3_are_same_tags(const char *a, const char *b)
 {
     a += *a == '"';
     b += *b == '"';
@@ -154,13 +156,14 @@ static dk_status try_request(void *self, dk_error *err)
                                 .to = read ? read->bytes : NULL,
                                 .offset = read ? read->offset : 0,
                                 .nbytes = read ? read->nbytes : 0};
+    sending->nattempts++;
     DK_TRY(find_credentials(sending, false, err));
     DK_TRY(send_once(sending, &http, err));
     for (int i = 0; i < 3 && amend_request(sending); i++)
         DK_TRY(send_once(sending, &http, err));
     if (has_failed(sending))
         return report_error(sending, err);
-    if (request->if_match && *etag && !are_same_tags(request->if_match, etag))
+    if (request->if_match && *etag && !s3_are_same_tags(request->if_match, etag))
         return storage_changed(request->url, err); /* the server ignores If-Match */
     return read ? http_check_range(&http, sending->response, err) : DK_OK;
 }
@@ -180,6 +183,7 @@ dk_status s3_send(dk_storage *storage, const struct s3_request *request,
     text_init(&sending.code, memory);
     text_init(&sending.scratch, memory);
     dk_status status = http_retry(storage, response, try_request, &sending, err);
+    response->was_repeated = sending.nattempts > 1;
     if (status != DK_OK && (sending.code.failed || sending.scratch.failed))
         status = error_nomem(err);
     text_deinit(&sending.code);

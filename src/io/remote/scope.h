@@ -15,8 +15,9 @@ struct storage_scope {
     const atomic_bool *unwanted; /* NULL: none */
     uint64_t listing;            /* of struct remote_object; 0: each listing has its own */
     bool is_cleanup;             /* after a failure: nobody wants to wait long */
-    _Atomic int64_t nrequests;   /* the ranges that its files have asked for, */
-    _Atomic int64_t nbytes;      /* and their bytes */
+    bool is_planning;          /* it fetches for scans, which count the ranges when they get them */
+    _Atomic int64_t nrequests; /* the ranges that its files have asked for, */
+    _Atomic int64_t nbytes;    /* and their bytes */
     struct storage_scope *outer;
 };
 

@@ -9,6 +9,9 @@
 #include "io/remote/fetch.h"
 
 #define EXPIRY_CHECK_MS 1000
+/* More at a time would share the bandwidth, and the first that are needed would come with the last.
+ */
+#define EARLY_NBYTES_MAX ((int64_t)24 << 20)
 
 /* ---- the state of a process ---- */
 
@@ -119,6 +122,8 @@ static struct job *next_job(struct transfers *transfers)
     const dk_storage *busy = NULL;
     LIST_EACH (at, &transfers->queue) {
         struct job *job = LIST_ENTRY(at, struct job, link);
+        if (job->nbytes_early && transfers->nbytes_early >= EARLY_NBYTES_MAX)
+            continue;
         if (job->storage != busy && may_run(transfers, job->storage))
             return job;
         busy = job->storage;
@@ -148,8 +153,13 @@ static void *serve_jobs(void *self)
             continue;
         }
         struct storage_scope scope = {.storage = job->storage, .unwanted = &job->is_abandoned};
+        int64_t nbytes_early = job->nbytes_early;
         transfers->running[number] = job->storage;
+        transfers->nbytes_early += nbytes_early;
+        if (nbytes_early) /* there may be room for the next, too */
+            pthread_cond_signal(&transfers->has_work);
         run_job(transfers, job, &scope);
+        transfers->nbytes_early -= nbytes_early;
         transfers->running[number] = NULL;
     }
     pthread_mutex_unlock(&transfers->lock);
@@ -183,6 +193,13 @@ void job_start(struct transfers *transfers, struct job *job)
     if (++transfers->nqueued > nfree && may_run(transfers, job->storage))
         add_thread(transfers);
     pthread_cond_signal(&transfers->has_work);
+}
+
+void job_hurry(struct transfers *transfers, struct job *job)
+{
+    if (job->nbytes_early && job->state == JOB_QUEUED)
+        pthread_cond_signal(&transfers->has_work);
+    job->nbytes_early = 0;
 }
 
 dk_status job_wait(struct transfers *transfers, struct job *job, const struct storage_scope *scope,

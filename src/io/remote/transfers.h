@@ -19,7 +19,8 @@ struct job {
     struct list link;
     dk_storage *storage;
     dk_status (*run)(struct job *job, dk_error *err);
-    bool is_cleanup; /* as of struct storage_scope */
+    bool is_cleanup;      /* as of struct storage_scope */
+    int64_t nbytes_early; /* if no reader has asked for it yet, what it transfers; else 0 */
     enum job_state state;
     atomic_bool is_abandoned;
     dk_status status;
@@ -50,6 +51,7 @@ struct transfers {
     int32_t nstarted; /* threads that have taken their number */
     int32_t nidle;
     int32_t nqueued;
+    int64_t nbytes_early; /* of the jobs that threads run */
     bool is_closing;
     struct connection *connections; /* idle ones (exchange.c) */
     struct fetch_cache cache;
@@ -63,6 +65,8 @@ void transfers_close(struct memory *memory);
 
 /* Queues an idle job, unless its storage allows only one request at a time. */
 void job_start(struct transfers *transfers, struct job *job);
+/* A reader asks for it, so it does not wait for other early jobs. */
+void job_hurry(struct transfers *transfers, struct job *job);
 /* Has a thread look after the cache. */
 void transfers_wake(struct transfers *transfers);
 /* Returns when the job is done, or `scope` is cancelled.   Errors: DK_ECANCELED, the job's. */
