@@ -324,6 +324,18 @@ DK_API dk_frame dk_map_numbered_partitions(dk_frame frame, const char *function,
  * of that partition. */
 DK_API dk_frame dk_map_rows(dk_frame frame, const char *function, const dk_value *args,
                             size_t nargs, dk_table *meta);
+/* dk_map_partitions() for a function that reads the rows of a frame, as from a database. It is
+ * called as function(partition, request, args...), where `request` is a string of JSON:
+ *
+ *     {"columns": [0, 2], "filters": [["gt", 2, 3], ["or", ["isna", -1], ["isin", 0, "a", "b"]]]}
+ *
+ * It returns the index and the `columns` of `meta` with these positions; without that member, all.
+ * It may leave out rows in which one of the `filters` is not true. A filter is "and", "or" or "not"
+ * of filters; null for one that has no such form; or a test, the position of a column (-1: the
+ * index) and values. The tests are "eq", "ne", "lt", "le", "gt", "ge", "isin", "isna", "notna" and
+ * "is_true", with pandas' rules for missing values. Times are nanoseconds, and bools 0 or 1. */
+DK_API dk_frame dk_map_with_pushdown(dk_frame frame, const char *function, const dk_value *args,
+                                     size_t nargs, dk_table *meta);
 
 /* ---- what is known without computing ---- */
 

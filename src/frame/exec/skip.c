@@ -61,7 +61,7 @@ static void add_runtime_filter(struct search *search, const struct step *call)
     const struct step *column = step_of(search->program, call->inputs[0]);
     const struct step *keys = step_of(search->program, call->inputs[1]);
     if (!column || !keys || column->kind != STEP_LOAD || keys->kind != STEP_SCALAR ||
-        search->count == CONDITIONS_MAX)
+        search->count == CONDITIONS_MAX || !search->input->scalars)
         return;
     const struct view *filter = &search->input->scalars[keys->number]->columns[0]->view;
     if (search->takes_runtime_filters && key_filter_drops_nulls(filter))

@@ -7,7 +7,8 @@
 #define CONDITIONS_MAX 8
 
 /* What has to hold in every row that the program needs of a source; returns how many conditions
- * there are. 0: nobody knows, or all rows are needed. */
+ * there are. 0: nobody knows, or all rows are needed. Without the input's scalars, runtime filters
+ * do not count. */
 int32_t skip_conditions(const struct program *program, const struct pass_input *input,
                         struct source_condition *out);
 

@@ -77,6 +77,18 @@ static void join_sinks(const struct program *program, int32_t *next, bool *are_l
     }
 }
 
+/* A remote file is fetched once, with all columns. */
+static void join_all(const struct program *program, int32_t *next, const bool *are_loaded)
+{
+    int32_t first = NO_REGISTER;
+    for (int32_t reg = 0; (size_t)reg < program->registers.count; reg++) {
+        if (!are_loaded[reg])
+            continue;
+        first = first == NO_REGISTER ? reg : first;
+        join(next, reg, first);
+    }
+}
+
 /* ---- numbers ---- */
 
 /* Numbers strips by their first load, and puts neighbours together if they are too many. */
@@ -166,12 +178,11 @@ static void find_by_statistics(const struct program *program, struct strips *out
     }
 }
 
-/* Rows that are selected, or no more than some, are found with all columns at hand. Remote files
- * are fetched once, with all columns. */
+/* Rows that are selected, or no more than some, are found with all columns at hand. */
 static bool may_be_apart(const struct program *program, const struct source *source)
 {
     return source && source->type->again && program->loads.count && program->domains.count == 1 &&
-           !program->limit && !fs_is_url(source->type->path(source));
+           !program->limit;
 }
 
 dk_status strips_find(const struct program *program, const struct source *source,
@@ -193,6 +204,8 @@ dk_status strips_find(const struct program *program, const struct source *source
             next[i] = (int32_t)i;
         join_steps(program, next, are_loaded);
         join_sinks(program, next, are_loaded);
+        if (fs_is_url(source->type->path(source)))
+            join_all(program, next, are_loaded);
         number_strips(program, next, are_loaded, out);
         find_by_statistics(program, out);
     }

@@ -14,7 +14,8 @@
 enum mapping {
     MAP_PARTITIONS,
     MAP_NUMBERED, /* the function is told the number of its partition */
-    MAP_ROWS      /* it works row by row */
+    MAP_ROWS,     /* it works row by row */
+    MAP_PUSHDOWN  /* its first argument says which columns and rows are needed */
 };
 
 /* Whether `plain` names the levels that `marked` does, as a table has them. */
@@ -47,6 +48,7 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
         .nlazy = 1,
         .number = next_call(expressions),
         .tells_partition = mapping == MAP_NUMBERED,
+        .takes_pushdown = mapping == MAP_PUSHDOWN,
     };
     lazy[0] = frame.expression;
     for (size_t i = 0; i < nargs; i++) {
@@ -95,6 +97,25 @@ static dk_frame map(dk_frame frame, const struct function *function, const dk_va
         dk_value_unref(args[i]);
     memory_free(memory, lazy, (nargs + 1) * sizeof(*lazy));
     memory_free(memory, kept, nargs * sizeof(*kept));
+    return mapped;
+}
+
+/* The same, with a request for everything in front of the arguments. */
+static dk_frame map_with_request(dk_frame frame, const struct function *function,
+                                 const dk_value *args, size_t nargs, dk_table *meta)
+{
+    struct memory *memory = frame.dk->memory;
+    dk_value *all = memory_calloc(memory, (nargs + 1) * sizeof(*all));
+    bool has_room = all && value_text(memory, "{}", 2, &all[0]) == DK_OK;
+    for (size_t i = 0; i < nargs; i++) {
+        if (has_room)
+            all[i + 1] = args[i];
+        else
+            dk_value_unref(args[i]);
+    }
+    dk_frame mapped =
+        has_room ? map(frame, function, all, nargs + 1, meta, MAP_PUSHDOWN) : frame_nomem(frame.dk);
+    memory_free(memory, all, (nargs + 1) * sizeof(*all));
     return mapped;
 }
 
@@ -159,7 +180,8 @@ static dk_frame map_checked(dk_frame frame, const char *name, const dk_value *ar
                            "what it gives",
                            name);
     if (status == DK_OK && meta)
-        return map(frame, function, args, nargs, meta, mapping);
+        return mapping == MAP_PUSHDOWN ? map_with_request(frame, function, args, nargs, meta)
+                                       : map(frame, function, args, nargs, meta, mapping);
     for (size_t i = 0; i < nargs; i++)
         dk_value_unref(args[i]);
     return frame_error(frame.dk, &err);
@@ -194,4 +216,10 @@ dk_frame dk_map_rows(dk_frame frame, const char *name, const dk_value *args, siz
                      dk_table *meta)
 {
     return map_public(frame, name, args, nargs, meta, MAP_ROWS);
+}
+
+dk_frame dk_map_with_pushdown(dk_frame frame, const char *name, const dk_value *args, size_t nargs,
+                              dk_table *meta)
+{
+    return map_public(frame, name, args, nargs, meta, MAP_PUSHDOWN);
 }

@@ -130,6 +130,7 @@ struct call {
     size_t nlazy;
     uint64_t number;                   /* a call is newer than those it uses */
     bool tells_partition;              /* behind the partition comes its number */
+    bool takes_pushdown;               /* args[0] is the string of dk_map_with_pushdown() */
     const dk_annotations *annotations; /* NULL: none */
 };
 

@@ -36,6 +36,7 @@ struct dag_node {
     struct col_list aggregates; /* the same of COL_AGGREGATE */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
     bool is_pinned;
+    bool may_fail; /* the first of these reasons */
     /* Dictionaries are results, too, and depend on all rows and their partitions. */
     bool has_categories;
 

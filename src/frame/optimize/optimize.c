@@ -32,6 +32,8 @@ static const struct {
     {"distinct_aggregate", rule_distinct_aggregate},
     {"hash_aggregate", rule_hash_aggregate},
     {NULL, rule_partitioning},
+    {"partition_pruning", rule_partition_pruning},
+    {"map_pushdown", rule_map_pushdown},
     {"join_pipeline", rule_join_pipeline},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))

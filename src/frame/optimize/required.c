@@ -183,7 +183,8 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
         use_output(dag, node, col);
         break;
     case COL_CALL:
-        node->is_pinned |= call_mobility(col) == CALL_MAY_FAIL;
+        node->may_fail |= call_mobility(col) == CALL_MAY_FAIL;
+        node->is_pinned |= node->may_fail;
         break;
     case COL_AGGREGATE:
         dag_append(dag, &node->aggregates, col);

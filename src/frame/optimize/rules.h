@@ -16,6 +16,8 @@ void rule_top_k(struct dag *dag);              /* limit_pushdown.c */
 void rule_limit_pushdown(struct dag *dag);     /* limit_pushdown.c */
 void rule_aggregate_pushdown(struct dag *dag); /* aggregate_pushdown.c */
 void rule_split_scans(struct dag *dag);        /* split_scans.c */
+void rule_partition_pruning(struct dag *dag);  /* partition_pruning.c */
+void rule_map_pushdown(struct dag *dag);       /* map_pushdown.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */

@@ -38,6 +38,16 @@ static dk_status store(const char *url, const void *bytes, int64_t nbytes)
     return DK_OK;
 }
 
+/* The folders here have one file each. */
+static dk_status report_listed(const dk_storage_request *request, const char *name, int64_t nbytes)
+{
+    char folder[128];
+    bool is_folder = request->operation == DK_STORAGE_LIST && strchr(name, '/');
+    snprintf(folder, sizeof(folder), "%.*s", (int)strcspn(name, "/"), name);
+    return request->found(request->self, &(dk_storage_entry){.name = is_folder ? folder : name,
+                                                             .nbytes = is_folder ? -1 : nbytes});
+}
+
 static dk_status serve_locked(const dk_storage_request *request)
 {
     struct stored *file = find_stored(request->url);
@@ -59,9 +69,8 @@ static dk_status serve_locked(const dk_storage_request *request)
         return DK_OK;
     default:
         for (file = files; file < files + NFILES; file++) {
-            dk_storage_entry entry = {.name = file->url + nfolder, .nbytes = file->nbytes};
             if (strncmp(file->url, request->url, nfolder) == 0)
-                DK_TRY(request->found(request->self, &entry));
+                DK_TRY(report_listed(request, file->url + nfolder, file->nbytes));
         }
         return DK_OK;
     }
@@ -112,13 +121,94 @@ static dk_status write_and_read(dk_context *dk)
     return compute_rows(dk_read_parquet(dk, DK_NAMES("kept://out"), NULL), 2);
 }
 
+/* Gives the partition, whose only column is what the request has to ask for. */
+static dk_status give_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                                dk_error *err)
+{
+    static const char expected[] = "{\"columns\":[0],\"filters\":[[\"gt\",0,1],null]}";
+    size_t nbytes = 0;
+    const char *request = dk_value_data(args[nargs - 1], &nbytes);
+    (void)task;
+    if (nbytes != strlen(expected) || memcmp(request, expected, nbytes) != 0)
+        return error_set(err, DK_EINVAL, "the request is %.*s", (int)nbytes, request);
+    *result = dk_value_ref(args[0]);
+    return DK_OK;
+}
+
+static dk_status push_into_function(dk_context *dk)
+{
+    dk_table *meta = NULL;
+    DK_TRY(dk_register(dk, "give_partition", give_partition, NULL, NULL));
+    dk_frame df = dk_read_csv(dk, "kept://in/a.csv", NULL);
+    DK_TRY(dk_head(df, 1, &(dk_compute_options){.scheduler = "sync"}, &meta));
+    dk_frame rows =
+        dk_map_with_pushdown(dk_select(df, DK_NAMES("a")), "give_partition", NULL, 0, meta);
+    dk_table_unref(meta);
+    dk_frame a = dk_col(rows, "a");
+    return compute_rows(dk_filter(a, dk_and(dk_gt(a, dk_int(dk, 1)), dk_le(a, a))), 1);
+}
+
+static bool wants_second(void *self, const char *const *keys, size_t count)
+{
+    (void)self;
+    return strcmp(keys[count - 1], "y") == 0;
+}
+
+static dk_status prune_folders(dk_context *dk)
+{
+    dk_table *written = NULL;
+    const dk_to_parquet_options by_key = {.overwrite = true, .partition_on = DK_NAMES("b")};
+    const dk_parquet_options second = {.folder_filter = wants_second,
+                                       .filter_keys = DK_NAMES("b", "c")};
+    DK_TRY(
+        dk_compute(dk_to_parquet(dk_read_csv(dk, "kept://in/a.csv", NULL), "kept://hive", &by_key),
+                   &(dk_compute_options){.scheduler = "sync"}, &written));
+    dk_table_unref(written);
+    DK_TRY(compute_rows(dk_read_parquet(dk, DK_NAMES("kept://hive"), &second), 1));
+    dk_frame all = dk_read_parquet(dk, DK_NAMES("kept://hive"), NULL);
+    return compute_rows(dk_filter(all, dk_eq(dk_col(all, "b"), dk_text(dk, "x"))), 1);
+}
+
+static dk_status read_arrow_columns(dk_context *dk)
+{
+    dk_table *written = NULL;
+    dk_frame in = dk_read_csv(dk, "kept://in/a.csv", NULL);
+    DK_TRY(dk_compute(dk_to_files(in, DK_NAMES("kept://arrow/0.arrow"), NULL),
+                      &(dk_compute_options){.scheduler = "sync"}, &written));
+    dk_table_unref(written);
+    return compute_rows(dk_col(dk_read_arrow(dk, DK_NAMES("kept://arrow"), NULL), "b"), 2);
+}
+
+static dk_status with_driver(dk_context *dk, dk_status (*work)(dk_context *dk))
+{
+    DK_TRY(use_driver(dk));
+    dk_status status = work(dk);
+    dk_storage_end();
+    return status;
+}
+
 static dk_status by_driver(dk_context *dk, struct trial *trial)
 {
     (void)trial;
-    DK_TRY(use_driver(dk));
-    dk_status status = write_and_read(dk);
-    dk_storage_end();
-    return status;
+    return with_driver(dk, write_and_read);
+}
+
+static dk_status pushdown(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return with_driver(dk, push_into_function);
+}
+
+static dk_status hive_folders(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return with_driver(dk, prune_folders);
+}
+
+static dk_status arrow_columns(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return with_driver(dk, read_arrow_columns);
 }
 
 /* ---- a server ---- */
@@ -161,7 +251,11 @@ static dk_status from_server(dk_context *dk, struct trial *trial)
     return compute_rows(frame, 4);
 }
 
-static const struct scenario scenarios[] = {{"by_driver", by_driver}, {"from_server", from_server}};
+static const struct scenario scenarios[] = {{"by_driver", by_driver},
+                                            {"pushdown", pushdown},
+                                            {"hive_folders", hive_folders},
+                                            {"arrow_columns", arrow_columns},
+                                            {"from_server", from_server}};
 
 int main(void)
 {

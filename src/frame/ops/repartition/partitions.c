@@ -1,4 +1,6 @@
 /* Some partitions of a frame. Nothing is moved: the others are not computed. */
+#include "frame/ops/repartition/partitions.h"
+
 #include <inttypes.h>
 
 #include <cdask/partitions.h>
@@ -29,6 +31,11 @@ static const struct row_operator partitions_operator = {
     .emit = take_partitions,
     .explain = explain_partitions,
 };
+
+bool chooses_partitions(const struct rowset *rows)
+{
+    return rows->regroup && rows->regroup->operator== & partitions_operator;
+}
 
 /* They are known if the partitions are in order. `numbers` has room for one more. */
 static dk_status find_divisions(dk_frame frame, int64_t *numbers, size_t count, dk_table **out)
