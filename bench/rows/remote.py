@@ -6,6 +6,7 @@ import math
 import os
 import sys
 from argparse import Namespace
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
@@ -30,14 +31,15 @@ DELAY = 0.03
 def upload(client: Any, names: list[str], scale: float) -> int:
     """Returns the bytes of the two columns."""
     rows = pd.DataFrame(np.random.default_rng(0).random((round(400_000 * scale), 20))).add_prefix("c")
-    client.put_object(Bucket="bucket", Key="wide/0.parquet", Body=(wide := rows.to_parquet(row_group_size=100_000)))
+    files = {"wide/0.parquet": (wide := rows.to_parquet(row_group_size=100_000))}
     for i in range(round(1000 * scale) if "files" in names else 0):
-        client.put_object(Bucket="bucket", Key=f"small/{i}.parquet",
-                          Body=rows[i * 400:(i + 1) * 400][["c0", "c1"]].to_parquet(index=False))
+        files[f"small/{i}.parquet"] = rows[i * 400:(i + 1) * 400][["c0", "c1"]].to_parquet(index=False)
     if any(name.startswith("q") for name in names):
         folder = tpch.dataset.generate(DATA / f"tpch-{scale:g}", scale)
-        for file in folder.rglob("*.parquet"):
-            client.put_object(Bucket="bucket", Key=str(file.relative_to(folder)), Body=file.read_bytes())
+        files |= {str(file.relative_to(folder)): file.read_bytes() for file in folder.rglob("*.parquet")
+                  if not file.parent.name.startswith("part")}  # which the queries do not read
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda key: client.put_object(Bucket="bucket", Key=key, Body=files[key]), files))
     footer = pq.read_metadata(io.BytesIO(wide))
     return sum(footer.row_group(i).column(k).total_compressed_size for i in range(footer.num_row_groups) for k in (3, 11))
 
