@@ -141,10 +141,10 @@ static dk_status push_into_function(dk_context *dk)
     DK_TRY(dk_register(dk, "give_partition", give_partition, NULL, NULL));
     dk_frame df = dk_read_csv(dk, "kept://in/a.csv", NULL);
     DK_TRY(dk_head(df, 1, &(dk_compute_options){.scheduler = "sync"}, &meta));
-    dk_frame rows =
+    dk_frame made =
         dk_map_with_pushdown(dk_select(df, DK_NAMES("a")), "give_partition", NULL, 0, meta);
     dk_table_unref(meta);
-    dk_frame a = dk_col(rows, "a");
+    dk_frame a = dk_col(made, "a");
     return compute_rows(dk_filter(a, dk_and(dk_gt(a, dk_int(dk, 1)), dk_le(a, a))), 1);
 }
 
