@@ -90,7 +90,7 @@ static dk_status find_files(struct ipc_plan *plan, const char *const *paths, siz
     }
     for (size_t i = 0; i < found.count && status == DK_OK; i++)
         plan->files[plan->nfiles++].file = ((const struct data_file *)found.data)[i];
-    if (plan->nfiles && plan->files[0].file.remote)
+    if (status == DK_OK && plan->nfiles && plan->files[0].file.remote)
         status = transfers_for_each(plan->files[0].file.remote->storage, found.count,
                                     read_remote_contents, plan, err);
     for (size_t i = 0; i < found.count && status == DK_OK; i++) {

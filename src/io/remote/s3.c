@@ -93,7 +93,7 @@ static dk_status list_objects(struct s3_call *call, dk_error *err)
 /* ---- writing ---- */
 
 /* Reads the last bytes of an object, if it has the size of the one that the call writes. */
-static bool read_tail(struct s3_call *call, const char *url, char *to, int64_t nbytes)
+static bool read_tail(struct s3_call *call, const char *url, void *to, int64_t nbytes)
 {
     const dk_storage_request read = {
         .url = url, .offset = call->request->nbytes - nbytes, .nbytes = nbytes, .bytes = to};
