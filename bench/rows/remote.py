@@ -26,6 +26,7 @@ LIBRARIES = {"cdask": "cdask", "Polars": "polars", "DuckDB": "duckdb", "Dask": "
 QUERIES = {"columns": "2 of 20 columns", "len": "len()", "files": "small files", "q1": "TPC-H 1", "q5": "TPC-H 5",
            "q6": "TPC-H 6"}
 DELAY = 0.03
+FAR_BEHIND = 3  # a peer that takes so many times as long as the fastest runs once
 
 
 def upload(client: Any, names: list[str], scale: float) -> int:
@@ -48,6 +49,17 @@ def contenders_for(labels: list[str], name: str, endpoint: str, scale: float, th
     return [script(label, "pandas" if label == "cdask" else LIBRARIES[label], "remote_queries", LIBRARIES[label], name, endpoint,
                    scale,
                    threads) for label in labels]
+
+
+def race(contenders: list[Any], rounds: int) -> dict[str, Any]:
+    """take_turns(), without further rounds of peers that cannot be the fastest."""
+    turns = take_turns(contenders, 1)
+    seconds = medians(turns, "seconds")
+    close = [one for one in contenders
+             if one.label in seconds and (one.label == "cdask" or seconds[one.label] < FAR_BEHIND * min(seconds.values()))]
+    for label, more in take_turns(close, rounds - 1).items():
+        turns[label] += more
+    return turns
 
 
 def fetched_by(contender: Any, proxy: Proxy) -> int:
@@ -75,7 +87,7 @@ def agree(turns: dict[str, Any]) -> bool:
 def measure_remote(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "remote" prints. Its scale is a tenth of --scale."""
     if not servers.program("weed"):
-        note("left out: remote (no SeaweedFS)")
+        note("left out: remote (no SeaweedFS: tools/bootstrap.sh bench installs it)")
         return {}, True
     scale, names = settings.scale / 10, [name for name in QUERIES if not settings.queries or name in settings.queries.split(",")]
     found: dict[str, Any] = {}
@@ -84,7 +96,7 @@ def measure_remote(settings: Namespace) -> tuple[dict[str, Any], bool]:
         needed = upload(servers.s3_client(direct := f"http://127.0.0.1:{port}"), names, scale)
         labels = list(take_turns(contenders_for(list(LIBRARIES), "len", direct, scale, settings.threads), 1))
         for title, endpoint in (("S3", direct), (f"S3 with {DELAY * 1000:.0f} ms a request", proxy.url)):
-            found[title] = {name: take_turns(contenders_for(labels, name, endpoint, scale, settings.threads), settings.rounds)
+            found[title] = {name: race(contenders_for(labels, name, endpoint, scale, settings.threads), settings.rounds)
                             for name in names}
             print_times(f"{title}, scale {scale:g}", found[title])
         rows = [[QUERIES[name],
