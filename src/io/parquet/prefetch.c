@@ -7,6 +7,8 @@
 #define BATCH_NBYTES ((int64_t)2 << 20)
 /* What pages.c reads for the header of a page, be it the last and a short one. */
 #define HEADER_NBYTES 1024
+/* Of small files a scan requests only so many, the farthest: earlier scans have done the others. */
+#define NEWEST_PARTITIONS 8
 
 /* Walks the row groups of a partition. */
 struct walk {
@@ -153,6 +155,9 @@ static void prefetch_later_partitions(struct walk *walk, int64_t room)
     int32_t begun = atomic_load(&whole->last_begun); /* by another thread, which may be done */
     for (int32_t i = (begun > first ? begun : first) + 1;
          i <= first + count && i < whole->npartitions; i++) {
+        bool is_small = whole->files[whole->partitions[i].file].nbytes <= REMOTE_TAIL_NBYTES;
+        if (is_small && i <= first + count - NEWEST_PARTITIONS)
+            continue;
         if (!enter_partition(walk, whole, i) || (room = prefetch_partition(walk, room)) < 0)
             return;
     }
