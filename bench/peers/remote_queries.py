@@ -37,6 +37,9 @@ def on_dask() -> Callable[[], Any]:
     import dask.dataframe as dd
     from pyarrow.fs import S3FileSystem
     system = S3FileSystem(access_key=KEY, secret_key=SECRET, endpoint_override=ENDPOINT, region="us-east-1")
+    if QUERY in ("q1", "q5"):  # Dask's reader for pyarrow's file systems cannot filter their string views
+        from fsspec.implementations.arrow import ArrowFSWrapper
+        system = ArrowFSWrapper(system)
     return on_dataframes(lambda table: dd.read_parquet(f"bucket/{table}/", filesystem=system))
 
 
