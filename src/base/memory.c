@@ -201,8 +201,8 @@ static void *alloc_in_memory(struct memory *memory, size_t nbytes)
     return ptr;
 }
 
-/* Smaller blocks of any kind stay in memory. */
-#define SPILLABLE_NBYTES ((size_t)64 << 10)
+/* Smaller blocks, such as the buffers of sockets, stay in memory. */
+#define SPILLABLE_NBYTES ((size_t)80 << 10)
 
 static bool has_hard_budget(const struct memory *memory)
 {

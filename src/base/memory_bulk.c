@@ -15,6 +15,10 @@
 #define REGION_NBYTES_MAX   ((size_t)1 << 30)
 
 #define MOST_UNUSED ((size_t)2 << 30)
+/* Small blocks, such as the buffer of each read from a socket, come and go too often for a system
+ * call. So many bytes of them are always kept. */
+#define SMALL_NBYTES ((size_t)128 << 10)
+#define SMALL_UNUSED ((size_t)8 << 20)
 
 /* To clear a huge page takes 0.2 ms, unless the machine is a virtual one whose host has to find the
  * memory first: then it takes 3, and usual pages are cheaper, most of which have been in use. */
@@ -268,7 +272,7 @@ static struct bulk_block *add_region(struct memory_bulk *bulk, size_t wanted)
 static bool get_page_for_head(struct memory_bulk *bulk, struct bulk_block *block, size_t nbytes)
 {
     char *head = (char *)block + nbytes, *end = (char *)after(block);
-    if (block->nbytes < nbytes + LEAST_NBYTES || block->warm > nbytes)
+    if (block->nbytes < nbytes + LEAST_NBYTES || block->warm >= nbytes)
         return false;
     pthread_mutex_unlock(&bulk->lock);
     get_page(head, end);
@@ -408,11 +412,12 @@ void bulk_free(struct memory_bulk *bulk, void *ptr)
 {
     struct bulk_block *block = head_of(ptr);
     pthread_mutex_lock(&bulk->lock);
+    bool is_small = block->nbytes <= SMALL_NBYTES;
     block->warm = block->nbytes;
     block = put_back(bulk, block);
-    /* Between computations, such as on a worker whose memory is watched, nothing is kept. */
-    if (!bulk->nbusy ||
-        (size_t)atomic_load_explicit(&bulk->unused, memory_order_relaxed) > bulk->most_unused)
+    /* Between computations no others are kept. */
+    size_t most = bulk->nbusy ? bulk->most_unused : is_small ? SMALL_UNUSED : 0;
+    if ((size_t)atomic_load_explicit(&bulk->unused, memory_order_relaxed) > most)
         cool(bulk, block);
     else
         bulk->is_lent = false;

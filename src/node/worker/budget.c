@@ -20,10 +20,14 @@
 /* However full the process is otherwise. */
 #define BUDGET_MIN 0.25
 
+static bool has_nanny(const struct worker_node *node)
+{
+    return node->options.nanny && *node->options.nanny;
+}
+
 bool worker_has_budget(const struct worker_node *node)
 {
-    return node->options.nanny && *node->options.nanny && node->options.memory_limit &&
-           node->marks.spill <= 1;
+    return has_nanny(node) && node->options.memory_limit && node->marks.spill <= 1;
 }
 
 static int64_t choose_budget(const struct worker_node *node)
@@ -61,6 +65,20 @@ void worker_adjust_budget(struct worker_node *node)
     double wanting = FADING * (double)node->wanting_nbytes + (double)(mapped - node->mapped_nbytes);
     node->wanting_nbytes = (int64_t)fmin(wanting, WANTING_MAX * (double)node->options.memory_limit);
     node->mapped_nbytes = mapped;
+}
+
+void worker_keep_pages(struct worker_node *node, bool keeps)
+{
+    bool may_keep = worker_has_budget(node) || (has_nanny(node) && !node->options.memory_limit);
+    if (!may_keep || keeps == node->keeps_pages)
+        return;
+    node->keeps_pages = keeps;
+    if (keeps) {
+        memory_begin(node->memory);
+    } else {
+        (void)memory_give_back(node->memory);
+        memory_end(node->memory);
+    }
 }
 
 bool worker_may_share(const struct worker_node *node, int64_t nbytes)

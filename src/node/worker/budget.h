@@ -13,6 +13,10 @@ dk_status worker_open_budget(struct worker_node *node, dk_error *err) DK_NODISCA
 /* Follows the rest of the process, which grows when Python imports pandas, for example. */
 void worker_adjust_budget(struct worker_node *node);
 
+/* While tasks run, each reuses the pages that the last one has freed. Only a worker that has its
+ * process to itself keeps them, and no more than its budget allows. */
+void worker_keep_pages(struct worker_node *node, bool keeps);
+
 /* Shared memory cannot spill as it arrives. So only small results are shared, and only with a
  * worker that has room for one. */
 bool worker_may_share(const struct worker_node *node, int64_t nbytes);

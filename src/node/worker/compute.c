@@ -8,7 +8,7 @@
 #include "core/worker/messages.h"
 #include "graph/value.h"
 #include "node/reply.h"
-#include "node/worker/parts.h"
+#include "node/worker/budget.h"
 #include "node/worker/profile.h"
 #include "node/worker/shard_fetch.h"
 #include "payload/task.h"
@@ -608,6 +608,7 @@ dk_status worker_execute(struct worker_node *node, const struct wkr_instruction 
     raised_init(&run->raised, node->memory);
     profile_init(&run->profile, node->memory);
     profiler_watch(node->profiler);
+    worker_keep_pages(node, true);
     run->submitted = worker_now_s();
     list_append(&node->runs, &run->link);
     dk_status status = node->has_dask ? copy_key(run, run->task, &run->key) : DK_OK;

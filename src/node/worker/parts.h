@@ -124,6 +124,7 @@ struct worker_node {
     int64_t idle_ms;        /* for so long no task has run, or since memory was given back */
     int64_t process_nbytes; /* worker_process_nbytes() as last seen */
     struct memory_marks marks;
+    bool keeps_pages;        /* see worker_keep_pages() */
     int64_t wanting_nbytes;  /* that results make room for, since tasks were beyond the budget */
     int64_t mapped_nbytes;   /* that tasks have taken from files so far, as last seen */
     int64_t spilling_nbytes; /* of results that are being written */

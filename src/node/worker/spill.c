@@ -321,6 +321,8 @@ static void give_up_unused(struct worker_node *node)
 static void give_back_idle(struct worker_node *node)
 {
     node->idle_ms = wkr_counts(node->core).executing ? 0 : node->idle_ms + MONITOR_MS;
+    if (node->idle_ms > MONITOR_MS)
+        worker_keep_pages(node, false);
     if (node->idle_ms < IDLE_MS)
         return;
     (void)memory_give_back(node->memory);
