@@ -7,6 +7,8 @@
 
 /* Jobs wait no longer than twice that for one that was before them. */
 #define PATIENCE_MS 5
+/* Waking the loop costs more than a job that is shorter. */
+#define SHORT_NS 20000
 
 struct executor {
     struct memory *memory;
@@ -23,9 +25,12 @@ struct executor {
     uint32_t nrunning_threads; /* also those whose jobs have left */
     uint32_t nreturning;       /* jobs that wait for a place */
     uint32_t nplaces;          /* for them */
+    bool is_patient;           /* the timer runs, and collects finished jobs */
     bool is_closing;
     sigset_t signals; /* blocked in its threads, as in the one that made it */
     uv_async_t wake;
+    uv_prepare_t handover;  /* wakes threads once for all jobs of a turn of the loop */
+    uint32_t nsubmitted;    /* in this turn */
     uv_timer_t patience;    /* while jobs wait */
     uint64_t nbegun_before; /* when it last rang */
     uint32_t nclosing;      /* handles */
@@ -62,12 +67,14 @@ static bool make_way(struct executor *executor)
 }
 
 /* Returns whether its thread still takes jobs. */
-static bool finish(struct executor *executor, struct job *job)
+static bool finish(struct executor *executor, struct job *job, bool was_short)
 {
     bool stays = !job->has_left;
     if (job->is_telling)
         list_remove(&job->link);
     list_append(&executor->finished, &job->link);
+    if (was_short && stays && executor->is_patient && !list_is_empty(&executor->waiting))
+        return true;
     pthread_mutex_unlock(&executor->lock); /* or the loop would wake up only to wait for it */
     uv_async_send(&executor->wake);
     pthread_mutex_lock(&executor->lock);
@@ -87,9 +94,11 @@ static void *work(void *self)
         struct job *job = take_first(&executor->waiting);
         executor->nbegun++;
         pthread_mutex_unlock(&executor->lock);
+        uint64_t begun_ns = uv_hrtime();
         job->run(job);
+        bool was_short = uv_hrtime() - begun_ns < SHORT_NS;
         pthread_mutex_lock(&executor->lock);
-        if (!finish(executor, job))
+        if (!finish(executor, job, was_short))
             break;
     }
     executor->nrunning_threads--;
@@ -152,18 +161,22 @@ static void move_all(struct list *from, struct list *to)
     }
 }
 
-/* Nothing has begun for a while. */
+/* Gives waiting jobs back if nothing has begun for a while. */
 static void on_patience(uv_timer_t *patience)
 {
     struct executor *executor = patience->data;
     struct list jobs;
     list_init(&jobs);
     pthread_mutex_lock(&executor->lock);
+    bool has_finished = !list_is_empty(&executor->finished);
     if (executor->nbegun == executor->nbegun_before)
         move_all(&executor->waiting, &jobs);
     executor->nbegun_before = executor->nbegun;
     bool is_empty = list_is_empty(&executor->waiting);
+    executor->is_patient = !is_empty;
     pthread_mutex_unlock(&executor->lock);
+    if (has_finished)
+        uv_async_send(&executor->wake);
     if (is_empty)
         uv_timer_stop(patience);
     tell(executor, &jobs);
@@ -171,7 +184,8 @@ static void on_patience(uv_timer_t *patience)
 
 static void close_handles(struct executor *executor)
 {
-    executor->nclosing = 2;
+    executor->nclosing = 3;
+    uv_close((uv_handle_t *)&executor->handover, on_closed);
     uv_close((uv_handle_t *)&executor->patience, on_closed);
     uv_close((uv_handle_t *)&executor->wake, on_closed);
 }
@@ -252,7 +266,8 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
         return error_nomem(err);
     }
     uv_timer_init(loop, &executor->patience);
-    executor->wake.data = executor->patience.data = executor;
+    uv_prepare_init(loop, &executor->handover);
+    executor->wake.data = executor->patience.data = executor->handover.data = executor;
     start(executor, nthreads);
     if (!executor->nthreads) {
         close_handles(executor);
@@ -262,14 +277,25 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
     return DK_OK;
 }
 
+static void on_handover(uv_prepare_t *handover)
+{
+    struct executor *executor = handover->data;
+    for (uint32_t i = 0; i < executor->nsubmitted && i < executor->nthreads; i++)
+        pthread_cond_signal(&executor->wanted);
+    executor->nsubmitted = 0;
+    uv_prepare_stop(handover);
+}
+
 void executor_submit(struct executor *executor, struct job *job)
 {
     bool is_beyond = ++executor->njobs > executor->nthreads;
     pthread_mutex_lock(&executor->lock);
     list_append(&executor->waiting, &job->link);
     uint64_t nbegun = executor->nbegun;
+    executor->is_patient |= is_beyond;
     pthread_mutex_unlock(&executor->lock);
-    pthread_cond_signal(&executor->wanted); /* after it, so that the thread finds the lock free */
+    executor->nsubmitted++;
+    uv_prepare_start(&executor->handover, on_handover);
     if (!is_beyond || uv_is_active((uv_handle_t *)&executor->patience))
         return;
     executor->nbegun_before = nbegun;
