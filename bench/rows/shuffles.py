@@ -6,25 +6,16 @@ from pathlib import Path
 from statistics import geometric_mean, median
 from typing import Any
 
-import pyarrow.parquet as pq
 import tpch.dataset
 from contenders import medians, note, script, take_turns, with_version
 from data import DATA
 from query_suites import queries_of
-from tables import at_most, print_table
+from tables import at_least, at_most, print_table
 
 Turns = dict[str, list[list[dict[str, Any]]]]
 NWORKERS = 4
-MEMORY_PART = 1 / 5
-
-
-def nbytes_in_memory(folder: Path) -> int:
-    """Of all tables, judging by the first row group of each file."""
-    def of_file(file: pq.ParquetFile) -> float:
-        rows = file.read_row_group(0)
-        return rows.nbytes / len(rows) * file.metadata.num_rows
-
-    return round(sum(of_file(pq.ParquetFile(path)) for path in folder.glob("*/*.parquet")))
+LIMIT_AT_SCALE_10 = 512 << 20  # together a fifth of the data
+TIMES_DASK_MIN = 4
 
 
 def names_of(settings: Namespace) -> list[str]:
@@ -58,16 +49,22 @@ def all_finished(turns: Turns, settings: Namespace) -> bool:
 
 def measure_small_workers(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "small_workers" prints."""
-    folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}-small-files", settings.scale,
-                                   file_rows=round(settings.scale * 100_000), row_group_rows=round(settings.scale * 25_000))
-    limit = round(nbytes_in_memory(folder) * MEMORY_PART / NWORKERS)
+    folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
+    limit = round(LIMIT_AT_SCALE_10 * max(settings.scale / 10, 1))  # a smaller worker could not hold Python and a partition
     turns = run_queries(["cdask", "dask"], folder, NWORKERS, limit, settings)
-    rows = [[name, *(shown(median_of(turns, label, name, "seconds")) for label in turns),
-             *(shown(median_of(turns, "cdask", name, field), 0) for field in ("sent_mb", "spilled_mb"))]
-            for name in names_of(settings)]
-    print_table(f"TPC-H, scale {settings.scale:g}, on {NWORKERS} workers with {limit / 1e6:,.0f} MB each: seconds",
-                ["query", *(with_version(turns, label) for label in turns), "MB sent", "MB spilled"], rows)
-    return {"small_workers": turns}, all_finished(turns, settings)
+    times = {name: [median_of(turns, label, name, "seconds") for label in ("cdask", "dask")] for name in names_of(settings)}
+    rows = [[name, *map(shown, seconds),
+             *(shown(median_of(turns, "cdask", name, field), 0) for field in ("sent_mb", "spilled_mb", "killed"))]
+            for name, seconds in times.items()]
+    print_table(f"TPC-H, scale {settings.scale:g}, on {NWORKERS} workers with {limit >> 20:,} MiB each: seconds",
+                ["query", "cdask", with_version(turns, "dask") if "dask" in turns else "dask", "MB sent", "MB spilled",
+                 "workers killed"], rows)
+    if ratios := [dask / own for own, dask in times.values() if own and dask]:
+        mean = geometric_mean(ratios)
+        print_table("Where both finish", ["queries", "Dask / cdask, geometric mean", "target", "met"],
+                    [[str(len(ratios)), shown(mean), *at_least(mean, TIMES_DASK_MIN)]])
+    survived = not any(line.get("killed") for lines in turns.get("cdask", []) for line in lines)
+    return {"small_workers": turns}, all_finished(turns, settings) and survived
 
 
 def measure_local_cluster(settings: Namespace) -> tuple[dict[str, Any], bool]:
