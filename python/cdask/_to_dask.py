@@ -91,7 +91,7 @@ class DaskGraph:
         self.suffix = suffix
         self.tasks: dict[Any, Any] = {}
         self.annotations: dict[Any, dict[str, Any]] = {}
-        self.priorities: dict[Any, int] = collections.defaultdict(int)  # of the slices of shuffles
+        self.priorities: collections.defaultdict[Any, int] = collections.defaultdict(int)  # of slices
         self.key_of: dict[int, Any] = {}
         order, count = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))(), ctypes.c_size_t()
         _errors.call(_abi.dk_graph_order, graph, wanted, nwanted, order, ctypes.byref(count))
@@ -180,6 +180,7 @@ def on_client(options: Any, client: Any, wishes: dict[str, Any], persists: bool)
         for future in graph.tasks.values():
             if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
                 raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
+        graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
         return client.get(graph.layers, graph.keys, sync=not persists, **{name: wish for name, wish in wishes.items() if wish})
     return ExternalGet(options, run, client, SALT if persists else uuid.uuid4().hex)
 

@@ -86,6 +86,15 @@ def test_small_build_side_is_measured_and_broadcast(client: Client, rows: dd.Dat
     assert "hash-join-check" in keys and "shuffle-join" not in keys
 
 
+def test_persisted_side_is_measured(client: Client, rows: dd.DataFrame) -> None:
+    """It seems too large until then."""
+    few = rows[["id"]].assign(x=rows.x)[(rows.x * rows.y > 0.9) & (rows.x + rows.y > 1)].persist(scheduler=client)
+    with get_task_stream(client) as stream:
+        nrows = rows[["id"]].merge(few, on="id", how="left").x.count().compute(scheduler=client)
+    keys = " ".join(str(task["key"]) for task in stream.data)
+    assert nrows == few.x.count().compute(scheduler=client) > 0 and "hash-join-check" in keys and "shuffle-join" not in keys
+
+
 def test_write_that_is_planned_again(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
     misjudged(rows)[["id"]].to_parquet(tmp_path, compute_kwargs={"scheduler": client}, write_index=False)
     assert len(pd.read_parquet(tmp_path)) == TOTAL and len(list(tmp_path.iterdir())) == NFILES
@@ -93,7 +102,10 @@ def test_write_that_is_planned_again(client: Client, rows: dd.DataFrame, tmp_pat
 
 def test_persist_does_not_guess(client: Client, rows: dd.DataFrame) -> None:
     query = misjudged(rows)[["x", "y"]]
-    assert_same(query.persist(scheduler=client).sum().compute(scheduler=client), query.sum().compute(scheduler="threads"))
+    with get_task_stream(client) as stream:
+        total = query.persist(scheduler=client).sum().compute(scheduler=client)
+    assert_same(total, query.sum().compute(scheduler="threads"))
+    assert sum("shuffle-join-join" in str(task["key"]) for task in stream.data) >= 15
 
 
 def test_persisted_groups_get_more_partitions(client: Client, rows: dd.DataFrame) -> None:
@@ -118,14 +130,31 @@ def test_tasks_that_are_larger_than_a_worker(client: Client, rows: dd.DataFrame,
     assert_same(pd.read_parquet(tmp_path), groups.compute(scheduler="threads"))
 
 
-def test_on_dasks_workers(folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
-    """Through both clients. The worker only seems small: Python alone needs more."""
-    query = misjudged(dd.read_parquet(sorted(folder.iterdir())[:5]))[["x"]].sum()
-    with stock_cluster(tmp_path, [DASK]) as address, distributed.Client(address) as dasks, Client(address) as own:
+@pytest.fixture(scope="module")
+def clients_of_dask(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[distributed.Client, Client]]:
+    """The worker only seems small: Python alone needs more."""
+    with (stock_cluster(tmp_path_factory.mktemp("dask"), [DASK]) as address,
+          distributed.Client(address, set_as_default=False) as dasks, Client(address, set_as_default=False) as own):
         dasks.run_on_scheduler(lambda dask_scheduler: [setattr(worker, "memory_limit", 30_000_000)
                                                        for worker in dask_scheduler.workers.values()])
-        for client in (dasks, own):
-            with distributed.get_task_stream(dasks) as stream:
-                assert_same(query.compute(scheduler=client), query.compute(scheduler="threads"))
-            keys = [str(task["key"]) for task in stream.data]
-            assert any("hash-join-size" in key for key in keys) and any("shuffle-join" in key for key in keys)
+        yield dasks, own
+
+
+def keys_on_dask(clients: tuple[distributed.Client, Client], which: int, query: Any) -> list[str]:
+    with distributed.get_task_stream(clients[0]) as stream:
+        assert_same(query.compute(scheduler=clients[which]), query.compute(scheduler="threads"))
+    return [str(task["key"]) for task in stream.data]
+
+
+@pytest.mark.parametrize("which", [0, 1], ids=["dask", "cdask"])
+def test_planned_again_on_dask(clients_of_dask: Any, which: int, folder: pathlib.Path) -> None:
+    keys = keys_on_dask(clients_of_dask, which, misjudged(dd.read_parquet(sorted(folder.iterdir())[:5]))[["x"]].sum())
+    assert any("hash-join-size" in key for key in keys) and any("shuffle-join" in key for key in keys)
+
+
+@pytest.mark.parametrize("which", [0, 1], ids=["dask", "cdask"])
+def test_slices_come_first_on_dask(clients_of_dask: Any, which: int, folder: pathlib.Path) -> None:
+    """Else each map output would be kept, and read from disk, until the last reducer."""
+    keys = keys_on_dask(clients_of_dask, which, dd.read_parquet(sorted(folder.iterdir())[:8]).sort_values("k"))
+    kinds = [kind for key in keys for kind in ("sort-slice", "sort-gather") if kind in key]
+    assert kinds.count("sort-gather") == 8 and "sort-gather" not in kinds[:7 * 8]

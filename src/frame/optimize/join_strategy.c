@@ -11,11 +11,12 @@
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
 #include "frame/plan/build_sizes.h"
+#include "io/table.h"
 
 /* A build side that turns out too large costs far more than a needless shuffle. */
 #define ESTIMATE_MARGIN 4
 /* Strings may be longer than estimated, and joins may multiply rows. */
-#define CERTAIN_MARGIN 16
+#define CERTAIN_MARGIN 4
 
 double used_width(const struct dag *dag, const struct dk_expression *frame)
 {
@@ -90,6 +91,14 @@ static bool is_one_partition(const struct rowset *rows)
     return source->npartitions == 1 && (source->kind == ROWS_SOURCE || source->kind == ROWS_MAP);
 }
 
+/* The size of persisted rows is a bound with a margin, if it is known. Measuring them is cheap. */
+static bool may_be_overestimated(const struct rowset *build, double nbytes, double limit)
+{
+    const struct source *source = rowset_source(build)->source;
+    return source && !source_is_read(source) && !table_of_source(source) &&
+           !(nbytes > ESTIMATE_MARGIN * limit);
+}
+
 static enum strategy strategy_for_workers(struct dag *dag, const struct dk_expression *build)
 {
     char id[BUILD_ID_NBYTES];
@@ -104,8 +113,13 @@ static enum strategy strategy_for_workers(struct dag *dag, const struct dk_expre
     if (isnan(likely) && is_one_partition(build->rows))
         return BROADCAST;
     build_id_of(build->rows, id);
-    if (!(likely <= limit) || build_sizes_find(dag->target->sizes, id))
+    if (build_sizes_find(dag->target->sizes, id))
         return SHUFFLE;
+    if (!(likely <= limit))
+        return dag->target->sizes && may_be_overestimated(build->rows, likely, limit) &&
+                       !runs_once(dag)
+                   ? BROADCAST_IF_SMALL
+                   : SHUFFLE;
     if (CERTAIN_MARGIN * most <= limit || is_one_partition(build->rows))
         return BROADCAST;
     if (runs_once(dag))
@@ -141,14 +155,27 @@ static bool observes_probe_order(const struct dag_node *node)
     return required_of_input(node->rows, node->required, probe) & REQUIRES_ORDER;
 }
 
-/* Its tasks and partitions are left to rule_partitioning(). */
+/* Enough for all rows, should the filters pass them; but no more than the partitions. */
+static int32_t count_least_tasks(struct dag *dag, const struct regroup *regroup)
+{
+    double nbytes = 0, npartitions = 1;
+    for (int32_t side = 0; side < 2; side++) {
+        const struct dk_expression *input = regroup->inputs[side];
+        nbytes += used_width(dag, input) * most_rows(dag, input->rows);
+        npartitions = fmax(npartitions, input->rows->npartitions);
+    }
+    return isnan(nbytes) ? 1
+                         : (int32_t)fmin(npartitions, 1 + nbytes / target_task_nbytes(dag->target));
+}
+
+/* Its partitions, and more tasks, are left to rule_partitioning(). */
 static const struct rowset *replace_by_partitioned_join(struct dag *dag, struct dag_node *node)
 {
     struct regroup regroup = identify_join(dag, node);
     regroup.operator= & partitioned_join_operator;
     regroup.join.is_shuffled = true;
     regroup.join.keeps_order = observes_probe_order(node);
-    regroup.join.ntasks = node->rows->npartitions;
+    regroup.join.ntasks = count_least_tasks(dag, node->rows->regroup);
     return rewrite_operator(dag, node, regroup);
 }
 

@@ -335,7 +335,8 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
     double nbytes = nbytes_of_input(dag, regroup, join.probe) +
                     (measured > 0 ? measured : nbytes_of_input(dag, regroup, 1 - join.probe));
     if (regroup->operator== & partitioned_join_operator) {
-        plan->nbuckets = count_parallel_tasks(dag, nbytes, most);
+        plan->nbuckets = (int32_t)fmax(count_parallel_tasks(dag, nbytes, most),
+                                       fmin(regroup->join.ntasks, TASKS_MAX));
         plan->npartitions = regroup->join.keeps_order ? counts[join.probe] : plan->nbuckets;
         edit_replace(dag, node, replace_join, plan);
     } else if (!plan->is_fixed && count_tasks(dag, nbytes, most) > plan->npartitions) {
