@@ -5,12 +5,14 @@ several calls through ctypes for each task, and are needed only to cross process
 """
 from __future__ import annotations
 
+import contextlib
 import contextvars
 import ctypes
 import functools
+import gc
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from . import _abi, _compute, _context, _exceptions, _tasks, _values
@@ -74,7 +76,7 @@ class Step:
 @_abi.dk_function
 def run_step(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
     try:
-        step = _values.object_at(args[0].as_.integer)
+        step = _values.object_at(args[0].bits)
         run, inputs = step.run, step.inputs
         run.throttle.before_task()
         step.result = run.variables.copy().run(step.task, {key: one.result for key, one in inputs.items()})
@@ -178,6 +180,18 @@ def needed_keys(tasks: Mapping[Any, Any], wanted: Sequence[Any]) -> list[Any] | 
     return list(done)
 
 
+@contextlib.contextmanager
+def collector_paused() -> Iterator[None]:
+    """Steps are no garbage, and making many would have the collector go through Dask's whole graph again and again."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
 def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.Options) -> list[Any] | None:
     """The results of `wanted`. None: this computation needs the library's values, and nothing has run."""
     is_observed = _compute.watchers or _abi.dk_dashboard_link(_context.current())
@@ -186,7 +200,8 @@ def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.O
         return None
     register()
     graph = Graph(Run("sync" if options.is_sync else "threads"))
-    graph.add_all(tasks, keys)
+    with collector_paused():
+        graph.add_all(tasks, keys)
     steps = [graph.steps[key] for key in wanted]
     for step in steps:
         step.users.append(None)
