@@ -14,7 +14,7 @@ FRAMES = {  # names of pandas' and Dask's dataframes and columns, by what to do 
     "compute() both and combine those": "append compare corrwith update",
     "compute().to_...() writes the result": "to_orc",
     "explain() shows how it is computed": "analyze expr optimize pprint simplify tree_repr",
-    PANDAS: """columns dask dependencies deterministic_token
+    PANDAS: """columns dependencies deterministic_token
         dtypes finalize_compute find_operations from_dict fuse lower_completely lower_once
         median_approximate nunique_approx operand rewrite simplify_once substitute
         substitute_parameters to_backend unique_partition_mapping_columns_from_shuffle walk""",

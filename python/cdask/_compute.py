@@ -2,6 +2,7 @@
 import contextlib
 import contextvars
 import ctypes
+import functools
 import operator
 import sys
 import threading
@@ -28,8 +29,8 @@ class Options:
     ----------
     scheduler : str or callable, optional
         "threads", "processes", "sync" or another of their names, a client of cdask's or Dask's, or one of the package's
-        `get` functions. Default: `get`, then the configured "scheduler", then cdask's newest client, then Dask's default
-        client, else threads.
+        `get` functions, or any `get` function for Dask's graphs, which is also passed unknown options. Default: `get`, then the
+        configured "scheduler", then cdask's newest client, then Dask's default client, else threads.
     get : callable, optional
         An older way to choose the scheduler: `cdask.threaded.get`, `cdask.multiprocessing.get`, `cdask.get_sync`.
     num_workers : int, optional
@@ -45,10 +46,13 @@ class Options:
     dsk = wanted = names = None  # of a dict graph: what the user has given, the tasks whose results are wanted, keys by task
 
     def __init__(self, scheduler=None, get=None, num_workers=None, optimize_graph=True, fuse=True, concatenate=True, **wishes):
-        for name in wishes:
-            if name not in WISHES:
-                raise TypeError(f"compute() got an unexpected keyword argument {name!r}")
         chosen = chosen_scheduler(scheduler, get)
+        others = {name: wishes.pop(name) for name in list(wishes) if name not in WISHES}
+        self.foreign_get = None
+        if is_foreign_get(chosen):
+            self.foreign_get = functools.partial(chosen, **others, **({"num_workers": num_workers} if num_workers else {}))
+        elif others:
+            raise TypeError(f"compute() got an unexpected keyword argument {next(iter(others))!r}")
         self.name, self.client, self.submit = scheduler_name(chosen), client_of(chosen), SubmitOptions(**wishes)
         self.dask_client = None
         if is_dask_client(self.client):
@@ -162,10 +166,18 @@ def client_of(chosen):
     return client if hasattr(client, "scheduler_info") else None
 
 
+def is_foreign_get(chosen):
+    """Whether it is a `get` function for Dask's graphs that is not of this package, such as dask.threaded.get."""
+    is_own = hasattr(chosen, "scheduler_name") or getattr(chosen, "__module__", None) == "cdask._dask_settings"
+    return callable(chosen) and not is_own and not client_of(chosen) and "dask" in sys.modules
+
+
 def scheduler_name(chosen):
     """The library's name for the chosen scheduler, or None for its default.   Errors: TypeError."""
     if chosen is None or isinstance(chosen, str):
         return chosen
+    if is_foreign_get(chosen):
+        return "custom"
     name = "distributed" if client_of(chosen) else getattr(chosen, "scheduler_name", None)
     if name is None:
         raise TypeError(f"no scheduler: {chosen!r}; expected a name (threads, processes, sync), a Client or one "
@@ -293,7 +305,7 @@ def perform(options, function, *arguments):
     """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it."""
     _context.settle_memory()
     _context.settle_optimizer()
-    if options.dask_client is not None:
+    if options.dask_client is not None or options.foreign_get:
         return _perform_on_dask(options, function, arguments)
     if options.is_processes:
         _exceptions.open_crossing()
@@ -317,9 +329,12 @@ def perform(options, function, *arguments):
 
 
 def _perform_on_dask(options, function, arguments):
-    """Dask's client waits in Python, which handles signals itself."""
-    from ._to_dask import on_client
-    get = on_client(options.filled, options.dask_client, options.submit.wished, persists=function is _abi.dk_persist)
+    """Dask's client or `get` function waits in Python, which handles signals itself."""
+    from ._to_dask import ExternalGet, on_client
+    if options.foreign_get:
+        get = ExternalGet(options.filled, lambda graph: options.foreign_get(graph.tasks, graph.keys), None)
+    else:
+        get = on_client(options.filled, options.dask_client, options.submit.wished, persists=function is _abi.dk_persist)
     status = function(*arguments)
     get.check()
     options.fail(status)

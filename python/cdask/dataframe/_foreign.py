@@ -5,6 +5,7 @@ values computed.
 """
 from __future__ import annotations
 
+import importlib.util
 from collections.abc import Callable
 from typing import Any
 
@@ -13,6 +14,8 @@ import pandas as pd
 
 from .._dask_protocol import DaskCollection
 from ._arguments import NO_ROWS, operand
+from ._deferred_schema import resolved
+from ._in_place import become
 
 OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "truediv", "floor_divide": "floordiv",
              "remainder": "mod", "power": "pow", "bitwise_and": "and", "bitwise_or": "or", "bitwise_xor": "xor",
@@ -27,6 +30,28 @@ class Foreign(DaskCollection):
     __slots__ = ()
     compute: Callable[..., Any]
 
+    @property
+    def dask(self) -> Any:
+        """The task graph in Dask's form, if Dask is installed. A column of this name comes first.
+
+        Returns
+        -------
+        dask.highlevelgraph.HighLevelGraph
+        """
+        lazy: Any = self
+        if hasattr(type(self), "columns") and "dask" in lazy.columns:
+            return lazy["dask"]
+        if importlib.util.find_spec("dask") is None:
+            raise AttributeError("the graph needs Dask: pip install 'cdask[dask]'")
+        return self.__dask_graph__()
+
+    @dask.setter
+    def dask(self, values: Any) -> None:
+        lazy: Any = self
+        if not (hasattr(type(self), "columns") and "dask" in lazy.columns):
+            raise AttributeError("the graph cannot be set: df['dask'] = ... makes a column of that name")
+        lazy["dask"] = values
+
     def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
         return np.array(self.compute(), dtype, copy=copy)
 
@@ -40,6 +65,9 @@ class Foreign(DaskCollection):
     def __array_ufunc__(self, function: np.ufunc, method: str, *inputs: Any, **options: Any) -> Any:
         """numpy's operators are those of lazy objects. Its other functions are called with each partition, or with the
         value if there are no partitions."""
+        if len(options.get("out", ())) == 1 and has_partitions(options["out"][0]):
+            [target] = options.pop("out")
+            return stored_in(target, self.__array_ufunc__(function, method, *inputs, **options))
         has_arrays = any(np.ndim(one) for one in inputs if isinstance(one, np.ndarray)) and not all(map(is_column, inputs))
         if method == "__call__" and not options and not has_arrays and function.__name__ in OPERATORS:
             return operated(OPERATORS[function.__name__], *inputs)
@@ -54,6 +82,16 @@ class Foreign(DaskCollection):
         if function.nout > 1:
             return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
         return rowwise(function, *lazies, **options)
+
+
+def stored_in(target: Any, result: Any) -> Any:
+    """`out=`: the lazy `target` stands for `result` from now on.   Errors: TypeError, ValueError."""
+    if result.__class__ is not target.__class__:
+        raise TypeError(f"out= is a {type(target).__name__}, and the result is a {type(result).__name__}")
+    if result.ndim == 2 and len(result.columns) != len(target.columns):
+        raise ValueError(f"out= has {len(target.columns)} columns, and the result has {len(result.columns)}")
+    become(resolved(target), resolved(result))
+    return target
 
 
 class Output:

@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._dask_protocol import DaskCollection
 from ._io import from_pandas
 from ._mapped import from_lazy_calls, from_map, result_of
 from ._outputs import Array
@@ -60,7 +61,7 @@ def from_array(arr: Any, chunksize: int = 50_000, columns: Any = None, meta: Any
     -------
     DataFrame or Series
     """
-    if hasattr(arr, "dask"):
+    if not isinstance(arr, DaskCollection) and hasattr(arr, "dask"):
         return from_dask_array(arr, columns, meta=meta)
     if isinstance(arr, np.ndarray):
         return from_pandas(rows_of(arr, 0, columns), chunksize=chunksize)

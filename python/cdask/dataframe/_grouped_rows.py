@@ -261,7 +261,7 @@ def define_row_methods(of: type) -> None:
         def method(self: Any, *args: Any, **options: Any) -> Any:
             if name == "apply" and options.get("meta") is None:
                 tell_guess_of_groups(name)
-            made = natively[name](self, *args, **options) if name in natively else None
+            made = natively[name](self, *args, **without_dasks(options)[0]) if name in natively else None
             return reduced(self, name, args, options) if made is None else made
         method.__name__, method.__doc__ = name, METHOD.format(what=ONE_A_GROUP[name], name=name)
         return method

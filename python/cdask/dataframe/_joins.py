@@ -105,6 +105,8 @@ class Joining(Collection):
             left, other = (one.assign(**{key: 1}) for one in rows)  # type: ignore[union-attr]
             both = left.merge(other, on=key, suffixes=suffixes, indicator=indicator)
             return both.drop(columns=key)
+        if any(hasattr(type(key), "npartitions") for key in (on, left_on, right_on)):
+            raise NotImplementedError("merge(): a key must be the name of a column or of the index: assign the lazy one first")
         other = side("right", right)  # which stays until the expression is built
         if on is None and left_on is None and right_on is None and not left_index and not right_index:
             left_index = right_index = not set(self._names()) & set(other._names())  # as Dask does it

@@ -114,6 +114,16 @@ def is_large(label: Any) -> bool:
     return isinstance(label, (int, np.integer)) and not -2**63 <= label < 2**63
 
 
+def in_iso_form(end: Any) -> Any:
+    """A date as pandas reads it, such as "2/28/2015" or "Feb 2015", in the form that the library reads, with its resolution."""
+    if not isinstance(end, str) or end.lstrip()[:4].isdigit():
+        return end
+    try:
+        return end if pd.Timestamp(end).tzinfo else str(pd.Period(end))
+    except ValueError:
+        return end
+
+
 def between(rows: Any, first: Any, last: Any) -> Any:
     for end, is_inside in ((first, operator.ge), (last, operator.le)):
         if is_large(end):
@@ -123,6 +133,8 @@ def between(rows: Any, first: Any, last: Any) -> Any:
         return rows
     if isinstance(last, str) and _abi.dk_frame_index_type(rows._frame) == _abi.DK_DURATION:
         last = end_of(last)
+    if any(isinstance(end, str) for end in (first, last)) and getattr(rows.index.dtype, "kind", "") == "M":
+        first, last = in_iso_form(first), in_iso_form(last)
     ends = [None if end is None else label_of(rows, end, TypeError) for end in (first, last)]
     return rows._like(_abi.dk_loc_range(rows._frame, *(_abi.dk_frame() if end is None else end._frame for end in ends)))
 

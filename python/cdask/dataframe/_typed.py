@@ -30,6 +30,8 @@ def typed(made: Any, types: Any, only_missing: bool = False) -> Any:
     """A pandas object with other types: one, or of a dataframe one by column, unless columns share their names."""
     if isinstance(made, pd.DataFrame) and not made.columns.is_unique:
         return made
+    if isinstance(made, pd.DataFrame) and not isinstance(types, dict):
+        raise TypeError("the function gave a DataFrame, and meta describes a Series: pass {name: dtype, ...} as meta")
     if isinstance(made, pd.DataFrame):
         others = [name for name, of in made.dtypes.items() if name in types and of != types[name]
                   and (not only_missing or made[name].isna().all())]
