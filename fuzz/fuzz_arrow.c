@@ -11,6 +11,7 @@
 #include "column/table.h"
 #include "io/ipc.h"
 #include "io/output.h"
+#include "nested_seed.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -62,6 +63,8 @@ static dk_status write_seed(struct memory *memory, uint8_t choice, const char *p
     dk_status status = DK_OK;
     for (int i = 0; i < NCOLUMNS && status == DK_OK; i++)
         status = make_column(memory, types[i], &columns[i]);
+    if (status == DK_OK && choice & 32)
+        status = make_nested(&columns[1]);
     if (status == DK_OK)
         status = table_new(memory, NROWS, NCOLUMNS, names, columns, NULL, NULL, false, &table);
     dk_file_options options = {.format = choice & 128 ? "arrows" : "arrow",

@@ -44,10 +44,10 @@ static int64_t read_rows(struct memory *memory, const struct source *source)
     return status == DK_OK ? total : -1;
 }
 
-static int64_t read_file(struct memory *memory, const char *path, int64_t blocksize)
+static int64_t read_file(struct memory *memory, const char *path, int64_t blocksize, bool nested)
 {
     struct source *source = NULL;
-    dk_json_options options = {.blocksize = blocksize, .compression = "none"};
+    dk_json_options options = {.blocksize = blocksize, .compression = "none", .nested = nested};
     if (json_source_open(memory, NULL, &path, 1, &options, &source, NULL) != DK_OK)
         return -1;
     int64_t nrows = read_rows(memory, source);
@@ -65,8 +65,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
     if (write(fd, bytes + 1, nbytes - 1) != (ssize_t)nbytes - 1)
         abort();
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    int64_t whole = read_file(memory, path, -1);
-    int64_t parts = read_file(memory, path, 1 + bytes[0]);
+    int64_t whole = read_file(memory, path, -1, bytes[0] & 1);
+    int64_t parts = read_file(memory, path, 1 + bytes[0], bytes[0] & 1);
     close(fd);
     if (whole != parts || memory_use(memory).current != 0)
         abort();

@@ -14,6 +14,7 @@
 #include "io/parquet.h"
 #include "io/parquet/dataset.h"
 #include "io/parquet/hive.h"
+#include "nested_seed.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -63,6 +64,8 @@ static dk_status write_seed(struct memory *memory, uint8_t choice, const char *p
     if (status == DK_OK && choice & 64)
         status =
             column_annotate(&columns[3], choice & 1 ? decimal_type(38, 2, false) : BINARY_TYPE);
+    if (status == DK_OK && choice & 32)
+        status = make_nested(&columns[1]);
     if (status == DK_OK)
         status = table_new(memory, NROWS, NCOLUMNS, names, columns, NULL, NULL, false, &table);
     dk_to_parquet_options options = {.compression = codecs[choice % 5],

@@ -11,6 +11,7 @@ import textwrap
 from typing import Any
 
 import pandas as pd
+import pyarrow as pa
 from sphinx.ext.napoleon import Config, NumpyDocstring
 
 import cdask
@@ -35,7 +36,8 @@ def unexported_classes() -> dict[str, dict[str, type]]:
     df = dd.from_pandas(pd.DataFrame({"x": [1], "s": ["a"], "c": pd.Categorical(["a"])}, index=pd.to_datetime(["2024-01-01"])),
                         npartitions=1)
     found = {"Series.str": df.s.str, "Series.dt": df.index.to_series().dt, "Series.cat": df.c.cat, "Rolling": df.x.rolling(1),
-             "Resampler": df.x.resample("D")}
+             "Resampler": df.x.resample("D"), "Series.list": df.s.str.split().list,
+             "Series.struct": dd.from_arrow(pa.table({"s": [{"a": 1}]})).s.struct}
     return {"cdask": {"Delayed": type(cdask.delayed(abs)(1))},
             "cdask.dataframe": {name: type(thing) for name, thing in found.items()}}
 

@@ -20,7 +20,9 @@ typedef struct dk_json_options {
     int64_t sample;
     const char *compression; /* as in dk_csv_options */
     dk_type date_type;       /* of columns that are found to be dates; 0: DK_TIMESTAMP */
-    uint64_t reserved[16];
+    /* Not 0: read arrays and objects as lists and structs (cdask/nested.h), not as strings. */
+    uint64_t nested;
+    uint64_t reserved[15];
 } dk_json_options;
 
 #ifdef __cplusplus

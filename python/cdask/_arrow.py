@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from . import _abi, _carried, _context, _labels, _words, _zones
+from . import _abi, _carried, _context, _labels, _nested, _words, _zones
 from ._errors import call
 
 UNNAMED_LEVEL = "__index_level_{}__"  # Arrow's name for an unnamed level of the index
@@ -102,7 +102,8 @@ def array(series, what):
         check_times(series, what)
     made = _zones.with_name(made, series)
     is_object = series.dtype == object and (pa.types.is_decimal(made.type) or pa.types.is_time(made.type))
-    if pa.types.is_nested(made.type) or is_object or pa.types.is_binary(made.type):
+    is_object |= pa.types.is_nested(made.type) and not isinstance(series.dtype, pd.ArrowDtype)
+    if is_object or pa.types.is_binary(made.type):
         raise TypeError(f"{what} has values of type {type(next(iter(series.dropna()))).__name__}, and others were expected: pass "
                         "an example that has some, such as meta=pd.Series([[1, 2]])")
     if pa.types.is_null(made.type):  # an object column with missing values only
@@ -166,7 +167,7 @@ def values(column):
         return made
     if pa.types.is_dictionary(kind):
         return categorical(column)
-    if pa.types.is_decimal(kind) or pa.types.is_large_binary(kind) or kind == pa.uuid():
+    if pa.types.is_nested(kind) or pa.types.is_decimal(kind) or pa.types.is_large_binary(kind) or kind == pa.uuid():
         return pd.arrays.ArrowExtensionArray(column)  # of which _logical.restored() makes objects
     return column.to_pandas().array
 
@@ -224,9 +225,13 @@ def unmarked(kind):
     return _abi.DK_CATEGORY if kind == STRING_CATEGORY else kind & ~ARROW_BACKED
 
 
-@functools.cache
 def dtype(kind):
     """The pandas dtype for a dk_type."""
+    return _nested.dtype_of(kind) if _nested.is_kind(kind) else flat_dtype(kind)
+
+
+@functools.cache
+def flat_dtype(kind):
     kind = unmarked(kind)
     found = DTYPES.get(kind) or _carried.dtype_of(kind)
     return pd.api.types.pandas_dtype(_abi.dk_type_name(kind).decode()) if found is None else found

@@ -2,12 +2,11 @@
 
 Objects of Python, such as lists, dicts and what is of several types, are pickles there, and periods and times of day whole
 numbers. src/column/nullable.h says what the library does with such columns. The functions here also take the types of
-_logical.py, with which the library computes.
+_logical.py and _nested.py, with which the library computes.
 """
 from __future__ import annotations
 
 import datetime
-import io
 import pickle
 from typing import Any
 
@@ -15,7 +14,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from . import _abi, _logical
+from . import _abi, _logical, _nested
 
 CARRIED = 0x4000
 KIND, DETAILS = 0xFFFF, 16  # of the number of a type: what it is, and where it tells more
@@ -36,6 +35,8 @@ def kind_of(dtype: Any) -> int | None:
     """The number of such a type; None: it is another one."""
     if isinstance(dtype, pd.PeriodDtype) and str(dtype)[len("period["):-1] in FREQUENCIES:
         return PERIOD | FREQUENCIES.index(str(dtype)[len("period["):-1]) << DETAILS
+    if nested := _nested.name_of(dtype):
+        return _nested.kind_named(nested)
     metadata: Any = dtype.metadata if isinstance(dtype, np.dtype) else None
     mark = metadata and metadata.get("cdask")
     return OBJECT if mark == "object" else TIME if mark == "time" else _logical.kind_of(dtype)
@@ -56,8 +57,8 @@ def is_carried(dtype: Any) -> bool:
 
 
 def is_objects(dtype: Any) -> bool:
-    """Whether these are any objects, and no decimals or periods."""
-    return kind_of(dtype) == OBJECT
+    """Whether these are any objects, lists or structs, and no decimals or periods."""
+    return _nested.name_of(dtype) is not None or kind_of(dtype) == OBJECT
 
 
 def is_times(dtype: Any) -> bool:
@@ -102,6 +103,8 @@ def type_of(column: pd.Series) -> Any:
 def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     """What stands for the values of a column.   Errors: TypeError, ValueError: there are others than those of the type."""
     kind = kind_of(dtype) or 0
+    if _nested.name_of(dtype):
+        return _nested.encoded(column, dtype)
     if _logical.name_of(dtype):
         return _logical.encoded(column, dtype)
     if kind == TIME:
@@ -125,6 +128,8 @@ def microseconds(times: pd.Series) -> pd.Series:
 
 def restored(column: pd.Series, dtype: Any) -> pd.Series:
     """The opposite of encoded()."""
+    if _nested.name_of(dtype):
+        return _nested.restored(column, dtype)
     if _logical.name_of(dtype):
         return _logical.restored(column, dtype)
     kind, missing = kind_of(dtype) or 0, column.isna().to_numpy()
@@ -148,28 +153,11 @@ def has_map(of: pa.DataType) -> bool:
     return pa.types.is_map(of) or any(has_map(of.field(i).type) for i in range(of.num_fields))
 
 
-def with_arrow_type(cells: pd.Series, of: pa.DataType) -> pd.Series:
-    """Encoded objects with their type behind each pickle, where loading does not look. Maps need that: they are lists of pairs,
-    of which Arrow would make lists of lists."""
-    return cells + pickle.dumps(of, 5).decode("latin-1")
-
-
-def arrow_type_of(cells: pd.Series) -> pa.DataType | None:
-    """The type that with_arrow_type() has given all of them, if any."""
-    if (cells := cells.dropna()).empty:
-        return None
-    first = io.BytesIO(cells.iloc[0].encode("latin-1"))
-    pickle.load(first)
-    rest = first.read()
-    return pickle.loads(rest) if rest and cells.str.endswith(rest.decode("latin-1")).all() else None
-
-
 def in_arrow(column: pd.Series, dtype: Any) -> pa.Array:
     """What stands for the values of a column, as these are in Arrow."""
     values = restored(column, dtype)
     try:
-        made = pa.array(values, pa.time64("us") if is_times(dtype) else arrow_type_of(column) if is_objects(dtype) else None,
-                        from_pandas=True)
+        made = pa.array(values, pa.time64("us") if is_times(dtype) else None, from_pandas=True)
     except pa.ArrowException as problem:
         raise TypeError(f"column {column.name!r} has values of several types, which Arrow does not have: {problem}") from None
     return made.combine_chunks() if isinstance(made, pa.ChunkedArray) else made

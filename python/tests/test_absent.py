@@ -41,7 +41,8 @@ def test_names_of_objects(part):
     wanted = names_of(part(DATA)) if not isinstance(ours, cdask.dataframe.Scalar) else {"item", "hex"}
     if not isinstance(ours, (cdask.dataframe.Scalar, cdask.dataframe.Row)):
         wanted |= names_of(theirs)
-    check_names(wanted - {"a", "x", "name", "time"} - {"cat", "dt", "str"}, ours)  # accessors are for columns of certain types
+    accessors = {"cat", "dt", "str", "list", "struct"}  # which are for columns of certain types
+    check_names(wanted - {"a", "x", "name", "time"} - accessors, ours)
 
 
 @pytest.mark.parametrize("theirs, ours", MODULES, ids=[theirs.__name__ for theirs, _ in MODULES])

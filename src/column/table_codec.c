@@ -1,6 +1,7 @@
 #include "column/table_codec.h"
 
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
 
 enum part { HAS_DATA = 1, HAS_OFFSETS = 2, HAS_VALIDITY = 4, HAS_DICTIONARY = 8, IS_ORDERED = 16 };
 
@@ -68,6 +69,8 @@ static dk_status put_column(struct writer *out, struct pieces *pieces, const str
     if (view->dictionary && view->dictionary->is_ordered)
         parts |= IS_ORDERED;
     writer_u32(out, (uint32_t)column_logical_type(column));
+    if (column_nested_name(column))
+        writer_text(out, column_nested_name(column));
     writer_u8(out, (uint8_t)parts);
     writer_u64(out, (uint64_t)view->nrows);
     DK_TRY(put_data(out, pieces, view));
@@ -173,7 +176,8 @@ static dk_status get_column(struct reader *reader, int64_t wanted, struct column
 {
     struct parts parts = {0};
     dk_type logical = (dk_type)cursor_u32(reader->cursor);
-    dk_type type = type_is_logical(logical) ? type_plain(logical) : logical;
+    const char *nested = logical == NESTED_TYPE ? cursor_text(reader->cursor) : NULL;
+    dk_type type = nested || type_is_logical(logical) ? type_plain(logical) : logical;
     unsigned which = cursor_u8(reader->cursor);
     int64_t nrows = cursor_i64(reader->cursor);
     bool fits = wanted < 0 ? nrows >= 0 && nrows < NROWS_MAX : nrows == wanted;
@@ -192,7 +196,8 @@ static dk_status get_column(struct reader *reader, int64_t wanted, struct column
     if (!*out)
         return DK_ENOMEM;
     (*out)->view.validity_offset = parts.validity_offset;
-    return column_annotate(out, logical);
+    return nested ? column_annotate_nested(out, nested, strlen(nested))
+                  : column_annotate(out, logical);
 }
 
 /* A table while it is read. */

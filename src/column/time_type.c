@@ -1,4 +1,5 @@
 #include "column/logical/types.h"
+#include "column/nested/type.h"
 
 #define NAMES_OF(kind, behind)                                                                     \
     {                                                                                              \
@@ -98,6 +99,8 @@ static const char *carried_name(dk_type type)
         return type_is_date(type_narrowed(type))               ? "wide date"
                : type_base(type_narrowed(type)) == DK_DURATION ? "wide duration"
                                                                : "wide timestamp";
+    if (type_is_nested(type))
+        return "nested";
     if (type_is_bytes(type))
         return type == BINARY_TYPE ? "binary" : "uuid";
     if (type == DATE_TYPE || type == TIME_OF_DAY_TYPE)

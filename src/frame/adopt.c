@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "frame/expr/expression.h"
+#include "frame/expr/nested.h"
 #include "frame/persisted.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
@@ -41,6 +42,9 @@ static dk_status list_columns(dk_frame frame, bool names, dk_value *out)
     for (int32_t i = 0; i < expression->ncolumns && status == DK_OK; i++)
         if (names)
             status = text_or_null(frame.dk, expression->names[i], &items[i]);
+        else if (type_is_nested(expression->columns[i]->type)) /* whose number is this context's */
+            status = text_or_null(frame.dk, nested_name_of(frame.dk, expression->columns[i]->type),
+                                  &items[i]);
         else
             items[i] = dk_value_int(expression->columns[i]->type);
     status = finish_list(frame.dk, status, items, (size_t)expression->ncolumns, out);
@@ -112,6 +116,7 @@ static bool read_flag(dk_value map, enum entry entry, bool *out)
 static bool is_type(dk_value value)
 {
     return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer <= INT32_MAX &&
+           !type_is_nested((dk_type)value.as.integer) &&
            (type_is_valid((dk_type)value.as.integer) ||
             type_is_valid(type_plain((dk_type)value.as.integer)));
 }
@@ -131,7 +136,8 @@ static bool are_columns(const struct description *description, size_t ntypes)
     bool are = description->names && description->types && description->ncolumns == ntypes &&
                ntypes && (description->is_frame || ntypes == 1);
     for (size_t i = 0; are && i < ntypes; i++)
-        are = is_type(description->types[i]) && is_name(description->names[i]) &&
+        are = (is_type(description->types[i]) || description->types[i].kind == DK_KIND_TEXT) &&
+              is_name(description->names[i]) &&
               (!description->is_frame || description->names[i].kind == DK_KIND_TEXT);
     return are;
 }
@@ -160,12 +166,19 @@ static dk_frame adopt_columns(dk_context *dk, const struct description *descript
     const char **names = memory_calloc(dk->memory, n * sizeof(char *));
     dk_type *types = memory_calloc(dk->memory, n * sizeof(*types));
     dk_frame frame = frame_nomem(dk);
-    for (size_t i = 0; names && types && i < n; i++) {
+    dk_error err = {0};
+    dk_status status = DK_OK;
+    for (size_t i = 0; names && types && i < n && status == DK_OK; i++) {
         names[i] = name_of(description->names[i]);
-        types[i] = (dk_type)description->types[i].as.integer;
+        if (description->types[i].kind == DK_KIND_TEXT)
+            status = nested_intern(dk, name_of(description->types[i]), &types[i], &err);
+        else
+            types[i] = (dk_type)description->types[i].as.integer;
     }
     if (names && types)
-        frame = frame_of_schema(dk, rows, description->is_frame, (int32_t)n, names, types);
+        frame = status == DK_OK
+                    ? frame_of_schema(dk, rows, description->is_frame, (int32_t)n, names, types)
+                    : frame_error(dk, &err);
     memory_free(dk->memory, names, n * sizeof(char *));
     memory_free(dk->memory, types, n * sizeof(*types));
     return frame;

@@ -1,6 +1,7 @@
 /* Computing frames: lower, run, hand out. */
 #include "column/kernels/cast/category.h"
 #include "column/logical/annotation.h"
+#include "column/nested/type.h"
 #include "frame/expr/logical.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/plan/gathering.h"
@@ -43,7 +44,7 @@ static dk_status annotate(const dk_frame *frames, size_t nframes, dk_value *valu
         dk_table *table = NULL;
         if (values[i].kind != DK_KIND_TABLE)
             continue;
-        if (logical_result(frames[i].expression, values[i].as.table, &table) != DK_OK) {
+        if (logical_result(frames[i], values[i].as.table, &table) != DK_OK) {
             drop_values(values, nframes);
             return error_nomem(err);
         }
@@ -241,7 +242,7 @@ static dk_status unpack(dk_value *value, dk_error *err)
         return error_nomem(err);
     const struct view *view = &table->columns[0]->view;
     dk_type type = column_logical_type(table->columns[0]);
-    if (type_is_decimal(type) || type_is_bytes(type)) {
+    if (type_is_decimal(type) || type_is_bytes(type) || type_is_nested(type)) {
         status = unpack_logical(table, value) == DK_OK ? DK_OK : error_nomem(err);
     } else if (view->type == DK_TEXT || view->type == DK_CATEGORY) {
         size_t nbytes = 0;

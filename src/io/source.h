@@ -86,6 +86,15 @@ struct source_type {
     /* The type of a column in expressions, such as "Int64" for int64.   NULL: as in tables. */
     dk_type (*outer_type)(const struct source *self, int32_t column);
 
+    /* The name of a column's nested type (column/nested/type.h); NULL: it is flat.   NULL: all are.
+     */
+    const char *(*nested_type)(const struct source *self, int32_t column);
+    /* The last `nfields()` columns are none of the frame's. They are the fields of structs, which
+     * can be read by themselves. field() gives that of a position, or -1. A leaf has the values of
+     * its nested_type(), or without one those of a flat column.   NULL: there are none. */
+    int32_t (*nfields)(const struct source *self);
+    int32_t (*field)(const struct source *self, int32_t column, int32_t position);
+
     /* The column with the labels of the rows, which is none of the frame's, and the name of the
      * index (NULL: none); -1: the rows of each partition are numbered.   NULL: always. */
     int32_t (*labels)(const struct source *self, const char **name);

@@ -8,14 +8,14 @@ from typing import Any
 from .. import _abi, _context
 from .._warnings import Told
 from ._arguments import name_list, refuse
-from ._arrow_objects import ColumnReader, is_stream, read_first, schemas_of
+from ._arrow_objects import is_stream, read_first, schemas_of
 from ._csv import nbytes
 from ._file_categories import with_one_order
+from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
-from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
+from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
 from ._frames import DataFrame
 from ._listing import rows_of_partitions
-from ._second_reader import united_schema, with_foreign
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -84,13 +84,10 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
     labels = index_columns(schema, index)
     levels = levels_made_here(schema, labels, index)
     wanted = None if columns is None else [name for name in columns if name not in levels]
-    types = dict(zip(df._names(), df._types()))
-    fields = [one for one in schema if is_unread(one, types.get(one.name))
-              and (one.name in levels or one.name not in labels and (wanted is None or one.name in wanted))]
+    fields = [one for one in foreign_fields(read(False, size) if levels else df, schema)
+              if one.name in levels or wanted is None or one.name in wanted]
     if fields:
-        df = read(False if levels else index, -1 if any(map(is_stream, files)) else size)  # streams are read from their beginning
-        partitions = rows_of_partitions(df)
-        df = with_foreign(df, partitions, fields, ColumnReader({rows.path for rows in partitions}), "read-feather")
+        df = with_extensions(read(False if levels else index, -1 if any(map(is_stream, files)) else size), fields)
     df = with_one_order(with_noted_types(df, schema, labels), schema, labels, files, read_first)
     df = with_index_of(df if wanted is None else df[[*wanted, *levels]], levels) if levels else df
     return df if wanted is None else df[wanted]

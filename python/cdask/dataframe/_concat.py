@@ -53,6 +53,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     """
     from ._dask_collections import own_rows
     from ._frames import DataFrame, Series
+    from ._nested_columns import with_one_nested_type
     if join not in ("outer", "inner"):
         raise ValueError(f"'join' must be 'inner' or 'outer', not {join!r}")
     refuse("concat", {"sort": sort, "axis": axis}, sort=(False,), axis=(0, 1, "index", "columns"))
@@ -69,7 +70,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     if side_by_side and ignore_index:
         raise NotImplementedError("concat(axis=1, ignore_index=True): columns have names: set `columns` afterwards")
     lazy = [operand(one) for one in given]
-    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(lazy))
+    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(with_one_nested_type(lazy)))
     if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
     lazy = lazy if ignore_index else with_exact_indexes(lazy)

@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _labels, _logical, _tasks, _values
+from .. import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks, _values
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
 from ._storage import open_file
@@ -181,14 +181,16 @@ class MapEncoder(Encoder):
     def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType], notes_dtypes: bool) -> None:
         super().__init__(rows, notes_dtypes)
         self.objects = [name for name, of in zip(self.names, rows._types()) if _carried.is_objects(of)]
+        self.nested = {name: of for name, of in zip(self.names, rows._types()) if _nested.has_arrow_values(of)}
         self.maps = {name: of for name, of in types.items() if _carried.has_map(of)}
         self.stored_maps = {name for name, of in stored.items() if pa.types.is_map(of)}
 
     def restored(self, part: Any) -> Any:
         rows = super().restored(part)
         for name in self.objects if part.ndim == 2 and part.columns.is_unique else ():
-            if name in part and (of := _carried.arrow_type_of(part[name]) or self.maps.get(name)
-                                 or guessed_map(rows[name], name in self.stored_maps)):
+            if name in part and name in self.nested:
+                rows[name] = pd.arrays.ArrowExtensionArray(_nested.decoded(part[name], self.nested[name]))
+            elif name in part and (of := self.maps.get(name) or guessed_map(rows[name], name in self.stored_maps)):
                 rows[name] = pd.array(pa.array(rows[name], of, from_pandas=True), pd.ArrowDtype(of))
         return rows
 
@@ -222,7 +224,7 @@ def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
     for noted, field, is_declared in zip(notes["columns"], table.schema, are_declared):
         if is_declared and (pa.types.is_integer(field.type) or pa.types.is_boolean(field.type)):
             noted["pandas_type"] = noted["numpy_type"] = np.dtype(field.type.to_pandas_dtype()).name
-        if is_declared and (pa.types.is_time(field.type) or field.type == pa.float16()) or _carried.has_map(field.type):
+        if is_declared and (pa.types.is_time(field.type) or field.type == pa.float16()) or pa.types.is_nested(field.type):
             noted["numpy_type"] = "float16" if field.type == pa.float16() else "object"  # pandas would convert to the noted one
     return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
 
@@ -307,8 +309,9 @@ class OrcEncoder(MapEncoder):
         return bytes(part.reset_index(drop=not self.write_index).to_orc())
 
 
-def needs_encoder(rows: Any, has_dates: bool = False) -> bool:
-    """Whether the library cannot write these columns. `has_dates`: days have to stay days, and not become timestamps."""
-    types = types_with_labels(rows)
+def needs_encoder(rows: Any, has_dates: bool = False, has_nested: bool = False) -> bool:
+    """Whether the library cannot write these columns. `has_dates`: days have to stay days, and not become timestamps.
+    `has_nested`: the format has lists and structs."""
+    types = [of for of in types_with_labels(rows) if not (has_nested and _nested.has_arrow_values(of))]
     return bool(any(map(_carried.is_carried, types)) or _labels.shared(rows._names()) or
                 (has_dates and any(map(_arrow.is_dates, types))))

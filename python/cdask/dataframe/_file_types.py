@@ -32,17 +32,11 @@ def is_bytes(of: pa.DataType) -> bool:
 
 
 def is_foreign(of: pa.DataType) -> bool:
-    """Whether pyarrow has to read such a column: lists, structs, maps, intervals, and some decimals and bytes."""
+    """Whether pandas has such a column as objects: lists, structs, maps, intervals, decimals and bytes."""
     if isinstance(of, pa.BaseExtensionType):
         return period_of(of) is None and of.extension_name != "arrow.uuid" and (
             of.extension_name == "pandas.period" or is_foreign(of.storage_type))
     return pa.types.is_nested(of) or pa.types.is_decimal(of) or is_bytes(of)
-
-
-def is_unread(field: pa.Field, found: Any) -> bool:
-    """Whether pyarrow has to read a column for which the library has found the type `found`."""
-    is_read = _logical.name_of(found) or _carried.is_times(found)
-    return is_foreign(field.type) and (not is_read or isinstance(field.type, pa.BaseExtensionType))
 
 
 def type_made(of: pa.DataType) -> Any:

@@ -494,6 +494,18 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
             return Parts(self) if hasattr(self, "_cut") else Accessor(self, "str")
         return Accessor(self, "str") if _logical.is_bytes(self.dtype) else Texts(self)
 
+    @property
+    def list(self):
+        """Methods of lists: see :class:`Lists`."""
+        from ._nested_columns import Lists
+        return Lists(self)
+
+    @property
+    def struct(self):
+        """Fields of structs: see :class:`Structs`."""
+        from ._nested_columns import Structs
+        return Structs(self)
+
     def _example(self):
         index = example_index(self._frame)
         if _carried.is_objects(self.dtype):
@@ -520,10 +532,12 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
         known = {"str": self.dtype == "str" or str(self.dtype) == "string" or _carried.is_objects(self.dtype),
                  "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _arrow.is_dates(self.dtype)
                  or _carried.is_times(self.dtype) or _logical.is_wide(self.dtype),
-                 "cat": self.dtype == "category"}
+                 "cat": self.dtype == "category", "list": hasattr(self, "list"), "struct": hasattr(self, "struct")}
         return [name for name in super().__dir__() if known.get(name, True)]
 
     def __getattr__(self, name):
+        if name in ("list", "struct"):  # a property that has refused the type
+            return getattr(Series, name).fget(self)
         if name in ("str", "dt", "cat"):  # a property that has refused the type
             wanted = {"str": "string", "dt": "datetimelike", "cat": "category"}[name]
             raise AttributeError(f"Can only use .{name} accessor with {wanted} values, not {self.dtype}")

@@ -33,6 +33,14 @@ def is_native(groups: Any, column: Any, func: str) -> bool:
     return not _carried.is_carried(of) or func in ("count", "size", "first", "last", "min", "max", "nunique")
 
 
+def is_collected(groups: Any) -> bool:
+    """Whether the library gives pandas' agg(list). Categories and bins may have groups without rows."""
+    from ._nested_columns import is_collected_natively
+    has_plain_keys = bool(groups._keys) and all(key.dtype.kind in "iubf" or key.dtype == "str" for key in groups._keys)
+    columns = columns_of(groups)
+    return has_plain_keys and bool(columns) and all(is_collected_natively(column.dtype) for column in columns)
+
+
 def plain(func: Any) -> Any:
     """The name of an aggregate for a function that is the same."""
     try:
@@ -128,6 +136,7 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
     """What agg() returns."""
     from ._group_labels import OF_NOTHING
     from ._grouped_rows import reduced
+    from ._nested_columns import collected
     from ._rowwise import side_by_side
     func = plain(func)
     if isinstance(func, str):
@@ -135,6 +144,8 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         if method is None or func.startswith("_") or not callable(method):
             raise ValueError(f"unknown aggregate '{func}': expected one of {', '.join(NATIVE)}, idxmin, idxmax")
         return method(*args, **named)
+    if func is list and not args and not named and is_collected(groups):
+        return groups._with_keys(collected(groups._plain()), [None] * len(columns_of(groups)))
     if callable(func):
         return reduced(groups, "agg", (func, *args), named)
     parts = parts_of(groups, func, named)

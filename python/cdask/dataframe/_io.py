@@ -3,7 +3,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _context, _logical
+from .. import _abi, _arrow, _carried, _context, _logical, _nested
 from .._lifetime import Lazy
 from ._carried_labels import type_of_labels, with_type_of_labels
 from ._frames import DataFrame, Series
@@ -51,7 +51,9 @@ def from_arrow(data, npartitions=1, index=None):
 
 def is_foreign(of: pa.DataType) -> bool:
     """Whether the library has to carry what Arrow has in such a column."""
-    return pa.types.is_nested(of) or pa.types.is_decimal(of) and not _logical.is_arrow_decimal(of)
+    if pa.types.is_nested(of):
+        return _nested.has_extension(of) or _nested.name_of_arrow(of) is None
+    return pa.types.is_decimal(of) and not _logical.is_arrow_decimal(of)
 
 
 def cut(table, npartitions, made):

@@ -110,7 +110,7 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
 def read_json(url_path: Any, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
               blocksize: int | str | None = None, sample: int = 2**20, encoding: str | None = "utf-8",
               errors: str = "strict", compression: str | None = "infer", *, dtype: Any = None,
-              wide_times: bool = False, **others: Any) -> DataFrame:
+              wide_times: bool = False, nested: bool = False, **others: Any) -> DataFrame:
     """Reads JSON lines, files with an object in each line, into a lazy dataframe. Only samples are read now.
 
     Follows :func:`pandas.read_json` with ``lines=True`` and :func:`dask.dataframe.read_json`.
@@ -140,6 +140,8 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     wide_times : bool
         Read all timestamps over the whole range of their unit. Without it, that is done for columns that `dtype` names and whose
         sample has a string outside 1677 to 2262.
+    nested : bool
+        Read arrays and objects as lists and structs, whose types come from the sample.
     **others
         The other options of pandas and Dask. With `meta`, a dataframe or a dict of types, columns get its types. With
         `include_path_column`, `path_converter`, a function as `engine`, or options of :func:`pandas.read_json` that ask for
@@ -149,7 +151,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     -------
     DataFrame
         Its columns are those of the sample, in the order in which they appear. Values that a line lacks are missing.
-        Objects and lists in a column are text: ``df.tags.map(json.loads)``.
+        Without `nested`, objects and arrays are strings of JSON.
 
     Raises
     ------
@@ -169,12 +171,15 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     if lines and orient != "records":
         raise ValueError("Line-delimited JSON is only available with orient='records'")
     if dtype is False or any(value not in ACCEPTED[name] for name, value in given.items()):
+        if nested:
+            raise ValueError("read_json: nested=True is for lines of records that the library reads itself: leave it out")
         return read_by_pandas(url_path, {**given, "compression": compression, "dtype": dtype}, blocksize, meta)
     if meta is not None:
         meta = as_meta(meta)
         dtype = {name: str(kind) for name, kind in meta.dtypes.items()} if dtype is None else dtype
     options = _abi.dk_json_options(blocksize=-1 if blocksize is None else size_of_blocks(blocksize), sample=sample,
                                    compression=compression_name(compression), date_type=kind_of_dates(wide_times))
+    options.reserved[0] = bool(nested)  # `nested` in json.h
     if dtype is not None and dtype is not True:
         options.dtype = types = column_types(dtype)
         options.ndtype = len(types)

@@ -33,8 +33,14 @@ def part_of(texts: Any, name: str, pat: str | None, n: int, regex: bool | None, 
 
 def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> Any:
     """The column of lists that a method of texts gives."""
+    from ._nested_columns import split_strings
     from ._rowwise import rowwise
-    made = rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs)
+    n = kwargs.get("n")
+    is_plain = isinstance(n, int) and (method.__name__ == "split" or n <= 0 and len(args[0] or " ") == 1)
+    if is_plain and n is not None and texts.dtype == "str" and args[0] != "" and is_text(args[0], kwargs.get("regex")):
+        made = split_strings(texts, args[0], n)
+    else:
+        made = rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs)
     made._cut = texts, method, args, kwargs
     return made
 
@@ -49,6 +55,8 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # that there is none
             there = column.head(1, npartitions=-1)
+        if isinstance(column.dtype, pd.ArrowDtype):
+            return pd.Series(there.array.take([0 if len(there) else -1] * len(index), allow_fill=True), index, name=column.name)
         found = there.iloc[0] if len(there) and there.notna().iloc[0] is not np.False_ else ["a", "b"]
     values = np.empty(len(index), dtype=object)
     for i in range(len(index)):
@@ -58,8 +66,11 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
 
 def exploded(column: Any) -> Any:
     """explode() of a column: values that are no lists stay."""
+    from ._nested_columns import exploded_rows, is_exploded_natively
     if not _carried.is_objects(column.dtype):
         return column
+    if is_exploded_natively(column):
+        return exploded_rows(column)
     found = column._example().explode().infer_objects().rename(column.name)
     if hasattr(column, "_cut"):  # the lists are not needed themselves
         texts, method, args, kwargs = column._cut
@@ -133,11 +144,19 @@ class Accessor:
         if name.startswith("_") or known is None and self._accessor == "str":
             raise missing(self, name, {}, pd.Series.str)
         from ._rowwise import rowwise
+        if self._accessor == "str" and name in ("len", "get", "join"):
+            return functools.partial(self._of_lists, name)
         of = getattr(getattr(self._series._example(), self._accessor), name)
         if not callable(of) and not isinstance(of, (pd.Series, pd.DataFrame)):  # freq, which belongs to the type
             return of
         function = Taken(self._accessor, name)
         return functools.partial(rowwise, function, self._series) if callable(of) else rowwise(function, self._series)
+
+    def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
+        from ._nested_columns import list_method
+        from ._rowwise import rowwise
+        made = None if kwargs else list_method(self._series, name, *args)
+        return rowwise(Taken("str", name), self._series, *args, **kwargs) if made is None else made
 
     def __getitem__(self, key: Any) -> Any:
         return self.slice(key.start, key.stop, key.step) if isinstance(key, slice) else self.get(key)

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _labels, _logical, _tasks
+from .. import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks
 from ._arrow_backed import (
     arrow_times,
     as_backed,
@@ -178,7 +178,7 @@ def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
     for i, of in enumerate(types_with_labels(rows)[:table.num_columns]):
         if _logical.name_of(of) == "binary":
             table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.binary()))
-        elif _carried.is_carried(of) and not _logical.name_of(of):
+        elif _carried.is_carried(of) and not _logical.name_of(of) and not _nested.name_of(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])
             table = table.set_column(i, table.column_names[i], _carried.in_arrow(column, of))
     return table.rename_columns([_labels.without_number(name)[0] for name in table.column_names])

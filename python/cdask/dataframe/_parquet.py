@@ -17,15 +17,15 @@ from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._csv import nbytes
 from ._file_categories import with_one_order
+from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
-from ._file_types import index_columns, is_unread, levels_made_here, with_index_of, with_noted_types
+from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
 from ._frames import DataFrame, Series
 from ._key_filters import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_keys import key_options, keys_of
-from ._parquet_pyarrow import read_column, read_first, schemas_of
-from ._second_reader import united_schema, with_foreign
+from ._parquet_pyarrow import read_first, schemas_of
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -90,17 +90,15 @@ class Dataset:
     def read(self, names: list[str] | None, schema: pa.Schema, labels: list[str]) -> Any:
         """These columns (None: all), and the index. `labels` is the column that the library makes the index, if any."""
         rows = self.open_columns(names)
-        types = dict(zip(rows._names(), rows._types()))
-        fields = [field for field in schema if field.name in types and is_unread(field, types[field.name])]
+        fields = foreign_fields(rows, schema)
         rows = with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
         return with_one_order(rows, schema, labels, self.files, read_first)
 
     def with_fields(self, fields: list[pa.Field]) -> Any:
-        """The dataframe with the columns that pyarrow has to read, which reads whole row groups."""
+        """The dataframe with columns that become objects. These take much memory, so each row group is a partition."""
         if not self.options.row_groups and self.options.blocksize != -1:
             self.options.blocksize, self.options.row_groups = 0, 1
-        rows = self.open(False)
-        rows = with_foreign(rows, rows_of_partitions(rows), fields, read_column, "read-parquet")
+        rows = with_extensions(self.open(False), fields)
         return rows.repartition(npartitions=self.open(True).npartitions) if self.options.aggregate_files else rows
 
     def open(self, aggregates: bool) -> Any:

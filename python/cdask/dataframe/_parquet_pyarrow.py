@@ -1,17 +1,14 @@
-"""What pyarrow reads of Parquet files for _second_reader.py: schemas, and the columns that the library leaves to it."""
+"""What pyarrow reads of Parquet files: schemas, and the order of categories."""
 from __future__ import annotations
 
-import bisect
 import contextlib
 import importlib
-import itertools
 from collections.abc import Iterator
 from typing import Any
 
 import pyarrow as pa
 
 from ._file_types import ARROW_KEYS
-from ._listing import Rows
 from ._storage import open_file
 
 
@@ -55,17 +52,6 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
     except (OSError, pa.ArrowException):
         return
     yield from () if has_rows else empty[:1]
-
-
-def read_column(rows: Rows, name: str) -> pa.ChunkedArray | None:
-    """Reads the row groups that have these rows."""
-    with open_file(rows.path) as opened, open_parquet(opened) as file:
-        if name not in file.schema_arrow.names:
-            return None
-        starts = [0, *itertools.accumulate(file.metadata.row_group(i).num_rows for i in range(file.num_row_groups))]
-        begin, end = bisect.bisect_right(starts, rows.first) - 1, bisect.bisect_left(starts, rows.first + rows.nrows)
-        column = file.read_row_groups(range(begin, min(end, file.num_row_groups)), columns=[name]).column(name)
-    return column.slice(rows.first - starts[begin], rows.nrows)
 
 
 def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:

@@ -162,7 +162,7 @@ class ParquetWriting(Collection):
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, stored = None, types_to_append(frame, folder) if append else {}
         values = frame.drop(columns=keys, errors="ignore") if keys else frame
-        if types or stored or codec == "brotli" or needs_encoder(values, True):
+        if types or stored or codec == "brotli" or needs_encoder(values, True, has_nested=not append):
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
             encoder = ParquetEncoder(frame, types, stored, settings)
             options.compression = b"none" if codec == "brotli" else options.compression

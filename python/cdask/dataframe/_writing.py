@@ -291,7 +291,7 @@ class Writing(SqlWriting):
         rows: Any = self
         filled = _abi.dk_file_options(format=b"arrows" if stream else b"arrow", compression=(compression or "none").encode(),
                                       group_rows=chunksize or 0)
-        encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows) else None
+        encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows, has_nested=True) else None
         if encoder is not None:
             rows, filled.compression = rows.repartition(npartitions=1), b"none"
         if is_path(path := local_path(path)):

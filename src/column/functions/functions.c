@@ -3,12 +3,13 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "column/functions/nested.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions, comparison_functions, logic_functions,      number_functions,
     text_functions,       time_functions,       choice_functions,     missing_functions,
     conversion_functions, pattern_functions,    membership_functions, replacement_functions,
-    logical_functions,
+    logical_functions,    nested_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

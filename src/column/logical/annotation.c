@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "column/logical/values.h"
+#include "column/nested/annotation.h"
 
 dk_type column_logical_type(const struct column *column)
 {
@@ -73,6 +74,15 @@ dk_status table_annotate(dk_table *table, const dk_type *types, dk_table **out)
     return hand_over(copy, status, out);
 }
 
+dk_status table_annotate_nested(dk_table **table, int32_t column, const char *name, size_t nbytes)
+{
+    dk_table *given = *table, *copy = NULL;
+    DK_TRY(copy_table(given, &copy));
+    DK_TRY(hand_over(copy, column_annotate_nested(&copy->columns[column], name, nbytes), table));
+    dk_table_unref(given);
+    return DK_OK;
+}
+
 /* ---- printing ---- */
 
 static void print_bytes(struct text *out, struct word bytes)
@@ -116,6 +126,8 @@ dk_status column_printable(struct column **column)
     dk_type type = column_logical_type(given);
     if (!given->annotation)
         return DK_OK;
+    if (type == NESTED_TYPE)
+        return column_print_nested(column);
     DK_TRY(type == BINARY_TYPE
                ? print_binary(given->memory, &given->view, &strings)
                : logical_cast_column(given->memory, &given->view, type, DK_TEXT, &strings, NULL));
@@ -142,6 +154,20 @@ dk_type dk_table_logical_type(const dk_table *table, int32_t column)
     return found ? column_logical_type(found) : DK_INT64;
 }
 
+static dk_status with_nested_type(dk_table *table, int32_t column, const char *name, dk_table **out,
+                                  dk_error *err)
+{
+    struct arena arena;
+    struct nested_type type;
+    dk_table *typed = dk_table_ref(table);
+    arena_init(&arena, table->memory);
+    dk_status status = nested_type_parse(&arena, name, &type, err);
+    if (status == DK_OK && table_annotate_nested(&typed, column, name, strlen(name)) != DK_OK)
+        status = error_nomem(err);
+    arena_deinit(&arena);
+    return hand_over(typed, status, out);
+}
+
 dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, dk_table **out,
                              dk_error *err)
 {
@@ -150,6 +176,10 @@ dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, 
     if (!table || !out || column < 0 || column >= table->ncolumns)
         return error_set(err, DK_EINVAL, "with_type takes a table and one of its columns");
     dk_type stored = table->columns[column]->view.type;
+    bool is_nested = type && (strchr(type, '<') || strncmp(type, "decimal128", 10) == 0 ||
+                              strncmp(type, "decimal256", 10) == 0);
+    if (is_nested && stored == DK_TEXT)
+        return with_nested_type(table, column, type, out, err);
     if (named == DK_TYPE_COUNT || type_plain(named) != stored)
         return error_set(err, DK_ETYPE, "'%s' is no logical type that is stored as %s",
                          type ? type : "", dk_type_name(stored));

@@ -3,6 +3,7 @@
 
 #include "column/logical/types.h"
 #include "frame/expr/build.h"
+#include "frame/expr/nested.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
 
@@ -87,8 +88,26 @@ static bool are_counts(dk_frame x, dk_type type)
            is_series(x) && type_is_integral(x.expression->columns[0]->type);
 }
 
+/* Strings are taken for stored rows. Nested values can only get other flags. */
+static dk_frame as_nested_type(dk_frame x, dk_type type)
+{
+    if (x.expression->error || !is_series(x))
+        return mark_series(x, type);
+    dk_type from = x.expression->columns[0]->type;
+    const struct nested_type *own = nested_tree_of(x.dk, from),
+                             *wanted = nested_tree_of(x.dk, type);
+    if (wanted && (own ? nested_types_equal(own, wanted) : from == DK_TEXT))
+        return mark_series(x, type);
+    return frame_fail(x.dk, DK_ETYPE, "cannot convert %.200s to %.200s",
+                      own ? nested_name_of(x.dk, from) : logical_type_name(from).text,
+                      wanted ? nested_name_of(x.dk, type)
+                             : "a type that dk_type_nested() did not give");
+}
+
 dk_frame as_type(dk_frame x, dk_type type)
 {
+    if (type_is_nested(type))
+        return as_nested_type(x, type);
     if (type_is_foreign(type) && (!type_is_logical(type) || are_counts(x, type)))
         return mark_series(x, type);
     dk_frame name = text_literal(x.dk, logical_type_name(type).text);

@@ -7,6 +7,7 @@
 #include "frame/expr/expression.h"
 #include "column/nullable.h"
 #include "frame/expr/logical.h"
+#include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/unset.h"
 
@@ -327,6 +328,8 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
     struct view part = {.type = DK_FLOAT64, .nrows = 1, .data = &spec.part};
     wanted.a = x.expression->columns[i];
     const struct col *column = NULL;
+    if (spec.agg == AGG_CONCAT)
+        return nested_collect(x.dk, rows, wanted.a, &column, err) == DK_OK ? column : NULL;
     if (type_is_decimal(wanted.a->type) && (spec.agg == AGG_SUM || spec.agg == AGG_MEAN) &&
         !x.expression->bins.step)
         return logical_aggregate(x.dk, rows, spec.agg, wanted.a, &column, err) == DK_OK ? column
@@ -427,6 +430,8 @@ static dk_frame aggregate(dk_frame x, struct agg_spec spec)
         return frame_fail(x.dk, DK_EINVAL, "%s works on groupbys, series and frames",
                           agg_name(spec.agg));
     }
+    if (spec.agg == AGG_CONCAT && (has_rows || expression->bins.step))
+        return frame_fail(x.dk, DK_EINVAL, "list works on groupbys that do not resample");
     if (expression->bins.step)
         return aggregate_bins(x, spec);
     dk_frame groups = aggregate_rows(x, spec);
@@ -478,7 +483,7 @@ static dk_frame aggregate_named(dk_frame x, const char *name)
     return frame_fail(
         x.dk, DK_EINVAL,
         "unknown aggregate '%s': expected one of sum, min, max, mean, count, size, first, "
-        "last, std, var, nunique, prod, median, quantile",
+        "last, std, var, nunique, prod, median, quantile, list",
         name);
 }
 

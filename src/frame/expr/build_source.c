@@ -8,9 +8,11 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/cast/number_text.h"
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
 #include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/expr/build_source.h"
+#include "frame/expr/nested.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/expr/unset.h"
 #include "io/csv.h"
@@ -65,6 +67,12 @@ static void schema_deinit(struct schema *schema)
     memory_free(schema->memory, schema->types, (size_t)schema->ncolumns * sizeof(*schema->types));
 }
 
+/* Replaces `*type` if the column has a nested type of this name. */
+static dk_status take_nested_type(dk_context *dk, const char *name, dk_type *type, dk_error *err)
+{
+    return name ? nested_intern(dk, name, type, err) : DK_OK;
+}
+
 /* The type of a column in expressions. */
 static dk_type type_in_source(const struct source *source, int32_t column, const char **name)
 {
@@ -97,10 +105,19 @@ dk_frame frame_of_source(dk_context *dk, struct source *source)
     struct schema schema;
     dk_frame frame = frame_nomem(dk);
     source = rows->source; /* an equal one, perhaps */
-    if (schema_init(&schema, dk->memory, source->type->ncolumns(source)) == DK_OK) {
-        for (int32_t i = 0; i < schema.ncolumns; i++)
+    int32_t nfields = source->type->nfields ? source->type->nfields(source) : 0;
+    if (schema_init(&schema, dk->memory, source->type->ncolumns(source) - nfields) == DK_OK) {
+        dk_error err = {0};
+        dk_status status = DK_OK;
+        for (int32_t i = 0; i < schema.ncolumns && status == DK_OK; i++) {
             schema.types[i] = type_in_source(source, i, &schema.names[i]);
-        frame = frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types);
+            if (source->type->nested_type)
+                status = take_nested_type(dk, source->type->nested_type(source, i),
+                                          &schema.types[i], &err);
+        }
+        frame = status == DK_OK
+                    ? frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types)
+                    : frame_error(dk, &err);
         if (labels >= 0 && !frame.expression->error)
             frame = pick_other_columns(frame, schema.names[labels]);
     }
@@ -290,11 +307,17 @@ dk_frame frame_of_table(dk_context *dk, const struct rowset *rows, const dk_tabl
     struct schema schema;
     dk_frame frame = frame_nomem(dk);
     if (schema_init(&schema, dk->memory, table->ncolumns) == DK_OK) {
-        for (int32_t i = 0; i < schema.ncolumns; i++) {
+        dk_error err = {0};
+        dk_status status = DK_OK;
+        for (int32_t i = 0; i < schema.ncolumns && status == DK_OK; i++) {
             schema.names[i] = table->names[i];
             schema.types[i] = column_logical_type(table->columns[i]);
+            status =
+                take_nested_type(dk, column_nested_name(table->columns[i]), &schema.types[i], &err);
         }
-        frame = frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types);
+        frame = status == DK_OK
+                    ? frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types)
+                    : frame_error(dk, &err);
     }
     schema_deinit(&schema);
     if (!table->is_series || frame.expression->error)

@@ -16,6 +16,7 @@
 
 #include <cdask/frame.h>
 
+#include "base/arena.h"
 #include "base/error.h"
 #include "base/vector.h"
 #include "column/functions/functions.h"
@@ -180,6 +181,8 @@ struct expressions {
     atomic_uint disabled_rules;           /* of the optimizer, one bit each */
     struct known_facts facts[FACTS_KEPT]; /* under the lock of the nodes, too */
     uint64_t nfacts;                      /* so far: the next one takes the oldest one's place */
+    struct vector nested_types;           /* (nested_types.c), under the lock of the nodes, */
+    struct arena nested_arena;            /* and their names and trees */
     struct dk_expression nomem;           /* for when there is no memory to say so */
 };
 

@@ -11,6 +11,8 @@ struct expressions *expressions_new(struct memory *memory)
     expressions->nomem.error = &nomem;
     expressions->nomem.node.refs = 1;
     nodes_init(&expressions->nodes, memory);
+    vector_init(&expressions->nested_types, memory, sizeof(void *));
+    arena_init(&expressions->nested_arena, memory);
     expressions->programs.lock = expressions->files.lock = &expressions->nodes.lock;
     return expressions;
 }
@@ -22,6 +24,8 @@ void expressions_free(struct expressions *expressions)
     for (int i = 0; i < FACTS_KEPT; i++)
         dk_value_unref(expressions->facts[i].value);
     nodes_deinit(&expressions->nodes);
+    vector_deinit(&expressions->nested_types);
+    arena_deinit(&expressions->nested_arena);
     memory_free(expressions->memory, expressions, sizeof(*expressions));
 }
 

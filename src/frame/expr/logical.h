@@ -52,11 +52,10 @@ dk_status logical_aggregate(dk_context *dk, const struct rowset *rows, enum agg 
 bool logical_call_is_total(const struct col *call);
 
 /* `table`, a result of `frame`, with the logical types of that.   Errors: DK_ENOMEM. */
-dk_status logical_result(const struct dk_expression *frame, dk_table *table,
-                         dk_table **out) DK_NODISCARD;
+dk_status logical_result(dk_frame frame, dk_table *table, dk_table **out) DK_NODISCARD;
 
 /* The logical types of a frame's index and columns, as a string for tasks; NULL: out of memory. */
-const char *logical_types_text(const struct dk_expression *frame, struct arena *arena) DK_NODISCARD;
+const char *logical_types_text(dk_frame frame, struct arena *arena) DK_NODISCARD;
 /* Gives them to a table with the first columns of that frame. `text` may be any string, or NULL.
  * Errors: DK_ENOMEM. */
 dk_status logical_types_apply(const char *text, dk_table *table, dk_table **out) DK_NODISCARD;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "column/logical/types.h"
+#include "column/nested/type.h"
 
 static bool is_one_of(const char *name, const char *const *names)
 {
@@ -99,7 +100,7 @@ dk_status foreign_check(const struct column_function *function, const struct col
             (is_one_of(function->name, choices) && i != 1 && are_alike(inputs, ninputs, 2)))
             continue;
         bool is_row_key = strncmp(function->name, "row_key", 7) == 0;
-        if (inputs[i]->type != OBJECT_TYPE && is_one_of(function->name, compared) &&
+        if (!type_is_opaque(inputs[i]->type) && is_one_of(function->name, compared) &&
             (is_row_key || are_alike(inputs, ninputs, 1)))
             continue;
         return error_set(err, DK_ETYPE,
@@ -112,12 +113,13 @@ dk_status foreign_check(const struct column_function *function, const struct col
 
 dk_status foreign_check_key(dk_type type, const char *what, const char *name, dk_error *err)
 {
-    if (type != OBJECT_TYPE)
+    if (!type_is_opaque(type))
         return DK_OK;
     return error_set(err, DK_ETYPE,
-                     "%s%s%s%s: Python objects cannot be sorted or compared: convert them to "
+                     "%s%s%s%s: %s cannot be sorted or compared: convert them to "
                      "strings or numbers with astype(), or extract a key with map()",
-                     what, name ? " '" : "", name ? name : "", name ? "'" : "");
+                     what, name ? " '" : "", name ? name : "", name ? "'" : "",
+                     type == OBJECT_TYPE ? "Python objects" : "lists, structs and Python objects");
 }
 
 dk_status foreign_aggregate(const char *name, dk_type in, dk_error *err)
@@ -125,7 +127,7 @@ dk_status foreign_aggregate(const char *name, dk_type in, dk_error *err)
     static const char *const any[] = {"count", "size", "first", "last", NULL};
     static const char *const ordered[] = {"min", "max", "nunique", NULL};
     if (!type_is_foreign(in) || is_one_of(name, any) ||
-        (in != OBJECT_TYPE && is_one_of(name, ordered)))
+        (!type_is_opaque(in) && is_one_of(name, ordered)))
         return DK_OK;
     return error_set(err, DK_ETYPE,
                      "dtype '%s' does not support operation '%s': convert the values to numbers or "

@@ -6,6 +6,7 @@
 #include "column/levels.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/logical.h"
+#include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/operator.h"
 
@@ -343,8 +344,10 @@ dk_status column_call(dk_context *dk, const struct column_function *function,
     const struct col *lowered = NULL;
     struct meeting meeting = {.function = function};
     DK_TRY(meet_all(dk, &meeting, inputs, ninputs, err));
-    DK_TRY(logical_lower(&(struct logical_call){dk, function, meeting.inputs, ninputs, err},
-                         &lowered));
+    const struct logical_call typed = {dk, function, meeting.inputs, ninputs, err};
+    DK_TRY(nested_lower(&typed, &lowered));
+    if (!lowered)
+        DK_TRY(logical_lower(&typed, &lowered));
     if (lowered) {
         *out = lowered;
         return DK_OK;

@@ -5,6 +5,7 @@
 #include "frame/exec/join_build.h"
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/encoded_keys.h"
+#include "frame/ops/explode.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/sort/sorted_quantile.h"
@@ -44,6 +45,7 @@ static const struct {
     {"frame.bins", complete_range},
     {"frame.between", rows_between},
     {"frame.sample", sample_rows},
+    {"frame.explode", explode_rows},
     {"frame.memory", measure_partition},
     {"frame.encode_keys", encode_group_keys},
     {"frame.decode_keys", decode_group_keys},

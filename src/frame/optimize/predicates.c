@@ -4,6 +4,7 @@
 
 #include "column/nullable.h"
 #include "frame/expr/logical.h"
+#include "frame/expr/nested.h"
 #include "frame/optimize/statistics.h"
 
 /* ---- calls ---- */
@@ -74,6 +75,7 @@ enum call_mobility call_mobility(const struct col *call)
     if (call->function->prepared && strncmp(name, "str.", 4) == 0)
         return mobility_of_pattern(call);
     if (is_listed(name, total) || is_widening_cast(call) || logical_call_is_total(call) ||
+        nested_call_is_total(call) ||
         (is_listed(name, total_of_numbers) && !has_temporal_values(call)))
         return CALL_MOVES;
     return strcmp(name, "row_key_part") == 0 ? CALL_STAYS : CALL_MAY_FAIL;

@@ -205,8 +205,10 @@ static void put_loads(struct text *text, const struct program *program, const st
 static void put_parsed(struct text *text, const struct program *program)
 {
     indent(text, 3);
+    const struct source *source = program->source->source;
     text_printf(text, "parses %zu of %d columns:", program->loads.count,
-                program->source->source->type->ncolumns(program->source->source));
+                source->type->ncolumns(source) -
+                    (source->type->nfields ? source->type->nfields(source) : 0));
     put_loads(text, program, program_domain(program, 0));
     for (int32_t i = 1; i < (int32_t)program->domains.count; i++) {
         const struct domain *domain = program_domain(program, i);

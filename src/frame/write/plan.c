@@ -1,6 +1,7 @@
 #include "frame/write/plan.h"
 
 #include "column/levels.h"
+#include "column/nested/type.h"
 #include "frame/expr/logical.h"
 #include "frame/expr/unset.h"
 #include "graph/task.h"
@@ -135,7 +136,7 @@ dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct ar
     int32_t nlevels = levels_read(expression->rows->index_name, levels);
     for (int32_t i = 0; i < nlevels || i == 0; i++)
         nullables[count + i] = nullable_flag(levels[i].type);
-    plan->types = logical_types_text(expression, arena);
+    plan->types = logical_types_text(frame, arena);
     if (!plan->types)
         return error_nomem(err);
     plan->id = id;
@@ -154,7 +155,8 @@ dk_status write_check_frame(dk_frame frame, const char *encoder, int32_t nkeys, 
         return error_set(err, DK_EKEY, "no task function '%s' is registered", encoder);
     for (int32_t i = 0; !encoder && i < expression->ncolumns - nkeys; i++)
         if (type_is_foreign(expression->columns[i]->type) &&
-            !type_is_logical(expression->columns[i]->type))
+            !type_is_logical(expression->columns[i]->type) &&
+            !type_is_nested(expression->columns[i]->type))
             return error_set(err, DK_ETYPE,
                              "column '%s' has values of type %s, which the library does not write: "
                              "convert them by astype()",

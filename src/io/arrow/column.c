@@ -9,6 +9,7 @@
 #include "io/arrow/import.h"
 #include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
+#include "io/arrow/nested.h"
 
 struct arrow_owner *arrow_owner_new(struct memory *memory, struct ArrowArray *array)
 {
@@ -259,6 +260,8 @@ static dk_status import_annotated(const struct arrow_source *source, struct colu
 dk_status arrow_import_column(struct arrow_source *source, struct column **out)
 {
     const char *format = source->schema->format;
+    if (arrow_is_nested(source->schema))
+        return arrow_import_nested(source, out);
     if (!arrow_format_find(format, &source->format)) {
         return error_set(
             source->err, DK_ENOTSUP,

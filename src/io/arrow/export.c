@@ -7,11 +7,13 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
 #include "column/nullable.h"
 #include "io/arrow.h"
 #include "io/arrow/export_schema.h"
 #include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
+#include "io/arrow/nested.h"
 
 struct exported_array {
     struct memory *memory;
@@ -153,10 +155,24 @@ static dk_status fill_buffers(struct exported_array *exported, struct ArrowArray
     return view->type == DK_CATEGORY ? export_words(exported, array) : DK_OK;
 }
 
+static dk_status export_nested(struct column *column, struct ArrowArray *array)
+{
+    struct arena arena;
+    struct nested_type type;
+    arena_init(&arena, column->memory);
+    dk_status status = arrow_nested_type_of(&arena, column, &type);
+    if (status == DK_OK)
+        status = arrow_export_nested(&type, column, array);
+    arena_deinit(&arena);
+    return status;
+}
+
 /* On failure the array is released. */
 static dk_status export_column(struct memory *memory, struct column *column,
                                struct ArrowArray *array)
 {
+    if (column_nested_name(column))
+        return export_nested(column, array);
     struct exported_array *exported = memory_calloc(memory, sizeof(*exported));
     if (!exported)
         return DK_ENOMEM;
@@ -248,7 +264,7 @@ static dk_status export_table(const dk_table *table, int32_t nlevels, struct Arr
         if (status != DK_OK)
             schema->release(schema);
     }
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    return arrow_nested_export_error(status, err);
 }
 
 dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct ArrowArray *array,

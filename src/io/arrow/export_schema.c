@@ -7,9 +7,11 @@
 #include "column/kernels/cast/category.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
 #include "column/nullable.h"
 #include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
+#include "io/arrow/nested.h"
 
 static const char *format_of(dk_type type)
 {
@@ -33,6 +35,7 @@ struct exported_schema {
     struct memory *memory;
     struct text name;
     struct text metadata;
+    struct text nested_format;
     char format[48];          /* of timestamps with a zone: "tsu:Europe/Berlin" */
     struct ArrowSchema words; /* category: the dictionary's, a schema without private data */
     char words_format[48];
@@ -59,6 +62,7 @@ static void release_schema(struct ArrowSchema *schema)
     memory_free(memory, exported->pointers, n * sizeof(*exported->pointers));
     text_deinit(&exported->name);
     text_deinit(&exported->metadata);
+    text_deinit(&exported->nested_format);
     memory_free(memory, exported, sizeof(*exported));
     schema->release = NULL;
 }
@@ -72,6 +76,7 @@ static dk_status begin_schema(struct memory *memory, const char *format, const c
     exported->memory = memory;
     text_init(&exported->name, memory);
     text_init(&exported->metadata, memory);
+    text_init(&exported->nested_format, memory);
     *schema = (struct ArrowSchema){.format = format,
                                    .flags = ARROW_FLAG_NULLABLE,
                                    .release = release_schema,
@@ -96,17 +101,70 @@ static const char *whole_format(dk_type type, char room[48])
     return room;
 }
 
-static dk_status export_column(struct memory *memory, const struct column *column, const char *name,
-                               struct ArrowSchema *schema)
+static dk_status add_children(struct ArrowSchema *schema, size_t count)
+{
+    struct exported_schema *exported = schema->private_data;
+    exported->nchildren = count;
+    exported->children = memory_calloc(exported->memory, count * sizeof(*exported->children));
+    exported->pointers = memory_calloc(exported->memory, count * sizeof(*exported->pointers));
+    if (!exported->children || !exported->pointers)
+        return DK_ENOMEM;
+    schema->children = exported->pointers;
+    schema->n_children = (int64_t)count;
+    for (size_t i = 0; i < count; i++)
+        exported->pointers[i] = &exported->children[i];
+    return DK_OK;
+}
+
+static void mark_as_uuid(struct ArrowSchema *schema)
+{
+    struct exported_schema *exported = schema->private_data;
+    arrow_metadata_begin(&exported->metadata, 1);
+    arrow_metadata_add(&exported->metadata, ARROW_KEY_EXTENSION, ARROW_UUID);
+    schema->metadata = exported->metadata.data;
+}
+
+static dk_status export_type(struct memory *memory, const struct nested_type *type,
+                             const char *name, struct ArrowSchema *schema)
 {
     DK_TRY(begin_schema(memory, NULL, name, schema));
     struct exported_schema *exported = schema->private_data;
+    arrow_nested_put_format(&exported->nested_format, type);
+    schema->format = exported->nested_format.data;
+    if (type->kind == NESTED_UUID)
+        mark_as_uuid(schema);
+    DK_TRY(add_children(schema, (size_t)type->nchildren));
+    for (int32_t i = 0; i < type->nchildren; i++)
+        DK_TRY(export_type(memory, &type->children[i], arrow_nested_child_name(type, i),
+                           &exported->children[i]));
+    if (type->kind == NESTED_MAP) /* entries and keys are never null */
+        schema->children[0]->flags = schema->children[0]->children[0]->flags = 0;
+    return exported->nested_format.failed ? DK_ENOMEM : text_status(&exported->metadata);
+}
+
+static dk_status export_nested(const struct column *column, const char *name,
+                               struct ArrowSchema *schema)
+{
+    struct arena arena;
+    struct nested_type type;
+    arena_init(&arena, column->memory);
+    dk_status status = arrow_nested_type_of(&arena, column, &type);
+    if (status == DK_OK)
+        status = export_type(column->memory, &type, name, schema);
+    arena_deinit(&arena);
+    return status;
+}
+
+static dk_status export_column(struct memory *memory, const struct column *column, const char *name,
+                               struct ArrowSchema *schema)
+{
+    if (column_nested_name(column))
+        return export_nested(column, name, schema);
+    DK_TRY(begin_schema(memory, NULL, name, schema));
+    struct exported_schema *exported = schema->private_data;
     schema->format = whole_format(column_logical_type(column), exported->format);
-    if (column_logical_type(column) == UUID_TYPE) {
-        arrow_metadata_begin(&exported->metadata, 1);
-        arrow_metadata_add(&exported->metadata, ARROW_KEY_EXTENSION, ARROW_UUID);
-        schema->metadata = exported->metadata.data;
-    }
+    if (column_logical_type(column) == UUID_TYPE)
+        mark_as_uuid(schema);
     if (column->view.type != DK_CATEGORY)
         return text_status(&exported->metadata);
     dk_type type = column->dictionary ? category_type(&column->dictionary->view) : DK_TEXT;
@@ -128,15 +186,8 @@ static const char *index_name(const dk_table *table)
 static dk_status fill_children(struct exported_schema *exported, const dk_table *table,
                                struct ArrowSchema *schema)
 {
-    size_t n = exported->nchildren;
-    exported->children = memory_calloc(exported->memory, n * sizeof(*exported->children));
-    exported->pointers = memory_calloc(exported->memory, n * sizeof(*exported->pointers));
-    if (!exported->children || !exported->pointers)
-        return DK_ENOMEM;
-    schema->children = exported->pointers;
-    schema->n_children = (int64_t)n;
-    for (size_t i = 0; i < n; i++) {
-        exported->pointers[i] = &exported->children[i];
+    DK_TRY(add_children(schema, (size_t)table->ncolumns + (table->index != NULL)));
+    for (size_t i = 0; i < exported->nchildren; i++) {
         bool is_index = i == (size_t)table->ncolumns;
         struct column *column = is_index ? table->index : table->columns[i];
         const char *name = is_index ? index_name(table) : table->names[i] ? table->names[i] : "";
@@ -170,7 +221,6 @@ dk_status arrow_export_schema(const dk_table *table, int32_t nlevels, struct Arr
     DK_TRY(begin_schema(table->memory, "+s", "", schema));
     schema->flags = 0;
     struct exported_schema *exported = schema->private_data;
-    exported->nchildren = (size_t)table->ncolumns + (table->index != NULL);
     dk_status status = fill_children(exported, table, schema);
     if (status == DK_OK)
         status = fill_metadata(exported, table, nlevels, schema);

@@ -6,6 +6,7 @@
 #include "column/levels.h"
 #include "io/arrow.h"
 #include "io/arrow/metadata.h"
+#include "io/arrow/nested.h"
 
 /* The columns as they come; `index` is the position of the one that becomes the index, -1: none. */
 struct import {
@@ -144,10 +145,24 @@ static dk_status make_table(struct import *import, dk_table **out)
     return status;
 }
 
+static dk_status check_index(const struct import *import, dk_error *err)
+{
+    size_t first_level = import->ncolumns - (size_t)count_levels(import, import->schema->metadata);
+    for (size_t i = 0; i < import->ncolumns; i++)
+        if (((int64_t)i == import->index || i >= first_level) &&
+            arrow_is_nested(import->schema->children[i]))
+            return error_set(
+                err, DK_ENOTSUP,
+                "column '%s': lists, structs and maps cannot be the index: choose another column",
+                column_name(import, i));
+    return DK_OK;
+}
+
 static dk_status run(struct import *import, const char *index, dk_table **out, dk_error *err)
 {
     DK_TRY(check_rows(import->owner, err));
     DK_TRY(find_index(import, index, err));
+    DK_TRY(check_index(import, err));
     size_t n = import->ncolumns;
     import->columns = memory_calloc(import->memory, n * sizeof(*import->columns));
     import->names = memory_calloc(import->memory, n * sizeof(*import->names));

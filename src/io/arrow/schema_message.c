@@ -2,26 +2,35 @@
 
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
+#include "column/nested/convert.h"
 #include "io/arrow/flat.h"
 #include "io/arrow/logical.h"
+#include "io/arrow/nested.h"
 
 enum { VERSION_5 = 4 };
 enum {
-    TYPE_BINARY = 4,
+    TYPE_NULL = 1,
+    TYPE_FLOAT = 3,
+    TYPE_BINARY,
     TYPE_DECIMAL = 7,
     TYPE_DATE,
     TYPE_TIME,
+    TYPE_LIST = 12,
+    TYPE_STRUCT,
     TYPE_FIXED_BINARY = 15,
+    TYPE_FIXED_LIST,
+    TYPE_MAP,
     TYPE_LARGE_BINARY = 19,
-    TYPE_LARGE_UTF8
+    TYPE_LARGE_UTF8,
+    TYPE_LARGE_LIST
 };
 
-/* The numbers of the types in Arrow's schema, and their one or two parameters. That of times is the
+/* The numbers of the types in Arrow's schema, and their parameters. That of times is the
  * unit, from seconds on. */
 static const struct arrow_type {
     uint8_t number;
     uint8_t nparameters;
-    int32_t parameters[2];
+    int32_t parameters[3];
 } types[DK_TYPE_COUNT] = {
     [DK_BOOL] = {6, 0, {0}},       [DK_INT8] = {2, 2, {8, 1}},    [DK_INT16] = {2, 2, {16, 1}},
     [DK_INT32] = {2, 2, {32, 1}},  [DK_INT64] = {2, 2, {64, 1}},  [DK_UINT8] = {2, 2, {8, 0}},
@@ -51,18 +60,41 @@ static struct arrow_type arrow_type_of(dk_type type, bool is_long)
     return found;
 }
 
+static struct arrow_type arrow_type_of_nested(const struct nested_type *type)
+{
+    static const struct arrow_type others[NESTED_KIND_COUNT] = {
+        [NESTED_NULL] = {TYPE_NULL, 0, {0}},        [NESTED_HALF] = {TYPE_FLOAT, 1, {0}},
+        [NESTED_DATE64] = {TYPE_DATE, 1, {1}},      [NESTED_TIME_S] = {TYPE_TIME, 2, {0, 32}},
+        [NESTED_TIME_MS] = {TYPE_TIME, 2, {1, 32}}, [NESTED_TIME_NS] = {TYPE_TIME, 2, {3, 64}},
+        [NESTED_LIST] = {TYPE_LIST, 0, {0}},        [NESTED_LARGE_LIST] = {TYPE_LARGE_LIST, 0, {0}},
+        [NESTED_MAP] = {TYPE_MAP, 0, {0}},          [NESTED_STRUCT] = {TYPE_STRUCT, 0, {0}}};
+    if (nested_is_decimal(type))
+        return (struct arrow_type){
+            TYPE_DECIMAL, 3, {type->size, type->scale, 32 << (type->kind - NESTED_DECIMAL32)}};
+    if (type->kind == NESTED_FIXED_BINARY || type->kind == NESTED_FIXED_LIST)
+        return (struct arrow_type){
+            nested_is_leaf(type) ? TYPE_FIXED_BINARY : TYPE_FIXED_LIST, 1, {type->size}};
+    bool is_long = type->kind == NESTED_LARGE_STRING || type->kind == NESTED_LARGE_BINARY;
+    return others[type->kind].number ? others[type->kind]
+                                     : arrow_type_of(nested_flat_type(type, 0), is_long);
+}
+
+static uint32_t put_parameters(struct writer *out, struct arrow_type type, const char *zone)
+{
+    static const uint8_t sizes[] = {4, 4, 4};
+    uint32_t places[3];
+    uint32_t table = flat_table(out, sizes, type.nparameters + !!zone, places);
+    for (int i = 0; i < type.nparameters; i++)
+        flat_set(out, places[i], type.parameters[i]);
+    if (zone)
+        flat_refer(out, places[1], flat_text(out, zone));
+    return table;
+}
+
 static uint32_t put_type(struct writer *out, dk_type type)
 {
-    static const uint8_t sizes[] = {4, 4};
-    uint32_t places[2];
-    struct arrow_type found = arrow_type_of(type, false);
     int32_t zone = type_zone(type_plain(type));
-    uint32_t table = flat_table(out, sizes, found.nparameters + !!zone, places);
-    for (int i = 0; i < found.nparameters; i++)
-        flat_set(out, places[i], found.parameters[i]);
-    if (zone)
-        flat_refer(out, places[1], flat_text(out, zone_arrow_name(zone)));
-    return table;
+    return put_parameters(out, arrow_type_of(type, false), zone ? zone_arrow_name(zone) : NULL);
 }
 
 /* Categories have a dictionary, whose number is that of the column. */
@@ -86,9 +118,49 @@ static void put_pair(struct writer *out, uint32_t place, const char *key, const 
     flat_refer(out, pair[1], flat_text(out, value));
 }
 
+/* The parts of a field. */
+enum { NAME, IS_NULLABLE, TYPE_NUMBER, TYPE, DICTIONARY, CHILDREN, METADATA, COUNT };
+
+static void mark_as_uuid(struct writer *out, uint32_t metadata)
+{
+    uint32_t pairs = flat_list(out, 1);
+    flat_refer(out, metadata, pairs);
+    put_pair(out, pairs + 4, ARROW_KEY_EXTENSION, ARROW_UUID);
+}
+
+/* The entries of a map, and their keys, are never null. */
+enum role { ROLE_VALUE, ROLE_ENTRIES, ROLE_KEY };
+
+static uint32_t put_nested_field(struct writer *out, const struct nested_type *type,
+                                 const char *name, enum role role)
+{
+    static const uint8_t sizes[COUNT] = {4, 4, 4, 4, 0, 4, 4};
+    struct arrow_type found = arrow_type_of_nested(type);
+    uint32_t places[COUNT];
+    uint32_t table = flat_table(out, sizes, type->kind == NESTED_UUID ? COUNT : METADATA, places);
+    flat_set(out, places[IS_NULLABLE], role == ROLE_VALUE);
+    flat_set(out, places[TYPE_NUMBER], found.number);
+    flat_refer(out, places[NAME], flat_text(out, name));
+    flat_refer(out, places[TYPE], put_parameters(out, found, type->zone));
+    uint32_t children = flat_list(out, (uint32_t)type->nchildren);
+    flat_refer(out, places[CHILDREN], children);
+    for (int32_t i = 0; i < type->nchildren; i++) {
+        enum role below = type->kind == NESTED_MAP     ? ROLE_ENTRIES
+                          : role == ROLE_ENTRIES && !i ? ROLE_KEY
+                                                       : ROLE_VALUE;
+        flat_refer(
+            out, children + 4 + 4 * (uint32_t)i,
+            put_nested_field(out, &type->children[i], arrow_nested_child_name(type, i), below));
+    }
+    if (type->kind == NESTED_UUID)
+        mark_as_uuid(out, places[METADATA]);
+    return table;
+}
+
 static uint32_t put_field(struct writer *out, const struct arrow_field *field, int32_t number)
 {
-    enum { NAME, IS_NULLABLE, TYPE_NUMBER, TYPE, DICTIONARY, CHILDREN, METADATA, COUNT };
+    if (field->nested)
+        return put_nested_field(out, field->nested, field->name, ROLE_VALUE);
     const uint8_t sizes[COUNT] = {4, 4, 4, 4, field->type == DK_CATEGORY ? 4 : 0, 4, 4};
     bool is_uuid = field->type == UUID_TYPE;
     uint32_t places[COUNT];
@@ -101,11 +173,8 @@ static uint32_t put_field(struct writer *out, const struct arrow_field *field, i
     if (field->type == DK_CATEGORY)
         flat_refer(out, places[DICTIONARY], put_dictionary(out, number, field->is_ordered));
     flat_refer(out, places[CHILDREN], flat_list(out, 0));
-    if (is_uuid) {
-        uint32_t pairs = flat_list(out, 1);
-        flat_refer(out, places[METADATA], pairs);
-        put_pair(out, pairs + 4, ARROW_KEY_EXTENSION, ARROW_UUID);
-    }
+    if (is_uuid)
+        mark_as_uuid(out, places[METADATA]);
     return table;
 }
 

@@ -10,9 +10,10 @@
 struct arrow_field {
     const char *name;
     dk_type type;
-    dk_type values;  /* of a category: the type of its dictionary */
-    bool is_ordered; /* a category */
-    bool is_long;    /* a text, or the words of a category: offsets have 64 bits */
+    const struct nested_type *nested; /* in place of `type`; NULL: it is flat */
+    dk_type values;                   /* of a category: the type of its dictionary */
+    bool is_ordered;                  /* a category */
+    bool is_long;                     /* a text, or the words of a category: offsets have 64 bits */
 };
 
 /* The kinds of messages. */

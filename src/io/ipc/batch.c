@@ -321,12 +321,17 @@ static const char *find_fault(const struct ipc_type *type, const struct lent *le
                               int64_t nrows)
 {
     uint64_t end = (uint64_t)(first + nrows);
-    uint64_t nvalues = type->layout == IPC_TEXT ? end + 1 : end;
-    if (!nrows || !lent->nbuffers) /* what is nested is refused by its type */
+    uint64_t nvalues =
+        end + (type->layout == IPC_TEXT || (type->layout == IPC_NESTED && lent->nbuffers == 2));
+    if (!nrows || !lent->nbuffers)
         return NULL;
     if (lent->buffers[0] && lent->sizes[0] < (end + 7) / 8)
         return "its validity bitmap is too short";
-    if (nvalues > INT64_MAX / 256 || lent->sizes[1] < (nvalues * (uint64_t)type->width + 7) / 8)
+    if (nvalues > INT64_MAX / 256 / (uint64_t)(type->width / 256 + 1))
+        return "it has an impossible number of rows";
+    size_t nbytes = (nvalues * (uint64_t)type->width + 7) / 8;
+    bool has_sizes = type->layout == IPC_NESTED && lent->nbuffers == 3;
+    if (nbytes && (lent->sizes[1] < nbytes || (has_sizes && lent->sizes[2] < nbytes)))
         return "it has fewer values than rows";
     if (type->layout == IPC_TEXT &&
         !are_offsets((const char *)lent->buffers[1] + (uint64_t)first * (uint64_t)type->width / 8,
@@ -356,7 +361,7 @@ static void find_buffers(struct ipc_open_batch *batch, const struct ipc_field *f
     *first = field->buffer;
     for (int32_t i = 0; i < field->nviews && (uint32_t)i < batch->ncounts; i++)
         *first += count_texts(batch, i);
-    *count = counts[field->type.layout];
+    *count = counts[field->type.layout] + field->nbuffers;
     if (field->type.layout == IPC_VIEWS)
         *count += count_texts(batch, field->nviews);
 }
@@ -371,7 +376,7 @@ static dk_status fill(struct ipc_open_batch *batch, const struct ipc_field *fiel
         return error_set(err, DK_EPARSE, "the record batch has too few columns");
     array->length = (int64_t)flat_number(in, batch->nodes + 16 * (uint64_t)field->node, 8);
     array->null_count = (int64_t)flat_number(in, batch->nodes + 16 * (uint64_t)field->node + 8, 8);
-    if (array->length < 0 || begin + nrows > array->length)
+    if (array->length < 0 || begin > array->length - nrows)
         return error_set(err, DK_EPARSE, "it has fewer rows than the record batch");
     for (int64_t i = 0; i < count; i++)
         DK_TRY(lend_buffer(batch, lent, i, first + i, err));
@@ -408,21 +413,29 @@ static dk_status import(const struct ipc_open_batch *batch, const struct ipc_fie
     return status;
 }
 
+dk_status ipc_batch_lend(struct ipc_open_batch *batch, const struct ipc_field *field, int64_t first,
+                         int64_t nrows, struct ArrowArray *out, dk_error *err)
+{
+    int64_t buffer = 0, count = 0;
+    find_buffers(batch, field, &buffer, &count);
+    if (count - 2 > (int64_t)batch->nbuffers)
+        return error_set(err, DK_EPARSE, "the record batch has too few buffers");
+    if (lend(batch, count, out) != DK_OK)
+        return error_nomem(err);
+    dk_status status = fill(batch, field, buffer, count, first, nrows, out, err);
+    if (status != DK_OK)
+        out->release(out);
+    return status;
+}
+
 dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field *field,
                            const struct arrow_words *words, int64_t first, int64_t nrows,
                            struct column **out, dk_error *err)
 {
-    int64_t buffer = 0, count = 0;
     struct ArrowArray array;
-    find_buffers(batch, field, &buffer, &count);
-    if (count - 2 > (int64_t)batch->nbuffers)
-        return damaged(batch, field->name, "the record batch has too few buffers", err);
-    if (lend(batch, count, &array) != DK_OK)
-        return error_nomem(err);
-    dk_status status = fill(batch, field, buffer, count, first, nrows, &array, err);
+    dk_status status = ipc_batch_lend(batch, field, first, nrows, &array, err);
     if (status == DK_OK)
         return import(batch, field, words, &array, first, nrows, out, err);
-    array.release(&array);
     if (status != DK_ENOMEM && status != DK_EIO && status != DK_ENOFILE && status != DK_ECANCELED)
         error_prefix(err, "%s: column '%s' is damaged", batch->path, field->name);
     return status;

@@ -42,6 +42,11 @@ dk_status ipc_batch_column(struct ipc_open_batch *batch, const struct ipc_field 
                            const struct arrow_words *words, int64_t first, int64_t nrows,
                            struct column **out, dk_error *err) DK_NODISCARD;
 
+/* The buffers of one array, without its children, after a check that they have these rows.
+ * Errors: DK_EPARSE, DK_EIO, DK_ENOMEM. There is nothing to release then. */
+dk_status ipc_batch_lend(struct ipc_open_batch *batch, const struct ipc_field *field, int64_t first,
+                         int64_t nrows, struct ArrowArray *out, dk_error *err) DK_NODISCARD;
+
 /* The type of a column whose dictionary has values of the type `logical` (0: plain ones): a
  * category, or what it is decoded to. The words are then stored values of that type. */
 dk_type ipc_decoded_type(dk_type logical);

@@ -1,5 +1,6 @@
 #include "io/ipc/contents.h"
 
+#include "column/nested/type.h"
 #include "io/foreign.h"
 #include "io/ipc/remote_heads.h"
 #include "io/parquet/footer.h"
@@ -170,15 +171,24 @@ static dk_status read_footer(struct reading *reading, struct flat_in *out)
                            (size_t)length, reading->path, reading->err);
 }
 
+static dk_status read_schema(struct reading *reading, struct flat_in *in, uint64_t table)
+{
+    struct ipc_contents *contents = reading->contents;
+    if (ipc_schema_read(&contents->arena, in, table, &contents->schema) != DK_OK)
+        return error_nomem(reading->err);
+    if (!contents->schema.is_too_deep)
+        return DK_OK;
+    dk_status status = nested_refuse_depth(reading->err);
+    error_prefix(reading->err, "%s", reading->path);
+    return status;
+}
+
 static dk_status read_file(struct reading *reading)
 {
     struct flat_in in = {NULL, 0, false};
-    struct ipc_contents *contents = reading->contents;
     DK_TRY(read_footer(reading, &in));
     uint64_t footer = flat_follow(&in, 0);
-    if (ipc_schema_read(&contents->arena, &in, flat_child(&in, footer, 1), &contents->schema) !=
-        DK_OK)
-        return error_nomem(reading->err);
+    DK_TRY(read_schema(reading, &in, flat_child(&in, footer, 1)));
     if (!in.is_damaged)
         DK_TRY(add_blocks(reading, &in, footer, 2, IPC_DICTIONARY));
     if (!in.is_damaged)
@@ -214,8 +224,7 @@ static dk_status read_stream_schema(struct reading *reading)
     struct flat_in in = {bytes, head->nbytes, false};
     if (reading->head.kind != IPC_SCHEMA)
         return no_arrow(reading->path, "it does not begin with a schema", reading->err);
-    if (ipc_schema_read(&contents->arena, &in, reading->head.table, &contents->schema) != DK_OK)
-        return error_nomem(reading->err);
+    DK_TRY(read_schema(reading, &in, reading->head.table));
     return in.is_damaged ? no_arrow(reading->path, "its schema makes no sense", reading->err)
                          : DK_OK;
 }

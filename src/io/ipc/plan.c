@@ -9,6 +9,7 @@
 #include "io/csv/name_map.h"
 #include "io/ipc/batch.h"
 #include "io/ipc/labels.h"
+#include "io/ipc/nested.h"
 #include "io/ranges.h"
 #include "io/remote/remote_file.h"
 #include "io/remote/transfers.h"
@@ -408,6 +409,10 @@ static void make_token(struct ipc_plan *plan)
     }
     for (int32_t i = 0; i < plan->npartitions; i++)
         token = token_mix(token, token_of(&plan->partitions[i].end, sizeof(int64_t)));
+    for (int32_t i = 0; i < plan->ncolumns; i++) {
+        token = token_mix(token, token_of(&plan->columns[i].type, sizeof(dk_type)));
+        token = token_mix(token, token_of_text(plan->columns[i].nested));
+    }
     token = token_mix(token, token_of(&plan->labels, sizeof(plan->labels)));
     if (plan->labels_name)
         token = token_mix(token, token_of_text(plan->labels_name));
@@ -429,6 +434,9 @@ dk_status ipc_plan_make(struct ipc_plan *plan, const char *const *paths, size_t 
     if (ipc_choose_wide_types(plan, options->wide_times, columns) != DK_OK)
         return error_nomem(err);
     DK_TRY(find_labels(plan, options, columns, err));
+    for (int32_t i = 0; i < plan->ncolumns; i++)
+        if (i != plan->labels)
+            DK_TRY(ipc_choose_nested_type(plan, options->wide_times, &columns[i], err));
     make_token(plan);
     return DK_OK;
 }

@@ -14,9 +14,10 @@ struct ipc_column {
     dk_type type; /* may be a logical one */
     int32_t at; /* its place in the first file, where it probably is in others, too; -1: the labels
                    of rows that are numbered */
-    bool is_date;     /* in all files */
-    bool is_nullable; /* pandas had it in a type that has <NA> */
-    const char *lost; /* what others have of it, and tables do not; NULL: nothing */
+    bool is_date;       /* in all files */
+    bool is_nullable;   /* pandas had it in a type that has <NA> */
+    const char *nested; /* the name of its nested type; NULL: it is flat */
+    const char *lost;   /* what others have of it, and tables do not; NULL: nothing */
 };
 
 struct ipc_file {

@@ -8,6 +8,7 @@
 #include "column/vec.h"
 #include "io/ipc/batch.h"
 #include "io/ipc/prefetch.h"
+#include "io/ipc/nested.h"
 
 /* A column that is read. */
 struct shown {
@@ -52,9 +53,14 @@ static dk_status find_field(struct ipc_scan *scan, struct shown *shown, dk_error
         ipc_find_field(&scan->contents->schema, column->name, column->at);
     if (!field || field->type.layout == IPC_NOTHING)
         return DK_OK;
-    if (field->type.layout == IPC_NESTED)
+    if (column->nested) {
+        shown->field = field;
+        return DK_OK;
+    }
+    if (field->type.layout == IPC_NESTED || field->words.layout == IPC_NESTED)
         return error_set(err, DK_ENOTSUP,
-                         "%s: column '%s' has lists, structs or maps, which cannot be read yet: "
+                         "%s: column '%s' has nested values that are the index, or hold a union or "
+                         "another type that is not supported: "
                          "choose other columns",
                          path, column->name);
     if (type_is_logical(column->type)
@@ -311,10 +317,14 @@ static dk_status find_values(struct ipc_scan *scan, struct shown *shown, dk_erro
     if (!field)
         return make_missing(scan, shown->column->type, &shown->values) == DK_OK ? DK_OK
                                                                                 : error_nomem(err);
+    const struct ipc_batch *batch = ipc_batch_at(scan->contents, scan->number);
+    int64_t first = scan->begin - batch->first_row, nrows = scan->end - scan->begin;
+    if (shown->column->nested)
+        return ipc_nested_column(&(struct ipc_nested_batch){&scan->batch, scan->contents,
+                                                            batch->ndictionaries, scan->input, err},
+                                 field, shown->column->nested, first, nrows, &shown->values);
     if (field->has_words)
         DK_TRY(read_words(scan, shown, err));
-    int64_t first = scan->begin - ipc_batch_at(scan->contents, scan->number)->first_row;
-    int64_t nrows = scan->end - scan->begin;
     struct column *values;
     DK_TRY(ipc_batch_column(&scan->batch, field, field->has_words ? &shown->words : NULL, first,
                             nrows, &values, err));

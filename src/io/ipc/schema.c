@@ -4,9 +4,8 @@
 
 #include "base/error.h"
 #include "base/utf8.h"
+#include "column/nested/type.h"
 #include "io/arrow/logical.h"
-
-#define NESTED_MAX 64
 
 /* The numbers of the types in the format. */
 enum {
@@ -132,6 +131,25 @@ static struct ipc_type fixed_type(struct arena *arena, struct flat_in *in, uint6
     return (struct ipc_type){write_format(arena, format, ""), IPC_FIXED, nbytes * 8};
 }
 
+static struct ipc_type nested_type(struct arena *arena, struct flat_in *in, int64_t number,
+                                   uint64_t parameters)
+{
+    static const struct ipc_type types[] = {[TYPE_LIST] = {"+l", IPC_NESTED, 32},
+                                            [TYPE_LARGE_LIST] = {"+L", IPC_NESTED, 64},
+                                            [TYPE_LIST_VIEW] = {"+vl", IPC_NESTED, 32},
+                                            [TYPE_LARGE_LIST_VIEW] = {"+vL", IPC_NESTED, 64},
+                                            [TYPE_MAP] = {"+m", IPC_NESTED, 32},
+                                            [TYPE_STRUCT] = {"+s", IPC_NESTED, 0},
+                                            [TYPE_RUNS] = {"+r", IPC_NESTED, 0}};
+    char size[16];
+    if (number == TYPE_FIXED_LIST) {
+        snprintf(size, sizeof(size), "%d", (int)flat_int(in, parameters, 0, 4, 0));
+        return (struct ipc_type){write_format(arena, "+w:", size), IPC_NESTED, 0};
+    }
+    bool is_listed = number >= 0 && number <= TYPE_LARGE_LIST_VIEW && types[number].format;
+    return is_listed ? types[number] : (struct ipc_type){"+u", IPC_NESTED, 0};
+}
+
 static struct ipc_type find_type(struct arena *arena, struct flat_in *in, int64_t number,
                                  uint64_t parameters)
 {
@@ -172,7 +190,7 @@ static struct ipc_type find_type(struct arena *arena, struct flat_in *in, int64_
     case TYPE_INTERVAL:
         return (struct ipc_type){"tiM", IPC_FIXED, 32 << (flat_int(in, parameters, 0, 2, 0) & 3)};
     default:
-        return (struct ipc_type){"+s", IPC_NESTED, 0};
+        return nested_type(arena, in, number, parameters);
     }
 }
 
@@ -207,6 +225,9 @@ struct places {
     int32_t node;
     int32_t buffer;
     int32_t nviews;
+    int32_t depth;
+    size_t nchildren; /* so far; a damaged schema may refer to the same ones again and again */
+    bool is_too_deep;
 };
 
 static void pass_type(struct places *places, const struct ipc_type *type)
@@ -214,30 +235,6 @@ static void pass_type(struct places *places, const struct ipc_type *type)
     places->node++;
     places->buffer += type->layout == IPC_NOTHING ? 0 : type->layout == IPC_TEXT ? 3 : 2;
     places->nviews += type->layout == IPC_VIEWS;
-}
-
-/* Passes over what is inside a nested value. */
-static void pass_children(struct arena *arena, struct flat_in *in, uint64_t field,
-                          struct places *places, int depth)
-{
-    uint32_t count;
-    uint64_t children = flat_items(in, field, FIELD_CHILDREN, 4, &count);
-    in->is_damaged |= depth == NESTED_MAX;
-    for (uint32_t i = 0; i < count && !in->is_damaged; i++) {
-        uint64_t child = flat_follow(in, children + 4 * (uint64_t)i);
-        int64_t number = flat_int(in, child, FIELD_TYPE_NUMBER, 1, 0);
-        uint64_t parameters = flat_child(in, child, FIELD_TYPE);
-        uint64_t dictionary = flat_child(in, child, FIELD_DICTIONARY);
-        struct ipc_type type = dictionary ? (struct ipc_type){"i", IPC_FIXED, 32}
-                                          : find_type(arena, in, number, parameters);
-        if (type.layout != IPC_NESTED) {
-            pass_type(places, &type);
-            continue;
-        }
-        places->node++;
-        places->buffer += count_nested_buffers(in, number, parameters);
-        pass_children(arena, in, child, places, depth + 1);
-    }
 }
 
 static void read_dictionary(struct flat_in *in, uint64_t dictionary, struct ipc_field *out)
@@ -276,6 +273,29 @@ static bool is_uuid(struct flat_in *in, uint64_t field, const struct ipc_type *t
 }
 
 static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t field,
+                            struct places *places, struct ipc_field *out);
+
+static dk_status read_children(struct arena *arena, struct flat_in *in, uint64_t field,
+                               struct places *places, struct ipc_field *out)
+{
+    uint32_t count;
+    uint64_t list = flat_items(in, field, FIELD_CHILDREN, 4, &count);
+    places->nchildren += count;
+    places->is_too_deep |= ++places->depth > NESTED_DEPTH_MAX;
+    in->is_damaged |= places->is_too_deep || places->nchildren > in->nbytes / 4;
+    struct ipc_field *children =
+        arena_calloc(arena, in->is_damaged ? 0 : count * sizeof(*children));
+    if (!children)
+        return DK_ENOMEM;
+    out->children = children;
+    for (; (uint32_t)out->nchildren < count && !in->is_damaged; out->nchildren++)
+        DK_TRY(read_field(arena, in, flat_follow(in, list + 4 * (uint64_t)out->nchildren), places,
+                          &children[out->nchildren]));
+    places->depth--;
+    return DK_OK;
+}
+
+static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t field,
                             struct places *places, struct ipc_field *out)
 {
     int64_t number = flat_int(in, field, FIELD_TYPE_NUMBER, 1, 0);
@@ -298,9 +318,9 @@ static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t fi
         return DK_OK;
     }
     places->node++;
-    places->buffer += count_nested_buffers(in, number, parameters);
-    pass_children(arena, in, field, places, 0);
-    return DK_OK;
+    out->nbuffers = count_nested_buffers(in, number, parameters);
+    places->buffer += out->nbuffers;
+    return read_children(arena, in, field, places, out);
 }
 
 dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t table,
@@ -317,6 +337,7 @@ dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t tabl
         DK_TRY(read_field(arena, in, flat_follow(in, fields + 4 * (uint64_t)i), &places,
                           &out->fields[i]));
     out->nfields = (int32_t)count;
+    out->is_too_deep = places.is_too_deep;
     out->nnodes = places.node;
     out->nbuffers = places.buffer;
     if (!in->is_damaged)

@@ -12,7 +12,7 @@ enum ipc_layout {
     IPC_FIXED,   /* `width` bits each */
     IPC_TEXT,    /* offsets of `width` bits, and their bytes */
     IPC_VIEWS,   /* views of 16 bytes, and any number of buffers that these point into */
-    IPC_NESTED   /* values inside values, which no column of ours can hold */
+    IPC_NESTED   /* children, and `nbuffers` in all, of which offsets and sizes have `width` bits */
 };
 
 struct ipc_type {
@@ -34,6 +34,9 @@ struct ipc_field {
     int32_t node;
     int32_t buffer;
     int32_t nviews;
+    int32_t nbuffers; /* of IPC_NESTED */
+    int32_t nchildren;
+    const struct ipc_field *children;
 };
 
 struct ipc_schema {
@@ -42,6 +45,7 @@ struct ipc_schema {
     int32_t nnodes;
     int32_t nbuffers;
     bool is_big_endian;
+    bool is_too_deep;   /* which is why it counts as damaged */
     const char *pandas; /* what pandas says beside the columns; NULL: nothing */
 };
 

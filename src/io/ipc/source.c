@@ -105,6 +105,11 @@ static dk_type outer_type(const struct source *self, int32_t column)
     return found->is_nullable ? type_with_na(found->type) : found->type;
 }
 
+static const char *nested_type(const struct source *self, int32_t column)
+{
+    return ipc_of(self)->plan->columns[column].nested;
+}
+
 struct loss ipc_source_loss(const struct source *self, int32_t column)
 {
     return (struct loss){ipc_of(self)->plan->columns[column].lost, false};
@@ -165,6 +170,7 @@ const struct source_type arrow_files = {
     .ncolumns = count_columns,
     .column = describe_column,
     .outer_type = outer_type,
+    .nested_type = nested_type,
     .labels = find_labels,
     .file_of = file_of_partition,
     .rows_of = rows_of_partition,

@@ -36,6 +36,7 @@ dk_status ipc_source_put(const struct source *self, struct writer *out, dk_error
         writer_text(out, plan->columns[i].name);
         writer_u32(out, (uint32_t)plan->columns[i].type);
         writer_u32(out, (uint32_t)plan->columns[i].at);
+        writer_text(out, plan->columns[i].nested);
     }
     int32_t first = source->file < 0 ? 0 : source->file;
     int32_t count = source->file < 0 ? plan->nfiles : 1;
@@ -75,6 +76,8 @@ static dk_status get_columns(struct ipc_plan *plan, struct cursor *in)
         DK_TRY(get_text(plan, in, &columns[i].name));
         columns[i].type = (dk_type)cursor_u32(in);
         columns[i].at = (int32_t)cursor_u32(in);
+        DK_TRY(get_text(plan, in, &columns[i].nested));
+        in->overrun |= columns[i].nested && columns[i].type != DK_TEXT;
         bool is_type = type_is_valid(columns[i].type) || type_is_logical(columns[i].type);
         in->overrun |= !columns[i].name || !is_type || columns[i].at < -1 ||
                        (columns[i].at < 0 && columns[i].type != DK_INT64);

@@ -7,8 +7,10 @@
 #include "column/dictionary.h"
 #include "column/kernels/cast/category.h"
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
 #include "io/arrow/flat.h"
 #include "io/arrow/logical.h"
+#include "io/arrow/nested.h"
 #include "io/arrow/schema_message.h"
 #include "io/parquet/compress.h"
 #include "io/parquet/write_pandas.h"
@@ -151,6 +153,16 @@ static void put_converted(struct body *body, const struct view *view, const void
     put_buffer(body, values, (size_t)view->nrows * width, NULL);
 }
 
+/* An array that arrow_export_nested() has made, and those below it. */
+static void put_nested(struct body *body, const struct ArrowArray *array)
+{
+    put_pair(body, &body->nodes, array->length, array->null_count);
+    for (int64_t i = 0; i < array->n_buffers; i++)
+        put_buffer(body, array->buffers[i], arrow_nested_buffer_nbytes(array, i), NULL);
+    for (int64_t i = 0; i < array->n_children; i++)
+        put_nested(body, array->children[i]);
+}
+
 /* ---- messages ---- */
 
 static uint32_t put_numbers(struct writer *out, const struct vector *pairs)
@@ -263,7 +275,9 @@ static dk_status encode_columns(const dk_table *rows, const struct ArrowArray *a
     for (int64_t i = 0; i < array->n_children && status == DK_OK; i++) {
         const struct column *column = i < rows->ncolumns ? rows->columns[i] : rows->index;
         size_t at = 0, width = arrow_logical_width(column_logical_type(column));
-        if (width)
+        if (column_nested_name(column))
+            put_nested(&body, array->children[i]);
+        else if (width)
             put_converted(&body, &column->view, array->children[i]->buffers[1], width);
         else
             put_column(&body, &column->view, array->children[i]->buffers[1], &at);
@@ -288,7 +302,12 @@ static dk_status encode_batch(dk_table *table, int64_t first, int64_t nrows,
     dk_table *rows = NULL;
     if (table_window(table, first, nrows, &rows) != DK_OK)
         return error_nomem(err);
-    dk_status status = dk_table_to_arrow(rows, &schema, &array, err);
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < rows->ncolumns; i++) /* the schema has their offsets already */
+        if (column_nested_name(rows->columns[i]) && arrow_nested_is_large(&rows->columns[i]->view))
+            status = arrow_nested_export_error(DK_EOVERFLOW, err);
+    if (status == DK_OK)
+        status = dk_table_to_arrow(rows, &schema, &array, err);
     if (status == DK_OK) {
         status = encode_columns(rows, &array, options, out) == DK_OK ? DK_OK : error_nomem(err);
         array.release(&array);
@@ -367,6 +386,7 @@ static dk_status describe_columns(struct target *target, struct state *state, dk
         state->fields[i] = (struct arrow_field){
             .name = state->columns.all[i].name,
             .type = state->columns.all[i].logical ? state->columns.all[i].logical : view->type,
+            .nested = state->columns.all[i].nested,
             .values = view->dictionary ? category_type(&view->dictionary->view) : DK_TEXT,
             .is_ordered = view->dictionary && view->dictionary->is_ordered,
             .is_long = true};

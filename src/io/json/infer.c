@@ -9,6 +9,7 @@
 #include "column/logical/types.h"
 #include "io/csv/error.h"
 #include "io/json/logical.h"
+#include "io/json/nested.h"
 
 #define DEFAULT_SAMPLE (1024 * 1024)
 
@@ -30,12 +31,14 @@ struct seen {
     bool is_large; /* a whole number does not fit into int64 */
     bool is_huge;  /* nor into uint64 */
     double greatest;
+    struct nested_type tree; /* if the options ask for it */
 };
 
 struct inference {
     struct json_source *source;
     struct vector columns; /* struct seen */
     struct text name;
+    bool finds_nested;
 };
 
 static bool is_name(const struct seen *seen, const struct text *name)
@@ -126,6 +129,8 @@ static void see_value(struct seen *seen, const struct json_value *value)
         see_number(seen, value, number);
 }
 
+_Static_assert(NESTED_DEPTH_MAX == 60, "a message names it");
+
 static dk_status see_line(struct inference *inference, const struct csv_file *file,
                           const struct json_reader *reader, struct json_line *line, dk_error *err)
 {
@@ -144,6 +149,16 @@ static dk_status see_line(struct inference *inference, const struct csv_file *fi
         if (!seen)
             return error_nomem(err);
         see_value(seen, &value);
+        dk_status status = inference->finds_nested
+                               ? json_see_nested(&inference->source->arena, &seen->tree, &value)
+                               : DK_OK;
+        if (status == DK_ENOMEM)
+            return error_nomem(err);
+        if (status != DK_OK)
+            line->fault = status == DK_ENOTSUP
+                              ? "the value before this is nested more than 60 levels deep: read it "
+                                "as a string"
+                              : "the array or object before this is not valid JSON";
     }
     if (!line->fault)
         return DK_OK;
@@ -252,6 +267,7 @@ static dk_status give_type(struct json_source *source, struct json_column *colum
         is_found = true;
         columns[i].type = given->type;
         columns[i].is_given = true;
+        columns[i].nested = NULL;
     }
     return is_found ? DK_OK
                     : error_set(err, DK_ECOLUMN, "dtype: there is no column '%s' in the sample",
@@ -270,6 +286,11 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
     for (size_t i = 0; i < seen->count; i++) {
         columns[i].name = all[i].name;
         choose_type(&columns[i], &all[i], options->date_type);
+        if (nested_is_leaf(&all[i].tree))
+            continue;
+        columns[i].nested = nested_type_name(&source->arena, &all[i].tree, 0);
+        if (!columns[i].nested)
+            return error_nomem(err);
     }
     /* Types for all others come first, so that those with a name count. */
     for (int named = 0; named < 2; named++)
@@ -287,7 +308,7 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
     int32_t nfiles = source->files->nfiles;
     const int32_t looked_at[] = {0, nfiles / 2, nfiles - 1};
     int64_t sample = options->sample ? options->sample : DEFAULT_SAMPLE;
-    struct inference inference = {.source = source};
+    struct inference inference = {.source = source, .finds_nested = options->nested != 0};
     vector_init(&inference.columns, source->memory, sizeof(struct seen));
     text_init(&inference.name, source->memory);
     dk_status status = DK_OK;

@@ -13,7 +13,8 @@ struct json_column {
     dk_type type;
     int64_t unit_ns; /* of timestamps that are numbers; 0: they are texts */
     int32_t ahead;   /* of timestamps with a zone that was inferred: their UTC offset, in seconds */
-    bool is_given;   /* the type is the caller's, and not that of the sample */
+    const char *nested; /* the name of its nested type; NULL: it is flat */
+    bool is_given;      /* the type is the caller's, and not that of the sample */
 };
 
 struct json_source {

@@ -11,6 +11,7 @@
 #include "io/csv/blocks.h"
 #include "io/csv/error.h"
 #include "io/json/logical.h"
+#include "io/json/nested.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.
  */
@@ -237,12 +238,44 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
                         advise_type(column, value));
 }
 
+static dk_status load_nested(struct json_scan *scan, struct arena *arena, int32_t place,
+                             const int32_t *rows, int64_t nrows, struct vec *out, dk_error *err)
+{
+    const struct json_column *column = &scan->source->columns[scan->columns[place]];
+    struct json_faults faults = {.misfit = {0}};
+    struct nested_type type;
+    char shown[CSV_SHOWN_NBYTES];
+    DK_TRY(nested_type_parse(arena, column->nested, &type, err));
+    if (nested_is_leaf(&type))
+        return error_set(err, DK_EPARSE, "a source of JSON lines is damaged");
+    dk_status status = json_convert_nested(&type, scan->values + place, (size_t)scan->ncolumns,
+                                           rows, nrows, out, &faults);
+    if (faults.unknown.text)
+        tell_of_unknown(scan, &faults.unknown);
+    if (status != DK_EPARSE)
+        return status == DK_OK ? DK_OK : error_nomem(err);
+    (void)csv_error_shown(faults.misfit.text, faults.misfit.nbytes, shown);
+    return csv_error_at(
+        err, DK_EPARSE, scan->source->files, scan->file,
+        json_reader_offset(&scan->reader, faults.misfit.text),
+        "column '%s': '%s' does not fit into %.200s; pass a larger sample=, or dtype={'%s': 'str'}",
+        column->name, shown, column->nested, column->name);
+}
+
 dk_status json_scan_load(struct json_scan *scan, int32_t first, int32_t ncolumns,
                          const int32_t *rows, int64_t nrows, struct vec *vecs, dk_error *err)
 {
     for (int32_t i = 0; i < ncolumns; i++) {
         const struct json_column *column = &scan->source->columns[scan->columns[first + i]];
         int64_t fault = -1;
+        if (column->nested) {
+            struct arena arena;
+            arena_init(&arena, scan->source->memory);
+            dk_status status = load_nested(scan, &arena, first + i, rows, nrows, &vecs[i], err);
+            arena_deinit(&arena);
+            DK_TRY(status);
+            continue;
+        }
         if (json_convert(column, scan->values + first + i, (size_t)scan->ncolumns, rows, nrows,
                          &vecs[i], &fault) != DK_OK)
             return error_nomem(err);

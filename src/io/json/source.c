@@ -37,6 +37,7 @@ static void make_token(struct json_source *source)
         const struct json_column *column = &source->columns[i];
         const int64_t parts[4] = {column->type, column->unit_ns, column->ahead, column->is_given};
         token = token_mix(token, token_of_text(column->name));
+        token = column->nested ? token_mix(token, token_of_text(column->nested)) : token;
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     source->token = token;
@@ -118,6 +119,11 @@ static dk_type outer_type(const struct source *self, int32_t column)
     return json_of(self)->columns[column].type;
 }
 
+static const char *nested_type(const struct source *self, int32_t column)
+{
+    return json_of(self)->columns[column].nested;
+}
+
 static int32_t file_of_block(const struct source *self, int32_t partition, int32_t *nth)
 {
     return csv_source_file_of(json_of(self)->files, partition, nth);
@@ -193,6 +199,7 @@ static dk_status write_source(const struct source *self, struct writer *out, dk_
         writer_i64(out, source->columns[i].unit_ns);
         writer_u32(out, (uint32_t)source->columns[i].ahead);
         writer_u8(out, source->columns[i].is_given);
+        writer_text(out, source->columns[i].nested);
     }
     return out->failed ? error_nomem(err) : DK_OK;
 }
@@ -205,11 +212,13 @@ static dk_status read_column(struct json_source *source, struct cursor *cursor,
     column->unit_ns = cursor_i64(cursor);
     column->ahead = (int32_t)cursor_u32(cursor);
     column->is_given = cursor_u8(cursor) != 0;
-    if (!name || cursor->overrun || !json_has_type(column->type) || column->unit_ns < 0 ||
-        column->unit_ns > 1000000000)
+    const char *nested = cursor_text(cursor);
+    if (!name || cursor->overrun || (nested && column->type != DK_TEXT) ||
+        !json_has_type(column->type) || column->unit_ns < 0 || column->unit_ns > 1000000000)
         return error_set(err, DK_EPARSE, "a source of JSON lines is damaged");
     column->name = arena_strdup(&source->arena, name);
-    return column->name ? DK_OK : error_nomem(err);
+    column->nested = nested ? arena_strdup(&source->arena, nested) : NULL;
+    return column->name && !nested == !column->nested ? DK_OK : error_nomem(err);
 }
 
 static dk_status read_columns(struct json_source *source, struct cursor *cursor, dk_error *err)
@@ -251,6 +260,7 @@ const struct source_type json_files = {
     .explain = explain_files,
     .ncolumns = count_columns,
     .column = describe_column,
+    .nested_type = nested_type,
     .outer_type = outer_type,
     .file_of = file_of_block,
     .path = first_path,

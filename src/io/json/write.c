@@ -7,6 +7,7 @@
 #include "base/plain.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
+#include "column/nested/annotation.h"
 #include "column/time_type.h"
 #include "io/csv/float_repr.h"
 #include "io/target.h"
@@ -15,7 +16,8 @@ struct field {
     struct view view;
     size_t name; /* where its name, with what stands around it, begins in `names`, */
     size_t nname;
-    int digits; /* of times: behind the seconds */
+    bool is_json; /* its strings are printed lists or structs */
+    int digits;   /* of times: behind the seconds */
 };
 
 struct printer {
@@ -211,6 +213,11 @@ static void put_value(const struct printer *printer, const struct field *field, 
         text_puts(printer->out, "null");
         return;
     }
+    if (field->is_json) {
+        text_append(printer->out, (const char *)view->data + view->offsets[row],
+                    (size_t)(view->offsets[row + 1] - view->offsets[row]));
+        return;
+    }
     switch (type_base(view->type)) {
     case DK_TEXT:
         put_word(printer, view, row);
@@ -256,6 +263,7 @@ static void describe(struct printer *printer, const dk_table *rows)
         const char *name = rows->names[i] ? levels_shown(rows->names[i], room) : "0";
         struct field *field = &printer->fields[i];
         field->view = rows->columns[i]->view;
+        field->is_json = column_nested_name(rows->columns[i]) != NULL;
         field->name = printer->names.length;
         text_putc(&printer->names, i ? ',' : '{');
         put_text(&printer->names, name, strlen(name), printer->options->force_ascii);

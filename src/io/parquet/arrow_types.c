@@ -4,7 +4,9 @@
 #include "column/time_type.h"
 #include "io/arrow/import.h"
 #include "io/ipc/contents.h"
+#include "io/ipc/nested.h"
 #include "io/parquet/elements.h"
+#include "io/parquet/nested.h"
 
 static int value_of_digit(char c)
 {
@@ -54,6 +56,16 @@ static void describe(struct parquet_element *element, const struct ipc_field *fi
         element->zone = type_zone(format.type);
 }
 
+static dk_status describe_nested(struct arena *arena, const struct parquet_field *field,
+                                 const struct ipc_field *described)
+{
+    struct nested_type type;
+    dk_status status = ipc_nested_type(arena, described, &type, NULL);
+    if (status == DK_OK)
+        parquet_refine_nested_type(field, &type);
+    return status == DK_ENOMEM ? status : DK_OK;
+}
+
 dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes arrow)
 {
     struct ipc_head head = {.kind = 0};
@@ -66,7 +78,9 @@ dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes
     DK_TRY(ipc_schema_read(&footer->arena, &head.in, head.table, &schema));
     for (int32_t i = 0; i < schema.nfields && !head.in.is_damaged; i++) {
         const struct parquet_field *field = parquet_footer_find(footer, schema.fields[i].name, i);
-        if (field && !field->is_nested)
+        if (field && field->is_nested)
+            DK_TRY(describe_nested(&footer->arena, field, &schema.fields[i]));
+        else if (field)
             describe(&footer->elements[field->element - footer->elements], &schema.fields[i]);
     }
     return DK_OK;

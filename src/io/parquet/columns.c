@@ -5,6 +5,7 @@
 #include "io/csv/name_map.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/int96.h"
+#include "io/parquet/nested.h"
 #include "io/parquet/plan.h"
 #include "io/parquet/prefetch.h"
 
@@ -394,6 +395,8 @@ static dk_status find_labels(struct parquet_source *source, struct found *found,
 const struct parquet_field *parquet_field_of(const struct parquet_footer *footer,
                                              const struct parquet_column *column)
 {
+    if (column->parent)
+        return parquet_struct_field_of(footer, column);
     const struct parquet_field *field = parquet_footer_find(footer, column->name, column->at);
     const struct parquet_labels *index = &footer->labels;
     if (!footer->nrows)
@@ -454,7 +457,8 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
                       "%s: Parquet files whose names do not end in .parquet, .parq or .pq are left "
                       "out, %d in all: give an empty extension to read them",
                       source->first_skipped, source->nskipped);
-    return parquet_check_logical_types(source, warnings, err);
+    DK_TRY(parquet_check_logical_types(source, warnings, err));
+    return parquet_add_nested_columns(source, options) == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings *warnings,

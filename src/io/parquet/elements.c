@@ -18,9 +18,9 @@ static void take_converted(struct parquet_element *element, int64_t type)
 {
     static const struct parquet_element known[] = {
         [0] = {.meaning = MEANS_TEXT},
-        [1] = {.meaning = MEANS_OTHER},
-        [2] = {.meaning = MEANS_OTHER},
-        [3] = {.meaning = MEANS_OTHER},
+        [1] = {.meaning = MEANS_OTHER, .container = CONTAINER_MAP},
+        [2] = {.meaning = MEANS_OTHER, .container = CONTAINER_MAP},
+        [3] = {.meaning = MEANS_OTHER, .container = CONTAINER_LIST},
         [4] = {.meaning = MEANS_TEXT},
         [5] = {.meaning = MEANS_DECIMAL},
         [6] = {.meaning = MEANS_DATE},
@@ -41,6 +41,7 @@ static void take_converted(struct parquet_element *element, int64_t type)
     bool is_known = type >= 0 && type < (int64_t)(sizeof(known) / sizeof(*known));
     const struct parquet_element *found = is_known ? &known[type] : &known[1];
     element->meaning = found->meaning;
+    element->container = is_known ? found->container : CONTAINER_NONE;
     element->unit_ns = found->unit_ns;
     element->width = found->width;
     element->is_unsigned = found->is_unsigned;
@@ -100,6 +101,7 @@ static void take_logical(struct cursor *in, const struct thrift_field *type,
         element->has_unknown_type = id >= sizeof(meanings);
         element->meaning =
             element->has_unknown_type ? MEANS_ITSELF : (enum parquet_meaning)meanings[id];
+        element->container = id == 2 ? CONTAINER_MAP : id == 3 ? CONTAINER_LIST : CONTAINER_NONE;
         if (thrift_struct(in, &field))
             take_parameters(in, element);
     }
@@ -199,7 +201,7 @@ static dk_status take_element(struct parquet_footer *footer, struct cursor *in,
         in->overrun = true;
     if (element->physical == PARQUET_FIXED && !element->length && !element->nchildren)
         in->overrun = true;
-    if (!is_sound(element))
+    if (!is_sound(element) || (element->nchildren && element->meaning == MEANS_NOTHING))
         element->meaning = MEANS_OTHER;
     return DK_OK;
 }

@@ -4,13 +4,16 @@
 
 #include "io/foreign.h"
 #include "io/parquet/elements.h"
+#include "io/parquet/nested.h"
 #include "io/parquet/statistics_trust.h"
 
 /* What is read of the end at once: most footers fit into it. */
 #define TAIL_NBYTES 65536
 #define MARK_NBYTES 4
 #define END_NBYTES  8 /* the length of the footer, and the mark */
-#define NESTED_MAX  64
+/* A list takes two elements. */
+#define ELEMENTS_DEPTH_MAX (2 * NESTED_DEPTH_MAX + 1)
+#define TOO_DEEP           (-2)
 
 dk_status parquet_read_at(struct fs_input input, int64_t offset, void *to, size_t nbytes,
                           const char *path, dk_error *err)
@@ -26,12 +29,14 @@ dk_status parquet_read_at(struct fs_input input, int64_t offset, void *to, size_
 /* ---- fields ---- */
 
 /* The elements of a tree lie one behind the other, parents first. Gives the one behind this;
- * -1: there is none. */
+ * -1: there is none; or TOO_DEEP. */
 static int32_t pass_element(const struct parquet_footer *footer, int32_t at, int32_t *nchunks,
                             int depth)
 {
-    if (at < 0 || at >= footer->nelements || depth == NESTED_MAX)
+    if (at < 0 || at >= footer->nelements)
         return -1;
+    if (depth == ELEMENTS_DEPTH_MAX)
+        return TOO_DEEP;
     const struct parquet_element *element = &footer->elements[at++];
     *nchunks += element->nchildren == 0;
     for (int32_t i = 0; i < element->nchildren && at >= 0; i++)
@@ -52,15 +57,24 @@ static dk_status find_fields(struct parquet_footer *footer, struct cursor *in)
     if (!fields)
         return DK_ENOMEM;
     for (int32_t i = 0; i < count && at >= 0; i++) {
+        if (at == footer->nelements) {
+            in->overrun = true;
+            return DK_OK;
+        }
         const struct parquet_element *element = &footer->elements[at];
         bool is_nested = element->nchildren || element->repetition == PARQUET_REPEATED;
-        fields[i] = (struct parquet_field){element, nchunks, is_nested};
+        fields[i] = (struct parquet_field){.element = element,
+                                           .chunk = nchunks,
+                                           .is_nested = is_nested,
+                                           .definition = element->repetition == PARQUET_OPTIONAL};
         at = pass_element(footer, at, &nchunks, 0);
     }
+    if (at == TOO_DEEP)
+        return DK_ENOTSUP;
     in->overrun |= at != footer->nelements;
     footer->fields = fields;
     footer->nfields = count;
-    return DK_OK;
+    return in->overrun ? DK_OK : parquet_find_nested_types(footer, fields);
 }
 
 const struct parquet_field *parquet_footer_find(const struct parquet_footer *footer,
@@ -74,10 +88,13 @@ const struct parquet_field *parquet_footer_find(const struct parquet_footer *foo
     return NULL;
 }
 
-/* Nothing reads the statistics of nested columns. */
+/* Nothing relies on the statistics of leaves inside lists. */
 static void check_statistics(struct parquet_footer *footer, struct parquet_bytes created_by)
 {
     footer->writer_faults = parquet_writer_faults(created_by);
+    for (int32_t i = 0; i < footer->nfields; i++)
+        if (footer->fields[i].is_nested)
+            parquet_trust_struct_fields(footer, &footer->fields[i]);
     for (int32_t i = 0; i < footer->ngroups; i++) {
         const struct parquet_group *group = &footer->groups[i];
         for (int32_t j = 0; j < footer->nfields; j++) {
@@ -170,6 +187,11 @@ static dk_status read_footer(struct parquet_footer *footer, struct fs_input inpu
         status = parquet_arrow_read(footer, notes.arrow);
     if (status == DK_OK && !in.overrun)
         status = parquet_pandas_read(footer, notes.pandas);
+    if (status == DK_ENOTSUP) {
+        status = nested_refuse_depth(err);
+        error_prefix(err, "%s", path);
+        return status;
+    }
     if (status != DK_OK)
         return error_nomem(err);
     return in.overrun ? no_parquet(path, "its footer makes no sense", err) : DK_OK;

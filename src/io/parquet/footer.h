@@ -37,6 +37,9 @@ enum parquet_meaning {
 
 enum parquet_repetition { PARQUET_REQUIRED, PARQUET_OPTIONAL, PARQUET_REPEATED };
 
+/* The annotation of a group. */
+enum parquet_container { CONTAINER_NONE, CONTAINER_LIST, CONTAINER_MAP };
+
 /* The column_orders entry of a column. */
 enum parquet_order { ORDER_ABSENT, ORDER_OF_TYPE, ORDER_TOTAL /* of IEEE 754 */, ORDER_UNKNOWN };
 
@@ -47,6 +50,7 @@ struct parquet_element {
     enum parquet_repetition repetition;
     enum parquet_meaning meaning;
     enum parquet_order order;
+    enum parquet_container container;
     int32_t nchildren;
     int32_t length;
     int32_t width;
@@ -110,11 +114,16 @@ struct parquet_group {
     struct parquet_chunk *chunks;
 };
 
-/* A column of the table, which is a child of the schema's root. */
+/* A column of the table, which is a child of the schema's root, or a part of a nested one. */
 struct parquet_field {
     const struct parquet_element *element;
     int32_t chunk; /* the first of its chunks in each group */
     bool is_nested;
+    uint8_t definition;             /* the level from which on its value is not null, */
+    uint8_t slot_definition;        /* and from which on the list around it has an item */
+    uint8_t repetition;             /* the number of lists around it */
+    struct nested_type *type;       /* NULL: it is a flat column (nested.h) */
+    struct parquet_field *children; /* those of the type, and one more with the chunk behind them */
 };
 
 /* What pandas wrote of the labels of the rows. */

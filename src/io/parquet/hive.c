@@ -6,6 +6,7 @@
 
 #include "base/plain.h"
 #include "column/logical/types.h"
+#include "column/nested/type.h"
 
 /* ---- writing ---- */
 
@@ -13,7 +14,7 @@ dk_status hive_check_key(const char *name, dk_type type, dk_error *err)
 {
     if (!name || !*name)
         return error_set(err, DK_EINVAL, "partition_on: a key column needs a name: rename it");
-    if (type == OBJECT_TYPE || type_is_bytes(type))
+    if (type_is_opaque(type) || type_is_bytes(type))
         return error_set(
             err, DK_ETYPE,
             "partition_on: column '%s' has lists, bytes or other objects, which cannot "

@@ -66,8 +66,7 @@ static const struct parquet_field *field_in(const struct parquet_source *source,
     return field && field->element->meaning != MEANS_NOTHING ? field : NULL;
 }
 
-/* Whether statistics show a time that nanoseconds cannot hold. */
-static bool has_far_time(const struct parquet_footer *footer, const struct parquet_field *field)
+bool parquet_has_far_time(const struct parquet_footer *footer, const struct parquet_field *field)
 {
     dk_type wide = parquet_wide_type(field->element);
     for (int32_t i = 0; wide != DK_TYPE_COUNT && i < footer->ngroups; i++) {
@@ -109,7 +108,7 @@ static bool needs_wide(const struct parquet_source *source, const struct parquet
     for (int32_t i = 0; i < source->nfiles; i++) {
         const struct parquet_field *field = field_in(source, i, column);
         if (field && !field->is_nested &&
-            has_far_time(atomic_load(&source->files[i].footer), field))
+            parquet_has_far_time(atomic_load(&source->files[i].footer), field))
             return true;
     }
     return false;

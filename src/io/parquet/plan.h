@@ -27,9 +27,12 @@ struct parquet_column {
     bool is_in_files;     /* of a path: files have a column of this name, which counts more */
     bool is_index;        /* pandas stored its index in it, which other files may store otherwise */
     bool is_date;
-    bool is_nullable; /* pandas had missing values as <NA> */
-    struct loss loss; /* of reading it from any of the files */
-    bool is_unknown;  /* of a file: no value is there, so the type is that of another file */
+    bool is_nullable;   /* pandas had missing values as <NA> */
+    struct loss loss;   /* of reading it from any of the files */
+    const char *nested; /* the name of its nested type (nested.h); NULL: it is flat */
+    const struct parquet_column *parent; /* the struct whose field number `at` it is; NULL: none */
+    const char *field_name;
+    bool is_unknown; /* of a file: no value is there, so the type is that of another file */
 };
 
 struct parquet_file {
@@ -121,6 +124,8 @@ dk_status parquet_check_logical_types(const struct parquet_source *source,
  * (logical_types.c) */
 void parquet_choose_logical_type(const struct parquet_source *source,
                                  const dk_parquet_options *options, struct parquet_column *column);
+/* Whether statistics show a time that nanoseconds cannot hold.   (logical_types.c) */
+bool parquet_has_far_time(const struct parquet_footer *footer, const struct parquet_field *field);
 /* Reads all footers.   (columns.c) */
 dk_status parquet_read_footers(struct parquet_source *source, dk_error *err) DK_NODISCARD;
 /* Cuts the files into partitions; `blocksize` as for parquet_source_open(). (partitions.c) */

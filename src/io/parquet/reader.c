@@ -22,6 +22,8 @@ void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, c
                                       .stored = type_plain(type),
                                       .element = field ? field->element : NULL,
                                       .place = field ? field->chunk : 0,
+                                      .max_definition = field ? field->definition : 0,
+                                      .max_repetition = field ? field->repetition : 0,
                                       .pages = {.memory = memory},
                                       .values = {.keeps_uuids = type == UUID_TYPE}};
     vec_init(&reader->dictionary.texts, memory, DK_TEXT);
@@ -71,26 +73,34 @@ static dk_status find_page(struct parquet_reader *reader, dk_error *err)
     return error_set(err, DK_EPARSE, "a page of it has more rows than there are");
 }
 
-/* In the first version the levels have their length in front of them. */
+/* In the first version the levels have their length in front of them. False: they are cut off. */
+static bool open_levels(struct parquet_runs *levels, uint8_t max, const struct parquet_page *page,
+                        int32_t nbytes_in_head, struct cursor *in)
+{
+    size_t nbytes = page->is_second ? (size_t)nbytes_in_head : max ? cursor_u32(in) : 0;
+    const char *bytes = cursor_skip(in, nbytes);
+    if (max && bytes)
+        parquet_runs_open(levels, bytes, nbytes, 32 - __builtin_clz(max));
+    return !in->overrun;
+}
+
 static dk_status cut_levels(struct parquet_reader *reader, struct parquet_bytes *bytes,
                             dk_error *err)
 {
     const struct parquet_page *page = &reader->page;
     struct cursor in = {bytes->data, bytes->data + bytes->nbytes, false};
-    reader->has_levels = reader->element->repetition == PARQUET_OPTIONAL;
+    reader->has_levels = reader->max_definition > 0;
     if (!reader->has_levels && !page->is_second)
         return DK_OK;
     if (reader->has_levels && page->level_encoding != ENCODING_RUNS)
         return error_set(err, DK_ENOTSUP,
                          "what is missing in it is marked in a way that is out of "
                          "use: write the file again");
-    (void)cursor_skip(&in, (uint64_t)page->nbytes_others);
-    size_t nlevels =
-        page->is_second ? (size_t)(page->nbytes_levels - page->nbytes_others) : cursor_u32(&in);
-    const char *levels = cursor_skip(&in, nlevels);
-    if (!levels)
+    if (!open_levels(&reader->repetitions, reader->max_repetition, page, page->nbytes_others,
+                     &in) ||
+        !open_levels(&reader->levels, reader->max_definition, page,
+                     page->nbytes_levels - page->nbytes_others, &in))
         return error_set(err, DK_EPARSE, "a page of it is too short");
-    parquet_runs_open(&reader->levels, levels, nlevels, 1);
     *bytes = (struct parquet_bytes){in.at, cursor_left(&in)};
     return DK_OK;
 }
@@ -118,6 +128,38 @@ static dk_status too_short(dk_error *err)
     return error_set(err, DK_EPARSE, "a page of it has fewer values than it says");
 }
 
+/* The next `n` levels as bytes. */
+static dk_status take_level_bytes(struct parquet_room *room, struct parquet_runs *levels,
+                                  uint8_t max, int64_t n, uint8_t *restrict out, dk_error *err)
+{
+    const uint32_t *restrict wide = room->codes;
+    if (!max) {
+        memset(out, 0, (size_t)n);
+        return DK_OK;
+    }
+    if (!parquet_runs_take(levels, room->codes, n))
+        return too_short(err);
+    if (levels->greatest > max)
+        return error_set(err, DK_EPARSE, "a page of it has a level above the depth of its schema");
+    for (int64_t i = 0; i < n; i++)
+        out[i] = (uint8_t)wide[i];
+    return DK_OK;
+}
+
+/* take_levels() for a field of a struct. */
+static dk_status take_deep_levels(struct parquet_reader *reader, int64_t n, int64_t *nthere,
+                                  dk_error *err)
+{
+    struct parquet_room *room = reader->room;
+    uint8_t *flags = (uint8_t *)room->spread, max = reader->max_definition;
+    DK_TRY(take_level_bytes(room, &reader->levels, max, n, flags, err));
+    for (int64_t i = 0; i < n; i++)
+        flags[i] = flags[i] == max;
+    bits_pack(room->there, flags, n);
+    *nthere = n - bits_count_zeros(room->there, 0, n);
+    return DK_OK;
+}
+
 /* Which of the next `n` rows of the page have a value, and how many. */
 static dk_status take_levels(struct parquet_reader *reader, int64_t n, int64_t *nthere,
                              dk_error *err)
@@ -125,6 +167,8 @@ static dk_status take_levels(struct parquet_reader *reader, int64_t n, int64_t *
     *nthere = n;
     if (!reader->has_levels)
         return DK_OK;
+    if (reader->max_definition > 1)
+        return take_deep_levels(reader, n, nthere, err);
     bool has_all = parquet_runs_take_bits(&reader->levels, reader->room->there, 0, n, nthere);
     return has_all ? DK_OK : too_short(err);
 }
@@ -529,4 +573,34 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
     column_unref(codes->dictionary);
     codes->dictionary = column_ref(reader->dictionary.column);
     return DK_OK;
+}
+
+/* ---- the leaves of nested columns ---- */
+
+dk_status parquet_reader_levels(struct parquet_reader *reader, uint8_t *repetitions,
+                                uint8_t *definitions, int64_t *count, dk_error *err)
+{
+    DK_TRY(find_page(reader, err));
+    DK_TRY(load_page(reader, err));
+    *count = reader->left < PARQUET_BATCH ? reader->left : PARQUET_BATCH;
+    reader->left -= *count;
+    reader->row += *count;
+    DK_TRY(take_level_bytes(reader->room, &reader->repetitions, reader->max_repetition, *count,
+                            repetitions, err));
+    return take_level_bytes(reader->room, &reader->levels, reader->max_definition, *count,
+                            definitions, err);
+}
+
+dk_status parquet_reader_dense(struct parquet_reader *reader, int64_t count, struct vec *out,
+                               dk_error *err)
+{
+    const struct part part = {.n = count, .nrows = count, .nthere = count};
+    if (!count || !out)
+        return !count || parquet_values_skip(&reader->values, count) ? DK_OK : too_short(err);
+    int64_t at = out->nrows;
+    if (vec_reserve(out, at + count) != DK_OK)
+        return error_nomem(err);
+    if (out->type != DK_TEXT)
+        out->nrows += count;
+    return fill_values(reader, &part, count, out, at, err);
 }

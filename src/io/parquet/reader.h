@@ -50,7 +50,11 @@ struct parquet_reader {
     struct parquet_page page;
     bool is_loaded; /* it is open, or it would be passed over */
     bool has_levels;
+    uint8_t max_definition;
+    uint8_t max_repetition;
     struct parquet_runs levels;
+    struct parquet_runs repetitions;
+    struct parquet_nested_reader *nested; /* the scan's, which reads in its place; NULL: none */
     struct parquet_values values;
     struct parquet_dictionary dictionary;
     struct word_set known;     /* of a category: its words so far, */
@@ -85,5 +89,14 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
 /* Puts all `nrows` rows from `first` on behind those that `out` has, which has no categories. */
 dk_status parquet_reader_append(struct parquet_reader *reader, int64_t first, int64_t nrows,
                                 struct vec *out, dk_error *err) DK_NODISCARD;
+
+/* ---- for the leaves of nested columns ---- */
+
+/* The next levels of a page, at most PARQUET_BATCH, after the values of all earlier ones. */
+dk_status parquet_reader_levels(struct parquet_reader *reader, uint8_t *repetitions,
+                                uint8_t *definitions, int64_t *count, dk_error *err) DK_NODISCARD;
+/* Appends the next `count` values of that page to `out`; NULL: skips them. */
+dk_status parquet_reader_dense(struct parquet_reader *reader, int64_t count, struct vec *out,
+                               dk_error *err) DK_NODISCARD;
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "column/kernels/sort/sort_keys.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/nested.h"
 #include "io/parquet/prefetch.h"
 #include "io/parquet/reader.h"
 #include "io/parquet/bounds.h"
@@ -45,10 +46,22 @@ struct parquet_scan {
 static dk_status refuse_type(const struct parquet_scan *scan, const struct parquet_column *column,
                              const struct parquet_field *field, dk_error *err)
 {
-    return error_set(err, DK_ENOTSUP,
-                     "%s: column '%s' has %s, which cannot be read yet: choose other columns",
-                     scan->file->path, column->name,
-                     field->is_nested ? "lists, structs or maps" : "values of a type of its own");
+    return error_set(
+        err, DK_ENOTSUP, "%s: column '%s' has %s, which cannot be read%s: choose other columns",
+        scan->file->path, column->name,
+        field->is_nested ? "lists, structs or maps" : "values of a type of its own",
+        field->is_nested ? " as the index, or beside flat values in other files" : " yet");
+}
+
+/* `reader` lends it the file, and reads nothing itself. */
+static dk_status open_nested(const struct parquet_scan *scan, const struct parquet_column *column,
+                             const struct parquet_field *field, struct parquet_reader *reader,
+                             dk_error *err)
+{
+    dk_status status = parquet_nested_open(reader, field, column, &reader->nested, err);
+    if (status != DK_OK && status != DK_ENOMEM)
+        error_prefix(err, "%s: column '%s'", scan->file->path, column->name);
+    return status;
 }
 
 static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err)
@@ -58,9 +71,10 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     const struct parquet_field *field = NULL;
     if (parquet_place_of(column, scan->file) == PLACE_FILE) {
         field = parquet_field_of(scan->footer, column);
-        if (field && (field->is_nested || field->element->meaning == MEANS_OTHER))
+        if (field && !column->nested &&
+            (field->is_nested || field->element->meaning == MEANS_OTHER))
             return refuse_type(scan, column, field, err);
-        if (field && !parquet_converts(field->element, column->type))
+        if (field && !column->nested && !parquet_converts(field->element, column->type))
             return error_set(err, DK_EPARSE, "%s: column '%s' has %s, and not %s as in other files",
                              scan->file->path, column->name,
                              dk_type_name(parquet_type(field->element)),
@@ -68,10 +82,11 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     }
     if (field && field->element->meaning == MEANS_NOTHING)
         field = NULL;
-    parquet_reader_init(reader, scan->source->memory, column->name, column->type, field);
+    parquet_reader_init(reader, scan->source->memory, column->name, column->type,
+                        column->nested ? NULL : field);
     reader->pages.input = scan->input;
     reader->pages.path = scan->file->path;
-    return DK_OK;
+    return field && column->nested ? open_nested(scan, column, field, reader, err) : DK_OK;
 }
 
 /* The group that has the row; the last one if the rows end there. */
@@ -156,6 +171,7 @@ void parquet_scan_close(struct source_scan *self)
     struct parquet_scan *scan = (struct parquet_scan *)self;
     struct memory *memory = scan->source->memory;
     for (int32_t i = 0; scan->readers && i < scan->ncolumns; i++) {
+        parquet_nested_close(scan->readers[i].nested);
         if (scan->readers[i].memory)
             parquet_reader_deinit(&scan->readers[i]);
     }
@@ -175,6 +191,8 @@ void parquet_scan_again(struct source_scan *self)
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
     for (int32_t i = 0; i < scan->ncolumns; i++) {
+        if (scan->readers[i].nested)
+            parquet_nested_rest(scan->readers[i].nested);
         if (scan->readers[i].memory)
             parquet_reader_rest(&scan->readers[i]);
     }
@@ -308,6 +326,8 @@ static void begin_group(struct parquet_scan *scan)
     parquet_prefetch_group(&scan->prefetch, scan->group);
     for (int32_t i = 0; i < scan->ncolumns; i++) {
         struct parquet_reader *reader = &scan->readers[i];
+        if (reader->nested)
+            parquet_nested_begin(reader->nested, group, scan->footer->begin);
         if (reader->element)
             parquet_reader_begin(reader, &group->chunks[reader->place], group->nrows,
                                  scan->footer->begin);
@@ -470,9 +490,13 @@ dk_status parquet_scan_load_beside(struct source_scan *self, int32_t lane, int32
     if (place == PLACE_FILE) {
         struct parquet_reader *reader = &scan->readers[column];
         DK_TRY(take_lane(scan, lane, reader, err));
-        DK_TRY(with_place(scan, reader,
-                          parquet_reader_load(reader, first_of_batch(scan), rows, nrows, vec, err),
-                          err));
+        int64_t first = first_of_batch(scan);
+        DK_TRY(with_place(
+            scan, reader,
+            reader->nested
+                ? parquet_nested_load(reader->nested, reader, first, rows, nrows, vec, err)
+                : parquet_reader_load(reader, first, rows, nrows, vec, err),
+            err));
         return tells_order(scan, column) ? check_order(scan, vec, err) : DK_OK;
     }
     dk_status status = place == PLACE_LABELS ? load_labels(scan, rows, nrows, vec)
@@ -570,7 +594,8 @@ dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t 
     if (place == PLACE_LABELS) {
         if (append_labels(scan, nrows, vec) != DK_OK)
             return error_nomem(err);
-    } else if (place == PLACE_FILE && vec->type != DK_CATEGORY && !tells_order(scan, column)) {
+    } else if (place == PLACE_FILE && vec->type != DK_CATEGORY && !reader->nested &&
+               !tells_order(scan, column)) {
         DK_TRY(take_lane(scan, 0, reader, err));
         DK_TRY(with_place(scan, reader,
                           parquet_reader_append(reader, first_of_batch(scan), nrows, vec, err),

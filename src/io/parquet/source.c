@@ -3,6 +3,7 @@
 #include "io/parquet/estimates.h"
 #include "io/parquet/partition_keys.h"
 #include "io/parquet/prefetch.h"
+#include "io/parquet/nested.h"
 #include "io/parquet/scan.h"
 #include "io/remote/remote_file.h"
 
@@ -73,6 +74,7 @@ static void make_token(struct parquet_source *source)
         const struct parquet_column *column = &source->columns[i];
         const int32_t parts[2] = {(int32_t)column->type, (int32_t)column->place};
         token = token_mix(token, token_of_text(column->name));
+        token = column->nested ? token_mix(token, token_of_text(column->nested)) : token;
         token = column->place == PLACE_PATH ? mix_key(token, column) : token;
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
@@ -160,8 +162,9 @@ static int64_t count_rows(const struct source *self)
 static void explain_files(const struct source *self, struct text *out)
 {
     const struct parquet_source *source = parquet_of(self);
-    text_printf(out, "%d columns, %d files, %d partitions, from %s", source->ncolumns,
-                source->nfiles, source->npartitions, source->files[0].path);
+    text_printf(out, "%d columns, %d files, %d partitions, from %s",
+                source->ncolumns - parquet_count_struct_fields(self), source->nfiles,
+                source->npartitions, source->files[0].path);
 }
 
 static dk_status give_divisions(const struct source *self, dk_table **out, dk_error *err)
@@ -305,6 +308,9 @@ const struct source_type parquet_files = {
     .ncolumns = count_columns,
     .column = describe_column,
     .outer_type = outer_type,
+    .nested_type = parquet_nested_type,
+    .nfields = parquet_count_struct_fields,
+    .field = parquet_struct_field,
     .labels = find_labels,
     .file_of = file_of_partition,
     .rows_of = rows_of_partition,

@@ -3,6 +3,7 @@
 
 #include "column/kernels/strings/words.h"
 #include "column/logical/types.h"
+#include "column/nested/type.h"
 #include "io/parquet/plan.h"
 #include "io/remote/remote_file.h"
 
@@ -31,13 +32,18 @@ static void put_file(struct writer *out, const struct parquet_source *source,
     }
 }
 
-static void put_column(struct writer *out, const struct parquet_column *column)
+static void put_column(struct writer *out, const struct parquet_source *source,
+                       const struct parquet_column *column)
 {
     writer_text(out, column->name);
     writer_u32(out, (uint32_t)column->type);
     writer_u8(out, (uint8_t)column->place);
     writer_u32(out, (uint32_t)column->at);
     writer_u8(out, column->is_index);
+    writer_text(out, column->nested);
+    writer_text(out, column->field_name);
+    if (column->parent)
+        writer_u32(out, (uint32_t)(column->parent - source->columns));
     if (column->place != PLACE_PATH)
         return;
     const struct view *values = &column->words->view;
@@ -63,7 +69,7 @@ dk_status parquet_source_put(const struct source *self, struct writer *out, dk_e
     writer_u32(out, (uint32_t)source->nkeys);
     writer_u32(out, (uint32_t)source->ncolumns);
     for (int32_t i = 0; i < source->ncolumns; i++)
-        put_column(out, &source->columns[i]);
+        put_column(out, source, &source->columns[i]);
     writer_u32(out, (uint32_t)source->nfiles);
     for (int32_t i = 0; i < source->nfiles; i++)
         put_file(out, source, &source->files[i]);
@@ -123,6 +129,18 @@ static dk_status get_words(struct parquet_source *source, struct cursor *in,
     return status;
 }
 
+/* A struct comes before its fields. */
+static void get_parent(const struct parquet_source *source, struct cursor *in,
+                       struct parquet_column *column)
+{
+    uint32_t parent = cursor_u32(in);
+    int32_t depth = 0;
+    in->overrun |= parent >= (size_t)(column - source->columns);
+    column->parent = in->overrun ? NULL : &source->columns[parent];
+    for (const struct parquet_column *above = column->parent; above; above = above->parent)
+        in->overrun |= ++depth > NESTED_DEPTH_MAX;
+}
+
 static dk_status get_column(struct parquet_source *source, struct cursor *in,
                             struct parquet_column *column)
 {
@@ -131,6 +149,10 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     column->place = (enum parquet_place)cursor_u8(in);
     column->at = (int32_t)cursor_u32(in);
     column->is_index = cursor_u8(in) == 1;
+    DK_TRY(get_text(source, in, &column->nested));
+    DK_TRY(get_text(source, in, &column->field_name));
+    if (column->field_name)
+        get_parent(source, in, column);
     bool is_logical = column->place == PLACE_FILE && type_is_logical(column->type);
     if (!column->name || (!type_is_valid(column->type) && !is_logical) ||
         column->place > PLACE_LABELS || column->at < 0 ||

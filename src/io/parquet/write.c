@@ -1,10 +1,13 @@
 /* Parquet as a format to write: groups of rows, wherever in a file they are put, and the footer. */
 #include "io/parquet/write.h"
 
+#include "column/nested/annotation.h"
+#include "column/nested/convert.h"
 #include "column/time_type.h"
 #include "io/output.h"
 #include "io/parquet.h"
 #include "io/parquet/compress.h"
+#include "io/parquet/write_nested.h"
 #include "io/target.h"
 
 /* Small enough to be skipped, and large enough that nobody cares how many there are. */
@@ -156,24 +159,64 @@ static dk_status write_pages(struct writing *writing, const struct view *rows, i
     return DK_OK;
 }
 
-static dk_status write_chunk(struct writing *writing, const struct view *rows, dk_error *err)
+/* Writes the dictionary, if the values get one. */
+static dk_status begin_chunk(struct writing *writing, const struct view *values,
+                             struct parquet_out_chunk *chunk, dk_error *err)
 {
     struct parquet_encoder *encoder = &writing->encoder;
-    struct parquet_out_chunk chunk = {.nvalues = rows->nrows};
-    if (parquet_encoder_begin(encoder, rows) != DK_OK)
+    if (parquet_encoder_begin(encoder, values) != DK_OK)
         return error_nomem(err);
     if (encoder->is_coded) {
-        chunk.dictionary = place_of_next(writing);
-        if (parquet_encode_dictionary(encoder, rows->type) != DK_OK)
+        chunk->dictionary = place_of_next(writing);
+        if (parquet_encode_dictionary(encoder, values->type) != DK_OK)
             return error_nomem(err);
-        DK_TRY(write_page(writing, true, encoder->ncodes, ENCODING_PLAIN, &chunk, err));
+        DK_TRY(write_page(writing, true, encoder->ncodes, ENCODING_PLAIN, chunk, err));
     }
-    int32_t encoding = encoder->is_coded ? ENCODING_DICTIONARY : ENCODING_PLAIN;
-    chunk.begin = place_of_next(writing);
-    DK_TRY(write_pages(writing, rows, encoding, &chunk, err));
+    chunk->begin = place_of_next(writing);
+    return DK_OK;
+}
+
+static int32_t encoding_of(const struct writing *writing)
+{
+    return writing->encoder.is_coded ? ENCODING_DICTIONARY : ENCODING_PLAIN;
+}
+
+static dk_status end_chunk(struct writing *writing, const struct parquet_out_chunk *chunk,
+                           dk_error *err)
+{
     ((struct parquet_out_group *)writing->groups.data)[writing->groups.count - 1].nbytes +=
-        chunk.nbytes_expanded;
-    return vector_append(&writing->chunks, &chunk, 1) == DK_OK ? DK_OK : error_nomem(err);
+        chunk->nbytes_expanded;
+    return vector_append(&writing->chunks, chunk, 1) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status write_chunk(struct writing *writing, const struct view *rows, dk_error *err)
+{
+    struct parquet_out_chunk chunk = {.nvalues = rows->nrows};
+    DK_TRY(begin_chunk(writing, rows, &chunk, err));
+    DK_TRY(write_pages(writing, rows, encoding_of(writing), &chunk, err));
+    return end_chunk(writing, &chunk, err);
+}
+
+/* The chunk of a nested column's leaf. Values of a fixed length get no dictionary. */
+static dk_status write_leaf(void *self, const struct parquet_out_leaf *leaf, dk_error *err)
+{
+    static const struct view nothing = {.type = DK_BOOL};
+    struct writing *writing = self;
+    struct parquet_out_chunk chunk = {.nvalues = leaf->nlevels,
+                                      .nmissing = leaf->nlevels - leaf->values.nrows};
+    int32_t length = 0;
+    bool is_fixed = parquet_leaf_physical(leaf->type, &length) == PARQUET_FIXED;
+    DK_TRY(begin_chunk(writing, is_fixed ? &nothing : &leaf->values, &chunk, err));
+    for (struct parquet_leaf_page part = {0}; parquet_next_leaf_page(leaf, &part); chunk.npages++) {
+        struct parquet_out_page page = {
+            .begin = place_of_next(writing), .first_row = part.first_row, .nrows = part.nrows};
+        DK_TRY(parquet_encode_leaf_page(&writing->encoder, leaf, &part, err));
+        DK_TRY(write_page(writing, false, part.nlevels, encoding_of(writing), &chunk, err));
+        page.nbytes = place_of_next(writing) - page.begin;
+        if (vector_append(&writing->pages, &page, 1) != DK_OK)
+            return error_nomem(err);
+    }
+    return end_chunk(writing, &chunk, err);
 }
 
 static dk_status write_group(struct writing *writing, int64_t first, int64_t nrows, dk_error *err)
@@ -184,7 +227,9 @@ static dk_status write_group(struct writing *writing, int64_t first, int64_t nro
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view rows = view_slice(&writing->columns.views[i], first, nrows);
         writing->is_unordered = writing->columns.all[i].is_unordered;
-        DK_TRY(write_chunk(writing, &rows, err));
+        const struct nested_type *nested = writing->columns.all[i].nested;
+        DK_TRY(nested ? parquet_shred(writing->memory, nested, &rows, write_leaf, writing, err)
+                      : write_chunk(writing, &rows, err));
     }
     return DK_OK;
 }
@@ -211,6 +256,29 @@ static dk_type type_in_file(dk_type type)
                : type;
 }
 
+/* Gives a nested column the type and the values that the file has. */
+static dk_status store_nested(struct parquet_columns *columns, int32_t i, dk_error *err)
+{
+    struct parquet_out_column *column = &columns->all[i];
+    struct nested_type own;
+    struct vec rows;
+    DK_TRY(nested_type_parse(&columns->arena, column_nested_name(columns->table->columns[i]), &own,
+                             err));
+    vec_init(&rows, columns->memory, DK_TEXT);
+    dk_status status = parquet_adapt_nested_type(column->nested, err);
+    if (status == DK_OK && !nested_types_equal(&own, column->nested)) {
+        status = nested_cast(&own, column->nested, column->values, &rows, err);
+        if (status == DK_OK && vec_freeze(&rows, &column->converted) != DK_OK)
+            status = error_nomem(err);
+    }
+    if (column->converted)
+        columns->views[i] = column->converted->view;
+    if (status != DK_OK && status != DK_ENOMEM)
+        error_prefix(err, "column '%s'", column->name);
+    vec_deinit(&rows);
+    return status;
+}
+
 /* Begins with a table; there is something to clean up also on failure. */
 static dk_status begin(struct writing *writing, dk_table *table, const char *nullables,
                        const dk_file_options *options, dk_error *err)
@@ -225,6 +293,8 @@ static dk_status begin(struct writing *writing, dk_table *table, const char *nul
     DK_TRY(parquet_columns_open(&writing->columns, table, nullables, err));
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view *view = &writing->columns.views[i];
+        if (writing->columns.all[i].nested)
+            DK_TRY(store_nested(&writing->columns, i, err));
         if (writing->columns.all[i].logical)
             DK_TRY(parquet_store_logical(&writing->columns, i, err));
         view->type = type_in_file(view->type);

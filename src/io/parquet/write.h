@@ -4,6 +4,7 @@
 
 #include <cdask/csv.h>
 
+#include "base/arena.h"
 #include "column/levels.h"
 #include "io/parquet/codecs.h"
 #include "io/parquet/footer.h"
@@ -19,14 +20,16 @@ struct parquet_out_column {
     bool is_nullable;  /* pandas has missing values as <NA> */
     bool is_unordered; /* the order of the stored values is not theirs, so they get no bounds */
     dk_type logical;   /* 0: the values are plain */
-    struct column *converted; /* owns the values, if they are not the table's */
+    struct nested_type *nested; /* NULL: the values are flat */
+    struct column *converted;   /* owns the values, if they are not the table's */
 };
 
 /* What a table has in a file: its columns, and behind them those of its index. */
 struct parquet_columns {
     struct memory *memory;
-    dk_table *table; /* with the levels of its index as columns */
-    int32_t nlevels; /* of the index: the last columns */
+    struct arena arena; /* of nested types */
+    dk_table *table;    /* with the levels of its index as columns */
+    int32_t nlevels;    /* of the index: the last columns */
     int32_t count;
     struct parquet_out_column *all;
     struct view *views;              /* theirs, whose types may be changed */
@@ -112,6 +115,11 @@ dk_status parquet_encode_dictionary(struct parquet_encoder *encoder, dk_type typ
  * without a value. */
 dk_status parquet_encode_page(struct parquet_encoder *encoder, const struct view *rows,
                               int64_t first, int64_t nrows, int64_t *nmissing) DK_NODISCARD;
+/* Appends the values of such a page, of which `there` (NULL: all) marks the `nthere` that are not
+ * null. */
+void parquet_encode_values(struct parquet_encoder *encoder, const struct view *page, int64_t first,
+                           const uint8_t *there, int64_t nthere);
+void parquet_put_varint(struct writer *out, uint64_t value);
 /* Finds the least and the greatest value; they are not known if there is none, or if it is long.
  * (write_bounds.c) */
 void parquet_find_bounds(const struct view *rows, struct parquet_bounds *out);
@@ -124,7 +132,7 @@ void parquet_widen_bounds(dk_type type, struct parquet_bounds *bounds,
 void parquet_put_indexes(struct writer *bytes, int64_t place, struct parquet_out_chunk *chunks,
                          size_t nchunks, const struct parquet_out_page *pages);
 
-/* Writes the footer's bytes: `groups[0 .. ngroups)`, with a chunk for each column of each.
+/* Writes the footer's bytes: `groups[0 .. ngroups)`, with a chunk for each leaf of each.
  * `metadata` are keys, each with its value behind it.   (write_footer.c) */
 void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
                         const struct parquet_out_column *columns, int32_t ncolumns, int32_t codec,

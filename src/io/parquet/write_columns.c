@@ -1,5 +1,18 @@
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
+#include "column/nested/rows.h"
 #include "io/parquet/write.h"
+
+static dk_status find_nested_type(struct arena *arena, const char *name,
+                                  struct parquet_out_column *column)
+{
+    column->logical = 0;
+    column->nested = arena_alloc(arena, sizeof(*column->nested));
+    if (!column->nested)
+        return DK_ENOMEM;
+    DK_TRY(nested_type_parse(arena, name, column->nested, NULL));
+    return nested_stored_type(column->nested) == DK_TEXT ? DK_OK : DK_EPARSE;
+}
 
 static dk_status find_columns(struct parquet_columns *columns)
 {
@@ -21,6 +34,8 @@ static dk_status find_columns(struct parquet_columns *columns)
         columns->views[i] = column->view;
         columns->all[i] = (struct parquet_out_column){.name = name, .values = &columns->views[i]};
         columns->all[i].logical = column->annotation ? column_logical_type(column) : 0;
+        if (!is_index && column_nested_name(column))
+            DK_TRY(find_nested_type(&columns->arena, column_nested_name(column), &columns->all[i]));
     }
     columns->nlevels += has_index;
     return DK_OK;
@@ -37,16 +52,18 @@ dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
 {
     *columns = (struct parquet_columns){.memory = table->memory,
                                         .nlevels = levels_read(table->index_name, NULL)};
+    arena_init(&columns->arena, table->memory);
     if (columns->nlevels)
         DK_TRY(levels_spread(table, "__index_level_#__", false, &columns->table, err));
     else
         columns->table = dk_table_ref(table);
-    if (find_columns(columns) == DK_OK) {
+    dk_status status = find_columns(columns);
+    if (status == DK_OK) {
         mark_nullables(columns, nullables);
         return DK_OK;
     }
     parquet_columns_close(columns);
-    return error_nomem(err);
+    return status == DK_ENOMEM ? error_nomem(err) : nested_refuse_rows(err);
 }
 
 void parquet_columns_close(struct parquet_columns *columns)
@@ -60,5 +77,6 @@ void parquet_columns_close(struct parquet_columns *columns)
     memory_free(columns->memory, columns->views, count * sizeof(*columns->views));
     memory_free(columns->memory, columns->names, count * sizeof(*columns->names));
     dk_table_unref(columns->table);
+    arena_deinit(&columns->arena);
     *columns = (struct parquet_columns){0};
 }

@@ -4,6 +4,7 @@
 #include "column/logical/types.h"
 #include "io/parquet/pages.h"
 #include "io/parquet/write.h"
+#include "io/parquet/write_nested.h"
 #include "io/parquet/write_pandas.h"
 
 /* ---- the schema ---- */
@@ -40,16 +41,12 @@ static void put_timestamp(struct thrift_out *out, dk_type type)
     thrift_end(out);
 }
 
-static void put_column(struct thrift_out *out, const struct parquet_out_column *column)
+void parquet_put_annotation(struct thrift_out *out, dk_type logical)
 {
-    dk_type type = column->logical ? type_narrowed(column->logical) : column->values->type;
-    thrift_begin(out, 0);
-    thrift_put_int(out, 1, THRIFT_I32, column->physical);
-    thrift_put_int(out, 3, THRIFT_I32, PARQUET_OPTIONAL);
-    thrift_put_text(out, 4, column->name);
+    dk_type type = type_narrowed(logical);
     if (type_is_carried(type)) {
-        parquet_put_logical_type(out, column->logical);
-    } else if (column->physical == PARQUET_BYTES) {
+        parquet_put_logical_type(out, logical);
+    } else if (type == DK_TEXT || type == DK_CATEGORY) {
         thrift_put_int(out, 6, THRIFT_I32, 0);
         thrift_begin(out, 10);
         thrift_begin(out, 1);
@@ -60,19 +57,43 @@ static void put_column(struct thrift_out *out, const struct parquet_out_column *
     } else if (type_is_integer(type) && type != DK_INT32 && type != DK_INT64) {
         put_integer(out, type);
     }
+}
+
+static void put_column(struct thrift_out *out, const struct parquet_out_column *column)
+{
+    thrift_begin(out, 0);
+    thrift_put_int(out, 1, THRIFT_I32, column->physical);
+    thrift_put_int(out, 3, THRIFT_I32, PARQUET_OPTIONAL);
+    thrift_put_text(out, 4, column->name);
+    parquet_put_annotation(out, column->logical ? column->logical : column->values->type);
     thrift_end(out);
+}
+
+static int32_t count_leaves(const struct parquet_out_column *columns, int32_t ncolumns)
+{
+    int32_t count = 0;
+    for (int32_t i = 0; i < ncolumns; i++)
+        count += columns[i].nested ? parquet_count_leaves(columns[i].nested) : 1;
+    return count;
 }
 
 static void put_schema(struct thrift_out *out, const struct parquet_out_column *columns,
                        int32_t ncolumns)
 {
-    thrift_put_list(out, 2, THRIFT_STRUCT, (size_t)ncolumns + 1);
+    size_t nelements = 1;
+    for (int32_t i = 0; i < ncolumns; i++)
+        nelements += columns[i].nested ? (size_t)parquet_count_elements(columns[i].nested) : 1;
+    thrift_put_list(out, 2, THRIFT_STRUCT, nelements);
     thrift_begin(out, 0);
     thrift_put_text(out, 4, "schema");
     thrift_put_int(out, 5, THRIFT_I32, ncolumns);
     thrift_end(out);
-    for (int32_t i = 0; i < ncolumns; i++)
-        put_column(out, &columns[i]);
+    for (int32_t i = 0; i < ncolumns; i++) {
+        if (columns[i].nested)
+            parquet_put_nested_elements(out, columns[i].nested, columns[i].name);
+        else
+            put_column(out, &columns[i]);
+    }
 }
 
 /* ---- groups ---- */
@@ -93,20 +114,27 @@ static void put_statistics(struct thrift_out *out, const struct parquet_out_colu
     thrift_end(out);
 }
 
-static void put_chunk(struct thrift_out *out, const struct parquet_out_column *column,
+static void put_chunk(struct thrift_out *out, const struct parquet_out_column *column, int32_t leaf,
                       const struct parquet_out_chunk *chunk, int32_t codec)
 {
+    const char *path[PARQUET_PATH_MAX] = {column->name};
+    int32_t depth = 1, length = 0;
+    enum parquet_physical physical = column->physical;
+    if (column->nested)
+        physical = parquet_leaf_physical(
+            parquet_find_leaf(column->nested, column->name, leaf, path, &depth), &length);
     thrift_begin(out, 0);
     thrift_put_int(out, 2, THRIFT_I64, 0);
     thrift_begin(out, 3);
-    thrift_put_int(out, 1, THRIFT_I32, column->physical);
+    thrift_put_int(out, 1, THRIFT_I32, physical);
     thrift_put_list(out, 2, THRIFT_I32, chunk->dictionary ? 3 : 2);
     thrift_add_int(out, ENCODING_PLAIN);
     thrift_add_int(out, ENCODING_RUNS);
     if (chunk->dictionary)
         thrift_add_int(out, ENCODING_DICTIONARY);
-    thrift_put_list(out, 3, THRIFT_BINARY, 1);
-    thrift_add_text(out, column->name);
+    thrift_put_list(out, 3, THRIFT_BINARY, (size_t)depth);
+    for (int32_t i = 0; i < depth; i++)
+        thrift_add_text(out, path[i]);
     thrift_put_int(out, 4, THRIFT_I32, codec);
     thrift_put_int(out, 5, THRIFT_I64, chunk->nvalues);
     thrift_put_int(out, 6, THRIFT_I64, chunk->nbytes_expanded);
@@ -132,9 +160,10 @@ static void put_groups(struct thrift_out *out, const struct parquet_out_column *
     thrift_put_list(out, 4, THRIFT_STRUCT, ngroups);
     for (size_t i = 0; i < ngroups; i++) {
         thrift_begin(out, 0);
-        thrift_put_list(out, 1, THRIFT_STRUCT, (size_t)ncolumns);
+        thrift_put_list(out, 1, THRIFT_STRUCT, (size_t)count_leaves(columns, ncolumns));
         for (int32_t j = 0; j < ncolumns; j++)
-            put_chunk(out, &columns[j], &chunks[i * (size_t)ncolumns + (size_t)j], codec);
+            for (int32_t leaf = 0, count = count_leaves(&columns[j], 1); leaf < count; leaf++)
+                put_chunk(out, &columns[j], leaf, chunks++, codec);
         thrift_put_int(out, 2, THRIFT_I64, groups[i].nbytes);
         thrift_put_int(out, 3, THRIFT_I64, groups[i].nrows);
         thrift_end(out);
@@ -202,7 +231,7 @@ void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
     for (size_t i = 0; i + 1 < metadata.count; i += 2)
         put_texts(&out, metadata.names[i], metadata.names[i + 1]);
     put_created_by(&out);
-    put_orders(&out, ncolumns);
+    put_orders(&out, count_leaves(columns, ncolumns));
     writer_u8(bytes, THRIFT_STOP);
     text_deinit(&pandas);
     text_deinit(&arrow);

@@ -54,8 +54,8 @@ static void put_column(struct text *out, const struct parquet_out_column *column
         put_text(out, column->name);
     text_puts(out, ", \"field_name\": ");
     put_text(out, column->name);
-    if (type_is_carried(type)) {
-        put_object_type(out, type);
+    if (column->nested || type_is_carried(type)) {
+        put_object_type(out, column->nested ? OBJECT_TYPE : type);
         return;
     }
     text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"%s\", \"metadata\": ",

@@ -30,6 +30,7 @@ void parquet_describe_types(struct text *out, const struct text *pandas,
                                          .type = columns[i].logical ? columns[i].logical
                                                                     : columns[i].values->type,
                                          .values = DK_TEXT,
+                                         .nested = columns[i].nested,
                                          .is_ordered = words && words->is_ordered};
     }
     if (fields && !pandas->failed)

@@ -58,7 +58,7 @@ static int64_t find_there(const struct view *rows, uint8_t *there)
     return count;
 }
 
-static void put_varint(struct writer *out, uint64_t value)
+void parquet_put_varint(struct writer *out, uint64_t value)
 {
     for (; value > 0x7f; value >>= 7)
         writer_u8(out, (uint8_t)(value | 0x80));
@@ -71,7 +71,7 @@ static void put_levels(struct writer *out, const uint8_t *there, int64_t nrows, 
     size_t at = out->bytes.count;
     size_t ngroups = (size_t)(nrows + 7) / 8;
     writer_u32(out, 0);
-    put_varint(out, has_all ? (uint64_t)nrows << 1 : ngroups << 1 | 1);
+    parquet_put_varint(out, has_all ? (uint64_t)nrows << 1 : ngroups << 1 | 1);
     if (has_all)
         writer_u8(out, 1);
     else
@@ -201,7 +201,7 @@ static void put_codes(struct writer *out, const uint32_t *codes, int64_t nrows, 
     writer_u8(out, (uint8_t)width);
     if (!nthere) /* a run cannot be empty */
         return;
-    put_varint(out, ngroups << 1 | 1);
+    parquet_put_varint(out, ngroups << 1 | 1);
     char *to = make_room(out, ngroups * width);
     if (!to)
         return;
@@ -241,6 +241,20 @@ dk_status parquet_encode_dictionary(struct parquet_encoder *encoder, dk_type typ
     return encoder->body.failed ? DK_ENOMEM : DK_OK;
 }
 
+void parquet_encode_values(struct parquet_encoder *encoder, const struct view *page, int64_t first,
+                           const uint8_t *there, int64_t nthere)
+{
+    struct writer *out = &encoder->body;
+    if (encoder->is_coded)
+        put_codes(out, encoder->codes + first, page->nrows, encoder->ncodes, there, nthere);
+    else if (page->type == DK_TEXT || page->type == DK_CATEGORY)
+        put_words(out, page);
+    else if (page->type == DK_BOOL)
+        put_bools(out, page, there, nthere);
+    else
+        put_numbers(out, page, there, nthere);
+}
+
 dk_status parquet_encode_page(struct parquet_encoder *encoder, const struct view *rows,
                               int64_t first, int64_t nrows, int64_t *nmissing)
 {
@@ -251,13 +265,6 @@ dk_status parquet_encode_page(struct parquet_encoder *encoder, const struct view
     *nmissing = nrows - nthere;
     out->bytes.count = 0;
     put_levels(out, encoder->there, nrows, !there);
-    if (encoder->is_coded)
-        put_codes(out, encoder->codes + first, nrows, encoder->ncodes, there, nthere);
-    else if (rows->type == DK_TEXT || rows->type == DK_CATEGORY)
-        put_words(out, &page);
-    else if (rows->type == DK_BOOL)
-        put_bools(out, &page, there, nthere);
-    else
-        put_numbers(out, &page, there, nthere);
+    parquet_encode_values(encoder, &page, first, there, nthere);
     return out->failed ? DK_ENOMEM : DK_OK;
 }

@@ -50,7 +50,7 @@ static dk_status reading_badly(dk_context *dk, struct trial *trial)
     struct foreign foreign;
     DK_TRY(refused(foreign_table(dk, "nobody", &table, &err), DK_ECOLUMN));
     foreign_init(&foreign);
-    foreign.child_schemas[9].format = "+l";
+    foreign.child_schemas[9].format = "+r";
     dk_status status = dk_table_from_arrow(dk, &foreign.schema, &foreign.array, NULL, &table, &err);
     assert_null(foreign.array.release);
     assert_null(table);

@@ -346,7 +346,7 @@ static void test_refused(void **state)
 {
     (void)state;
     static const int64_t values[] = {INT64_MAX, 5};
-    static const char *const formats[] = {"+l", "d:39,2", "d:10,-1", "w:0", "tss:Europe/Atlantis",
+    static const char *const formats[] = {"+r", "d:39,2", "d:10,-1", "w:0", "tss:Europe/Atlantis",
                                           "ts", "tsx:"};
     struct foreign foreign;
     for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
@@ -384,8 +384,8 @@ static void test_refused(void **state)
     foreign_init(&foreign, "l", 2);
     foreign.buffers[1] = values;
     add_words(&foreign, word_offsets, "abc", 3, NULL);
-    foreign.words_schema.format = "+l";
-    check_refused(&foreign, NULL, DK_ENOTSUP, "a dictionary of Arrow format '+l'");
+    foreign.words_schema.format = "+r";
+    check_refused(&foreign, NULL, DK_ENOTSUP, "Arrow format '+r'");
 }
 
 static const char *const fruit[] = {"fig", "", "kiwi", MISSING, "plum", "apple"};

@@ -37,6 +37,8 @@ static bool is_possible(enum agg agg, dk_type in)
         return !is_words(in) && !type_is_temporal(in);
     case AGG_DECIMAL_SUM:
         return in == DK_INT64 || in == DK_TEXT;
+    case AGG_CONCAT:
+        return in == DK_TEXT;
     case AGG_MIN:
     case AGG_MAX:
         return in != DK_CATEGORY;

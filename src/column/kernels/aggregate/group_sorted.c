@@ -8,7 +8,8 @@
 bool groups_take_any_order(const struct groups *groups)
 {
     for (int32_t i = 0; i < groups->nspecs; i++)
-        if (groups->specs[i].agg == AGG_FIRST || groups->specs[i].agg == AGG_LAST)
+        if (groups->specs[i].agg == AGG_FIRST || groups->specs[i].agg == AGG_LAST ||
+            groups->specs[i].agg == AGG_CONCAT)
             return false;
     return groups->key_type != DK_CATEGORY && groups_npartials(groups) == 1;
 }

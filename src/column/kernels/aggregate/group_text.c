@@ -1,5 +1,5 @@
-/* min, max, first and last of text (bytewise order), and first and last of categories: one text a
- * group. */
+/* min, max, first, last and concatenation of text (bytewise order), and first and last of
+ * categories: one text a group. */
 #include <string.h>
 
 #include "base/arena.h"
@@ -94,21 +94,25 @@ static bool replaces(enum agg agg, struct span value, const struct text_cell *ce
     }
 }
 
-static dk_status store(struct arena *arena, struct text_cell *cell, struct span value)
+/* The first `nkept` bytes stay in front of the value. */
+static dk_status store(struct arena *arena, struct text_cell *cell, size_t nkept, struct span value)
 {
-    if (!cell->bytes || value.nbytes > cell->capacity) {
+    size_t nbytes = nkept + value.nbytes;
+    if (!cell->bytes || nbytes > cell->capacity) {
         size_t capacity = cell->capacity ? 2 * cell->capacity : BYTES_MIN;
-        if (capacity < value.nbytes)
-            capacity = value.nbytes;
+        if (capacity < nbytes)
+            capacity = nbytes;
         char *bytes = arena_alloc(arena, capacity);
         if (!bytes)
             return DK_ENOMEM;
+        if (cell->bytes && nkept)
+            memcpy(bytes, cell->bytes, nkept);
         cell->bytes = bytes;
         cell->capacity = capacity;
     }
     if (value.nbytes)
-        memcpy(cell->bytes, value.bytes, value.nbytes);
-    cell->nbytes = value.nbytes;
+        memcpy(cell->bytes + nkept, value.bytes, value.nbytes);
+    cell->nbytes = nbytes;
     cell->seen = true;
     return DK_OK;
 }
@@ -125,7 +129,7 @@ static dk_status text_update(struct group_state *state, const struct group_rows 
             continue;
         struct text_cell *cell = &cells[groups[i]];
         if (replaces(text->agg, value, cell))
-            DK_TRY(store(&text->arena, cell, value));
+            DK_TRY(store(&text->arena, cell, text->agg == AGG_CONCAT ? cell->nbytes : 0, value));
     }
     return DK_OK;
 }

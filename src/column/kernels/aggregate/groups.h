@@ -32,7 +32,8 @@
     X(AGG_CORR, "corr")                                                                            \
     X(AGG_CORR_FIRST, "corr_first")                                                                \
     X(AGG_CORR_SECOND, "corr_second")                                                              \
-    X(AGG_DECIMAL_SUM, "decimal_sum")
+    X(AGG_DECIMAL_SUM, "decimal_sum")                                                              \
+    X(AGG_CONCAT, "list")
 
 enum agg {
 #define AGG_ENUM(name, text) name,
@@ -57,7 +58,8 @@ static inline bool agg_takes_two(enum agg agg)
  * medians as means, and quantiles float64, not of bools. Covariances (ddof 1) and correlations are
  * float64, of the rows in which both numbers are finite. Text: min, max, first, last, count, size,
  * nunique only; categories: the same without min and max. decimal_sum takes decimals as they are
- * stored, and gives wide ones (column/logical/decimal.h). Errors: DK_ETYPE in pandas' words. */
+ * stored, and gives wide ones (column/logical/decimal.h). AGG_CONCAT joins strings in their order,
+ * of which frame/expr/nested.h makes lists. Errors: DK_ETYPE in pandas' words. */
 dk_status agg_type(enum agg agg, dk_type in, dk_type *out, dk_error *err) DK_NODISCARD;
 
 struct agg_spec {

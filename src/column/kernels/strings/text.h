@@ -36,6 +36,10 @@ struct text_cut {
 dk_status text_part_apply(const struct view *in, const struct text_cut *cut, struct vec *out,
                           dk_error *err) DK_NODISCARD;
 
+/* Appends all parts of one string, whatever `cut->part` says.   Errors: DK_ENOMEM. */
+dk_status text_append_parts(struct word word, const struct text_cut *cut,
+                            struct vec *out) DK_NODISCARD;
+
 /* The texts of each row one after another, with `separator` between them. */
 dk_status text_join_apply(const struct view *const *texts, int32_t ntexts, struct word separator,
                           struct vec *out, dk_error *err) DK_NODISCARD;

@@ -317,6 +317,15 @@ dk_status text_part_apply(const struct view *in, const struct text_cut *cut, str
     return DK_OK;
 }
 
+dk_status text_append_parts(struct word word, const struct text_cut *cut, struct vec *out)
+{
+    struct cutting cutting = {cut, word, false};
+    struct word part;
+    for (int64_t i = 0; next_part(&cutting, i == cut->limit, &part); i++)
+        DK_TRY(vec_append_text(out, part.bytes, part.nbytes));
+    return DK_OK;
+}
+
 /* ---- joined ---- */
 
 dk_status text_join_apply(const struct view *const *texts, int32_t ntexts, struct word separator,

@@ -3,6 +3,7 @@
 
 #include "column/kernels/join/align.h"
 #include "column/levels.h"
+#include "column/nested/type.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
 #include "frame/ops/cast.h"
@@ -20,7 +21,8 @@ static bool compared_type(dk_type left, dk_type right, dk_type *out)
     }
     if (type_is_logical(left) || type_is_logical(right))
         return (*out = logical_common_type(left, right)) != DK_TYPE_COUNT;
-    if (left == OBJECT_TYPE || (left != right && (type_is_foreign(left) || type_is_foreign(right))))
+    if (type_is_opaque(left) ||
+        (left != right && (type_is_foreign(left) || type_is_foreign(right))))
         return false;
     if (left != right && (type_plain(left) != left || type_plain(right) != right)) {
         bool has_na = type_is_nullable(left) || type_is_nullable(right);

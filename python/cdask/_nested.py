@@ -1,0 +1,159 @@
+"""The library's lists, structs and maps (include/cdask/nested.h) as dtypes, and their values from and to pandas.
+
+The suffix of a type's name says what pandas gets: an Arrow array, Python's lists, or without one the objects that pyarrow makes.
+"""
+from __future__ import annotations
+
+import ctypes
+import functools
+import itertools
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from . import _abi, _context
+from ._errors import call
+
+ARROW, PYTHON = "[pyarrow]", "[python]"
+
+_abi.functions(
+    _abi.keep,
+    dk_type_nested=(_abi.dk_type, _abi.context_p, ctypes.c_char_p),
+    dk_type_nested_name=(ctypes.c_char_p, _abi.context_p, _abi.dk_type),
+    dk_table_nested_type=(ctypes.c_char_p, _abi.table_p, ctypes.c_int32),
+    dk_explode=(_abi.dk_frame, _abi.dk_frame, _abi.dk_names, ctypes.c_bool),
+)
+
+
+# ---- types ----
+
+
+def is_kind(kind: int) -> bool:
+    """Whether a dk_type is a nested one, whose number belongs to the context."""
+    return kind & ~(0x1FFF << 16) == _abi.DK_TEXT | 0x4000 | 0x6000 << 16
+
+
+@functools.cache
+def name_of_arrow(of: pa.DataType) -> str | None:
+    """None: the library does not have the type."""
+    from ._arrow import import_batch
+    try:
+        table = import_batch(pa.record_batch([pa.nulls(0, of)], names=["values"]), None)
+    except TypeError:
+        return None
+    try:
+        return str(_abi.dk_table_nested_type(table, 0).decode())
+    finally:
+        _abi.dk_table_unref(table)
+
+
+def name_of(dtype: Any) -> str | None:
+    """What the library calls a nested type; None: it is another type."""
+    if isinstance(dtype, np.dtype):
+        return dtype.metadata.get("cdask.nested") if dtype.metadata else None
+    if isinstance(dtype, pd.ArrowDtype) and pa.types.is_nested(dtype.pyarrow_dtype):
+        name = name_of_arrow(dtype.pyarrow_dtype)
+        return name and name + ARROW
+    return None
+
+
+def kind_named(name: str) -> int:
+    return int(_abi.dk_type_nested(_context.current(), name.encode()))
+
+
+def name_of_kind(kind: int) -> str:
+    return str(_abi.dk_type_nested_name(_context.current(), kind).decode())
+
+
+@functools.cache
+def arrow_type_named(name: str) -> pa.DataType:
+    return unpacked(pa.nulls(0, pa.large_string()), name).type
+
+
+def arrow_type(dtype: Any) -> pa.DataType:
+    return arrow_type_named(name_of(dtype) or "")
+
+
+def dtype_of(kind: int) -> Any:
+    name = name_of_kind(kind)
+    if name.endswith(ARROW) and pa.types.is_nested(of := arrow_type_named(name)):
+        return pd.ArrowDtype(of)
+    return np.dtype(object, metadata={"cdask.nested": name})
+
+
+def is_list(of: pa.DataType) -> bool:
+    """Maps are none."""
+    return any(is_one(of) for is_one in (pa.types.is_list, pa.types.is_large_list, pa.types.is_fixed_size_list))
+
+
+def has_extension(of: pa.DataType) -> bool:
+    """Whether pyarrow makes objects of its own of some values, such as intervals. The library has what they are stored as."""
+    if isinstance(of, pa.BaseExtensionType):
+        return bool(of.extension_name != "arrow.uuid")
+    return any(has_extension(of.field(i).type) for i in range(of.num_fields))
+
+
+def has_arrow_values(dtype: Any) -> bool:
+    """Whether the values of a column are Arrow's lists, structs or maps, so that files get them in their own type."""
+    name = name_of(dtype)
+    return name is not None and not name.endswith(PYTHON) and pa.types.is_nested(arrow_type(dtype))
+
+
+# ---- values ----
+
+
+def unpacked(rows: pa.Array, name: str) -> pa.Array:
+    """Stored rows as an Arrow array."""
+    from ._arrow import batch_of, import_batch
+    table, typed = import_batch(pa.record_batch([rows], names=["values"]), None), _abi.table_p()
+    try:
+        call(_abi.dk_table_with_type, table, 0, name.encode(), ctypes.byref(typed))
+        return batch_of(typed).column(0)
+    finally:
+        _abi.dk_table_unref(table)
+        _abi.dk_table_unref(typed)
+
+
+def whole(values: Any) -> pa.Array:
+    return values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values
+
+
+def decoded(column: pd.Series, dtype: Any) -> pa.Array:
+    """The values of a column in Arrow. Results have their types, tasks get stored rows as strings, and scalars as bytes."""
+    if isinstance(column.dtype, (pd.ArrowDtype, pd.StringDtype)):
+        values = whole(pa.array(column, from_pandas=True))
+    else:
+        values = pa.array(column.astype(object), pa.large_binary(), from_pandas=True).view(pa.large_string())
+    return values if isinstance(column.dtype, pd.ArrowDtype) else unpacked(values, name_of(dtype) or "")
+
+
+def encoded(column: pd.Series, dtype: Any) -> pd.Series:
+    """The column as the library imports it.   Errors: TypeError, it has other values."""
+    of = arrow_type(dtype)
+    try:
+        values = pa.array(column).cast(of) if isinstance(column.dtype, pd.ArrowDtype) else pa.array(column, of, from_pandas=True)
+    except pa.ArrowException as problem:
+        raise TypeError(f"column {column.name!r}: {problem}") from None
+    return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
+
+
+def python_lists(lists: pa.Array) -> np.ndarray:
+    """The items are those of a pandas column, whose missing values are NaN."""
+    from ._arrow import values
+    items = pd.Series(values(lists.values)).tolist()
+    bounds = itertools.pairwise(lists.offsets.to_numpy().tolist())
+    made = np.fromiter((items[start:end] for start, end in bounds), object, len(lists))
+    made[lists.is_null().to_numpy(zero_copy_only=False)] = None
+    return made
+
+
+def restored(column: pd.Series, dtype: Any) -> pd.Series:
+    """The values as pandas has them."""
+    values = decoded(column, dtype)
+    if isinstance(dtype, pd.ArrowDtype):
+        return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
+    is_python = (name_of(dtype) or "").endswith(PYTHON)
+    objects = python_lists(values) if is_python else values.to_pandas(integer_object_nulls=True).to_numpy(object, copy=True)
+    return pd.Series(objects, column.index, dtype=object, name=column.name, copy=False)

@@ -1,0 +1,207 @@
+"""Lazy columns of lists, structs and maps: the `list` and `struct` accessors, and methods that the library computes for them."""
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi, _arrow, _carried, _nested
+from ._arguments import label_list, operand
+from ._arrow_backed import kinds_of
+from ._native import made_of
+from ._rowwise import rowwise, side_by_side
+
+
+def arrow_type_of(column: Any) -> pa.DataType:
+    """Null for a column that is not nested."""
+    return _nested.arrow_type(column.dtype) if _nested.name_of(column.dtype) else pa.null()
+
+
+def with_suffix(column: Any, suffix: str) -> Any:
+    """The same nested values, which reach pandas as the suffix says (../_nested.py)."""
+    name = _nested.name_of_kind(kinds_of(column)[0]).removesuffix(_nested.PYTHON).removesuffix(_nested.ARROW)
+    return column._like(_abi.dk_astype(column._frame, _nested.kind_named(name + suffix)))
+
+
+def with_arrow_nested(rows: Any) -> Any:
+    """The frame, with Arrow-backed dtypes for its nested columns."""
+    names = [name for name, kind in zip(rows._names(), kinds_of(rows)) if _nested.is_kind(kind)]
+    return rows.assign(**{name: with_suffix(rows[name], _nested.ARROW) for name in names}) if names else rows
+
+
+def as_objects(column: Any) -> Any:
+    """A nested column as one of Python's objects, which may be of any type."""
+    return rowwise(pd.Series.astype, column, object, meta=pd.Series([["a"]], name=column.name))
+
+
+def with_one_nested_type(frames: list[Any]) -> list[Any]:
+    """What is concatenated, with objects in place of nested columns whose types differ."""
+    def column(rows: Any, name: Any) -> Any:
+        return rows if rows.ndim == 1 else rows[name]
+
+    are_series = all(rows.ndim == 1 for rows in frames)
+    kinds = [dict(zip([None] if are_series else rows._names(), kinds_of(rows))) for rows in frames]
+    differing = {name for own in kinds for name, kind in own.items()
+                 if _nested.is_kind(kind) and any(other.get(name, kind) != kind for other in kinds)}
+    made = []
+    for rows, own in zip(frames, kinds):
+        objects = {name: as_objects(column(rows, name)) for name in own if name in differing and _nested.is_kind(own[name])}
+        made.append(rows if not objects else rows._assigned(objects) if rows.ndim == 2 else objects.popitem()[1])
+    return made
+
+
+# ---- explode ----
+
+
+def is_exploded_natively(column: Any) -> bool:
+    """Whether the library gives what pandas gives. Among objects, timestamps have no zone, and the entries of maps are tuples."""
+    of = arrow_type_of(column)
+    return _nested.is_list(of) and (isinstance(column.dtype, pd.ArrowDtype) or not getattr(of.value_type, "tz", None))
+
+
+def exploded_rows(rows: Any, names: Sequence[Any] = (), drop_empty: bool = False) -> Any:
+    return type(rows)(_abi.dk_explode(rows._frame, label_list(list(names)), drop_empty))
+
+
+# ---- str ----
+
+
+def list_method(column: Any, name: str, *args: Any) -> Any:
+    """A method of `str` for lists that pandas has as objects; None: the library would not give pandas' type."""
+    of = arrow_type_of(column)
+    if not _nested.is_list(of) or not _carried.is_objects(column.dtype) or isinstance(column.dtype, pd.ArrowDtype):
+        return None
+    has_strings = of.value_type in (pa.string(), pa.large_string())
+    is_native = {"len": not args, "join": has_strings and [type(one) for one in args] == [str],
+                 "get": (has_strings or of.value_type in (pa.int64(), pa.float64())) and [type(one) for one in args] == [int]}
+    return made_of(f"list.{name}", column, [operand(one) for one in args]) if is_native.get(name) else None
+
+
+def split_strings(strings: Any, pat: str | None, n: int) -> Any:
+    made = made_of("str.split", strings, [operand(float("nan") if pat is None else pat), operand(n)])
+    return with_suffix(made, _nested.PYTHON)
+
+
+# ---- agg(list) ----
+
+
+def is_collected_natively(dtype: Any) -> bool:
+    """Python's numbers have 64 bits, and so have the columns that pandas makes of them."""
+    return not _carried.is_carried(dtype) and str(dtype) in ("int64", "float64", "bool", "str")
+
+
+def collected(groups: Any) -> Any:
+    """agg(list) of a groupby."""
+    made = groups._made(_abi.dk_aggregate(groups._frame, b"list"), "list")
+    if made.ndim == 1:
+        return with_suffix(made, _nested.PYTHON)
+    lists = [name for name, kind in zip(made._names(), kinds_of(made)) if _nested.is_kind(kind)]
+    return made._assigned({name: with_suffix(made[name], _nested.PYTHON) for name in lists})
+
+
+# ---- accessors ----
+
+
+def refuse_accessor(name: str, column: Any) -> AttributeError:
+    return AttributeError(f"Can only use the '.{name}' accessor with {name}s from Parquet, Arrow or JSON, not {column.dtype}: "
+                          f"convert other objects with astype(pd.ArrowDtype(...))")
+
+
+class Lists:
+    """Methods of lists, as `series.list`. The column need not be Arrow-backed. Maps are lists of keys with values.
+
+    Follows :attr:`pandas.Series.list`.
+    """
+
+    __slots__ = ("_series",)
+
+    def __init__(self, series: Any) -> None:
+        if not _nested.is_list(of := arrow_type_of(series)) and not pa.types.is_map(of):
+            raise refuse_accessor("list", series)
+        self._series = series
+
+    def len(self) -> Any:
+        """The number of items in each list.
+
+        Returns
+        -------
+        Series
+        """
+        lengths = made_of("list.len", self._series, [])
+        is_narrow = isinstance(self._series.dtype, pd.ArrowDtype) and not pa.types.is_large_list(arrow_type_of(self._series))
+        return lengths.astype("int32[pyarrow]") if is_narrow else lengths
+
+    def flatten(self) -> Any:
+        """A row for each item, with the index of its list. Empty and missing lists give none.
+
+        Returns
+        -------
+        Series
+        """
+        return exploded_rows(self._series, drop_empty=True)
+
+    def __getitem__(self, key: int | slice) -> Any:
+        """The item at a position, which is missing in shorter lists, or a slice of each list."""
+        if isinstance(key, slice):
+            bounds = [operand(float("nan") if one is None else one) for one in (key.start, key.stop, key.step)]
+            return made_of("list.slice", self._series, bounds)
+        if not pd.api.types.is_integer(key):
+            raise ValueError(f"key must be an int or slice, got {type(key).__name__}")
+        return made_of("list.get", self._series, [operand(int(key))])
+
+
+class Structs:
+    """Methods of structs, as `series.struct`. The column need not be Arrow-backed.
+
+    Follows :attr:`pandas.Series.struct`.
+    """
+
+    __slots__ = ("_series",)
+
+    def __init__(self, series: Any) -> None:
+        if not pa.types.is_struct(arrow_type_of(series)):
+            raise refuse_accessor("struct", series)
+        self._series = series
+
+    @property
+    def dtypes(self) -> pd.Series:
+        """The dtypes of the fields, by their names."""
+        names = arrow_type_of(self._series).names
+        return pd.Series([_arrow.dtype(kinds_of(self.field(i))[0]) for i in range(len(names))], names, dtype=object)
+
+    def field(self, name_or_index: str | int | Sequence[str | int]) -> Any:
+        """One field of each struct. From Parquet, only this field is read.
+
+        Parameters
+        ----------
+        name_or_index : str, int, or list of these
+            A list is a path through structs inside structs.
+
+        Returns
+        -------
+        Series
+
+        Raises
+        ------
+        KeyError
+            There is no such field.
+        """
+        if not isinstance(name_or_index, (str, int)):
+            found = self._series
+            for key in name_or_index:
+                found = Structs(found).field(key)
+            return found
+        made = made_of("struct.field", self._series, [operand(name_or_index)])
+        return made.rename(name_or_index if isinstance(name_or_index, str) else arrow_type_of(self._series).names[name_or_index])
+
+    def explode(self) -> Any:
+        """A column for each field.
+
+        Returns
+        -------
+        DataFrame
+        """
+        names = arrow_type_of(self._series).names
+        return side_by_side([self.field(i) for i in range(len(names))], names)

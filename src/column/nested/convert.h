@@ -1,0 +1,39 @@
+/* Nested values as those of other types: leaves as columns, casts, and JSON. */
+#ifndef COLUMN_NESTED_CONVERT_H
+#define COLUMN_NESTED_CONVERT_H
+
+#include "column/nested/rows.h"
+#include "column/nested/type.h"
+
+/* The type of a column with the values of a leaf, without the marks of pandas. NESTED_TYPE for
+ * containers and for decimals that no column holds. Of `flags` only NESTED_WIDE counts. */
+dk_type nested_flat_type(const struct nested_type *type, unsigned flags);
+/* The leaf for the values of a column. False: there is none. */
+bool nested_leaf_of(dk_type flat, struct nested_type *out);
+/* Whether a leaf and a column of type `flat` store the same bytes. */
+bool nested_is_stored_as(const struct nested_type *type, dk_type flat);
+
+/* Convert the others, in both directions. `flat` is a type that the functions above give for the
+ * kind.   Errors: DK_EOVERFLOW, which shows the value; DK_EPARSE, DK_ENOMEM. */
+dk_status nested_to_flat(enum nested_kind kind, dk_type flat, const struct view *in,
+                         struct vec *out, dk_error *err) DK_NODISCARD;
+dk_status nested_from_flat(enum nested_kind kind, dk_type flat, const struct view *in,
+                           struct vec *out, dk_error *err) DK_NODISCARD;
+
+/* Converts to a type that nested_unite() has made of `from`, or that differs in units of time.
+ * Errors: DK_EOVERFLOW, DK_EPARSE, DK_ENOMEM. */
+dk_status nested_cast(const struct nested_type *from, const struct nested_type *to,
+                      const struct view *in, struct vec *out, dk_error *err) DK_NODISCARD;
+/* Whether it can.   Errors: DK_ETYPE, with both names; DK_ENOMEM. */
+dk_status nested_check_cast(struct arena *arena, const struct nested_type *from,
+                            const struct nested_type *to, dk_error *err) DK_NODISCARD;
+
+/* Each row as JSON. Maps are lists of pairs; times, UUIDs and binary values are strings; NaN and
+ * infinities are null.   Errors: DK_EPARSE, DK_ENOMEM.   (json.c) */
+dk_status nested_to_json(const struct nested_type *type, const struct view *in, struct vec *out,
+                         dk_error *err) DK_NODISCARD;
+
+/* The nanoseconds that one count of a date, time, timestamp or duration stands for; else 1. */
+int64_t nested_tick_ns(enum nested_kind kind);
+
+#endif

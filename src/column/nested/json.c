@@ -1,0 +1,191 @@
+/* Nested values as JSON, which is also how they are printed and written to CSV. */
+#include <math.h>
+
+#include "column/kernels/cast/half.h"
+#include "column/kernels/cast/number_text.h"
+#include "column/logical/values.h"
+#include "column/logical/wide_time.h"
+#include "column/nested/convert.h"
+
+/* Each byte of a binary value is the character of that number. */
+static void put_string(struct text *out, struct word value, bool is_binary)
+{
+    text_putc(out, '"');
+    for (size_t i = 0; i < value.nbytes; i++) {
+        uint8_t byte = (uint8_t)value.bytes[i];
+        if (byte < ' ' || (is_binary && byte > '~'))
+            text_printf(out, "\\u%04x", byte);
+        else if (byte == '"' || byte == '\\')
+            text_printf(out, "\\%c", byte);
+        else
+            text_putc(out, (char)byte);
+    }
+    text_putc(out, '"');
+}
+
+static void put_uuid(struct text *out, struct word value)
+{
+    text_putc(out, '"');
+    for (size_t i = 0; i < value.nbytes; i++)
+        text_printf(out, "%s%02x", i >= 4 && i <= 10 && i % 2 == 0 ? "-" : "",
+                    (uint8_t)value.bytes[i]);
+    text_putc(out, '"');
+}
+
+static void put_float(struct text *out, enum nested_kind kind, const char *bytes)
+{
+    char digits[NUMBER_TEXT_MAX];
+    float narrow = kind == NESTED_HALF ? half_read(bytes) : 0;
+    if (kind == NESTED_FLOAT)
+        memcpy(&narrow, bytes, sizeof(narrow));
+    double wide = narrow;
+    if (kind == NESTED_DOUBLE)
+        memcpy(&wide, bytes, sizeof(wide));
+    if (!isfinite(wide))
+        text_puts(out, "null");
+    else
+        text_append(out, digits,
+                    kind == NESTED_DOUBLE ? number_format_float64(wide, digits)
+                                          : number_format_float32(narrow, digits));
+}
+
+/* Divides little-endian bytes by ten, and returns the remainder. */
+static unsigned divide_by_ten(uint8_t *bytes, size_t nbytes, bool *is_zero)
+{
+    unsigned rest = 0;
+    *is_zero = true;
+    for (size_t i = nbytes; i--;) {
+        rest = rest << 8 | bytes[i];
+        bytes[i] = (uint8_t)(rest / 10);
+        *is_zero &= !bytes[i];
+        rest %= 10;
+    }
+    return rest;
+}
+
+/* Two's complement of up to 256 bits, with any scale. */
+static void put_decimal(struct text *out, struct word value, int32_t scale)
+{
+    uint8_t magnitude[32];
+    char digits[160];
+    int32_t count = 0;
+    bool is_negative = (uint8_t)value.bytes[value.nbytes - 1] >= 0x80, is_zero = false;
+    for (size_t i = 0, carry = is_negative; i < value.nbytes; i++, carry >>= 8) {
+        carry += (uint8_t)(is_negative ? ~value.bytes[i] : value.bytes[i]);
+        magnitude[i] = (uint8_t)carry;
+    }
+    while (!is_zero || count <= scale)
+        digits[count++] = (char)('0' + divide_by_ten(magnitude, value.nbytes, &is_zero));
+    text_puts(out, is_negative ? "-" : "");
+    while (count--) {
+        text_putc(out, digits[count]);
+        text_puts(out, count && count == scale ? "." : "");
+    }
+    if (scale < 0)
+        text_printf(out, "e%d", -scale);
+}
+
+static void put_time(struct text *out, const struct nested_type *type, int64_t count)
+{
+    dk_type flat = nested_flat_type(type, NESTED_WIDE);
+    int128 ns = (int128)count * nested_tick_ns(type->kind);
+    int128 stored = wide_floor_divide(ns, flat == TIME_OF_DAY_TYPE ? 1000 : type_tick_ns(flat));
+    text_printf(out, "\"%s%s\"", logical_value_text(flat, stored).text, type->zone ? "Z" : "");
+}
+
+static void put_leaf(struct text *out, const struct nested_type *type, struct word value)
+{
+    int64_t aligned = 0;
+    struct view one = {.type = nested_stored_type(type), .nrows = 1, .data = &aligned};
+    if (one.type != DK_TEXT)
+        memcpy(&aligned, value.bytes, value.nbytes);
+    if (type->kind == NESTED_BOOL)
+        text_puts(out, aligned ? "true" : "false");
+    else if (type->kind <= NESTED_UINT64)
+        text_puts(out, logical_value_text(DK_INT64, decimal_at(&one, 0)).text);
+    else if (type->kind <= NESTED_DOUBLE)
+        put_float(out, type->kind, value.bytes);
+    else if (type->kind <= NESTED_FIXED_BINARY)
+        put_string(out, value, !nested_is_string(type));
+    else if (type->kind == NESTED_UUID)
+        put_uuid(out, value);
+    else if (nested_is_decimal(type))
+        put_decimal(out, value, type->scale);
+    else
+        put_time(out, type, view_int(&one, 0));
+}
+
+/* These return false for a damaged value. */
+static bool put_value(struct text *out, const struct nested_type *type, struct word value);
+
+static bool put_struct(struct text *out, const struct nested_type *type, struct word value,
+                       bool as_pair)
+{
+    struct cursor in = cursor_of_word(value);
+    text_putc(out, as_pair ? '[' : '{');
+    for (int32_t i = 0; i < type->nchildren; i++) {
+        const struct nested_type *field = &type->children[i];
+        text_puts(out, i ? "," : "");
+        if (!as_pair) {
+            put_string(out, (struct word){field->name, strlen(field->name)}, false);
+            text_putc(out, ':');
+        }
+        if (!put_value(out, field, field_next(&in)))
+            return false;
+    }
+    text_putc(out, as_pair ? ']' : '}');
+    return !in.overrun;
+}
+
+static bool put_list(struct text *out, const struct nested_type *type, struct word value)
+{
+    struct list_reader list;
+    if (!list_open(&list, value, type_nbytes(nested_stored_type(type->children))))
+        return false;
+    text_putc(out, '[');
+    for (int64_t i = 0; i < list.count; i++) {
+        text_puts(out, i ? "," : "");
+        if (type->kind == NESTED_MAP ? !put_struct(out, type->children, list_next(&list), true)
+                                     : !put_value(out, type->children, list_next(&list)))
+            return false;
+    }
+    text_putc(out, ']');
+    return !list.in.overrun;
+}
+
+static bool put_value(struct text *out, const struct nested_type *type, struct word value)
+{
+    size_t width = type_nbytes(nested_stored_type(type)) + nested_fixed_nbytes(type);
+    if (!value.bytes || type->kind == NESTED_NULL) {
+        text_puts(out, "null");
+        return true;
+    }
+    if (!nested_is_leaf(type))
+        return nested_is_list(type) ? put_list(out, type, value)
+                                    : put_struct(out, type, value, false);
+    if (width && value.nbytes != width)
+        return false;
+    put_leaf(out, type, value);
+    return true;
+}
+
+dk_status nested_to_json(const struct nested_type *type, const struct view *in, struct vec *out,
+                         dk_error *err)
+{
+    struct text text;
+    text_init(&text, out->memory);
+    dk_status status = vec_reset(out, 0) == DK_OK ? DK_OK : error_nomem(err);
+    for (int64_t row = 0; row < in->nrows && status == DK_OK; row++) {
+        struct word value = nested_value_at(in, row);
+        text.length = 0;
+        if (!put_value(&text, type, value))
+            status = nested_refuse_rows(err);
+        else if (text.failed)
+            status = error_nomem(err);
+        else
+            status = nested_append_value(
+                out, value.bytes ? (struct word){text.data, text.length} : value, err);
+    }
+    text_deinit(&text);
+    return status;
+}

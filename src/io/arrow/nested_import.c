@@ -1,0 +1,298 @@
+/* Arrow's nested arrays, packed into rows from the leaves upwards. */
+#include "column/bits.h"
+#include "column/logical/types.h"
+#include "column/nested/annotation.h"
+#include "column/nested/rows.h"
+#include "io/arrow/logical.h"
+#include "io/arrow/metadata.h"
+#include "io/arrow/nested.h"
+
+static dk_status refuse_offsets(dk_error *err)
+{
+    return error_set(err, DK_EPARSE, "its offsets are out of order or range");
+}
+
+/* The rows and the validity of an array. */
+static struct view rows_of(const struct arrow_source *source)
+{
+    return (struct view){.type = DK_TEXT,
+                         .nrows = source->nrows,
+                         .validity = arrow_has_nulls(source) ? source->array->buffers[0] : NULL,
+                         .validity_offset = source->offset};
+}
+
+static int64_t offset_at(const void *buffer, bool is_large, int64_t i)
+{
+    int32_t narrow = 0;
+    int64_t wide = 0;
+    if (is_large)
+        memcpy(&wide, (const char *)buffer + (size_t)i * sizeof(wide), sizeof(wide));
+    else
+        memcpy(&narrow, (const char *)buffer + (size_t)i * sizeof(narrow), sizeof(narrow));
+    return is_large ? wide : narrow;
+}
+
+/* ---- leaves ---- */
+
+static dk_status import_strings(const struct arrow_source *source, struct column **out)
+{
+    struct arrow_source strings = *source;
+    char layout = source->schema->format[0];
+    bool is_large = layout == 'U' || layout == 'Z';
+    strings.format.way = layout == 'v' ? ARROW_TEXT_VIEW : is_large ? ARROW_TEXT64 : ARROW_TEXT32;
+    for (int64_t i = 0, before = 0; layout != 'v' && i <= source->nrows; i++) {
+        int64_t offset = offset_at(source->array->buffers[1], is_large, source->offset + i);
+        if (offset < before)
+            return refuse_offsets(source->err);
+        before = offset;
+    }
+    return arrow_import_text(&strings, out);
+}
+
+static dk_status import_leaf(const struct arrow_source *source, const struct nested_type *type,
+                             struct column **out)
+{
+    dk_type stored = nested_stored_type(type);
+    size_t width = type_nbytes(stored), nbytes = (size_t)source->nrows * width;
+    if (nested_fixed_nbytes(type)) {
+        struct arrow_source bytes = *source;
+        bytes.format.width = (int64_t)nested_fixed_nbytes(type);
+        return arrow_import_logical(&bytes, BINARY_TYPE, out);
+    }
+    if (stored == DK_TEXT)
+        return import_strings(source, out);
+    const char *values = source->array->buffers[1];
+    struct buffer *data =
+        stored == DK_BOOL
+            ? buffer_new(source->owner->memory, nbytes)
+            : arrow_share_aligned(source, values + (size_t)source->offset * width, nbytes, width);
+    if (data && stored == DK_BOOL)
+        bits_unpack(data->data, (const uint8_t *)values, source->offset, source->nrows);
+    return arrow_make_column(source, stored, data, NULL, out);
+}
+
+/* ---- containers ---- */
+
+struct container {
+    const struct arrow_source *source;
+    const struct nested_type *type;
+    arrow_child_reader *read;
+    const void *parent;
+};
+
+/* The items of one list in the child. False: they are no range. */
+static bool find_items(const struct container *lists, int64_t row, int64_t *start, int64_t *end)
+{
+    const struct arrow_source *source = lists->source;
+    const char *format = source->schema->format;
+    bool is_view = format[1] == 'v', is_large = format[1 + is_view] == 'L';
+    int64_t at = source->offset + row, size = lists->type->size;
+    if (lists->type->kind == NESTED_FIXED_LIST)
+        return !__builtin_mul_overflow(at, size, start) &&
+               !__builtin_add_overflow(*start, size, end);
+    *start = offset_at(source->array->buffers[1], is_large, at);
+    *end = offset_at(source->array->buffers[1 + is_view], is_large, at + !is_view);
+    return (!is_view || !__builtin_add_overflow(*start, *end, end)) && *start >= 0 &&
+           *end >= *start;
+}
+
+/* `bounds` has room for the starts and the ends. */
+static dk_status pack_lists(const struct container *lists, int64_t *bounds, struct vec *out)
+{
+    struct view rows = rows_of(lists->source);
+    struct column *items = NULL;
+    int64_t *starts = bounds, *ends = bounds + rows.nrows, first = INT64_MAX, last = 0;
+    for (int64_t row = 0; row < rows.nrows; row++) {
+        if (!find_items(lists, row, &starts[row], &ends[row]))
+            return refuse_offsets(lists->source->err);
+        first = starts[row] < first ? starts[row] : first;
+        last = ends[row] > last ? ends[row] : last;
+    }
+    for (int64_t i = 0; i < 2 * rows.nrows; i++)
+        bounds[i] -= first;
+    DK_TRY(lists->read(lists->parent, 0, lists->type->children, first, last - first, &items));
+    rows.offsets = starts;
+    dk_status status = list_pack(&rows, ends, &items->view, out);
+    column_unref(items);
+    return status;
+}
+
+static dk_status import_lists(const struct container *lists, struct vec *out)
+{
+    struct vec bounds;
+    vec_init(&bounds, out->memory, DK_INT64);
+    dk_status status = vec_reset(&bounds, 2 * lists->source->nrows);
+    if (status == DK_OK)
+        status = pack_lists(lists, bounds.data, out);
+    vec_deinit(&bounds);
+    return status;
+}
+
+static dk_status import_structs(const struct container *structs, struct vec *out)
+{
+    const struct nested_type *type = structs->type;
+    struct view rows = rows_of(structs->source);
+    struct vec *fields = nested_children_new(out->memory, type);
+    dk_status status = fields ? DK_OK : DK_ENOMEM;
+    for (int32_t i = 0; i < type->nchildren && status == DK_OK; i++) {
+        struct column *field = NULL;
+        status = structs->read(structs->parent, i, &type->children[i], structs->source->offset,
+                               rows.nrows, &field);
+        if (status == DK_OK)
+            status = vec_append_view(&fields[i], &field->view);
+        column_unref(field);
+    }
+    if (status == DK_OK)
+        status = struct_pack(&rows, fields, type->nchildren, out);
+    nested_children_free(out->memory, type, fields);
+    return status;
+}
+
+dk_status arrow_import_node(const struct arrow_source *source, const struct nested_type *type,
+                            arrow_child_reader *read, const void *parent, struct column **out)
+{
+    struct container container = {source, type, read, parent};
+    struct vec rows;
+    if (!source->nrows || type->kind == NESTED_NULL)
+        return arrow_make_empty(source, nested_stored_type(type), source->nrows, out);
+    if (nested_is_leaf(type))
+        return import_leaf(source, type, out);
+    vec_init(&rows, source->owner->memory, DK_TEXT);
+    dk_status status = (nested_is_list(type) ? import_lists : import_structs)(&container, &rows);
+    if (status == DK_OK)
+        status = vec_freeze(&rows, out);
+    vec_deinit(&rows);
+    return status == DK_ENOMEM ? error_nomem(source->err) : status;
+}
+
+/* ---- the C data interface ---- */
+
+static const struct ArrowSchema *values_schema(const struct ArrowSchema *schema)
+{
+    return schema->dictionary ? schema->dictionary : schema;
+}
+
+bool arrow_is_nested(const struct ArrowSchema *schema)
+{
+    return values_schema(schema)->format[0] == '+';
+}
+
+static dk_status find_type(struct arena *arena, const struct ArrowSchema *field, int32_t depth,
+                           struct nested_type *type, dk_error *err)
+{
+    const struct ArrowSchema *schema = values_schema(field);
+    type->name = field->name ? field->name : "";
+    if (!arrow_nested_format_find(schema->format, type) || schema->dictionary)
+        return arrow_nested_refuse_format(schema->format, err);
+    if (nested_is_leaf(type)) {
+        if (type->kind == NESTED_FIXED_BINARY && type->size == 16 &&
+            arrow_metadata_has(schema->metadata, ARROW_KEY_EXTENSION, ARROW_UUID))
+            *type = (struct nested_type){.kind = NESTED_UUID, .name = type->name};
+        return DK_OK;
+    }
+    if (depth == NESTED_DEPTH_MAX)
+        return nested_refuse_depth(err);
+    if (nested_add_children(arena, type, (int32_t)schema->n_children) != DK_OK)
+        return error_nomem(err);
+    for (int32_t i = 0; i < type->nchildren; i++)
+        DK_TRY(find_type(arena, schema->children[i], depth + 1, &type->children[i], err));
+    return arrow_nested_check_children(type, err);
+}
+
+static dk_status import_array(const struct arrow_source *source, const struct nested_type *type,
+                              struct column **out);
+
+static dk_status import_part(const struct arrow_source *parent, const struct ArrowSchema *schema,
+                             const struct ArrowArray *array, const struct nested_type *type,
+                             int64_t first, int64_t nrows, struct column **out)
+{
+    struct arrow_source part = *parent;
+    if (!array || nrows < 0 || first > array->length - nrows)
+        return refuse_offsets(parent->err);
+    part.schema = schema;
+    part.array = array;
+    part.offset = array->offset + first;
+    part.nrows = nrows;
+    return import_array(&part, type, out);
+}
+
+static dk_status read_child(const void *parent, int32_t i, const struct nested_type *type,
+                            int64_t first, int64_t nrows, struct column **out)
+{
+    const struct arrow_source *source = parent;
+    return import_part(source, source->schema->children[i],
+                       i < source->array->n_children ? source->array->children[i] : NULL, type,
+                       first, nrows, out);
+}
+
+static dk_status look_up(const struct view *codes, const struct column *values, struct column **out,
+                         dk_error *err)
+{
+    size_t nbytes = (size_t)codes->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc(values->memory, nbytes);
+    dk_status status = rows ? DK_OK : error_nomem(err);
+    for (int64_t i = 0; rows && i < codes->nrows && status == DK_OK; i++) {
+        rows[i] = view_is_null(codes, i) ? -1 : view_int(codes, i);
+        if (!view_is_null(codes, i) && (rows[i] < 0 || rows[i] >= values->view.nrows))
+            status = error_set(err, DK_EPARSE, "it has a code that its dictionary lacks");
+    }
+    if (status == DK_OK)
+        status = column_take(values->memory, &values->view, rows, codes->nrows, out, err);
+    memory_free(values->memory, rows, nbytes);
+    return status;
+}
+
+static dk_status import_decoded(const struct arrow_source *source, const struct nested_type *type,
+                                struct column **out)
+{
+    const struct ArrowArray *dictionary = source->array->dictionary;
+    struct nested_type integers = {0};
+    struct column *codes = NULL, *values = NULL;
+    if (!dictionary || !arrow_nested_format_find(source->schema->format, &integers) ||
+        !nested_is_between(&integers, NESTED_INT8, NESTED_UINT64))
+        return error_set(source->err, DK_EPARSE, "its dictionary is missing, or has no codes");
+    dk_status status = arrow_import_node(source, &integers, read_child, source, &codes);
+    if (status == DK_OK)
+        status = import_part(source, source->schema->dictionary, dictionary, type, 0,
+                             dictionary->length, &values);
+    if (status == DK_OK)
+        status = look_up(&codes->view, values, out, source->err);
+    column_unref(values);
+    column_unref(codes);
+    return status;
+}
+
+static dk_status import_array(const struct arrow_source *source, const struct nested_type *type,
+                              struct column **out)
+{
+    return source->schema->dictionary ? import_decoded(source, type, out)
+                                      : arrow_import_node(source, type, read_child, source, out);
+}
+
+static dk_status import_annotated(struct arena *arena, const struct arrow_source *source,
+                                  struct column **out)
+{
+    struct nested_type type = {0};
+    DK_TRY(find_type(arena, source->schema, 0, &type, source->err));
+    DK_TRY(import_array(source, &type, out));
+    const char *name = nested_type_name(arena, &type, 0);
+    return name && column_annotate_nested(out, name, strlen(name)) == DK_OK
+               ? DK_OK
+               : error_nomem(source->err);
+}
+
+dk_status arrow_import_nested(const struct arrow_source *source, struct column **out)
+{
+    struct arena arena;
+    struct column *column = NULL;
+    arena_init(&arena, source->owner->memory);
+    dk_status status = import_annotated(&arena, source, &column);
+    arena_deinit(&arena);
+    if (status == DK_OK)
+        *out = column;
+    else
+        column_unref(column);
+    if (status != DK_OK && status != DK_ENOMEM)
+        error_prefix(source->err, "column '%s'", source->name);
+    return status;
+}
