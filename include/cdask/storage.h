@@ -89,12 +89,12 @@ typedef struct dk_storage_request {
     void *bytes;
     int32_t part;
     bool is_exclusive; /* a write, upload or copy fails if the file exists */
+    dk_status (*found)(void *self, const dk_storage_entry *entry); /* an error ends the request */
+    void *self;
     /* A file that this thread's readers have opened since dk_storage_begin() may be found and read
      * as it was then, from the bytes that they have fetched. */
     bool as_opened;
-    dk_status (*found)(void *self, const dk_storage_entry *entry); /* an error ends the request */
-    void *self;
-    uint64_t reserved[4];
+    uint64_t reserved[3];
 } dk_storage_request;
 
 /* Makes a request, with retries.
