@@ -43,8 +43,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
 {
     static const char *const names[] = {"list<int16>", "list<list<string>>", "map<string, double>",
                                         "fixed_size_list(2)<bool>",
-                                        "struct<a: decimal256(50, 3), b: list<uuid>, c: "
-                                        "timestamp[s](UTC), d: time64[ns], e: date64>"};
+                                        ("struct<a: decimal256(50, 3), b: list<uuid>, c: "
+                                         "timestamp[s](UTC), d: time64[ns], e: date64>")};
     struct memory *memory = nbytes ? memory_new(NULL, 0) : NULL;
     struct column *row = NULL;
     struct nested_type type;

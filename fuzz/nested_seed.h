@@ -11,7 +11,8 @@
 static inline dk_status make_nested(struct column **column)
 {
     static const char name[] = "struct<a: int64, l: list<list<double>>, m: map<string, bool>>";
-    static const char *const rows[] = {
+    static const char rows[][80] = {
+        /* with room behind, as the JSON reader has */
         "{\"a\":1,\"l\":[[1.5,null],[],null],\"m\":[{\"key\":\"k\",\"value\":true}]}",
         "{\"l\":[],\"m\":[]}", "{\"a\":7,\"l\":[[2,3,4,5,6,7,8,9,10]]}"};
     struct json_value values[SEED_ROWS_MAX];
