@@ -87,7 +87,7 @@ static inline char *put_varint(char *to, uint64_t value)
 static inline char *put_field(char *to, struct word value)
 {
     to = put_varint(to, value.bytes ? value.nbytes + 1 : 0);
-    if (value.nbytes)
+    if (value.bytes)
         memcpy(to, value.bytes, value.nbytes);
     return to + value.nbytes;
 }

@@ -9,7 +9,8 @@
 
 static dk_status refuse_offsets(dk_error *err)
 {
-    return error_set(err, DK_EPARSE, "its offsets are out of order or range");
+    error_set(err, DK_EPARSE, "its offsets are out of order or range");
+    return DK_EPARSE;
 }
 
 /* The rows and the validity of an array. */

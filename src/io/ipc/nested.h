@@ -8,7 +8,7 @@
 bool ipc_is_nested(const struct ipc_field *field);
 /* Errors: DK_ENOTSUP (a format), DK_EPARSE, DK_ENOMEM. */
 dk_status ipc_nested_type(struct arena *arena, const struct ipc_field *field,
-                          struct nested_type *out, dk_error *err) DK_NODISCARD;
+                          struct nested_type *type, dk_error *err) DK_NODISCARD;
 
 /* A record batch, and what it takes to read the dictionaries before it. */
 struct ipc_nested_batch {

@@ -33,7 +33,8 @@ struct parquet_nested_reader {
 
 static dk_status refuse_levels(dk_error *err)
 {
-    return error_set(err, DK_EPARSE, "its repetition and definition levels contradict each other");
+    error_set(err, DK_EPARSE, "its repetition and definition levels contradict each other");
+    return DK_EPARSE;
 }
 
 /* ---- opening ---- */
