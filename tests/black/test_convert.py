@@ -188,6 +188,14 @@ def test_logical_types_of_parquet(tmp_path: Path, values: list[Any]) -> None:
     assert pq.read_table(tmp_path / "b.parquet").equals(table)
 
 
+def test_logical_types_in_hive_folders(tmp_path: Path) -> None:
+    """Each folder gets some of a partition's rows, with their types."""
+    table = pa.table({"x": [Decimal("1.25"), Decimal("-2.50"), None], "l": [[1], [], None], "k": ["a", "b", "b"]})
+    pq.write_table(table, tmp_path / "a.parquet")
+    assert cdask("convert", "--partition-on", "k", "a.parquet", "b/", cwd=tmp_path).returncode == SUCCESS
+    assert pq.read_table(tmp_path / "b").to_pydict() == table.to_pydict()
+
+
 def test_whole_numbers_with_gaps(tmp_path: Path) -> None:
     """Whole numbers keep their form and all their digits where some are missing, whether their type is found or given."""
     text = "id,large,short,part\n9007199254740993,18446744073709551615,10,1.5\n,,,\n-9007199254740993,1,20,2\n"

@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "column/nullable.h"
+#include "frame/expr/logical.h"
 #include "frame/write/key_groups.h"
 #include "frame/write/tasks.h"
 #include "frame/write/written.h"
@@ -111,6 +112,17 @@ static dk_status put_folder(const struct stage *stage, const dk_table *table, in
     return out->failed ? error_nomem(err) : DK_OK;
 }
 
+/* Rows that are taken lose their logical types, which the library's writer needs. */
+static dk_status take_group(const struct stage *stage, dk_table *values, const int64_t *rows,
+                            int64_t nrows, dk_table **out, dk_error *err)
+{
+    dk_table *taken = NULL;
+    DK_TRY(table_take(values, 0, rows, nrows, stage->options.no_index, &taken, err));
+    dk_status status = logical_types_apply(stage->job.plan.types, taken, out);
+    dk_table_unref(taken);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
 static dk_status stage_group(struct stage *stage, const dk_table *table, dk_table *values,
                              const int64_t *rows, int64_t nrows, dk_error *err)
 {
@@ -119,7 +131,7 @@ static dk_status stage_group(struct stage *stage, const dk_table *table, dk_tabl
     writer_init(&folder, table->memory);
     dk_status status = put_folder(stage, table, rows[0], &folder, err);
     if (status == DK_OK && nrows < table->nrows)
-        status = table_take(values, 0, rows, nrows, stage->options.no_index, &group, err);
+        status = take_group(stage, values, rows, nrows, &group, err);
     if (status == DK_OK)
         status = stage_file(stage, group ? group : values, folder.bytes.data, err);
     dk_table_unref(group);
