@@ -2,6 +2,7 @@
 import datetime
 import random
 import re
+import uuid
 from decimal import Decimal
 
 import pandas as pd
@@ -103,3 +104,20 @@ def test_sums_of_a_dataframe_of_decimals_combine_with_floats():
     sums = rows.sum().reset_index(drop=True)
     pd.testing.assert_series_equal(sums.compute(), pd.Series([Decimal("3.00"), Decimal("0.50")]))
     assert (100.0 * sums / (rows * 2).sum().reset_index(drop=True)).compute().tolist() == [50.0, 50.0]
+
+
+# ---- writing ----
+
+
+@pytest.mark.parametrize("distinct", [3, 90], ids=["dictionary", "plain"])
+def test_the_library_writes_logical_types(tmp_path, monkeypatch, distinct):
+    ids = pa.array([uuid.UUID(int=2**127 + i % distinct).bytes if i % 4 else None for i in range(90)], pa.uuid())
+    table = pa.table({"id": ids, "price": decimals(90, 15, 2), "clock": [datetime.time(10, 30), None] * 45,
+                      "bytes": [b"\xff", None] * 45, "day": [datetime.date(2024, 5, 1), None] * 45, "end": FAR * 45})
+    with monkeypatch.context() as patched:
+        patched.delattr(pq, "write_table")
+        dd.from_arrow(table).to_parquet(tmp_path, write_index=False, row_group_size=50)
+    assert pq.read_table(tmp_path).cast(table.schema).equals(table)
+    assert pq.read_metadata(tmp_path / "part.0.parquet").schema.column(0).logical_type.type == "UUID"
+    dd.from_arrow(table).to_parquet(tmp_path, write_index=False, append=True)
+    assert pq.read_table(tmp_path).cast(table.schema).equals(pa.concat_tables([table] * 2))

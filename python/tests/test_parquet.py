@@ -424,7 +424,7 @@ def test_samples() -> None:
     files = sorted(SAMPLES.glob("*.parquet"))
     assert files
     for path in files:
-        if path.stem == "int96_from_spark":  # wraps around in pyarrow: see tests/differential/test_parquet_samples.py
+        if path.stem == "int96_from_spark":  # wraps around in pyarrow: see tests/black/test_parquet_samples.py
             continue
         try:
             table = pq.ParquetFile(path).read()
@@ -433,7 +433,7 @@ def test_samples() -> None:
         df = dd.read_parquet(path)
         for name in table.column_names:
             try:
-                want = table[name].to_pandas()
+                want = table[name].to_pandas(integer_object_nulls=pa.types.is_nested(table[name].type))
             except ValueError as problem:  # such as a date in a struct that Python cannot hold
                 with pytest.raises(ValueError, match=str(problem)):
                     df[name].compute()

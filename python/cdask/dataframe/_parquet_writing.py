@@ -15,6 +15,7 @@ from ._collections import Collection
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
+from ._native_writes import for_native_writer
 from ._storage import is_url
 from ._stored_types import types_to_append
 from ._write_calls import files_like, local_path, tell_of_older
@@ -162,7 +163,11 @@ class ParquetWriting(Collection):
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, stored = None, types_to_append(frame, folder) if append else {}
         values = frame.drop(columns=keys, errors="ignore") if keys else frame
-        if types or stored or codec == "brotli" or needs_encoder(values, True, has_nested=not append):
+        has_options = bool(types or stored or codec == "brotli")
+        is_typed = needs_encoder(values, True, has_nested=not append)
+        if is_typed and not has_options and not append and (native := for_native_writer(frame, keys)) is not None:
+            frame = native
+        elif has_options or is_typed:
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
             encoder = ParquetEncoder(frame, types, stored, settings)
             options.compression = b"none" if codec == "brotli" else options.compression

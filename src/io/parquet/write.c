@@ -1,6 +1,7 @@
 /* Parquet as a format to write: groups of rows, wherever in a file they are put, and the footer. */
 #include "io/parquet/write.h"
 
+#include "column/logical/types.h"
 #include "column/nested/annotation.h"
 #include "column/nested/convert.h"
 #include "column/time_type.h"
@@ -227,6 +228,7 @@ static dk_status write_group(struct writing *writing, int64_t first, int64_t nro
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view rows = view_slice(&writing->columns.views[i], first, nrows);
         writing->is_unordered = writing->columns.all[i].is_unordered;
+        writing->encoder.has_uuids = writing->columns.all[i].logical == UUID_TYPE;
         const struct nested_type *nested = writing->columns.all[i].nested;
         DK_TRY(nested ? parquet_shred(writing->memory, nested, &rows, write_leaf, writing, err)
                       : write_chunk(writing, &rows, err));
@@ -298,7 +300,9 @@ static dk_status begin(struct writing *writing, dk_table *table, const char *nul
         if (writing->columns.all[i].logical)
             DK_TRY(parquet_store_logical(&writing->columns, i, err));
         view->type = type_in_file(view->type);
-        writing->columns.all[i].physical = parquet_physical_of(view->type);
+        writing->columns.all[i].physical = writing->columns.all[i].logical == UUID_TYPE
+                                               ? PARQUET_FIXED
+                                               : parquet_physical_of(view->type);
     }
     return DK_OK;
 }

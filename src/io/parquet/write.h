@@ -13,6 +13,8 @@
 /* Texts that are longer are not among the least and greatest values. */
 #define BOUND_NBYTES_MAX 64
 
+#define PARQUET_UUID_NBYTES 16
+
 struct parquet_out_column {
     const char *name;
     const struct view *values;
@@ -46,7 +48,7 @@ void parquet_columns_close(struct parquet_columns *columns);
  * (write_logical.c)   Errors: DK_EOVERFLOW, DK_ENOMEM. */
 dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i,
                                 dk_error *err) DK_NODISCARD;
-/* Annotates the element of a decimal, a date or a time of day. Other types need nothing here. */
+/* Annotates the element of a decimal, date, time of day or UUID. Other types need nothing here. */
 void parquet_put_logical_type(struct thrift_out *out, dk_type type);
 
 /* The least and greatest of some values, as they lie in the file. */
@@ -91,6 +93,7 @@ struct parquet_encoder {
     struct memory *memory;
     struct writer body;   /* levels and values */
     uint8_t *there;       /* which rows of the page have a value */
+    bool has_uuids;       /* the strings are written without their lengths */
     bool is_coded;        /* the rows of the group are places in a dictionary */
     uint32_t *codes;      /* these */
     int32_t ncodes;       /* in the dictionary */

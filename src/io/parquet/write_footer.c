@@ -63,6 +63,8 @@ static void put_column(struct thrift_out *out, const struct parquet_out_column *
 {
     thrift_begin(out, 0);
     thrift_put_int(out, 1, THRIFT_I32, column->physical);
+    if (column->logical == UUID_TYPE)
+        thrift_put_int(out, 2, THRIFT_I32, PARQUET_UUID_NBYTES);
     thrift_put_int(out, 3, THRIFT_I32, PARQUET_OPTIONAL);
     thrift_put_text(out, 4, column->name);
     parquet_put_annotation(out, column->logical ? column->logical : column->values->type);

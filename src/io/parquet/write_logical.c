@@ -3,7 +3,7 @@
 #include "io/parquet/write.h"
 
 enum { CONVERTED_DECIMAL = 5, CONVERTED_DATE, CONVERTED_TIME_MICROS = 8 };
-enum { LOGICAL_DECIMAL = 5, LOGICAL_DATE, LOGICAL_TIME, TIME_UNIT_MICROS = 2 };
+enum { LOGICAL_DECIMAL = 5, LOGICAL_DATE, LOGICAL_TIME, LOGICAL_UUID = 14, TIME_UNIT_MICROS = 2 };
 
 /* ---- values ---- */
 
@@ -54,19 +54,33 @@ static dk_status convert_column(struct memory *memory, struct parquet_out_column
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
-/* Parquet has no seconds for timestamps. UUIDs become the strings that they are read as. */
+/* Parquet has no seconds for timestamps. */
 static dk_type type_in_file(dk_type type)
 {
     dk_type narrow = type_narrowed(type);
     if (type_base(narrow) == DK_TIMESTAMP && type_unit(narrow) == UNIT_S)
         return type_widened(time_type(DK_TIMESTAMP, UNIT_MS, type_zone(narrow)));
-    return type == UUID_TYPE ? DK_TEXT : type;
+    return type;
+}
+
+/* Tasks can give any bytes that type. */
+static dk_status check_uuids(const struct parquet_out_column *column, dk_error *err)
+{
+    for (int64_t row = 0; row < column->values->nrows; row++) {
+        if (view_is_valid(column->values, row) &&
+            word_at(column->values, row).nbytes != PARQUET_UUID_NBYTES)
+            return error_set(err, DK_EINVAL, "column '%s': a UUID has 16 bytes, not %zu",
+                             column->name, word_at(column->values, row).nbytes);
+    }
+    return DK_OK;
 }
 
 dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i, dk_error *err)
 {
     struct parquet_out_column *column = &columns->all[i];
     dk_type type = column->logical, wanted = type_in_file(type);
+    if (type == UUID_TYPE)
+        DK_TRY(check_uuids(column, err));
     if (is_wide_decimal(type) || type_is_date(type_narrowed(type)))
         DK_TRY(
             convert_column(columns->memory, column, type_is_wide(type) ? DK_INT32 : DK_TEXT, err));
@@ -113,6 +127,11 @@ void parquet_put_logical_type(struct thrift_out *out, dk_type type)
         put_decimal(out, type);
     } else if (type == TIME_OF_DAY_TYPE) {
         put_time_of_day(out);
+    } else if (type == UUID_TYPE) {
+        thrift_begin(out, 10);
+        thrift_begin(out, LOGICAL_UUID);
+        thrift_end(out);
+        thrift_end(out);
     } else if (type_is_date(type_narrowed(type))) {
         thrift_put_int(out, 6, THRIFT_I32, CONVERTED_DATE);
         thrift_begin(out, 10);

@@ -96,6 +96,17 @@ static char *make_room(struct writer *out, size_t nbytes)
     return at;
 }
 
+/* A dictionary may have an empty entry, which null rows have left in it. */
+static void put_uuids(struct writer *out, const struct view *rows)
+{
+    static const char zeros[PARQUET_UUID_NBYTES];
+    for (int64_t i = 0; i < rows->nrows; i++) {
+        struct word word = word_at(rows, i);
+        if (!view_is_null(rows, i))
+            writer_put(out, word.nbytes == sizeof(zeros) ? word.bytes : zeros, sizeof(zeros));
+    }
+}
+
 static void put_words(struct writer *out, const struct view *rows)
 {
     size_t nbytes = 0;
@@ -235,7 +246,7 @@ dk_status parquet_encode_dictionary(struct parquet_encoder *encoder, dk_type typ
 {
     encoder->body.bytes.count = 0;
     if (encoder->words)
-        put_words(&encoder->body, &encoder->words->view);
+        (encoder->has_uuids ? put_uuids : put_words)(&encoder->body, &encoder->words->view);
     else
         put_range(&encoder->body, encoder->least, encoder->ncodes, type);
     return encoder->body.failed ? DK_ENOMEM : DK_OK;
@@ -248,7 +259,7 @@ void parquet_encode_values(struct parquet_encoder *encoder, const struct view *p
     if (encoder->is_coded)
         put_codes(out, encoder->codes + first, page->nrows, encoder->ncodes, there, nthere);
     else if (page->type == DK_TEXT || page->type == DK_CATEGORY)
-        put_words(out, page);
+        (encoder->has_uuids ? put_uuids : put_words)(out, page);
     else if (page->type == DK_BOOL)
         put_bools(out, page, there, nthere);
     else
