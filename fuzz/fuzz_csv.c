@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <cdask/types.h>
+
 #include "base/text.h"
 #include "io/csv/plan.h"
 #include "io/csv/float_repr.h"
