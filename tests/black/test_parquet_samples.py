@@ -37,10 +37,10 @@ def assert_same(found, expected):
     for name, own, wanted in zip(found.column_names, found.columns, expected.columns):
         assert own.type.id == wanted.type.id or not pa.types.is_nested(wanted.type), name
         wanted = comparable(wanted)
-        if pa.types.is_nested(wanted.type) and "not null" in str(wanted.type) and len(wanted) < 100:  # no cast leads to that
-            assert own.to_pylist() == wanted.to_pylist(), name
-        else:
+        try:
             assert comparable(own).cast(wanted.type).equals(wanted), name
+        except pa.ArrowInvalid:  # no cast leads to a required field of a struct that is null
+            assert own.to_pylist() == wanted.to_pylist(), name
 
 
 @pytest.mark.parametrize("path", SAMPLES, ids=lambda path: path.stem)
