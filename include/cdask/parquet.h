@@ -52,8 +52,6 @@ typedef struct dk_parquet_options {
      * and not as strings, and times as wide ones if statistics show that they need it. */
     bool logical_types;
     bool wide_times; /* read all times in a unit coarser than nanoseconds as wide ones */
-    /* With `logical_types`, still read times of day as durations and UUIDs as strings. */
-    bool plain_times_and_uuids;
     /* Remote Hive folders are not listed if `folders` excludes them, or if this returns false. It
      * gets the names and unescaped values of a folder's keys in turns, `count` strings in all, and
      * is asked down to the last level that has one of `filter_keys`. If it wants no file, those of
@@ -61,7 +59,9 @@ typedef struct dk_parquet_options {
     bool (*folder_filter)(void *self, const char *const *keys, size_t count);
     void *filter_self;
     dk_names filter_keys;
-    uint64_t reserved[4];
+    /* With `logical_types`, still read times of day as durations and UUIDs as strings. */
+    bool plain_times_and_uuids;
+    uint64_t reserved[3];
 } dk_parquet_options;
 
 #define DK_PARQUET_KEYS_MAX 64
