@@ -918,6 +918,47 @@ functions(
     dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
 )
 
+# reshaping.h
+
+
+class dk_melt_options(Structure):
+    _fields_ = [("id_vars", dk_names), ("value_vars", dk_names), ("var_name", c_char_p), ("value_name", c_char_p),
+                ("reserved", c_uint64 * 16)]
+
+
+class dk_pivot_options(Structure):
+    _fields_ = [("keys", dk_frame), ("names", dk_names), ("fill_value", dk_frame), ("is_sorted", c_bool),
+                ("compute", POINTER(dk_compute_options)), ("reserved", c_uint64 * 16)]
+
+
+functions(keep, dk_melt=(dk_frame, dk_frame, POINTER(dk_melt_options)))
+functions(
+    release,
+    dk_pivot=(dk_frame, dk_frame, dk_frame, POINTER(dk_pivot_options)),
+    dk_pivot_table=(dk_frame, dk_frame, dk_names, c_char_p, c_char_p, c_char_p, POINTER(dk_pivot_options)),
+)
+
+# statistics.h
+
+
+class dk_describe_options(Structure):
+    _fields_ = [("percentiles", POINTER(c_double)), ("npercentiles", c_size_t), ("percentile_names", dk_names),
+                ("reserved", c_uint64 * 16)]
+
+
+class dk_rank_options(Structure):
+    _fields_ = [("method", c_char_p), ("na_option", c_char_p), ("descending", c_bool), ("pct", c_bool),
+                ("reserved", c_uint64 * 16)]
+
+
+functions(
+    keep,
+    dk_describe=(dk_frame, dk_frame, POINTER(dk_describe_options)),
+    dk_rank=(dk_frame, dk_frame, POINTER(dk_rank_options)),
+    dk_idxmax=(dk_frame, dk_frame),
+    dk_idxmin=(dk_frame, dk_frame),
+)
+
 # interrupt.h
 
 

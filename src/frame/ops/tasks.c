@@ -12,6 +12,7 @@
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "frame/plan/build_sizes.h"
+#include "frame/ops/tables/spread.h"
 #include "graph/shards.h"
 
 static const struct {
@@ -62,6 +63,7 @@ static const struct {
     {"frame.distinct", keep_distinct},
     {"frame.top", keep_top},
     {"frame.ordinals", number_for_marks},
+    {"frame.spread", spread_rows},
     {"frame.marks", mark_duplicates},
     {"frame.by_group", compute_groups},
     {"frame.tops", mark_tops},
