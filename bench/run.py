@@ -28,6 +28,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
+        "small_workers": shuffles.measure_small_workers, "local_cluster": shuffles.measure_local_cluster,
         "collections": dask_collections.measure_collections,
         "core": core.measure_core, "growth": growth.measure_growth}
 
