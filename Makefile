@@ -33,6 +33,15 @@ docs:    ## build the manual and the API reference as a site in build/docs/html
 	@cmake --build --preset release --target cdask_shared
 	@build/venv-docs/bin/python tools/docs_site.py
 
+wheel:   ## build a manylinux wheel in dist/, and test it in a bare chroot; needs micromamba
+	@tools/bootstrap.sh wheel
+	@tools/wheel/build.sh
+	@tools/wheel/test.sh
+
+aarch64: ## cross-compile, and run the unit tests under qemu-user, or ONLY=csv,base
+	@tools/bootstrap.sh aarch64
+	@tools/aarch64.sh "$(ONLY)"
+
 baseline: ## record additions to the public surface in baseline/; refuses a break
 	@tools/bootstrap.sh check
 	@$(MAKE) --no-print-directory build
@@ -80,9 +89,9 @@ install: ## install under PREFIX (/usr/local), staged under DESTDIR
 
 clean:   ## remove what was built; the Python environment stays
 	@rm -rf build/dev build/asan build/tsan build/fuzz build/release build/wheel \
-	    build/check build/docs
+	    build/check build/docs build/manylinux build/aarch64 build/aarch64-sysroot dist
 
 help:    ## this list
 	@sed -n 's/^\([a-z]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-.PHONY: build demo check quick docs baseline bench fuzz chaos sim differential fmt install clean help
+.PHONY: build demo check quick docs wheel aarch64 baseline bench fuzz chaos sim differential fmt install clean help

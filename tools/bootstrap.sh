@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz|docs [--no-python]
+# Installs what a step needs and is missing: tools/bootstrap.sh build|check|bench|fuzz|docs|wheel|aarch64 [--no-python]
 # Prints nothing and touches nothing when all is there. With --no-python only the system's packages
 # are installed: tools/check.py asks for Python's while it builds.
 set -euo pipefail
@@ -26,7 +26,9 @@ check) packages="$build $check" ;;
 bench) packages="$build $check $bench" ;;
 fuzz)  packages="$build $fuzz" ;;
 docs)  packages="$build python3 python3-venv" ;;
-*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz|docs [--no-python]" >&2; exit 2 ;;
+wheel) packages="make cmake ninja-build pkg-config python3 python3-venv dpkg-dev iproute2 openssl" ;;
+aarch64) packages="cmake ninja-build pkg-config gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user" ;;
+*)     echo "usage: tools/bootstrap.sh build|check|bench|fuzz|docs|wheel|aarch64 [--no-python]" >&2; exit 2 ;;
 esac
 
 # Those of $packages that dpkg does not have.

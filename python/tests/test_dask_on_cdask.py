@@ -201,3 +201,24 @@ def test_lightgbm(client):
     persisted = kept.x.to_dask_array().persist()
     assert len(distributed.futures_of(persisted)) == len(wait(persisted).done) == 2
     assert persisted.sum().compute() == pytest.approx(200)
+
+
+def test_xgboost(client):
+    from xgboost.collective import Config
+    from xgboost.dask import DaskXGBClassifier
+    rows = pd.DataFrame({"x": np.linspace(0, 1, 400)}).sample(frac=1, random_state=0, ignore_index=True)
+    lazy = dd.from_pandas(rows, npartitions=2)
+    model = DaskXGBClassifier(n_estimators=3, coll_cfg=Config(tracker_host_ip="127.0.0.1"))
+    model.fit(lazy.to_dask(), (lazy.x > 0.5).astype(int).to_dask())
+    assert (model.predict(lazy.to_dask()).compute() == (rows.x > 0.5)).mean() > 0.95
+
+
+def test_persist_in_the_event_loop_of_the_twin(client):
+    """dask-ml's searches do that."""
+    twin = client.to_dask()
+
+    async def search():
+        [kept] = dask.persist(da.ones(6, chunks=3))
+        return await twin.gather(twin.map(len, distributed.futures_of(kept)))
+
+    assert twin.sync(search) == [3, 3]

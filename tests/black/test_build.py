@@ -54,7 +54,7 @@ def test_no_pkg_config(tmp_path: pathlib.Path) -> None:
     """Without pkg-config nobody knows what is there: it comes first, and all libraries with it."""
     said = configure(tmp_path, "-DCDASK_INSTALLER=/usr/bin/apt-get", "-DCMAKE_DISABLE_FIND_PACKAGE_PkgConfig=TRUE")
     assert "needs the program pkg-config" in said
-    assert "apt-get install pkg-config libdw-dev" in said
+    assert "apt-get install pkg-config liblz4-dev" in said
 
 
 def test_another_system(tmp_path: pathlib.Path) -> None:
