@@ -42,7 +42,13 @@ typedef struct dk_cluster_options {
      * its clients have been told. `why` is a text for people. May be NULL. */
     void (*lost)(void *self, const char *why);
     void *self; /* passed to `lost` */
-    uint64_t reserved[16];
+    /* With `no_workers`: PEM files of the authority to trust, the scheduler's certificate and its
+     * key (NULL: in the same file). The scheduler then listens at tls://, its dashboard at
+     * https://. */
+    const char *tls_ca_file;
+    const char *tls_cert;
+    const char *tls_key;
+    uint64_t reserved[13];
 } dk_cluster_options;
 
 /* Starts a scheduler in a thread of this process, and workers in forked processes. The workers know

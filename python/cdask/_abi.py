@@ -1160,7 +1160,8 @@ class dk_cluster_options(Structure):
     _fields_ = [("nworkers", c_int32), ("nthreads", c_int32), ("memory_limit", c_int64),
                 ("no_workers", c_bool), ("host", c_char_p), ("port", c_int32),
                 ("dashboard_address", c_char_p), ("lost", CFUNCTYPE(None, c_void_p, c_char_p)),
-                ("self", c_void_p), ("reserved", c_uint64 * 16)]
+                ("self", c_void_p), ("tls_ca_file", c_char_p), ("tls_cert", c_char_p), ("tls_key", c_char_p),
+                ("reserved", c_uint64 * 13)]
 
 
 class dk_worker_options(Structure):

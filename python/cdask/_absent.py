@@ -43,7 +43,7 @@ DATAFRAMES = {  # the module dask.dataframe
 DISTRIBUTED = {
     "ActorFuture is what the methods of actors return": "BaseActorFuture",
     "LocalCluster, or the commands `cdask scheduler` and `cdask worker`":
-        "Nanny Scheduler SpecCluster SSHCluster SubprocessCluster",
+        "Nanny SpecCluster SSHCluster SubprocessCluster",
     "a WorkerPlugin can do it in its setup()": "CondaInstall Environ InstallPlugin NannyPlugin PipInstall SchedulerPlugin",
     "Client.upload_file() sends modules": "UploadDirectory UploadFile",
     "Client.get_executor() gives an executor": "CompatibleExecutor",

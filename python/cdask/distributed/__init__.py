@@ -16,16 +16,18 @@ from .. import _absent
 from .actors import Actor, ActorFuture
 from .adaptive import Adaptive
 from .cancelled import FutureCancelledError, FuturesCancelledError
-from .client import Client, Security, default_client, get_client
+from .client import Client, default_client, get_client
 from .coordination import Event, Lock, MultiLock, Queue, Semaphore, Variable
 from .deploy import LocalCluster
 from .failures import KilledWorker, NoValidWorkerError, NoWorkerError
 from .futures import Future
 from .futures_of import futures_of
+from .nodes import Scheduler
 from .plugins import WorkerPlugin
 from .progress import progress
 from .reports import get_task_stream, performance_report
 from .said import print, warn
+from .security import Security
 from .submitting import fire_and_forget
 from .waiting import as_completed, wait
 from .worker import Reschedule, Worker, get_worker, rejoin, secede, worker_client
@@ -34,7 +36,7 @@ __getattr__ = _absent.module_getattr(__name__, _absent.DISTRIBUTED)
 __all__ = ["Actor", "ActorFuture", "Adaptive", "CancelledError", "Client", "Event", "Future",
            "FutureCancelledError", "FuturesCancelledError",
            "KilledWorker", "LocalCluster", "Lock", "MultiLock", "NoValidWorkerError", "NoWorkerError", "Queue",
-           "Reschedule", "Security", "Semaphore", "TimeoutError", "Variable", "Worker", "WorkerPlugin", "as_completed",
-           "default_client", "fire_and_forget", "futures_of", "get_client", "get_task_stream", "get_worker",
+           "Reschedule", "Scheduler", "Security", "Semaphore", "TimeoutError", "Variable", "Worker", "WorkerPlugin",
+           "as_completed", "default_client", "fire_and_forget", "futures_of", "get_client", "get_task_stream", "get_worker",
            "performance_report", "print", "progress", "rejoin",
            "secede", "wait", "warn", "worker_client"]

@@ -10,11 +10,12 @@ from . import for_dask
 from .absent import Absent
 from .administration import Administration
 from .callbacks import Callbacks
-from .connection import Connection, Security
+from .connection import Connection
 from .opened import default_client, lock, open_clients, task_clients
 from .published import Publishing
 from .records import Records
 from .results import Results
+from .security import Security
 from .shown import bytes_text, page_of
 from .submitting import Submitting
 

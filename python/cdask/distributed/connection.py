@@ -14,7 +14,7 @@ import os
 import threading
 import time
 
-from .. import _abi, _compute, _context, _tasks, _values, config
+from .. import _abi, _compute, _context, _tasks, _values
 from .._errors import call
 from .._waiting import seconds, waited, waited_with
 from . import for_dask, said
@@ -23,56 +23,11 @@ from .futures import done_soon
 from .gathering import direct_of
 from .handles import ClientHandle
 from .opened import by_handle, end_with_interpreter, lock, open_clients
+from .security import tls_fields
 from .shown import dashboard_link
 
 log = logging.getLogger("distributed.client")
 _synced = contextvars.ContextVar("synced", default=None)  # the client whose sync() runs the caller
-
-
-class Security:
-    """Certificates for addresses that begin with tls://.
-
-    Parameters
-    ----------
-    tls_ca_file : str
-        PEM file with the certificate authority to trust.
-    tls_client_cert : str
-        PEM file with this client's certificate.
-    tls_client_key : str, optional
-        PEM file with the key of that certificate. Default: it is in the same file.
-    require_encryption : bool
-        Whether to refuse addresses without TLS.
-    **kwargs
-        Dask's options with the files of schedulers and workers. Clients ignore them.
-
-    Raises
-    ------
-    TypeError
-        Unknown options.
-    """
-
-    _OF_OTHERS = {f"tls_{role}_{file}" for role in ("scheduler", "worker") for file in ("cert", "key")}
-
-    def __init__(self, tls_ca_file=None, tls_client_cert=None, tls_client_key=None, require_encryption=False, **kwargs):
-        for name in kwargs:
-            if name not in self._OF_OTHERS:
-                raise TypeError(f"Security got an unexpected keyword argument {name!r}")
-        self.tls_ca_file, self.tls_client_cert, self.tls_client_key = tls_ca_file, tls_client_cert, tls_client_key
-        self.require_encryption = require_encryption
-
-    def _files_for(self, address):
-        """The fields of dk_client_options."""
-        if address.startswith("tls://"):
-            return {"tls_ca_file": self.tls_ca_file, "tls_cert": self.tls_client_cert, "tls_key": self.tls_client_key}
-        check_encryption(address, self.require_encryption)
-        return {}
-
-
-def check_encryption(address, is_required=False):
-    """Refuses an address without TLS where encryption is required, here or by the configuration."""
-    if not address.startswith("tls://") and (is_required or config.get("distributed.comm.require-encryption", False)):
-        shown = f"***@{address.rpartition('@')[2]}" if "@" in address else address
-        raise RuntimeError(f"encryption required by Dask configuration, refusing communication from/to {shown!r}")
 
 
 def address_in(path, timeout):
@@ -115,14 +70,10 @@ class Connection:
 
     def _connect(self):
         _tasks.begin()
-        security = Security(**self._security) if isinstance(self._security, dict) else self._security
-        check_encryption(self._address)
         options = _abi.dk_client_options(address=self._address.encode(), timeout_s=self._timeout,
                                          no_default=not self._is_default, direct_to_workers=direct_of(self._direct),
-                                         scheduler_file=self._scheduler_file and os.fsencode(self._scheduler_file))
-        if security is not None:
-            for field, path in security._files_for(self._address).items():
-                setattr(options, field, path and os.fsencode(path))
+                                         scheduler_file=self._scheduler_file and os.fsencode(self._scheduler_file),
+                                         **tls_fields(self._security, "client", self._address))
         handle = _abi.client_p()
         waited_with(lambda options, error: _abi.dk_client_open(_context.current(), options, ctypes.byref(handle), error),
                     options)

@@ -16,8 +16,8 @@ from .._errors import call
 from .._sizes import parse_bytes
 from . import local_workers
 from .adaptive import Adaptive
-from .connection import check_encryption
 from .local_workers import Processes, Threads
+from .security import check_encryption
 from .shown import bytes_text, dashboard_link, page_of
 from .worker import Worker
 

@@ -1,6 +1,5 @@
 """The workers of a LocalCluster, as processes or as threads of this process."""
 import contextlib
-import ctypes
 import logging
 import os
 import re
@@ -11,8 +10,7 @@ import threading
 import time
 import weakref
 
-from .. import _abi, _context, _logged
-from .._errors import call
+from .worker_thread import WorkerThread
 
 START = 60  # seconds that workers may take to start
 END = 10  # seconds that workers may take to end
@@ -125,54 +123,28 @@ class Processes:
 
 
 class Threads:
-    """Workers in threads of this process. Each has an event loop and threads for its tasks."""
+    """Workers in threads of this process."""
 
     def __init__(self, first, count, scheduler, cluster):
         self.names, self.is_gone = _numbered(first, count), False
-        self.registered, self.problems = threading.Semaphore(0), []
-        self.pipes = [os.pipe() for _ in self.names]
-        self.threads = [threading.Thread(target=self._live, args=(name, pipe[0], scheduler, cluster), daemon=True,
-                                         name=f"cdask-worker-{name}") for name, pipe in zip(self.names, self.pipes)]
-        _logged.keep()
-        for thread in self.threads:
-            thread.start()
-
-    def _live(self, name, stop_fd, scheduler, cluster):
-        def log(_, level, module, text):
-            if b"Registered to" in text:
-                self.registered.release()
-        told = dict(_abi.dk_worker_options._fields_)["log"](log)
         limit = cluster._limit
-        options = _abi.dk_worker_options(
-            address=scheduler.encode(), name=name.encode(), host=cluster._host.encode(), stop_fd=stop_fd, log=told,
-            nthreads=cluster.threads_per_worker, memory_limit=-1 if limit == 0 else limit if isinstance(limit, int) else 0)
-        try:
-            call(_abi.dk_worker_run, _context.current(), ctypes.byref(options))
-        except BaseException as problem:
-            self.problems.append(problem)
-            self.registered.release()
+        self.workers = {name: WorkerThread(address=scheduler.encode(), name=name.encode(), host=cluster._host.encode(),
+                                           nthreads=cluster.threads_per_worker,
+                                           memory_limit=-1 if limit == 0 else limit if isinstance(limit, int) else 0)
+                        for name in self.names}
 
     def forget_ended(self):
         """Removes the names of workers that have ended."""
-        alive = {thread.name for thread in self.threads if thread.is_alive()}
-        self.names = [name for name in self.names if f"cdask-worker-{name}" in alive]
+        self.names = [name for name in self.names if self.workers[name].thread.is_alive()]
 
     def wait_for_start(self):
-        for _ in self.threads:
-            if not self.registered.acquire(timeout=START):
-                raise OSError(f"a worker did not start within {START} s")
-        if self.problems:
-            raise self.problems[0]
+        for worker in self.workers.values():
+            worker.wait_for_start(START)
 
     def dismiss(self):
-        for _, writer in self.pipes:
-            with contextlib.suppress(OSError):
-                os.write(writer, b"x")
+        for worker in self.workers.values():
+            worker.dismiss()
 
     def end(self):
-        for thread in self.threads:
-            thread.join(END)
-        for thread, ends in zip(self.threads, self.pipes):
-            if not thread.is_alive():
-                os.close(ends[0])
-                os.close(ends[1])
+        for worker in self.workers.values():
+            worker.end(END)

@@ -62,5 +62,6 @@ def _close_all():
     for client in list(dict.fromkeys(reversed(open_clients))) + list(task_clients.values()):
         with contextlib.suppress(Exception):
             client._close()
-    from .deploy import close_all
-    close_all()
+    from . import deploy, nodes
+    nodes.close_all()
+    deploy.close_all()

@@ -1,31 +1,67 @@
 """What tasks can learn about the worker that runs them.   Source: distributed.worker."""
 import contextlib
+import os
 
 from .. import _tasks
 from .._tasks import Reschedule  # noqa: F401: is one of ours
+from .._sizes import parse_bytes
+from .local_workers import END, START
+from .nodes import Node
 from .plugins import take_file
+from .security import tls_fields
+from .worker_thread import WorkerThread
 
 
-class Worker:
-    """The worker that runs a task, see :func:`get_worker`.
+class Worker(Node):
+    """A worker: the one that runs a task, from :func:`get_worker`, or a new one in a thread of this process.
+
+    ``await Worker(scheduler.address)`` or ``async with Worker(scheduler.address)`` starts a new one. Follows
+    :class:`dask.distributed.Worker`.
 
     Parameters
     ----------
     address : str
-        The worker's address.
-    name : str
-        Its name at the scheduler.
-    nthreads : int
-        How many tasks it runs at once.
-    local_directory : str
-        Its own directory, which is deleted when the worker ends.
-    scheduler_address : str
+        The scheduler's address, unless `scheduler_address` is given. The attribute is the worker's own, once it runs.
+    name : str, optional
+        Its name at the scheduler. Default: its address.
+    nthreads : int, optional
+        How many tasks it runs at once. Default: the CPUs that this process may use.
+    local_directory : str, optional
+        The directory for its files.
+    scheduler_address : str, optional
         The scheduler's address.
+    security : Security or dict, optional
+        The worker's certificate, for a scheduler at tls://.
+    memory_limit : int or str
+        A number of bytes, "4GB", or "auto" for its threads' share of the memory. 0: no limit.
     """
 
-    def __init__(self, address, name, nthreads, local_directory, scheduler_address):
-        self.address, self.name, self.nthreads = address, name, nthreads
-        self.local_directory, self.scheduler_address = local_directory, scheduler_address
+    def __init__(self, address, name=None, nthreads=None, local_directory=None, scheduler_address=None, *, security=None,
+                 memory_limit="auto"):
+        self.address, self.name, self.nthreads = scheduler_address and address, name, nthreads
+        self.local_directory, self.scheduler_address = local_directory, scheduler_address or address
+        self._security, self._memory_limit = security, memory_limit
+
+    def _start(self):
+        limit = 0 if self._memory_limit == "auto" else parse_bytes(self._memory_limit or 0)
+        if limit is None or limit < 0 or 0 < limit <= 1:
+            raise ValueError(f"memory_limit={self._memory_limit!r}: expected a number of bytes, a size such as '4GB', or 'auto'")
+        self._thread = WorkerThread(
+            address=self.scheduler_address.encode(), name=None if self.name is None else str(self.name).encode(),
+            nthreads=self.nthreads or 0, local_directory=self.local_directory and os.fsencode(self.local_directory),
+            memory_limit=int(limit) if self._memory_limit else -1,
+            **tls_fields(self._security, "worker", self.scheduler_address))
+        try:
+            self._thread.wait_for_start(START)
+        except BaseException:
+            self._close()
+            raise
+        self.address = self._thread.address
+        self.name = self.address if self.name is None else self.name
+
+    def _close(self):
+        self._thread.dismiss()
+        self._thread.end(END)
 
     def __repr__(self):
         return f"<Worker: {self.address!r}>"

@@ -35,6 +35,7 @@ struct dk_cluster {
     uv_poll_t heard;
     pthread_t thread;
     struct scheduler_node *node;
+    struct tls_config *tls; /* NULL: the scheduler speaks TCP */
     bool has_loop;
     bool has_thread;
     char address[ADDRESS_TEXT_MAX];
@@ -160,12 +161,37 @@ static dk_status choose_dashboard(const dk_cluster_options *given, struct dashbo
     return address && *address ? dashboard_place_parse(address, out, err) : DK_OK;
 }
 
+static struct tls_files tls_files_of(const dk_cluster_options *given)
+{
+    return given ? (struct tls_files){given->tls_ca_file, given->tls_cert, given->tls_key}
+                 : (struct tls_files){0};
+}
+
+static dk_status load_certificates(dk_cluster *cluster, const dk_cluster_options *given,
+                                   dk_error *err)
+{
+    struct tls_files files = tls_files_of(given);
+    if (!files.ca_file && !files.cert_file && !files.key_file)
+        return tls_policy_check(NODE_TCP, err);
+    if (!given->no_workers)
+        return error_set(err, DK_EINVAL,
+                         "the workers of a local cluster speak TCP: for TLS set no_workers, and "
+                         "start workers with dk_worker_run()");
+    return tls_config_new(&files, &cluster->tls, err);
+}
+
 static dk_status start_scheduler(dk_cluster *cluster, const dk_cluster_options *given,
                                  const char *host, dk_error *err)
 {
     uint16_t port = (uint16_t)(given ? given->port : 0);
-    struct scheduler_node_options options = {
-        .host = host, .ports = {port, port}, .closed = on_node_closed, .self = cluster};
+    struct tls_files files = tls_files_of(given);
+    struct scheduler_node_options options = {.protocol = cluster->tls ? NODE_TLS : NODE_TCP,
+                                             .tls = cluster->tls,
+                                             .tls_files = &files,
+                                             .host = host,
+                                             .ports = {port, port},
+                                             .closed = on_node_closed,
+                                             .self = cluster};
     struct dashboard_place dashboard;
     bool has_dashboard;
     DK_TRY(choose_dashboard(given, &dashboard, &has_dashboard, err));
@@ -217,6 +243,7 @@ void dk_cluster_close(dk_cluster *cluster)
     if (cluster->owner == getpid()) {
         stop_scheduler(cluster);
         cluster_workers_end(&cluster->workers, END_MS);
+        tls_config_free(cluster->tls);
     }
     memory_free(cluster->memory, cluster, sizeof(*cluster));
 }
@@ -226,7 +253,6 @@ dk_status dk_cluster_open(dk_context *dk, const dk_cluster_options *options, dk_
 {
     struct cluster_workers_options chosen = {0};
     DK_TRY(context_check(dk, err));
-    DK_TRY(tls_policy_check(NODE_TCP, err));
     DK_TRY(read_options(options, &chosen, err));
     dk_cluster *cluster = memory_calloc(dk->memory, sizeof(*cluster));
     if (!cluster)
@@ -237,8 +263,8 @@ dk_status dk_cluster_open(dk_context *dk, const dk_cluster_options *options, dk_
         cluster->lost = options->lost;
         cluster->self = options->self;
     }
-    dk_status status = DK_OK;
-    if (chosen.nworkers)
+    dk_status status = load_certificates(cluster, options, err);
+    if (status == DK_OK && chosen.nworkers)
         status = cluster_workers_start(dk, &chosen, &cluster->workers, err);
     if (status == DK_OK)
         status = start_scheduler(cluster, options, chosen.host, err);
