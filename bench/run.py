@@ -14,8 +14,8 @@ import sys
 from pathlib import Path
 
 from contenders import PROGRAMS, ROOT, note
-from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, metg, page, parquet, python_face,
-                  queries, questions, remote, shuffles, sorting, tasks)
+from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, metg, nested, page, parquet,
+                  python_face, queries, questions, remote, shuffles, sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -23,6 +23,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "everyday": everyday.measure_everyday,
         "files": files.measure_files,
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
+        "nested": nested.measure_nested,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
         "page_views": queries.measure_page_views, "remote": remote.measure_remote,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,

@@ -231,7 +231,8 @@ class dk_to_csv_options(Structure):
 
 class dk_json_options(Structure):
     _fields_ = [("dtype", POINTER(dk_column_type)), ("ndtype", c_size_t), ("blocksize", c_int64),
-                ("sample", c_int64), ("compression", c_char_p), ("date_type", dk_type), ("reserved", c_uint64 * 16)]
+                ("sample", c_int64), ("compression", c_char_p), ("date_type", dk_type), ("nested", c_uint64),
+                ("reserved", c_uint64 * 15)]
 
 
 # arrow_files.h
@@ -809,6 +810,17 @@ functions(
     dk_gather_groups=(dk_frame, dk_frame, dk_frame, c_bool),
     dk_return_rows=of_two_frames,
 )
+
+# nested.h
+
+functions(
+    keep,
+    dk_type_nested=(dk_type, context_p, c_char_p),
+    dk_type_nested_name=(c_char_p, context_p, dk_type),
+    dk_table_nested_type=(c_char_p, table_p, c_int32),
+    dk_explode=(dk_frame, dk_frame, dk_names, c_bool),
+)
+
 
 # types.h
 

@@ -18,14 +18,6 @@ from ._errors import call
 
 ARROW, PYTHON = "[pyarrow]", "[python]"
 
-_abi.functions(
-    _abi.keep,
-    dk_type_nested=(_abi.dk_type, _abi.context_p, ctypes.c_char_p),
-    dk_type_nested_name=(ctypes.c_char_p, _abi.context_p, _abi.dk_type),
-    dk_table_nested_type=(ctypes.c_char_p, _abi.table_p, ctypes.c_int32),
-    dk_explode=(_abi.dk_frame, _abi.dk_frame, _abi.dk_names, ctypes.c_bool),
-)
-
 
 # ---- types ----
 

@@ -178,8 +178,8 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
         meta = as_meta(meta)
         dtype = {name: str(kind) for name, kind in meta.dtypes.items()} if dtype is None else dtype
     options = _abi.dk_json_options(blocksize=-1 if blocksize is None else size_of_blocks(blocksize), sample=sample,
-                                   compression=compression_name(compression), date_type=kind_of_dates(wide_times))
-    options.reserved[0] = bool(nested)  # `nested` in json.h
+                                   compression=compression_name(compression), date_type=kind_of_dates(wide_times),
+                                   nested=bool(nested))
     if dtype is not None and dtype is not True:
         options.dtype = types = column_types(dtype)
         options.ndtype = len(types)
