@@ -114,19 +114,26 @@ install_python() {
     fi
 }
 
+# give_up WHAT REMEDY: for what `make check` must not go without.
+give_up() {
+    printf '%s\n' "bootstrap: $1 could not be installed. The end of build/pip.log:" "$(tail -n 5 build/pip.log)" "$2" >&2
+    exit 1
+}
+
 # install_without_dependencies FILE: into build/venv, whose other versions stay as they are.
 install_without_dependencies() {
     local stamp=build/venv/$(sha256sum "$1" | cut -c1-16).installed
     [ -e "$stamp" ] || { install_into build/venv --no-deps -r "$1" && touch "$stamp"; } ||
-        echo "bootstrap: packages of $1 could not be installed (build/pip.log): tests with S3 are skipped"
+        give_up "the packages of $1" "The tests of S3 need them: let pip reach its index, and run this again."
 }
 
 # An S3 server that checks signatures. Debian has none.
 install_s3_server() {
     [ ! -e build/servers/bin/weed ] && ! command -v weed >/dev/null || return 0
     echo "bootstrap: installing seaweedfs into build/servers"
-    micromamba create -y -q -p "$PWD/build/servers" --override-channels -c conda-forge seaweedfs=4.18 >>build/pip.log 2>&1 ||
-        echo "bootstrap: SeaweedFS needs micromamba, or its program weed on PATH: tests with S3 are skipped"
+    build/venv/bin/python tools/conda_install.py "$PWD/build/servers" seaweedfs=4.18 >>build/pip.log 2>&1 ||
+        micromamba create -y -q -p "$PWD/build/servers" --override-channels -c conda-forge seaweedfs=4.18 >>build/pip.log 2>&1 ||
+        give_up "SeaweedFS, the S3 server of the tests," "Let this machine reach conda-forge, or put SeaweedFS' program weed on PATH."
 }
 
 install_packages

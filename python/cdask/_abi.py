@@ -249,7 +249,9 @@ class dk_parquet_options(Structure):
                 ("blocksize", c_int64), ("row_groups", c_int32), ("extensions", dk_names), ("calculate_divisions", c_bool),
                 ("aggregate_files", c_bool), ("ignore_metadata", c_bool), ("folders", dk_names), ("key_types", dk_names),
                 ("key_folders", dk_names), ("keys_off", c_bool), ("files", dk_names), ("logical_types", c_bool),
-                ("wide_times", c_bool), ("reserved", c_uint64 * 8)]
+                ("wide_times", c_bool),
+                ("folder_filter", CFUNCTYPE(c_bool, c_void_p, POINTER(c_char_p), c_size_t)), ("filter_self", c_void_p),
+                ("filter_keys", dk_names), ("plain_times_and_uuids", c_bool), ("reserved", c_uint64 * 3)]
 
 
 DK_PARQUET_KEYS_MAX = 64
@@ -696,6 +698,7 @@ functions(
     dk_map_partitions=(dk_frame, dk_frame, c_char_p, value_p, c_size_t, table_p),
     dk_map_numbered_partitions=(dk_frame, dk_frame, c_char_p, value_p, c_size_t, table_p),
     dk_map_rows=(dk_frame, dk_frame, c_char_p, value_p, c_size_t, table_p),
+    dk_map_with_pushdown=(dk_frame, dk_frame, c_char_p, value_p, c_size_t, table_p),
     dk_frame_error=(error_p, dk_frame),
     dk_frame_npartitions=(c_int32, dk_frame),
     dk_frame_ncolumns=(c_int32, dk_frame),
@@ -1008,7 +1011,7 @@ class dk_storage_request(Structure):
     _fields_ = [("operation", dk_storage_operation), ("url", c_char_p), ("argument", c_char_p), ("offset", c_int64), ("nbytes", c_int64),
                 ("bytes", c_void_p), ("part", c_int32), ("is_exclusive", c_bool),
                 ("found", CFUNCTYPE(dk_status, c_void_p, POINTER(dk_storage_entry))), ("self", c_void_p),
-                ("reserved", c_uint64 * 4)]
+                ("as_opened", c_bool), ("reserved", c_uint64 * 3)]
 
 
 class dk_traffic(Structure):

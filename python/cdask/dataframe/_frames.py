@@ -340,7 +340,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         declared = logical_labels_made(meta.index, self)
         labels = type_of_labels(meta.index) if declared is None else declared
         if carried or labels is not None:
-            slots = tuple(map(_tasks.Slot, range(1 + len(given) + (build is _abi.dk_map_numbered_partitions))))
+            is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
+            slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
             call = _tasks.Call(Plain(call, carried, declared), slots, {}, True)
             if _logical.name_of(self._index_type):  # also for functions that only pass the index on
                 call.received = {0: Restored({}, {0: self._index_type})}

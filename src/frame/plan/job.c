@@ -5,7 +5,9 @@
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
 #include "frame/plan/build_sizes.h"
+#include "frame/plan/prefetch.h"
 #include "frame/write/guard.h"
+#include "io/remote/remote_file.h"
 
 #include "base/plain.h"
 
@@ -207,8 +209,12 @@ dk_status job_run_graph(dk_context *dk, const dk_graph *graph, dk_get get, const
 {
     struct write_guard guard;
     dk_status status = write_guard_begin(&guard, graph, err);
-    if (status == DK_OK)
+    if (status == DK_OK) {
+        prefetch_scans(graph, get, keys, nkeys);
         status = get(dk, graph, keys, nkeys, options, values, err);
+    }
+    if (status != DK_OK)
+        remote_drop_prefetched(dk->memory);
     write_guard_end(&guard);
     return with_origin(graph, status, err);
 }
