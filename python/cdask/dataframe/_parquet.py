@@ -21,6 +21,7 @@ from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
 from ._file_types import index_columns, levels_made_here, with_index_of, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
+from ._folder_filter import FolderFilter
 from ._frames import DataFrame, Series
 from ._key_filters import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
@@ -58,6 +59,11 @@ class Dataset:
         self.opened: dict[tuple, Any] = {}  # by the columns, and whether the index is left out
         self.wanted: Any = slice(None)
         if groups:
+            self.folders = FolderFilter(groups)
+            self.folders.install(options)
+            if not self.folders.is_sound(self.listing[1]):
+                options.filter_keys = name_list(())
+                del self.listing
             files, keys = self.listing
             self.wanted, self.groups = prune(keys, groups)
             if len(self.wanted) < len(files):
@@ -231,7 +237,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       index_off=index is False or isinstance(index, (list, tuple)),
                                       categories=name_list(list(categories or ())), extensions=name_list(endings),
                                       calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files),
-                                      logical_types=True, wide_times=bool(wide_times))
+                                      logical_types=True, plain_times_and_uuids=True, wide_times=bool(wide_times))
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
     files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups)

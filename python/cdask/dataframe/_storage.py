@@ -99,7 +99,8 @@ class RemoteFile(io.RawIOBase):
         return _abi.DK_OK
 
     def call(self, **members: Any) -> None:
-        _errors.call(_abi.dk_storage_call, self.storage, ctypes.byref(_abi.dk_storage_request(url=self.url, **members)))
+        request = _abi.dk_storage_request(url=self.url, as_opened=True, **members)
+        _errors.call(_abi.dk_storage_call, self.storage, ctypes.byref(request))
 
     def fill(self, buffer: Any, offset: int) -> None:
         target = (ctypes.c_char * len(buffer)).from_buffer(buffer)
