@@ -4,22 +4,25 @@ from __future__ import annotations
 import contextlib
 import datetime
 import decimal
+import json
 import math
 import operator
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import pandas as pd
 
-from ._by_files import from_parts
+from .. import _abi, _tasks
 from ._csv import nbytes
 from ._database import Database, sqlalchemy
-from ._filters import groups_of
-from ._meta import as_meta
+from ._filters import Groups, columns_of, groups_of, mask_of
+from ._io import from_pandas
+from ._mapped import divided
+from ._meta import as_meta, types_behind_object
+from ._sql_filters import Approximate, Dates, Dialect, Floats, Operand, TimestampStrings, all_of, condition_of, operand_of
+from ._typed import typed, types_of
 
-COMPARISONS = {"=": operator.eq, "==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt,
-               ">=": operator.ge}
 # A value for a column that has none in the first rows, by the type that the database declares.
 EXAMPLES = {int: 1, float: 1.5, decimal.Decimal: 1.5, bool: True, str: "a", bytes: b"a", datetime.date: datetime.date(2000, 1, 1),
             datetime.datetime: datetime.datetime(2000, 1, 1), datetime.time: datetime.time(),
@@ -39,27 +42,6 @@ def column_of(columns: Any, name: str) -> Any:
     return columns[name]
 
 
-def condition_of(column: Any, how: str, value: Any) -> Any:
-    """As in pandas, a missing value is unequal to any other."""
-    if how in ("in", "not in"):
-        found = column.in_([plain(one) for one in value if not pd.isna(one)])
-        if any(map(pd.isna, value)):
-            return found | column.is_(None) if how == "in" else ~found & column.is_not(None)
-        return found if how == "in" else ~found | column.is_(None)
-    if how in ("is", "is not") or pd.isna(value) and how in ("=", "==", "!="):
-        return column.is_not(None) if how in ("is not", "!=") else column.is_(None)
-    found = COMPARISONS[how](column, plain(value))
-    return found | column.is_(None) if how == "!=" else found
-
-
-def filtered(query: Any, columns: Any, filters: Any) -> Any:
-    if not filters:
-        return query
-    sa = sqlalchemy()
-    return query.where(sa.or_(*(sa.and_(*(condition_of(column_of(columns, name), how, value) for name, how, value in group))
-                                for group in groups_of(filters))))
-
-
 def series_of(values: Sequence[Any]) -> pd.Series:
     """With the type that pandas' read_sql() gives, but integers and bools keep <NA>: as floats, large ones would lose digits."""
     kind, first = pd.api.types.infer_dtype(values, skipna=True), next((one for one in values if one is not None), None)
@@ -76,17 +58,32 @@ def declared_type(column: Any) -> Any:
     return None
 
 
+class Part(NamedTuple):
+    """A range of the index; without bounds, all rows. The last one includes its upper bound, and the nulls."""
+
+    lower: Any
+    upper: Any
+    is_last: bool
+    has_nulls: bool
+
+
 class Reader:
     """Reads the rows of a subquery, or those between two bounds of its index."""
 
     def __init__(self, database: Database, rows: Any, index: str, options: dict[str, Any]) -> None:
         self.database, self.rows, self.index, self.options = database, rows, index, options
         self.meta: Any = None
+        self.sample: Any = None  # an example from the first rows
+        self.dialect = Dialect("", None)
 
     def frame_of(self, query: Any) -> pd.DataFrame:
+        options = dict(self.options)
+        if isinstance(options.get("dtype"), Mapping):
+            unselected = set(self.rows.c.keys()) - set(query.selected_columns.keys())
+            options["dtype"] = {name: of for name, of in options["dtype"].items() if name not in unselected}
         with self.database.transaction() as connection:
-            if self.options:
-                return pd.read_sql_query(query, connection, **self.options).rename(columns=str)
+            if options:
+                return pd.read_sql_query(query, connection, **options).rename(columns=str)
             result = connection.execute(query)
             names, records = list(map(str, result.keys())), result.fetchall()
         return pd.DataFrame(dict(zip(names, map(series_of, zip(*records)))), columns=names)
@@ -111,21 +108,80 @@ class Reader:
         example = pd.DataFrame({name: column.iloc[:1].reset_index(drop=True) for name, column in columns.items()})
         return example.set_index(self.index), rows.memory_usage(deep=True).sum() / max(len(rows), 1)
 
-    def __call__(self, part: tuple[Any, Any, bool, bool]) -> pd.DataFrame:
-        lower, upper, is_last, has_nulls = part
-        index = self.rows.c[self.index]
-        query = sqlalchemy().select(self.rows).order_by(index)
-        if lower is not None:
-            wanted = (index >= plain(lower)) & (index <= plain(upper) if is_last else index < plain(upper))
-            query = query.where(wanted | index.is_(None) if is_last and has_nulls else wanted)
-        rows = self.frame_of(query)
-        if rows.empty:
-            return self.meta.iloc[:0]
-        labels = rows.pop(self.index)
+    def is_converted(self, name: str) -> bool:
+        """Whether pandas' options change the values of a column."""
+        named = [self.options.get(option) or () for option in ("dtype", "parse_dates")]
+        return any(not isinstance(names, (Mapping, list, tuple)) or name in names for names in named)
+
+    def operand_at(self, position: int) -> Operand | None:
+        """A column of `meta`, or with -1 the index. None: the database cannot test it."""
+        name = self.index if position < 0 else self.meta.columns[position]
+        if name not in self.rows.c or self.is_converted(name):
+            return None
+        dtype = self.meta.index.dtype if position < 0 else self.meta.dtypes.iloc[position]
+        is_sampled = self.sample is not None and self.sample.reset_index()[name].dtype.kind == dtype.kind
+        return operand_of(self.rows.c[name], dtype, self.dialect, is_sampled)
+
+    def approximate_index(self) -> Approximate | None:
+        """Its ranges are selected with a margin, and cut to size by pandas."""
+        operand = self.operand_at(-1)
+        return operand if isinstance(operand, Approximate) and not isinstance(operand, Dates) else None
+
+    def range_of(self, part: Part) -> Any:
+        index, approximate = self.rows.c[self.index], self.approximate_index()
+        if part.lower is None:
+            return None
+        lower, upper = plain(part.lower), plain(part.upper)
+        wanted = (approximate.at_least(lower) & approximate.at_most(upper) if approximate else
+                  (index >= lower) & (index <= upper if part.is_last else index < upper))
+        return wanted | index.is_(None) if part.is_last and part.has_nulls else wanted
+
+    def cut(self, rows: pd.DataFrame, part: Part) -> pd.DataFrame:
+        operand, labels = self.approximate_index(), rows[self.index]
+        if not operand or part.lower is None or labels.isna().all():
+            return rows
+        convert = float if isinstance(operand, Floats) else pd.Timestamp
+        lower, upper = (in_zone_of(convert(one), labels) for one in (part.lower, part.upper))
+        is_wanted = labels.between(lower, upper, "both" if part.is_last else "left") | labels.isna() & part.is_last
+        return rows[is_wanted].sort_values(self.index, kind="stable")
+
+    def read(self, part: Part, request: dict[str, Any]) -> pd.DataFrame:
+        """`request` is that of dk_map_with_pushdown()."""
+        meta = self.meta.iloc[:0, request.get("columns", slice(None))]
+        conditions = [self.range_of(part), *(condition_of(one, self.operand_at) for one in request.get("filters", ()))]
+        index, condition = self.rows.c[self.index], all_of(conditions)
+        query = sqlalchemy().select(*(column_of(self.rows.c, name) for name in meta.columns if name != self.index), index)
+        rows = self.frame_of((query if condition is None else query.where(condition)).order_by(index))
+        if rows.empty or (rows := self.cut(rows, part)).empty:
+            return meta
+        labels = rows[self.index]
         if labels.isna().all():
             labels = pd.Series(self.meta.index[:1]).convert_dtypes().reindex([-1] * len(labels))
-        floats = {name: of for name, of in self.meta.dtypes.items() if of.kind == "f" and name in rows}
-        return rows.astype(floats).set_axis(pd.Index(labels.array, name=self.index))
+        floats = {name: of for name, of in meta.dtypes.items() if of.kind == "f"}
+        return typed(rows[list(meta.columns)].astype(floats).set_axis(pd.Index(labels.array, name=self.index)), types_of(meta))
+
+
+def in_zone_of(bound: Any, labels: pd.Series) -> Any:
+    zone = getattr(labels.dtype, "tz", None)
+    return bound.tz_localize(zone) if zone and bound.tz is None else bound
+
+
+class Partitions:
+    """Reads the partition whose number it is given."""
+
+    __name__ = "read_sql"
+
+    def __init__(self, reader: Reader, parts: list[Part]) -> None:
+        self.reader, self.parts = reader, parts
+
+    def __call__(self, numbers: pd.Series, request: str) -> pd.DataFrame:
+        return self.reader.read(self.parts[int(numbers.iloc[0])], json.loads(request))
+
+    def frame(self) -> Any:
+        numbers = from_pandas(pd.Series(np.arange(len(self.parts))), npartitions=len(self.parts))
+        call = _tasks.Call(self, (_tasks.Slot(0), _tasks.Slot(1)), {}, True)
+        objects = types_behind_object(self.reader.meta, [numbers], _tasks.Call(self, (_tasks.Slot(0), "{}"), {}, True))
+        return numbers._mapped(call, _tasks.register(self), self.reader.meta, _abi.dk_map_with_pushdown, behind_object=objects)
 
 
 def even_divisions(least: Any, greatest: Any, npartitions: int) -> list[Any]:
@@ -138,8 +194,15 @@ def even_divisions(least: Any, greatest: Any, npartitions: int) -> list[Any]:
     return [least, *sorted(one for one in inner if least < one < greatest), greatest]
 
 
+def completed(meta: pd.DataFrame, sample: Any, hidden: Sequence[str]) -> pd.DataFrame:
+    """`meta` with the `hidden` columns of the sample."""
+    return meta.assign(**{name: sample[name].iloc[[0] * len(meta)].array for name in hidden})
+
+
 def read_rows(database: Database, query: Any, index: str, divisions: Any, npartitions: int | None, limits: Any,
-              bytes_per_chunk: int | str, head_rows: int, meta: Any, options: dict[str, Any]) -> Any:
+              bytes_per_chunk: int | str, head_rows: int, meta: Any, options: dict[str, Any],
+              hidden: Sequence[str]) -> Any:
+    """`hidden` are columns of the query that `meta` may lack."""
     sa = sqlalchemy()
     if divisions is not None and npartitions:
         raise TypeError("Must supply either 'divisions' or 'npartitions', not both")
@@ -147,22 +210,29 @@ def read_rows(database: Database, query: Any, index: str, divisions: Any, nparti
         raise ValueError("Must provide 'meta', and 'divisions' or 'npartitions', if 'head_rows' is 0")
     reader = Reader(database, query.subquery(), index, options)
     column = column_of(reader.rows.c, index)
-    example, row_nbytes = reader.example(head_rows) if head_rows else (None, 0)
-    reader.meta = example if meta is None else as_meta(meta)
+    reader.sample, row_nbytes = reader.example(head_rows or 1) if head_rows or hidden else (None, 0)
+    reader.meta = reader.sample if meta is None else completed(as_meta(meta), reader.sample, hidden)
     with database.transaction() as connection:
-        nrows, nvalues, *bounds = connection.execute(sa.select(sa.func.count(), sa.func.count(column), sa.func.min(column),
-                                                               sa.func.max(column))).one()
+        reader.dialect = Dialect.of(connection)
+        values = operand.sortable() if isinstance(operand := reader.operand_at(-1), TimestampStrings) else column
+        nrows, nvalues, *bounds = connection.execute(sa.select(sa.func.count(), sa.func.count(column), sa.func.min(values),
+                                                               sa.func.max(values))).one()
     npartitions = npartitions or max(math.ceil(nrows * row_nbytes / nbytes(bytes_per_chunk)), 1)
     if divisions is None and limits is None and (not nvalues or npartitions == 1 and isinstance(bounds[0], str)):
-        return from_parts(reader, [(None, None, True, True)], reader.meta)
+        return Partitions(reader, [Part(None, None, True, True)]).frame()
     least, greatest = map(plain, limits or bounds)
     divisions = even_divisions(least, greatest, npartitions) if divisions is None else list(divisions)
     if len(divisions) < 2 or not isinstance(divisions[0], str) and divisions != sorted(divisions):
         raise ValueError("divisions: expected two or more values in ascending order")
-    parts = [(lower, upper, i == len(divisions) - 2, nvalues < nrows) for i,
-             (lower, upper) in enumerate(zip(divisions, divisions[1:]))]
+    rows = Partitions(reader, [Part(lower, upper, i == len(divisions) - 2, nvalues < nrows)
+                               for i, (lower, upper) in enumerate(zip(divisions, divisions[1:]))]).frame()
     are_known = nvalues == nrows and reader.meta.index.dtype.kind in "iufM"  # a database sorts strings in its own way
-    return from_parts(reader, parts, reader.meta, divisions if are_known else None)
+    return divided(rows, divisions) if are_known else rows
+
+
+def filtered(rows: Any, groups: Groups, hidden: Sequence[str]) -> Any:
+    """The rows that pass, without the columns that were only read to decide that."""
+    return rows[mask_of(rows, groups)][[name for name in rows.columns if name not in hidden]] if groups else rows
 
 
 def read_sql_query(sql: Any, con: str, index_col: Any, divisions: Sequence[Any] | None = None, npartitions: int | None = None,
@@ -196,7 +266,7 @@ def read_sql_query(sql: Any, con: str, index_col: Any, divisions: Sequence[Any] 
     engine_kwargs : dict, optional
         Parameters of :func:`sqlalchemy.create_engine`.
     filters : list, optional
-        As of :func:`read_parquet`. They become a WHERE clause with bound parameters.
+        As of :func:`read_parquet`: the same as filtering the result, which the query does as far as it can.
     **kwargs
         As of :func:`pandas.read_sql_query`, which then decides the types.
 
@@ -211,10 +281,11 @@ def read_sql_query(sql: Any, con: str, index_col: Any, divisions: Sequence[Any] 
     name = name_of_index(index_col)
     if name not in sql.selected_columns and hasattr(sql, "add_columns"):
         sql = sql.add_columns(sqlalchemy().column(name) if isinstance(index_col, str) else index_col)
-    if filters:
-        inner = sql.subquery()
-        sql = filtered(sqlalchemy().select(inner), inner.c, filters)
-    return read_rows(database, sql, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs)
+    groups = groups_of(filters) if filters else []
+    for one in columns_of(groups):
+        column_of(sql.selected_columns, one)
+    return filtered(read_rows(database, sql, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs, ()),
+                    groups, ())
 
 
 def name_of_index(index_col: Any) -> str:
@@ -261,8 +332,11 @@ def read_sql_table(table_name: str, con: str, index_col: Any, divisions: Sequenc
     chosen = [one for one in chosen if one.name != name] + [column_of(table.c, name) if isinstance(index_col, str) else index_col]
     # A column of another Table object would add that to the FROM clause.
     chosen = [table.c.get(one.name, one) if isinstance(one, sa.Column) else one for one in chosen]
-    query = filtered(sa.select(*chosen).select_from(table), table.c, filters)
-    return read_rows(database, query, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs)
+    groups = groups_of(filters) if filters else []
+    hidden = [one for one in columns_of(groups) if one not in {column.name for column in chosen}]
+    query = sa.select(*chosen, *(column_of(table.c, one) for one in hidden)).select_from(table)
+    rows = read_rows(database, query, name, divisions, npartitions, limits, bytes_per_chunk, head_rows, meta, kwargs, hidden)
+    return filtered(rows, groups, hidden)
 
 
 def read_sql(sql: Any, con: str, index_col: Any, **kwargs: Any) -> Any:
