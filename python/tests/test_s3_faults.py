@@ -1,0 +1,177 @@
+"""Faults that stay end with an error that names the object and the cause, and credentials show nowhere."""
+# ruff: noqa: F811
+import io
+import os
+import signal
+import subprocess
+import sys
+import time
+import urllib.request
+
+import pandas as pd
+import pytest
+import servers
+from servers import KEY, SECRET
+from storage_fixtures import isolated, s3, s3_port  # noqa: F401
+from test_s3 import CSV, ROWS, WIDE, failing, flat, is_range, lazy, same
+
+import cdask.dataframe as dd
+from cdask.distributed import Client, LocalCluster, get_task_stream, performance_report
+
+LARGE = WIDE[["c0", "c1"]]
+
+
+def files_of(rows):
+    rows.to_feather(arrow := io.BytesIO(), compression="uncompressed", chunksize=20_000)
+    return {"a.csv": (dd.read_csv, rows.to_csv(index=False).encode()), "a.parquet": (dd.read_parquet, rows.to_parquet()),
+            "a.arrow": (dd.read_feather, arrow.getvalue())}
+
+
+def without(header):
+    def forward(request):
+        del request.headers[header]
+        return request.forward()
+    return forward
+
+
+def cut_without_length(request):
+    status, headers, body = request.ask_server()
+    del headers["Content-Length"]
+    request.send_head(status, {**headers, "Connection": "close"})
+    request.wfile.write(body[:len(body) // 2])
+    return True
+
+
+@pytest.mark.parametrize("fault, cause", [
+    (lambda request: request.send_half(), "gave up after 2 attempts"), (cut_without_length, "ends too early"),
+    (lambda request: request.refuse(400, "ExpiredToken", "The token has expired"), "ExpiredToken: The token has expired"),
+    (lambda request: request.answer(206, {"Content-Range": "bytes 1-2/3"}, b"ab"), "another range")],
+    ids=["reset", "short", "expired", "range"])
+def test_faults_of_a_running_scan(s3, fault, cause):
+    for name, (read, content) in files_of(LARGE).items():
+        s3.proxy.fault = lambda _: False
+        df = read(url := s3.put(name, content), storage_options={"max_attempts": 2})
+        s3.proxy.fault = fault
+        with pytest.raises(OSError, match=f"{url}: .*{cause}"):
+            df.compute()
+
+
+def test_a_stall_that_stays(s3):
+    s3.proxy.fault = lambda request: request.send_half(stalls=True)
+    with pytest.raises(OSError, match=f"{s3.url}/: the server has sent nothing for 0.3 s; gave up after 2 attempts"):
+        dd.read_csv(f"{s3.url}/*.csv", storage_options={"max_attempts": 2, "read_timeout": 0.3})
+
+
+def test_waits_grow_and_follow_the_server(s3):
+    url, times = s3.put("a.csv", CSV), []
+
+    def refuse(request):
+        times.append(time.monotonic())
+        return request.refuse(503, "SlowDown", headers={"Retry-After": "1"} if len(times) == 4 else None)
+
+    s3.proxy.fault = failing(5, refuse)
+    with pytest.raises(OSError, match="after 5 attempts"):
+        dd.read_csv(url, storage_options={"max_attempts": 5})
+    assert all(later - earlier >= least for earlier, later, least in zip(times, times[1:], (0.05, 0.1, 0.2, 1)))
+
+
+@pytest.mark.parametrize("fault", [without("Range"), lambda request: is_range(request) and request.send_without_length()],
+                         ids=["no ranges", "no length"])
+def test_servers_that_send_whole_objects(s3, fault):
+    s3.proxy.fault = fault
+    for name, (read, content) in files_of(LARGE).items():
+        pd.testing.assert_frame_equal(flat(read(s3.put(name, content))), LARGE)
+
+
+@pytest.mark.parametrize("fault", [lambda _: False, without("If-Match")], ids=["If-Match", "ETag only"])
+def test_replaced_objects_of_each_format(s3, fault):
+    s3.proxy.fault, others = fault, files_of(LARGE[::-1].reset_index(drop=True))
+    for name, (read, content) in files_of(LARGE).items():
+        df = read(s3.put(name, content))
+        s3.put(name, others[name][1])
+        with pytest.raises(OSError, match=f"{name}: the file has changed"):
+            df.compute()
+
+
+@pytest.mark.parametrize("fault", [lambda request: request.refuse(503, "SlowDown"), lambda request: request.send_half()],
+                         ids=["503", "reset"])
+def test_every_request_of_a_write_and_a_listing_fails_once(s3, fault):
+    seen = set()
+
+    def once(request):
+        is_new = (key := (request.command, request.path, request.headers.get("Range"))) not in seen
+        seen.add(key)
+        return is_new and fault(request)
+
+    s3.proxy.fault = once
+    lazy().to_parquet(s3.url)
+    lazy().to_parquet(s3.url, append=True, ignore_divisions=True)
+    assert s3.names() == [f"part.{i}.parquet" for i in range(6)]
+    same(flat(dd.read_parquet(s3.url)), pd.concat([ROWS, ROWS], ignore_index=True))
+
+
+@pytest.mark.skipif(not servers.program("nginx"), reason="needs nginx")
+def test_bad_certificate(isolated, tmp_path):
+    (tmp_path / "bucket").mkdir()
+    (tmp_path / "bucket/a.csv").write_bytes(CSV)
+    with servers.http_server(tmp_path) as (_, secure, certificate):
+        options = {"key": KEY, "secret": SECRET, "endpoint_url": f"https://127.0.0.1:{secure}"}
+        with pytest.raises(OSError, match="s3://bucket/a.csv: .*certificate.*option verify"):
+            dd.read_csv("s3://bucket/a.csv", storage_options=options)
+        same(flat(dd.read_csv("s3://bucket/a.csv", storage_options={**options, "verify": str(certificate)})), ROWS)
+
+
+def test_ctrl_c_aborts_an_upload(s3):
+    program = ("import signal, sys, numpy, pandas, cdask.dataframe as dd; signal.signal(2, signal.default_int_handler)\n"
+               "rows = dd.from_pandas(pandas.DataFrame({'n': numpy.arange(3_000_000)}), npartitions=3)\n"
+               "rows.to_feather(sys.argv[1], compression=None, storage_options={'read_timeout': 1e5})")
+
+    def stall(request):
+        s3.proxy.has_stalled.set()
+        return request.rfile.read(1) is not None
+
+    s3.proxy.fault = lambda request: "partNumber" in request.path and stall(request)
+    with subprocess.Popen([sys.executable, "-c", program, f"{s3.url}/a.arrow"], stderr=subprocess.PIPE) as process:
+        try:
+            assert s3.proxy.has_stalled.wait(120)
+            process.send_signal(signal.SIGINT)
+            assert b"KeyboardInterrupt" in process.communicate(timeout=60)[1]
+        finally:
+            process.kill()
+    assert not s3.names() and not s3.uploads()
+
+
+def test_a_slow_consumer_bounds_what_is_fetched(s3):
+    content = LARGE.to_parquet()
+    for i in range(24):
+        s3.put(f"{i}.parquet", content)
+    program = ("import sys, cdask, cdask.dataframe as dd; cdask.config.set(memory_budget='64MB')\n"
+               "df = dd.read_parquet(sys.argv[1]); wait = lambda part: (print(flush=True), sys.stdin.readline(), part[:1])[2]\n"
+               "df.map_partitions(wait, meta=df.head(0)).compute(num_workers=1)")
+    with subprocess.Popen([sys.executable, "-c", program, s3.url], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        try:
+            for nread in range(1, 4):
+                process.stdout.readline()
+                time.sleep(0.3)  # in which it would fetch more
+                assert sum(s3.proxy.nbytes) < nread * len(content) + 24 * 65536 + 64e6 / 8
+                os.write(process.stdin.fileno(), b"\n")
+        finally:
+            process.kill()
+
+
+def test_credentials_show_nowhere_on_a_cluster(s3, tmp_path, monkeypatch, capfd):
+    monkeypatch.delenv("AWS_SECRET_ACCESS_KEY")
+    url, shown = s3.put("a.parquet", LARGE.to_parquet()), []
+    with LocalCluster(n_workers=1, dashboard_address="127.0.0.1:0") as cluster, Client(cluster) as client:
+        df = dd.read_parquet(url, storage_options=s3.options)
+        with performance_report(str(tmp_path / "report.html")), get_task_stream() as stream:
+            kept = df.persist()
+            kept.to_csv(f"{s3.url}/out/*.csv", storage_options=s3.options)
+            s3.proxy.fault = lambda request: request.refuse(403, "SignatureDoesNotMatch", f"of {KEY} and {SECRET}")
+            with pytest.raises(OSError, match="a.parquet: Permission denied") as caught:
+                (df.c0 + 1).sum().compute()
+        shown += [caught.getrepr(style="native"), stream.data, client.who_has(), client.get_worker_logs(),
+                  client.get_scheduler_logs(), client.scheduler_info(), (tmp_path / "report.html").read_text()]
+        root = client.dashboard_link.rpartition("/")[0]
+        shown += [urllib.request.urlopen(f"{root}/{page}").read() for page in ("metrics", "json/identity.json")]
+    assert SECRET not in str([*map(str, shown), capfd.readouterr()])
