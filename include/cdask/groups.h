@@ -21,10 +21,10 @@ extern "C" {
  * of each group are those with less than 2: dk_filter(df, dk_lt(dk_cumcount(groups, false), ...)).
  */
 DK_API dk_frame dk_cumcount(dk_frame groups, bool from_end);
-/* Whether each value may be among the `count` greatest of its group, or the -`count` least ones, as
- * far as the partition of the row tells; at most 64. So little is left of the rows, that a filter
- * with it makes it cheap to gather and sort them. `groups` has one column, not of words. Errors
- * (carried): DK_EINVAL, DK_ETYPE. */
+/* Whether each value may be among the `count` greatest of its group, or the -`count` least ones; at
+ * most 64. It is false only where the partition of the row, or neighbouring persisted ones, rule the
+ * value out. A filter with it leaves few rows to gather and sort. `groups` has one column, not of
+ * strings. Errors (carried): DK_EINVAL, DK_ETYPE. */
 DK_API dk_frame dk_may_be_top(dk_frame groups, int64_t count);
 /* For each row the aggregates of its group: dk_transform(groups, dk_mean(groups)). `aggregates` is
  * made of aggregates of the same groups.

@@ -1,6 +1,8 @@
 """Groups that are not all sorted (under a top-k, in no order, counts of distinct values) give what pandas gives."""
 from __future__ import annotations
 
+import os
+import re
 from typing import Any
 
 import numpy as np
@@ -229,3 +231,22 @@ def test_on_a_cluster() -> None:
     assert_same(got, regrouped(rows, keys, aggregates))
     assert_same(top, rows.groupby("url").y.sum().nlargest(5))
     assert count == rows.user.nunique()
+
+
+@pytest.mark.parametrize("keys", [["number"], ["word"], ["category"], ["number", "word"]])
+@pytest.mark.parametrize("method", ["nlargest", "nsmallest"])
+def test_largest_values_of_batched_partitions(keys: list[str], method: str) -> None:
+    """A task looks at several persisted partitions, each of which has too few rows of a group to rule any out."""
+    random = np.random.default_rng(9)
+    npartitions = 8 * (os.cpu_count() or 1) + 1
+    nrows = 2_000 * npartitions
+    rows = pd.DataFrame({"number": random.integers(0, 1_000, nrows) / 2, "x": random.integers(0, 40, nrows) / 4})
+    rows["word"] = "w" + (rows.number % 300).astype(str)
+    rows["category"] = rows.word.astype("category")
+    rows.loc[::97, "number"] = None
+    rows.loc[::89, "x"] = None
+    lazy = getattr(dd.from_pandas(rows, npartitions=npartitions).persist().groupby(keys, observed=True).x, method)(2)
+    pd.testing.assert_series_equal(lazy.compute(), getattr(rows.groupby(keys, observed=True).x, method)(2))
+    if keys == ["number"]:
+        kept = re.findall(r"Filter .*\[(\d+) rows", lazy.explain(analyze=True))[-1]
+        assert int(kept) < nrows / 2

@@ -205,8 +205,8 @@ dk_status number_for_marks(dk_task *task, const dk_value *args, size_t nargs, dk
 dk_status mark_duplicates(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err) DK_NODISCARD;
 
-/* frame.tops(count, table) -> whether each value of the columns behind the key may be among the
- * `count` greatest of its group, or the -`count` least */
+/* frame.tops(count, tables...) -> whether each value of the column behind the key is among the
+ * `count` greatest of its group, or the -`count` least: a table, or a list of one for each */
 dk_status mark_tops(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err) DK_NODISCARD;
 

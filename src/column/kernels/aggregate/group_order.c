@@ -11,7 +11,7 @@
 /* A table of more groups would miss the caches, and be copied again and again as it grows. */
 #define GROWN_GROUPS_MAX 100000
 
-static dk_status number_groups(struct group_index *index, const struct view *keys, uint32_t *groups)
+dk_status group_numbers_in(struct group_index *index, const struct view *keys, uint32_t *groups)
 {
     DK_TRY(group_index_begin(index, keys));
     for (int64_t start = 0; start < keys->nrows; start += GROUP_BLOCK) {
@@ -85,7 +85,7 @@ dk_status group_numbers(struct memory *memory, const struct view *keys, uint32_t
         return number_many(memory, keys, groups, ngroups);
     dk_status status = group_index_init(&index, memory, keys->type);
     if (status == DK_OK)
-        status = number_groups(&index, keys, groups);
+        status = group_numbers_in(&index, keys, groups);
     *ngroups = index.count;
     group_index_deinit(&index);
     return status;

@@ -9,6 +9,10 @@
  * groups are first met.   Errors: DK_ENOMEM, DK_EOVERFLOW. */
 dk_status group_numbers(struct memory *memory, const struct view *keys, uint32_t *groups,
                         int64_t *ngroups) DK_NODISCARD;
+/* The same with an index that may know groups of other rows. */
+struct group_index;
+dk_status group_numbers_in(struct group_index *index, const struct view *keys,
+                           uint32_t *groups) DK_NODISCARD;
 
 /* Rows group after group, those of each group in their order. */
 struct group_order {
@@ -35,11 +39,6 @@ dk_status group_order_shift(const struct group_order *order, int64_t periods,
 dk_status group_order_fill(const struct group_order *order, struct filling how,
                            const struct view *values, struct column **out,
                            dk_error *err) DK_NODISCARD;
-/* Whether each value may be among the `count` greatest of its group, or (`least`) the least ones:
- * those that equal the last of them are. Missing values are not. */
-#define GROUP_TOPS_MAX 64
-dk_status group_tops(struct memory *memory, const struct view *keys, const struct view *values,
-                     int32_t count, bool least, struct column **out) DK_NODISCARD;
 /* As cumulate() within each group. */
 dk_status group_order_cumulate(const struct group_order *order, enum cumulation how,
                                const struct view *values, struct column **out,

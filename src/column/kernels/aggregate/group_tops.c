@@ -1,113 +1,148 @@
-/* The greatest values of each group, of which the last ones tell who else may be among them. */
+/* Two passes: the first keeps the greatest values of each group, the second compares each row with
+ * the last of them. */
+#include "column/kernels/aggregate/group_tops.h"
+
+#include <string.h>
+
+#include "column/kernels/aggregate/group_index.h"
 #include "column/kernels/aggregate/group_order.h"
-#include "column/kernels/aggregate/group_rows.h"
 #include "column/kernels/sort/sort_keys.h"
 
 /* So few of the greatest values are all written again sooner than one asks whether they change. */
 #define FEW        4
 #define BLOCK_ROWS 512
 
-/* Groups of the rows, their values as numbers, and the `count` greatest numbers of each group, the
- * greatest first. */
 struct tops {
     struct memory *memory;
-    int64_t nrows;
-    int64_t ngroups;
     size_t count;
-    uint32_t *groups;
-    uint64_t *numbers;
-    uint64_t *best;
+    bool least;
+    int64_t ngroups;
+    uint32_t *groups[GROUP_TOPS_PARTS_MAX]; /* of each row of each part */
+    uint64_t *best; /* the `count` greatest sort keys of each group, the greatest first; 0: none */
 };
 
-static void tops_deinit(struct tops *tops)
+static dk_status number_parts(struct tops *tops, const struct tops_part *parts, size_t nparts)
 {
-    size_t nrows = (size_t)tops->nrows;
-    memory_free(tops->memory, tops->groups, nrows * sizeof(*tops->groups));
-    memory_free(tops->memory, tops->numbers, nrows * sizeof(*tops->numbers));
-    memory_free(tops->memory, tops->best,
-                (size_t)tops->ngroups * tops->count * sizeof(*tops->best));
+    for (size_t i = 0; i < nparts; i++) {
+        tops->groups[i] =
+            memory_alloc_bulk(tops->memory, (size_t)parts[i].keys->nrows * sizeof(uint32_t));
+        if (!tops->groups[i])
+            return DK_ENOMEM;
+    }
+    if (nparts == 1)
+        return group_numbers(tops->memory, parts->keys, tops->groups[0], &tops->ngroups);
+    struct group_index index;
+    dk_status status = group_index_init(&index, tops->memory, parts->keys->type);
+    for (size_t i = 0; i < nparts && status == DK_OK; i++)
+        status = group_numbers_in(&index, parts[i].keys, tops->groups[i]);
+    tops->ngroups = index.count;
+    group_index_deinit(&index);
+    return status;
 }
 
-/* Rows without a value belong to no group from then on. Numbers are never 0, which stands for none
- * in `best`. */
-static void read_numbers(struct tops *tops, const struct view *values, bool least)
+/* The sort keys of the values from row `start` on that are not missing; never 0. Their rows count
+ * from `start`. */
+static int64_t read_block(const struct tops *tops, const struct view *values, int64_t start,
+                          struct sort_key block[BLOCK_ROWS + 1])
 {
+    int64_t left = values->nrows - start;
+    struct view rows = view_slice(values, start, left < BLOCK_ROWS ? left : BLOCK_ROWS);
+    int64_t count = sort_keys_of(&rows, NULL, block);
+    uint64_t flip = tops->least ? UINT64_MAX : 0;
+    for (int64_t i = 0; i < count; i++) {
+        uint64_t key = block[i].key ^ flip;
+        block[i].key = key + !key;
+    }
+    return count;
+}
+
+PREFETCH_FUNCTION prefetch_best(const struct tops *tops, const uint32_t *groups, int64_t row,
+                                int64_t nrows)
+{
+    if (row + GROUP_ROWS_AHEAD < nrows)
+        prefetch_at(tops->best, groups[row + GROUP_ROWS_AHEAD] * tops->count * sizeof(*tops->best));
+}
+
+static inline void insert_best(uint64_t *best, size_t count, uint64_t key)
+{
+    if (count > FEW && key <= best[count - 1])
+        return;
+    for (size_t at = 0; at < count; at++) { /* no branch, which would be mispredicted */
+        uint64_t other = best[at];
+        best[at] = other > key ? other : key;
+        key = other > key ? key : other;
+    }
+}
+
+static void find_best(const struct tops *self, const struct view *values, const uint32_t *groups)
+{
+    const struct tops tops = *self; /* so that no store to `best` can change it */
     struct sort_key block[BLOCK_ROWS + 1];
-    int64_t row = 0;
-    for (int64_t start = 0; start < values->nrows; start += BLOCK_ROWS) {
-        int64_t left = values->nrows - start, nrows = left < BLOCK_ROWS ? left : BLOCK_ROWS;
-        struct view rows = view_slice(values, start, nrows);
-        int64_t n = sort_keys_of(&rows, NULL, block);
-        for (int64_t i = 0; i < n; i++) {
-            for (; row < start + block[i].row; row++)
-                tops->groups[row] = GROUP_NONE;
-            uint64_t number = least ? ~block[i].key : block[i].key;
-            tops->numbers[row++] = number ? number : 1;
-        }
-        for (; row < start + nrows; row++)
-            tops->groups[row] = GROUP_NONE;
-    }
-}
-
-PREFETCH_FUNCTION prefetch_best(const struct tops *tops, int64_t row)
-{
-    if (row + GROUP_ROWS_AHEAD < tops->nrows)
-        prefetch_at(tops->best,
-                    tops->groups[row + GROUP_ROWS_AHEAD] * tops->count * sizeof(*tops->best));
-}
-
-static void find_best(struct tops *tops)
-{
-    for (int64_t i = 0; i < tops->nrows; i++) {
-        prefetch_best(tops, i);
-        if (tops->groups[i] == GROUP_NONE)
-            continue;
-        uint64_t *best = tops->best + tops->groups[i] * tops->count, number = tops->numbers[i];
-        if (tops->count > FEW && number <= best[tops->count - 1])
-            continue;
-        for (size_t at = 0; at < tops->count; at++) { /* no branch, which would be mispredicted */
-            uint64_t other = best[at];
-            best[at] = other > number ? other : number;
-            number = other > number ? number : other;
+    for (int64_t start = 0, nrows = values->nrows; start < nrows; start += BLOCK_ROWS) {
+        int64_t count = read_block(&tops, values, start, block);
+        for (int64_t i = 0; i < count; i++) {
+            int64_t row = start + block[i].row;
+            prefetch_best(&tops, groups, row, nrows);
+            if (groups[row] != GROUP_NONE)
+                insert_best(tops.best + groups[row] * tops.count, tops.count, block[i].key);
         }
     }
 }
 
-static dk_status write_tops(const struct tops *tops, struct column **out)
+static void mark_rows(const struct tops *self, const struct view *values, const uint32_t *groups,
+                      uint8_t *marks)
+{
+    const struct tops tops = *self;
+    struct sort_key block[BLOCK_ROWS + 1];
+    for (int64_t start = 0, nrows = values->nrows; start < nrows; start += BLOCK_ROWS) {
+        int64_t count = read_block(&tops, values, start, block);
+        memset(marks + start, 0, (size_t)(nrows - start < BLOCK_ROWS ? nrows - start : BLOCK_ROWS));
+        for (int64_t i = 0; i < count; i++) {
+            int64_t row = start + block[i].row;
+            prefetch_best(&tops, groups, row, nrows);
+            marks[row] = groups[row] != GROUP_NONE &&
+                         block[i].key >= tops.best[(groups[row] + (size_t)1) * tops.count - 1];
+        }
+    }
+}
+
+static dk_status mark_part(const struct tops *tops, struct tops_part *part, const uint32_t *groups)
 {
     struct vec marks;
     vec_init(&marks, tops->memory, DK_BOOL);
-    dk_status status = vec_reset(&marks, tops->nrows);
-    uint8_t *data = marks.data;
-    for (int64_t i = 0; status == DK_OK && i < tops->nrows; i++) {
-        prefetch_best(tops, i);
-        data[i] = tops->groups[i] != GROUP_NONE &&
-                  tops->numbers[i] >= tops->best[(tops->groups[i] + 1) * tops->count - 1];
+    dk_status status = vec_reset(&marks, part->values->nrows);
+    if (status == DK_OK) {
+        mark_rows(tops, part->values, groups, marks.data);
+        status = vec_freeze(&marks, &part->marks);
     }
-    if (status == DK_OK)
-        status = vec_freeze(&marks, out);
     vec_deinit(&marks);
     return status;
 }
 
-dk_status group_tops(struct memory *memory, const struct view *keys, const struct view *values,
-                     int32_t count, bool least, struct column **out)
+static dk_status mark_parts(struct tops *tops, struct tops_part *parts, size_t nparts)
 {
-    struct tops tops = {.memory = memory, .nrows = keys->nrows, .count = (size_t)count};
-    tops.groups = memory_alloc_bulk(memory, (size_t)tops.nrows * sizeof(*tops.groups));
-    tops.numbers = memory_alloc_bulk(memory, (size_t)tops.nrows * sizeof(*tops.numbers));
-    dk_status status = tops.groups && tops.numbers
-                           ? group_numbers(memory, keys, tops.groups, &tops.ngroups)
-                           : DK_ENOMEM;
-    if (status == DK_OK) {
-        tops.best = memory_calloc(memory, (size_t)tops.ngroups * tops.count * sizeof(*tops.best));
-        status = tops.best ? DK_OK : DK_ENOMEM;
-    }
-    if (status == DK_OK) {
-        read_numbers(&tops, values, least);
-        find_best(&tops);
-        status = write_tops(&tops, out);
-    }
-    tops_deinit(&tops);
+    size_t nbytes = (size_t)tops->ngroups * tops->count * sizeof(*tops->best);
+    tops->best = memory_alloc_bulk(tops->memory, nbytes);
+    if (!tops->best)
+        return DK_ENOMEM;
+    memset(tops->best, 0, nbytes);
+    for (size_t i = 0; i < nparts; i++)
+        find_best(tops, parts[i].values, tops->groups[i]);
+    dk_status status = DK_OK;
+    for (size_t i = 0; i < nparts && status == DK_OK; i++)
+        status = mark_part(tops, &parts[i], tops->groups[i]);
+    memory_free(tops->memory, tops->best, nbytes);
+    return status;
+}
+
+dk_status group_tops(struct memory *memory, struct tops_part *parts, size_t nparts, int32_t count,
+                     bool least)
+{
+    struct tops tops = {.memory = memory, .count = (size_t)count, .least = least};
+    dk_status status = number_parts(&tops, parts, nparts);
+    if (status == DK_OK)
+        status = mark_parts(&tops, parts, nparts);
+    for (size_t i = 0; i < nparts; i++)
+        memory_free(memory, tops.groups[i], (size_t)parts[i].keys->nrows * sizeof(uint32_t));
     return status;
 }
