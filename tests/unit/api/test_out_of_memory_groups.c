@@ -169,6 +169,25 @@ static dk_status may_be_top(dk_context *dk, struct trial *trial)
     return compute_rows(dk_may_be_top(groups, 1), FOREIGN_NROWS);
 }
 
+/* The task itself is called, since the size of a batch depends on the machine. */
+static dk_status batch_of_tops(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    dk_table *table = NULL;
+    DK_TRY(foreign_frame(dk, NULL, 1, &df));
+    DK_TRY(dk_compute(dk_select(df, DK_NAMES("number", "price")), NULL, &table));
+    dk_value args[] = {dk_value_int(1), dk_value_table(table), dk_value_table(table)};
+    dk_value marks = dk_value_null();
+    size_t count = 0;
+    dk_status status = dk_run_function(dk, "frame.tops", args, 3, &marks, NULL);
+    if (status == DK_OK)
+        assert_int_equal(dk_table_nrows(dk_value_items(marks, &count)[1].as.table), FOREIGN_NROWS);
+    dk_value_unref(marks);
+    dk_table_unref(table);
+    return status;
+}
+
 static dk_status cumsum(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -298,15 +317,33 @@ static dk_status counted(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"sum", sum},           {"min", min},           {"max", max},
-    {"mean", mean},         {"count", count},       {"first", first},
-    {"last", last},         {"std", std},           {"var", var},
-    {"nunique", nunique},   {"size", size},         {"words", words},
-    {"aligned", aligned},   {"counted", counted},   {"keyed", keyed},
-    {"prod", prod},         {"median", median},     {"quantile", quantile},
-    {"pairs", pairs},       {"cumcount", cumcount}, {"may_be_top", may_be_top},
-    {"cumsum", cumsum},     {"filled", filled},     {"transform", transform},
-    {"gathered", gathered}, {"returned", returned},
+    {"sum", sum},
+    {"min", min},
+    {"max", max},
+    {"mean", mean},
+    {"count", count},
+    {"first", first},
+    {"last", last},
+    {"std", std},
+    {"var", var},
+    {"nunique", nunique},
+    {"size", size},
+    {"words", words},
+    {"aligned", aligned},
+    {"counted", counted},
+    {"keyed", keyed},
+    {"prod", prod},
+    {"median", median},
+    {"quantile", quantile},
+    {"pairs", pairs},
+    {"cumcount", cumcount},
+    {"may_be_top", may_be_top},
+    {"batch_of_tops", batch_of_tops},
+    {"cumsum", cumsum},
+    {"filled", filled},
+    {"transform", transform},
+    {"gathered", gathered},
+    {"returned", returned},
 };
 
 int main(void)
