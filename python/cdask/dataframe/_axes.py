@@ -332,7 +332,7 @@ class FrameAxes(Collection):
         ----------
         axis : {0, 1, "index", "columns"}
             0: among those of its column; 1: of its row.
-        method : {"average", "min", "max", "dense"}
+        method : {"average", "min", "max", "first", "dense"}
             As of a series.
         numeric_only : bool
             Whether other columns than numbers are left out.

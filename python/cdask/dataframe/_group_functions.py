@@ -14,7 +14,6 @@ from ._group_aggregates import NATIVE, columns_of, plain
 from ._group_labels import are_plain
 from ._grouped_rows import ONE_A_ROW, changed, chosen, levels_of, reduced, without_dasks
 from ._meta import tell_guess_of_groups
-from ._reductions import where
 from ._rowwise import side_by_side
 
 DOC = """{what} of the same group.
@@ -402,17 +401,12 @@ class GroupFunctions:
 
 def place(groups: Any, name: str, skipna: bool, numeric_only: bool) -> Any:
     """The first label of each group where the value is its least or greatest one."""
-    from ._groupby import grouped
     if numeric_only and not groups._is_series:
         groups = groups._of_numbers()
     labels, columns = levels_of(groups._rows), columns_of(groups)
     if len(labels) > 1 or not skipna or any(map(is_ordered, columns)):
         return reduced(groups, name, (skipna,), {})
-    best = groups.transform(name.removeprefix("idx"))
-    found = [where(labels[0], column == extreme) for column, extreme in
-             zip(columns, [best] if groups._is_series else [best[one] for one in best._names()])]
-    rows = found[0].rename(groups._rows.name) if groups._is_series else side_by_side(found, best._names())
-    return grouped(rows, groups._keys, groups._options, all_rows=rows).first()
+    return groups._made(getattr(_abi, f"dk_{name}")(groups._frame), "first")
 
 
 WINDOWS = """The {name} of each window.

@@ -1,7 +1,6 @@
 """Values that become columns: unstack(), pivot_table(), pivot() and crosstab().
 
-Which columns there are depends on the values, so these are looked up now. The rest is computed with the result: groups in every
-partition, and their aggregates, of which there are few, at once by pandas.
+Which columns there are depends on the values, so these are looked up now. The library's dk_pivot() does the rest with the result.
 """
 from __future__ import annotations
 
@@ -10,14 +9,14 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from .. import _labels
+from .. import _abi, _arrow, _labels
+from ._arguments import name_list, operand
 from ._collections import Collection
 from ._group_keys import key_of, level_called, levels_of
-from ._level_words import categories_of_levels, with_known_categories
-from ._meta import example
+from ._level_words import categories_of_levels
 from ._reshaping import values_of
-from ._rowwise import side_by_side
-from ._typed import nullable, type_with_na
+from ._rowwise import rowwise, side_by_side
+from ._sorting import with_levels
 
 if TYPE_CHECKING:
     from ._frames import DataFrame, Series
@@ -28,28 +27,38 @@ def named(values: pd.Index) -> list[Any]:
     return [value if isinstance(value, str) or _labels.is_value(value) else str(value) for value in values]
 
 
-class Unstacked:
-    """pandas' unstack() of all rows at once, with columns that are known before."""
-
-    def __init__(self, level: int, values: pd.Index, dtype: Any, fill_value: Any = None) -> None:
-        self.level, self.values, self.dtype, self.fill_value, self.__name__ = level, values, dtype, fill_value, "unstack"
-
-    def __call__(self, rows: pd.Series) -> pd.DataFrame:
-        if self.dtype.kind in "iu" and self.fill_value is None:
-            rows = rows.astype(type_with_na(self.dtype))  # as floats, long integers would be rounded
-        made = rows.unstack(self.level, self.fill_value).reindex(columns=self.values, fill_value=self.fill_value)
-        columns = {i: nullable(made.iloc[:, i], self.dtype) for i in range(len(self.values))}
-        return pd.DataFrame(columns, made.index).set_axis(named(self.values), axis=1)
-
-    def example(self, rest: list[Series]) -> pd.DataFrame:
-        """What that gives for made-up rows with the levels `rest`."""
-        index: pd.Index = pd.MultiIndex.from_arrays([level._example().array for level in rest], names=[one.name for one in rest])
-        index = index if len(rest) > 1 else index.get_level_values(0)
-        columns = {i: example(self.dtype, index) for i in range(len(self.values))}
-        return pd.DataFrame(columns, index).set_axis(named(self.values), axis=1)
+def filled(column: pd.Series, value: Any) -> pd.Series:
+    return pd.Series([value] * len(column), column.index, dtype=column.dtype)
 
 
-def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = True) -> DataFrame:
+def indexed_by(cells: Any, levels: list[Any], is_sorted: bool) -> Any:
+    """The rows with these levels as their index, and sorted by it as pandas' unstack() does."""
+    if len(levels) > 1:
+        cells = with_levels(cells, levels, drop=True, append=False)
+    else:
+        cells = cells.set_index(levels[0].astype("datetime64[ns]") if _arrow.is_dates(levels[0].dtype) else levels[0], sort=False)
+    every = list(range(len(levels))) if len(levels) > 1 else None
+    return cells if is_sorted else cells.repartition(npartitions=1).sort_index(level=every, na_position="first")
+
+
+def spread(series: Any, rest: list[Any], key: Any, values: pd.Index, fill_value: Any = None, is_sorted: bool = False) -> Any:
+    """`series` indexed by `rest`, with a column for each of `values` in `key`. All have the same rows. `is_sorted`: by `rest`."""
+    from ._io import from_pandas
+    cells = indexed_by(side_by_side([series, key], ["value", "key"]), rest, is_sorted)
+    cell_values, cell_keys = cells["value"], cells["key"]
+    keys = from_pandas(pd.Series(pd.Categorical(values, values) if key.dtype == "category" else values), sort=False)
+    options = _abi.dk_pivot_options(keys._frame, name_list(map(str, range(len(values)))), is_sorted=True)
+    if fill_value is not None:
+        has_literals = series.dtype.kind != "O" or isinstance(series.dtype, pd.StringDtype)
+        fill = operand(fill_value) if has_literals else rowwise(filled, cell_values, fill_value, meta=series._example())
+        options.fill_value = fill._frame
+    made = type(cells)(_abi.dk_pivot(cell_values._frame, cell_keys._frame, options))
+    made = made._renamed(named(values))._with_name_of_columns(key.name)
+    made._axis_type = values.dtype if isinstance(values.dtype, pd.PeriodDtype) else None
+    return made
+
+
+def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = True, *, is_sorted: bool = False) -> DataFrame:
     """The values of one level of the index as columns: see Series.unstack()."""
     levels = levels_of(series)
     if len(levels) < 2:
@@ -64,12 +73,8 @@ def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = T
         words, values = used.dtype, used.cat.remove_unused_categories().cat.categories
     else:
         words, values = None, values_of(chosen)
-    function = Unstacked(at, values, series.dtype, fill_value)
-    meta = function.example([one for i, one in enumerate(levels) if i != at])
-    if known:
-        meta = meta.set_axis(with_known_categories(series._example().index, series._frame).droplevel(at))
-    made = series.repartition(npartitions=1).map_partitions(function, meta=meta)._with_name_of_columns(chosen.name)
-    made._axis_type = values.dtype if words is None and isinstance(values.dtype, pd.PeriodDtype) else words
+    made = spread(series, [one for i, one in enumerate(levels) if i != at], chosen, values, fill_value, is_sorted)
+    made._axis_type = made._axis_type if words is None else words
     return made  # type: ignore[no-any-return]
 
 
@@ -141,7 +146,7 @@ def pivot_table(df: DataFrame, index: Any = None, columns: Any = None, values: A
         from ._pivot_any import pivoted
         return pivoted(df, rows, across, values, aggfunc, fill_value, {"observed": observed, **options})
     made = df.groupby([*rows, *across], observed=observed)[values].agg(aggfunc)
-    made = unstack(made[made.notna()], -1, fill_value)
+    made = unstack(made[made.notna()], -1, fill_value, is_sorted=True)
     return made.rename_axis(None) if has_no_name else made
 
 
@@ -170,20 +175,7 @@ def pivot(data: DataFrame, *, columns: Any, index: Any, values: Any) -> DataFram
     if len(across) != 1 or not isinstance(values, Hashable):
         raise NotImplementedError("pivot() takes one column for `columns`, and one for `values`")
     keys = [key_of(data, name) for name in (*rows, *across)]
-    function = Unstacked(-1, values_of(keys[-1]), data[values].dtype)
-    all_rows = side_by_side([*keys, data[values]], range(len(keys) + 1)).repartition(npartitions=1)
-    made = all_rows.map_partitions(arranged, function, [key.name for key in keys], meta=function.example(keys[:-1]))
-    made = made._with_name_of_columns(keys[-1].name)
-    made._axis_type = function.values.dtype if isinstance(function.values.dtype, pd.PeriodDtype) else None
-    return made  # type: ignore[no-any-return]
-
-
-def arranged(rows: pd.DataFrame, function: Unstacked, names: list[Any]) -> pd.DataFrame:
-    """The last column by the others.   Errors: ValueError, if two rows have the same place."""
-    index = pd.MultiIndex.from_arrays([rows[i] for i in range(len(names))], names=names)
-    if not index.is_unique:
-        raise ValueError("Index contains duplicate entries, cannot reshape: pivot_table() aggregates them")
-    return function(rows[len(names)].set_axis(index))
+    return spread(data[values], keys[:-1], keys[-1], values_of(keys[-1]))  # type: ignore[no-any-return]
 
 
 def crosstab(index: Series, columns: Series) -> DataFrame:
@@ -204,4 +196,4 @@ def crosstab(index: Series, columns: Series) -> DataFrame:
     """
     if not isinstance(index, Collection) or not isinstance(columns, Collection):
         raise TypeError("crosstab() takes two lazy columns, as in crosstab(df.x, df.y)")
-    return unstack(index.groupby([index, columns]).size(), -1, 0)  # type: ignore[attr-defined]
+    return unstack(index.groupby([index, columns]).size(), -1, 0, is_sorted=True)  # type: ignore[attr-defined]

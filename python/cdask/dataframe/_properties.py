@@ -170,30 +170,25 @@ class SeriesProperties(Collection):
 
         Parameters
         ----------
-        method : {"average", "min", "max", "dense"}
+        method : {"average", "min", "max", "first", "dense"}
             Which place equal values have.
         ascending : bool
             Whether the least value is the first.
         pct : bool
             Whether places are parts of the number of values.
         na_option : {"keep", "top", "bottom"}
-            Which places missing values have: none, the first or the last ones. For these, values are counted now.
+            Which places missing values have: none, the first or the last ones.
 
         Returns
         -------
         Series
         """
+        from ._categories import as_ranks
         from ._nullable import is_nullable
-        from ._statistics import with_all_rows
-        if method not in ("average", "min", "max", "dense"):
-            raise NotImplementedError(f"rank(method={method!r}): equal values share a rank: 'average', 'min', 'max' or 'dense'")
-        if na_option not in ("keep", "top", "bottom"):
-            raise ValueError("na_option must be one of 'keep', 'top', or 'bottom'")
         rows: Any = self
-        if na_option != "keep":
-            return rank_with_missing(rows, method, ascending, pct, na_option == "top")
-        counts = rows.rename(None).value_counts(sort=False)
-        found = rows.map(with_all_rows(places, counts, method, ascending, pct)).rename(rows.name)
+        values = as_ranks(rows) if rows.dtype == "category" else rows
+        options = _abi.dk_rank_options(str(method).encode(), str(na_option).encode(), not ascending, bool(pct))
+        found = rows._like(_abi.dk_rank(values._frame, options))
         return found.astype("Float64") if is_nullable(rows.dtype) else found
 
     def to_list(self) -> list[Any]:
@@ -278,25 +273,6 @@ class SeriesProperties(Collection):
             return (rows * other).sum(skipna=False)
         found = other.mul(rows, axis=0).sum(skipna=False)
         return NamedRow(found, rows.name if getattr(meta, "name", None) is None else meta.name)
-
-
-def places(counts: pd.Series, method: str, ascending: bool, pct: bool) -> pd.Series:
-    """Of different values, which are labels, by how often they are there."""
-    counts = counts.sort_index(ascending=ascending)
-    behind = counts.cumsum()
-    found = {"max": behind, "min": behind - counts + 1, "average": behind - (counts - 1) / 2,
-             "dense": counts * 0 + np.arange(1, len(counts) + 1)}[method].astype(float)
-    return found / (len(counts) if method == "dense" else counts.sum()) if pct else found
-
-
-def rank_with_missing(rows: Any, method: str, ascending: bool, pct: bool, is_first: bool) -> Any:
-    """rank() where missing values, which are equal to each other, have the first or the last places."""
-    from .._collections import compute
-    nplaces, nmissing = compute(rows.nunique() if method == "dense" else rows.count(), rows.isna().sum())
-    own = {"average": (nmissing + 1) / 2, "min": 1, "max": nmissing, "dense": 1}[method]
-    nmissing = min(nmissing, 1) if method == "dense" else nmissing
-    found = (rows.rank(method, ascending) + (nmissing if is_first else 0)).fillna(float(own + (0 if is_first else nplaces)))
-    return found / (nplaces + nmissing) if pct else found
 
 
 def in_order(column: Any, fits: Any) -> Any:

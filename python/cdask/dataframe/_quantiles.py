@@ -1,12 +1,14 @@
 """Quantiles and summaries. The library finds each value; here they are put into the tables that pandas makes of them."""
 from __future__ import annotations
 
+import ctypes
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
 from .. import _abi, _labels
+from ._arguments import name_list
 from ._reductions import one_row, reduced
 from ._scalars import Row, Scalar
 
@@ -95,6 +97,16 @@ def described_columns(rows: Any, table: pd.DataFrame) -> list[Any]:
     return [rows[name] for name in chosen]
 
 
+def described_numbers(columns: list[Any], layout: Any, parts: dict[str, float]) -> Any:
+    """The summary of columns that are all numbers, with the labels and dtypes of `layout`."""
+    from ._rowwise import side_by_side
+    numbers = side_by_side(columns, range(len(columns)))
+    given = (ctypes.c_double * len(parts))(*(part * 100 / 100 for part in parts.values()))  # as in quantile()
+    made = type(numbers)(_abi.dk_describe(numbers._frame, _abi.dk_describe_options(given, len(parts), name_list(parts))))
+    made = made.astype(dict(enumerate(layout.dtypes if layout.ndim == 2 else [layout.dtype])))
+    return made._renamed([column.name for column in columns]) if layout.ndim == 2 else made[0].rename(layout.name)
+
+
 def described(rows: Any, percentiles: Any, **options: Any) -> Any:
     """What describe() returns: as pandas lays it out for made-up values."""
     from ._aggregate import rows_of
@@ -106,6 +118,8 @@ def described(rows: Any, percentiles: Any, **options: Any) -> Any:
     found: list[Any] = []
     places: list[list[int]] = []
     columns = described_columns(rows, table) if layout.ndim == 2 else [rows]
+    if all(column.dtype.kind in "iuf" for column in columns):
+        return described_numbers(columns, layout, parts)
     for column, is_there in zip(columns, table.notna().to_numpy().T):
         labels = list(table.index[is_there])
         places.append([len(found) + labels.index(label) if there else -1 for label, there in zip(table.index, is_there)])

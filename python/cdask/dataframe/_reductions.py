@@ -312,12 +312,12 @@ def place(name: str) -> Callable:
         if _abi.dk_frame_index_nlevels(rows._frame) > 1:
             raise NotImplementedError(f"{name}(): a MultiIndex entry is not a scalar: nlargest(1) and nsmallest(1) "
                                       "give the row, or compute() first")
-        labels = rows.index.to_series()
-        labels = as_values(labels) if labels.dtype == "category" else labels
         columns = [as_ranks(column) if is_ordered(column) else column for column in columns_of(rows)]
-        found = [where(labels, column == reduced(column, name.removeprefix("idx"))) for column in columns]
-        made = side_by_side(found, rows._names()) if hasattr(rows, "columns") else found[0].rename(rows.name)
-        return complete(reduced(made, "first"), rows, skipna)
+        values = side_by_side(columns, range(len(columns)))
+        if (labels := rows.index.to_series()).dtype == "category":
+            values = values.set_index(as_values(labels), sort=False)
+        values = values._renamed(rows._names()) if hasattr(rows, "columns") else values[0].rename(rows.name)
+        return complete(reduced(values, name), rows, skipna)
     return method
 
 

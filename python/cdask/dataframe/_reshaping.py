@@ -9,19 +9,10 @@ import pandas as pd
 
 from .. import _carried, _labels
 from ._collections import Collection
-from ._integers import exact_type
 from ._typed import with_columns
 
 if TYPE_CHECKING:
     from ._frames import DataFrame, Series
-
-ORDER = "__order__"
-
-
-def melted(part: pd.DataFrame, names: list[str], options: dict[str, Any]) -> pd.DataFrame:
-    """pandas' melt(), and from which column each row is."""
-    made = part.melt(value_vars=names, **options)
-    return made.assign(**{ORDER: np.repeat(np.arange(len(names)), len(part))})
 
 
 def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name: str | None = None,
@@ -56,12 +47,8 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
     known = set(frame._names())
     kept, names = ([_labels.meant(name, known) for name in _labels.listed(given)] for given in (id_vars, value_vars))
     names = [name for name in frame._names() if name not in kept] if value_vars is None else names
-    options = {"id_vars": kept, "var_name": var_name, "value_name": value_name}
-    frame._example().melt(value_vars=names, **options)  # says what is wrong with the names
-    exact = exact_type([frame[name] for name in names]) if names else None
-    frame = frame if exact is None else frame.astype(dict.fromkeys(names, exact))
-    made = frame.map_partitions(melted, names, options)
-    return made.sort_values(ORDER, npartitions=frame.npartitions, ignore_index=True).drop(columns=ORDER)
+    from ._melt import melted
+    return melted(frame, kept, names, var_name, value_name)
 
 
 def values_of(column: Any) -> pd.Index:
