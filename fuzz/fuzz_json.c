@@ -1,5 +1,5 @@
 /* Any bytes, read as JSON lines with blocks of several sizes, which must give the same rows, as
- * many of them, or an error each. The first byte chooses the size. */
+ * many of them, or an error each. The first byte chooses the size and the types. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,10 +44,16 @@ static int64_t read_rows(struct memory *memory, const struct source *source)
     return status == DK_OK ? total : -1;
 }
 
-static int64_t read_file(struct memory *memory, const char *path, int64_t blocksize, bool nested)
+static int64_t read_file(struct memory *memory, const char *path, int64_t blocksize, uint8_t choice)
 {
     struct source *source = NULL;
-    dk_json_options options = {.blocksize = blocksize, .compression = "none", .nested = nested};
+    static const char *const logical[] = {"decimal(20, 2)", "datetime64[us][wide]", "time", "uuid"};
+    const dk_column_type all = {NULL, dk_type_named(logical[choice >> 1 & 3])};
+    dk_json_options options = {.dtype = &all,
+                               .ndtype = choice >> 6 == 3,
+                               .blocksize = blocksize,
+                               .compression = "none",
+                               .nested = choice & 1};
     if (json_source_open(memory, NULL, &path, 1, &options, &source, NULL) != DK_OK)
         return -1;
     int64_t nrows = read_rows(memory, source);
@@ -65,8 +71,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
     if (write(fd, bytes + 1, nbytes - 1) != (ssize_t)nbytes - 1)
         abort();
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    int64_t whole = read_file(memory, path, -1, bytes[0] & 1);
-    int64_t parts = read_file(memory, path, 1 + bytes[0], bytes[0] & 1);
+    int64_t whole = read_file(memory, path, -1, bytes[0]);
+    int64_t parts = read_file(memory, path, 1 + bytes[0], bytes[0]);
     close(fd);
     if (whole != parts || memory_use(memory).current != 0)
         abort();
