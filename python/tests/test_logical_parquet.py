@@ -42,6 +42,33 @@ def test_int96_with_nanoseconds_is_not_rounded_unasked(tmp_path, use_dictionary)
     assert dd.read_parquet(tmp_path, wide_times=True).t.compute().tolist() == [pd.Timestamp(1, unit="us"), FAR[0]]
 
 
+@pytest.mark.parametrize("options", [
+    {}, {"use_dictionary": False}, {"use_dictionary": False, "column_encoding": {"id": "DELTA_BYTE_ARRAY"}}])
+def test_times_of_day_and_uuids(tmp_path, options):
+    clocks = [datetime.time(23, 59, 59, 999000), None, datetime.time(0, 0)] * 30
+    ids = [uuid.UUID(int=2**127 + i % 7) if i % 4 else None for i in range(90)]
+    table = pa.table({"ms": pa.array(clocks, pa.time32("ms")), "us": clocks,
+                      "id": pa.array([one and one.bytes for one in ids], pa.uuid())})
+    pq.write_table(table, tmp_path / "a.parquet", row_group_size=50, **options)
+    rows = dd.read_parquet(tmp_path / "a.parquet", dtype_backend="pyarrow")
+    assert "map_partitions" not in rows.explain()
+    assert rows.compute().to_dict("list") == {"ms": clocks, "us": clocks, "id": ids}
+    assert rows[rows.ms > datetime.time(12, 0)].id.compute().tolist() == ids[::3]
+    plain = dd.read_parquet(tmp_path / "a.parquet").compute()
+    assert (plain.ms.dtype, plain.us.dtype, plain.id[1]) == ("timedelta64[ms]", "timedelta64[us]", str(ids[1]))
+
+
+def test_arrow_backend(tmp_path):
+    table = pa.table({"price": [Decimal("1.25"), None], "day": [datetime.date(2024, 5, 1), None], "t": NEAR[:2], "n": [1, None],
+                      "list": pa.array([[1], None], pa.list_(pa.field("element", pa.int64()))), "struct": [{"a": "x"}, None]})
+    pq.write_table(table, tmp_path / "a.parquet")
+    with pa.ipc.new_file(tmp_path / "a.arrow", table.schema) as sink:
+        sink.write_table(table)
+    expected = pd.read_parquet(tmp_path / "a.parquet", dtype_backend="pyarrow").astype({"n": "Int64"})
+    for read, name in ((dd.read_parquet, "a.parquet"), (dd.read_feather, "a.arrow")):
+        pd.testing.assert_frame_equal(read(tmp_path / name, dtype_backend="pyarrow").compute(), expected)
+
+
 def test_casts_name_file_column_and_value(tmp_path):
     pq.write_table(pa.table({"price": [Decimal("1.25")], "end": FAR[:1]}), tmp_path / "a.parquet")
     rows, whole = dd.read_parquet(tmp_path / "a.parquet"), pd.ArrowDtype(pa.decimal128(5, 0))

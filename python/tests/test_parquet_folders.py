@@ -113,7 +113,7 @@ def test_nullable_types(tmp_path: Path) -> None:
     want = pd.read_parquet(tmp_path / "a.parquet", dtype_backend="numpy_nullable")
     pd.testing.assert_frame_equal(found, want, check_column_type=False)
     with pytest.raises(NotImplementedError, match="convert_dtypes"):
-        dd.read_parquet(tmp_path, dtype_backend="pyarrow")
+        dd.read_parquet(tmp_path, dtype_backend="other")
 
 
 def test_pages(tmp_path: Path) -> None:

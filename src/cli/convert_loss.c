@@ -31,7 +31,7 @@ dk_status convert_check_loss(dk_frame frame, const char *in, const char *out,
         struct loss loss = loss_of(column);
         if (!loss.what || (loss.is_none_in_texts && target->is_text))
             continue;
-        /* Our own functions read times of day in Parquet as durations, too. */
+        /* These are in nanoseconds, which cdask.dataframe reads as durations, too. */
         bool is_parquet = column->rows->source->type == &parquet_files;
         bool is_time = is_parquet && strcmp(loss.what, "times of day") == 0;
         return error_set(err, DK_ENOTSUP,

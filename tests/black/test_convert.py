@@ -137,7 +137,7 @@ def test_many_columns(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("values, what", [
     (pd.period_range("2024-01", periods=1, freq="M"), "periods"),
-    ([datetime.time(10, 30)], "times of day")])
+    (pd.array([1], "time64[ns][pyarrow]"), "times of day")])
 def test_lossy_columns(tmp_path: Path, values: Any, what: str) -> None:
     """What would become another value is refused, with what keeps it; without the column the rest is converted."""
     frame = pd.DataFrame({"n": [1], "x": values})
@@ -179,7 +179,8 @@ def test_short_decimals(tmp_path: Path) -> None:
     assert [Decimal(one) for one in found] == [Decimal(one) for one in amounts]
 
 
-@pytest.mark.parametrize("values", [[Decimal("-12345678901234567.89")], [Decimal("0.10")], [datetime.datetime.max]], ids=str)
+@pytest.mark.parametrize("values", [[Decimal("-12345678901234567.89")], [Decimal("0.10")], [datetime.datetime.max],
+                                    [datetime.time(10, 30)]], ids=str)
 def test_logical_types_of_parquet(tmp_path: Path, values: list[Any]) -> None:
     """What floats and nanoseconds cannot hold keeps its type."""
     table = pa.table({"x": [*values, None]})

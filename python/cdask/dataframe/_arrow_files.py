@@ -10,6 +10,7 @@ from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._arrow_objects import is_stream, read_first, schemas_of
 from ._csv import nbytes
+from ._dtype_backend import BACKENDS, with_backend
 from ._file_categories import with_one_order
 from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
@@ -19,7 +20,7 @@ from ._listing import rows_of_partitions
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "dtype_backend": (None,), "use_threads": (True, False)}
+    "dtype_backend": BACKENDS, "use_threads": (True, False)}
 
 
 @with_storage
@@ -42,7 +43,8 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
         Makes no difference: the scheduler decides.
     storage_options : dict, optional
         For URLs: credentials, the endpoint and other options of the file system.
-    dtype_backend : None
+    dtype_backend : {"numpy_nullable", "pyarrow"}, optional
+        As of :func:`read_parquet`.
     index : str or False, optional
         The column that becomes the index. Default: what it was when pandas wrote the files. False: none.
     blocksize : int or str, optional
@@ -90,4 +92,4 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
         df = with_extensions(read(False if levels else index, -1 if any(map(is_stream, files)) else size), fields)
     df = with_one_order(with_noted_types(df, schema, labels), schema, labels, files, read_first)
     df = with_index_of(df if wanted is None else df[[*wanted, *levels]], levels) if levels else df
-    return df if wanted is None else df[wanted]
+    return with_backend(df if wanted is None else df[wanted], dtype_backend)

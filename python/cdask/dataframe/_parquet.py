@@ -16,6 +16,7 @@ from .._labels import listed
 from .._warnings import Told
 from ._arguments import name_list, refuse
 from ._csv import nbytes
+from ._dtype_backend import BACKENDS, with_backend
 from ._file_categories import with_one_order
 from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
@@ -30,7 +31,7 @@ from ._parquet_pyarrow import read_first, schemas_of
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "dtype_backend": (None, "numpy_nullable"), "engine": (None, "auto", "pyarrow", "fastparquet"),
+    "dtype_backend": BACKENDS, "engine": (None, "auto", "pyarrow", "fastparquet"),
     "arrow_to_pandas": (None, {})}
 
 
@@ -41,14 +42,6 @@ def partitioning(split_row_groups: bool | int | str, blocksize: int | str | None
     if isinstance(split_row_groups, str):
         raise ValueError(f"split_row_groups={split_row_groups!r}: expected a bool, a number, 'infer' or 'adaptive'")
     return {"row_groups": int(split_row_groups)} if split_row_groups else {"blocksize": -1}
-
-
-def nullable_type(dtype: Any) -> str | None:
-    """The type that pandas has for the same values with <NA>; None: there is no other."""
-    name = str(dtype)
-    if name.startswith(("int", "uint", "float")):
-        return name.replace("uint", "UInt") if name.startswith("uint") else name.capitalize()
-    return {"bool": "boolean", "str": "string"}.get(name)
 
 
 class Dataset:
@@ -135,8 +128,7 @@ def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, 
         more = [name for name in columns_of(dataset.groups) if name not in df.columns and name != df.index.name]
         df = dataset.read([*df.columns, *more], schema, labels) if more else df
         df = df[mask_of(df, dataset.groups)]
-    if dtype_backend is not None:
-        df = df.astype({name: nullable_type(dtype) for name, dtype in df.dtypes.items() if nullable_type(dtype)})
+    df = with_backend(df, dtype_backend)
     df = with_index_of(df, levels) if levels else df
     if isinstance(columns, str):
         return df[columns]
@@ -174,8 +166,9 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         files. False: none.
     storage_options : dict, optional
         For URLs such as s3://bucket/folder: credentials, the endpoint and other options of the file system.
-    dtype_backend : "numpy_nullable", optional
-        Columns get types whose missing values are <NA>: Int64, Float64, boolean, string.
+    dtype_backend : {"numpy_nullable", "pyarrow"}, optional
+        Columns get types whose missing values are <NA>: Int64, Float64, boolean, string. With "pyarrow", decimals, dates and
+        timestamps are Arrow-backed, too, and times of day and UUIDs are read as such.
     calculate_divisions : bool
         Whether divisions are found by the least and greatest labels that the files tell. They stay unknown if the index is no
         column of the files, if labels are missing, or if partitions overlap. Rows have to be sorted in each partition, too.
@@ -237,7 +230,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       index_off=index is False or isinstance(index, (list, tuple)),
                                       categories=name_list(list(categories or ())), extensions=name_list(endings),
                                       calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files),
-                                      logical_types=True, plain_times_and_uuids=True, wide_times=bool(wide_times))
+                                      logical_types=True, wide_times=bool(wide_times),
+                                      plain_times_and_uuids=dtype_backend != "pyarrow")
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
     files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups)

@@ -114,18 +114,30 @@ static bool needs_wide(const struct parquet_source *source, const struct parquet
     return false;
 }
 
+/* A wide time, a decimal or binary. */
+static dk_type choose_other_type(const struct parquet_source *source,
+                                 const dk_parquet_options *options,
+                                 const struct parquet_column *column)
+{
+    if (type_is_temporal(column->type))
+        return options->wide_times || (options->logical_types && needs_wide(source, column))
+                   ? common_type(source, column, parquet_wide_type)
+                   : DK_TYPE_COUNT;
+    if (options->logical_types && (column->type == DK_FLOAT64 || column->type == DK_TEXT))
+        return common_type(source, column, parquet_logical_type);
+    return DK_TYPE_COUNT;
+}
+
 void parquet_choose_logical_type(const struct parquet_source *source,
                                  const dk_parquet_options *options, struct parquet_column *column)
 {
     dk_type type = DK_TYPE_COUNT;
     if (column->place != PLACE_FILE)
         return;
-    if (type_is_temporal(column->type)) {
-        if (options->wide_times || (options->logical_types && needs_wide(source, column)))
-            type = common_type(source, column, parquet_wide_type);
-    } else if (options->logical_types && (column->type == DK_FLOAT64 || column->type == DK_TEXT)) {
-        type = common_type(source, column, parquet_logical_type);
-    }
+    if (options->logical_types && !options->plain_times_and_uuids && column->type != DK_CATEGORY)
+        type = common_type(source, column, parquet_time_or_uuid_type);
+    if (type == DK_TYPE_COUNT)
+        type = choose_other_type(source, options, column);
     if (type == DK_TYPE_COUNT)
         return;
     column->type = type;
