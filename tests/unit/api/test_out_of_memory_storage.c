@@ -129,8 +129,10 @@ static dk_status give_partition(dk_task *task, const dk_value *args, size_t narg
     size_t nbytes = 0;
     const char *request = dk_value_data(args[nargs - 1], &nbytes);
     (void)task;
-    if (nbytes != strlen(expected) || memcmp(request, expected, nbytes) != 0)
-        return error_set(err, DK_EINVAL, "the request is %.*s", (int)nbytes, request);
+    if (nbytes != strlen(expected) || memcmp(request, expected, nbytes) != 0) {
+        snprintf(err->message, sizeof(err->message), "the request is %.*s", (int)nbytes, request);
+        return DK_EINVAL;
+    }
     *result = dk_value_ref(args[0]);
     return DK_OK;
 }
