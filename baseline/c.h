@@ -430,7 +430,8 @@ typedef struct dk_json_options {
     int64_t sample;
     const char *compression;
     dk_type date_type;
-    uint64_t reserved[16];
+    uint64_t nested;
+    uint64_t reserved[15];
 } dk_json_options;
 typedef struct dk_parquet_options {
     dk_names columns;
@@ -450,7 +451,11 @@ typedef struct dk_parquet_options {
     dk_names files;
     bool logical_types;
     bool wide_times;
-    uint64_t reserved[8];
+    bool (*folder_filter)(void *self, const char *const *keys, size_t count);
+    void *filter_self;
+    dk_names filter_keys;
+    bool plain_times_and_uuids;
+    uint64_t reserved[3];
 } dk_parquet_options;
 typedef enum dk_summary {
     DK_SUMMARY_KEEP = 0,
@@ -566,6 +571,7 @@ dk_value dk_lazy(dk_frame frame);
 dk_frame dk_map_partitions(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
 dk_frame dk_map_numbered_partitions(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
 dk_frame dk_map_rows(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
+dk_frame dk_map_with_pushdown(dk_frame frame, const char *function, const dk_value *args, size_t nargs, dk_table *meta);
 const dk_error *dk_frame_error(dk_frame frame);
 int32_t dk_frame_npartitions(dk_frame frame);
 dk_status dk_frame_divisions(dk_frame frame, dk_table **out, dk_error *err);
@@ -793,7 +799,10 @@ typedef struct dk_cluster_options {
     const char *dashboard_address;
     void (*lost)(void *self, const char *why);
     void *self;
-    uint64_t reserved[16];
+    const char *tls_ca_file;
+    const char *tls_cert;
+    const char *tls_key;
+    uint64_t reserved[13];
 } dk_cluster_options;
 dk_status dk_cluster_open(dk_context *dk, const dk_cluster_options *options, dk_cluster **out, dk_error *err);
 void dk_cluster_close(dk_cluster *cluster);
@@ -1003,6 +1012,10 @@ typedef struct dk_concat_options {
     uint64_t reserved[16];
 } dk_concat_options;
 dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options *options);
+dk_type dk_type_nested(dk_context *dk, const char *name);
+const char *dk_type_nested_name(dk_context *dk, dk_type type);
+const char *dk_table_nested_type(const dk_table *table, int32_t column);
+dk_frame dk_explode(dk_frame frame, dk_names columns, bool drop_empty);
 typedef struct dk_repartition_options {
     int32_t npartitions;
     const dk_table *divisions;
@@ -1029,6 +1042,24 @@ typedef struct dk_plot_options {
 } dk_plot_options;
 dk_status dk_table_plot(const dk_table *table, const char *path, const dk_plot_options *options, dk_error *err);
 dk_status dk_plot(dk_frame frame, const char *path, const dk_plot_options *options);
+typedef struct dk_melt_options {
+    dk_names id_vars;
+    dk_names value_vars;
+    const char *var_name;
+    const char *value_name;
+    uint64_t reserved[16];
+} dk_melt_options;
+dk_frame dk_melt(dk_frame frame, const dk_melt_options *options);
+typedef struct dk_pivot_options {
+    dk_frame keys;
+    dk_names names;
+    dk_frame fill_value;
+    bool is_sorted;
+    const dk_compute_options *compute;
+    uint64_t reserved[16];
+} dk_pivot_options;
+dk_frame dk_pivot(dk_frame values, dk_frame columns, const dk_pivot_options *options);
+dk_frame dk_pivot_table(dk_frame frame, dk_names index, const char *columns, const char *values, const char *aggfunc, const dk_pivot_options *options);
 typedef struct dk_set_index_options {
     bool keep_column;
     bool is_sorted;
@@ -1050,6 +1081,23 @@ typedef struct dk_sort_options {
 } dk_sort_options;
 dk_frame dk_sort_values(dk_frame frame, dk_names by, const dk_sort_options *options);
 dk_frame dk_sort_index(dk_frame frame, const dk_sort_options *options);
+typedef struct dk_describe_options {
+    const double *percentiles;
+    size_t npercentiles;
+    dk_names percentile_names;
+    uint64_t reserved[16];
+} dk_describe_options;
+dk_frame dk_describe(dk_frame x, const dk_describe_options *options);
+typedef struct dk_rank_options {
+    const char *method;
+    const char *na_option;
+    bool descending;
+    bool pct;
+    uint64_t reserved[16];
+} dk_rank_options;
+dk_frame dk_rank(dk_frame x, const dk_rank_options *options);
+dk_frame dk_idxmax(dk_frame x);
+dk_frame dk_idxmin(dk_frame x);
 typedef struct dk_storage dk_storage;
 dk_status dk_storage_open(dk_context *dk, dk_names options, dk_storage **out, dk_error *err);
 dk_status dk_storage_begin(dk_storage *storage, const volatile int *cancel, dk_error *err);
@@ -1088,7 +1136,8 @@ typedef struct dk_storage_request {
     bool is_exclusive;
     dk_status (*found)(void *self, const dk_storage_entry *entry);
     void *self;
-    uint64_t reserved[4];
+    bool as_opened;
+    uint64_t reserved[3];
 } dk_storage_request;
 dk_status dk_storage_call(dk_storage *storage, const dk_storage_request *request, dk_error *err);
 typedef dk_status (*dk_storage_driver)(const char *file_system, const dk_storage_request *request, dk_error *err);
