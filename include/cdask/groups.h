@@ -22,9 +22,9 @@ extern "C" {
  */
 DK_API dk_frame dk_cumcount(dk_frame groups, bool from_end);
 /* Whether each value may be among the `count` greatest of its group, or the -`count` least ones; at
- * most 64. It is false only where the partition of the row, or neighbouring persisted ones, rule the
- * value out. A filter with it leaves few rows to gather and sort. `groups` has one column, not of
- * strings. Errors (carried): DK_EINVAL, DK_ETYPE. */
+ * most 64. It is false only where the partition of the row, or neighbouring persisted ones, rule
+ * the value out. A filter with it leaves few rows to gather and sort. `groups` has one column, not
+ * of strings. Errors (carried): DK_EINVAL, DK_ETYPE. */
 DK_API dk_frame dk_may_be_top(dk_frame groups, int64_t count);
 /* For each row the aggregates of its group: dk_transform(groups, dk_mean(groups)). `aggregates` is
  * made of aggregates of the same groups.
