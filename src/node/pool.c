@@ -368,6 +368,44 @@ dk_status pool_ask(struct pool *pool, const struct pool_question *question, stru
     return DK_OK;
 }
 
+/* ---- peers that have left ---- */
+
+static void on_aborted(uv_timer_t *timer)
+{
+    struct pool_call *call = timer->data;
+    dk_error why = {0};
+    error_set(&why, DK_EIO, "%s has left the cluster", call->question.address.text);
+    leave_line(call);
+    end_call(call, NULL, &why);
+}
+
+/* By its timer, since the caller may be in the middle of an event. */
+static void abort_if_transfer(struct pool_call *call, const char *address)
+{
+    if (call->question.confirms && strcmp(call->question.address.text, address) == 0)
+        uv_timer_start(&call->timer, on_aborted, 0, 0);
+}
+
+void pool_abort_transfers(struct pool *pool, struct wire_bytes address)
+{
+    char text[ADDRESS_TEXT_MAX] = {0};
+    struct node_address parsed;
+    if (!address.nbytes || address.nbytes >= sizeof(text))
+        return;
+    memcpy(text, address.data, address.nbytes);
+    if (node_address_parse(text, &parsed, NULL) != DK_OK)
+        return;
+    LIST_EACH (at, &pool->waiting)
+        abort_if_transfer(LIST_ENTRY(at, struct pool_call, waiting), parsed.text);
+    LIST_EACH (at, &pool->lines) {
+        struct line *line = LIST_ENTRY(at, struct line, link);
+        if (line->call)
+            abort_if_transfer(line->call, parsed.text);
+        else if (is_idle(line) && strcmp(line->address.text, parsed.text) == 0)
+            close_line(line);
+    }
+}
+
 /* ---- beginning and end ---- */
 
 dk_status pool_new(uv_loop_t *loop, struct memory *memory, const struct pool_options *options,

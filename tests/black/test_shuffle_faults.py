@@ -19,7 +19,7 @@ from test_hosts import start  # noqa: F401
 from test_recovery import until
 
 import cdask.dataframe as dd
-from cdask.distributed import Client, get_worker
+from cdask.distributed import Client, get_worker, wait
 
 WORKER_TTL_S = 3
 
@@ -75,6 +75,24 @@ def test_frozen_workers(paths: tuple[str, str], tmp_path: pathlib.Path) -> None:
         client = Process(*client_command(cluster.address, tmp_path, paths))
         cluster.processes.append(client)
         hit_each_phase(client, tmp_path, lambda process, _: os.kill(process, signal.SIGSTOP))
+
+
+@pytest.mark.parametrize("fetcher", ["worker", "scheduler"])
+def test_transfer_from_a_frozen_worker(tmp_path: pathlib.Path, fetcher: str) -> None:
+    """The request goes over a connection that stays open; it ends when the scheduler gives the worker up."""
+    with contextlib.closing(Cluster(tmp_path, "--worker-ttl", WORKER_TTL_S)) as cluster:
+        holder, other = (cluster.start_hosted_worker("--no-nanny", "--name", name) for name in ("holder", "other"))
+        holder.wait_for("Registered to:")
+        other.wait_for("Registered to:")
+        with Client(cluster.address, set_as_default=False, direct_to_workers=False) as client:
+            def fetch(held: object) -> int:
+                return len(held.result(60)) if fetcher == "scheduler" else client.submit(len, held, workers="other").result(60)
+
+            first, second = (client.submit(bytes, size, workers="holder", allow_other_workers=True) for size in (10**5, 10**6))
+            wait([first, second])
+            assert fetch(first) == 10**5
+            holder.popen.send_signal(signal.SIGSTOP)
+            assert fetch(second) == 10**6
 
 
 def test_workers_cut_off(start: Callable, paths: tuple[str, str], tmp_path: pathlib.Path) -> None:  # noqa: F811

@@ -239,6 +239,39 @@ static void test_timeout(void **state)
     asker_close(&asker);
 }
 
+/* Proves that transfers from a worker that has left end, whether they have a connection or wait for
+ * one, and that other questions and other workers are left alone. */
+static void test_abort_transfers(void **state)
+{
+    (void)state;
+    struct asker asker;
+    struct asked transfer = {0}, other, waiting;
+    struct wire_value nil = wire_nil();
+    struct wire_entry op = {wire_text("op"), wire_text("later")};
+    struct wire_value message = wire_map(&op, 1);
+    asker_open(&asker, 2);
+    const struct node_address *address = server_address(asker.answers.server);
+    struct pool_question question = question_of(&transfer, address, &message);
+    question.confirms = true;
+    assert_int_equal(pool_ask(asker.pool, &question, NULL, NULL), DK_OK);
+    ask(&asker, &other, "later", 0);
+    ask(&asker, &waiting, "data", 0);
+    pool_abort_transfers(asker.pool, (struct wire_bytes){"tcp://127.0.0.1:1", 17});
+    RUN_UNTIL(&asker.loop, asker.answers.nlater == 2);
+    assert_int_equal(transfer.nends + waiting.nends, 0);
+    pool_abort_transfers(asker.pool, (struct wire_bytes){address->text, strlen(address->text)});
+    RUN_UNTIL(&asker.loop, transfer.nends && waiting.nends);
+    assert_int_equal(transfer.why.status, DK_EIO);
+    assert_non_null(strstr(waiting.why.message, "has left the cluster"));
+    assert_int_equal(other.nends, 0);
+    request_reply(asker.answers.later[0], &nil);
+    request_reply(asker.answers.later[1], &nil);
+    RUN_UNTIL(&asker.loop, other.nends);
+    assert_true(other.has_answer);
+    forget(&other);
+    asker_close(&asker);
+}
+
 /* Proves that a cancelled question is not answered, wherever it is, and that the next one is. */
 static void test_cancel(void **state)
 {
@@ -338,11 +371,11 @@ static void test_no_memory(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_connections),  cmocka_unit_test(test_limit),
-        cmocka_unit_test(test_failed_there), cmocka_unit_test(test_confirms),
-        cmocka_unit_test(test_peer_died),    cmocka_unit_test(test_timeout),
-        cmocka_unit_test(test_cancel),       cmocka_unit_test(test_close),
-        cmocka_unit_test(test_no_memory),
+        cmocka_unit_test(test_connections),     cmocka_unit_test(test_limit),
+        cmocka_unit_test(test_failed_there),    cmocka_unit_test(test_confirms),
+        cmocka_unit_test(test_peer_died),       cmocka_unit_test(test_timeout),
+        cmocka_unit_test(test_abort_transfers), cmocka_unit_test(test_cancel),
+        cmocka_unit_test(test_close),           cmocka_unit_test(test_no_memory),
     };
     signal(SIGPIPE, SIG_IGN);
     return cmocka_run_group_tests(tests, NULL, NULL);
