@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -75,7 +76,9 @@ def takes_objects(port: int) -> bool:
     with contextlib.suppress(Exception):  # its parts start one after another
         for bucket in {"bucket", "public"} - {one["Name"] for one in client.list_buckets().get("Buckets", ())}:
             client.create_bucket(Bucket=bucket)
-        client.put_object(Bucket="bucket", Key="ready", Body=b"." * 10_000)
+        # It drops an internal connection once after its start, and answers 500 to the uploads that share it just then.
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(lambda i: client.put_object(Bucket="bucket", Key=f"ready-{i}", Body=b"." * 10_000), range(16)))
         return True
     return False
 
