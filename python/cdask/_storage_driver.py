@@ -57,6 +57,8 @@ class FileSystem:
         # Clients of FTP, SFTP and tar have one connection or file position.
         self.is_concurrent = bool(system.async_impl) or "memory" in system.protocol or hasattr(system, "fs")
         self.lock = contextlib.nullcontext() if self.is_concurrent and not self.is_archive else threading.RLock()
+        # For a range from byte 0, fsspec would seek in a stream of pyarrow's that cannot seek.
+        self.range_options = {"seekable": True} if type(system).__module__ == "fsspec.implementations.arrow" else {}
         self.member: tuple[str, Any] | None = None
 
     def url_of(self, path: str) -> str:
@@ -92,7 +94,7 @@ class FileSystem:
     def range_of(self, path: str, begin: int, end: int) -> bytes:
         """An archive's member stays open: to seek in it is to decompress it."""
         if not self.is_archive:
-            return self.system.cat_file(path, start=begin, end=end)
+            return self.system.cat_file(path, start=begin, end=end, **self.range_options)
         if self.member is None or self.member[0] != path:
             self.member = path, self.system.open(path, "rb")
         self.member[1].seek(begin)

@@ -48,3 +48,12 @@ def test_large_file_and_replacement():
     with pytest.raises(OSError, match="has changed"):
         df.n.sum().compute()
     fsspec.filesystem("memory").rm(url)
+
+
+def test_folder_with_brackets_in_its_name():
+    """It is that folder, although the name is also a pattern that matches another."""
+    base, rows = f"memory://{uuid.uuid4().hex}", dd.from_pandas(ROWS, npartitions=2)
+    rows.to_parquet(f"{base}/run[1]")
+    rows.partitions[:1].to_parquet(f"{base}/run1")
+    check(dd.read_parquet(f"{base}/run[1]"))
+    assert len(dd.read_parquet(f"{base}/run[12]")) == 45

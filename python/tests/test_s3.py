@@ -15,6 +15,7 @@ from decimal import Decimal
 
 import numpy as np
 import pandas as pd
+import pyarrow.fs
 import pyarrow.parquet as pq
 import pytest
 from servers import KEY, SECRET
@@ -307,3 +308,10 @@ def test_convert(s3):
     assert convert("--partition-on", "k", f"{s3.url}/b.parquet", f"{s3.url}/c").returncode == 0
     assert convert(f"{s3.url}/c", f"{s3.url}/d.csv").returncode == 0 and s3.get("d.csv").count(b"\n") == 2 * len(ROWS) + 1
     assert "Permission denied" in convert("--storage", "anon=true", f"{s3.url}/d.csv", "/dev/null", "--to", "csv").stderr
+
+
+def test_file_system_of_pyarrow(s3):
+    system = pyarrow.fs.S3FileSystem(access_key=KEY, secret_key=SECRET, endpoint_override=s3.proxy.url, region="us-east-1")
+    rows = pd.DataFrame({"n": range(10)})
+    dd.from_pandas(rows, npartitions=2).to_parquet(s3.url)
+    pd.testing.assert_frame_equal(dd.read_parquet(s3.url.removeprefix("s3://"), filesystem=system).compute(), rows)

@@ -259,6 +259,13 @@ static dk_status add_url(const struct listing *listing, const char *url, struct 
     dk_error *err = listing->err;
     size_t before = listing->files->count;
     bool is_pattern = strpbrk(url, "*?[") != NULL;
+    if (is_pattern && !file.path && listing->endings.count && !strpbrk(url, "*?")) {
+        /* A folder with brackets in its name is that folder, as a local one is. */
+        DK_TRY(
+            remote_glob_folder(arena, url, listing->endings, listing->files, listing->others, err));
+        if (listing->files->count > before)
+            return DK_OK;
+    }
     dk_names endings = listing->endings.count || is_pattern ? listing->endings : DK_NAMES("");
     if (!file.path && !is_pattern && listing->filter)
         DK_TRY(remote_glob_pruned(arena, url, endings, listing->filter, listing->files,
