@@ -18,6 +18,13 @@ _PHRASES = {
         "read_csv(parse_dates=..., date_format=...)",
     'each line has to hold an object: {"name": value, ...}':
         'each line has to hold an object: {"name": value, ...}. Pass lines=False if the file is one list of them',
+    "and meta has none: pass a meta with such a value":
+        "and meta has none: pass a meta with such a value, as in meta=pd.Series([pd.Timestamp('9999-12-31')])",
+    "to datetime64[ns]: it is outside of 1677-09-21 to 2262-04-11":
+        "to datetime64[ns]: it is outside of 1677-09-21 to 2262-04-11. Such strings are converted by "
+        "dd.to_datetime(column, meta=pd.Series([pd.Timestamp('9999-12-31')]))",
+    "cannot aggregate non-numeric type: decimal":
+        "convert the column with astype(float) first, as windows cannot aggregate decimal",
     "choose a wide date_type": "pass wide_times=True, and no dtype in nanoseconds",
     "give an empty extension to read them": "pass parquet_file_extension=None to read them",
     "cannot be read yet: choose other columns": 'cannot be read yet: choose others, as in df[["a", "b"]]',
@@ -61,6 +68,10 @@ def _with_column(message: str) -> str:
 
 def _with_other_columns(refused: re.Match[str]) -> str:
     """The refusal of a column's type, with what to do."""
+    if "dtype 'decimal'" in refused[1]:
+        return f"{refused[1]}: convert the column with astype(float) first"
+    if "dtype 'wide " in refused[1]:
+        return f"{refused[1]}: filter out the times outside 1677 to 2262, and convert the others to nanoseconds with astype()"
     said = f"{refused[1]}: it is not supported of non-numeric columns, which numeric_only=True leaves out of a dataframe"
     if "dtype 'str'" not in refused[1]:
         return said

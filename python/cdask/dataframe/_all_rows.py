@@ -21,6 +21,7 @@ from ._by_column import by_column
 from ._categories import dtype_of, is_ordered
 from ._collections import Collection
 from ._query import queried
+from ._stored_values import among_stored_values
 
 LOOKED_UP = "isin map replace"  # methods that may find a value in any row of a lazy argument
 ONE_FOR_EACH_ROW = {"where": ("cond", "other"), "mask": ("cond", "other"), "clip": ("lower", "upper"), "repeat": ("repeats",)}
@@ -139,7 +140,7 @@ def looked_up(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:
     return column.map(with_na(table), *args, **kwargs).astype(table.dtype) if has_long_integers(table) else None
 
 
-INSTEAD: dict[str, Callable] = {"isin": among_arrow_values(among_integers), "Series.map": looked_up,
+INSTEAD: dict[str, Callable] = {"isin": among_stored_values(among_arrow_values(among_integers)), "Series.map": looked_up,
                                 "where": chosen_by("where"), "mask": chosen_by("mask"), "Series.apply": applied,
                                 "DataFrame.apply": by_column,
                                 "combine": functools.partial(combined, "combine"),

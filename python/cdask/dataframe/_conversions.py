@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .. import _abi
+from .. import _abi, _logical
 from ..delayed import delayed
 from ._categories import as_values
 from ._collections import Collection
@@ -43,17 +43,28 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     if isinstance(arg, dict) and (known := next((one for one in arg.values() if isinstance(one, Series)), None)) is not None:
         arg = known.to_frame("")._assigned(arg)[list(arg)]
     if isinstance(arg, DataFrame):
-        return rowwise(pd.to_datetime, arg, meta=pd.Series(dtype="datetime64[us]"), **kwargs)
+        far = far_example(kwargs.pop("meta", None), None)
+        return rowwise(pd.to_datetime, arg, meta=pd.Series(dtype="datetime64[us]") if far is None else far, **kwargs)
     if type(arg).__name__ == "Index":
         from ._index import indexes
         return indexes(to_datetime(arg.to_series(), **kwargs))
     meta = kwargs.pop("meta", None)
     meta = meta[1] if isinstance(meta, tuple) else meta  # a name and a type
     dtype = time_type_of(arg, kwargs) if meta is None and isinstance(arg, Series) else getattr(meta, "dtype", meta)
-    if isinstance(arg, Series) and arg.dtype == "str" and kwargs.get("format") is None:
-        return rowwise(to_datetime_like, arg, Scalar(_abi.dk_first(arg._frame)), meta=pd.Series(dtype=dtype, name=arg.name),
-                       **kwargs)
-    return converted(pd.to_datetime, arg, dtype, kwargs)
+    if not isinstance(arg, Series):
+        return converted(pd.to_datetime, arg, dtype, kwargs)
+    far = far_example(meta, arg.name)
+    example = pd.Series(dtype=dtype, name=arg.name) if far is None else far
+    if arg.dtype == "str" and kwargs.get("format") is None:
+        return rowwise(to_datetime_like, arg, Scalar(_abi.dk_first(arg._frame)), meta=example, **kwargs)
+    return rowwise(pd.to_datetime, arg, meta=example, **kwargs)
+
+
+def far_example(meta: Any, name: Any) -> pd.Series | None:
+    """The extremes of a `meta` that has a time outside 1677 to 2262, which make the result wide; None: it has none."""
+    if not isinstance(meta, pd.Series) or _logical.wide_type_of(meta) is None:
+        return None
+    return pd.Series([meta.min(), meta.max()], dtype=meta.dtype, name=name)
 
 
 def time_type_of(column: Series, options: dict[str, Any]) -> Any:

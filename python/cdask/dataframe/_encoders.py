@@ -19,7 +19,8 @@ from .. import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks, _valu
 from ._file_types import with_intervals
 from ._nullable import Restored, restoring, types_with_labels
 from ._storage import open_file
-from ._stored_types import converted, guessed_map, stored_like, united
+from ._stored_types import converted, guessed_map, is_json, stored_like, united, with_stored_types
+from ._stored_values import with_uuid_strings
 
 UNITS = {"D": "D", "s": "s", "m": "ms", "u": "us", "n": "ns"}
 
@@ -151,6 +152,7 @@ class JsonEncoder(Encoder):
     def encode(self, part: Any, piece: Piece) -> bytes:
         out = io.BytesIO()
         if len(part) or not self.options["lines"]:  # pandas would write an empty line
+            part = with_uuid_strings(part)
             part.to_json(out, **{**self.options, "compression": compression_for(self.options["compression"], piece.path)})
         else:
             pd.DataFrame().to_csv(out, header=False, compression=compression_for(self.options["compression"], piece.path))
@@ -236,24 +238,33 @@ def schema_of(path: bytes) -> pa.Schema:
 
 
 class ParquetEncoder(ArrowEncoder):
-    """`options` are those of pyarrow's write_table()."""
+    """`options` are those of pyarrow's write_table(). `store_schema`: whether files get Arrow's schema."""
 
-    def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType], options: dict[str, Any]) -> None:
+    def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType], options: dict[str, Any],
+                 store_schema: bool) -> None:
         super().__init__(rows, types, stored)
-        self.options = options
+        self.options, self.store_schema = options, store_schema
+        self.stored = stored if any(map(is_json, stored.values())) else {}  # the library does not tell JSON from strings
 
     def run(self, arguments: list[Any]) -> bytes | None:
         return self.conformed(*arguments) if isinstance(arguments[0], bytes) else super().run(arguments)
 
     def encode(self, part: Any, piece: Piece) -> bytes:
         table = self.table_of(part)
+        if self.stored:
+            table = with_plain_notes(with_stored_types(table, self.stored), [name in self.stored for name in table.column_names])
         notes = {**table.schema.metadata, **dict(zip(piece.metadata[::2], piece.metadata[1::2]))}
         return self.file_of(table.replace_schema_metadata(notes))
 
     def file_of(self, table: pa.Table) -> bytes:
         from pyarrow import parquet  # which takes a while
         out = io.BytesIO()
-        parquet.write_table(table, out, **self.options)
+        if self.store_schema:
+            parquet.write_table(table, out, **self.options)
+            return out.getvalue()
+        with parquet.ParquetWriter(out, table.schema, compression=self.options["compression"], store_schema=False) as writer:
+            writer.write_table(table, self.options["row_group_size"])
+            writer.add_key_value_metadata(table.schema.metadata)
         return out.getvalue()
 
     def conformed(self, path: bytes, examples: list[bytes], old: bytes | None) -> bytes | None:

@@ -252,6 +252,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         if not isinstance(self, Series):
             return self.astype(dict.fromkeys(self._names(), dtype))
         if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
+            if _logical.is_decimal(self.dtype) and str(dtype) == "category":
+                raise TypeError(f"column {self.name!r}: categories cannot be decimals: convert them with astype(str) first")
             made = cast_natively(self, dtype)
             return converted(self, _carried.plain_dtype(dtype)) if made is None else made
         if _arrow.is_dates(self.dtype) and _arrow.kind_of(dtype) == _abi.DK_TEXT:

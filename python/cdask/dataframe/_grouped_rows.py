@@ -13,6 +13,7 @@ from ._categories import with_real_categories
 from ._frames import DataFrame, Series
 from ._group_labels import are_plain
 from ._level_words import remember
+from ._logical_methods import with_any_precision
 from ._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
 from ._nullable import as_for_user
 from ._rowwise import columns_of, or_of_real_rows, side_by_side
@@ -97,7 +98,7 @@ class ByGroup:
             return self.empty  # no row has a key
         if self.empty is not None and self.method == "transform" and not grouped.size().sum():
             return self.in_rows(self.empty.reset_index(drop=True).reindex(range(len(partition))), partition)
-        made = self.function(grouped)
+        made = with_any_precision(self.function(grouped))
         if self.method == "apply" and self.empty is not None and is_nothing(made):
             has_scalars = self.empty.ndim == 1 and self.empty.index.nlevels == nkeys
             return nullable(self.empty.reindex(grouped.size().index), self.empty.dtype) if has_scalars else self.empty

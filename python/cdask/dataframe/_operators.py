@@ -15,6 +15,7 @@ from ._categories import compared, is_ordered
 from ._dask_collections import beside as beside_blocks
 from ._dask_collections import is_dask_array
 from ._numbered import placed
+from ._stored_values import stored_value
 
 
 class Operators:
@@ -86,6 +87,8 @@ def comparable(lazy, value):
     """What `value` is beside `lazy`. A whole number beyond 64 bits is farther out than any other whole number."""
     if isinstance(value, str):
         return as_duration(lazy, value)
+    if type(lazy).__name__ in ("Series", "Scalar", "Index"):
+        value = stored_value(value, lazy._types()[0])
     if type(value) is not int or -2**63 <= value < 2**64:
         return value
     has_floats = any(of.kind == "f" for of in lazy._types())

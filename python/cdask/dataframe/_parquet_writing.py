@@ -17,7 +17,7 @@ from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
 from ._native_writes import for_native_writer
 from ._storage import is_url
-from ._stored_types import types_to_append
+from ._stored_types import stores_schema, types_to_append
 from ._write_calls import files_like, local_path, tell_of_older
 
 # Options that ask for what happens anyway.
@@ -169,7 +169,7 @@ class ParquetWriting(Collection):
             frame = native
         elif has_options or is_typed:
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
-            encoder = ParquetEncoder(frame, types, stored, settings)
+            encoder = ParquetEncoder(frame, types, stored, settings, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression
         written = lazy_dataset(frame, folder, options, encoder, name_function)
         if not compute:

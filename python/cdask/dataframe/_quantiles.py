@@ -9,6 +9,7 @@ import pandas as pd
 
 from .. import _abi, _labels
 from ._arguments import name_list
+from ._logical_methods import lacks_kernels, statistic
 from ._reductions import one_row, reduced
 from ._scalars import Row, Scalar
 
@@ -23,13 +24,15 @@ def parts_of(q: Any) -> list[float]:
 
 def quantile(column: Any, part: float) -> Scalar:
     """Of all values of a column. pandas gives numpy a percentage, which may be another number."""
+    if lacks_kernels(column.dtype):
+        return statistic(column, "quantile", part)
     found = Scalar(_abi.dk_quantile(column._frame, part * 100 / 100))
     return Scalar(_abi.dk_astype(found._frame, _abi.DK_FLOAT32)) if column.dtype == "float32" else found
 
 
 def quantile_row(rows: Any, part: float) -> Row:
     """Of each column."""
-    if any(of == "float32" for of in rows._types()):
+    if any(of == "float32" or lacks_kernels(of) for of in rows._types()):
         return one_row({name: quantile(rows[name], part) for name in rows._names()})
     return Row(_abi.dk_quantile(rows._frame, part * 100 / 100))
 

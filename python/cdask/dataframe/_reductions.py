@@ -13,6 +13,7 @@ from .. import _abi, _advice, _carried, _logical
 from ._arguments import operand, refuse
 from ._categories import as_ranks, as_values, extreme, is_ordered
 from ._documents import documented
+from ._logical_methods import lacks_kernels, statistic
 
 NUMBERS = "biuf"  # kinds of columns that numeric_only=True means
 PASSED = {"out": (None,), "dtype": (None,)}  # by np.sum(series)
@@ -81,7 +82,13 @@ def complete(value: Any, rows: Any, skipna: bool, min_count: int = 0) -> Any:
 def reduced(rows: Any, name: str) -> Any:
     """One of the library's aggregates of all rows: a Scalar or a Row."""
     from ._scalars import Row, Scalar
-    made = (Row if hasattr(rows, "columns") else Scalar)(getattr(_abi, f"dk_{name}")(rows._frame))
+    lacks = _logical.is_wide if name == "mean" else lacks_kernels
+    if name not in ("mean", "median", "std", "var", "prod") or not any(map(lacks, rows._types())):
+        made = (Row if hasattr(rows, "columns") else Scalar)(getattr(_abi, f"dk_{name}")(rows._frame))
+    elif hasattr(rows, "columns"):
+        made = one_row({column: reduced(rows[column], name) for column in rows._names()})
+    else:
+        made = statistic(rows, name)
     if getattr(rows, "_axis", None) is not None:
         made._axis = rows._axis
     return made
@@ -198,12 +205,13 @@ def summed(rows: Any) -> Any:
 
 def unsupported(name: Any, of: Any, operation: str) -> TypeError:
     """The error for a column of other values than numbers, in the words of the library."""
+    of = "decimal" if _logical.is_decimal(of) else of
     return TypeError(_advice.in_python(f"column {name!r}: dtype '{of}' does not support operation '{operation}'"))
 
 
 def product(rows: Any) -> Any:
     for name, of in zip(rows._names(), rows._types()):
-        if of.kind not in NUMBERS:
+        if of.kind not in NUMBERS and not _logical.is_decimal(of):
             raise unsupported(name, of, "prod")
     return reduced(rows, "prod")
 

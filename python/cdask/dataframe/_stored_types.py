@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import uuid
 from typing import Any
 
@@ -10,7 +11,8 @@ import pyarrow as pa
 import pyarrow.compute as pc
 
 from ._listing import PARQUET_ENDINGS, list_files
-from ._parquet_pyarrow import schemas_of
+from ._parquet_pyarrow import open_parquet, schemas_of
+from ._storage import open_file
 
 # Within each, the values of nested columns lose their width.
 FAMILIES = (pa.types.is_integer, pa.types.is_floating, pa.types.is_date)
@@ -22,6 +24,10 @@ def is_list(of: pa.DataType) -> bool:
 
 def is_uuid(of: pa.DataType) -> bool:
     return getattr(of, "extension_name", None) == "arrow.uuid"
+
+
+def is_json(of: pa.DataType) -> bool:
+    return getattr(of, "extension_name", None) == "arrow.json"
 
 
 def is_read_as(stored: pa.DataType, of: pa.DataType, is_nested: bool = False) -> bool:
@@ -40,7 +46,7 @@ def is_read_as(stored: pa.DataType, of: pa.DataType, is_nested: bool = False) ->
         return pa.types.is_time(of) or pa.types.is_duration(of) and not is_nested
     if pa.types.is_decimal(stored):
         return pa.types.is_decimal(of)
-    if is_uuid(stored):
+    if is_uuid(stored) or is_json(stored):
         return of in (pa.string(), pa.large_string())
     if pa.types.is_timestamp(stored):
         return is_nested and pa.types.is_timestamp(of) and (of.tz is None) == (stored.tz is None)
@@ -62,6 +68,15 @@ def as_times(durations: pa.ChunkedArray, of: pa.DataType) -> pa.ChunkedArray:
     return times
 
 
+def as_json(strings: pa.ChunkedArray, of: pa.DataType) -> pa.ChunkedArray:
+    for string in strings.drop_null().to_pylist():
+        try:
+            json.loads(string)
+        except ValueError:
+            raise ValueError(f"{string[:40]!r} is not JSON, which the files have in its column") from None
+    return strings.cast(of.storage_type).cast(of)
+
+
 def converted(column: pa.ChunkedArray, of: pa.DataType) -> Any:
     """The same values in another type.   Errors: ValueError and pyarrow's own, a value would change."""
     if column.null_count == len(column):
@@ -70,12 +85,25 @@ def converted(column: pa.ChunkedArray, of: pa.DataType) -> Any:
         return as_times(column, of)
     if is_uuid(of) and not is_uuid(column.type):
         return pa.array([None if value is None else uuid.UUID(value).bytes for value in column.to_pylist()], of)
+    if is_json(of) and not is_json(column.type):
+        return as_json(column, of)
     if pa.types.is_map(of) and not pa.types.is_map(column.type):
         return pa.array(column.to_pylist(), of)
     made = column.cast(of)
     if not have_same_floats(made.combine_chunks(), column.combine_chunks()):
         raise ValueError(f"floats would be rounded to {of}")
     return made
+
+
+def with_stored_types(table: pa.Table, stored: dict[str, pa.DataType]) -> pa.Table:
+    """Errors: TypeError, a value would change."""
+    for i, field in enumerate(table.schema):
+        if field.name in stored and is_read_as(of := stored[field.name], field.type):
+            try:
+                table = table.set_column(i, field.with_type(of), converted(table.column(i), of))
+            except ValueError as problem:
+                raise TypeError(f"to_parquet: column {field.name!r}: {problem}. Convert the column first") from None
+    return table
 
 
 def have_same_floats(made: pa.Array, given: pa.Array) -> bool:
@@ -117,4 +145,13 @@ def types_to_append(rows: Any, folder: Any) -> dict[str, pa.DataType]:
     except OSError:  # there is none yet, or the library says what is wrong
         return {}
     return {field.name: field.type for field in schema
-            if pa.types.is_time(field.type) or field.type == pa.float16() or is_uuid(field.type) or pa.types.is_map(field.type)}
+            if pa.types.is_time(field.type) or field.type == pa.float16() or is_uuid(field.type) or is_json(field.type)
+            or pa.types.is_map(field.type)}
+
+
+def stores_schema(folder: Any, stored: dict[str, pa.DataType]) -> bool:
+    """Whether appended files get Arrow's schema. Polars gives JSON another type with it, so all files have to agree."""
+    if not any(map(is_json, stored.values())):
+        return True
+    with open_file(list_files(folder, PARQUET_ENDINGS)[-1]) as opened, open_parquet(opened) as file:
+        return b"ARROW:schema" in (file.metadata.metadata or {})

@@ -9,13 +9,14 @@ from typing import Any
 import pandas as pd
 from pandas.tseries import offsets
 
-from .. import _abi
+from .. import _abi, _logical
 from ._all_windows import ewm, expanding
 from ._arguments import refuse
 from ._categories import extremes_so_far, is_ordered
 from ._collections import Collection
 from ._columns import with_labels
 from ._interpolation import interpolate
+from ._logical_methods import accumulated, by_columns, lacks_kernels
 from ._mapped import divided
 from ._reductions import is_of_rows, of_rows
 
@@ -226,6 +227,9 @@ class TimeSeries(Collection):
         if is_of_rows(self, axis):
             return of_rows("diff", self, periods=periods)
         refuse("diff", {"axis": axis}, axis=AXES)
+        if any(map(lacks_kernels, self._types())):
+            rows: Any = self
+            return by_columns(rows, lambda column: column.diff(periods)) if rows.ndim == 2 else rows - rows.shift(periods)
         made = self._like(_abi.dk_diff(self._frame, number_of_rows("diff", periods)))
         if hasattr(self, "columns"):
             return made._assigned({name: self[name].diff(periods)  # type: ignore[index]
@@ -257,6 +261,9 @@ class TimeSeries(Collection):
         if is_of_rows(self, axis):
             return of_rows("pct_change", self, periods=periods)
         refuse("pct_change", {"fill_method": fill_method, "freq": freq}, fill_method=(None,), freq=(None,))
+        if any(map(_logical.is_decimal, self._types())):
+            rows: Any = self
+            return by_columns(rows, lambda one: one.pct_change(periods)) if rows.ndim == 2 else rows / rows.shift(periods) - 1
         return self._like(_abi.dk_pct_change(self._frame, number_of_rows("pct_change", periods)))
 
     def resample(self, rule: Any, closed: str | None = None, label: str | None = None, on: str | None = None,
@@ -394,7 +401,10 @@ def cumulation(name: str) -> Callable:
         rows: Any = self
         if name in ("cummin", "cummax") and is_ordered(rows):
             return extremes_so_far(name, rows, skipna)
-        made = self._like(function(self._frame))
+        is_native = not any(map(lacks_kernels, rows._types()))
+        if not is_native and rows.ndim == 2:
+            return by_columns(rows, lambda column: getattr(column, name)(skipna=skipna))
+        made = self._like(function(self._frame)) if is_native else accumulated(rows, name)
         if skipna:
             return made
         return made.where(rows.isna().astype("int64").cumsum() == 0)  # from the first missing value on, all are missing

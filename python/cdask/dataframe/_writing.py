@@ -18,6 +18,7 @@ from ._hdf import discard_hdf, hdf_writes
 from ._nullable import with_plain_times
 from ._sql_writing import SqlWriting
 from ._storage import size_of
+from ._stored_values import with_uuid_strings
 from ._text_types import with_epochs
 from ._write_calls import Format, delayed_files, lazy_files, local_path, paths_of, write_file
 
@@ -251,7 +252,7 @@ class Writing(SqlWriting):
         """
         rows: Any = self
         if url_path is None:
-            return with_plain_times(rows).compute().to_json(orient=orient, lines=bool(lines), **kwargs)
+            return with_uuid_strings(with_plain_times(rows).compute()).to_json(orient=orient, lines=bool(lines), **kwargs)
         if encoding.lower() not in ("utf-8", "utf8") or errors != "strict":
             raise NotImplementedError("to_json: files are written in UTF-8")
         mode, options = kwargs.pop("mode", "w"), (compute_kwargs or {}) if compute else None

@@ -1,0 +1,78 @@
+"""Methods for which the library has no kernel for decimals and wide times."""
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi, _carried, _logical
+
+
+def lacks_kernels(dtype: Any) -> bool:
+    return _logical.is_decimal(dtype) or _logical.is_wide(dtype)
+
+
+def by_columns(rows: Any, method: Callable[[Any], Any]) -> Any:
+    return rows._assigned({name: method(rows[name]) for name in rows._names()})
+
+
+def statistic(column: Any, name: str, *args: Any) -> Any:
+    """A Scalar. Statistics of decimals are floats; for their product and for times pandas gets all values at once."""
+    from ._by_pandas import Method
+    from ._reductions import reduced
+    from ._statistics import with_all_rows
+    if name == "prod":
+        whole = column.repartition(npartitions=1)
+        return reduced(whole.map_partitions(product, meta=pd.Series([[0]], name=column.name)), "first")
+    if _logical.is_decimal(column.dtype):
+        return getattr(column.astype("float64"), name)(*args)
+    return reduced(with_all_rows(Method(None, name), column, *args), "first")
+
+
+def product(decimals: pd.Series) -> pd.Series:
+    """Its scale depends on the number of rows, so it is a Python object."""
+    return pd.Series([decimals.dropna().astype(object).prod()], dtype=object)
+
+
+class Accumulation:
+    """cumsum() and the like, with results of a dtype. Decimals become objects, of which pandas cannot skip the missing ones."""
+
+    def __init__(self, name: str, dtype: Any) -> None:
+        self.__name__, self.made_types = name, {None: dtype}
+
+    def __call__(self, column: pd.Series) -> pd.Series:
+        if column.dtype.kind in "mM":
+            return getattr(column, self.__name__)()
+        made = column.astype(object).where(column.notna(), None)
+        made[column.notna().to_numpy()] = getattr(made.dropna(), self.__name__)().to_numpy()
+        return made.astype(self.made_types[None])
+
+
+def accumulated(column: Any, name: str) -> Any:
+    """All rows are gathered as one group, so that they can return to their partitions."""
+    from ._rowwise import rowwise
+    dtype = column.dtype
+    if _logical.is_decimal(dtype) and name == "cumprod":  # whose scale grows with every row
+        dtype = _carried.OBJECTS
+    elif _logical.is_decimal(dtype) and name == "cumsum":
+        digits = _logical.MOST_DIGITS, _logical.scale_of(dtype)
+        dtype = pd.ArrowDtype(pa.decimal128(*digits)) if isinstance(dtype, pd.ArrowDtype) else _logical.decimals(*digits)
+    rows, key = column.to_frame("0"), column.isna().astype("int64") * 0
+    gathered = type(rows)(_abi.dk_gather_groups(rows._frame, key._frame, False))
+    made = rowwise(Accumulation(name, dtype), gathered["0"].rename(column.name)).to_frame("0")
+    return type(rows)(_abi.dk_return_rows(made._frame, rows._frame))["0"].rename(column.name)
+
+
+def with_any_precision(made: Any) -> Any:
+    """What pandas has made of groups. It gives lists of Arrow-backed decimals the precision of the values that it sees."""
+    def widened(column: pd.Series) -> pd.Series:
+        of = getattr(column.dtype, "pyarrow_dtype", pa.null())
+        if not pa.types.is_list(of) or not _logical.is_arrow_decimal(of.value_type):
+            return column
+        return column.astype(pd.ArrowDtype(pa.list_(pa.decimal128(_logical.MOST_DIGITS, of.value_type.scale))))
+
+    from ._exact_results import by_column
+    types = [made.dtype] if isinstance(made, pd.Series) else made.dtypes if isinstance(made, pd.DataFrame) else []
+    return by_column(widened, made) if any(isinstance(of, pd.ArrowDtype) for of in types) else made
