@@ -107,7 +107,7 @@ def test_tasks_that_run_twice_double_no_rows(url, engine, monkeypatch):
 
     def twice(self, part, *arguments):
         write(self, part, *arguments)
-        self.create_table(part, "replace")
+        self.prepare()
         return write(self, part, *arguments)
 
     monkeypatch.setattr(_sql_writing.TableWriter, "write_partition", twice)

@@ -30,3 +30,11 @@ class Database:
                 yield connection
         finally:
             engine.dispose()
+
+    @contextlib.contextmanager
+    def schema_transaction(self) -> Iterator[Any]:
+        """A transaction that may begin with CREATE or DROP, which SQLite's driver would commit at once."""
+        with self.transaction() as connection:
+            if connection.dialect.name == "sqlite" and not getattr(connection.connection, "in_transaction", True):
+                connection.exec_driver_sql("BEGIN IMMEDIATE")
+            yield connection

@@ -13,7 +13,8 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _tasks
+from .. import _abi, _arrow, _tasks
+from ._carried_labels import type_of_labels, with_plain_labels
 from ._csv import nbytes
 from ._database import Database, sqlalchemy
 from ._filters import Groups, columns_of, groups_of, mask_of
@@ -21,6 +22,7 @@ from ._io import from_pandas
 from ._mapped import divided
 from ._meta import as_meta, types_behind_object
 from ._sql_filters import Approximate, Dates, Dialect, Floats, Operand, TimestampStrings, all_of, condition_of, operand_of
+from ._sql_types import count_far, decimal_type, decimals_of, is_long_decimal, unconverted, wide_type, with_index_type
 from ._typed import typed, types_of
 
 # A value for a column that has none in the first rows, by the type that the database declares.
@@ -34,6 +36,10 @@ def plain(value: Any) -> Any:
     if isinstance(value, (pd.Timestamp, np.datetime64)):
         return pd.Timestamp(value).to_pydatetime()
     return value.item() if isinstance(value, np.generic) else value
+
+
+def float_literal(value: float) -> Any:
+    return sqlalchemy().literal(value, sqlalchemy().Float)
 
 
 def column_of(columns: Any, name: str) -> Any:
@@ -59,12 +65,21 @@ def declared_type(column: Any) -> Any:
 
 
 class Part(NamedTuple):
-    """A range of the index; without bounds, all rows. The last one includes its upper bound, and the nulls."""
+    """A range of the index; without bounds, all rows. The last one includes its upper bound, and the missing values."""
 
     lower: Any
     upper: Any
     is_last: bool
     has_nulls: bool
+
+
+class Extent(NamedTuple):
+    """What the index column has. NaN is missing, as null is."""
+
+    nrows: int
+    nvalues: int
+    bounds: list[Any]
+    finite_bounds: list[Any]
 
 
 class Reader:
@@ -75,6 +90,20 @@ class Reader:
         self.meta: Any = None
         self.sample: Any = None  # an example from the first rows
         self.dialect = Dialect("", None)
+        self.types: dict[str, Any] = {}  # the logical types, by column
+        self.has_nan = False  # in the index
+
+    def is_decimal(self, name: str) -> bool:
+        """Whether a column is read as exact decimals."""
+        if self.options or name not in self.rows.c or not is_long_decimal(self.rows.c[name]):
+            return False
+        return self.meta is None or self.example_of(name).dtype.kind == "O"
+
+    def example_of(self, name: str) -> pd.Series:
+        return self.meta.index.to_series() if name == self.index else self.meta[name]
+
+    def stored(self, name: str) -> Any:
+        return unconverted(self.rows.c[name]) if self.is_decimal(name) else self.rows.c[name]
 
     def frame_of(self, query: Any) -> pd.DataFrame:
         options = dict(self.options)
@@ -84,14 +113,17 @@ class Reader:
         with self.database.transaction() as connection:
             if options:
                 return pd.read_sql_query(query, connection, **options).rename(columns=str)
-            result = connection.execute(query)
-            names, records = list(map(str, result.keys())), result.fetchall()
-        return pd.DataFrame(dict(zip(names, map(series_of, zip(*records)))), columns=names)
+            names = list(map(str, query.selected_columns.keys()))
+            records = connection.execute(query.with_only_columns(*(self.stored(name).label(name) for name in names))).fetchall()
+        return pd.DataFrame({name: decimals_of(values, self.rows.c[name]) if self.is_decimal(name) else series_of(values)
+                             for name, values in zip(names, zip(*records))}, columns=names)
 
     def some_values(self, name: str, first: pd.Series) -> pd.Series:
         """Values of a column for its type: those of the first rows, or else a made-up one, or else any."""
         column, values = self.rows.c[name], first.dropna()
         kind = declared_type(column)
+        if self.is_decimal(name):
+            return decimals_of([0], column)
         if self.options and (len(values) or first.dtype != object):
             return values if len(values) else first.reindex([0])
         if values.empty and kind in EXAMPLES or kind in (float, decimal.Decimal) and values.dtype.kind in "iu":  # in SQLite
@@ -122,19 +154,57 @@ class Reader:
         is_sampled = self.sample is not None and self.sample.reset_index()[name].dtype.kind == dtype.kind
         return operand_of(self.rows.c[name], dtype, self.dialect, is_sampled)
 
+    def filter_operand_at(self, position: int) -> Operand | None:
+        """Filters on logical types stay in the library."""
+        return None if (self.index if position < 0 else self.meta.columns[position]) in self.types else self.operand_at(position)
+
+    def find_types(self, connection: Any) -> None:
+        """The first rows cannot tell whether a column has far times, so the database is asked."""
+        names = [name for name in (*self.meta.columns, self.index) if name in self.rows.c]
+        self.types = {name: decimal_type(self.rows.c[name], name == self.index) for name in names if self.is_decimal(name)}
+        wide = {name: of for name in names if (of := wide_type(self.rows.c[name], self.example_of(name))) is not None}
+        if wide:
+            counts = [count_far(self.rows.c[name], self.is_converted(name)) for name in wide]
+            found = connection.execute(sqlalchemy().select(*counts)).one()
+            self.types |= {name: of for (name, of), count in zip(wide.items(), found) if count}
+        if self.index in self.types:
+            self.meta = with_index_type(self.meta, self.types[self.index])
+
+    def declared_types(self) -> dict[str, Any]:
+        """Of the columns whose types an example may not show."""
+        objects = [name for name, of in self.meta.dtypes.items() if pd.api.types.is_object_dtype(of) and name in self.rows.c]
+        dates = {name: _arrow.DATES for name in objects
+                 if isinstance(self.rows.c[name].type, sqlalchemy().Date) and not self.is_converted(name)}
+        return dates | {name: of for name, of in self.types.items() if name in self.meta.columns}
+
+    def extent(self, connection: Any) -> Extent:
+        sa, column = sqlalchemy(), self.stored(self.index)
+        values = operand.sortable() if isinstance(operand := self.operand_at(-1), TimestampStrings) else column
+        nrows, nvalues, *bounds = connection.execute(sa.select(sa.func.count(), sa.func.count(column), sa.func.min(values),
+                                                               sa.func.max(values))).one()
+        if all(math.isfinite(one) for one in bounds if isinstance(one, (float, decimal.Decimal))):
+            return Extent(nrows, nvalues, bounds, bounds)
+        infinity = float_literal(math.inf)  # PostgreSQL's NaN is greater
+        numbers, finite = (sa.case((test, column)) for test in (column <= infinity, (column > -infinity) & (column < infinity)))
+        ends = [end(some) for some in (numbers, finite) for end in (sa.func.min, sa.func.max)]
+        nnumbers, *bounds = connection.execute(sa.select(sa.func.count(numbers), *ends)).one()
+        self.has_nan = nnumbers < nvalues
+        return Extent(nrows, nnumbers, bounds[:2], [0, 0] if bounds[2] is None else bounds[2:])
+
     def approximate_index(self) -> Approximate | None:
         """Its ranges are selected with a margin, and cut to size by pandas."""
         operand = self.operand_at(-1)
         return operand if isinstance(operand, Approximate) and not isinstance(operand, Dates) else None
 
     def range_of(self, part: Part) -> Any:
-        index, approximate = self.rows.c[self.index], self.approximate_index()
+        index, approximate = self.stored(self.index), self.approximate_index()
         if part.lower is None:
             return None
         lower, upper = plain(part.lower), plain(part.upper)
         wanted = (approximate.at_least(lower) & approximate.at_most(upper) if approximate else
                   (index >= lower) & (index <= upper if part.is_last else index < upper))
-        return wanted | index.is_(None) if part.is_last and part.has_nulls else wanted
+        missing = index.is_(None) | (index == float_literal(math.nan)) if self.has_nan else index.is_(None)
+        return wanted | missing if part.is_last and part.has_nulls else wanted
 
     def cut(self, rows: pd.DataFrame, part: Part) -> pd.DataFrame:
         operand, labels = self.approximate_index(), rows[self.index]
@@ -148,14 +218,18 @@ class Reader:
     def read(self, part: Part, request: dict[str, Any]) -> pd.DataFrame:
         """`request` is that of dk_map_with_pushdown()."""
         meta = self.meta.iloc[:0, request.get("columns", slice(None))]
-        conditions = [self.range_of(part), *(condition_of(one, self.operand_at) for one in request.get("filters", ()))]
+        conditions = [self.range_of(part), *(condition_of(one, self.filter_operand_at) for one in request.get("filters", ()))]
         index, condition = self.rows.c[self.index], all_of(conditions)
         query = sqlalchemy().select(*(column_of(self.rows.c, name) for name in meta.columns if name != self.index), index)
         rows = self.frame_of((query if condition is None else query.where(condition)).order_by(index))
         if rows.empty or (rows := self.cut(rows, part)).empty:
             return meta
         labels = rows[self.index]
-        if labels.isna().all():
+        if self.meta.index.dtype.kind == "f":
+            labels = labels.astype(self.meta.index.dtype)
+        elif self.index in self.types:
+            labels = labels.astype(object).where(labels.notna(), None)
+        elif labels.isna().all():
             labels = pd.Series(self.meta.index[:1]).convert_dtypes().reindex([-1] * len(labels))
         floats = {name: of for name, of in meta.dtypes.items() if of.kind == "f"}
         return typed(rows[list(meta.columns)].astype(floats).set_axis(pd.Index(labels.array, name=self.index)), types_of(meta))
@@ -175,23 +249,30 @@ class Partitions:
         self.reader, self.parts = reader, parts
 
     def __call__(self, numbers: pd.Series, request: str) -> pd.DataFrame:
-        return self.reader.read(self.parts[int(numbers.iloc[0])], json.loads(request))
+        reader = self.reader
+        rows = reader.read(self.parts[int(numbers.iloc[0])], json.loads(request))
+        # The labels of one partition may not show their logical type.
+        return with_plain_labels(rows, type_of_labels(reader.meta.index)) if reader.index in reader.types else rows
 
     def frame(self) -> Any:
         numbers = from_pandas(pd.Series(np.arange(len(self.parts))), npartitions=len(self.parts))
         call = _tasks.Call(self, (_tasks.Slot(0), _tasks.Slot(1)), {}, True)
         objects = types_behind_object(self.reader.meta, [numbers], _tasks.Call(self, (_tasks.Slot(0), "{}"), {}, True))
+        objects |= self.reader.declared_types()
         return numbers._mapped(call, _tasks.register(self), self.reader.meta, _abi.dk_map_with_pushdown, behind_object=objects)
 
 
-def even_divisions(least: Any, greatest: Any, npartitions: int) -> list[Any]:
+def even_divisions(bounds: Sequence[Any], finite_bounds: Sequence[Any], npartitions: int) -> list[Any]:
     """Both ends stay exactly as the database has them.   Errors: TypeError."""
+    (first, last), (least, greatest) = map(plain, bounds), map(plain, finite_bounds)
     if isinstance(least, bool) or not isinstance(least, (int, float, decimal.Decimal, datetime.date)):
         raise TypeError(f"the index column has values of type {type(least).__name__}, which cannot be divided evenly: pass "
                         "divisions=, or choose a column of numbers or timestamps")
-    divide = operator.floordiv if isinstance(least, (int, datetime.date)) else operator.truediv
-    inner = {least + divide((greatest - least) * i, npartitions) for i in range(1, npartitions)}
-    return [least, *sorted(one for one in inner if least < one < greatest), greatest]
+    span, divide = greatest - least, operator.floordiv if isinstance(least, int) else operator.truediv
+    # A multiple of thousands of years may be more than a timedelta holds.
+    inner = {least + (span // npartitions * i if isinstance(least, datetime.date) else divide(span * i, npartitions))
+             for i in range(1, npartitions) if least < greatest}
+    return [first, *sorted(one for one in inner if least < one < greatest), last]
 
 
 def completed(meta: pd.DataFrame, sample: Any, hidden: Sequence[str]) -> pd.DataFrame:
@@ -203,25 +284,22 @@ def read_rows(database: Database, query: Any, index: str, divisions: Any, nparti
               bytes_per_chunk: int | str, head_rows: int, meta: Any, options: dict[str, Any],
               hidden: Sequence[str]) -> Any:
     """`hidden` are columns of the query that `meta` may lack."""
-    sa = sqlalchemy()
     if divisions is not None and npartitions:
         raise TypeError("Must supply either 'divisions' or 'npartitions', not both")
     if not head_rows and (meta is None or divisions is None and not npartitions):
         raise ValueError("Must provide 'meta', and 'divisions' or 'npartitions', if 'head_rows' is 0")
     reader = Reader(database, query.subquery(), index, options)
-    column = column_of(reader.rows.c, index)
+    column_of(reader.rows.c, index)
     reader.sample, row_nbytes = reader.example(head_rows or 1) if head_rows or hidden else (None, 0)
     reader.meta = reader.sample if meta is None else completed(as_meta(meta), reader.sample, hidden)
     with database.transaction() as connection:
         reader.dialect = Dialect.of(connection)
-        values = operand.sortable() if isinstance(operand := reader.operand_at(-1), TimestampStrings) else column
-        nrows, nvalues, *bounds = connection.execute(sa.select(sa.func.count(), sa.func.count(column), sa.func.min(values),
-                                                               sa.func.max(values))).one()
+        reader.find_types(connection)
+        nrows, nvalues, bounds, finite_bounds = reader.extent(connection)
     npartitions = npartitions or max(math.ceil(nrows * row_nbytes / nbytes(bytes_per_chunk)), 1)
     if divisions is None and limits is None and (not nvalues or npartitions == 1 and isinstance(bounds[0], str)):
         return Partitions(reader, [Part(None, None, True, True)]).frame()
-    least, greatest = map(plain, limits or bounds)
-    divisions = even_divisions(least, greatest, npartitions) if divisions is None else list(divisions)
+    divisions = even_divisions(limits or bounds, limits or finite_bounds, npartitions) if divisions is None else list(divisions)
     if len(divisions) < 2 or not isinstance(divisions[0], str) and divisions != sorted(divisions):
         raise ValueError("divisions: expected two or more values in ascending order")
     rows = Partitions(reader, [Part(lower, upper, i == len(divisions) - 2, nvalues < nrows)
