@@ -51,11 +51,11 @@ dk_status logical_aggregate(dk_context *dk, const struct rowset *rows, enum agg 
 /* Whether it is a call of logical_functions that no values make fail. */
 bool logical_call_is_total(const struct col *call);
 
-/* `table`, a result of `frame`, with the logical types of that.   Errors: DK_ENOMEM. */
-dk_status logical_result(dk_frame frame, dk_table *table, dk_table **out) DK_NODISCARD;
+/* `table`, computed from `result`, with its logical types.   Errors: DK_ENOMEM. */
+dk_status logical_result(dk_frame result, dk_table *table, dk_table **out) DK_NODISCARD;
 
 /* The logical types of a frame's index and columns, as a string for tasks; NULL: out of memory. */
-const char *logical_types_text(dk_frame frame, struct arena *arena) DK_NODISCARD;
+const char *logical_types_text(dk_frame rows, struct arena *arena) DK_NODISCARD;
 /* Gives them to a table with the first columns of that frame. `text` may be any string, or NULL.
  * Errors: DK_ENOMEM. */
 dk_status logical_types_apply(const char *text, dk_table *table, dk_table **out) DK_NODISCARD;

@@ -196,7 +196,7 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
 {
     int32_t nsplits = job->inputs[input].ntasks;
     struct moving moving = {.job = job, .input = input, .width = width, .end = end};
-    if (width == WIDTH_OF_SHARDS)
+    if (width == WIDTH_OF_SHARDS || !end) /* only shards can wait for their readers */
         return move_shards(&moving, splits, nsplits, out);
     if (width > 1)
         return move_in_two_steps(&moving, splits, nsplits, out);
