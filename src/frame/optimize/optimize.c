@@ -24,6 +24,7 @@ static const struct {
     {"runtime_filters", rule_runtime_filters},
     {NULL, rule_unite_copies},
     {"top_k", rule_top_k},
+    {"late_materialization", rule_late_materialization},
     {"limit_pushdown", rule_limit_pushdown},
     {"aggregate_pushdown", rule_aggregate_pushdown},
     {"split_scans", rule_split_scans},

@@ -4,20 +4,21 @@
 
 #include "frame/optimize/dag.h"
 
-void rule_unused_repartition(struct dag *dag); /* remove_unused.c */
-void rule_split_shared(struct dag *dag);       /* split_shared.c */
-void rule_unite_copies(struct dag *dag);       /* split_shared.c */
-void rule_unused_sort(struct dag *dag);        /* remove_unused.c */
-void rule_unused_index(struct dag *dag);       /* remove_unused.c */
-void rule_filter_pushdown(struct dag *dag);    /* filter_pushdown.c */
-void rule_join_order(struct dag *dag);         /* join_order.c */
-void rule_runtime_filters(struct dag *dag);    /* runtime_filters.c */
-void rule_top_k(struct dag *dag);              /* limit_pushdown.c */
-void rule_limit_pushdown(struct dag *dag);     /* limit_pushdown.c */
-void rule_aggregate_pushdown(struct dag *dag); /* aggregate_pushdown.c */
-void rule_split_scans(struct dag *dag);        /* split_scans.c */
-void rule_partition_pruning(struct dag *dag);  /* partition_pruning.c */
-void rule_map_pushdown(struct dag *dag);       /* map_pushdown.c */
+void rule_unused_repartition(struct dag *dag);   /* remove_unused.c */
+void rule_split_shared(struct dag *dag);         /* split_shared.c */
+void rule_unite_copies(struct dag *dag);         /* split_shared.c */
+void rule_unused_sort(struct dag *dag);          /* remove_unused.c */
+void rule_unused_index(struct dag *dag);         /* remove_unused.c */
+void rule_filter_pushdown(struct dag *dag);      /* filter_pushdown.c */
+void rule_join_order(struct dag *dag);           /* join_order.c */
+void rule_runtime_filters(struct dag *dag);      /* runtime_filters.c */
+void rule_top_k(struct dag *dag);                /* limit_pushdown.c */
+void rule_limit_pushdown(struct dag *dag);       /* limit_pushdown.c */
+void rule_late_materialization(struct dag *dag); /* late_materialization.c */
+void rule_aggregate_pushdown(struct dag *dag);   /* aggregate_pushdown.c */
+void rule_split_scans(struct dag *dag);          /* split_scans.c */
+void rule_partition_pruning(struct dag *dag);    /* partition_pruning.c */
+void rule_map_pushdown(struct dag *dag);         /* map_pushdown.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
@@ -39,5 +40,9 @@ bool key_can_be_hashed(const struct col *key);
  * input and moves, as early as possible. (filter_pushdown.c) */
 void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
                      const struct col *predicate);
+/* A predicate that is true at least where `target` is among `keys`. These are computed as they are:
+ * no edit of this round reaches them. (runtime_filters.c) */
+const struct col *runtime_filter_of(struct dag *dag, const struct col *target,
+                                    const struct col *keys) DK_NODISCARD;
 
 #endif

@@ -49,28 +49,48 @@ static const struct rowset *rewrite_key_filter(struct dag *dag, struct dag_node 
 
 /* The new node counts as no consumer of its input: it wants what the join gets, whatever that is.
  */
-static const struct col *add_key_filter(struct dag *dag, struct key_source wanted)
+static const struct col *add_key_filter(struct dag *dag, const struct col *key, dag_replace replace,
+                                        void *detail)
 {
     static const struct col keys = {.type = DK_TEXT, .text = "keys"};
-    struct key_source *source = dag_alloc(dag, sizeof(*source));
-    const struct rowset *rows =
-        key_filter_of(dag, wanted.key->rows, wanted.key, (int64_t)dag->nodes.count);
+    const struct rowset *rows = key_filter_of(dag, key->rows, key, (int64_t)dag->nodes.count);
     struct dag_node *node = dag_add_node(dag, rows);
-    if (!source || !node)
+    if (!node)
         return NULL;
-    *source = wanted;
-    edit_replace(dag, node, rewrite_key_filter, source);
+    edit_replace(dag, node, replace, detail);
     return dag_output(dag, rows, 0, &keys);
 }
 
-static void filter_by_key(struct dag *dag, struct key_source source, const struct col *target)
+static const struct col *passes_key_filter(struct dag *dag, const struct col *target,
+                                           const struct col *filter)
 {
-    struct col scalar = {.kind = COL_SCALAR, .type = DK_TEXT, .rows = target->rows};
-    scalar.a = add_key_filter(dag, source);
+    struct col scalar = {.kind = COL_SCALAR, .type = DK_TEXT, .rows = target->rows, .a = filter};
     const struct col *inputs[] = {target, dag_col(dag, &scalar)};
-    const struct col *predicate = dag_call(dag, "runtime_filter", DK_BOOL, inputs, 2);
+    return dag_call(dag, "runtime_filter", DK_BOOL, inputs, 2);
+}
+
+static void filter_by_key(struct dag *dag, struct key_source wanted, const struct col *target)
+{
+    struct key_source *source = dag_alloc(dag, sizeof(*source));
+    if (!source)
+        return;
+    *source = wanted;
+    const struct col *filter = add_key_filter(dag, wanted.key, rewrite_key_filter, source);
+    const struct col *predicate = passes_key_filter(dag, target, filter);
     if (predicate)
-        push_into_input(dag, source.join, 1 - source.side, predicate);
+        push_into_input(dag, wanted.join, 1 - wanted.side, predicate);
+}
+
+static const struct rowset *keep_key_filter(struct dag *dag, struct dag_node *node)
+{
+    (void)dag;
+    return node->rows;
+}
+
+const struct col *runtime_filter_of(struct dag *dag, const struct col *target,
+                                    const struct col *keys)
+{
+    return passes_key_filter(dag, target, add_key_filter(dag, keys, keep_key_filter, NULL));
 }
 
 /* Probe rows without a match may be part of the result. Who wants some partitions of the result

@@ -5,6 +5,7 @@
 #include "column/estimates.h"
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/sort/top.h"
 #include "frame/optimize/predicates.h"
 
 /* The usual guesses where statistics say nothing. */
@@ -288,6 +289,8 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
     default:
         if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS)
             return estimate_rows(dag, rowset_input(rows, 0));
+        if (rows->regroup && rows->regroup->operator== & top_operator)
+            return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->top_k.limit);
         if (operator_kind_of(rows) == OPERATOR_LIMIT)
             return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->limit.nrows);
         return operator_kind_of(rows) == OPERATOR_JOIN ? rows_of_join(dag, rows->regroup)
