@@ -74,8 +74,9 @@ static const struct col *keys_of_result(struct dag *dag, const struct regroup *t
 {
     const struct dk_expression *input = top->inputs[0];
     const struct col *columns[ORDERING_MAX + 1];
-    for (int32_t i = 0; i <= top->nkeys; i++)
-        columns[i] = input->columns[i % top->nkeys];
+    for (int32_t i = 0; i < top->nkeys; i++)
+        columns[i] = input->columns[i];
+    columns[top->nkeys] = input->columns[0];
     const struct dk_expression *keys = dag_frame(dag, input->rows, columns, top->nkeys + 1);
     struct regroup regroup = {
         .operator= & top_operator,
@@ -85,7 +86,7 @@ static const struct col *keys_of_result(struct dag *dag, const struct regroup *t
         .top_k = {top->top_k.ordering, top->top_k.limit, DK_KEEP_FIRST, true},
         .drops_index = true,
     };
-    return dag_output(dag, dag_operator(dag, &regroup, 1, NULL), 0, columns[0]);
+    return dag_output(dag, dag_operator(dag, &regroup, 1, NULL), 0, input->columns[0]);
 }
 
 /* `predicate` is over the scan, and joins its first filter. */

@@ -289,7 +289,7 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
     default:
         if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS)
             return estimate_rows(dag, rowset_input(rows, 0));
-        if (rows->regroup && rows->regroup->operator== & top_operator)
+        if (operator_kind_of(rows) == OPERATOR_SELECT && rows->regroup->operator== & top_operator)
             return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->top_k.limit);
         if (operator_kind_of(rows) == OPERATOR_LIMIT)
             return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->limit.nrows);
