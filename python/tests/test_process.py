@@ -188,6 +188,15 @@ for how in ("sync", "threads", "processes"):
 """) == 0
 
 
+def test_no_module_is_left_to_import():
+    """A child that is forked while another thread imports a module would wait forever for that module's lock."""
+    assert run(PRELUDE + """
+import pkgutil
+left = {one.name for one in pkgutil.iter_modules(dd.__path__, "cdask.dataframe.")} - set(sys.modules)
+assert left == {"cdask.dataframe._hdf_tables"}, left  # which only the process for HDF5 files needs
+""") == 0
+
+
 def test_fork_beside_threads():
     """Whatever other threads compute and build, children find the library free."""
     assert run(PRELUDE + """

@@ -33,6 +33,10 @@ from ._writing import to_csv, to_hdf, to_json
 from . import _earlier_calls, demo, extensions
 from .utils import assert_eq
 
+# Methods import these when they are first called. A child that is forked during an import would wait forever for its lock.
+from . import (_bins, _categorical, _dates, _evaluation, _expressions, _level_alignment, _melt, _patterns, _pivot_any,  # noqa: F401
+               _replacements, _resample, _rolling)
+
 _earlier_calls.accept_earlier_calls()
 _redact.guard_readers_and_writers(globals(), DataFrame, Series)
 
