@@ -4,7 +4,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "base/machine.h"
 #include "column/kernels/aggregate/group_tops.h"
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
@@ -102,7 +101,7 @@ static int32_t batch_size(struct regroup_job *job)
     if (target->is_cluster || input->kind != ROWS_SOURCE || source_is_read(input->source) ||
         !input->nrows)
         return 1;
-    double nthreads = machine_ncpus();
+    double nthreads = target->dk->num_workers;
     double nrows = fmin(BATCH_ROWS_MAX, target_worker_nbytes(target) / (4 * nthreads * ROW_NBYTES));
     double size = input->npartitions * fmin(nrows / (double)input->nrows, 1 / (2 * nthreads));
     return (int32_t)fmax(1, fmin(size, GROUP_TOPS_PARTS_MAX));
