@@ -24,7 +24,8 @@ struct job {
 dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads,
                        struct executor **out, dk_error *err) DK_NODISCARD;
 /* In the order in which they are submitted. Jobs that have waited while all threads were at one
- * for long are told as done without having run, so that they can be run elsewhere.
+ * for long are told as done without having run, so that they can be run elsewhere. Sleeping
+ * threads are woken in the loop's next turn.
  * Thread: the loop's. */
 void executor_submit(struct executor *executor, struct job *job);
 /* The job's thread is no longer one of those that take jobs, another is started in its place; when

@@ -98,13 +98,14 @@ static void hold(struct job *job)
 }
 
 /* Returns when a thread runs `stubborn`, which keeps it until `may_end` is posted. */
-static void occupy(struct executor *executor, struct stubborn *stubborn)
+static void occupy(uv_loop_t *loop, struct executor *executor, struct stubborn *stubborn)
 {
     stubborn->counting = make(executor);
     stubborn->counting.job.run = hold;
     assert_int_equal(uv_sem_init(&stubborn->has_begun, 0), 0);
     assert_int_equal(uv_sem_init(&stubborn->may_end, 0), 0);
     executor_submit(executor, &stubborn->counting.job);
+    uv_run(loop, UV_RUN_NOWAIT); /* wakes the thread, if it already sleeps */
     uv_sem_wait(&stubborn->has_begun);
 }
 
@@ -121,7 +122,7 @@ static void test_close(void **state)
     assert_int_equal(uv_loop_init(&loop), 0);
     assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
     struct stubborn first;
-    occupy(executor, &first);
+    occupy(&loop, executor, &first);
     for (int i = 0; i < NJOBS; i++) {
         jobs[i] = make(executor);
         executor_submit(executor, &jobs[i].job);
@@ -154,7 +155,7 @@ static void test_patience(void **state)
     assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
     struct stubborn first;
     struct counting second = make(executor), third = make(executor);
-    occupy(executor, &first);
+    occupy(&loop, executor, &first);
     executor_submit(executor, &second.job);
     executor_submit(executor, &third.job);
     while (!second.ndones || !third.ndones) /* a timer that is late rings before the loop waits */
