@@ -73,7 +73,7 @@ dk_status task_share(const dk_task *task, const struct task_parts *parts, dk_err
 {
     const struct task_helpers *helpers = task->helpers;
     bool pays = parts->count >= LEAST_PARTS && parts->nrows >= LEAST_ROWS;
-    if (helpers && pays && helpers->are_there(helpers->self))
+    if (helpers && pays && (parts->is_urgent || helpers->are_there(helpers->self)))
         return helpers->share(helpers->self, parts, err);
     for (size_t i = 0; i < parts->count; i++)
         DK_TRY(parts->run(parts->self, i, 0, err));

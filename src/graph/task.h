@@ -42,6 +42,8 @@ struct task_parts {
     /* Runs one of them. No other thread has the same lane meanwhile; its own thread has lane 0. */
     dk_status (*run)(void *self, size_t part, int32_t lane, dk_error *err);
     void *self;
+    /* The task frees much memory when it ends, so busy threads help before they begin new work. */
+    bool is_urgent;
 };
 
 /* Threads that run parts of it while they have no task of their own. */

@@ -147,6 +147,7 @@ static bool run_batch(struct thread *thread)
     if (at >= end)
         return false;
     for (; at < end; at++) {
+        share_help(&pool->sharing); /* what has begun ends first, and frees its inputs */
         run_chain(thread, roots[at]);
         run_deque(thread);
     }

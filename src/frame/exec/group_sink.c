@@ -34,6 +34,9 @@ struct group_sink {
         int64_t ngroups;
     } looked;         /* at the last look */
     struct vec *kept; /* the keys and values of rows that are kept as they are; NULL: none yet */
+    /* In place of a vec, the input's column that has those rows, behind the ones that were fed;
+     * NULL: they are copied. */
+    struct column **wholes;
     int64_t nkept;
     struct key_numbering *numbered; /* their keys, if these are numbers; the first vec is empty */
 };
@@ -103,6 +106,7 @@ void group_sink_close(struct group_sink *groups)
         vec_deinit(&groups->kept[i]);
     key_numbering_free(groups->numbered);
     memory_free(memory, groups->kept, count_kept(groups) * sizeof(*groups->kept));
+    memory_free(memory, groups->wholes, count_kept(groups) * sizeof(*groups->wholes));
     memory_free(memory, groups->values, groups->sink->registers.count * sizeof(*groups->values));
     groups_free(groups->groups);
     memory_free(memory, groups, sizeof(*groups));
@@ -234,20 +238,32 @@ static dk_status begin_numbering(struct group_sink *groups, const struct step *j
                              joined->function->op, nleft, &groups->numbered);
 }
 
+static void begin_column(struct group_sink *groups, const struct morsel *morsel, size_t i,
+                         int32_t reg, dk_type type)
+{
+    struct column *whole = groups->sink->domain ? NULL : morsel->wholes[reg];
+    vec_init(&groups->kept[i], groups->program->memory, type);
+    groups->wholes[i] = whole && whole->view.type == type ? whole : NULL;
+}
+
 static dk_status begin_keeping(struct group_sink *groups, struct morsel *morsel,
                                const struct step *joined)
 {
     const struct sink *sink = groups->sink;
     struct memory *memory = groups->program->memory;
     morsel->wants_strings = true;
-    groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
+    groups->wholes = memory_calloc(memory, count_kept(groups) * sizeof(*groups->wholes));
+    if (groups->wholes)
+        groups->kept = memory_calloc(memory, count_kept(groups) * sizeof(*groups->kept));
     if (!groups->kept)
         return DK_ENOMEM;
     for (int32_t i = 0; i < groups->keys.count; i++)
-        vec_init(&groups->kept[i], memory, groups->keys.types[i]);
-    for (size_t i = 0; i < sink->registers.count; i++)
-        vec_init(&groups->kept[(size_t)groups->keys.count + i], memory,
-                 program_type(groups->program, vector_int(&sink->registers, i)));
+        begin_column(groups, morsel, (size_t)i, groups->keys.registers[i], groups->keys.types[i]);
+    for (size_t i = 0; i < sink->registers.count; i++) {
+        int32_t reg = vector_int(&sink->registers, i);
+        begin_column(groups, morsel, (size_t)groups->keys.count + i, reg,
+                     program_type(groups->program, reg));
+    }
     return joined && groups->sorts_all ? begin_numbering(groups, joined) : DK_OK;
 }
 
@@ -268,12 +284,16 @@ static dk_status keep_rows(struct group_sink *groups, const struct morsel *morse
 {
     bool is_first = !groups->nkept;
     const struct sink_keys *keys = &groups->keys;
-    for (int32_t i = 0; i < keys->count; i++)
-        DK_TRY(joined && groups->sorts_all
-                   ? keep_joined(groups, morsel, joined)
-                   : append_key(&groups->kept[i], morsel_view(morsel, keys->registers[i])));
-    for (size_t i = 0; i < groups->sink->registers.count; i++)
-        DK_TRY(vec_append_view(&groups->kept[(size_t)keys->count + i], &groups->values[i]));
+    for (int32_t i = 0; i < keys->count; i++) {
+        if (joined && groups->sorts_all)
+            DK_TRY(keep_joined(groups, morsel, joined));
+        else if (!groups->wholes[i])
+            DK_TRY(append_key(&groups->kept[i], morsel_view(morsel, keys->registers[i])));
+    }
+    for (size_t i = (size_t)keys->count; i < count_kept(groups); i++) {
+        if (!groups->wholes[i])
+            DK_TRY(vec_append_view(&groups->kept[i], &groups->values[i - (size_t)keys->count]));
+    }
     for (size_t i = 0; is_first && groups->npartition && i < count_kept(groups); i++)
         DK_TRY(reserve_more(&groups->kept[i], groups->nrows - groups->nfed));
     groups->nkept += nrows;
@@ -344,6 +364,14 @@ dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel, dk_e
     return begin_keeping(groups, morsel, joined) == DK_OK ? DK_OK : error_nomem(err);
 }
 
+static dk_status take_kept(struct group_sink *groups, size_t i, struct column **out)
+{
+    if (!groups->wholes[i])
+        return vec_freeze(&groups->kept[i], out);
+    *out = column_slice(groups->wholes[i], groups->nfed, groups->nkept);
+    return *out ? DK_OK : DK_ENOMEM;
+}
+
 /* The rows that were kept as a table, without keys that are numbers. */
 static dk_status table_of_kept(struct group_sink *groups, dk_table **out)
 {
@@ -354,7 +382,7 @@ static dk_status table_of_kept(struct group_sink *groups, dk_table **out)
         return DK_ENOMEM;
     dk_status status = DK_OK;
     for (; made < count && status == DK_OK; made++)
-        status = vec_freeze(&groups->kept[made], &columns[made]);
+        status = take_kept(groups, made, &columns[made]);
     if (status == DK_OK)
         status = table_new(memory, groups->nkept, (int32_t)(count - first), NULL, columns + first,
                            NULL, NULL, false, out);

@@ -39,14 +39,13 @@ static dk_status open_sink(const char *what, const dk_value *args, size_t nargs,
 /* ---- frame.combine() ---- */
 
 /* Whether the partials have fewer than `nrepeats` rows for each group, which their first part
- * tells. */
-static dk_status are_apart(const struct hash_aggregate *aggregate, int64_t nrepeats, bool *out,
+ * tells. Keeps the estimate, where it makes one. */
+static dk_status are_apart(struct hash_aggregate *aggregate, int64_t nrepeats, bool *out,
                            dk_error *err)
 {
     const struct partials *partials = aggregate->partials;
     const struct sink *sink = aggregate->sink;
     struct groups *sample = NULL;
-    int64_t ngroups = 0;
     *out = false;
     if (sink->key == NO_REGISTER || partials->nrows < SHARED_MIN)
         return DK_OK;
@@ -55,8 +54,8 @@ static dk_status are_apart(const struct hash_aggregate *aggregate, int64_t nrepe
         return DK_OK;
     }
     if (partials_are_partitioned(partials, sink)) {
-        DK_TRY(hash_aggregate_estimate(aggregate, &ngroups, err));
-        *out = ngroups > partials->nrows / nrepeats;
+        DK_TRY(hash_aggregate_estimate(aggregate, &aggregate->ngroups, err));
+        *out = aggregate->ngroups > partials->nrows / nrepeats;
         return DK_OK;
     }
     DK_TRY(pass_groups(aggregate->program, sink, &sample, err));
@@ -198,8 +197,8 @@ static dk_status finish_reduction(const struct hash_aggregate *aggregate, struct
 }
 
 /* Rows that hardly repeat are sorted at once if all groups would have to be. */
-static dk_status should_sort(const struct hash_aggregate *aggregate, const struct groups *like,
-                             bool *out, dk_error *err)
+static dk_status should_sort(struct hash_aggregate *aggregate, const struct groups *like, bool *out,
+                             dk_error *err)
 {
     *out = !partials_are_partitioned(aggregate->partials, aggregate->sink);
     if (*out || !aggregation_sorts_all(&aggregate->sink->grouped->aggregation) ||
@@ -209,7 +208,7 @@ static dk_status should_sort(const struct hash_aggregate *aggregate, const struc
 }
 
 /* `groups` is an empty state. */
-static dk_status finish_share(const struct hash_aggregate *aggregate, struct partials *partials,
+static dk_status finish_share(struct hash_aggregate *aggregate, struct partials *partials,
                               struct groups *groups, int64_t number, int64_t nshares,
                               dk_value *result, dk_error *err)
 {

@@ -10,6 +10,8 @@
 
 /* About so many rows go through one hash table. */
 #define BATCH_ROWS 32768
+/* From so many rows for each group on, an index of the groups beats a hash table of the rows. */
+#define INDEXED_REPEATS 4
 
 /* Some radix partitions of all partials. */
 struct batch {
@@ -297,7 +299,54 @@ static dk_status combine_batch(struct batch *batch, dk_value *out, dk_error *err
 
 /* ---- all batches ---- */
 
-typedef dk_status batch_function(struct batch *batch, dk_value *out, dk_error *err);
+/* Makes a value of the radix partitions [from, to). */
+typedef dk_status batch_function(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                                 dk_value *out, dk_error *err);
+
+static dk_status finish_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                              dk_value *out, dk_error *err)
+{
+    struct batch batch;
+    dk_status status = batch_open(aggregate, from, to, &batch, err);
+    if (status == DK_OK)
+        status = aggregate_batch(&batch, err);
+    if (status == DK_OK)
+        status = finish_batch(&batch, out, err);
+    batch_close(&batch);
+    return status;
+}
+
+static dk_status combine_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                               dk_value *out, dk_error *err)
+{
+    struct batch batch;
+    dk_status status = batch_open(aggregate, from, to, &batch, err);
+    if (status == DK_OK)
+        status = aggregate_batch(&batch, err);
+    if (status == DK_OK)
+        status = combine_batch(&batch, out, err);
+    batch_close(&batch);
+    return status;
+}
+
+/* Where keys repeat, an index of the groups is much smaller than a hash table of the rows, and no
+ * key has to be gathered first. */
+static dk_status combine_repeating(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                                   dk_value *out, dk_error *err)
+{
+    struct groups *groups = NULL;
+    DK_TRY(pass_groups(aggregate->program, aggregate->sink, &groups, err));
+    struct partial_input input = {.groups = groups, .nkeys = 1};
+    /* With room to spare, since the estimate is that of one partition. */
+    int64_t ngroups = aggregate->ngroups / GROUP_PARTS * (to - from) * 9 / 8;
+    dk_status status = groups_reserve(groups, ngroups, err);
+    if (status == DK_OK)
+        status = partials_merge(aggregate->partials, aggregate->task, from, to, groups, err);
+    if (status == DK_OK)
+        status = partial_pack(aggregate->program->memory, &input, out, err);
+    groups_free(groups);
+    return status;
+}
 
 static int32_t count_batches(const struct partials *partials, int32_t nparts)
 {
@@ -317,27 +366,21 @@ struct batches {
 static dk_status run_batch(void *self, size_t i, int32_t lane, dk_error *err)
 {
     struct batches *all = self;
-    struct batch batch;
     int32_t from = all->from + all->nparts * (int32_t)i / all->count;
     int32_t to = all->from + all->nparts * ((int32_t)i + 1) / all->count;
     (void)lane;
-    dk_status status = batch_open(all->aggregate, from, to, &batch, err);
-    if (status == DK_OK)
-        status = aggregate_batch(&batch, err);
-    if (status == DK_OK)
-        status = all->function(&batch, &all->results[i], err);
-    batch_close(&batch);
-    return status;
+    return all->function(all->aggregate, from, to, &all->results[i], err);
 }
 
-/* The list of what `function` makes of each batch. Idle threads help. */
+/* The list of what `function` makes of each batch. Other threads help. */
 static dk_status map_batches(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                              batch_function *function, dk_value *out, dk_error *err)
 {
     struct batches all = {.aggregate = aggregate, .function = function, .from = from};
     all.nparts = to - from;
     all.count = count_batches(aggregate->partials, all.nparts);
-    const struct task_parts parts = {(size_t)all.count, BATCH_ROWS, run_batch, &all};
+    const struct task_parts parts = {(size_t)all.count, BATCH_ROWS, run_batch, &all,
+                                     .is_urgent = function != finish_parts};
     dk_status status = task_share(aggregate->task, &parts, err);
     if (status == DK_OK)
         return value_list(aggregate->program->memory, all.results, parts.count, out) == DK_OK
@@ -358,10 +401,21 @@ dk_status hash_aggregate_estimate(const struct hash_aggregate *aggregate, int64_
     return status;
 }
 
+/* Partials have categories as strings, which groups by a category do not take. */
+static bool has_one_plain_key(const struct hash_aggregate *aggregate)
+{
+    return sink_keys_of(aggregate->program, aggregate->sink).count == 1 &&
+           program_type(aggregate->program, aggregate->sink->key) != DK_CATEGORY;
+}
+
 dk_status hash_aggregate_combine(const struct hash_aggregate *aggregate, dk_value *out,
                                  dk_error *err)
 {
-    return map_batches(aggregate, 0, GROUP_PARTS, combine_batch, out, err);
+    bool is_indexed = aggregate->ngroups &&
+                      aggregate->ngroups * INDEXED_REPEATS <= aggregate->partials->nrows &&
+                      has_one_plain_key(aggregate);
+    return map_batches(aggregate, 0, GROUP_PARTS, is_indexed ? combine_repeating : combine_parts,
+                       out, err);
 }
 
 dk_status hash_aggregate_finish(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
@@ -372,7 +426,7 @@ dk_status hash_aggregate_finish(const struct hash_aggregate *aggregate, int32_t 
     dk_table *tables[GROUP_PARTS];
     dk_value list;
     size_t count = 0;
-    DK_TRY(map_batches(aggregate, from, to, finish_batch, &list, err));
+    DK_TRY(map_batches(aggregate, from, to, finish_parts, &list, err));
     const dk_value *items = dk_value_items(list, &count);
     for (size_t i = 0; i < count; i++) {
         tables[i] = items[i].as.table;

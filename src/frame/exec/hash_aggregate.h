@@ -12,6 +12,7 @@ struct hash_aggregate {
     const struct program *program;
     const struct sink *sink;
     const struct partials *partials;
+    int64_t ngroups; /* an estimate; 0: there is none */
 };
 
 /* Estimates the number of groups from the first radix partition. */

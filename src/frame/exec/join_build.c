@@ -62,7 +62,7 @@ static void share_parts(const void *task, size_t nparts, void (*part)(void *arg,
                         void *arg)
 {
     struct shared_part shared = {part, arg};
-    const struct task_parts parts = {nparts, INT64_MAX, run_part, &shared};
+    const struct task_parts parts = {nparts, INT64_MAX, run_part, &shared, false};
     dk_status status = task_share(task, &parts, NULL);
     (void)status; /* no part fails */
 }

@@ -287,7 +287,8 @@ dk_status partials_merge(const struct partials *partials, const dk_task *task, i
         if (dk_task_is_cancelled(task))
             return error_set(err, DK_ECANCELED, "the computation was cancelled");
         DK_TRY(merge_one(&partials->all[i], from, to, groups, partials->memory, err));
-        if (i > 0) /* the first one says nothing about how many are new */
+        /* The first one says nothing about how many are new, and a few parts have few groups. */
+        if (i > 0 && to - from == GROUP_PARTS)
             DK_TRY(groups_expect(groups, partials->count - 1 - i, err));
     }
     return DK_OK;

@@ -304,7 +304,7 @@ static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_ta
 {
     struct morsel *morsel = reading->morsel;
     const struct source_type *type = morsel->input->source->type;
-    const struct task_parts parts = {(size_t)ncolumns, reading->nrows, read_one, reading};
+    const struct task_parts parts = {(size_t)ncolumns, reading->nrows, read_one, reading, false};
     if (type->load_beside)
         return task_share(task, &parts, err);
     DK_TRY(type->load(morsel->scan, reading->first, ncolumns, reading->rows, reading->nrows,

@@ -15,6 +15,8 @@ static struct {
     atomic_int runs[NPARTS];
     atomic_int on_lane[TASK_LANES];
     atomic_int running;
+    atomic_bool is_open;
+    atomic_int nbusy_ended; /* other tasks, before the last part began */
 } seen;
 
 static struct dk_context dk;
@@ -32,6 +34,12 @@ static dk_status meet(void *self, size_t part, int32_t lane, dk_error *err)
     return DK_OK;
 }
 
+static dk_status meet_while_busy(void *self, size_t part, int32_t lane, dk_error *err)
+{
+    atomic_store(&seen.is_open, true);
+    return meet(self, part, lane, err);
+}
+
 static dk_status fail_late(void *self, size_t part, int32_t lane, dk_error *err)
 {
     (void)self;
@@ -47,7 +55,7 @@ static dk_status share(dk_task *task, const dk_value *args, size_t nargs, dk_val
                        dk_error *err)
 {
     dk_status (*const *run)(void *, size_t, int32_t, dk_error *) = dk_task_user(task);
-    const struct task_parts parts = {NPARTS, INT64_MAX, *run, NULL};
+    const struct task_parts parts = {NPARTS, INT64_MAX, *run, NULL, false};
     (void)args;
     (void)nargs;
     while (task->helpers && !task->helpers->are_there(task->helpers->self))
@@ -56,6 +64,31 @@ static dk_status share(dk_task *task, const dk_value *args, size_t nargs, dk_val
     assert_int_equal(atomic_load(&seen.running), 0);
     *result = dk_value_int(1);
     return status;
+}
+
+static dk_status share_urgently(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                                dk_error *err)
+{
+    const struct task_parts parts = {NPARTS, INT64_MAX, meet_while_busy, NULL, true};
+    (void)args;
+    (void)nargs;
+    *result = dk_value_int(1);
+    return task_share(task, &parts, err);
+}
+
+/* Keeps its thread busy until the parts are open. */
+static dk_status be_busy(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                         dk_error *err)
+{
+    (void)task;
+    (void)args;
+    (void)nargs;
+    (void)err;
+    while (!atomic_load(&seen.is_open))
+        sched_yield();
+    atomic_fetch_add(&seen.nbusy_ended, !atomic_load(&seen.runs[NPARTS - 1]));
+    *result = dk_value_int(1);
+    return DK_OK;
 }
 
 static int open_context(void **state)
@@ -69,6 +102,8 @@ static int open_context(void **state)
         return -1;
     tasks_register(&dk);
     return dk_register(&dk, "meet", share, &meeting, NULL) ||
+           dk_register(&dk, "urgent", share_urgently, NULL, NULL) ||
+           dk_register(&dk, "busy", be_busy, NULL, NULL) ||
            dk_register(&dk, "failing", share, &failing, NULL);
 }
 
@@ -121,6 +156,22 @@ static void test_started_for_help(void **state)
     }
 }
 
+/* A thread that has tasks left helps with urgent parts before it begins the next one. */
+static void test_urgent_parts_come_first(void **state)
+{
+    (void)state;
+    dk_task_id tasks[8];
+    dk_value results[8];
+    dk_get_options options = {.num_workers = 2};
+    dk_graph *graph = tasks_graph(&dk);
+    for (int64_t i = 0; i < 8; i++)
+        tasks[i] = tasks_add(graph, "task", i, i ? "busy" : "urgent", NULL, 0);
+    assert_int_equal(dk_get_threads(&dk, graph, tasks, 8, &options, results, NULL), DK_OK);
+    dk_graph_free(graph);
+    check_runs(1);
+    assert_in_range(atomic_load(&seen.nbusy_ended), 0, 1);
+}
+
 /* The error is the one that a single thread finds, which stops there. */
 static void test_first_failure(void **state)
 {
@@ -143,6 +194,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_workers_help, open_context, close_context),
         cmocka_unit_test_setup_teardown(test_started_for_help, open_context, close_context),
+        cmocka_unit_test_setup_teardown(test_urgent_parts_come_first, open_context, close_context),
         cmocka_unit_test_setup_teardown(test_first_failure, open_context, close_context),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

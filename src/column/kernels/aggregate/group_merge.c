@@ -233,10 +233,14 @@ static dk_status reserve_groups(struct groups *groups, int64_t ngroups)
     return DK_OK;
 }
 
+dk_status groups_reserve(struct groups *groups, int64_t ngroups, dk_error *err)
+{
+    return ngroups < GROUP_NONE / 2 ? groups_error(reserve_groups(groups, ngroups), err) : DK_OK;
+}
+
 dk_status groups_expect(struct groups *groups, size_t npartials, dk_error *err)
 {
     int64_t count = groups_count(groups), more = (count - groups->nbefore) * (int64_t)npartials;
-    if (!groups->has_key || more < EXPECTED_MIN || count + more >= GROUP_NONE / 2)
-        return DK_OK;
-    return groups_error(reserve_groups(groups, count + more), err);
+    return groups->has_key && more >= EXPECTED_MIN ? groups_reserve(groups, count + more, err)
+                                                   : DK_OK;
 }

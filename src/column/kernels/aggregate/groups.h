@@ -146,6 +146,8 @@ dk_status groups_merge_parts(struct groups *groups, const uint32_t *numbers,
                              dk_table *const *partial, const int64_t *starts, int32_t from,
                              int32_t to, dk_error *err) DK_NODISCARD;
 
+/* Makes room at once for so many groups, which have a key. */
+dk_status groups_reserve(struct groups *groups, int64_t ngroups, dk_error *err) DK_NODISCARD;
 /* Between merges: makes room at once for the groups that `npartials` more will bring if each has as
  * many new ones as the last. */
 dk_status groups_expect(struct groups *groups, size_t npartials, dk_error *err) DK_NODISCARD;

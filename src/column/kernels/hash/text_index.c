@@ -2,9 +2,10 @@
 
 #include "base/prefetch.h"
 
-#define FREE      UINT32_MAX
-#define TEXTS_MAX (UINT32_MAX - 1)
-#define SLOTS_MIN 64
+#define FREE         UINT32_MAX
+#define TEXTS_MAX    (UINT32_MAX - 1)
+#define SLOTS_MIN    64
+#define SPARSE_SLOTS 2048
 /* Rows that are hashed at a time, and how many rows before its turn a slot is fetched. */
 #define CHUNK      1024
 #define ROWS_AHEAD 32
@@ -84,14 +85,28 @@ static bool is_text(const struct text_index *index, uint32_t number, const char 
            memcmp((const char *)index->texts.data + offsets[0], bytes, nbytes) == 0;
 }
 
-/* Gives a new text its number. At most half the slots are taken, so that probes are short and
- * always end at a free one. */
+/* Whether lookups miss the second level cache, so that fetching slots ahead pays. */
+static bool is_large(const struct text_index *index)
+{
+    return slots_nbytes(index) > (size_t)1 << 18;
+}
+
+/* At most half the slots are taken, so that probes always end at a free one. A text that is not in
+ * its first slot costs a mispredicted branch, so tables that fit the caches stay emptier. */
+static uint64_t slots_per_text(const struct text_index *index)
+{
+    if (index->mask + 1 < SPARSE_SLOTS)
+        return 16;
+    return is_large(index) ? 2 : 4;
+}
+
+/* Gives a new text its number. */
 __attribute__((noinline)) static dk_status insert(struct text_index *index, struct text_words words,
                                                   const char *bytes, size_t nbytes, uint32_t *out)
 {
     if (index->count >= TEXTS_MAX)
         return DK_EOVERFLOW;
-    if (2 * ((uint64_t)index->count + 1) > index->mask)
+    if (slots_per_text(index) * ((uint64_t)index->count + 1) > index->mask)
         DK_TRY(grow(index, 2 * (index->mask + 1)));
     DK_TRY(vec_append_text(&index->texts, bytes, nbytes));
     place(index->slots, index->mask, index->shift, (struct text_slot){words, index->count});
@@ -117,12 +132,6 @@ dk_status text_index_number(struct text_index *index, const char *bytes, size_t 
                             uint32_t *out)
 {
     return number_words(index, text_words_of(bytes, nbytes), bytes, nbytes, out);
-}
-
-/* Whether lookups miss the second level cache, so that fetching slots ahead pays. */
-static bool is_large(const struct text_index *index)
-{
-    return slots_nbytes(index) > (size_t)1 << 18;
 }
 
 /* Short texts are read as 16 bytes, where the pool has so many, and what lies behind them is cut

@@ -219,9 +219,10 @@ static dk_status search_tables(struct search *search)
         nrows += search->input->tables[i]->nrows;
     int64_t nparts = nrows / PARTITION_ROWS + 1;
     search->nparts = nparts < RADIX_PARTS_MAX ? (int32_t)nparts : RADIX_PARTS_MAX;
-    const struct task_parts phases[] = {{ntables, nrows, partition_table, search},
-                                        {(size_t)search->nparts, nrows, search_partition, search},
-                                        {ntables, nrows, list_kept_rows, search}};
+    const struct task_parts phases[] = {
+        {ntables, nrows, partition_table, search, false},
+        {(size_t)search->nparts, nrows, search_partition, search, false},
+        {ntables, nrows, list_kept_rows, search, false}};
     dk_error ignored = {0};
     for (size_t i = 0; i < sizeof(phases) / sizeof(*phases); i++)
         DK_TRY(task_share(search->task, &phases[i], &ignored));
