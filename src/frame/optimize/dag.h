@@ -34,6 +34,7 @@ struct dag_node {
     int32_t nconsumers;
     struct col_list outputs;    /* its COL_SOURCE and COL_INDEX expressions that are used */
     struct col_list aggregates; /* the same of COL_AGGREGATE */
+    int32_t nexact_counts;      /* uses of its `nunique` aggregates that can tell 2 from more */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
     bool is_pinned;
     bool may_fail; /* the first of these reasons */

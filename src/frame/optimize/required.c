@@ -1,5 +1,6 @@
 #include "frame/optimize/required.h"
 
+#include "column/estimates.h"
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
 #include "frame/optimize/predicates.h"
@@ -172,6 +173,24 @@ static void use_output(struct dag *dag, struct dag_node *node, const struct col 
     }
 }
 
+static bool is_nunique(const struct col *col)
+{
+    return col->kind == COL_AGGREGATE && col->number == AGG_NUNIQUE;
+}
+
+/* Whether `call` compares a `nunique` with a literal, and gives the same for all counts from 2. */
+static bool tests_for_several(const struct col *call)
+{
+    if (call->ninputs != 2 || !is_nunique(call->inputs[0]) || call->inputs[1]->kind != COL_LITERAL)
+        return false;
+    bool excludes_bound = is_call_of(call, "lt") || is_call_of(call, "ge");
+    if (!excludes_bound && !is_call_of(call, "gt") && !is_call_of(call, "le") &&
+        !is_call_of(call, "eq") && !is_call_of(call, "ne"))
+        return false;
+    double bound = estimate_value(&call->inputs[1]->literal->view, 0);
+    return excludes_bound ? bound <= 2 : bound < 2;
+}
+
 /* Notes what `col` means for its own rows and for those that it takes values from. */
 static void note_column(struct dag *dag, struct dag_node *node, const struct col *col)
 {
@@ -185,6 +204,7 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
     case COL_CALL:
         node->may_fail |= call_mobility(col) == CALL_MAY_FAIL;
         node->is_pinned |= node->may_fail;
+        node->nexact_counts -= tests_for_several(col); /* use_column() counts every use */
         break;
     case COL_AGGREGATE:
         dag_append(dag, &node->aggregates, col);
@@ -205,6 +225,9 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
 
 static void use_column(struct dag *dag, const struct col *col)
 {
+    struct dag_node *counting = is_nunique(col) ? dag_node_of(dag, col->rows) : NULL;
+    if (counting)
+        counting->nexact_counts++;
     if (dag->status != DK_OK || dag_uses(dag, col))
         return;
     dag_remember(dag, col, TAG_USED, col);

@@ -11,6 +11,7 @@ void rule_unused_sort(struct dag *dag);          /* remove_unused.c */
 void rule_unused_index(struct dag *dag);         /* remove_unused.c */
 void rule_filter_pushdown(struct dag *dag);      /* filter_pushdown.c */
 void rule_join_order(struct dag *dag);           /* join_order.c */
+void rule_join_elimination(struct dag *dag);     /* join_elimination.c */
 void rule_runtime_filters(struct dag *dag);      /* runtime_filters.c */
 void rule_top_k(struct dag *dag);                /* limit_pushdown.c */
 void rule_limit_pushdown(struct dag *dag);       /* limit_pushdown.c */
@@ -24,6 +25,7 @@ void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
 void rule_join_pipeline(struct dag *dag);
 void rule_encode_group_keys(struct dag *dag);  /* encode_group_keys.c */
+void rule_nunique_to_min_max(struct dag *dag); /* nunique_to_min_max.c */
 void rule_distinct_aggregate(struct dag *dag); /* distinct_aggregate.c */
 void rule_hash_aggregate(struct dag *dag);     /* hash_aggregate.c */
 void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */
@@ -31,6 +33,10 @@ void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */
 /* Whether the node is a drop_duplicates that groups could replace if its order and index were not
  * observed. (distinct_aggregate.c) */
 bool is_set_of_keys(const struct dag_node *node);
+
+/* Whether two columns are the same but for the scans that rule_split_shared() has copied.
+ * (split_shared.c) */
+bool are_copies(struct dag *dag, const struct col *a, const struct col *b);
 
 /* Whether the key of groups, or each column of it, is no category and no scalar.
  * (hash_aggregate.c) */

@@ -27,13 +27,12 @@ static bool may_be_copied(const struct dag_node *node)
            operator_kind_of(rows) != OPERATOR_BARRIER;
 }
 
-/* `frame` with scans of its own, or as it is. */
+/* `frame` with the scans of copy `number`, or as it is. */
 static const struct dk_expression *copy_input(struct dag *dag, const struct dk_expression *frame,
-                                              unsigned required)
+                                              unsigned required, int32_t number)
 {
     struct plan_root root = {.frame = frame, .required = required};
     struct dag copied;
-    int32_t number = (int32_t)++dag->nmappings;
     dag_init(&copied, dag->dk, &root, 1);
     required_analyze(&copied);
     bool may = !copied.has_carried;
@@ -49,6 +48,22 @@ static const struct dk_expression *copy_input(struct dag *dag, const struct dk_e
         dag->status = copied.status;
     dag_deinit(&copied);
     return root.frame;
+}
+
+/* Equal expressions are one node, and no copy of the rule has a negative number. */
+static const struct col *with_common_scans(struct dag *dag, const struct col *col)
+{
+    const struct dk_expression *frame = dag_frame(dag, col->rows, &col, 1);
+    frame = frame ? copy_input(dag, frame, 0, -1) : NULL;
+    return dag->status == DK_OK ? frame->columns[0] : NULL;
+}
+
+bool are_copies(struct dag *dag, const struct col *a, const struct col *b)
+{
+    if (a == b || a->height != b->height)
+        return a == b;
+    const struct col *common = with_common_scans(dag, a);
+    return common && common == with_common_scans(dag, b);
 }
 
 /* Scans and their filters are read again for each consumer anyway. */
@@ -69,7 +84,8 @@ static const struct rowset *replace_by_own_inputs(struct dag *dag, struct dag_no
         inputs[side] = rewrite_input(dag, node, side);
         if (inputs[side] && is_shared_subplan(dag, rowset_input(node->rows, side)))
             inputs[side] =
-                copy_input(dag, inputs[side], required_of_input(node->rows, node->required, side));
+                copy_input(dag, inputs[side], required_of_input(node->rows, node->required, side),
+                           (int32_t)++dag->nmappings);
     }
     regroup.inputs = inputs;
     return rewrite_operator(dag, node, regroup);
