@@ -122,8 +122,9 @@ def test_counts_of_distinct_values(keys: list[str], value: str) -> None:
 
 TESTS_FOR_SEVERAL = {"gt": lambda n: n > 1, "ge": lambda n: n >= 2, "eq": lambda n: n == 1, "ne": lambda n: n != 1,
                      "lt": lambda n: n < 2, "le": lambda n: n <= 1, "none": lambda n: n == 0}
-EXACT_USES = {"gt": lambda n: n > 2, "ge": lambda n: n >= 3, "eq": lambda n: n == 2, "ne": lambda n: n != 2, "le": lambda n: n <= 2,
-              "lt": lambda n: n < 3, "both": lambda n: (n > 1) & (n % 2 == 1), "kept": lambda n: n[n > 1]}
+EXACT_USES = {"gt": lambda n: n > 2, "ge": lambda n: n >= 3, "eq": lambda n: n == 2, "ne": lambda n: n != 2,
+              "le": lambda n: n <= 2, "lt": lambda n: n < 3,
+              "both": lambda n: (n > 1) & (n % 2 == 1), "kept": lambda n: n[n > 1]}
 
 
 def uses_bounds(lazy: Any) -> bool:
@@ -134,7 +135,8 @@ def uses_bounds(lazy: Any) -> bool:
 def test_groups_with_several_values_are_found_by_their_bounds(value: str) -> None:
     """Groups have no value, one or more; zeros of both signs are one value."""
     rows = ROWS.assign(zeros=ROWS.half * 0)
-    counts, want = dd.from_pandas(rows, npartitions=3).groupby("user")[value].nunique(), rows.groupby("user")[value].nunique()
+    counts = dd.from_pandas(rows, npartitions=3).groupby("user")[value].nunique()
+    want = rows.groupby("user")[value].nunique()
     for test in TESTS_FOR_SEVERAL.values():
         assert uses_bounds(test(counts))
         assert_same(test(counts).compute(), test(want))
@@ -159,14 +161,16 @@ def test_keys_that_repeat_across_partitions_only(key: str, is_filtered: bool) ->
     """Each partition passes its rows on, and they are combined in the order that first and last need."""
     random = np.random.default_rng(3)
     number = random.integers(0, 45_000, 18 * 40_000)
-    rows = pd.DataFrame({"number": number, "float": np.where(number % 97, number / 2, np.nan) * random.choice([-1, 1], len(number)),
+    halves = np.where(number % 97, number / 2, np.nan) * random.choice([-1, 1], len(number))
+    rows = pd.DataFrame({"number": number, "float": halves,
                          "x": np.where(random.random(len(number)) < 0.1, np.nan, np.arange(len(number)) / 4)})
     rows["word"] = ("a longer key " + rows.number.astype(str)).where(number % 89 != 0)
     rows["category"] = rows.word.astype("category")
 
     def groups(rows: Any) -> Any:
         rows = rows[rows.number % 50 != 0] if is_filtered else rows
-        return rows.groupby(["number", "word"] if key == "pair" else key, observed=True).x.agg(["sum", "first", "last", "size", "nunique"])
+        keys = ["number", "word"] if key == "pair" else key
+        return rows.groupby(keys, observed=True).x.agg(["sum", "first", "last", "size", "nunique"])
 
     assert_same(groups(dd.from_pandas(rows, npartitions=18)).compute(), groups(rows))
 

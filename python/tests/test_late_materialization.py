@@ -1,4 +1,6 @@
 """A top-k of a Parquet scan decodes wide columns only in the pages of its result, and gives what it gives without that rule."""
+import re
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -51,3 +53,10 @@ def test_where_it_would_not_pay(data):
     df = data[1]
     for query in df.nlargest(2, "few"), df.nlargest(1000, "n"), df[["n", "x"]].nlargest(2, "n"):
         assert "RuntimeFilter" not in str(tree(query))
+
+
+def test_pages_without_a_result_are_skipped(data):
+    """Of the two scans, the second reads a few pages only."""
+    query = data[1].nlargest(2, "n")
+    skipped = max(int(count) for count in re.findall(r"(\d+) skipped", query.explain(analyze=True)))
+    assert NROWS / 2 < skipped < NROWS

@@ -55,7 +55,7 @@ static const struct col *with_common_scans(struct dag *dag, const struct col *co
 {
     const struct dk_expression *frame = dag_frame(dag, col->rows, &col, 1);
     frame = frame ? copy_input(dag, frame, 0, -1) : NULL;
-    return dag->status == DK_OK ? frame->columns[0] : NULL;
+    return frame && dag->status == DK_OK ? frame->columns[0] : NULL;
 }
 
 bool are_copies(struct dag *dag, const struct col *a, const struct col *b)

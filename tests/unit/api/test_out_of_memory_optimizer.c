@@ -75,6 +75,28 @@ static dk_status shared_groups(dk_context *dk, struct trial *trial)
     return compute_checked(dk_sum(dk_col(rows, "b")), check_first_value, &(int64_t){3});
 }
 
+/* `nunique` is only compared with 1, and the second join with these groups repeats the first. */
+static dk_status repeated_test(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "k", "a", NROWS, 4, &status);
+    dk_merge_options on_k = {.on = DK_NAMES("k")};
+    (void)trial;
+    DK_TRY(status);
+    dk_frame counts = dk_reset_index(dk_nunique(dk_col(dk_groupby(a, dk_col(a, "k")), "a")), false);
+    dk_frame several = dk_filter(counts, dk_gt(dk_col(counts, "a"), dk_int(dk, 1)));
+    several = dk_select(several, DK_NAMES("k"));
+    dk_frame rows = dk_merge(a, several, &on_k);
+    rows = dk_reset_index(dk_min(dk_col(dk_groupby(rows, dk_col(rows, "k")), "a")), false);
+    dk_frame sum = dk_sum(dk_col(dk_merge(rows, several, &on_k), "a"));
+    char *text = NULL;
+    DK_TRY(dk_explain(&sum, 1, &text, NULL));
+    const char *join = strstr(text, "HashJoin");
+    assert_true(join && !strstr(join + 1, "HashJoin") && strstr(text, "a.max()"));
+    dk_text_free(text);
+    return compute_checked(sum, check_first_value, &(int64_t){0 + 1 + 2 + 3});
+}
+
 /* Two keys of the build side, one of them a string, are encoded. */
 static dk_status encoded_keys(dk_context *dk, struct trial *trial)
 {
@@ -162,6 +184,7 @@ static const struct scenario scenarios[] = {
     {"first_sorted", first_sorted},   {"limited", limited},
     {"analyzed", analyzed},           {"switching", switching},
     {"shared_groups", shared_groups}, {"encoded_keys", encoded_keys},
+    {"repeated_test", repeated_test},
 };
 
 int main(void)
