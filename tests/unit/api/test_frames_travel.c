@@ -10,6 +10,7 @@
 #include "graph/task.h"
 #include "payload/task.h"
 #include "payload/value.h"
+#include "support/emulator.h"
 
 /* ---- the other process: tasks come in, their results stay until they are asked for ---- */
 
@@ -173,7 +174,7 @@ static struct server start(void)
             close(in[i]);
             close(out[i]);
         }
-        execl("/proc/self/exe", "server", "serve", (char *)NULL);
+        exec_self("serve");
         _exit(2);
     }
     close(in[0]);

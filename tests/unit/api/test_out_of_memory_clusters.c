@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "out_of_memory.h"
+#include "support/emulator.h"
 
 static const char *address; /* of the scheduler for clients */
 
@@ -648,7 +649,9 @@ int main(void)
     address = dk_cluster_address(cluster);
     if (!run_first_tasks(dk))
         return EXIT_FAILURE;
-    int failed = run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
+    size_t first =
+        is_emulated(); /* qemu aborts in the children that "start" forks beside threads */
+    int failed = run_scenarios(scenarios + first, sizeof(scenarios) / sizeof(scenarios[0]) - first);
     dk_cluster_close(cluster);
     dk_close(dk);
     return failed;

@@ -2,6 +2,7 @@
 #include "unit/diagnostics/diagnostics_support.h"
 
 #include <unistd.h>
+#include "support/emulator.h"
 
 #define TOKEN "0123456789abcdef0123456789abcdef"
 
@@ -215,6 +216,8 @@ static void test_picture_errors(void **state)
 static void test_not_installed(void **state)
 {
     (void)state;
+    if (is_emulated()) /* where posix_spawn() does not report that a program is missing */
+        skip();
     char *saved = strdup(getenv("PATH"));
     setenv("PATH", "/nowhere", 1);
     dk_error error = {0};

@@ -9,6 +9,7 @@
 
 #include "diagnostics/stacks.h"
 #include "diagnostics/symbols.h"
+#include "support/emulator.h"
 
 struct fixture {
     struct memory *memory;
@@ -135,6 +136,8 @@ static void *spin(void *arg)
 static void test_deaf_threads(void **state)
 {
     (void)state;
+    if (is_emulated()) /* /proc shows the emulator's signal mask, not the thread's */
+        skip();
     struct fixture fixture;
     init(&fixture, 0);
     struct deaf deaf = {.stacks = fixture.stacks};
