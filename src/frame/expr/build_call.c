@@ -137,6 +137,17 @@ static const struct col *input_column(dk_frame input, const char *name)
     return at < 0 ? NULL : input.expression->columns[at];
 }
 
+/* NaN in each of the rows; NULL: out of memory. */
+static const struct col *missing_column(dk_context *dk, const struct rowset *rows)
+{
+    const struct dk_expression *nan = float_literal(dk, NAN).expression;
+    if (nan->error)
+        return NULL;
+    struct col wanted = {.kind = COL_SPREAD, .type = DK_FLOAT64, .rows = rows};
+    wanted.a = nan->columns[0];
+    return col_intern(dk->expressions, &wanted);
+}
+
 /* Columns of one frame may have the same name: they are told apart by their places. */
 static bool find_columns(const struct request *request, int32_t number, const char *name,
                          const struct col **columns)
@@ -174,19 +185,33 @@ static dk_status call_common(const struct request *request, struct columns *out,
                      request->function->name);
 }
 
+/* Powers of a column of numbers that one frame lacks: 1 ** NaN and NaN ** 0 are 1. */
+static dk_status call_lacking_powers(const struct request *request, struct columns *out,
+                                     dk_error *err)
+{
+    for (int32_t i = 0; i < out->count; i++) {
+        if (out->columns[i])
+            continue;
+        const struct col *columns[2] = {input_column(request->inputs[0], out->names[i]),
+                                        input_column(request->inputs[1], out->names[i])};
+        int32_t lacking = columns[0] ? 1 : 0;
+        if (!columns[1 - lacking] || !type_is_number(columns[1 - lacking]->type))
+            continue;
+        columns[lacking] = missing_column(request->dk, request->inputs[lacking].expression->rows);
+        if (!columns[lacking])
+            return error_nomem(err);
+        DK_TRY(column_call(request->dk, request->function, columns, 2, &out->columns[i], err));
+    }
+    return DK_OK;
+}
+
 /* A column that one of the frames lacks is missing in every row. */
 static dk_status fill_lacking(dk_context *dk, const struct rowset *rows, struct columns *out,
                               dk_error *err)
 {
-    const struct dk_expression *nan = float_literal(dk, NAN).expression;
-    if (nan->error)
-        return error_nomem(err);
-    struct col wanted = {.kind = COL_SPREAD, .type = DK_FLOAT64, .rows = rows};
-    wanted.a = nan->columns[0];
     for (int32_t i = 0; i < out->count; i++) {
-        if (out->columns[i])
-            continue;
-        out->columns[i] = col_intern(dk->expressions, &wanted);
+        if (!out->columns[i])
+            out->columns[i] = missing_column(dk, rows);
         if (!out->columns[i])
             return error_nomem(err);
     }
@@ -200,6 +225,8 @@ static dk_status call_into(const struct request *request, struct columns *out,
     if (!out->count) /* the only frame has no columns */
         *rows = request->inputs[0].expression->rows;
     DK_TRY(call_common(request, out, rows, err));
+    if (strcmp(request->function->name, "pow") == 0)
+        DK_TRY(call_lacking_powers(request, out, err));
     return fill_lacking(request->dk, *rows, out, err);
 }
 
