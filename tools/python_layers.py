@@ -89,6 +89,7 @@ def complaints(root: Path = ROOT) -> dict[str, str]:
     """{module: complaint, "" if there is none}"""
     table = read_table((root / TABLE).read_text())
     modules = {path.stem for path in (root / FOLDER).glob("*.py")}
+    modules |= {path.parent.name for path in (root / FOLDER).glob("*/__init__.py")}
     graph = {module: imports((root / FOLDER / f"{module}.py").read_text(), modules)
              for module in sorted(modules & set(table)) if table[module].is_checked}
     found = {module: "\n".join(broken_rules(module, table, graph)) for module in graph}

@@ -13,13 +13,13 @@ FRAMES = {  # names of pandas' and Dask's dataframes and columns, by what to do 
     "len(df) == 0 computes it, which may be expensive": "empty",
     "compute() both and combine those": "append compare corrwith update",
     "compute().to_...() writes the result": "to_orc",
-    "explain() shows how it is computed": "analyze expr optimize pprint simplify tree_repr",
+    "explain() shows how it is computed": "analyze optimize pprint simplify tree_repr",
+    "to_dask() gives a collection of Dask's, and explain() shows how it is computed": "expr",
     PANDAS: """columns dependencies deterministic_token
         dtypes finalize_compute find_operations from_dict fuse lower_completely lower_once
         median_approximate nunique_approx operand rewrite simplify_once substitute
         substitute_parameters to_backend unique_partition_mapping_columns_from_shuffle walk""",
 }
-GROUPS = {"aggregate the groups, or compute() the dataframe and group that": "by dropna group_keys obj observed sort"}
 
 
 MODULE = {  # of the package, for which Dask's name is dask
@@ -38,7 +38,7 @@ DATAFRAMES = {  # the module dask.dataframe
     "from_pandas() takes a dataframe, and map_partitions() makes others of it": "from_graph",
     "it is a method of dataframes": "groupby rolling shuffle",
     PANDAS: """accessor annotations backends categorical core dask dask_expr dispatch
-        get_collection_type hyperloglog io methods multi partitionquantiles""",
+        get_collection_type hyperloglog methods multi partitionquantiles""",
 }
 DISTRIBUTED = {
     "ActorFuture is what the methods of actors return": "BaseActorFuture",

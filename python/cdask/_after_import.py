@@ -47,7 +47,7 @@ FINDER: Any = Finder()
 
 
 def after_import(name: str, function: Callable[[], None]) -> None:
-    """Calls `function` now if the top-level module `name` is imported, else once it is. A module has one such function."""
+    """Calls `function` now if the module `name` is imported, else once it is. A module has one such function."""
     if sys.modules.get(name) is not None:
         importlib.import_module(name)  # waits for a thread that is still importing it
         function()

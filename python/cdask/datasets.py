@@ -11,6 +11,7 @@ import numpy as np
 import pandas as pd
 
 from . import _abi, _arrow, _context, _dask_settings
+from ._warnings import advise
 from .dataframe import DataFrame
 from .dataframe._arguments import name_list
 
@@ -43,7 +44,7 @@ def timeseries(start: Any = "2000-01-01", end: Any = "2000-01-31", freq: Any = "
         Equal seeds give equal values for a column and a timestamp. Default: a random one.
     **kwargs
         Options of a column, after its name: ``id_lam=1000`` is the mean of integers. ``name_choices=[...]`` lists the strings,
-        and ``name_nunique=10`` numbers them.
+        and ``name_nunique=10`` numbers them. Other options are ignored with a warning.
 
     Returns
     -------
@@ -53,8 +54,6 @@ def timeseries(start: Any = "2000-01-01", end: Any = "2000-01-31", freq: Any = "
     ------
     ValueError
         There is no whole partition, `freq` is not fixed, or a type cannot be generated.
-    TypeError
-        An option belongs to no column.
     """
     dtypes = {"name": str, "id": int, "x": float, "y": float} if dtypes is None else dtypes
     divisions = pd.date_range(start, end, freq=partition_freq)
@@ -63,8 +62,8 @@ def timeseries(start: Any = "2000-01-01", end: Any = "2000-01-31", freq: Any = "
                          "partition_freq")
     made = [random_column(name, dtype, kwargs) for name, dtype in dtypes.items()]
     if kwargs:
-        raise TypeError(f"timeseries() got an unexpected keyword argument {next(iter(kwargs))!r}: columns of integers take "
-                        "NAME_lam, and those of strings NAME_choices or NAME_nunique")
+        advise(f"timeseries() ignores {', '.join(map(repr, kwargs))}, as Dask does: dtypes= names the columns, of which integers "
+               "take NAME_lam, and strings NAME_choices or NAME_nunique")
     step, bounds = step_of(freq), divisions.as_unit("ns").asi8
     columns = (_abi.dk_random_column * len(made))(*(column for column, _ in made))
     options = _abi.dk_timeseries_options(

@@ -54,8 +54,11 @@ def test_order_of_parameters():
     assert wrong == []
 
 
-def test_labels_of_groups_do_not_move():
-    """The labels would have to change, which those of rows that go back to their places do not."""
-    lazy = dd.from_pandas(DATA.set_index(pd.date_range("2024", periods=5)), npartitions=2)
+def test_labels_of_groups_move_by_a_given_step():
+    """The step that "infer" would find depends on the rows of each group."""
+    data = DATA.set_index(pd.date_range("2024", periods=5))
+    lazy = dd.from_pandas(data, npartitions=2)
+    pd.testing.assert_series_equal(lazy.groupby("key").x.shift(1, freq="D").compute(), data.groupby("key").x.shift(1, freq="D"),
+                                   check_freq=False)
     with pytest.raises(NotImplementedError, match="shifts (only )?the index"):
-        lazy.groupby("key").x.shift(1, freq="D")
+        lazy.groupby("key").x.shift(1, freq="infer")

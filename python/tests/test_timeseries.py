@@ -56,7 +56,7 @@ def test_types_and_choices():
 @pytest.mark.parametrize(("options", "message"), [
     ({"end": "1999"}, "no whole partition"), ({"freq": "1ME"}, "fixed time"), ({"freq": "-1s"}, "must be positive"),
     ({"freq": "1ns"}, "shorter partitions"), ({"dtypes": {"a": bool}}, "cannot generate"), ({"dtypes": {}}, "columns"),
-    ({"id_lam": -1}, "from 0 to 1e9"), ({"name_choices": []}, "at least one choice"), ({"x_lam": 1}, "unexpected keyword"),
+    ({"id_lam": -1}, "from 0 to 1e9"), ({"name_choices": []}, "at least one choice"),
     ({"dtypes": {"timestamp": int}}, "other than 'timestamp'")])
 def test_bad_options(options, message):
     with pytest.raises((TypeError, ValueError), match=message):

@@ -30,7 +30,7 @@ from ._scalars import Row, Scalar
 from ._sql import read_sql, read_sql_query, read_sql_table
 from ._sql_writing import to_sql
 from ._writing import to_csv, to_hdf, to_json
-from . import _earlier_calls, demo, extensions
+from . import _earlier_calls, _for_dask, demo, extensions, io
 from .utils import assert_eq
 
 # Methods import these when they are first called. A child that is forked during an import would wait forever for its lock.
@@ -38,6 +38,7 @@ from . import (_bins, _categorical, _dates, _evaluation, _expressions, _level_al
                _replacements, _resample, _rolling)
 
 _earlier_calls.accept_earlier_calls()
+_for_dask.accept_as_operands()
 _redact.guard_readers_and_writers(globals(), DataFrame, Series)
 
 __getattr__ = _absent.module_getattr(__name__, _absent.DATAFRAMES, _pandas)

@@ -35,6 +35,7 @@ class Affixed:
 
 def relabelled(rows: Any, mapper: Any) -> Any:
     """The same rows with other labels."""
+    mapper = mapper.compute() if isinstance(mapper, Collection) else mapper
     return with_labels(rows, lambda labels: labels.map(Renamed(mapper)))
 
 
@@ -427,8 +428,8 @@ class Labels(Collection):
 
         Parameters
         ----------
-        index : str, None, dict or callable
-            The name; or new labels by old ones.
+        index : str, None, dict, Series or callable
+            The name; or new labels by old ones. A lazy Series is computed now.
         sorted_index : bool
             Whether the new labels are in the order of the old ones, so that the divisions stay known.
 
@@ -442,6 +443,7 @@ class Labels(Collection):
             With `sorted_index`, if the new divisions do not ascend.
         """
         if callable(index) or hasattr(index, "items"):
+            index = index.compute() if isinstance(index, Collection) else index
             made = relabelled(self, index)
             if not sorted_index or not self.known_divisions:
                 return made

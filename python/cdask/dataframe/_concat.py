@@ -57,7 +57,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     if join not in ("outer", "inner"):
         raise ValueError(f"'join' must be 'inner' or 'outer', not {join!r}")
     refuse("concat", {"sort": sort, "axis": axis}, sort=(False,), axis=(0, 1, "index", "columns"))
-    if isinstance(dfs, (DataFrame, Series, pd.DataFrame, pd.Series, str)) or hasattr(dfs, "keys"):
+    if isinstance(dfs, (DataFrame, Series)) or hasattr(dfs, "keys") or not pd.api.types.is_list_like(dfs):
         raise TypeError("dfs must be a list of DataFrames/Series objects")
     given = [own_rows(one) for one in dfs if one is not None]
     if not given:

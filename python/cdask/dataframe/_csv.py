@@ -11,14 +11,16 @@ from .. import _abi, _context, _labels
 from .._sizes import parse_bytes
 from .._warnings import Told, advise
 from ._arguments import name_list
+from ._csv_backend import is_by_column, with_inferred_backend, with_integers_only
 from ._csv_categories import types_of_cells, with_given_categories
-from ._csv_converters import as_written, converted
+from ._csv_converters import as_written, converted, with_converted_paths
 from ._csv_dates import index_as_dates, set_dates
 from ._csv_dialect import set_dialect, set_lines
-from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable
+from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable, warn_of_whole_files
 from ._csv_keys import Keys
 from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
+from ._dtype_backend import BACKENDS
 from ._file_systems import with_storage
 from ._frames import DataFrame
 from ._nullable import with_given_types
@@ -134,7 +136,7 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
              encoding: str | None = None, encoding_errors: str | None = "strict",
              compression: str | Mapping[str, Any] | None = "infer",
              converters: Mapping[Any, Callable[[str], Any]] | None = None, storage_options: Any = None,
-             wide_times: bool = False, **others: Any) -> DataFrame:
+             wide_times: bool = False, dtype_backend: str | None = None, **others: Any) -> DataFrame:
     r"""Reads CSV files into a lazy dataframe. Only samples of the files are read now.
 
     Follows :func:`pandas.read_csv` and :func:`dask.dataframe.read_csv`.
@@ -235,12 +237,14 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         at all. A zip archive holds one file.
     converters : dict of column name or position to callable, optional
         Functions that get each cell of a column as it is written, also an empty one. Their results for the first rows, which are
-        read now, give the column's type.
+        read now, give the column's type. That of the column of `include_path_column` gets the paths.
     storage_options : dict, optional
         For URLs: credentials, the endpoint and other options of the file system.
     wide_times : bool
         Read all timestamps over the whole range of their unit. Without it, that is done for columns whose sample has a value
         outside 1677 to 2262.
+    dtype_backend : {"numpy_nullable", "pyarrow"}, optional
+        Columns that `dtype` and `converters` do not name get types whose missing values are <NA>, as in :func:`read_parquet`.
     **others
         The other options of pandas and Dask are taken if their value asks for what happens anyway, such as
         ``engine="c"``. Else the error says what to do instead.
@@ -262,6 +266,8 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         For values that are not supported. Errors that are found while computing name the file, line and column.
     """
     check_others(others)
+    if dtype_backend not in BACKENDS:
+        raise ValueError(f"read_csv(dtype_backend={dtype_backend!r}): expected 'numpy_nullable', 'pyarrow' or None")
     urlpath = rereadable(urlpath)
     if len(decimal) != 1 or not decimal.isascii():
         raise ValueError(f"decimal={decimal!r}: expected one character, such as ','")
@@ -309,11 +315,21 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         parse_dates = index_as_dates(looked_at(urlpath, as_texts(options)), index, date_format, dtype)
     set_dates(options, keys.of_dates(parse_dates, index), date_format, dayfirst)
     options.date_type = kind_of_dates(wide_times)
+    if dtype_backend is not None and not assume_missing and is_by_column(dtype):
+        inferred = looked_at(urlpath, options).dtypes
+        floats = [name for name, of in inferred.items() if of == "float64" and name not in (dtype or ())]
+        integers = with_integers_only(looked_at(urlpath, as_texts(options)), floats)
+        types = column_types({**dict.fromkeys(integers, "int64"), **types_of_cells(dtype or {})})
+        options.dtype, options.ndtype = types, len(types)
     with Told():
         data = opened(urlpath, options)
     if dtype is not None:
         data = with_given_categories(with_given_types(with_wide_dates(data, dtype), dtype), dtype)
-    data = converted(data, conversions)
+    data = converted(with_inferred_backend(data, dtype, dtype_backend), conversions)
+    if converters and (column := (options.include_path_column or b"").decode()) in converters:
+        data = with_converted_paths(data, column, converters[column])
+    if isinstance(blocksize, (int, str)) and blocksize != "default" and not is_open_file(urlpath):
+        warn_of_whole_files(urlpath, options)
     labels = list(map(label, data.columns))
     if any(map(_labels.is_number, labels)):
         data.columns = labels

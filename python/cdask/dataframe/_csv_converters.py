@@ -55,3 +55,9 @@ def converted(data: Any, conversions: Sequence[Converted]) -> Any:
         sample = cells.head(SAMPLE_ROWS, npartitions=min(data.npartitions, 3), compute=False).compute()
         data[convert.column] = rowwise(convert, cells, meta=convert(sample))
     return data
+
+
+def with_converted_paths(data: Any, column: str, function: Callable[[str], Any]) -> Any:
+    """The results are categories, as the paths were. Several files may get the same."""
+    return data._assigned({column: converted(data._assigned({column: data[column].astype("str")}),
+                                             [Converted(column, function, ())])[column].astype("category")})

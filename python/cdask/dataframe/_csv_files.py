@@ -7,6 +7,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from .. import _abi, _context
+from .._warnings import advise
+
+COMPRESSED = (".gz", ".bz2", ".xz", ".zip", ".zst", ".lz4")
 
 
 def codec_name(encoding: str | None) -> bytes | None:
@@ -21,6 +24,15 @@ def compression_name(compression: str | Mapping[str, Any] | None) -> bytes:
             raise TypeError("compression: files are read with 'method' alone, as in {'method': 'gzip'}")
         compression = compression["method"]
     return b"none" if compression is None else compression.encode()
+
+
+def warn_of_whole_files(paths: Any, options: _abi.dk_csv_options) -> None:
+    """For a caller who has chosen a blocksize, and may count on it to bound the memory of a partition."""
+    named = [paths] if isinstance(paths, (str, os.PathLike)) else paths
+    is_by_name = options.compression == b"infer" and any(os.fsdecode(path).endswith(COMPRESSED) for path in named)
+    if options.blocksize > 0 and (is_by_name or options.compression not in (b"infer", b"none")):
+        advise("read_csv: compressed files cannot be split, so each is one partition, whatever blocksize says: leave it out, or "
+               "repartition() the result")
 
 
 def is_open_file(source: Any) -> bool:

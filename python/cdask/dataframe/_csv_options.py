@@ -22,8 +22,6 @@ OPTIONS = {
     "nrows": Option((None,), "read_csv(...).head(n) reads only what the first n rows need"),
     "iterator": Option((False,), f"a dataframe is read in partitions of blocksize bytes; {FUNCTION}"),
     "chunksize": Option((None,), f"a dataframe is read in partitions of blocksize bytes; {FUNCTION}"),
-    "dtype_backend": Option((), "read_csv(...).to_arrow() gives Arrow's types, and "
-                                "read_csv(...).compute().convert_dtypes() pandas' nullable ones"),
 }
 
 # Options that pandas had: what does the same.

@@ -14,6 +14,7 @@ from ._group_aggregates import NATIVE, columns_of, plain
 from ._group_labels import are_plain
 from ._grouped_rows import ONE_A_ROW, changed, chosen, levels_of, reduced, without_dasks
 from ._meta import tell_guess_of_groups
+from ._rowwise import columns_of as split_columns
 from ._rowwise import side_by_side
 
 DOC = """{what} of the same group.
@@ -45,6 +46,19 @@ def check_keys(groups: Any) -> None:
     """Refuses resampled rows.   Errors: NotImplementedError."""
     if not groups._keys:
         raise NotImplementedError("resampled rows have aggregates only: use groupby(df.index.dt.floor(...))")
+
+
+def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> Any:
+    """shift(freq=): as in pandas, the rows come group by group, with their key columns.   Errors: NotImplementedError."""
+    if not are_plain(groups) or freq == "infer":
+        raise NotImplementedError(f"shift(freq={freq!r}) of these groups is not supported: it shifts only the index, as "
+                                  "df.shift(periods, freq=...) does")
+    keys = [f"key{i}" for i in range(len(groups._keys))]
+    columns = split_columns(groups._rows)
+    rows = side_by_side([*groups._keys, *columns], [*keys, *map(str, range(len(columns)))])
+    rows = rows.dropna(subset=keys) if groups._options.get("dropna") is not False else rows
+    rows = rows.sort_values(keys).drop(columns=keys).shift(periods, freq=freq, **options)
+    return rows["0"].rename(groups._rows.name) if groups._is_series else rows._renamed(groups._rows._names())
 
 
 def numbered(groups: Any, ascending: bool) -> Series:
@@ -478,6 +492,8 @@ def define_functions(of: type) -> None:
         def of_other_rows(self: Any, periods: Any = 1, **options: Any) -> Any:
             check_keys(self)
             options = {key: value for key, value in options.items() if value is not None}
+            if "freq" in options and name == "shift":
+                return with_shifted_index(self, periods, **without_dasks(options)[0])
             if "freq" in options:
                 raise NotImplementedError(f"{name}(freq=...) of groups shifts only the index: df.{name}(periods, freq=...) does")
             if options or not isinstance(periods, int):

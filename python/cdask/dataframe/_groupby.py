@@ -24,6 +24,14 @@ from ._grouped_rows import define_row_methods, reduced
 from ._quantiles import by_group, parts_of
 from ._rowwise import columns_of, side_by_side
 
+# What groupby() was given. These are no properties, because a column of the same name comes first.
+SETTINGS: dict[str, Any] = {
+    "by": lambda groups: [key.name if is_column(key, groups._options.get("all_rows", groups._rows)) else key
+                          for key in groups._keys],
+    "obj": lambda groups: groups._rows.copy(),
+    **{name: lambda groups, name=name: groups._options.get(name) is not False
+       for name in ("dropna", "group_keys", "observed", "sort")}}
+
 
 class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
     """Groups of rows. Columns are items and attributes; aggregates have one value per group."""
@@ -53,7 +61,9 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
     def __getattr__(self, name: str) -> Any:
         if not name.startswith("_") and isinstance(self._rows, DataFrame) and name in self._rows:
             return self[name]
-        raise _absent.missing(self, name, _absent.GROUPS, typing.DataFrameGroupBy, typing.SeriesGroupBy,
+        if name in SETTINGS and self._keys:
+            return SETTINGS[name](self)
+        raise _absent.missing(self, name, {}, typing.DataFrameGroupBy, typing.SeriesGroupBy,
                               otherwise="aggregate the groups, or compute() the dataframe and group that")
 
     def __dir__(self) -> list[str]:

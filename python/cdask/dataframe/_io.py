@@ -79,7 +79,8 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     sort : bool
         Whether to sort by the index if it is not sorted. Rows with equal labels keep their order.
     chunksize : int, optional
-        Number of rows per partition, instead of `npartitions`.
+        Number of rows per partition, instead of `npartitions`. The last has the rest. Unless the index is sorted and unique, the
+        same number of partitions get nearly equal numbers of rows.
 
     Returns
     -------
@@ -110,11 +111,19 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     made = with_types(cut(_arrow.table(plain(data, types)), 1 if npartitions is None else npartitions,
                           Series if isinstance(data, pd.Series) else DataFrame), types)
     made = made if labels is None else with_type_of_labels(made, labels)
+    made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
     axis = data.columns.name if isinstance(data, pd.DataFrame) else None
     made = made if axis is None else made._with_name_of_columns(axis)
     if isinstance(data.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and data.index.freq is not None:
         made._step = made._handle, data.index.freq
     return made
+
+
+def in_full_chunks(rows, index, chunksize):
+    """The library cuts a table into partitions of equal size. Dask fills all but the last."""
+    if len(index) <= chunksize or not len(index) % chunksize or not rows.known_divisions or not index.is_unique:
+        return rows
+    return rows.repartition(divisions=[*index[::chunksize], index[-1]])
 
 
 def check_labels(index):

@@ -11,6 +11,7 @@ from .. import _abi, _arrow, _labels, _lifetime, _logical
 from ._arguments import literal
 from ._carried_labels import plain_labels, span_of
 from ._logical_columns import rows_by_index
+from ._mapped import divided
 from ._numbered import placed
 from ._outputs import Array
 from ._replacing import put
@@ -86,7 +87,9 @@ def rows_of(rows: Any, key: Any) -> Any:
             raise KeyError(key)
         return listed(rows, [key])
     label = label_of(rows, key, KeyError)
-    return rows._like(_abi.dk_loc(rows._frame, label._frame))
+    made = rows._like(_abi.dk_loc(rows._frame, label._frame))
+    is_division = made.npartitions == 2 and len(set(made.divisions)) == 1 and made.known_divisions
+    return made.repartition(npartitions=1) if is_division else made  # the first would be empty, and head() with it
 
 
 def of_periods(rows: Any, key: Any) -> Any:
@@ -172,9 +175,11 @@ def listed(rows: Any, keys: Any) -> Any:
         labels = labels.astype(str)
     table = _arrow.table(labels)
     try:
-        return rows._like(_abi.dk_loc_list(rows._frame, table))
+        made = rows._like(_abi.dk_loc_list(rows._frame, table))
     finally:
         _abi.dk_table_unref(table)
+    is_sorted = labels.dtype == rows._index_type and len(labels) and labels.is_monotonic_increasing
+    return divided(made, labels.iloc[[0, -1]]) if is_sorted and rows.known_divisions and made.npartitions == 1 else made
 
 
 def columns_of(frame: Any, key: Any) -> Any:

@@ -214,14 +214,16 @@ class Applied:
         self.operation, self.__name__ = operation, operation.__name__
 
     def __call__(self, *operands):
-        return self.operation(*operands)
+        made = self.operation(*operands)
+        has_nanoseconds = any(getattr(getattr(one, "array", None), "unit", None) == "ns" for one in operands)
+        return made.infer_objects() if has_nanoseconds and isinstance(made, pd.Series) else made  # beside offsets they are objects
 
 
 class Mirrored(Applied):
     """The same with the operands the other way round."""
 
     def __call__(self, one, other):
-        return self.operation(other, one)
+        return super().__call__(other, one)
 
 
 def define_operators():

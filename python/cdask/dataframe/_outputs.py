@@ -14,6 +14,7 @@ from ._dask_collections import dask_rows, package, records_of, to_bag, values_of
 
 SERIES = "to_dict to_string to_markdown to_excel to_latex to_clipboard to_pickle"
 DATAFRAME = "to_dict to_string to_markdown to_excel to_latex to_clipboard to_pickle to_html to_xml to_stata"
+OF_DASK_ARRAYS = "blocks chunks chunksize compute_chunk_sizes map_blocks npartitions numblocks rechunk".split()  # not of NumPy's
 
 DOC = """Computes all rows, which have to fit into memory, and gives them to pandas.
 
@@ -60,6 +61,18 @@ class Array(Delayed):
         types = set(self._rows._types())
         values = self._rows if len(types) == 1 else self._rows.astype(np.result_type(*types))  # an array has a single type
         return values._renamed(rows._names())
+
+    def to_dask_array(self) -> Any:
+        """The values as an array of Dask's, with a block for each partition. The functions of dask.array call it.
+
+        Returns
+        -------
+        dask.array.Array
+        """
+        return dask_array_of(self._rows, values_of)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.to_dask_array(), name) if name in OF_DASK_ARRAYS and package("array") else super().__getattr__(name)
 
     @property
     def dtype(self) -> Any:

@@ -41,7 +41,16 @@ def typed(made: Any, types: Any, only_missing: bool = False) -> Any:
 
 
 def types_of(meta: Any) -> Any:
-    return meta.dtypes.to_dict() if isinstance(meta, pd.DataFrame) else getattr(meta, "dtype", None)
+    if isinstance(meta, pd.DataFrame):
+        return {name: type_of(column) for name, column in meta.items()} if any(meta.dtypes == "object") else meta.dtypes.to_dict()
+    return type_of(meta) if isinstance(meta, pd.Series) else getattr(meta, "dtype", None)
+
+
+def type_of(column: pd.Series) -> Any:
+    """pandas may have bools and integers beside missing values as objects."""
+    if column.dtype != object or pd.api.types.infer_dtype(column) not in ("boolean", "integer"):
+        return column.dtype
+    return pd.Series(column.dropna().tolist()).dtype
 
 
 def type_with_na(of: Any) -> Any:

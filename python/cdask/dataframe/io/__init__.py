@@ -1,0 +1,4 @@
+"""Helpers for stored datasets.   Source: dask.dataframe.io."""
+from . import parquet
+
+__all__ = ["parquet"]
