@@ -89,6 +89,9 @@ def check_times(series, what):
 def array(series, what):
     words = _words.words_of(series.cat.categories) if isinstance(series.dtype, pd.CategoricalDtype) else None
     series = series if words is None else series.cat.rename_categories(words)
+    if series.dtype == object and pd.api.types.infer_dtype(series) == "datetime" and any(
+            getattr(value, "nanosecond", 0) > 0 for value in series):  # which Arrow would drop from objects
+        series = series.infer_objects()
     try:
         made = pa.Array.from_pandas(series)
     except (pa.ArrowInvalid, pa.ArrowTypeError, pa.ArrowNotImplementedError) as problem:

@@ -87,7 +87,7 @@ def test_joined_files(tmp_path: Path) -> None:
     assert df.npartitions == 4
     pd.testing.assert_frame_equal(df.partitions[1].compute(), frame[100:200])
     assert dd.read_parquet(tmp_path, aggregate_files=True, blocksize=None).npartitions == 40
-    with pytest.raises(NotImplementedError, match="with True"):
+    with pytest.raises(ValueError, match="no such key.*True"):
         dd.read_parquet(tmp_path, aggregate_files="year")
 
 

@@ -77,7 +77,8 @@ def with_index_kind(rows: Any, kind: int) -> Any:
     made = with_labels(rows, lambda labels: labels._like(_abi.dk_astype(labels._frame, kind)))
     if not rows.known_divisions:
         return made
-    table = _arrow.table(plain_labels(rows.divisions, rows._index_type))
+    divisions = plain_labels(rows.divisions, rows._index_type)
+    table = _arrow.table(divisions.astype(rows._index_type) if rows._index_type.kind in "iuf" else divisions)
     try:
         return made._like(_abi.dk_with_divisions(made._frame, table))
     finally:

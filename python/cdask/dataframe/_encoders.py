@@ -202,13 +202,14 @@ class ArrowEncoder(MapEncoder):
 
     def __init__(self, rows: Any, types: dict[str, pa.DataType], stored: dict[str, pa.DataType]) -> None:
         super().__init__(rows, types, stored, notes_dtypes=True)
-        all_types = types_with_labels(rows)
+        all_types, self.axis = types_with_labels(rows), getattr(rows, "_axis", None)
         self.columns = {str(name): declared_type(of) for name, of in zip(self.names, all_types)}
         self.levels, self.types = [declared_type(of) for of in all_types[len(self.names):]], types
 
     def table_of(self, part: Any) -> pa.Table:
         """The library gives a RangeIndex where no index is to be written."""
         rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
+        rows = rows if self.axis is None else rows.rename_axis(columns=self.axis)
         table = pa.Table.from_pandas(rows, preserve_index=None if isinstance(rows.index, pd.RangeIndex) else True)
         declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
         for i, (field, of) in enumerate(zip(table.schema, declared)):

@@ -20,7 +20,7 @@ from ._axes import Axes, FrameAxes
 from ._by_pandas import DATAFRAME, ROWS, Method, define_methods
 from ._carried_labels import type_of_labels, with_freq, with_index_mark_of, with_type_of_labels
 from ._columns import Columns, Common, Labels
-from ._dask_collections import array_of, column_of, is_array, is_dask_array, package
+from ._dask_collections import array_of, column_of, is_array, is_dask_array, own_rows, package
 from ._datetimes import Datetimes
 from ._distinct import Distinct, DistinctRows, DistinctValues
 from ._divisions import compute_current_divisions, enforce_runtime_divisions
@@ -807,6 +807,8 @@ class DataFrame(Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelli
             if len(found) == len(labels):
                 raise
             return self._selected(found)
+        if not len(labels) and self.columns.dtype == "int64":
+            made._axis_type = self.columns.dtype
         if len(set(labels)) == len(labels) and not any(isinstance(label, _labels.Again) for label in labels):
             return made
         from ._rowwise import side_by_side
@@ -880,7 +882,7 @@ class DataFrame(Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelli
                 value = value.beside(made.index.to_series())
             if is_dask_array(value):
                 value = column_of(made, value)
-            value = value(made) if callable(value) else value
+            value = own_rows(value(made) if callable(value) else value)
             if isinstance(value, DataFrame):
                 value = only_column(value, name)
             if isinstance(value, pd.Series):

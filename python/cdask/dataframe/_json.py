@@ -47,6 +47,10 @@ def read_whole(path: str, function: Callable[..., Any], column: str | None, conv
         if function is pd.read_json:
             refuse_other_format(path)
         raise
+    return with_path(rows, path, column, converter)
+
+
+def with_path(rows: Any, path: str, column: str | None, converter: Callable[[str], str] | None) -> Any:
     if column is None:
         return rows
     if column in rows.columns:
@@ -77,8 +81,9 @@ def lines_between(path: str, start: int, end: int) -> bytes:
         return lines if lines.endswith(b"\n") else lines + file.readline()
 
 
-def read_block(block: tuple[str, int, int], function: Callable[..., Any], options: dict[str, Any]) -> Any:
-    return function(io.BytesIO(lines_between(*block)), **options)
+def read_block(block: tuple[str, int, int], function: Callable[..., Any], column: str | None,
+               converter: Callable[[str], str] | None, options: dict[str, Any]) -> Any:
+    return with_path(function(io.BytesIO(lines_between(*block)), **options), block[0], column, converter)
 
 
 def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
@@ -91,19 +96,25 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
     """A partition for each file, or for each block of lines."""
     options = {name: value for name, value in given.items() if value is not None}
     engine, column = options.pop("engine", pd.read_json), options.pop("include_path_column", False)
-    converter = options.pop("path_converter", None)
+    column, converter = "path" if column is True else column or None, options.pop("path_converter", None)
     options["lines"] = options["orient"] == "records" if options.get("lines") is None else bool(options["lines"])
     options["encoding_errors"] = options.pop("errors", "strict")
-    is_cut = (blocksize is not None and options["lines"] and not column and engine in ACCEPTED["engine"]
+    is_cut = (blocksize is not None and options["lines"] and engine in ACCEPTED["engine"]
               and options.get("encoding") in ACCEPTED["encoding"] and options.get("compression") in (None, "infer"))
     if is_cut and not any(path.endswith(COMPRESSED) for path in list_files(paths)):
         blocks = blocks_of(paths, size_of_blocks(blocksize))
-        return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, options=options)
+        firsts = [block for block in blocks if not block[1]]
+        if meta is None and column:  # types come from the first, the middle and the last file, as in the library
+            samples = dict.fromkeys((firsts[0], firsts[len(firsts) // 2], firsts[-1]))
+            meta = pd.concat([read_block(one, pd.read_json, column, converter, options) for one in samples])
+            meta = meta.astype({column: "category"})
+        return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, column=column,
+                          converter=converter, options=options)
     if blocksize is not None:
         raise ValueError("read_json: blocksize is for lines of records that the library reads itself: leave it out, and each "
                          "file is a partition")
     return read_files(read_whole, paths, meta, function=engine if callable(engine) else pd.read_json,
-                      column="path" if column is True else column or None, converter=converter, options=options)
+                      column=column, converter=converter, options=options)
 
 
 @with_storage

@@ -27,12 +27,12 @@ from ._frames import DataFrame, Series
 from ._key_filters import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_keys import key_options, keys_of
+from ._parquet_options import check_conversion, is_summarized_alone, joined_in_folders, name_of_columns, with_asked_dtypes
 from ._parquet_pyarrow import read_first, schemas_of
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "dtype_backend": BACKENDS, "engine": (None, "auto", "pyarrow", "fastparquet"),
-    "arrow_to_pandas": (None, {})}
+    "dtype_backend": BACKENDS, "engine": (None, "auto", "pyarrow", "fastparquet")}
 
 
 def partitioning(split_row_groups: bool | int | str, blocksize: int | str | None) -> dict[str, int]:
@@ -100,9 +100,14 @@ class Dataset:
         rows = with_extensions(self.open(False), fields)
         return rows.repartition(npartitions=self.open(True).npartitions) if self.options.aggregate_files else rows
 
-    def open(self, aggregates: bool) -> Any:
+    def count_joined(self, files: list[str]) -> int:
+        return self.open(True, files).npartitions
+
+    def open(self, aggregates: bool, files: list[str] | None = None) -> Any:
         options = _abi.dk_parquet_options.from_buffer_copy(self.options)
         options.aggregate_files = aggregates
+        if files:
+            options.files = name_list(files)
         return DataFrame(_abi.dk_read_parquet(_context.current(), name_list(self.paths), ctypes.byref(options)))
 
 
@@ -110,7 +115,7 @@ def names_in(columns: str | Sequence[str] | None) -> list[str] | None:
     return [columns] if isinstance(columns, str) else None if columns is None else list(columns)
 
 
-def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, dtype_backend: Any) -> Any:
+def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, dtype_backend: Any, arrow_to_pandas: Any) -> Any:
     """The dataframe that the caller has asked for."""
     wanted = names_in(columns)
     schema = united_schema(schemas_of(dataset.files))
@@ -128,8 +133,9 @@ def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, 
         more = [name for name in columns_of(dataset.groups) if name not in df.columns and name != df.index.name]
         df = dataset.read([*df.columns, *more], schema, labels) if more else df
         df = df[mask_of(df, dataset.groups)]
-    df = with_backend(df, dtype_backend)
+    df = with_asked_dtypes(with_backend(df, dtype_backend), schema, labels, arrow_to_pandas)
     df = with_index_of(df, levels) if levels else df
+    df = df if (axis := name_of_columns(schema)) is None else df._with_name_of_columns(axis)
     if isinstance(columns, str):
         return df[columns]
     return df if wanted is None or list(df.columns) == wanted else df[wanted]
@@ -180,8 +186,9 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         True or a number: so many groups of rows make a partition. False: each file is one.
     blocksize : int or str, optional
         Bytes per partition, before they were compressed. None: each file is a partition.
-    aggregate_files : bool
-        Whether small files make a partition together: there are as many as if all rows were in one file.
+    aggregate_files : bool or str
+        Whether small files make a partition together: there are as many as if all rows were in one file. With the name of a Hive
+        key, only files in the same folder of that key do.
     parquet_file_extension : str or list of str, optional
         How the names of files in a folder end. None: in any way. With the default, a warning tells of Parquet files that are
         left out.
@@ -189,7 +196,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         Where the paths are. Remote files give the same values, types and partitions as local ones.
     engine : str, optional
         The library reads the files itself.
-    arrow_to_pandas : None
+    arrow_to_pandas : dict, optional
+        Options of :meth:`pyarrow.Table.to_pandas` that choose dtypes, such as `types_mapper`. They apply as astype() does.
     dataset : dict, optional
         ``{"partitioning": {"flavor": "hive", "schema": pyarrow.schema([("month", pyarrow.int8())])}}`` gives the types of the
         keys in Hive folders such as month=01/. The partitioning may also be one of :func:`pyarrow.dataset.partitioning`, a list
@@ -215,21 +223,22 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     NotImplementedError
         An option has another value than those above.
     """
-    refuse("read_parquet", {"dtype_backend": dtype_backend, "engine": engine, "arrow_to_pandas": arrow_to_pandas}, **ACCEPTED)
-    if isinstance(aggregate_files, str):
-        raise NotImplementedError(f"read_parquet(aggregate_files={aggregate_files!r}): with True, files of neighbouring folders "
-                                  "come together, too; or read the folders one by one, and put them together by concat()")
+    refuse("read_parquet", {"dtype_backend": dtype_backend, "engine": engine}, **ACCEPTED)
+    check_conversion(arrow_to_pandas)
     if isinstance(index, (list, tuple)):
         index = index if len(index) > 1 else index[0] if index else False
     if index is not None and index is not False and not all(isinstance(name, str) for name in listed(index)):
         raise TypeError(f"read_parquet(index={index!r}): expected the name of a column, a list of such, False for none, or None")
     given = PARQUET_ENDINGS if parquet_file_extension in ((), [], (".parq", ".parquet", ".pq")) else parquet_file_extension or ""
+    given = "" if given is PARQUET_ENDINGS and is_summarized_alone(path) else given
     endings = [given] if isinstance(given, str) else list(given)
+    key = aggregate_files if isinstance(aggregate_files, str) else None
     options = _abi.dk_parquet_options(**partitioning(split_row_groups, blocksize), **key_options(dataset),
                                       index=index.encode() if isinstance(index, str) else None,
                                       index_off=index is False or isinstance(index, (list, tuple)),
                                       categories=name_list(list(categories or ())), extensions=name_list(endings),
-                                      calculate_divisions=bool(calculate_divisions), aggregate_files=bool(aggregate_files),
+                                      calculate_divisions=bool(calculate_divisions),
+                                      aggregate_files=bool(aggregate_files and not key),
                                       logical_types=True, wide_times=bool(wide_times),
                                       plain_times_and_uuids=dtype_backend != "pyarrow")
     groups = groups_of(filters) if filters else []
@@ -237,4 +246,5 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups)
     if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
         files.open_early(names_in(columns))
-    return selected(files, columns, index, dtype_backend)
+    df = selected(files, columns, index, dtype_backend, arrow_to_pandas)
+    return joined_in_folders(df, files.open(False), files.keys.set_axis(files.files), key, files.count_joined) if key else df

@@ -22,6 +22,10 @@ from ._write_calls import files_like, local_path, tell_of_older
 
 # Options that ask for what happens anyway.
 ACCEPTED: dict[str, tuple[Any, ...]] = {"engine": (None, "auto", "pyarrow", "fastparquet")}
+# Of pyarrow.parquet.write_table().
+OF_WRITER = ("allow_truncated_timestamps", "coerce_timestamps", "column_encoding", "compression_level", "data_page_size",
+             "data_page_version", "dictionary_pagesize_limit", "use_byte_stream_split", "use_deprecated_int96_timestamps",
+             "use_dictionary", "version", "write_batch_size", "write_page_checksum", "write_page_index", "write_statistics")
 SUMMARIES = {None: _abi.DK_SUMMARY_KEEP, True: _abi.DK_SUMMARY_WRITE, False: _abi.DK_SUMMARY_NONE}
 
 
@@ -42,6 +46,15 @@ def types_in(schema: Any, frame: Any) -> dict[str, Any]:
         raise TypeError(f"to_parquet(schema=...): the type of {wrong[0]!r} is {fields[wrong[0]]!r}: expected one of pyarrow, "
                         "such as pyarrow.int32()")
     return fields
+
+
+def writer_options(given: Mapping[str, Any]) -> dict[str, Any]:
+    """Errors: TypeError."""
+    for name in given:
+        if name not in OF_WRITER:
+            raise TypeError(f"to_parquet() got an unexpected keyword argument {name!r}: of pyarrow's options it takes "
+                            f"{', '.join(OF_WRITER)}")
+    return {name: value for name, value in given.items() if value is not None}
 
 
 def metadata_list(given: Mapping[Any, Any] | None) -> list[str]:
@@ -99,7 +112,7 @@ class ParquetWriting(Collection):
                    storage_options: Any = None, custom_metadata: Any = None, write_metadata_file: bool | None = None,
                    compute: bool = True, compute_kwargs: dict[str, Any] | None = None, schema: Any = "infer",
                    name_function: Callable[[int], str] | None = None, filesystem: Any = None, engine: str | None = None,
-                   row_group_size: int | None = None) -> Any:
+                   row_group_size: int | None = None, **kwargs: Any) -> Any:
         """Writes a Parquet file for each partition: part.0.parquet, part.1.parquet and so on.
 
         Follows :meth:`dask.dataframe.DataFrame.to_parquet`. One commit publishes all files: a failure leaves the old rows.
@@ -142,12 +155,16 @@ class ParquetWriting(Collection):
             The library writes the files itself.
         row_group_size : int, optional
             Rows of a group at most, which readers pass over by what it says of its values. Default: 131,072.
+        **kwargs
+            Options of :func:`pyarrow.parquet.write_table`, such as `coerce_timestamps`, `compression_level` and `use_dictionary`.
+            With these, pyarrow encodes the files.
 
         Returns
         -------
         None or DataFrame
         """
         refuse("to_parquet", {"engine": engine}, **ACCEPTED)
+        of_pyarrow = writer_options(kwargs)
         if shared := _labels.shared(self._names()):
             raise ValueError(f"Duplicate column names found: {shared}: give each column of the file a name of its own")
         if compression is not None and not isinstance(compression, str):
@@ -163,13 +180,13 @@ class ParquetWriting(Collection):
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, stored = None, types_to_append(frame, folder) if append else {}
         values = frame.drop(columns=keys, errors="ignore") if keys else frame
-        has_options = bool(types or stored or codec == "brotli")
+        has_options = bool(types or stored or of_pyarrow or frame.columns.name is not None or codec == "brotli")
         is_typed = needs_encoder(values, True, has_nested=not append)
         if is_typed and not has_options and not append and (native := for_native_writer(frame, keys)) is not None:
             frame = native
         elif has_options or is_typed:
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
-            encoder = ParquetEncoder(frame, types, stored, settings, stores_schema(folder, stored))
+            encoder = ParquetEncoder(frame, types, stored, settings | of_pyarrow, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression
         written = lazy_dataset(frame, folder, options, encoder, name_function)
         if not compute:

@@ -4,6 +4,7 @@ from __future__ import annotations
 import ctypes
 import glob
 import os
+import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
@@ -61,7 +62,11 @@ def paths_of(filename: Any, count: int, name_function: Callable[[int], str] | No
         return list(map(local_path, filename))
     name = name_function or (lambda number: str(number).zfill(len(str(count - 1))))
     names = [name(i) for i in range(count)]
-    if names != sorted(names):
+    padded = [re.sub(r"\d+", lambda digits: digits[0].zfill(20), one) for one in names]
+    if names != sorted(names) and padded == sorted(padded):
+        advise(f"{method}(): read by a glob, these files come in another order than the partitions, as '10' is before '2': to "
+               "keep the order, pad the numbers of name_function with zfill()")
+    elif names != sorted(names):
         raise ValueError(f"{method}(): the names that name_function gives have to be in the order of the partitions, as files "
                          "are read in the order of their names")
     if len(set(names)) < count:

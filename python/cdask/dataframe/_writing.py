@@ -11,6 +11,7 @@ from typing import IO, Any, cast
 import pandas as pd
 
 from .. import _abi
+from .._warnings import advise
 from ..delayed import delayed
 from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, needs_encoder
 from ._file_systems import with_storage
@@ -347,6 +348,8 @@ class Writing(SqlWriting):
         paths = [path.replace("*", name) for name in names]
         if len(set(names)) < len(names) and "*" in path + key:
             raise ValueError("to_hdf(): name_function has to give each partition a name of its own")
+        if names != sorted(names) and "*" in path + key:
+            advise("to_hdf(): To preserve order between partitions name_function has to give ascending names, as zfill() does")
         settings = [{"format": "table", **kwargs, "key": key.replace("*", name), "mode": mode if i == 0 or "*" in path else "a",
                      "append": append or not (i == 0 or "*" in path + key)} for i, name in enumerate(names)]
         options = {**({} if scheduler is None else {"scheduler": scheduler}), **(dask_kwargs or {})}

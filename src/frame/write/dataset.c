@@ -99,7 +99,7 @@ static dk_status place_keys(struct building *building, dk_error *err)
         if (!are_keys[i])
             names[nvalues++] = expression->names[i];
     }
-    if (!nvalues)
+    if (!nvalues && (building->plan.file.no_index || !expression->rows->index_name))
         return error_set(err, DK_EINVAL, "No data left to save outside partition columns");
     memmove(names + nvalues, names + count, keys.count * sizeof(*names));
     building->frame = pick_columns(building->frame, (dk_names){names, count});

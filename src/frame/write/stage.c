@@ -62,7 +62,7 @@ static const struct view *key_view(const struct stage *stage, const dk_table *ta
 static dk_status check_keys(const struct stage *stage, const dk_table *table, dk_error *err)
 {
     const struct write_plan *plan = &stage->job.plan;
-    bool fits = (size_t)table->ncolumns > plan->keys.count &&
+    bool fits = (size_t)table->ncolumns >= plan->keys.count &&
                 strlen(plan->nullables) > (size_t)table->ncolumns;
     for (size_t i = 0; fits && i < plan->keys.count; i++)
         fits = hive_check_key(plan->keys.names[i], plan->key_types[i], NULL) == DK_OK &&
