@@ -48,8 +48,6 @@ def test_as_local(places, options):
     local, remote = (dd.read_parquet(path, **options) for path in places)
     assert remote.divisions[0] == local.divisions[0] and remote.divisions[-1] == local.divisions[-1]
     is_series = isinstance(options.get("columns"), str)
-    if options.get("filters") == [("k", "==", 5)]:  # whose categories come from the one folder that is listed
-        remote, local = (one.astype({"c": "str"}) for one in (remote, local))
     (pd.testing.assert_series_equal if is_series else pd.testing.assert_frame_equal)(remote.compute(), local.compute())
 
 

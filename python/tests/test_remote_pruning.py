@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 import pytest
+from pyarrow import parquet
 from storage_fixtures import isolated, s3, s3_port  # noqa: F401
 from test_s3 import WIDE, failing, flat, is_range, same
 
@@ -43,12 +44,79 @@ def test_excluded_folders_are_not_listed(s3, tmp_path):
                               ([("day", "<", "2024-01-10")], ".*01-10")]:
         s3.proxy.requests.clear()
         remote, local = (dd.read_parquet(root, filters=filters).compute() for root in (s3.url, tmp_path))
-        same(remote, local, check_categorical=False)
+        pd.testing.assert_frame_equal(remote, local)
         assert remote.month.dtype == local.month.dtype and remote.month.cat.categories.tolist() == ["09", "10", "11"]
         deep = {one for one in listed(s3) if one.endswith("**")}
         assert "**" not in deep and not any(re.match(unlisted, one) for one in deep), filters
     s3.proxy.requests.clear()
-    assert len(dd.read_parquet(s3.url, filters=[("month", "==", 11)])) == 4 and listed(s3) == {"", "month=11/**"}
+    assert len(dd.read_parquet(s3.url, columns="x", filters=[("month", "==", 11)])) == 4 and listed(s3) == {"", "month=11/**"}
+
+
+def put_levels(s3, local, root=""):
+    """The second key is an integer and the third has one value, unless the folder a=3 is seen."""
+    folders = ["a=1/b=10/c=x", "a=1/b=9/c=x", "a=2/b=1/c=x", "a=3/b=07/c=z", "a=3/b=10/c=y"]
+    put_both(s3, local, {f"{root}{one}/0.parquet": pd.DataFrame({"x": [i]}).to_parquet() for i, one in enumerate(folders)})
+
+
+BELOW_A = {"", "a=1/**", "a=2/", "a=3/"}
+TO_B = {"", "a=1/", "a=1/b=9/**"}
+
+
+@pytest.mark.parametrize(("options", "folders", "count"), [
+    ({}, BELOW_A | {"a=2/b=1/", "a=3/b=07/", "a=3/b=10/"}, 9), ({"columns": ["x", "b"]}, BELOW_A, 6),
+    ({"columns": "x", "index": "b"}, BELOW_A, 8), ({"columns": ["x", "a"]}, {"", "a=1/**"}, 4),
+    ({"columns": ["x"], "filters": [("a", "==", 1), ("b", "==", 9)]}, TO_B, 8),
+    ({"columns": ["x"], "filters": [("a", "==", 1), ("b", ">=", "9")]}, None, None),
+    ({"columns": ["x"], "filters": [("a", "==", 1), ("b", "==", 7)]}, None, None),
+    ({"columns": ["x"], "filters": [[("a", "==", 1), ("b", "==", 9)], [("a", "==", 1), ("x", "==", 0)]]}, None, None),
+    ({"filters": [("a", "==", 4)]}, None, None), ({"filters": [("c", "==", "y")]}, None, None)], ids=str)
+def test_keys_below_excluded_folders_are_as_local(s3, tmp_path, options, folders, count):
+    put_levels(s3, tmp_path)
+    remote, local = (dd.read_parquet(root, **{"filters": [("a", "==", 1)], **options}).compute() for root in (s3.url, tmp_path))
+    (pd.testing.assert_frame_equal if local.ndim == 2 else pd.testing.assert_series_equal)(remote, local)
+    assert not any(re.match(r"\*|a=2.*\*|a=3/(b=07/)?\*|a=[23].*c=./$", one) for one in listed(s3))
+    if folders:
+        assert listed(s3) == folders and sum("list-type" in path for _, path, _ in s3.proxy.requests) == count
+
+
+def test_folders_with_brackets_and_lists_of_folders_are_pruned(s3, tmp_path):
+    put_levels(s3, tmp_path, "run[2]/")
+    put_both(s3, tmp_path, {f"run[1]/a={a}/b=0/c={c}/0.parquet": pd.DataFrame({"x": [a]}).to_parquet()
+                            for a, c in ((0, "v"), (1, "w"))})
+    remote, local = (dd.read_parquet([f"{root}/run[2]", f"{root}/run[1]"], filters=[("a", "==", 1)])
+                     for root in (s3.url, tmp_path))
+    pd.testing.assert_frame_equal(remote.compute(), local.compute())
+    assert {one for one in listed(s3) if one.endswith("**")} == {"run[1]/a=1/**", "run[2]/a=1/**"}
+
+
+def test_an_index_that_is_a_deeper_key(s3, tmp_path):
+    for a, b in ((1, "1"), (2, "x")):
+        rows = pa.Table.from_pandas(pd.DataFrame({"x": [a]}, pd.Index([b], name="b"))).drop_columns("b")
+        parquet.write_table(rows, file := io.BytesIO())
+        put_both(s3, tmp_path, {f"a={a}/b={b}/0.parquet": file.getvalue()})
+    remote, local = (dd.read_parquet(root, columns=["x"], filters=[("a", "==", 1)]).compute() for root in (s3.url, tmp_path))
+    pd.testing.assert_frame_equal(remote, local)
+
+
+def test_categories_that_an_excluded_append_has_recorded(s3, tmp_path):
+    for root in (s3.url, tmp_path):
+        for sizes, categories in ((["S", "L"], ["S", "L"]), (["M"], ["S", "M", "L"])):
+            rows = pd.DataFrame({"size": pd.Categorical(sizes, categories, ordered=True), "x": 1})
+            dd.from_pandas(rows, npartitions=1).to_parquet(root, partition_on="size", append=len(sizes) == 1, write_index=False)
+    remote, local = (dd.read_parquet(root, filters=[("size", "==", "S")]).compute() for root in (s3.url, tmp_path))
+    pd.testing.assert_frame_equal(remote, local)
+
+
+def test_an_overwrite_leaves_no_empty_folders_whose_names_would_be_categories(s3, tmp_path):
+    from fsspec.implementations.asyn_wrapper import AsyncFileSystemWrapper
+    system = AsyncFileSystemWrapper(pytest.importorskip("fsspec").filesystem("file"), asynchronous=False)
+    for a, b in (("xyyz", "pqrs"), ("xy", "pr")):
+        rows = dd.from_pandas(pd.DataFrame({"a": list(a), "b": list(b), "n": 1}), npartitions=1)
+        rows.to_parquet(tmp_path, partition_on=["a", "b"], overwrite=True, filesystem=system)
+        rows.to_parquet(s3.url, partition_on=["a", "b"], overwrite=True)
+    assert dd.read_parquet(s3.url, filters=[("a", "==", "x")]).b.cat.categories.tolist() == ["p", "r"]
+    assert sorted(str(one.relative_to(tmp_path)) for one in tmp_path.rglob("*") if one.is_dir()) == [
+        "a=x", "a=x/b=p", "a=y", "a=y/b=r"]
 
 
 def test_keys_that_compare_otherwise_than_their_names(s3):

@@ -76,6 +76,18 @@ static void sort_files(struct vector *found, size_t first, bool is_dataset)
     found->count = count;
 }
 
+/* Finds the places of the folders from `next` on among the sorted files from `first` on. */
+static void place_pruned(const struct vector *pruned, size_t next, const struct vector *found,
+                         size_t first)
+{
+    const struct data_file *files = found->data;
+    for (struct pruned_folder *folders = pruned->data; next < pruned->count; next++) {
+        while (first < found->count && data_names_compare(files[first].path, folders[next].url) < 0)
+            first++;
+        folders[next].nbefore = first;
+    }
+}
+
 /* ---- finding ---- */
 
 struct listing {
@@ -252,6 +264,15 @@ static dk_status add_name(const struct listing *listing, const char *name)
     return add_settled(listing, path, is_pattern, &folder);
 }
 
+static dk_status add_remote_folder(const struct listing *listing, const char *url, dk_names endings)
+{
+    if (listing->filter)
+        return remote_glob_pruned(listing->arena, url, endings, listing->filter, listing->files,
+                                  listing->others, listing->err);
+    return remote_glob_folder(listing->arena, url, endings, listing->files, listing->others,
+                              listing->err);
+}
+
 /* What is no file is a pattern or a folder, or else an empty file. */
 static dk_status add_url(const struct listing *listing, const char *url, struct data_file file)
 {
@@ -261,18 +282,15 @@ static dk_status add_url(const struct listing *listing, const char *url, struct 
     bool is_pattern = strpbrk(url, "*?[") != NULL;
     if (is_pattern && !file.path && listing->endings.count && !strpbrk(url, "*?")) {
         /* A folder with brackets in its name is that folder, as a local one is. */
-        DK_TRY(
-            remote_glob_folder(arena, url, listing->endings, listing->files, listing->others, err));
+        DK_TRY(add_remote_folder(listing, url, listing->endings));
         if (listing->files->count > before)
             return DK_OK;
     }
     dk_names endings = listing->endings.count || is_pattern ? listing->endings : DK_NAMES("");
-    if (!file.path && !is_pattern && listing->filter)
-        DK_TRY(remote_glob_pruned(arena, url, endings, listing->filter, listing->files,
-                                  listing->others, err));
+    if (!file.path && !is_pattern)
+        DK_TRY(add_remote_folder(listing, url, endings));
     else if (!file.path)
-        DK_TRY((is_pattern ? remote_glob_pattern : remote_glob_folder)(
-            arena, url, endings, listing->files, listing->others, err));
+        DK_TRY(remote_glob_pattern(arena, url, endings, listing->files, listing->others, err));
     if (listing->files->count > before && !is_pattern && !listing->endings.count)
         return error_set(err, DK_EIO, "%s: Is a directory: name the files in it, as in '%s%s*'",
                          url, url, *fs_name(url) ? "/" : "");
@@ -311,10 +329,12 @@ dk_status data_files_find_all(struct arena *arena, const char *const *paths, siz
     struct data_file *remote = NULL;
     DK_TRY(stat_urls(arena, (dk_names){paths, npaths}, &remote, err));
     for (size_t i = 0; i < npaths; i++) {
-        size_t before = found->count;
+        size_t before = found->count, npruned = filter ? filter->pruned->count : 0;
         DK_TRY(remote && fs_is_url(paths[i]) ? add_url(&listing, paths[i], remote[i])
                                              : add_name(&listing, paths[i]));
         sort_files(found, before, endings.count > 0);
+        if (filter)
+            place_pruned(filter->pruned, npruned, found, before);
     }
     return DK_OK;
 }

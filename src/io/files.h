@@ -20,12 +20,21 @@ struct data_file {
     const struct remote_object *remote; /* NULL: it is on this machine */
 };
 
+struct pruned_folder {
+    const char *url; /* with its slash */
+    size_t nbefore;  /* the files that were found and come before it */
+};
+
 /* Which Hive folders of a remote dataset are listed: see dk_parquet_options.folder_filter. */
 struct folder_filter {
     bool (*wants)(void *self, const char *const *keys, size_t count);
     void *self;
     dk_names keys;
-    struct vector *pruned; /* const char *: gets the URLs of the others, each with its slash */
+    /* Gets the others (struct pruned_folder) in the order of the files, or the folders in them down
+     * to the last key among `columns` (none: all) and `index` (may be NULL). */
+    struct vector *pruned;
+    dk_names columns;
+    const char *index;
 };
 
 /* Appends the files (struct data_file, whose paths live in `arena`) to `found`, in the order of

@@ -13,7 +13,7 @@ import pandas as pd
 from .. import _abi
 from ._arguments import name_list
 from ._filters import COMPARISONS, Groups, columns_of
-from ._key_filters import kind_of, normalized, parsed
+from ._key_filters import kind_of, normalized, parsed, prune
 
 MISSING = "__HIVE_DEFAULT_PARTITION__"
 EQUALITIES = ("=", "==", "!=", "in", "not in")
@@ -52,17 +52,21 @@ def is_usual(dtype: Any, how: str) -> bool:
     return is_naive or dtype.kind in "iub" or isinstance(dtype, pd.StringDtype) or str(dtype).lower() == "float64"
 
 
+def has_string(how: str, value: Any) -> bool:
+    return any(isinstance(one, str) for one in (value if how in ("in", "not in") else [value]))
+
+
 class FolderFilter:
     """The callback `folder_filter` of dk_parquet_options, which it must outlive."""
 
     def __init__(self, groups: Groups) -> None:
-        self.groups = groups
+        self.groups, self.names = groups, [name for name in columns_of(groups) if isinstance(name, str)]
         self.used: set[tuple[str, str]] = set()  # the keys and operators that have excluded a folder
         self.callback = dict(_abi.dk_parquet_options._fields_)["folder_filter"](self.wants)
 
     def install(self, options: _abi.dk_parquet_options) -> None:
         options.folder_filter = self.callback
-        options.filter_keys = name_list([name for name in columns_of(self.groups) if isinstance(name, str)])
+        options.filter_keys = name_list(self.names)
 
     def wants(self, _: Any, strings: Any, count: int) -> bool:
         keys = {os.fsdecode(strings[i]): os.fsdecode(strings[i + 1]) for i in reversed(range(0, count, 2))}
@@ -73,6 +77,22 @@ class FolderFilter:
             return True
         self.used.update(one for one in failed if one and all(failed))
         return not all(failed)
+
+    def needs_types(self, keys: pd.DataFrame, typed: list[str]) -> bool:
+        """Whether the filters depend on the type of a key that has no values from excluded folders, as those `typed` have. One
+        more value can turn integers into strings, which compare otherwise with a string."""
+        names = list(keys.columns)
+        first = min((names.index(name) for name, _ in self.used if name in names), default=len(names))
+        doubtful = set(names[first + 1:]).intersection(columns_of(self.groups)).difference(typed)
+        if not doubtful:
+            return False
+        try:
+            if doubtful.intersection(columns_of(prune(keys, self.groups)[1])):  # such keys are read, to filter rows
+                return True
+        except TypeError:
+            return True
+        return any(name in doubtful and not isinstance(keys[name].dtype, pd.CategoricalDtype) and has_string(how, value)
+                   for group in self.groups for name, how, value in group)
 
     def is_sound(self, keys: pd.DataFrame) -> bool:
         """Whether the filters exclude the folders that were left out, now that the `keys` have their types."""

@@ -47,20 +47,29 @@ def partitioning(split_row_groups: bool | int | str, blocksize: int | str | None
 class Dataset:
     """Files with the options to read them, without those that the filters on Hive keys rule out."""
 
-    def __init__(self, paths: Any, options: _abi.dk_parquet_options, groups: Groups) -> None:
+    def __init__(self, paths: Any, options: _abi.dk_parquet_options, groups: Groups, result: list[str] | None) -> None:
+        """`result` has the columns and index levels that were asked for; None: all."""
         self.paths, self.options, self.groups = paths, options, groups
         self.opened: dict[tuple, Any] = {}  # by the columns, and whether the index is left out
         self.wanted: Any = slice(None)
         if groups:
             self.folders = FolderFilter(groups)
-            self.folders.install(options)
-            if not self.folders.is_sound(self.listing[1]):
-                options.filter_keys = name_list(())
-                del self.listing
+            self.list_pruned([name for name in self.folders.names if result is None or name in result])
             files, keys = self.listing
             self.wanted, self.groups = prune(keys, groups)
             if len(self.wanted) < len(files):
                 options.files = name_list(self.files)
+
+    def list_pruned(self, typed: list[str]) -> None:
+        """Lists the files without those of excluded folders. Below these it looks only for the keys `typed`, if it can."""
+        self.folders.install(self.options)
+        self.options.columns = name_list(typed or [""])  # no key has an empty name
+        if self.folders.needs_types(self.listing[1], typed):
+            self.options.columns = name_list(self.folders.names)
+            del self.listing
+        if not self.folders.is_sound(self.listing[1]):
+            self.options.filter_keys = name_list(())
+            del self.listing
 
     @functools.cached_property
     def listing(self) -> tuple[list[str], pd.DataFrame]:
@@ -243,7 +252,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
                                       plain_times_and_uuids=dtype_backend != "pyarrow")
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
-    files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups)
+    result = [*(names_in(columns) or ()), *(listed(index) if index else ())] if columns else None
+    files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups, result)
     if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
         files.open_early(names_in(columns))
     df = selected(files, columns, index, dtype_backend, arrow_to_pandas)

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "io/remote/listing.h"
+#include "io/remote/storage.h"
 #include "io/remote/transfers.h"
 #include "io/remote/upload.h"
 
@@ -22,9 +23,10 @@ struct object_step {
 struct publishing {
     const struct staging *staging;
     struct arena arena;
-    struct vector staged; /* of struct data_file, sorted */
-    struct vector steps;  /* of struct object_step, sorted */
-    struct vector doomed; /* of const char * */
+    struct vector staged;  /* of struct data_file, sorted */
+    struct vector steps;   /* of struct object_step, sorted */
+    struct vector doomed;  /* of const char * */
+    struct vector emptied; /* of const char *: folders that lose all their files, with the slash */
 };
 
 /* Both kinds of items begin with their URL. */
@@ -73,7 +75,7 @@ static dk_status remove_run(const struct staging *staging, struct arena *arena,
 {
     struct fs_path path;
     DK_TRY(remote_list_all(arena, staging->run.text, files, NULL));
-    if (!files->count)
+    if (!files->count && !staging->storage->file_system) /* a driver may have renamed the files */
         return DK_OK;
     struct data_file *all = files->data;
     size_t count = 0, total = files->count;
@@ -169,6 +171,60 @@ static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
     return status;
 }
 
+/* Whether a step's URL begins with the first `length` bytes of `url`. */
+static bool has_step_below(const struct publishing *publishing, const char *url, size_t length)
+{
+    size_t low = 0, high = publishing->steps.count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        int order = strncmp(step_at(publishing, middle)->url, url, length);
+        if (!order)
+            return true;
+        low = order < 0 ? middle + 1 : low;
+        high = order < 0 ? high : middle;
+    }
+    return false;
+}
+
+static size_t depth_of(const char *url)
+{
+    size_t depth = 0;
+    for (; *url; url++)
+        depth += *url == '/';
+    return depth;
+}
+
+static int compare_deepest_first(const void *a, const void *b)
+{
+    size_t left = depth_of(*(const char *const *)a), right = depth_of(*(const char *const *)b);
+    return (left < right) - (left > right);
+}
+
+/* HDFS and others keep folders without files, whose names a pruned listing would take for values of
+ * Hive keys. */
+static dk_status plan_emptied(struct publishing *publishing, dk_error *err)
+{
+    struct vector *folders = &publishing->emptied;
+    const char *before = "";
+    sort_by_url(&publishing->doomed);
+    for (size_t i = 0; i < publishing->doomed.count; i++) {
+        const char *url = ((const char **)publishing->doomed.data)[i];
+        const char *slash = url + strlen(publishing->staging->folder.text);
+        while ((slash = strchr(slash + 1, '/'))) {
+            size_t length = (size_t)(slash + 1 - url);
+            if (strncmp(url, before, length) == 0 || has_step_below(publishing, url, length))
+                continue;
+            const char *folder = arena_text(&publishing->arena, url, length);
+            if (!folder || vector_append(folders, &folder, 1) != DK_OK)
+                return error_nomem(err);
+        }
+        before = url;
+    }
+    if (folders->count)
+        qsort(folders->data, folders->count, folders->element_nbytes, compare_deepest_first);
+    return DK_OK;
+}
+
 /* ---- publishing ---- */
 
 static dk_status check_step(void *self, size_t i, dk_error *err)
@@ -222,6 +278,28 @@ static dk_status undo_step(void *self, size_t i, dk_error *err)
     return step->is_done && step->action == COMMIT_CREATE ? remove_url(step->url, err) : DK_OK;
 }
 
+static dk_status remove_listed(void *self, size_t i, dk_error *err)
+{
+    return remove_url(((const char **)self)[i], err);
+}
+
+static dk_status remove_old(struct publishing *publishing, dk_error *err)
+{
+    dk_storage *storage = publishing->staging->storage;
+    const char **folders = publishing->emptied.data;
+    DK_TRY(transfers_for_each(storage, publishing->doomed.count, remove_listed,
+                              publishing->doomed.data, err));
+    for (size_t first = 0, end = 0; first < publishing->emptied.count; first = end) {
+        while (end < publishing->emptied.count &&
+               depth_of(folders[end]) == depth_of(folders[first]))
+            end++;
+        dk_status ignored =
+            transfers_for_each(storage, end - first, remove_listed, folders + first, NULL);
+        (void)ignored; /* the files are as they should be */
+    }
+    return DK_OK;
+}
+
 static dk_status apply_steps(struct publishing *publishing, dk_error *err)
 {
     dk_storage *storage = publishing->staging->storage;
@@ -232,8 +310,7 @@ static dk_status apply_steps(struct publishing *publishing, dk_error *err)
             status = apply_step(publishing, step_at(publishing, i), err);
     }
     if (status == DK_OK)
-        return transfers_for_each(storage, publishing->doomed.count, remove_item,
-                                  &publishing->doomed, err);
+        return remove_old(publishing, err);
     scope_current()->is_cleanup = true;
     dk_status ignored = transfers_for_each(storage, count, undo_step, publishing, NULL);
     (void)ignored; /* the first error is the one to report */
@@ -247,8 +324,10 @@ static dk_status publish(struct publishing *publishing, const struct commit *com
     struct storage_scope to_the_end = {.storage = staging->storage};
     struct fs_path mark;
     DK_TRY(plan_steps(publishing, commit, err));
-    if (commit->clears)
+    if (commit->clears) {
         DK_TRY(plan_clearing(publishing, err));
+        DK_TRY(plan_emptied(publishing, err));
+    }
     if (commit->receipt > 0) {
         DK_TRY(transfers_for_each(staging->storage, publishing->steps.count, check_step, publishing,
                                   err));
@@ -269,7 +348,9 @@ dk_status objects_commit(const struct staging *staging, const struct commit *com
     vector_init(&publishing.staged, memory, sizeof(struct data_file));
     vector_init(&publishing.steps, memory, sizeof(struct object_step));
     vector_init(&publishing.doomed, memory, sizeof(const char *));
+    vector_init(&publishing.emptied, memory, sizeof(const char *));
     dk_status status = publish(&publishing, commit, err);
+    vector_deinit(&publishing.emptied);
     vector_deinit(&publishing.doomed);
     vector_deinit(&publishing.steps);
     vector_deinit(&publishing.staged);

@@ -122,16 +122,16 @@ static dk_names filtered_keys(const dk_parquet_options *options, struct arena *a
 
 static dk_status keep_pruned(struct parquet_source *source, const struct vector *pruned)
 {
-    size_t nbytes = pruned->count * sizeof(const char *);
-    const char **urls = arena_alloc(&source->arena, nbytes);
-    if (!urls)
+    size_t nbytes = pruned->count * sizeof(*source->pruned);
+    if (!(source->pruned = arena_alloc(&source->arena, nbytes)))
         return DK_ENOMEM;
-    source->pruned = (dk_names){memcpy(urls, pruned->data, nbytes), pruned->count};
+    memcpy(source->pruned, pruned->data, nbytes);
+    source->npruned = pruned->count;
     return DK_OK;
 }
 
-dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
-                             const dk_parquet_options *options, dk_error *err)
+static dk_status find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
+                            const dk_parquet_options *options, bool prunes, dk_error *err)
 {
     struct arena scratch;
     struct vector found, others, pruned;
@@ -139,15 +139,16 @@ dk_status parquet_find_files(struct parquet_source *source, const char *const *p
     arena_init(&scratch, source->memory);
     vector_init(&found, source->memory, sizeof(struct data_file));
     vector_init(&others, source->memory, sizeof(const char *));
-    vector_init(&pruned, source->memory, sizeof(const char *));
-    const struct folder_filter filter = {wants_folder, &own, filtered_keys(options, &scratch),
-                                         &pruned};
+    vector_init(&pruned, source->memory, sizeof(struct pruned_folder));
+    const struct folder_filter filter = {
+        wants_folder,     &own,          filtered_keys(options, &scratch), &pruned,
+        options->columns, options->index};
     struct footer_guess *guess =
         npaths == 1 && paths[0] ? footer_guess_begin(source->memory, paths[0]) : NULL;
     dk_status status = filter.keys.names ? DK_OK : error_nomem(err);
     if (status == DK_OK)
         status = data_files_find_all(&source->arena, paths, npaths, endings_of(options),
-                                     filter.keys.count ? &filter : NULL, &found,
+                                     prunes && filter.keys.count ? &filter : NULL, &found,
                                      are_usual(options->extensions) ? &others : NULL, err);
     footer_guess_end(guess, status == DK_OK ? found.data : NULL);
     if (status == DK_OK)
@@ -161,6 +162,22 @@ dk_status parquet_find_files(struct parquet_source *source, const char *const *p
     vector_deinit(&found);
     arena_deinit(&scratch);
     return status;
+}
+
+dk_status parquet_find_dataset(struct parquet_source *source, dk_names paths,
+                               const dk_warnings *warnings, const dk_parquet_options *options,
+                               dk_error *err)
+{
+    DK_TRY(find_files(source, paths.names, paths.count, options, true, err));
+    DK_TRY(parquet_find_keys(source, warnings, options, err));
+    if (!source->needs_all_files)
+        return DK_OK;
+    for (; source->nkeys; source->nkeys--)
+        column_unref(source->keys[source->nkeys - 1].words);
+    source->npruned = 0;
+    source->nskipped = 0;
+    DK_TRY(find_files(source, paths.names, paths.count, options, false, err));
+    return parquet_find_keys(source, NULL, options, err);
 }
 
 dk_status parquet_file_open(const struct parquet_file *file, struct fs_input *input, dk_error *err)

@@ -189,8 +189,10 @@ static dk_status read_categories(struct memory *memory, const struct key_source 
     dk_status status = vec_reset(&categories.dictionary, 0);
     if (status == DK_OK && is_recorded)
         status = add_recorded(&categories, source);
+    int64_t nrecorded = categories.dictionary.nrows;
     if (status == DK_OK)
         status = add_strings(&categories, source->strings, out->rows);
+    out->is_unrecorded = nrecorded && categories.dictionary.nrows > nrecorded;
     if (status == DK_OK)
         status = vec_freeze(&categories.dictionary, &out->values);
     if (status == DK_OK && categories.is_sorted)

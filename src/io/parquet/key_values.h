@@ -20,6 +20,7 @@ struct key_values {
     struct column *values; /* of the plain type; of a category its dictionary. The caller's. */
     int32_t *rows;         /* for each string the row of its value; the caller gives the room */
     int64_t unreadable;    /* with DK_EPARSE: the string that is not of the given type */
+    bool is_unrecorded;    /* the footers list categories, but not all of the strings */
 };
 
 /* The type is the given one; else the recorded one if all strings fit it; else int64 if all are

@@ -5,6 +5,7 @@
 #include "column/nullable.h"
 #include "column/table.h"
 #include "io/csv/name_map.h"
+#include "io/fs/fs.h"
 #include "io/parquet/key_values.h"
 #include "io/parquet/plan.h"
 #include "io/remote/remote_file.h"
@@ -90,8 +91,11 @@ static dk_status drop_empty_outside(struct finding *finding)
         int32_t nfolders = split_path(finding, i, folders);
         most = nfolders > most ? nfolders : most;
     }
+    size_t next = 0;
     for (int32_t i = 0; i < source->nfiles; i++) {
         struct parquet_footer *footer = NULL;
+        while (next < source->npruned && source->pruned[next].nbefore <= (size_t)i)
+            source->pruned[next++].nbefore = (size_t)count;
         if (split_path(finding, i, folders) < most)
             DK_TRY(try_footer(source, i, &footer, finding->err));
         if (!footer || footer->nrows)
@@ -160,15 +164,15 @@ static dk_status add_file(struct finding *finding, int32_t file, const struct hi
     return DK_OK;
 }
 
-/* Adds the values of the folders that were not listed, up to `path` (NULL: all). So the keys down
+/* Adds the values of the folders that were not listed, up to the file `number`. So the keys down
  * to their level have the types and categories that they have without a filter. */
-static dk_status add_pruned(struct finding *finding, const char *path)
+static dk_status add_pruned(struct finding *finding, size_t number)
 {
     const struct parquet_source *source = finding->source;
-    for (; finding->npruned < source->pruned.count; finding->npruned++) {
-        const char *url = source->pruned.names[finding->npruned], *at = strstr(url, "://") + 3;
+    for (; finding->npruned < source->npruned; finding->npruned++) {
+        const char *url = source->pruned[finding->npruned].url, *at = strstr(url, "://") + 3;
         struct hive_folder folder;
-        if (path && data_names_compare(url, path) > 0)
+        if (source->pruned[finding->npruned].nbefore > number)
             break;
         for (int32_t i = 0, code = 0; i < source->nkeys && hive_next_folder(&at, &folder); i++) {
             const char *name = name_of(finding, &finding->scratch, folder.name);
@@ -187,7 +191,7 @@ static dk_status add_files(struct finding *finding, const dk_warnings *warnings)
     for (int32_t i = 0; i < source->nfiles && !finding->options->keys_off; i++) {
         struct hive_folder folders[HIVE_KEYS_MAX];
         int32_t nfolders = split_path(finding, i, folders);
-        DK_TRY(add_pruned(finding, source->files[i].path));
+        DK_TRY(add_pruned(finding, (size_t)i));
         DK_TRY(add_file(finding, i, folders, nfolders));
         if (nfolders <= source->nkeys || !warnings)
             continue;
@@ -199,7 +203,7 @@ static dk_status add_files(struct finding *finding, const dk_warnings *warnings)
             folders[source->nkeys].name.bytes, source->files[0].named);
         warnings = NULL;
     }
-    return add_pruned(finding, NULL);
+    return add_pruned(finding, SIZE_MAX);
 }
 
 /* ---- files that are wanted ---- */
@@ -265,6 +269,14 @@ static dk_status drop_files(const struct finding *finding)
 
 /* ---- types ---- */
 
+/* Whether the key becomes the index because pandas has noted so, which no listing can know. */
+static bool is_noted_index(const dk_parquet_options *options, const struct parquet_footer *footer,
+                           const char *key)
+{
+    return options->columns.count && !options->index && !options->index_off &&
+           footer->labels.column && strcmp(footer->labels.column, key) == 0;
+}
+
 static dk_status probe_file(struct finding *finding, int32_t number, struct probe *out)
 {
     struct parquet_source *source = finding->source;
@@ -272,12 +284,24 @@ static dk_status probe_file(struct finding *finding, int32_t number, struct prob
     DK_TRY(try_footer(source, number, &footer, finding->err));
     if (!footer)
         return DK_OK;
-    for (int32_t i = 0; i < source->nkeys; i++)
-        source->keys[i].is_in_files |= parquet_footer_find(footer, source->keys[i].name, 0) != NULL;
+    for (int32_t i = 0; i < source->nkeys; i++) {
+        const char *key = source->keys[i].name;
+        source->keys[i].is_in_files |= parquet_footer_find(footer, key, 0) != NULL;
+        source->needs_all_files |=
+            i && source->npruned && is_noted_index(finding->options, footer, key);
+    }
     struct word entry = {footer->partitioning.data, footer->partitioning.nbytes};
     dk_status status = hive_read_entry(&finding->scratch, entry, out->keys, &out->nkeys);
     parquet_footer_free(footer);
     return status;
+}
+
+/* The times of object stores are whole seconds. An append numbers its files on. */
+static bool is_as_new(const struct parquet_file *file, const struct parquet_file *other)
+{
+    return file->mtime_ns != other->mtime_ns
+               ? file->mtime_ns > other->mtime_ns
+               : data_names_compare(fs_name(file->path), fs_name(other->path)) >= 0;
 }
 
 /* Asks the first, the last and the newest file, which is one of the latest append. The types must
@@ -287,7 +311,7 @@ static dk_status probe_files(struct finding *finding)
     const struct parquet_source *source = finding->source;
     int32_t last = source->nfiles - 1, newest = 0;
     for (int32_t i = 1; i <= last; i++)
-        newest = source->files[i].mtime_ns >= source->files[newest].mtime_ns ? i : newest;
+        newest = is_as_new(&source->files[i], &source->files[newest]) ? i : newest;
     const struct data_file later[2] = {parquet_data_file(&source->files[last]),
                                        parquet_data_file(&source->files[newest])};
     remote_prefetch_tail(&later[0]);
@@ -348,6 +372,7 @@ static dk_status read_key(struct finding *finding, int32_t key)
             column->name, (int)string.nbytes, string.bytes, dk_type_name(found.type));
     }
     DK_TRY(status);
+    finding->source->needs_all_files |= found.is_unrecorded && finding->source->npruned;
     column->type = type_plain(found.type);
     column->key_type = found.type;
     column->loss = loss_of(found.type);

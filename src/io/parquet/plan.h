@@ -65,8 +65,10 @@ struct parquet_source {
         *unsplit; /* the same files in larger partitions, which owns footers and columns; or NULL */
     struct arena arena; /* of every array below */
     struct parquet_file *files;
-    const char *first_skipped; /* of the Parquet files with another ending than the usual ones */
-    dk_names pruned;           /* the URLs of Hive folders that were not listed, in order */
+    const char *first_skipped;    /* of the Parquet files with another ending than the usual ones */
+    struct pruned_folder *pruned; /* the Hive folders whose files were not listed */
+    size_t npruned;
+    bool needs_all_files; /* for the type of a key: see parquet_find_dataset() */
     int32_t nskipped;
     int32_t nfiles;
     int32_t first_file; /* its number in partitions */
@@ -113,10 +115,12 @@ dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file,
                               struct fs_input input, const struct parquet_footer **out,
                               dk_error *err) DK_NODISCARD;
 
-/* Finds the files: each path, the matches of a pattern, and what a folder has in it.   (files.c)
- * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP, DK_ENOMEM. */
-dk_status parquet_find_files(struct parquet_source *source, const char *const *paths, size_t npaths,
-                             const dk_parquet_options *options, dk_error *err) DK_NODISCARD;
+/* Finds the files (each path, the matches of a pattern, and what a folder has in it) and their
+ * keys. If the footers show that a pruned listing is not enough for these, it lists all folders.
+ * (files.c)   Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP, and those of parquet_find_keys(). */
+dk_status parquet_find_dataset(struct parquet_source *source, dk_names paths,
+                               const dk_warnings *warnings, const dk_parquet_options *options,
+                               dk_error *err) DK_NODISCARD;
 /* Compares the logical types of the chosen columns in all files.   (logical_types.c) */
 dk_status parquet_check_logical_types(const struct parquet_source *source,
                                       const dk_warnings *warnings, dk_error *err) DK_NODISCARD;

@@ -106,9 +106,7 @@ dk_status parquet_keys_read(struct memory *memory, dk_names paths,
     if (!source)
         return error_nomem(err);
     options = options ? options : &defaults;
-    dk_status status = parquet_find_files(source, paths.names, paths.count, options, err);
-    if (status == DK_OK)
-        status = parquet_find_keys(source, NULL, options, err);
+    dk_status status = parquet_find_dataset(source, paths, NULL, options, err);
     if (status == DK_OK && parquet_list_keys(source, out, types) != DK_OK)
         status = error_nomem(err);
     source_unref(&source->source);
@@ -124,9 +122,8 @@ dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings
     if (!source)
         return error_nomem(err);
     options = options ? options : &defaults;
-    dk_status status = parquet_find_files(source, paths, npaths, options, err);
-    if (status == DK_OK)
-        status = parquet_find_keys(source, warnings, options, err);
+    dk_status status =
+        parquet_find_dataset(source, (dk_names){paths, npaths}, warnings, options, err);
     if (status == DK_OK)
         status = parquet_read_footers(source, err);
     if (status == DK_OK)
