@@ -3,7 +3,7 @@ import ctypes
 import re
 from concurrent.futures.process import BrokenProcessPool
 
-from . import _abi, _advice, _labels
+from . import _abi, _advice, _exceptions, _labels
 from ._pickled_exceptions import readable
 
 EXCEPTIONS = {
@@ -22,6 +22,7 @@ EXCEPTIONS = {
     _abi.DK_EALIGN: ValueError,
     _abi.DK_ETIMEDOUT: TimeoutError,  # an OSError
 }
+STORAGE_STATUSES = (_abi.DK_EIO, _abi.DK_ENOFILE, _abi.DK_ENOTSUP)
 OS_ERRORS = {": Is a directory": IsADirectoryError, ": File exists": FileExistsError, ": Permission denied": PermissionError,
              ": Broken pipe": BrokenPipeError}
 
@@ -35,9 +36,12 @@ def _made(status, message):
         from . import _file_errors  # pandas takes a while
         return (_file_errors.damaged if status == _abi.DK_EPARSE else _file_errors.missing)(message)
     kind = EXCEPTIONS[status]
-    if kind is OSError:
-        kind = next((special for words, special in OS_ERRORS.items() if words in message), kind)
-    return kind(message)
+    return os_error(message) if kind is OSError else kind(message)
+
+
+def os_error(message: str) -> OSError:
+    """The subclass of OSError that the library's message names."""
+    return next((kind for words, kind in OS_ERRORS.items() if words in message), OSError)(message)
 
 
 def tell_part(problem, error):
@@ -53,8 +57,13 @@ def tell_part(problem, error):
 
 
 def exception(error):
-    """The exception for a filled dk_error; a task's has its key as the attribute `key`."""
-    message = _labels.shown(readable(error.message.decode(errors="replace")))
+    """The exception for a filled dk_error; a task's has its key as the attribute `key`. That of a file system of fsspec is
+    the original one."""
+    message = error.message.decode(errors="replace")
+    if error.status in STORAGE_STATUSES and (original := _exceptions.take(message)) is not None:
+        tell_part(original, error)
+        return original
+    message = _labels.shown(readable(message))
     if error.status != _abi.DK_ETASK:  # whose words are the task's own
         message = _advice.in_python(message)
     made = _made(error.status, message)

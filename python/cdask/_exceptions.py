@@ -21,6 +21,10 @@ from ._redact import redacted, without_secrets
 # dropped at some time to make room.
 _raised = {}
 _MOST = 256
+# Those of file systems, which have no local variables any more. Hundreds of requests that fetch ahead can fail at once.
+_of_storage = {}
+_MOST_OF_STORAGE = 4096
+NUMBER = re.compile(r"#\d+\.\d+")
 _MOST_TRACE = 10_000  # characters, as Dask's workers tell
 _CALLERS = ("cdask", "dask", "distributed")
 _counter = itertools.count()
@@ -39,13 +43,29 @@ def put(problem, error, task=None):
     """Stores an exception and reports it to the library: fills `error` and returns the status. The live page shows where
     `task` has raised it."""
     problem = without_secrets(problem)
-    number = f"#{os.getpid()}.{next(_counter)}"
-    _keep(number, problem)
-    if _forked.is_forked():
-        _cross(number, problem)
+    number = _store(problem, False)
     if task:
         _tell_trace(task, problem)
     return _tell(f"{number} {summary(problem)}", error)
+
+
+def put_storage_error(problem: BaseException) -> str:
+    """Stores the exception of a file system. Returns its number, for the message of the request."""
+    traceback.clear_frames(problem.__traceback__)  # they have the bytes of the request
+    return _store(without_secrets(problem), True)
+
+
+def find_storage_error(message: str) -> BaseException | None:
+    """The exception of a file system that `message` reports. It stays, for other tasks that wait for the same request."""
+    return next(filter(lambda one: one is not None, map(_of_storage.get, NUMBER.findall(message))), None)
+
+
+def _store(problem: BaseException, is_of_storage: bool) -> str:
+    number = f"#{os.getpid()}.{next(_counter)}"
+    _keep(number, problem, is_of_storage)
+    if _forked.is_forked():
+        _cross(number, problem, is_of_storage)
+    return number
 
 
 def _pickled(problem):
@@ -98,19 +118,22 @@ def _tell(text, error):
     return _abi.DK_ETASK
 
 
-def _keep(number, problem):
-    _raised[number] = problem
-    while len(_raised) > _MOST:
-        _raised.pop(next(iter(_raised)), None)
+def _keep(number, problem, is_of_storage):
+    kept, most = (_of_storage, _MOST_OF_STORAGE) if is_of_storage else (_raised, _MOST)
+    with _lock:
+        kept[number] = problem
+        while len(kept) > most:
+            kept.pop(next(iter(kept)))
 
 
 def take(message):
     """Removes and returns the exception that a failed computation reports in `message`; None if there is none."""
     with _lock:  # another thread may have received it and not kept it yet
         _receive()
-        for number in re.findall(r"#\d+\.\d+", message):
-            if number in _raised:
-                return _raised.pop(number)
+        for number in NUMBER.findall(message):
+            for kept in (_raised, _of_storage):
+                if number in kept:
+                    return kept.pop(number)
     return None
 
 
@@ -126,9 +149,9 @@ def open_crossing():
             _forked.own()
 
 
-def _cross(number, problem):
+def _cross(number, problem, is_of_storage):
     told = RemoteTraceback("".join(traceback.format_exception(problem)))
-    data = pickle.dumps((number, alone(problem), told))
+    data = pickle.dumps((number, alone(problem), told, is_of_storage))
     with _locked_file():
         os.write(_crossing, len(data).to_bytes(8, "little") + data)
 
@@ -141,10 +164,10 @@ def _receive():
         os.ftruncate(_crossing, 0)
     while data:
         nbytes = int.from_bytes(data[:8], "little")
-        number, pickled, told = pickle.loads(data[8:8 + nbytes])
+        number, pickled, told, is_of_storage = pickle.loads(data[8:8 + nbytes])
         problem = pickle.loads(pickled)
         problem.__cause__ = told
-        _keep(number, problem)
+        _keep(number, problem, is_of_storage)
         data = data[8 + nbytes:]
 
 

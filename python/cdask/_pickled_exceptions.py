@@ -111,6 +111,9 @@ def received(raised):
         if type(problem) is ValueError:
             from . import _file_errors  # pandas takes a while
             problem = _file_errors.damaged(str(problem), ValueError)
+        elif type(problem) is OSError and len(problem.args) == 1:
+            from ._errors import os_error  # which imports this module
+            problem = os_error(str(problem))
     return without_secrets(problem.with_traceback(received_traceback(raised)))
 
 

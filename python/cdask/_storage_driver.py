@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import copy
 import ctypes
 import datetime
 import functools
@@ -14,19 +15,26 @@ import uuid
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from . import _abi, _forked, _pickling, _redact
+from . import _abi, _exceptions, _forked, _pickling, _redact
 
 # The names that drivers have for these in info().
 VERSIONS = ("ETag", "etag", "generation", "md5Hash", "sha", "blob_id")
 TIMES = ("mtime", "LastModified", "last_modified", "updated", "modificationTime", "created")
+STAGING = ".cdask-"  # readers skip such names
 STATUSES = ((FileNotFoundError, _abi.DK_ENOFILE, "No such file or directory"), (FileExistsError, _abi.DK_EIO, "File exists"),
             (PermissionError, _abi.DK_EIO, "Permission denied"), (MemoryError, _abi.DK_ENOMEM, "out of memory"),
             (KeyboardInterrupt, _abi.DK_ECANCELED, "cancelled"), (NotImplementedError, _abi.DK_ENOTSUP, "not supported"))
 
 
+class Refusal(OSError):
+    """An error that this module finds. The library reports it as its own."""
+
+
 def mtime_ns(info: Mapping[str, Any]) -> int:
     found = next((info[name] for name in TIMES if info.get(name) is not None), None)
     seconds = found.timestamp() if isinstance(found, datetime.datetime) else found
+    if isinstance(seconds, int) and 9e9 <= seconds < 9e12:  # WebHDFS counts milliseconds
+        return seconds * 10**6
     return int(seconds * 1e9) if isinstance(seconds, (int, float)) and 0 < seconds < 9e9 else 0
 
 
@@ -47,6 +55,18 @@ def bytes_of(request: Any) -> bytes:
     return ctypes.string_at(request.bytes, request.nbytes) if request.nbytes else b""
 
 
+def is_of_arrow(system: Any) -> bool:
+    return type(system).__module__ == "fsspec.implementations.arrow"
+
+
+def has_renames(system: Any) -> bool:
+    """HDFS, FTP and SFTP show a file while it is written, and rename it without moving its bytes. Object stores do neither."""
+    from fsspec import AbstractFileSystem
+    if is_of_arrow(system):
+        return system.fs.type_name == "hdfs"
+    return not system.async_impl and type(system).mv is not AbstractFileSystem.mv
+
+
 class FileSystem:
     """A file system of fsspec, whose paths the library knows as URLs."""
 
@@ -58,8 +78,17 @@ class FileSystem:
         self.is_concurrent = bool(system.async_impl) or "memory" in system.protocol or hasattr(system, "fs")
         self.lock = contextlib.nullcontext() if self.is_concurrent and not self.is_archive else threading.RLock()
         # For a range from byte 0, fsspec would seek in a stream of pyarrow's that cannot seek.
-        self.range_options = {"seekable": True} if type(system).__module__ == "fsspec.implementations.arrow" else {}
+        self.range_options = {"seekable": True} if is_of_arrow(system) else {}
+        self.renames = has_renames(system)
+        self.is_in_java = is_of_arrow(system) and system.fs.type_name == "hdfs"
         self.member: tuple[str, Any] | None = None
+
+    def spawned(self, pickled: bytes) -> FileSystem:
+        """The same in a process of its own."""
+        from ._storage_process import Spawned
+        made = copy.copy(self)
+        made.system, made.pid, made.lock = Spawned(self.system, pickled), os.getpid(), threading.RLock()
+        return made
 
     def url_of(self, path: str) -> str:
         return self.scheme + path.removeprefix(self.root)
@@ -76,17 +105,30 @@ class FileSystem:
         size = len(self.system.cat_file(path)) if info.get("size") is None else info["size"]
         return report(request, name, version_of(info), nbytes=size, mtime_ns=mtime_ns(info), has_no_ranges=has_no_ranges)
 
+    def forget(self, path: str | None) -> None:
+        """Drops the cached listings that tell of `path`; None: all. adlfs takes only the exact name of a folder, and its
+        coroutines expect no other thread to change the cache."""
+        name = path and path.rstrip("/")
+        loop = getattr(self.system, "loop", None) if self.system.async_impl else None
+        for one in {path, name, name and name.rpartition("/")[0]}:
+            if loop:
+                loop.call_soon_threadsafe(self.system.invalidate_cache, one)  # before the request that follows
+            else:
+                self.system.invalidate_cache(one)
+
     def stat(self, request: Any, path: str) -> None:
-        self.system.invalidate_cache(path)
+        self.forget(path)
         self.report_file(request, "", path, self.system.info(path))
 
     def list(self, request: Any, path: str) -> None:
         folder = path[:path.rfind("/") + 1]
-        self.system.invalidate_cache(folder)
+        self.forget(folder if request.operation == _abi.DK_STORAGE_LIST else None)
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             infos = (self.system.ls(folder, detail=True) if request.operation == _abi.DK_STORAGE_LIST else
-                     self.system.find(folder, detail=True).values())
-            for info in infos:
+                     self.system.find(folder, detail=True))
+            for info in infos.values() if isinstance(infos, Mapping) else infos:
+                if isinstance(info, str):  # adlfs gives only the name if the folder is a file
+                    continue
                 name = info["name"].strip("/")
                 if name.startswith(path.lstrip("/")) and name != folder.strip("/"):
                     self.report_file(request, name[len(folder.lstrip("/")):], info["name"], info)
@@ -102,7 +144,7 @@ class FileSystem:
 
     def has_changed(self, path: str, version: bytes) -> bool:
         """Listings and info() of one driver may tell different things, so only the same are compared."""
-        self.system.invalidate_cache(path)
+        self.forget(path)
         then, now = (dict(one.split("=", 1) for one in text.split(" ", 1))
                      for text in (os.fsdecode(version), version_of(self.system.info(path))))
         return any(then[kind] != now[kind] for kind in then.keys() & now.keys())
@@ -110,23 +152,47 @@ class FileSystem:
     def read(self, request: Any, path: str) -> None:
         data = self.range_of(path, request.offset, request.offset + request.nbytes)
         if request.argument and self.has_changed(path, request.argument):
-            raise OSError("the file has changed since it was opened: open it again")
+            raise Refusal("the file has changed since it was opened: open it again")
         if len(data) != request.nbytes:
-            raise OSError(f"the file system has sent {len(data)} bytes in place of {request.nbytes}")
+            raise Refusal(f"the file system has sent {len(data)} bytes in place of {request.nbytes}")
         ctypes.memmove(request.bytes, bytes(data), len(data))
 
+    def exists(self, path: str) -> bool:
+        self.forget(path)
+        return self.system.exists(path)
+
     def prepare(self, request: Any, path: str) -> None:
-        if request.is_exclusive and self.system.exists(path):
-            raise FileExistsError
+        if request.is_exclusive and self.exists(path):
+            raise Refusal("File exists")
         if not self.system.async_impl or hasattr(self.system, "sync_fs"):  # an object store would create the bucket
             self.system.makedirs(self.system._parent(path), exist_ok=True)
+
+    def rename(self, request: Any, source: str, path: str) -> None:
+        """HDFS does not replace a file, and WebHDFS reports no error then."""
+        if not request.is_exclusive and self.exists(path):
+            self.system.rm_file(path)
+        self.system.mv(source, path)
+        if self.exists(source):
+            raise Refusal("File exists")
+
+    def put(self, request: Any, local: str, path: str) -> None:
+        self.prepare(request, path)
+        if not self.renames or f"/{STAGING}" in f"/{path}":
+            return self.system.put_file(local, path)
+        staged = f"{path[:path.rfind('/') + 1]}{STAGING}{uuid.uuid4().hex}"
+        try:
+            self.system.put_file(local, staged)
+            return self.rename(request, staged, path)
+        except BaseException:
+            with contextlib.suppress(Exception):  # the first error is the one to report
+                self.system.rm_file(staged)
+            raise
 
     def write(self, request: Any, path: str) -> None:
         with tempfile.NamedTemporaryFile(prefix="cdask-") as local:
             local.write(bytes_of(request))
             local.flush()
-            self.prepare(request, path)
-            self.system.put_file(local.name, path)
+            self.put(request, local.name, path)
 
     def begin_upload(self, request: Any, path: str) -> None:
         """fsspec has no parts: they are collected in a local file."""
@@ -140,27 +206,27 @@ class FileSystem:
             local.write(bytes_of(request))
 
     def end_upload(self, request: Any, path: str) -> None:
-        self.prepare(request, path)
-        self.system.put_file(os.fsdecode(request.argument), path)
+        self.put(request, os.fsdecode(request.argument), path)
         os.unlink(request.argument)
 
     def abort_upload(self, request: Any, path: str) -> None:
         os.unlink(request.argument)
 
     def copy(self, request: Any, path: str) -> None:
+        """The library copies only staged files, which it then removes."""
         self.prepare(request, path)
-        try:
+        if self.renames:
+            self.rename(request, self.path_of(request.argument), path)
+        else:
             self.system.cp_file(self.path_of(request.argument), path)
-        except NotImplementedError:  # FTP and SFTP can only rename
-            with contextlib.suppress(FileNotFoundError):
-                self.system.rm_file(path)
-            self.system.mv(self.path_of(request.argument), path)
 
     def remove(self, request: Any, path: str) -> None:
         with contextlib.suppress(FileNotFoundError):
             if not path.endswith("/"):
                 self.system.rm_file(path)
-            elif not self.system.find(path):
+                return
+            self.forget(None)
+            if not self.system.find(path):
                 self.system.rm(path.rstrip("/"), recursive=True)
 
 
@@ -191,7 +257,12 @@ def file_system_of(name: bytes) -> FileSystem:
         return known
     pickled = base64.b64decode(name.partition(b":")[2])
     if not pickled and known is None:
-        raise TypeError("the file system cannot be pickled, which other processes need: use the scheduler 'threads'")
+        raise Refusal("the file system cannot be pickled, which other processes need: use the scheduler 'threads'")
+    if known is not None and known.is_in_java and pickled:
+        with _lock:
+            if _by_name[name] is known:
+                _by_name[name] = known.spawned(pickled)
+        return _by_name[name]
     parts = pickle.loads(pickled) if pickled or known is None else (known.system, known.scheme, known.root)
     _redact.note_options(getattr(parts[0], "storage_options", None))
     with _lock:
@@ -229,6 +300,29 @@ def causes(problem: BaseException | None) -> Iterator[BaseException]:
             problem = problem.__cause__
 
 
+def details_of(problem: BaseException, request: Any) -> str:
+    """What an exception adds to the URL and the status."""
+    if isinstance(problem, Refusal):
+        return str(problem)
+    is_missing = type(problem) is FileNotFoundError and not problem.__cause__
+    if is_missing and str(problem).strip("/") in os.fsdecode(request.url or b""):
+        return ""
+    return _redact.redacted("; ".join(map(_pickling.summary, causes(problem))))
+
+
+def keep(problem: BaseException, request: Any) -> str:
+    """Keeps the exception of a file system for the caller, and returns what the library's message needs to find it again. A file
+    that a look-up does not find is mostly no error, and the library says what was missing."""
+    is_missing = type(problem) is FileNotFoundError and request.operation == _abi.DK_STORAGE_STAT
+    if is_missing or not isinstance(problem, Exception) or isinstance(problem, (Refusal, MemoryError)):
+        return ""
+    note = _redact.redacted(f"This was in a request for {os.fsdecode(request.url)}.")
+    with contextlib.suppress(Exception):  # such as an exception with frozen attributes, of which the text is still reported
+        problem.__notes__ = [*(one for one in getattr(problem, "__notes__", ()) if one != note), note]
+        return f"{_exceptions.put_storage_error(problem)} "
+    return ""
+
+
 def serve(name: bytes | None, request: Any, error: Any) -> int:
     """A dk_storage_driver."""
     try:
@@ -242,7 +336,8 @@ def serve(name: bytes | None, request: Any, error: Any) -> int:
     except BaseException as problem:  # none may pass through C
         status, words = next(((status, words) for kind, status, words in STATUSES if isinstance(problem, kind)),
                              (_abi.DK_EIO, ""))
-        details = _redact.redacted("; ".join(map(_pickling.summary, causes(problem))))
-        message = f"{words} ({details})" if words else details
+        details = details_of(problem, request)
+        details = details if name is None else keep(problem, request) + details
+        message = f"{words} ({details})" if words and details else words or details
         error.message = message.encode(errors="replace")[:_abi.DK_ERROR_MESSAGE_MAX - 1]
         return status

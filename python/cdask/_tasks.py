@@ -7,6 +7,7 @@ instead of `python`.
 Its first argument is a Call. The others are the results that the Call's slots stand for. For partitions the table comes
 first and the Call last; between them may be the partition's number.
 """
+import contextlib
 import ctypes
 import functools
 import importlib.util
@@ -19,6 +20,7 @@ from typing import NamedTuple
 
 from . import _abi, _context, _exceptions, _forked, _pickling, _stacks, _values
 from ._errors import call as check_call
+from ._pickled_exceptions import readable
 
 
 class Slot:
@@ -296,6 +298,18 @@ def _tell_frames(task, args, nargs, result, error):
         return _exceptions.put(problem, error)
 
 
+@_abi.dk_function
+def _raise_storage_error(task, args, nargs, result, error):
+    """A worker calls it with the message of a native task that has failed, to send the exception of a file system."""
+    with contextlib.suppress(Exception):  # the message is still passed on
+        message = _values.python_of(args[0]) if nargs else ""
+        problem = _exceptions.find_storage_error(message)
+        if problem is not None:
+            _exceptions.send(task, problem, None)
+            error[0].message = readable(message).encode(errors="replace")
+    return _abi.DK_ETASK
+
+
 def parameters_of(function):
     try:
         return inspect.signature(function).parameters
@@ -324,6 +338,7 @@ def register_name(name):
         check_call(_abi.dk_register, _context.current(), b"python.run", _run_aside, None)
         check_call(_abi.dk_register, _context.current(), b"python.plugin", _change_plugin, None)
         check_call(_abi.dk_register, _context.current(), b"python.frames", _tell_frames, None)
+        check_call(_abi.dk_register, _context.current(), b"python.storage_error", _raise_storage_error, None)
         if has_dask():
             check_call(_abi.dk_register, _context.current(), b"python.dask", _run_dasks, None)
             check_call(_abi.dk_register, _context.current(), b"python.shuffle", _take_part_in_shuffles, None)

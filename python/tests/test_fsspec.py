@@ -1,4 +1,5 @@
 """The file systems of fsspec serve the library's readers and writers, in any process."""
+import os
 import uuid
 
 import numpy as np
@@ -48,6 +49,95 @@ def test_large_file_and_replacement():
     with pytest.raises(OSError, match="has changed"):
         df.n.sum().compute()
     fsspec.filesystem("memory").rm(url)
+
+
+def test_listings_that_a_driver_has_cached_are_not_believed(tmp_path):
+    """As adlfs does: info() answers from the listing of the parent, which is dropped only by its exact name, and find() of a file
+    gives a list."""
+    local = fsspec.filesystem("file", auto_mkdir=True)
+
+    class Caching(fsspec.AbstractFileSystem):
+        root_marker = "/"
+        cat_file, put_file, cp_file, rm_file = local.cat_file, local.put_file, local.cp_file, local.rm_file
+
+        def ls(self, path, detail=True, **options):
+            path = path.rstrip("/")
+            if path not in self.dircache:
+                self.dircache[path] = local.ls(path, detail=True)
+            return self.dircache[path]
+
+        def find(self, path, **options):
+            return [path] if local.isfile(path.rstrip("/")) else super().find(path, **options)
+
+        def invalidate_cache(self, path=None):
+            self.dircache.clear() if path is None else self.dircache.pop(path, None)
+
+    system = Caching()
+    for npartitions in (1, 3, 2):
+        dd.from_pandas(ROWS, npartitions=npartitions).to_parquet(tmp_path / "t", overwrite=True)
+        for name in ("t", "t/*.parquet"):
+            check(dd.read_parquet(tmp_path / name, filesystem=system))
+        assert len(dd.read_parquet(tmp_path / "t/part.0.parquet", filesystem=system)) == 90 // npartitions
+    (tmp_path / "empty").touch()
+    with pytest.raises(ValueError, match="empty"):
+        dd.read_parquet(tmp_path / "empty", filesystem=system)
+
+
+def test_a_file_system_that_renames_as_webhdfs_does(tmp_path):
+    """A rename onto a file does nothing, copies end with a rename, files show while they are written, and times are
+    milliseconds."""
+    local, failures = fsspec.filesystem("file"), []
+
+    class Renaming(fsspec.AbstractFileSystem):
+        protocol, root_marker = "renaming", "/"
+        cat_file, rm_file, rm, makedirs = local.cat_file, local.rm_file, local.rm, local.makedirs
+
+        def ls(self, path, detail=True, **options):
+            return [{"name": one["name"], "size": one["size"], "type": one["type"], "modificationTime": int(one["mtime"] * 1000)}
+                    for one in local.ls(path, detail=True)]
+
+        def mv(self, source, path):
+            if not os.path.exists(path):
+                os.rename(source, path)
+
+        def put_file(self, source, path):
+            local.put_file(source, path)
+            if failures:
+                os.truncate(path, 3)
+                raise failures.pop()
+
+        def cp_file(self, source, path):
+            local.cp_file(source, f"{path}.tmp")
+            self.mv(f"{path}.tmp", path)
+
+    fsspec.register_implementation("renaming", Renaming, clobber=True)
+    url = f"renaming://{tmp_path}"
+    for rows in (dd.from_pandas(ROWS[::-1], npartitions=3, sort=False), dd.from_pandas(ROWS, npartitions=2)):
+        rows.to_parquet(f"{url}/t", overwrite=True)
+        rows.to_feather(f"{url}/a.arrow")
+    failures.append(ConnectionError())
+    with pytest.raises(ConnectionError):
+        rows.to_feather(f"{url}/a.arrow")
+    check(dd.read_parquet(f"{url}/t"))
+    check(dd.read_feather(f"{url}/a.arrow"))
+    assert sorted(one.name for one in tmp_path.rglob("*")) == ["a.arrow", "part.0.parquet", "part.1.parquet", "t"]
+    df = dd.read_feather(f"{url}/a.arrow")
+    os.utime(tmp_path / "a.arrow", (1e9, 1e9))
+    with pytest.raises(OSError, match="has changed"):
+        df.compute(scheduler="processes")
+
+
+def test_forked_processes_do_not_use_the_java_vm_of_hdfs(tmp_path):
+    from breaking_file_system import LikeHadoop
+    from fsspec.implementations.arrow import ArrowFSWrapper
+    system, how = ArrowFSWrapper(LikeHadoop()), {"scheduler": "processes", "num_workers": 1}
+    dd.from_pandas(ROWS, npartitions=2).to_parquet(tmp_path, filesystem=system, compute_kwargs=how)
+    assert sorted(os.listdir(tmp_path)) == ["part.0.parquet", "part.1.parquet"]
+    df = dd.read_parquet(tmp_path, filesystem=system)
+    check(df, **how)
+    (tmp_path / "part.1.parquet").unlink()
+    with pytest.raises(FileNotFoundError):
+        df.compute(**how)
 
 
 def test_folder_with_brackets_in_its_name():

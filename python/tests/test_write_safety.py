@@ -336,7 +336,7 @@ def test_remote_overwrite(monkeypatch):
     import fsspec
     store = fsspec.filesystem("memory")
     rows_of([1, 2, 3], 3).to_parquet("memory://safety")
-    with monkeypatch.context() as patch, pytest.raises(OSError, match="ConnectionError"):
+    with monkeypatch.context() as patch, pytest.raises(ConnectionError):
         def broken(self, *_):
             raise ConnectionError
         patch.setattr(type(store), "put_file", broken)

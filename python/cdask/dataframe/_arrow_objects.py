@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 
 import pyarrow as pa
 
-from ._storage import arrow_file, open_file
+from ._storage import arrow_file, is_storage_error, open_file
 
 MAGIC = b"ARROW1\0\0"
 
@@ -21,8 +21,9 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
         for path in files:
             with arrow_file(path) as source:
                 yield (pa.ipc.open_stream if is_stream(path) else pa.ipc.open_file)(source).schema
-    except (OSError, pa.ArrowException):
-        return
+    except (OSError, pa.ArrowException) as problem:
+        if is_storage_error(problem):
+            raise
 
 
 def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:

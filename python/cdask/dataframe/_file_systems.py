@@ -7,11 +7,12 @@ import os
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar, cast
 
-from ._storage import Storage, is_url
+from ._storage import Storage, Url, is_url
 from ._storage_options import native_options
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 BY_NAME = (None, "fsspec", "arrow", "pyarrow")
+NOT_ITERATED = (str, bytes, list, tuple, os.PathLike)  # an HDFStore is a path, and iterates over its keys
 
 
 def of_arrow(system: Any) -> tuple[Any, str] | None:
@@ -84,6 +85,8 @@ def place_of(call: str, paths: list[str], filesystem: Any, storage_options: Any)
     """The paths as the library takes them, and their storage; None: they are on this machine.
 
     Errors: ImportError (names the package that reaches it), TypeError, ValueError."""
+    if paths and isinstance(paths[0], Url) and paths[0].storage:  # one reader asks another about a file that it has found
+        return paths, paths[0].storage
     if isinstance(filesystem, str) and filesystem not in BY_NAME:
         raise ValueError(f"{call}(filesystem={filesystem!r}): expected 'fsspec', 'arrow', or a file system")
     if filesystem in BY_NAME and any(map(is_address, paths)):
@@ -114,7 +117,7 @@ def with_storage(function: Function) -> Function:
         options = exchange("storage_options", None)
         system = exchange("filesystem", None) if "filesystem" in names else None
         path, storage = {**kwargs, **positional}.get(path_name), None
-        if isinstance(path, Iterable) and not isinstance(path, (str, bytes, list, tuple)) and not hasattr(path, "read"):
+        if isinstance(path, Iterable) and not isinstance(path, NOT_ITERATED) and not hasattr(path, "read"):
             exchange(path_name, path := list(path))
         given: list[Any] = list(path) if isinstance(path, (list, tuple)) else [path]
         is_named = all(isinstance(one, (str, os.PathLike)) for one in given)

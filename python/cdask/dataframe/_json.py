@@ -17,7 +17,7 @@ from ._file_systems import with_storage
 from ._frames import DataFrame
 from ._listing import list_files
 from ._meta import as_meta
-from ._storage import open_file, read_by, size_of
+from ._storage import is_url, open_file, pinned, read_by, size_of
 from ._text_types import kind_of_dates, with_wide_dates
 
 # Options that ask for what the library does. With others pandas reads the files.
@@ -29,9 +29,9 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
 
 
 def refuse_other_format(path: str) -> None:
-    """Raises the library's error for a local file that is no JSON at all, such as an HTML error page."""
+    """Raises the library's error for a file that is no JSON at all, such as an HTML error page."""
     try:
-        if os.path.isfile(path):
+        if is_url(path) or os.path.isfile(path):
             read_json(path, sample=1)
     except ValueError as problem:
         if re.search(r": the file is (?!a JSON )", str(problem)):
@@ -88,7 +88,7 @@ def read_block(block: tuple[str, int, int], function: Callable[..., Any], column
 
 def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
     """Parts of files, each with its path, its beginning and its end."""
-    sizes = [(path, size_of(path)) for path in list_files(paths)]
+    sizes = [(path, size_of(path)) for path in map(pinned, list_files(paths))]
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 

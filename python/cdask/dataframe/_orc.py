@@ -21,7 +21,7 @@ from ._file_systems import with_storage
 from ._file_types import is_foreign, type_made
 from ._listing import list_files
 from ._meta import example
-from ._storage import is_url, open_file
+from ._storage import is_url, open_file, pinned
 from ._user_meta import with_index_of
 from ._write_calls import files_like, lazy_files, local_path, path_when_written, tell_of_older
 
@@ -65,19 +65,14 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     return from_parts(read_stripes, parts, meta, files=files, columns=columns, index=index)
 
 
-def open_orc(path: str) -> Any:
-    from pyarrow import orc  # which takes a while
-    return orc.ORCFile(open_file(path) if is_url(path) else path)
-
-
 def stored_types(paths: Iterable[str], names: list[str]) -> dict[str, pa.DataType]:
     """The types of these columns, unless they are strings in all files: to_orc() writes those where it has no value."""
     found: dict[str, pa.DataType] = {}
     for path in paths:
         if len(found) == len(names):
             break
-        with naming(path):
-            schema = open_orc(path).schema
+        with open_orc(path) as file:
+            schema = file.schema
         found = {field.name: field.type for field in schema if field.name in names and field.type != pa.string()} | found
     return found
 
@@ -101,9 +96,9 @@ def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Str
     if not nstripes:
         return [[(path, None)] for path in paths]
     stripes = []
-    for path in paths:
-        with naming(path):
-            stripes.append([(path, i) for i in range(open_orc(path).nstripes)])
+    for path in map(pinned, paths):
+        with open_orc(path) as file:
+            stripes.append([(path, i) for i in range(file.nstripes)])
     groups = [[one for file in stripes for one in file]] if are_joined else stripes
     cut = [group[i:i + nstripes] for group in groups for i in range(0, len(group), nstripes)]
     parts: list[list[Stripes]] = [
@@ -125,11 +120,15 @@ def refuse_other_format(path: str) -> None:
 
 
 @contextlib.contextmanager
-def naming(path: str) -> Iterator[None]:
-    """What pyarrow says of a file gets its name."""
+def open_orc(path: str) -> Iterator[Any]:
+    """A pyarrow.orc.ORCFile. What pyarrow says of it gets its name."""
+    from pyarrow import orc  # which takes a while
+    source: Any = open_file(path) if is_url(path) else path
     try:
-        yield
+        yield orc.ORCFile(source)
     except (OSError, ValueError) as problem:
+        if is_url(path) and source.raw.failure is not None:
+            raise source.raw.failure from source.raw.failure.__cause__
         refuse_other_format(path)
         if path in str(problem):
             raise
@@ -146,8 +145,7 @@ def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | No
     wanted = columns if columns is None or index in (None, *columns) else [*columns, index]
     tables = []
     for path, stripes in part:
-        with naming(path):
-            file = open_orc(path)
+        with open_orc(path) as file:
             missing = set(wanted or ()) - set(file.schema.names)
             if missing:
                 raise ValueError(f"{path}: no column {missing.pop()!r}; there are: {', '.join(file.schema.names)}")

@@ -9,7 +9,7 @@ from typing import Any
 import pyarrow as pa
 
 from ._file_types import ARROW_KEYS
-from ._storage import open_file
+from ._storage import is_storage_error, open_file
 
 
 def open_parquet(file: Any) -> Any:
@@ -49,7 +49,9 @@ def schemas_of(files: list[str]) -> Iterator[pa.Schema]:
                 yield schema
             else:
                 empty.append(schema)
-    except (OSError, pa.ArrowException):
+    except (OSError, pa.ArrowException) as problem:
+        if is_storage_error(problem):
+            raise
         return
     yield from () if has_rows else empty[:1]
 
@@ -59,5 +61,7 @@ def read_first(path: str, names: list[str]) -> pa.RecordBatch | None:
     with open_file(path) as opened, open_parquet(opened) as file:
         try:
             return next(file.iter_batches(1, columns=names), None)
-        except (OSError, pa.ArrowException):  # the library says what is wrong
+        except (OSError, pa.ArrowException) as problem:  # the library says what is wrong
+            if is_storage_error(problem):
+                raise
             return None

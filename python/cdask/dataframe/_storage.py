@@ -6,7 +6,9 @@ import ctypes
 import io
 import os
 import re
+import shutil
 import threading
+import traceback
 from collections.abc import Callable, Iterator, Sequence
 from typing import IO, Any
 
@@ -15,6 +17,7 @@ from ._arguments import name_list
 
 URL = re.compile(r"(?!file://|local://)[A-Za-z0-9][\w+.-]+://")
 BUFFER = 1 << 16
+DOWNLOAD_PIECE = 16 << 20
 
 _here = threading.local()  # .storage: in use
 _cancel = ctypes.c_int()  # Ctrl-C, for the main thread
@@ -57,12 +60,16 @@ def current_storage() -> Storage | None:
     return getattr(_here, "storage", None)
 
 
+def using(storage: Storage | None) -> contextlib.AbstractContextManager[None]:
+    return storage.in_use() if storage else contextlib.nullcontext()
+
+
 def with_current_storage(function: Callable[..., Any]) -> Callable[..., Any]:
     """The function for another thread, which then uses the storage of this one."""
     storage = current_storage()
 
     def call(*arguments: Any) -> Any:
-        with storage.in_use() if storage else contextlib.nullcontext():
+        with using(storage):
             return function(*arguments)
     return call
 
@@ -71,6 +78,7 @@ class Url(str):
     """A URL that keeps its storage, also in other processes."""
 
     storage: Storage | None = None
+    known: tuple[int, bytes | None, bool] | None = None  # see pinned(): the size, the version, and whether it has no ranges
 
 
 def located(path: str) -> str:
@@ -82,6 +90,14 @@ def located(path: str) -> str:
     return made
 
 
+def pinned(path: str) -> str:
+    """A path of located() for a reader that opens it several times. These read one version of a remote file, or fail."""
+    if isinstance(path, Url):
+        file = RemoteFile(path)
+        path.known = file.size, file.version, file.has_no_ranges
+    return path
+
+
 class RemoteFile(io.RawIOBase):
     """Reads one version of a file."""
 
@@ -90,7 +106,11 @@ class RemoteFile(io.RawIOBase):
         self.storage = storage.handle() if storage else _abi.dk_storage_current() or Storage(()).handle()
         self.url, self.position, self.size, self.version = os.fsencode(url), 0, -1, None
         self.whole: bytearray | None = None  # from a server that takes no ranges
-        self.call(operation=_abi.DK_STORAGE_STAT, found=dict(_abi.dk_storage_request._fields_)["found"](self.note))
+        self.failure: Exception | None = None  # for callers of libraries that keep only its text
+        if known := getattr(url, "known", None):
+            self.size, self.version, self.has_no_ranges = known
+        else:
+            self.call(operation=_abi.DK_STORAGE_STAT, found=dict(_abi.dk_storage_request._fields_)["found"](self.note))
         if self.size < 0:
             raise IsADirectoryError(f"{url}: Is a directory")
 
@@ -100,7 +120,11 @@ class RemoteFile(io.RawIOBase):
 
     def call(self, **members: Any) -> None:
         request = _abi.dk_storage_request(url=self.url, as_opened=True, **members)
-        _errors.call(_abi.dk_storage_call, self.storage, ctypes.byref(request))
+        try:
+            _errors.call(_abi.dk_storage_call, self.storage, ctypes.byref(request))
+        except Exception as problem:
+            self.failure = problem
+            raise
 
     def fill(self, buffer: Any, offset: int) -> None:
         target = (ctypes.c_char * len(buffer)).from_buffer(buffer)
@@ -133,9 +157,25 @@ class RemoteFile(io.RawIOBase):
         return True
 
 
+def is_storage_error(problem: BaseException) -> bool:
+    """Whether a request has failed, which says nothing about the contents of the file and may not happen again."""
+    return any(frame.f_code is RemoteFile.call.__code__ for frame, _ in traceback.walk_tb(problem.__traceback__))
+
+
 def open_file(path: str) -> IO[bytes]:
     """open(path, "rb"), also for a URL."""
     return io.BufferedReader(RemoteFile(path), BUFFER) if is_url(path) else open(path, "rb")
+
+
+def download(source: RemoteFile, path: str) -> None:
+    """Copies a file to this machine. A failure leaves nothing there."""
+    with open(path, "xb") as copy:
+        try:
+            shutil.copyfileobj(source, copy, min(DOWNLOAD_PIECE, source.size + 1))
+            copy.flush()
+        except BaseException:
+            os.unlink(path)
+            raise
 
 
 def arrow_file(path: str) -> Any:

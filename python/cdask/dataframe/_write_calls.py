@@ -31,7 +31,7 @@ def files_like(pattern: str) -> list[str]:
     """Of a URL, those that the user may list."""
     try:
         return list_files(pattern) if is_url(pattern) else glob.glob(pattern)
-    except OSError:
+    except Exception:  # each file system has its own class for a listing that is forbidden
         return []
 
 

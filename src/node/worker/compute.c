@@ -223,6 +223,22 @@ static bool only_locates(const struct run *run, const struct payload_task *task)
            strncmp(task->function->name, BARRIER_TASK, strlen(BARRIER_TASK)) == 0;
 }
 
+/* A native task only has the message of an exception that a file system of the host has raised. */
+static void raise_storage_error(struct run *run, dk_task *task, dk_status status)
+{
+    const struct function *host = registry_find(&task->context->registry, "python.storage_error");
+    const char *text = run->err.message;
+    bool is_of_storage = status == DK_EIO || status == DK_ENOFILE || status == DK_ENOTSUP;
+    dk_value message = dk_value_null(), unused = dk_value_null();
+    if (!host || !is_of_storage || run->raised.exception.count ||
+        dk_value_text(task->context, text, strlen(text), &message) != DK_OK)
+        return;
+    task->function = host;
+    (void)host->call(task, &message, 1, &unused, &run->err);
+    dk_value_unref(unused);
+    dk_value_unref(message);
+}
+
 /* `filled` NULL: it only locates its arguments. */
 static dk_status call_function(struct run *run, struct payload_task *task, const dk_value *filled)
 {
@@ -248,6 +264,8 @@ static dk_status call_function(struct run *run, struct payload_task *task, const
                : worker_locate_shards(run->node, &running, task->keys, task->nkeys, &run->result,
                                       &run->err);
     run->stop = worker_now_s();
+    if (status != DK_OK)
+        raise_storage_error(run, &running, status);
     run->is_rescheduled = running.is_rescheduled && status != DK_OK;
     if (run->stop < run->start + 1e-6)
         run->stop = run->start + 1e-6; /* schedulers divide by it */
