@@ -7,6 +7,9 @@
 #include "base/text.h"
 #include "frame/expr/build.h"
 #include "io/commit/commit.h"
+#include "io/commit/local_copy.h"
+#include "io/commit/objects.h"
+#include "io/remote/storage.h"
 
 #define STAGED_NAME "file"
 #define ORIGIN_NAME "origin"
@@ -17,6 +20,8 @@ static dk_status find_staging(const dk_context *dk, const char *path, const char
     DK_TRY(context_check(dk, err));
     DK_TRY(check_texts((dk_names){&path, 1}, "stage_file: path", err));
     DK_TRY(staging_find(staging, path, false, id, err));
+    if (fs_is_url(path))
+        return storage_find(dk->memory, &staging->storage, err);
     int error = staging->kind == FS_STREAM ? ESPIPE : fs_stat(staging->folder.text).error;
     return error ? error_errno(err, error, path) : DK_OK;
 }
@@ -47,6 +52,14 @@ static int begin_file(const struct staging *staging, const char *staged, bool co
     return error || !origin.inode ? error : fs_copy(staging->target.text, staged);
 }
 
+static dk_status stage_here(const struct staging *staging, const char *path, const char *begin,
+                            struct fs_path *staged, dk_error *err)
+{
+    DK_TRY(staging_file(staging, STAGED_NAME, staged, err));
+    int error = begin ? begin_file(staging, staged->text, *begin == 'a') : 0;
+    return error ? error_errno(err, error, path) : DK_OK;
+}
+
 dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const char *begin,
                         char **out, dk_error *err)
 {
@@ -56,10 +69,8 @@ dk_status dk_stage_file(dk_context *dk, const char *path, const char *id, const 
     if (begin && strcmp(begin, "w") != 0 && strcmp(begin, "a") != 0)
         return error_set(err, DK_EINVAL, "stage_file: `begin` is \"w\", \"a\" or NULL");
     DK_TRY(find_staging(dk, path, id, &staging, err));
-    DK_TRY(staging_file(&staging, STAGED_NAME, &staged, err));
-    int error = begin ? begin_file(&staging, staged.text, *begin == 'a') : 0;
-    if (error)
-        return error_errno(err, error, path);
+    DK_TRY(staging.storage ? local_copy_stage(dk->memory, &staging, begin, &staged, err)
+                           : stage_here(&staging, path, begin, &staged, err));
     text_init(&text, dk->memory);
     text_puts(&text, staged.text);
     dk_status status = text.failed || text_export(&text, out) != DK_OK ? error_nomem(err) : DK_OK;
@@ -80,11 +91,24 @@ static dk_status publish_locked(struct staging *staging, struct memory *memory, 
     return commit_publish(staging, &(struct commit){.files = &file, .count = 1}, memory, err);
 }
 
+static dk_status commit_remote(const struct staging *staging, struct memory *memory, bool publish,
+                               dk_error *err)
+{
+    dk_status status = publish ? local_copy_publish(memory, staging, err) : DK_OK;
+    if (status != DK_EINVAL)
+        local_copy_remove(staging);
+    if (!publish)
+        objects_remove_run(staging);
+    return status;
+}
+
 dk_status dk_commit_file(dk_context *dk, const char *path, const char *id, bool publish,
                          dk_error *err)
 {
     struct staging staging;
     DK_TRY(find_staging(dk, path, id, &staging, err));
+    if (staging.storage)
+        return commit_remote(&staging, dk->memory, publish, err);
     dk_status status = publish ? staging_lock(&staging, err) : DK_OK;
     if (publish && status == DK_OK)
         status = publish_locked(&staging, dk->memory, err);

@@ -1,21 +1,28 @@
 """HDF5 tables, which pandas reads and writes in a process of its own."""
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import os
 import pickle
 import secrets
+import tempfile
 from collections.abc import Sequence
 from typing import Any
 
 from .. import _abi, _context, _errors
 from ..delayed import Delayed, delayed
-from ._by_files import from_parts, local_files
+from ._by_files import from_parts
+from ._file_systems import with_storage
 from ._hdf_process import ask
+from ._listing import list_files
+from ._storage import RemoteFile, Storage, current_storage, download, is_url, pinned, using
 
 
+@with_storage
 def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, columns: Sequence[str] | None = None,
-             chunksize: int = 1000000, sorted_index: bool = False, lock: Any = True, mode: str = "r") -> Any:
+             chunksize: int = 1000000, sorted_index: bool = False, lock: Any = True, mode: str = "r", *,
+             storage_options: Any = None) -> Any:
     """Reads HDF5 tables that pandas wrote. pandas reads them, which needs PyTables.
 
     Follows :func:`dask.dataframe.read_hdf`.
@@ -39,6 +46,9 @@ def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, co
     lock
         Makes no difference: threads of a process read one after the other.
     mode : "r"
+    storage_options : dict, optional
+        For URLs: credentials, the endpoint and other options of the file system. Each process that reads a remote file downloads
+        all of it to the temporary folder.
 
     Returns
     -------
@@ -62,9 +72,9 @@ def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, co
     if chunksize <= 0:
         raise ValueError("Chunksize must be a positive integer")
     parts, labels = [], []
-    for path in local_files("read_hdf", pattern):
+    for path in map(pinned, list_files(pattern)):
         more, ends = ask("parts_of", path, key, start, stop, chunksize, sorted_index)
-        parts += more
+        parts += [(path, *part) for part in more]
         labels += ends
     return from_parts(hdf_part, parts, columns=columns, divisions=[*labels[::2], labels[-1]] if sorted_index else None)
 
@@ -81,20 +91,42 @@ def staged_path(path: str, run: bytes, begin: bytes | None) -> str:
     return name
 
 
-def spool(part: Any, path: str, run: bytes) -> str:
-    """Keeps a partition in the staging of `path`, and returns where."""
-    name = f"{staged_path(path, run, None)}.{secrets.token_hex(8)}"
-    with open(name, "wb") as file:
+def spool(part: Any, path: str, run: bytes, storage: Storage | None) -> str:
+    """Keeps a partition in the staging of `path`, and returns where. That of a URL is remote, as workers share no disk."""
+    if not is_url(path):
+        name = f"{staged_path(path, run, None)}.{secrets.token_hex(8)}"
+        save(part, name)
+        return name
+    url = f"{path.rpartition('/')[0]}/.cdask-{run.decode()}/{secrets.token_hex(8)}"
+    with using(storage):
+        try:
+            save(part, staged_path(url, run, b"w"))
+        except BaseException:
+            discard_hdf([url], run)
+            raise
+        _errors.call(_abi.dk_commit_file, _context.current(), os.fsencode(url), run, True)
+    return url
+
+
+def save(part: Any, path: str) -> None:
+    with open(path, "wb") as file:
         pickle.dump(part, file, protocol=5)
-    return name
+
+
+def fetch_spooled(paths: list[str], run: bytes, spooled: list[str], folder: str) -> list[str]:
+    """Moves remote partitions into `folder`. So a task that is repeated fails, and appends no rows twice."""
+    names = [os.path.join(folder, str(i)) for i in range(len(spooled))]
+    for url, name in zip(spooled, names):
+        download(RemoteFile(url), name)
+    discard_hdf(list({os.path.dirname(path): path for path in paths}.values()), run)
+    return names
 
 
 def write_file(path: str, run: bytes, spooled: list[tuple[str, dict[str, Any]]]) -> None:
     """Writes the spooled partitions, each with its options, into a copy of the file, and publishes that. HDF5 cannot merge two
     copies, so it begins again if another write has come first."""
     mode, error = spooled[0][1]["mode"], _abi.dk_error()
-    status = _abi.DK_EINVAL
-    while status == _abi.DK_EINVAL:
+    while True:
         staged = staged_path(path, run, b"w" if mode == "w" else b"a")
         if mode == "r+" and not os.path.exists(staged):
             raise FileNotFoundError(f"{path} does not exist, and mode='r+' makes no file")
@@ -102,19 +134,24 @@ def write_file(path: str, run: bytes, spooled: list[tuple[str, dict[str, Any]]])
             with open(name, "rb") as file:
                 ask("write", staged, pickle.load(file), options)
         status = _abi.dk_commit_file(_context.current(), os.fsencode(path), run, True, ctypes.byref(error))
-    _errors.check(status, error)
+        if status != _abi.DK_EINVAL or b"another write has changed" not in error.message:
+            return _errors.check(status, error)
 
 
-def write_files(paths: list[str], run: bytes, settings: list[dict[str, Any]], spooled: list[str]) -> list[str]:
+def write_files(paths: list[str], run: bytes, settings: list[dict[str, Any]], spooled: list[str],
+                storage: Storage | None) -> list[str]:
     files: dict[str, list[tuple[str, dict[str, Any]]]] = {}
-    for path, name, options in zip(paths, spooled, settings):
-        files.setdefault(path, []).append((name, options))
-    try:
-        for path, parts in files.items():
-            write_file(path, run, parts)
-    except BaseException:
-        discard_hdf(paths, run)
-        raise
+    with using(storage), contextlib.ExitStack() as stack:
+        try:
+            if is_url(paths[0]):
+                spooled = fetch_spooled(paths, run, spooled, stack.enter_context(tempfile.TemporaryDirectory(prefix="cdask-")))
+            for path, name, options in zip(paths, spooled, settings):
+                files.setdefault(path, []).append((name, options))
+            for path, parts in files.items():
+                write_file(path, run, parts)
+        except BaseException:
+            discard_hdf(paths, run)
+            raise
     return list(files)
 
 
@@ -125,6 +162,6 @@ def discard_hdf(paths: list[str], run: bytes) -> None:
 
 def hdf_writes(partitions: Any, paths: list[str], settings: list[dict[str, Any]]) -> tuple[Delayed, bytes]:
     """A delayed object that writes the files when all partitions are computed; and the id of this write."""
-    run = secrets.token_hex(8).encode()
-    spooled = [delayed(spool)(part, path, run) for part, path in zip(partitions, paths)]
-    return delayed(write_files)(paths, run, settings, spooled), run
+    run, storage = secrets.token_hex(8).encode(), current_storage() if is_url(paths[0]) else None
+    spooled = [delayed(spool)(part, path, run, storage) for part, path in zip(partitions, paths)]
+    return delayed(write_files)(paths, run, settings, spooled, storage), run

@@ -8,6 +8,7 @@ import contextlib
 import fnmatch
 import os
 import pickle
+import shutil
 import sys
 import warnings
 from collections.abc import Sequence
@@ -28,27 +29,27 @@ def tables_in(store: Any) -> list[str]:
 
 
 def parts_of(path: str, key: str, start: int, stop: int | None, chunksize: int,
-             sorted_index: bool) -> tuple[list[tuple[str, str, int, int | None]], list[Any]]:
+             sorted_index: bool) -> tuple[list[tuple[str, int, int | None]], list[Any]]:
     """The tables with such a name, and the rows of each that make a partition; and of rows that are sorted the first and the last
     label of each."""
     with pd.HDFStore(path, mode="r") as store:
         names = [name for name in tables_in(store) if fnmatch.fnmatch(name.strip("/"), key.strip("/"))]
         if not names:
             raise KeyError(f"No object named {key} in the file {path}; there are: {', '.join(store.keys())}")
-        parts: list[tuple[str, str, int, int | None]] = []
+        parts: list[tuple[str, int, int | None]] = []
         for name in names:
             storer = store.get_storer(name)
             if storer.format_type != "table":
                 if start or stop is not None:
                     raise TypeError(f"{path}: {name} was written with format='fixed', of which all rows are read at once: leave "
                                     "out start and stop")
-                parts.append((path, name, 0, None))
+                parts.append((name, 0, None))
                 continue
             end = storer.nrows if stop is None else min(stop, storer.nrows)
-            parts += [(path, name, first, min(first + chunksize, end)) for first in range(start, max(end, start + 1), chunksize)]
+            parts += [(name, first, min(first + chunksize, end)) for first in range(start, max(end, start + 1), chunksize)]
         if not sorted_index:
             return parts, []
-        return parts, [store.select(name, start=row, stop=row + 1).index[0] for _, name, first, last in parts
+        return parts, [store.select(name, start=row, stop=row + 1).index[0] for name, first, last in parts
                        for row in (first, (last or store.get_storer(name).nrows) - 1)]
 
 
@@ -141,4 +142,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    finally:
+        shutil.rmtree(sys.argv[2], ignore_errors=True)  # the copies of remote files

@@ -301,9 +301,10 @@ class Writing(SqlWriting):
         else:
             write_open_file(path, "utf-8", lambda made: write_file(rows, made, (filled, encoder), options))
 
+    @with_storage
     def to_hdf(self, path_or_buf: Any, key: str, mode: str = "a", append: bool = False, scheduler: Any = None,
                name_function: Callable[[int], str] | None = None, compute: bool = True, lock: Any = None,
-               dask_kwargs: dict[str, Any] | None = None, **kwargs: Any) -> Any:
+               dask_kwargs: dict[str, Any] | None = None, *, storage_options: Any = None, **kwargs: Any) -> Any:
         """Writes an HDF5 table, partition by partition. pandas does it, which needs PyTables.
 
         Follows :meth:`dask.dataframe.DataFrame.to_hdf`.
@@ -328,6 +329,9 @@ class Writing(SqlWriting):
             Makes no difference: partitions are written one after the other.
         dask_kwargs : dict, optional
             Parameters of :func:`cdask.compute`.
+        storage_options : dict, optional
+            For URLs: credentials, the endpoint and other options of the file system. The file is written in the temporary folder,
+            and then uploaded.
         **kwargs
             As of :meth:`pandas.DataFrame.to_hdf`.
 

@@ -181,6 +181,41 @@ static dk_status read_arrow_columns(dk_context *dk)
     return compute_rows(dk_col(dk_read_arrow(dk, DK_NAMES("kept://arrow"), NULL), "b"), 2);
 }
 
+/* The second key is read, so the folder that the first excludes is listed for its values. */
+static dk_status prune_two_levels(dk_context *dk)
+{
+    dk_table *written = NULL;
+    const dk_to_parquet_options by_keys = {.overwrite = true, .partition_on = DK_NAMES("b", "c")};
+    const dk_parquet_options second = {.folders = DK_NAMES("b", "y")};
+    pthread_mutex_lock(&lock);
+    dk_status status = store("kept://deep/b=old/0.parquet", rows, 1);
+    pthread_mutex_unlock(&lock);
+    DK_TRY(status);
+    dk_frame in = dk_read_csv(dk, "kept://in/a.csv", NULL);
+    in = dk_assign(in, "c", dk_col(in, "a"));
+    DK_TRY(dk_compute(dk_to_parquet(in, "kept://deep", &by_keys),
+                      &(dk_compute_options){.scheduler = "sync"}, &written));
+    dk_table_unref(written);
+    return compute_rows(dk_read_parquet(dk, DK_NAMES("kept://deep"), &second), 1);
+}
+
+static dk_status copy_and_upload(dk_context *dk)
+{
+    const char *url = "kept://in/a.csv", *id = "0123456789abcdef";
+    char *staged = NULL;
+    dk_status status = dk_stage_file(dk, url, id, "a", &staged, NULL);
+    if (status == DK_OK) {
+        assert_int_equal(access(staged, R_OK), 0);
+        status = dk_commit_file(dk, url, id, true, NULL);
+        assert_int_equal(access(staged, R_OK), -1);
+        assert_memory_equal(find_stored(url)->bytes, rows, sizeof(rows) - 1);
+    } else {
+        assert_int_equal(dk_commit_file(dk, url, id, false, NULL), DK_OK);
+    }
+    dk_text_free(staged);
+    return status;
+}
+
 static dk_status with_driver(dk_context *dk, dk_status (*work)(dk_context *dk))
 {
     DK_TRY(use_driver(dk));
@@ -205,6 +240,18 @@ static dk_status hive_folders(dk_context *dk, struct trial *trial)
 {
     (void)trial;
     return with_driver(dk, prune_folders);
+}
+
+static dk_status deeper_keys(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return with_driver(dk, prune_two_levels);
+}
+
+static dk_status staged_file(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return with_driver(dk, copy_and_upload);
 }
 
 static dk_status arrow_columns(dk_context *dk, struct trial *trial)
@@ -253,11 +300,10 @@ static dk_status from_server(dk_context *dk, struct trial *trial)
     return compute_rows(frame, 4);
 }
 
-static const struct scenario scenarios[] = {{"by_driver", by_driver},
-                                            {"pushdown", pushdown},
-                                            {"hive_folders", hive_folders},
-                                            {"arrow_columns", arrow_columns},
-                                            {"from_server", from_server}};
+static const struct scenario scenarios[] = {
+    {"by_driver", by_driver},     {"pushdown", pushdown},       {"hive_folders", hive_folders},
+    {"deeper_keys", deeper_keys}, {"staged_file", staged_file}, {"arrow_columns", arrow_columns},
+    {"from_server", from_server}};
 
 int main(void)
 {
