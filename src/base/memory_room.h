@@ -17,4 +17,10 @@ static inline bool memory_wants_room(const struct memory *memory)
     return memory_is_short(memory) || now > budget - room;
 }
 
+/* The bytes of freed blocks that are kept for others. */
+static inline long long memory_unused(const struct memory *memory)
+{
+    return atomic_load_explicit(&memory->bulk.unused, memory_order_relaxed);
+}
+
 #endif

@@ -1,6 +1,9 @@
 /* What an external scheduler needs of a graph, and running one task for it. */
 #include "graph/external.h"
 
+#include <string.h>
+
+#include "base/memory_room.h"
 #include "graph/graph.h"
 #include "graph/task.h"
 
@@ -43,6 +46,22 @@ const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id tas
     return graph_annotations(graph, task.id);
 }
 
+/* A task reuses the pages that it and the last one have freed. Few stay in between, since Dask's
+ * workers spill and pause by the size of their process. */
+#define KEPT_NBYTES_MAX ((long long)48 << 20)
+
+static dk_status call_with_warm_memory(dk_task *task, const dk_value *args, size_t nargs,
+                                       dk_value *result, dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    memory_begin(memory);
+    dk_status status = task->function->call(task, args, nargs, result, err);
+    if (memory_unused(memory) > KEPT_NBYTES_MAX)
+        (void)memory_give_back(memory);
+    memory_end(memory);
+    return status;
+}
+
 dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *args, size_t nargs,
                           dk_value *result, dk_error *err)
 {
@@ -56,5 +75,8 @@ dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *
                              function, i);
     }
     dk_error unwanted = {0}; /* task functions rely on having one */
-    return task.function->call(&task, args, nargs, result, err ? err : &unwanted);
+    /* Other functions may run for long, and what is spilled meanwhile has to leave the process. */
+    bool is_of_frames = strncmp(function, "frame.", strlen("frame.")) == 0;
+    return (is_of_frames ? call_with_warm_memory : task.function->call)(&task, args, nargs, result,
+                                                                        err ? err : &unwanted);
 }
