@@ -18,6 +18,7 @@ from dask._task_spec import Task, TaskRef
 from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
 from . import _abi, _context, _errors, _native_value, _tasks
+from ._dask_fusion import PICK, Outline, find_inlined
 from ._dask_worker import BUILD
 from ._native_value import NativeValue
 
@@ -83,6 +84,26 @@ def annotations_of(graph: Any, task: Any) -> dict[str, Any]:
     return {name: wish for name, wish in wishes.items() if wish}
 
 
+class Step:
+    """A task of the library."""
+
+    def __init__(self, graph: Any, task: Any) -> None:
+        named = _abi.dk_graph_key(graph, task)
+        self.name, self.index = named.name.decode(errors="replace"), 0 if named.index == _abi.DK_NO_INDEX else named.index
+        self.identity = self.name, self.index
+        self.function = _tasks.sent_name(_abi.dk_graph_function(graph, task)).decode()
+        self.constants, self.inputs = _native_value.arguments_of(graph, task, Constants)
+        self.annotations = annotations_of(graph, task)
+        nargs = len(self.constants.items()) if self.function == PICK else 0
+        self.outline = Outline(self.function, nargs, tuple(self.inputs.values()), bool(self.annotations))
+        self.is_trivial = self.outline.is_pick
+
+    def take_name(self, inside: Sequence[Step]) -> None:
+        """A fused chain has the name of its first task that does any work."""
+        if len(inside) == 1 and not inside[0].is_trivial:
+            self.name, self.index, self.is_trivial = inside[0].name, inside[0].index, False
+
+
 class DaskGraph:
     """The tasks that `wanted` need, as a graph of Dask's. It does not need the library's graph afterwards."""
 
@@ -95,24 +116,25 @@ class DaskGraph:
         self.key_of: dict[int, Any] = {}
         order, count = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))(), ctypes.c_size_t()
         _errors.call(_abi.dk_graph_order, graph, wanted, nwanted, order, ctypes.byref(count))
-        for task in order[:count.value]:
-            self.key_of[task.id] = self.add(graph, task)
+        steps = {task.id: Step(graph, task) for task in order[:count.value]}
+        inlined = find_inlined({id: step.outline for id, step in steps.items()}, {wanted[i].id for i in range(nwanted)})
+        for id, step in steps.items():
+            step.take_name([steps[one] for one in step.inputs.values() if one in inlined])
+            self.key_of[id] = self.add(step, inlined)
         self.keys = [self.key_of[wanted[i].id] for i in range(nwanted)]
 
-    def add(self, graph: Any, task: Any) -> Any:
+    def add(self, step: Step, inlined: set[int]) -> Any:
         """Returns the task's key. It includes those of the dependencies, since plans may compute a result in several ways."""
-        named, function = _abi.dk_graph_key(graph, task), _tasks.sent_name(_abi.dk_graph_function(graph, task)).decode()
-        name, (constants, inputs) = named.name.decode(errors="replace"), _native_value.arguments_of(graph, task, Constants)
-        if function == KEPT:
-            return self.add_kept(kept_future(constants.items()[0]), is_partition=name != KEPT)
-        needed = tuple(self.key_of[one] for one in inputs.values())
-        key = (f"{name}-{self.suffix}", 0 if named.index == _abi.DK_NO_INDEX else named.index, hash(needed) % 2**48)
-        self.tasks[key] = entered(key, "run_function", function, constants, tuple(inputs), *map(TaskRef, needed))
-        annotations = annotations_of(graph, task)
-        if function == SLICE:
-            self.priorities[key] = annotations["priority"]
-        elif annotations:
-            self.annotations[key] = annotations
+        if step.function == KEPT:
+            return self.add_kept(kept_future(step.constants.items()[0]), is_partition=step.name != KEPT)
+        needed = tuple((self.key_of[one], one in inlined) for one in step.inputs.values())
+        key = (f"{step.name}-{self.suffix}", step.index, hash((step.identity, needed)) % 2**48)
+        inputs = [self.tasks.pop(one) if is_inlined else TaskRef(one) for one, is_inlined in needed]
+        self.tasks[key] = entered(key, "run_function", step.function, step.constants, tuple(step.inputs), *inputs)
+        if step.function == SLICE:
+            self.priorities[key] = step.annotations["priority"]
+        elif step.annotations:
+            self.annotations[key] = step.annotations
         return key
 
     def add_kept(self, future: TaskRef, is_partition: bool) -> Any:
