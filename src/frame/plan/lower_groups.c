@@ -9,6 +9,8 @@
 #define SPLIT_EVERY 16
 /* So many tasks merge sorted groups, a share of them each. */
 #define GROUP_SHARES 8
+/* A task for each shard costs Dask more than sending all partials to so few tasks. */
+#define UNSLICED_MAX 4
 /* Results are taken out of a pass's list unless they come from a combination. */
 #define NOT_IN_A_LIST (-1)
 
@@ -128,10 +130,12 @@ static dk_status add_unordered(struct merging *merging, int32_t npartitions, dk_
     dk_task_id *tasks = arena_alloc(&lowering->arena, (size_t)npartitions * sizeof(*tasks));
     if (!tasks)
         return DK_ENOMEM;
-    if (lowering->target.is_cluster && npartitions > 1) {
+    bool is_spread = lowering->target.is_cluster && npartitions > 1;
+    if (is_spread && (npartitions > UNSLICED_MAX || shuffles_have_barriers(lowering))) {
         DK_TRY(add_shuffle(merging, npartitions, tasks));
     } else {
-        DK_TRY(add_combines(merging));
+        if (!is_spread)
+            DK_TRY(add_combines(merging));
         DK_TRY(add_finishes(merging, npartitions, tasks));
     }
     merging->pass->partitions[merging->sink] = tasks;
