@@ -763,7 +763,9 @@ def test_sorted_rows_travel_without_others():
     rows = pd.DataFrame(np.random.default_rng(5).random((60_000, 5)), columns=["key", *"abcd"])
     with (LocalCluster(n_workers=4, threads_per_worker=1, dashboard_address=":0", worker_dashboard_address=":0") as cluster,
           Client(cluster) as client):
-        made, nbytes_sent = dd.from_pandas(rows, npartitions=4).set_index("key").persist(), 0
+        names = list(client.nthreads())  # with a partition on each worker, 3 rows of 4 have to move wherever the reducers run
+        parts = [dd.from_pandas(rows[i * 15_000:(i + 1) * 15_000], npartitions=1).persist(workers=names[i]) for i in range(4)]
+        made, nbytes_sent = dd.concat(parts).set_index("key").persist(), 0
         wait(made)
         for worker in client.scheduler_info()["workers"].values():
             with urllib.request.urlopen(f"http://127.0.0.1:{worker['services']['dashboard']}/metrics") as page:
@@ -772,7 +774,7 @@ def test_sorted_rows_travel_without_others():
             metrics = page.read().decode()
         pd.testing.assert_frame_equal(made.compute(), rows.set_index("key").sort_index())
     assert {"set_index-split", "set_index-barrier"} <= set(re.findall(r'task_prefix_name="([^"]+)"', metrics))
-    assert nbytes_sent < 1.2 * rows.memory_usage().sum()
+    assert 0.6 * rows.memory_usage().sum() < nbytes_sent < 1.2 * rows.memory_usage().sum()
 
 
 def test_a_worker_gives_memory_back(commands, tmp_path):
