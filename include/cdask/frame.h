@@ -531,7 +531,8 @@ DK_API dk_status dk_table_to_csv(const dk_table *table, const char *path,
  * write: 16 random hexadecimal digits. dk_stage_file() gives the path to write to, which is the
  * same in each call; scratch files whose paths begin with it go with the commit. `begin` is "w" to
  * begin with no file, "a" to begin with a copy of `path` if that exists, and NULL to change
- * nothing. dk_commit_file() publishes the file or, unless `publish`, discards it.
+ * nothing. dk_commit_file() publishes the file or, unless `publish`, discards it. A URL is staged
+ * in this machine's temporary folder; discarding it also removes FOLDER/.cdask-ID/ beside the URL.
  * Ownership: `*out` is the caller's, free with dk_text_free().   Blocks: for the disk.
  * Errors: DK_EIO, DK_ENOFILE, DK_ENOMEM, DK_EINVAL (such as: another write has changed `path` since
  * it was copied; what is staged stays, to begin again). */

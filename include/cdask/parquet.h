@@ -55,7 +55,8 @@ typedef struct dk_parquet_options {
     /* Remote Hive folders are not listed if `folders` excludes them, or if this returns false. It
      * gets the names and unescaped values of a folder's keys in turns, `count` strings in all, and
      * is asked down to the last level that has one of `filter_keys`. If it wants no file, those of
-     * one folder stay. Keys below a folder that is not listed get no values from it. */
+     * one folder stay. Only keys among `columns` (none: all) and `index` get the values that they
+     * have below such folders, also in dk_parquet_keys(). */
     bool (*folder_filter)(void *self, const char *const *keys, size_t count);
     void *filter_self;
     dk_names filter_keys;
