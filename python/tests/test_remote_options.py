@@ -98,6 +98,15 @@ def test_any_file_gives_the_local_result_or_message(places, tmp_path, content, r
     assert remote == local
 
 
+def test_create_metadata_file(places, tmp_path):
+    for root, options in places:
+        dd.from_pandas(ROWS, npartitions=2).to_parquet(f"{root}/t", partition_on="s", **options)
+        dd.io.parquet.create_metadata_file(f"{root}/t/*/*.parquet", **options)
+        dd.io.parquet.create_metadata_file([f"{root}/t/s=w0/part.0.parquet"], f"{root}/", f"{root}/t/s=w0", **options)
+    for name in ("t/_metadata", "t/s=w0/_metadata"):
+        assert fsspec.filesystem("keyed", key=1).cat_file(f"{places[1][0]}/{name}") == (tmp_path / name).read_bytes()
+
+
 @pytest.mark.parametrize("form", ["orc", "json"])
 def test_a_file_that_pandas_or_pyarrow_reads_in_parts_is_not_mixed_with_its_replacement(form):
     url = f"memory://{uuid.uuid4().hex}"

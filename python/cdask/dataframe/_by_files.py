@@ -11,7 +11,7 @@ from ._file_systems import with_storage
 from ._listing import list_files
 from ._mapped import Made, from_calls
 from ._meta import as_meta
-from ._storage import is_url, read_by
+from ._storage import read_by
 from ._typed import Typed
 
 
@@ -84,10 +84,3 @@ def read_table(urlpath: Any, *args: Any, sep: str = "\t", **kwargs: Any) -> Any:
     """
     from ._csv import read_csv
     return read_csv(urlpath, *args, sep=kwargs.pop("delimiter", None) or sep, **kwargs)
-
-
-def local_files(call: str, paths: Any) -> list[str]:
-    """The files behind paths and patterns, for a reader that opens them itself.   Errors: OSError."""
-    if any(map(is_url, paths if isinstance(paths, (list, tuple)) else [paths])):
-        raise OSError(f"{call}: only files of this machine can be read: download them first")
-    return list_files(paths)

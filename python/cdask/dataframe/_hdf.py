@@ -16,7 +16,7 @@ from ._by_files import from_parts
 from ._file_systems import with_storage
 from ._hdf_process import ask
 from ._listing import list_files
-from ._storage import RemoteFile, Storage, current_storage, download, is_url, pinned, using
+from ._storage import RemoteFile, Storage, current_storage, download, is_url, pinned, staged_path, using
 
 
 @with_storage
@@ -81,14 +81,6 @@ def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, co
 
 def hdf_part(part: tuple[str, str, int, int | None], columns: Sequence[str] | None) -> Any:
     return ask("rows_of", *part, columns)
-
-
-def staged_path(path: str, run: bytes, begin: bytes | None) -> str:
-    staged = ctypes.c_char_p()
-    _errors.call(_abi.dk_stage_file, _context.current(), os.fsencode(path), run, begin, ctypes.byref(staged))
-    name = os.fsdecode(staged.value or b"")
-    _abi.dk_text_free(staged)
-    return name
 
 
 def spool(part: Any, path: str, run: bytes, storage: Storage | None) -> str:

@@ -191,6 +191,15 @@ def size_of(path: Any) -> int:
     return 0
 
 
+def staged_path(path: str, run: bytes, begin: bytes | None) -> str:
+    """Where another library writes the file or URL: see dk_stage_file()."""
+    staged = ctypes.c_char_p()
+    _errors.call(_abi.dk_stage_file, _context.current(), os.fsencode(path), run, begin, ctypes.byref(staged))
+    name = os.fsdecode(staged.value or b"")
+    _abi.dk_text_free(staged)
+    return name
+
+
 def read_by(reader: Callable[..., Any], path: str, options: dict[str, Any]) -> Any:
     """Has a reader of pandas read a whole file."""
     if not is_url(path):
