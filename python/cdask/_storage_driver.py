@@ -18,7 +18,7 @@ from typing import Any
 from . import _abi, _exceptions, _forked, _pickling, _redact
 
 # The names that drivers have for these in info().
-VERSIONS = ("ETag", "etag", "generation", "md5Hash", "sha", "blob_id")
+VERSIONS = ("ETag", "etag", "generation", "md5Hash", "sha", "blob_id", "modify")
 TIMES = ("mtime", "LastModified", "last_modified", "updated", "modificationTime", "created")
 STAGING = ".cdask-"  # readers skip such names
 STATUSES = ((FileNotFoundError, _abi.DK_ENOFILE, "No such file or directory"), (FileExistsError, _abi.DK_EIO, "File exists"),
@@ -165,7 +165,15 @@ class FileSystem:
         if request.is_exclusive and self.exists(path):
             raise Refusal("File exists")
         if not self.system.async_impl or hasattr(self.system, "sync_fs"):  # an object store would create the bucket
-            self.system.makedirs(self.system._parent(path), exist_ok=True)
+            self.make_folders(self.system._parent(path))
+
+    def make_folders(self, folder: str) -> None:
+        """FTP and SFTP fail if another process makes one of the folders at the same time."""
+        for _ in folder.split("/"):
+            with contextlib.suppress(Exception):  # the last attempt reports it
+                return self.system.makedirs(folder, exist_ok=True)
+            self.forget(None)
+        return self.system.makedirs(folder, exist_ok=True)
 
     def rename(self, request: Any, source: str, path: str) -> None:
         """HDFS does not replace a file, and WebHDFS reports no error then."""
@@ -222,12 +230,20 @@ class FileSystem:
 
     def remove(self, request: Any, path: str) -> None:
         with contextlib.suppress(FileNotFoundError):
-            if not path.endswith("/"):
+            if path.endswith("/"):
+                self.remove_folder(path)
+            else:
                 self.system.rm_file(path)
-                return
-            self.forget(None)
-            if not self.system.find(path):
-                self.system.rm(path.rstrip("/"), recursive=True)
+
+    def remove_folder(self, path: str) -> None:
+        """Some S3 servers keep an empty folder until its key is deleted, which only rm_file() of s3fs does."""
+        self.forget(None)
+        if self.system.find(path):
+            return
+        if "s3a" in self.system.protocol:
+            self.system.rm_file(path)
+        else:
+            self.system.rm(path.rstrip("/"), recursive=True)
 
 
 OPERATIONS = (FileSystem.stat, FileSystem.list, FileSystem.list, FileSystem.read, FileSystem.write, FileSystem.begin_upload,

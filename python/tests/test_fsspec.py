@@ -127,6 +127,30 @@ def test_a_file_system_that_renames_as_webhdfs_does(tmp_path):
         df.compute(scheduler="processes")
 
 
+def test_a_file_system_that_makes_folders_and_tells_times_as_ftp_does():
+    """Here another process is always first to make a folder."""
+    from fsspec.implementations.memory import MemoryFileSystem
+    folders, modified = set(), ["20240101000000"]
+
+    class LikeFtp(MemoryFileSystem):
+        store, pseudo_dirs = {}, [""]
+
+        def makedirs(self, path, exist_ok=False):
+            if path not in folders:
+                folders.add(path)
+                raise RuntimeError("550 File exists")
+
+        def info(self, path, **options):
+            return {**super().info(path), "created": None, "modify": modified[0]}
+
+    dd.from_pandas(ROWS, npartitions=2).to_parquet("/t", filesystem=LikeFtp(), compute_kwargs={"scheduler": "sync"})
+    check(dd.read_parquet("/t", filesystem=LikeFtp()))
+    df = dd.read_parquet("/t/part.0.parquet", filesystem=LikeFtp())
+    modified[0] = "20240101000001"
+    with pytest.raises(OSError, match="has changed"):
+        df.compute(scheduler="processes")
+
+
 def test_forked_processes_do_not_use_the_java_vm_of_hdfs(tmp_path):
     from breaking_file_system import LikeHadoop
     from fsspec.implementations.arrow import ArrowFSWrapper

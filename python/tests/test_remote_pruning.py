@@ -119,6 +119,24 @@ def test_an_overwrite_leaves_no_empty_folders_whose_names_would_be_categories(s3
         "a=x", "a=x/b=p", "a=y", "a=y/b=r"]
 
 
+def test_an_overwrite_deletes_the_keys_of_emptied_folders_through_s3fs():
+    """Its rm() finds nothing in a folder that only the server has, and its rm_file() keeps the slash."""
+    from fsspec.implementations.memory import MemoryFileSystem
+    removed = []
+
+    class LikeS3fs(MemoryFileSystem):
+        protocol, store, pseudo_dirs = ("s3", "s3a"), {}, [""]
+
+        def rm_file(self, path):
+            removed.append(path)
+            super().rm_file(path)
+
+    for keys in ("xy", "x"):
+        rows = dd.from_pandas(pd.DataFrame({"a": list(keys), "n": 1}), npartitions=1)
+        rows.to_parquet("/t", partition_on="a", overwrite=True, filesystem=LikeS3fs())
+    assert "/t/a=y/" in removed and "/t/a=x/" not in removed
+
+
 def test_keys_that_compare_otherwise_than_their_names(s3):
     sizes = pd.Categorical(["S", "M", "L"], ["S", "M", "L"], ordered=True)
     dd.from_pandas(pd.DataFrame({"size": sizes, "n": [9, 10, 11], "x": range(3)}), npartitions=1).to_parquet(

@@ -1,5 +1,6 @@
 """Tables of SQLite and PostgreSQL are read and written with all their rows, once."""
 import datetime
+import inspect
 import itertools
 
 import numpy as np
@@ -114,3 +115,15 @@ def test_tasks_that_run_twice_double_no_rows(url, engine, monkeypatch):
     dd.to_sql(dd.from_pandas(ROWS, npartitions=3), name, url, if_exists="append", compute=False).compute()
     assert len(pd.read_sql_table(name, engine)) == 2 * len(ROWS)
     assert not any(one.startswith("cdask_") for one in sa.inspect(engine).get_table_names())
+
+
+def test_the_parameters_are_dasks():
+    import dask.dataframe
+
+    def positional(function):
+        return [(one.name, one.default) for one in inspect.signature(function).parameters.values()
+                if one.kind is one.POSITIONAL_OR_KEYWORD]
+
+    for name in ("read_sql_table", "read_sql_query", "read_sql"):
+        assert positional(getattr(dd, name)) == positional(getattr(dask.dataframe, name)), name
+    assert positional(dd.DataFrame.to_sql) == positional(dask.dataframe.DataFrame.to_sql)
