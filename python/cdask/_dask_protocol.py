@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import functools
+import itertools
 import operator
 import sys
 from collections.abc import Mapping
@@ -36,6 +37,42 @@ def default_dask_client() -> Any:
     except ValueError:
         return None
     return None if hasattr(type(client), "cdask_client") or client.asynchronous else client
+
+
+class Finisher:
+    """A function that keeps futures alive. Dask drops them from the graph of a collection that is an argument, but keeps its
+    finisher. Pickles have the function alone."""
+
+    def __init__(self, function: Any, futures: list[Any]) -> None:
+        self.function, self.futures = function, futures
+
+    def __call__(self, parts: Any) -> Any:
+        return self.function(parts)
+
+    def __reduce__(self) -> Any:
+        return operator.getitem, ((self.function,), 0)
+
+
+class Unoptimized(functools.partial):
+    """The optimizer of one collection of cdask's."""
+
+    def __reduce__(self) -> Any:
+        return functools.partial, (self.func,)
+
+
+@functools.cache
+def keep_order_of_results() -> None:
+    """dask.compute() moves collections with the same optimizer together, and does not move their results back. Where one of
+    cdask's stands between them, they are now optimized apart."""
+    sequence = getattr(sys.modules.get("dask._expr"), "_HLGExprSequence", None)
+    if sequence is None or (group := vars(sequence).get("_tune_down")) is None:
+        return
+
+    def group_unless_reordered(self: Any) -> Any:
+        optimizers = [getattr(one, "low_level_optimizer", None) for one in self.operands]
+        is_reordered = len(list(itertools.groupby(optimizers))) > len(set(optimizers))
+        return None if is_reordered and any(isinstance(one, Unoptimized) for one in optimizers) else group(self)
+    sequence._tune_down = group_unless_reordered
 
 
 class DaskCollection:
@@ -74,12 +111,18 @@ class DaskCollection:
     def __dask_optimize__(self) -> Any:
         """Always another object: Dask moves collections with an equal optimizer next to each other, and their results too."""
         from dask.base import dont_optimize
-        return functools.partial(dont_optimize)
+        keep_order_of_results()
+        return Unoptimized(dont_optimize)
 
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
         from ._schema import Schema
         from ._to_dask import finisher
-        return finisher(_pickling.pickled(Schema(self))), ()
+        return self._with_futures(finisher(_pickling.pickled(Schema(self)))), ()
+
+    def _with_futures(self, function: Any) -> Any:
+        from dask._task_spec import TaskRef
+        futures = [task for task in self._dask_graph().tasks.values() if isinstance(task, TaskRef)]
+        return Finisher(function, futures) if futures else function
 
     def __dask_postpersist__(self) -> tuple[Any, tuple]:
         return self._of_dask_results, ()
@@ -122,7 +165,7 @@ class DaskDelayed(DaskCollection):
         return None
 
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
-        return operator.itemgetter(0), ()
+        return self._with_futures(operator.itemgetter(0)), ()
 
     def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
         from dask._task_spec import TaskRef

@@ -39,6 +39,11 @@ def get(dsk: Any, keys: Any, **options: Any) -> Any:
     """
     if not local.is_dask_graph(dsk):
         return local.get_sync(dsk, keys)
+    return default_get(dsk, keys, **options)
+
+
+def default_get(dsk: Any, keys: Any, **options: Any) -> Any:
+    """Dask's default scheduler. Libraries such as dask-ml pass it plain dicts, which are Dask's graphs, too."""
     from ._dask_scheduler import get_by_default
     return get_by_default(dsk, keys, options)
 
@@ -48,7 +53,8 @@ def persist(collections: Sequence[Any], **options: Any) -> list[Any]:
     return persist_by_default(collections, options)
 
 
-get.persist = persist  # type: ignore[attr-defined]  # dask.persist() looks for it, as on a client
+# dask.persist() looks for it, as on a client.
+get.persist = default_get.persist = persist  # type: ignore[attr-defined]
 
 
 def adopt(name: str) -> dict[str, Any]:
@@ -61,7 +67,7 @@ def adopt(name: str) -> dict[str, Any]:
     dask = sys.modules["dask"]
     _for_clients.pop("scheduler", None)
     if not dask.config.get("scheduler", None):
-        dask.config.set(scheduler=get)
+        dask.config.set(scheduler=default_get)
     dask.base.named_schedulers.update(SCHEDULERS)
     for loaded, submodule in list(sys.modules.items()):
         if loaded.startswith(f"dask.{name}."):
@@ -73,7 +79,7 @@ def follow_clients(is_open: bool) -> None:
     """Sets what an open client of cdask's needs, or takes it back. Dask is imported."""
     config = sys.modules["dask"].config
     if is_open:
-        unset = {name: value for name, value in {"scheduler": get, **TASK_SHUFFLES}.items() if not config.get(name, None)}
+        unset = {name: value for name, value in {"scheduler": default_get, **TASK_SHUFFLES}.items() if not config.get(name, None)}
         _for_clients.update(unset)
         config.set(unset)
     else:

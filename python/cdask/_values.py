@@ -153,14 +153,24 @@ def _is_of_pandas(thing):
     return isinstance(thing, (pd.DataFrame, pd.Series, pd.Index))
 
 
+def _held_nbytes(array):
+    """Of the objects that an array of NumPy's points to, estimated from a few."""
+    if not hasattr(array, "flat") or getattr(array, "dtype", None) != "object" or not array.size:
+        return 0
+    sample = array.flat[::max(array.size // SAMPLE, 1)]
+    return sum(map(sizeof, sample)) * array.size // len(sample)
+
+
 def nbytes(thing):
     """The approximate size of an object in bytes. Of containers only some items are looked at."""
     if _is_of_pandas(thing):
         import numpy as np
-        return int(np.sum(thing.memory_usage(deep=False)))
+        columns = [thing] if thing.ndim == 1 else [thing.iloc[:, i] for i, of in enumerate(thing.dtypes) if of.kind == "O"]
+        held = sum(_held_nbytes(one.to_numpy()) for one in columns if one.dtype == "object" and not hasattr(one, "levels"))
+        return int(np.sum(thing.memory_usage(deep=False))) + held
     size = getattr(thing, "nbytes", None)
     if type(size) is int:
-        return size
+        return size + _held_nbytes(thing)
     size = sys.getsizeof(thing)
     if type(thing) in (list, tuple, set, frozenset, dict) and thing:
         parts = list(itertools.islice(thing, SAMPLE))

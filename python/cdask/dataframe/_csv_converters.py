@@ -41,11 +41,16 @@ class Converted:
     def __init__(self, column: str, function: Callable[[str], Any], missing: Sequence[Any]) -> None:
         self.column, self.function, self.missing = column, function, frozenset(map(str, missing))
         self.__name__, self.runs_user_code = "converter", True
+        self.gives_integers = False  # for the first rows
 
     def __call__(self, cells: pd.Series) -> pd.Series:
         results = map(self.function, cells.fillna(""))  # a short row lacks the cell
         values = [float("nan") if isinstance(one, str) and one in self.missing else one for one in results]
-        return pd.Series(values, cells.index, name=cells.name, dtype=None if values else object)
+        made = pd.Series(values, cells.index, name=cells.name, dtype=None if values else object)
+        if self.gives_integers and made.dtype.kind == "f" and (made.dropna() % 1 != 0).any():
+            raise TypeError(f"read_csv: the converter of {self.column!r} gave integers for the first rows, and fractions later: "
+                            "have it return float() of every result")
+        return made
 
 
 def converted(data: Any, conversions: Sequence[Converted]) -> Any:
@@ -53,7 +58,9 @@ def converted(data: Any, conversions: Sequence[Converted]) -> Any:
     for convert in [one for one in conversions if one.column in data.columns]:
         cells = data[convert.column]
         sample = cells.head(SAMPLE_ROWS, npartitions=min(data.npartitions, 3), compute=False).compute()
-        data[convert.column] = rowwise(convert, cells, meta=convert(sample))
+        meta = convert(sample)
+        convert.gives_integers = meta.dtype.kind in "iu"
+        data[convert.column] = rowwise(convert, cells, meta=meta)
     return data
 
 

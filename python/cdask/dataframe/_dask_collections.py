@@ -62,8 +62,25 @@ def array_of(rows: Any, function: Callable, *args: Any, lengths: Any = None, met
     example = function(rows._example(), *args)[:0] if meta is None else meta
     example = example.view(np.ndarray) if isinstance(example, np.ndarray) else example  # as joined results are
     sizes: Sequence[Any] = [np.nan] * rows.npartitions if lengths is None else lengths
+    if function in (values_of, records_of) and has_exact_fields(example.dtype):
+        function, args = without_missing, (example.dtype, function, *args)
     graph, name = blocks_of(rows, function, *args, tail=(0,) * (example.ndim - 1))
     return da.Array(graph, name, (tuple(sizes), *((size,) for size in example.shape[1:])), meta=example)
+
+
+def has_exact_fields(dtype: np.dtype) -> bool:
+    return any(one.kind in "biu" for one in ([dtype[name] for name in dtype.names] if dtype.names else [dtype]))
+
+
+def without_missing(part: Any, dtype: np.dtype, function: Callable, *args: Any) -> np.ndarray:
+    """Dask would cast a block with NaN to the integers or bools that its array declares.   Errors: ValueError."""
+    block = function(part, *args)
+    pairs = [(block[name], dtype[name]) for name in dtype.names] if dtype.names else [(block, dtype)]
+    for values, wanted in pairs:
+        if wanted.kind in "biu" and values.dtype.kind not in "biu" and pd.isna(values).any():
+            raise ValueError(f"a partition has missing values, which an array of {wanted} cannot hold: call fillna() or "
+                             "astype('float64') before the conversion")
+    return block
 
 
 def values_of(part: Any) -> np.ndarray:

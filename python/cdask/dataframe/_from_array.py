@@ -12,11 +12,23 @@ from .._dask_protocol import DaskCollection
 from ._io import from_pandas
 from ._mapped import from_lazy_calls, from_map, result_of
 from ._outputs import Array
+from ._typed import type_with_na
+
+
+def with_mask(rows: Any, mask: Any) -> Any:
+    """Missing values where `mask`, which has the same shape, is true. Integers stay exact."""
+    if rows.ndim == 1:
+        return rows.astype(type_with_na(rows.dtype)).mask(mask.to_numpy()) if mask.any() else rows
+    columns = {i: with_mask(rows.iloc[:, i], mask.iloc[:, i]) for i in range(rows.shape[1])}
+    return pd.DataFrame(columns, rows.index).set_axis(rows.columns, axis=1)
 
 
 def rows_of(values: Any, start: int, columns: Any) -> Any:
     """Some rows of an array, numbered from `start`, as a pandas object: of one dimension a Series, unless `columns` is a list."""
+    if isinstance(values, np.ma.MaskedArray):
+        return with_mask(rows_of(values.data, start, columns), rows_of(np.ma.getmaskarray(values), start, columns))
     values = np.asarray(values)
+    values = values if values.dtype.isnative else values.astype(values.dtype.newbyteorder("="))
     labels = pd.RangeIndex(start, start + len(values))
     if values.dtype.names:
         names = list(values.dtype.names) if columns is None else list(columns)

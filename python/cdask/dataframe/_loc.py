@@ -10,6 +10,7 @@ import pandas as pd
 from .. import _abi, _arrow, _labels, _lifetime, _logical
 from ._arguments import literal
 from ._carried_labels import plain_labels, span_of
+from ._dask_collections import column_of, is_dask_array
 from ._logical_columns import rows_by_index
 from ._mapped import divided
 from ._numbered import placed
@@ -64,6 +65,8 @@ def rows_of(rows: Any, key: Any) -> Any:
     """The rows of a dataframe or column that `key` means."""
     if isinstance(key, Array):
         key = key.beside(rows.index.to_series())
+    if is_dask_array(key):
+        key = column_of(rows, key) if key.dtype == bool and key.numblocks == (rows.npartitions,) else key.compute()
     if isinstance(key, _lifetime.Lazy):
         if hasattr(key, "dtype") and hasattr(key, "npartitions") and key.dtype in ("bool", "boolean"):
             return rows[key]

@@ -4,6 +4,11 @@
 class Absent:
     """Each method raises an error that says why it is not supported."""
 
+    @property
+    def loop(self):
+        """Not there: the client is native. Raises an AttributeError."""
+        raise AttributeError("cdask's client has no event loop: where a library needs one, pass client.to_dask()")
+
     def run_on_scheduler(self, function, *args, **kwargs):
         """Not supported: cdask's schedulers are native and cannot run Python.
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
+import contextvars
 import functools
+import inspect
 import threading
 import uuid
 import weakref
@@ -14,22 +16,61 @@ from typing import Any
 from .. import _tasks
 from .._waiting import seconds
 
-_instances: dict[str, tuple[Any, threading.RLock]] = {}  # of this process, by their actors' keys
+
+class Instance:
+    """An actor's object. Plain methods take turns; coroutines share an event loop, which starts with the first."""
+
+    def __init__(self, thing: Any) -> None:
+        self.thing, self.lock = thing, threading.RLock()
+        self.loop: asyncio.AbstractEventLoop | None = None
+
+    def use(self, name: str, call: tuple[tuple, dict[str, Any]] | None) -> Any:
+        with self.lock:
+            token = _current.set(self)
+            try:
+                found = getattr(self.thing, name)
+                answer = found if call is None else found(*call[0], **call[1])
+            finally:
+                _current.reset(token)
+            if not inspect.iscoroutine(answer):
+                return answer
+            running = asyncio.run_coroutine_threadsafe(answer, self.started_loop())
+        return running.result()
+
+    def started_loop(self) -> asyncio.AbstractEventLoop:
+        if self.loop is None:
+            self.loop = asyncio.new_event_loop()
+            threading.Thread(target=_run_loop, args=(self.loop,), daemon=True, name="cdask-actor").start()
+            weakref.finalize(self, self.loop.call_soon_threadsafe, self.loop.stop).atexit = False
+        return self.loop
 
 
-def _create(key: str, kind: type, /, *args: Any, **kwargs: Any) -> Actor:
-    _instances[key] = kind(*args, **kwargs), threading.RLock()
-    return Actor(kind, _tasks.running().address, key)
+_instances: dict[str, Instance] = {}  # of this process, by their actors' keys
+_current: contextvars.ContextVar[Instance | None] = contextvars.ContextVar("actor", default=None)  # whose method is running
+
+
+def _run_loop(loop: asyncio.AbstractEventLoop) -> None:
+    with contextlib.closing(loop):
+        loop.run_forever()
+
+
+def _create(key: str, make: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Actor:
+    _instances[key] = Instance(make(*args, **kwargs))
+    return Actor(type(_instances[key].thing), _tasks.running().address, key)
 
 
 def _use(key: str, name: str, call: tuple[tuple, dict[str, Any]] | None) -> Any:
     """Calls a method, or reads an attribute."""
-    if key not in _instances:
+    if (instance := _instances.get(key)) is None:
         raise RuntimeError(f"the actor {key} is gone: its future was released, or its worker has restarted")
-    instance, lock = _instances[key]
-    with lock:
-        found = getattr(instance, name)
-        return found if call is None else _tasks._awaited(found(*call[0], **call[1]))
+    return instance.use(name, call)
+
+
+def _settle(future: concurrent.futures.Future[Any], function: Callable[[], Any]) -> None:
+    try:
+        future.set_result(function())
+    except BaseException as problem:
+        future.set_exception(problem)
 
 
 def _destroy(key: str) -> None:
@@ -111,8 +152,9 @@ class Actor:
     """A proxy of an object on a worker: the result of ``client.submit(cls, actor=True)``.
 
     Follows :class:`dask.distributed.Actor`. Methods return an :class:`ActorFuture`, and run one at a time, those of one proxy in
-    the order of their calls. Other attributes are fetched when they are read. Tasks can take a proxy as an argument. The object
-    lives as long as its client has the future or a proxy, and is lost with its worker.
+    the order of their calls; `async` methods run concurrently in an event loop. Other attributes are fetched when they are read.
+    Tasks can take a proxy as an argument. The object lives as long as its client has the future or a proxy, and is lost with
+    its worker.
 
     Parameters
     ----------
@@ -146,14 +188,22 @@ class Actor:
         return future if self._owner is not None and self._owner.client.asynchronous else future.result()
 
     def _begin(self, name: str, call: Any) -> ActorFuture:
-        if self.key in _instances:
-            return ActorFuture(self._calls.submit(self._use_here, name, call))
-        from .client import get_client
-        client = self._owner.client if self._owner is not None else get_client()
-        return ActorFuture(self._calls.submit(self._use_there, client, name, call))
+        future: concurrent.futures.Future[Any] = concurrent.futures.Future()
+        future.set_running_or_notify_cancel()
+        settle = functools.partial(_settle, future, self._user(name, call))
+        if call is not None and inspect.iscoroutinefunction(getattr(self._cls, name)):  # it may wait for a later call
+            self._calls.submit(threading.Thread(target=settle, daemon=True, name="cdask-actor").start)
+        elif _current.get() is not None and _current.get() is _instances.get(self.key):  # its own method holds the lock
+            settle()
+        else:
+            self._calls.submit(settle)
+        return ActorFuture(future)
 
-    def _use_here(self, name: str, call: Any) -> Any:
-        return _use(self.key, name, call)
+    def _user(self, name: str, call: Any) -> Callable[[], Any]:
+        if self.key in _instances:
+            return functools.partial(_use, self.key, name, call)
+        from .client import get_client
+        return functools.partial(self._use_there, self._owner.client if self._owner is not None else get_client(), name, call)
 
     def _use_there(self, client: Any, name: str, call: Any) -> Any:
         answers = _ran(client, _use, self.key, name, call, workers=[self._address])
