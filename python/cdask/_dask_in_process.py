@@ -10,9 +10,10 @@ import contextvars
 import ctypes
 import functools
 import gc
+import itertools
 import threading
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from . import _abi, _compute, _context, _exceptions, _tasks, _values
@@ -67,8 +68,9 @@ class Step:
 
     __slots__ = ("run", "task", "inputs", "users", "result", "id")
 
-    def __init__(self, run: Run, task: Any, inputs: dict[Any, Step], number: int) -> None:
-        self.run, self.task, self.inputs, self.id = run, task, inputs, number
+    def __init__(self, run: Run, task: Any) -> None:
+        self.run, self.task, self.id = run, task, -1  # until the library has it
+        self.inputs: dict[Any, Step] = {}
         self.users: list[None] = []
         self.result: Any = None
 
@@ -123,22 +125,49 @@ class Graph:
         for step in self.steps.values():  # or a long chain would be freed by recursion
             step.inputs = {}
 
-    def add_all(self, tasks: Mapping[Any, Any], keys: Sequence[Any]) -> None:
-        """`keys` has each task after its dependencies."""
-        steps, handle, error, added = self.steps, self._as_parameter_, _abi.dk_error(), _abi.dk_task_id()
-        native_key, arguments = _abi.dk_key(b"task", 0), (_abi.dk_value * 0)()
-        for number, key in enumerate(keys):
-            task = tasks[key]
-            step = steps[key] = Step(self.run, task, {one: steps[one] for one in ordered(task.dependencies)}, number)
-            if len(arguments) <= len(step.inputs):
-                arguments, words = new_arguments(2 * len(step.inputs) + 1)
-            words[1] = id(step)
-            for i, one in enumerate(step.inputs.values()):
-                words[2 * i + 3] = one.id
+    def add_needed(self, tasks: Mapping[Any, Any], wanted: Sequence[Any]) -> bool:
+        """Adds the tasks that `wanted` needs, each after its dependencies. False: some are missing, in a cycle, or need a
+        cluster. A key is looked up as seldom as possible, because a tuple is hashed anew each time."""
+        steps, run, add = self.steps, self.run, self.adder()
+        stack: list[tuple[Any, Iterator[Any]]] = [(Step(run, None), iter(wanted))]
+        while stack:
+            step, keys = stack[-1]
+            for key in keys:
+                if (found := steps.get(key)) is not None:
+                    if found.id < 0:
+                        return False
+                    step.inputs[key] = found
+                    continue
+                if (task := tasks.get(key)) is None or type(task).__name__ == "P2PBarrierTask":
+                    return False
+                found = steps[key] = step.inputs[key] = Step(run, task)
+                stack.append((found, iter(ordered(task.dependencies))))
+                break
+            else:
+                stack.pop()
+                if stack:
+                    add(step)
+        return True
+
+    def adder(self) -> Callable[[Step], None]:
+        """A function that gives the library a step whose inputs it has."""
+        handle, error, added, native_key = self._as_parameter_, _abi.dk_error(), _abi.dk_task_id(), _abi.dk_key(b"task", 0)
+        pointers, numbers = (ctypes.pointer(added), ctypes.pointer(error)), itertools.count()
+        arguments, words = new_arguments(8)
+
+        def add(step: Step) -> None:
+            nonlocal arguments, words
+            if len(arguments) <= (count := len(step.inputs)):
+                arguments, words = new_arguments(2 * count + 1)
+            words[1], at = id(step), 3
+            for one in step.inputs.values():
+                words[at] = one.id
+                at += 2
                 one.users.append(None)
-            native_key.index = number
-            if status := _abi.dk_graph_add(handle, native_key, FUNCTION, arguments, len(step.inputs) + 1, added, error):
+            step.id = native_key.index = next(numbers)
+            if status := _abi.dk_graph_add(handle, native_key, FUNCTION, arguments, count + 1, *pointers):
                 check(status, error)
+        return add
 
 
 def new_arguments(count: int) -> tuple[Any, memoryview]:
@@ -160,26 +189,6 @@ def ordered(keys: Any) -> Any:
         return sorted(keys, key=str)
 
 
-def needed_keys(tasks: Mapping[Any, Any], wanted: Sequence[Any]) -> list[Any] | None:
-    """The keys that `wanted` needs, each after its dependencies. None: some are missing, in a cycle, or need a cluster."""
-    done: dict[Any, None] = {}
-    stack, begun = list(reversed(wanted)), set()
-    while stack:
-        key = stack.pop()
-        if key in done:
-            continue
-        if (task := tasks.get(key)) is None or type(task).__name__ == "P2PBarrierTask":
-            return None
-        if missing := [one for one in task.dependencies if one not in done]:
-            if key in begun:
-                return None
-            begun.add(key)
-            stack += key, *missing
-        else:
-            done[key] = None
-    return list(done)
-
-
 @contextlib.contextmanager
 def collector_paused() -> Iterator[None]:
     """Steps are no garbage, and making many would have the collector go through Dask's whole graph again and again."""
@@ -196,12 +205,13 @@ def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.O
     """The results of `wanted`. None: this computation needs the library's values, and nothing has run."""
     is_observed = _compute.watchers or _abi.dk_dashboard_link(_context.current())
     is_in_process = options.is_sync or options.is_threads and (options.name or not _compute.has_default_client())
-    if is_observed or not is_in_process or not wanted or (keys := needed_keys(tasks, wanted)) is None:
+    if is_observed or not is_in_process or not wanted:
         return None
     register()
     graph = Graph(Run("sync" if options.is_sync else "threads"))
     with collector_paused():
-        graph.add_all(tasks, keys)
+        if not graph.add_needed(tasks, wanted):
+            return None
     steps = [graph.steps[key] for key in wanted]
     for step in steps:
         step.users.append(None)
