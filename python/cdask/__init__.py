@@ -7,7 +7,7 @@
 import importlib
 import sys
 
-from . import _abi, _absent, _for_xarray, config, local, multiprocessing, threaded
+from . import _abi, _absent, _dask_hooks, config, local, multiprocessing, threaded
 from ._annotations import annotate, get_annotations
 from ._collections import compute, explain, is_dask_collection, persist, visualize
 from ._dashboard import dashboard
@@ -29,7 +29,7 @@ def __getattr__(name):
 
 
 __version__ = _abi.dk_version().decode()
-_for_xarray.announce_schedulers()
+_dask_hooks.install()
 
 # The old name of the module with get_sync, which is a keyword now: getattr(cdask, "async").get_sync
 setattr(sys.modules[__name__], "async", local)

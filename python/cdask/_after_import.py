@@ -1,6 +1,7 @@
 """Calls a function when the program imports a module, so that cdask need not import it."""
 from __future__ import annotations
 
+import functools
 import importlib.util
 import sys
 from collections.abc import Callable
@@ -55,3 +56,20 @@ def after_import(name: str, function: Callable[[], None]) -> None:
     FINDER.waiting[name] = function
     if FINDER not in sys.meta_path:
         sys.meta_path.insert(0, FINDER)
+
+
+def extend(module: str, function: Callable[..., Any]) -> None:
+    """Puts function(original, ...) in place of the function of the same name in `module`, and in the modules of its package that
+    have imported it. A version without that function is left alone."""
+    name, package = function.__name__, module.partition(".")[0]
+    original = getattr(sys.modules.get(module), name, None)
+    if original is None:
+        return
+
+    @functools.wraps(original)
+    def extended(*args: Any, **kwargs: Any) -> Any:
+        return function(original, *args, **kwargs)
+
+    for loaded, one in list(sys.modules.items()):
+        if loaded.startswith(f"{package}.") and getattr(one, "__dict__", {}).get(name) is original:
+            setattr(one, name, extended)

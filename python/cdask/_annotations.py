@@ -2,6 +2,7 @@
 import contextlib
 import contextvars
 import ctypes
+import sys
 import types
 from numbers import Number
 
@@ -48,8 +49,10 @@ def annotate(**annotations):
     if "workers" in annotations:
         annotations["workers"] = listed(annotations["workers"])
     token = _annotations.set({**_annotations.get(), **annotations})
+    has_arrays = "cdask.array" in sys.modules or "cdask.bag" in sys.modules  # whose graphs are Dask's
     try:
-        yield
+        with sys.modules["dask"].annotate(**annotations) if has_arrays else contextlib.nullcontext():
+            yield
     finally:
         _annotations.reset(token)
 

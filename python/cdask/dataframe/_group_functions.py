@@ -58,7 +58,9 @@ def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> 
     rows = side_by_side([*groups._keys, *columns], [*keys, *map(str, range(len(columns)))])
     rows = rows.dropna(subset=keys) if groups._options.get("dropna") is not False else rows
     rows = rows.sort_values(keys).drop(columns=keys).shift(periods, freq=freq, **options)
-    return rows["0"].rename(groups._rows.name) if groups._is_series else rows._renamed(groups._rows._names())
+    made = rows["0"].rename(groups._rows.name) if groups._is_series else rows._renamed(groups._rows._names())
+    made._freq = freq  # which the result has if its index still follows it
+    return made
 
 
 def numbered(groups: Any, ascending: bool) -> Series:

@@ -1,0 +1,91 @@
+"""Extends the functions by which Dask and xarray recognize schedulers and delayed objects, so that they recognize cdask's.
+
+Both take a scheduler that they do not know for threads, and choose locks that do not hold between processes.
+"""
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import sys
+import threading
+import weakref
+from typing import Any
+
+from . import _compute, _dask_settings
+from ._after_import import after_import, extend
+from ._dask_protocol import DaskDelayed, is_dask_client
+
+
+def kind_of(get: Any) -> str | None:
+    """xarray's word for a scheduler of cdask's that is not in this process; None for any other."""
+    if get in (_dask_settings.get, _dask_settings.default_get):
+        get = _compute.chosen_scheduler() or ("distributed" if _compute.has_default_client() else None)
+    if _compute.client_of(get) is not None or get == "distributed":
+        return "distributed"
+    name = get if isinstance(get, str) else getattr(get, "scheduler_name", "")
+    return "multiprocessing" if name.lower() in ("processes", "multiprocessing") else None
+
+
+def get_dask_scheduler(original: Any, get: Any = None, collection: Any = None) -> Any:
+    found = original(get, collection)
+    return kind_of(sys.modules["dask.base"].get_scheduler(get, collection)) or found if found == "threaded" else found
+
+
+def get_scheduler_lock(original: Any, collection: Any = None, scheduler: Any = None) -> Any:
+    """The lock of ``dask.array.store(lock=True)``."""
+    get = sys.modules["dask.base"].get_scheduler(collections=[collection], scheduler=scheduler)
+    if (kind := kind_of(get)) == "multiprocessing":
+        return FileLock()
+    client = _compute.client_of(get) or _compute.Options().dask_client if kind else None
+    if kind is None or is_dask_client(client):
+        return original(collection, scheduler if client is None else client)
+    from .distributed import Lock
+    return Lock() if client is None else Lock(client=client)
+
+
+class FileLock:
+    """A lock among the threads and forked processes of this machine. Its file goes with the original object."""
+
+    def __init__(self, path: str | None = None) -> None:
+        if path is None:
+            import tempfile  # which takes a while
+            descriptor, path = tempfile.mkstemp(prefix="cdask-lock-")
+            os.close(descriptor)
+            weakref.finalize(self, remove_file, path, os.getpid())
+        self.path, self.held = path, threading.local()
+
+    def __reduce__(self) -> Any:
+        return FileLock, (self.path,)
+
+    def acquire(self) -> bool:
+        self.held.file = open(self.path, "rb")  # each opening is a holder of its own
+        fcntl.flock(self.held.file, fcntl.LOCK_EX)
+        return True
+
+    def release(self) -> None:
+        self.held.file.close()
+
+
+def remove_file(path: str, owner: int) -> None:
+    if os.getpid() == owner:
+        with contextlib.suppress(OSError):
+            os.unlink(path)
+
+
+def unpack_collections(original: Any, expr: Any, *args: Any, **kwargs: Any) -> Any:
+    """Dask gives each use of a foreign collection its own copy of the graph. Delayed objects share theirs."""
+    if isinstance(expr, DaskDelayed):
+        [key], [layer] = expr.__dask_keys__(), expr.__dask_layers__()
+        expr = sys.modules["dask.delayed"].Delayed(key, expr.__dask_graph__(), layer=layer)
+    return original(expr, *args, **kwargs)
+
+
+def extend_dask() -> None:
+    extend("dask.utils", get_scheduler_lock)
+    extend("dask.delayed", unpack_collections)
+
+
+def install() -> None:
+    after_import("dask.delayed", extend_dask)
+    after_import("xarray", lambda: extend("xarray.backends.locks", get_dask_scheduler))
