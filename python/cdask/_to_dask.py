@@ -63,6 +63,9 @@ class FutureRef(TaskRef):
         made.future = future
         return cls.alive.setdefault(future.key, made)
 
+    def __reduce__(self) -> Any:
+        return FutureRef.of, (self.future,)
+
 
 def kept_future(value: Any) -> Any:
     """The future of either package that stands for a persisted result."""

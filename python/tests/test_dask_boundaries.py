@@ -2,7 +2,10 @@
 import asyncio
 import functools
 import gc
+import sys
+import time
 
+import cloudpickle
 import dask
 import dask.array as da
 import dask.bag as db
@@ -16,10 +19,12 @@ import cdask
 import cdask.dataframe as dd
 from cdask.distributed import Client
 
+cloudpickle.register_pickle_by_value(sys.modules[__name__])  # the workers cannot import this file
+
 
 @pytest.fixture(scope="module")
 def cluster():
-    with Client(n_workers=1, threads_per_worker=2, dashboard_address=None, set_as_default=False) as opened:
+    with Client(n_workers=2, threads_per_worker=2, dashboard_address=None, set_as_default=False) as opened:
         yield opened
 
 
@@ -48,6 +53,45 @@ def test_xarray_knows_clusters(tmp_path, client):
     for scheduler in (cdask.get, client):
         with dask.config.set(scheduler=scheduler), pytest.raises(NotImplementedError, match="distributed scheduler"):
             write_netcdf(tmp_path / "a.nc")
+
+
+class Total:
+    """A target that adds what is stored to a number in a file: writers that are not kept apart lose some."""
+
+    def __init__(self, path):
+        self.path = path
+
+    def __setitem__(self, _, block):
+        before = int(self.path.read_text())
+        time.sleep(0.01)
+        self.path.write_text(str(before + block.sum()))
+
+
+@pytest.mark.parametrize("in_processes", [True, False])
+def test_store_locks_across_processes(tmp_path, client, in_processes):
+    (path := tmp_path / "total").write_text("0")
+    with dask.config.set(scheduler=cdask.multiprocessing.get if in_processes else cdask.get, num_workers=2):
+        da.store(da.ones(12, chunks=1, dtype=int), Total(path))
+    assert path.read_text() == "12"
+
+
+def test_arrays_share_a_delayed_call():
+    calls = []
+    loaded = cdask.delayed(lambda: calls.append(1) or np.ones((2, 2)))()
+    rows = [da.from_delayed(loaded[i], (2,), float) for i in range(2)]
+    assert (rows[0] + rows[1]).sum().compute(scheduler=cdask.get_sync) == 4 and calls == [1]
+
+
+def test_annotations_reach_arrays(monkeypatch):
+    monkeypatch.setitem(sys.modules, "cdask.array", da)  # the import itself would change Dask's default scheduler
+    with cdask.annotate(retries=2):
+        assert [layer.annotations for layer in da.ones(2).dask.layers.values()] == [{"retries": 2}]
+
+
+def test_a_published_array(client):
+    client.publish_dataset(y=(da.ones(4, chunks=2) + 1).persist())
+    gc.collect()
+    assert client.get_dataset("y").sum().compute() == 8
 
 
 def test_results_keep_their_order_in_dasks_compute():
@@ -100,39 +144,36 @@ def test_a_converter_that_changes_its_type(tmp_path):
         dd.read_csv(tmp_path / "a.csv", converters={"a": lambda cell: float(cell) if "." in cell else int(cell)}).compute()
 
 
-def counter_class():
-    class Counter:
-        def __init__(self, total=0):
-            self.total, self.event = total, asyncio.Event()
+class Counter:
+    def __init__(self, total=0):
+        self.total, self.event = total, asyncio.Event()
 
-        @classmethod
-        def load(cls):
-            return cls()
+    @classmethod
+    def load(cls):
+        return cls()
 
-        def add(self):
-            self.total += 1
-            return self.total
+    def add(self):
+        self.total += 1
+        return self.total
 
-        def add_through(self, proxy):
-            return proxy.add().result()
+    def add_through(self, proxy):
+        return proxy.add().result()
 
-        async def wait(self):
-            return await self.event.wait()
+    async def wait(self):
+        return await self.event.wait()
 
-        async def wake(self):
-            self.event.set()
-    return Counter
+    async def wake(self):
+        self.event.set()
 
 
 def test_actors_of_any_callable(client):
-    kind = counter_class()
-    for make in (kind.load, functools.partial(kind, 0), lambda: kind()):
+    for make in (Counter.load, functools.partial(Counter, 0), lambda: Counter()):
         actor = client.submit(make, actor=True).result()
         assert [actor.add().result() for _ in range(3)] == [1, 2, 3] and actor.total == 3
 
 
 def test_methods_of_an_actor_that_need_each_other(client):
-    actor = client.submit(counter_class(), actor=True).result()
+    actor = client.submit(Counter, actor=True).result()
     waiting = actor.wait()
     assert actor.add_through(actor).result(60) == 1 and not waiting.done()
     actor.wake().result(60)
