@@ -67,6 +67,15 @@ def has_renames(system: Any) -> bool:
     return not system.async_impl and type(system).mv is not AbstractFileSystem.mv
 
 
+def finds_by_walking(system: Any) -> bool:
+    """Whether find() is the one of fsspec, which takes a folder that it cannot list for an empty one."""
+    from fsspec.asyn import AsyncFileSystem
+    from fsspec.spec import AbstractFileSystem
+    system = getattr(system, "sync_fs", system)
+    method = system._find if system.async_impl else system.find
+    return getattr(method, "__func__", None) in (AbstractFileSystem.find, AsyncFileSystem._find)
+
+
 class FileSystem:
     """A file system of fsspec, whose paths the library knows as URLs."""
 
@@ -79,7 +88,7 @@ class FileSystem:
         self.lock = contextlib.nullcontext() if self.is_concurrent and not self.is_archive else threading.RLock()
         # For a range from byte 0, fsspec would seek in a stream of pyarrow's that cannot seek.
         self.range_options = {"seekable": True} if is_of_arrow(system) else {}
-        self.renames = has_renames(system)
+        self.renames, self.walks = has_renames(system), finds_by_walking(system)
         self.is_in_java = is_of_arrow(system) and system.fs.type_name == "hdfs"
         self.member: tuple[str, Any] | None = None
 
@@ -120,17 +129,27 @@ class FileSystem:
         self.forget(path)
         self.report_file(request, "", path, self.system.info(path))
 
+    def entries_in(self, folder: str) -> Iterator[Mapping[str, Any]]:
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+            yield from (info for info in self.system.ls(folder, detail=True) if info["name"].strip("/") != folder.strip("/"))
+
+    def files_below(self, folder: str) -> Iterator[Mapping[str, Any]]:
+        if self.walks:
+            for info in self.entries_in(folder):
+                yield from self.files_below(info["name"]) if info["type"] == "directory" else [info]
+            return
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+            found = self.system.find(folder, detail=True)
+            yield from found.values() if isinstance(found, Mapping) else ()  # adlfs gives a list if the folder is a file
+
     def list(self, request: Any, path: str) -> None:
         folder = path[:path.rfind("/") + 1]
-        self.forget(folder if request.operation == _abi.DK_STORAGE_LIST else None)
-        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
-            infos = (self.system.ls(folder, detail=True) if request.operation == _abi.DK_STORAGE_LIST else
-                     self.system.find(folder, detail=True))
-            for info in infos.values() if isinstance(infos, Mapping) else infos:
-                if isinstance(info, str):  # adlfs gives only the name if the folder is a file
-                    continue
-                name = info["name"].strip("/")
-                if name.startswith(path.lstrip("/")) and name != folder.strip("/"):
+        is_deep = request.operation == _abi.DK_STORAGE_LIST_ALL
+        self.forget(None if is_deep else folder)
+        for info in self.files_below(folder) if is_deep else self.entries_in(folder):
+            name = info["name"].strip("/")
+            if name.startswith(path.lstrip("/")) and name != folder.strip("/"):
+                with contextlib.suppress(FileNotFoundError):  # a link that leads nowhere
                     self.report_file(request, name[len(folder.lstrip("/")):], info["name"], info)
 
     def range_of(self, path: str, begin: int, end: int) -> bytes:
@@ -158,8 +177,11 @@ class FileSystem:
         ctypes.memmove(request.bytes, bytes(data), len(data))
 
     def exists(self, path: str) -> bool:
+        """That of fsspec takes any error for a missing file."""
         self.forget(path)
-        return self.system.exists(path)
+        with contextlib.suppress(FileNotFoundError):
+            return self.system.info(path) is not None
+        return False
 
     def prepare(self, request: Any, path: str) -> None:
         if request.is_exclusive and self.exists(path):
@@ -238,7 +260,7 @@ class FileSystem:
     def remove_folder(self, path: str) -> None:
         """Some S3 servers keep an empty folder until its key is deleted, which only rm_file() of s3fs does."""
         self.forget(None)
-        if self.system.find(path):
+        if any(self.files_below(path)):
             return
         if "s3a" in self.system.protocol:
             self.system.rm_file(path)

@@ -12,7 +12,7 @@ from typing import Any
 from ._pickled_exceptions import portable
 
 START = "import sys; sys.path[:] = sys.argv[1:]; from cdask._storage_process import main; main()"
-REQUESTS = ("info", "exists", "ls", "find", "cat_file", "put_file", "cp_file", "mv", "makedirs", "rm_file", "rm")
+REQUESTS = ("info", "ls", "find", "cat_file", "put_file", "cp_file", "mv", "makedirs", "rm_file", "rm")
 
 
 class Spawned:

@@ -58,6 +58,8 @@ JSON = [{}, {"blocksize": 500}, {"blocksize": 500, "precise_float": True}, {"dty
     ("json", ROWS, "*.json.gz", {"orient": "split", "date_format": "iso"}, [{"orient": "split"}]),
     ("parquet", OBJECTS, "t", {"partition_on": "s"}, [{}, {"columns": ["tags", "p"]}, {"filters": [("s", "==", "w1")]}]),
     ("parquet", OBJECTS, "t", {"append": True, "ignore_divisions": True, "write_metadata_file": True}, [{}]),
+    ("parquet", ROWS, "t", {"name_function": "{}.data".format, "write_metadata_file": True}, [{}, {"filters": [("n", ">", 3)]}]),
+    ("parquet", ROWS, "t", {"partition_on": "s"}, [{"aggregate_files": "s", "filters": [("s", ">", "w0")], "columns": ["n"]}]),
     ("parquet", ROWS, "t", {"overwrite": True}, [{"calculate_divisions": True}]),
     ("feather", OBJECTS, "a.arrow", {}, [{}, {"columns": ["c", "p"]}]), ("feather", ROWS, "a.arrows", {"stream": True}, [{}]),
     ("orc", ROWS, "t", {}, [{}, {"columns": ["s"], "split_stripes": False}, {"columns": ["z"]}]),

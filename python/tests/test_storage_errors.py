@@ -69,6 +69,7 @@ def test_writing(store, scheduler, method, tmp_path):
     rows, how = dd.from_pandas(ROWS[:10], npartitions=2), {"compute_kwargs": {"scheduler": scheduler}, **store.options}
     for kind in KINDS:
         store.check(method, kind, lambda: rows.to_parquet(store.url, **how))
+        store.check("ls", kind, lambda: rows.astype("float32").to_parquet(store.url, append=True, **how))
         store.check(method, kind, lambda: rows.to_csv(f"{store.url}/*.csv", **how))
         store.check("put_file", kind, lambda: rows.to_csv(f"{store.url}/a.csv", single_file=True, **how))
     assert not [one for one in os.listdir(tmp_path / "data") if not one.startswith(".cdask-")]
@@ -79,6 +80,24 @@ def test_many_requests_fail_at_once(store, tmp_path):
         (tmp_path / f"data/{i}.csv").write_text("n\n1\n")
     df = dd.read_csv(f"{store.url}/*.csv", **store.options)
     store.check("cat_file", "own", lambda: df.n.sum().compute(scheduler="threads"))
+
+
+def test_a_folder_that_cannot_be_listed_is_not_taken_for_an_empty_one():
+    from fsspec import AbstractFileSystem
+    from fsspec.implementations.memory import MemoryFileSystem
+
+    class Forbidding(MemoryFileSystem):
+        store, pseudo_dirs, find = {}, [""], AbstractFileSystem.find
+
+        def ls(self, path, **options):
+            if path.rstrip("/").endswith("b=2"):
+                raise PermissionError
+            return super().ls(path, **options)
+
+    for b in (1, 2):
+        Forbidding().pipe(f"/t/a=1/b={b}/0.parquet", ROWS[:1].to_parquet())
+    with pytest.raises(PermissionError):
+        dd.read_parquet("/t", filesystem=Forbidding())
 
 
 def test_a_request_that_fails_once_changes_no_type():

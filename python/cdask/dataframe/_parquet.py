@@ -29,6 +29,7 @@ from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_keys import key_options, keys_of
 from ._parquet_options import check_conversion, is_summarized_alone, joined_in_folders, name_of_columns, with_asked_dtypes
 from ._parquet_pyarrow import read_first, schemas_of
+from ._storage import is_url, size_of
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {
@@ -253,8 +254,19 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     groups = groups_of(filters) if filters else []
     columns = columns if isinstance(columns, str) else names_in(columns)
     result = [*(names_in(columns) or ()), *(listed(index) if index else ())] if columns else None
-    files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups, result)
-    if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
-        files.open_early(names_in(columns))
-    df = selected(files, columns, index, dtype_backend, arrow_to_pandas)
-    return joined_in_folders(df, files.open(False), files.keys.set_axis(files.files), key, files.count_joined) if key else df
+
+    def read() -> Any:
+        files = Dataset(path if isinstance(path, (str, os.PathLike)) else list(path), options, groups, result)
+        if not groups and not aggregate_files and not isinstance(index, (list, tuple)):
+            files.open_early(names_in(columns))
+        df = selected(files, columns, index, dtype_backend, arrow_to_pandas)
+        return joined_in_folders(df, files.open(False), files.keys.set_axis(files.files), key, files.count_joined) if key else df
+
+    try:
+        return read()
+    except FileNotFoundError as problem:  # to ask is_summarized_alone() of a URL beforehand would cost every read a request
+        is_folder = given is PARQUET_ENDINGS and is_url(path) and "the folder has no files" in str(problem)
+        if not is_folder or not size_of(f"{path.rstrip('/')}/_metadata"):
+            raise
+    options.extensions = name_list([""])
+    return read()

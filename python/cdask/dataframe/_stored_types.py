@@ -12,7 +12,7 @@ import pyarrow.compute as pc
 
 from ._listing import PARQUET_ENDINGS, list_files
 from ._parquet_pyarrow import open_parquet, schemas_of
-from ._storage import open_file
+from ._storage import is_url, open_file
 
 # Within each, the values of nested columns lose their width.
 FAMILIES = (pa.types.is_integer, pa.types.is_floating, pa.types.is_date)
@@ -142,7 +142,9 @@ def types_to_append(rows: Any, folder: Any) -> dict[str, pa.DataType]:
         return {}
     try:
         schema = next(schemas_of(list_files(folder, PARQUET_ENDINGS)[::-1]), ())
-    except OSError:  # there is none yet, or the library says what is wrong
+    except OSError as problem:  # there is none yet, or the library says what is wrong
+        if is_url(folder) and not isinstance(problem, FileNotFoundError):  # the library's own request may succeed
+            raise
         return {}
     return {field.name: field.type for field in schema
             if pa.types.is_time(field.type) or field.type == pa.float16() or is_uuid(field.type) or is_json(field.type)
