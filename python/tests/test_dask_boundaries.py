@@ -17,7 +17,7 @@ from pandas.testing import assert_frame_equal
 
 import cdask
 import cdask.dataframe as dd
-from cdask.distributed import Client
+from cdask.distributed import Client, as_completed
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])  # the workers cannot import this file
 
@@ -178,6 +178,11 @@ def test_methods_of_an_actor_that_need_each_other(client):
     assert actor.add_through(actor).result(60) == 1 and not waiting.done()
     actor.wake().result(60)
     assert waiting.result(60)
+
+
+def test_calls_of_an_actor_as_they_complete(client):
+    actor = client.submit(Counter, actor=True).result()
+    assert [result for _, result in as_completed([actor.add(), actor.add()], with_results=True)] == [1, 2]
 
 
 def test_a_library_that_wants_the_clients_loop(client):

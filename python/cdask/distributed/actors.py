@@ -144,6 +144,11 @@ class ActorFuture:
         """
         return self._future.done()
 
+    def _when_done(self, function: Callable[[ActorFuture], None]) -> None:
+        self._future.add_done_callback(lambda _: function(self))
+
+    _result = result
+
     def __await__(self) -> Generator[Any, None, Any]:
         return asyncio.wrap_future(self._future).__await__()
 

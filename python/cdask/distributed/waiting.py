@@ -6,6 +6,7 @@ import time
 from concurrent.futures import CancelledError
 
 from .._waiting import seconds
+from .actors import ActorFuture
 from .cancelled import FuturesCancelledError
 from .completion import Tally, until
 from .futures import Future
@@ -106,7 +107,7 @@ class as_completed:
         TypeError
             It is not a future.
         """
-        if not isinstance(future, Future):
+        if not isinstance(future, (Future, ActorFuture)):
             raise TypeError("Input must be a future, got %s" % future)
         with self._lock:
             self._left += 1

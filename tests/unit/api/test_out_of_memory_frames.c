@@ -34,6 +34,8 @@ static dk_status operators(dk_context *dk, struct trial *trial)
         dk_floordiv(a, dk_float(dk, 2)),
         dk_mod(a, b),
         dk_pow(a, b),
+        dk_col(dk_pow(dk_select(df, DK_NAMES("high", "low")), dk_select(df, DK_NAMES("high"))),
+               "low"),
         dk_eq(a, b),
         dk_ne(a, b),
         dk_le(a, b),
