@@ -38,6 +38,13 @@ def test_a_series_of_dasks_is_assigned_by_its_index():
     assert_frame_equal(rows.compute(), DATA.assign(y=DATA.x[2:] * 2))
 
 
+@pytest.mark.parametrize(("name", "strings"), [("to_datetime", ["2024-01-02"] * 2), ("to_timedelta", ["1s", "2h"]),
+                                               ("to_numeric", ["1", "2"])])
+def test_conversions_of_a_series_of_dasks_are_lazy(name, strings):
+    made = getattr(dd, name)(theirs.from_pandas(pd.Series(strings), npartitions=2))
+    assert isinstance(made, dd.Series) and made.compute().tolist() == getattr(pd, name)(pd.Series(strings)).tolist()
+
+
 def test_values_in_dasks_array_functions():
     values = lazy()[["k", "x"]].values
     assert da.asarray(values).sum(axis=0).compute().tolist() == [12, 24]

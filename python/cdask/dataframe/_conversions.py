@@ -12,7 +12,7 @@ from .. import _abi, _logical
 from ..delayed import delayed
 from ._categories import as_values
 from ._collections import Collection
-from ._dask_collections import is_dask_array
+from ._dask_collections import is_dask_array, own_rows
 from ._frames import DataFrame, Series
 from ._integers import parsed, parsed_type
 from ._meta import is_near
@@ -40,6 +40,7 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     -------
     Series
     """
+    arg = own_rows(arg)
     if isinstance(arg, dict) and (known := next((one for one in arg.values() if isinstance(one, Series)), None)) is not None:
         arg = known.to_frame("")._assigned(arg)[list(arg)]
     if isinstance(arg, DataFrame):
@@ -110,6 +111,7 @@ def to_timedelta(arg: Series, **kwargs: Any) -> Series:
     -------
     Series
     """
+    arg = own_rows(arg)
     is_number = isinstance(arg, Series) and arg.dtype.kind in "iuf"
     dtype = type_of_numbers(pd.to_timedelta, arg, kwargs) if is_number else "timedelta64[us]"
     return converted(pd.to_timedelta, arg, dtype, kwargs)
@@ -141,6 +143,7 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
     if errors not in ("raise", "coerce"):
         raise ValueError("invalid error value specified")
     kwargs |= {"errors": errors} | ({} if downcast is None else {"downcast": downcast})
+    arg = own_rows(arg)
     if is_dask_array(arg):
         of = arg.dtype if arg.dtype.kind in "biuf" else "float64"
         return arg.map_blocks(pd.to_numeric, dtype=getattr(meta, "dtype", of), **kwargs)
