@@ -14,7 +14,7 @@ import threading
 import traceback
 
 from . import _abi, _forked
-from ._pickled_exceptions import Frames, alone, portable, summary
+from ._pickled_exceptions import Frames, alone, bare, portable, summary
 from ._redact import redacted, without_secrets
 
 # {number: exception}, oldest first. If several tasks fail at once, only the exception of one is taken. The others are
@@ -131,10 +131,22 @@ def take(message):
     with _lock:  # another thread may have received it and not kept it yet
         _receive()
         for number in NUMBER.findall(message):
-            for kept in (_raised, _of_storage):
-                if number in kept:
-                    return kept.pop(number)
+            if number in _raised:
+                return _raised.pop(number)
+            if number in _of_storage:
+                return _take_storage_error(number)
     return None
+
+
+def _take_storage_error(number: str) -> BaseException:
+    """Several tasks can wait for one request. A copy stays for the others, as the exception will get its caller's frames."""
+    problem = _of_storage[number]
+    try:
+        state = {**vars(problem), "__notes__": list(getattr(problem, "__notes__", ()))}
+        _of_storage[number] = bare(type(problem), problem.args, state)
+    except Exception:  # the others get its text
+        del _of_storage[number]
+    return problem
 
 
 def open_crossing():

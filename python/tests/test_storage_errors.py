@@ -9,6 +9,7 @@ import pytest
 from breaking_file_system import Throttled
 
 import cdask.dataframe as dd
+from cdask import _exceptions
 from cdask.distributed import Client, LocalCluster
 
 ROWS = pd.DataFrame({"n": range(100_000)})
@@ -80,6 +81,14 @@ def test_many_requests_fail_at_once(store, tmp_path):
         (tmp_path / f"data/{i}.csv").write_text("n\n1\n")
     df = dd.read_csv(f"{store.url}/*.csv", **store.options)
     store.check("cat_file", "own", lambda: df.n.sum().compute(scheduler="threads"))
+
+
+def test_all_tasks_that_wait_for_one_request_get_its_exception():
+    for problem in (Throttled(429, "slow down"), OSError(errno.ECONNRESET, "reset")):
+        message = f"a.csv: {_exceptions.put_storage_error(problem)} text"
+        first, second, third = (_exceptions.take(message) for _ in range(3))
+        assert first is problem and second is not third
+        assert all((type(one), str(one)) == (type(problem), str(problem)) for one in (second, third))
 
 
 def test_a_folder_that_cannot_be_listed_is_not_taken_for_an_empty_one():
