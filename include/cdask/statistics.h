@@ -22,7 +22,11 @@ typedef struct dk_describe_options {
 /* The count, mean, std, min, quantiles and max of a series, or of each numeric column of a frame,
  * as float64 and with these names as the index. Decimals count as numbers; bools do not. Quantiles
  * are exact. `options` may be NULL.
- * Errors (carried): DK_ETYPE (no column is numeric), DK_EINVAL.
+ *
+ * Without numeric columns the result has strings: the same rows but std for timestamps and
+ * durations; without these, count, unique, top and freq of the other columns, among which are dates
+ * and wide times.
+ * Errors (carried): DK_ETYPE (all columns are binary or nested), DK_EINVAL.
  * Source: pandas DataFrame.describe. */
 DK_API dk_frame dk_describe(dk_frame x, const dk_describe_options *options);
 

@@ -59,7 +59,44 @@ static dk_status described(dk_context *dk, struct trial *trial)
     DK_TRY(read_sales(dk, &df));
     DK_TRY(compute_checked(dk_describe(dk_select(df, DK_NAMES("shop", "price")), &options),
                            check_summary, "price: 4 3.75 2.986 1 1.75 8"));
-    return refused(built(dk_describe(dk_col(df, "shop"), NULL)), DK_ETYPE);
+    dk_frame bytes = dk_astype(dk_col(df, "shop"), dk_type_named("binary"));
+    return refused(built(dk_describe(bytes, NULL)), DK_ETYPE);
+}
+
+/* `wanted` has each index value with the string in the last column. */
+static void check_printed(const dk_table *table, const void *wanted)
+{
+    char found[400] = "";
+    for (int64_t row = 0; row < dk_table_nrows(table); row++) {
+        size_t nname = 0, nvalue = 0, at = strlen(found);
+        const char *name = dk_table_text(table, -1, row, &nname);
+        const char *value = dk_table_text(table, dk_table_ncolumns(table) - 1, row, &nvalue);
+        snprintf(found + at, sizeof(found) - at, "%.*s %.*s;", (int)nname, name, (int)nvalue,
+                 value);
+    }
+    assert_string_equal(found, wanted);
+}
+
+static dk_status described_strings(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_sales(dk, &df));
+    return compute_checked(dk_describe(dk_col(df, "shop"), NULL), check_printed,
+                           "count 5;unique 2;top b;freq 3;");
+}
+
+static dk_status described_times(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    const dk_describe_options options = {.percentiles = (double[]){0.5}, .npercentiles = 1};
+    DK_TRY(read_sales(dk, &df));
+    df = dk_assign(df, "at", dk_astype(dk_col(df, "year"), dk_type_named("datetime64[s]")));
+    return compute_checked(dk_describe(dk_select(df, DK_NAMES("shop", "at")), &options),
+                           check_printed,
+                           "count 5;mean 1970-01-01 00:33:44;min 1970-01-01 00:33:44;"
+                           "50% 1970-01-01 00:33:44;max 1970-01-01 00:33:45;");
 }
 
 static dk_status ranked(dk_context *dk, struct trial *trial)
@@ -114,8 +151,14 @@ static dk_status pivoted(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"described", described}, {"ranked", ranked},       {"extremes", extremes},
-    {"melted", melted},       {"tabulated", tabulated}, {"pivoted", pivoted},
+    {"described", described},
+    {"described_strings", described_strings},
+    {"described_times", described_times},
+    {"ranked", ranked},
+    {"extremes", extremes},
+    {"melted", melted},
+    {"tabulated", tabulated},
+    {"pivoted", pivoted},
 };
 
 int main(void)

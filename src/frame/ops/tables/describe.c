@@ -1,4 +1,5 @@
 /* dk_describe(): a reduction for each row of the result. All of them share one pass. */
+#include <cdask/distinct.h>
 #include <cdask/sorting.h>
 #include <cdask/statistics.h>
 
@@ -6,18 +7,25 @@
 
 #include "base/plain.h"
 #include "column/logical/types.h"
+#include "column/nested/type.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/tables/by_column.h"
 
-/* The rows before the quantiles. "max" follows these. */
-static const char *const leading[] = {"count", "mean", "std", "min"};
-#define NLEADING (sizeof(leading) / sizeof(*leading))
+/* The rows of the summary of some types. */
+struct layout {
+    bool (*describes)(dk_type type);
+    const char *leading[4];
+    size_t nleading;
+    bool has_quantiles; /* which follow these, and "max" after them */
+    dk_type type;       /* of the result */
+};
 
 #define NAME_NBYTES 16
 
 /* The columns are named by their positions, as their own names may repeat. */
 struct summary {
-    dk_frame numbers;
+    dk_frame values;
+    const struct layout *layout;
     dk_describe_options options;
 };
 
@@ -30,6 +38,24 @@ static bool is_numeric(dk_type type)
 {
     return type_is_decimal(type) || (!type_is_carried(type) && type_is_number(type_plain(type)));
 }
+
+static bool is_time(dk_type type)
+{
+    return !type_is_carried(type) && type_is_temporal(type_plain(type));
+}
+
+static bool is_countable(dk_type type)
+{
+    return !type_is_opaque(type) && (!type_is_foreign(type) || type_is_logical(type)) &&
+           type_without_arrow(type) != BINARY_TYPE;
+}
+
+/* The first that describes a column is taken. */
+static const struct layout layouts[] = {
+    {is_numeric, {"count", "mean", "std", "min"}, 4, true, DK_FLOAT64},
+    {is_time, {"count", "mean", "min"}, 3, true, DK_TEXT},
+    {is_countable, {"count", "unique", "top", "freq"}, 4, false, DK_TEXT},
+};
 
 /* The statistic in every row of a frame of one row. */
 static dk_frame reduce_column(dk_frame numbers, int32_t i, const void *self)
@@ -66,25 +92,56 @@ static dk_frame summary_row(dk_frame numbers, struct statistic statistic, const 
     return unheld(dk_assign(made, "name", text_literal(numbers.dk, name)));
 }
 
+static dk_frame scalar_of(dk_frame series, struct statistic statistic)
+{
+    const char *name = statistic.aggregate;
+    if (!name)
+        return unheld(dk_quantile(series, statistic.part));
+    if (strcmp(name, "top") != 0 && strcmp(name, "freq") != 0)
+        return unheld(dk_aggregate(series, strcmp(name, "unique") == 0 ? "nunique" : name));
+    dk_frame counts = unheld(dk_value_counts(series, NULL));
+    return unheld(dk_first(strcmp(name, "top") == 0 ? unheld(dk_index(counts)) : counts));
+}
+
+/* The same row of strings. */
+static dk_frame printed_row(dk_frame values, struct statistic statistic, const char *name)
+{
+    const struct dk_expression *all = values.expression;
+    dk_frame row = unheld(dk_count(values));
+    for (int32_t i = 0; i < all->ncolumns; i++)
+        row = unheld(dk_assign(row, all->names[i],
+                               as_type(scalar_of(series_at(values, i), statistic), DK_TEXT)));
+    return unheld(dk_assign(row, "name", text_literal(values.dk, name)));
+}
+
+static size_t count_rows(const struct summary *summary)
+{
+    const struct layout *layout = summary->layout;
+    return layout->nleading + (layout->has_quantiles ? summary->options.npercentiles + 1 : 0);
+}
+
 static dk_frame make_row(size_t i, const void *self)
 {
     const struct summary *summary = self;
     const dk_describe_options *options = &summary->options;
+    const struct layout *layout = summary->layout;
+    struct statistic statistic = {i < layout->nleading ? layout->leading[i] : "max", 0};
+    const char *name = statistic.aggregate;
     char percent[32];
-    if (i < NLEADING || i == NLEADING + options->npercentiles) {
-        const char *aggregate = i < NLEADING ? leading[i] : "max";
-        return summary_row(summary->numbers, (struct statistic){aggregate, 0}, aggregate);
+    if (i >= layout->nleading && i + 1 < count_rows(summary)) {
+        const dk_names *names = &options->percentile_names;
+        statistic = (struct statistic){NULL, options->percentiles[i - layout->nleading]};
+        plain_printf(percent, sizeof(percent), "%g%%", statistic.part * 100);
+        name = names->count ? names->names[i - layout->nleading] : percent;
     }
-    double part = options->percentiles[i - NLEADING];
-    plain_printf(percent, sizeof(percent), "%g%%", part * 100);
-    const dk_names *names = &options->percentile_names;
-    return summary_row(summary->numbers, (struct statistic){NULL, part},
-                       names->count ? names->names[i - NLEADING] : percent);
+    return layout->type == DK_TEXT ? printed_row(summary->values, statistic, name)
+                                   : summary_row(summary->values, statistic, name);
 }
 
 /* The result for the columns `chosen` of `x`. `positions` has room for their temporary names. */
 static dk_frame summarize(dk_frame x, const struct columns *chosen, struct columns *positions,
-                          char (*digits)[NAME_NBYTES], const dk_describe_options *options)
+                          char (*digits)[NAME_NBYTES], const struct layout *layout,
+                          const dk_describe_options *options)
 {
     for (int32_t i = 0; i < chosen->count; i++) {
         (void)snprintf(digits[i], NAME_NBYTES, "%d", i);
@@ -92,10 +149,10 @@ static dk_frame summarize(dk_frame x, const struct columns *chosen, struct colum
     }
     const struct summary summary = {frame_new(x.dk, SHAPE_FRAME, x.expression->rows, chosen->count,
                                               positions->names, chosen->columns),
-                                    *options};
-    if (summary.numbers.expression->error)
-        return summary.numbers;
-    dk_frame rows = stack_parts(x.dk, NLEADING + options->npercentiles + 1, make_row, &summary);
+                                    layout, *options};
+    if (summary.values.expression->error)
+        return summary.values;
+    dk_frame rows = stack_parts(x.dk, count_rows(&summary), make_row, &summary);
     rows = unheld(dk_repartition(rows, 1));
     rows = unheld(dk_set_index(rows, unheld(dk_rename(pick_column(rows, "name"), NULL)),
                                &(dk_set_index_options){.no_sort = true}));
@@ -105,7 +162,8 @@ static dk_frame summarize(dk_frame x, const struct columns *chosen, struct colum
                      rows.expression->columns);
 }
 
-static dk_frame describe_numbers(dk_frame x, const dk_describe_options *options)
+static dk_frame describe_columns(dk_frame x, const struct layout *layout,
+                                 const dk_describe_options *options)
 {
     const struct dk_expression *all = x.expression;
     struct memory *memory = x.dk->memory;
@@ -118,14 +176,10 @@ static dk_frame describe_numbers(dk_frame x, const dk_describe_options *options)
     for (int32_t i = 0; is_ok && i < all->ncolumns; i++) {
         chosen.names[chosen.count] = all->names[i];
         chosen.columns[chosen.count] = all->columns[i];
-        chosen.count += is_numeric(all->columns[i]->type);
+        chosen.count += layout->describes(all->columns[i]->type);
     }
-    if (is_ok && chosen.count)
-        made = summarize(x, &chosen, &positions, digits, options);
-    else if (is_ok)
-        made = frame_fail(x.dk, DK_ETYPE,
-                          "describe: no column is numeric; dk_value_counts(), dk_min() and "
-                          "dk_max() summarize other types");
+    if (is_ok)
+        made = summarize(x, &chosen, &positions, digits, layout, options);
     columns_deinit(&positions);
     columns_deinit(&chosen);
     memory_free(memory, digits, nbytes);
@@ -145,7 +199,13 @@ static dk_frame describe(dk_frame x, dk_describe_options options)
     if (options.percentile_names.count && options.percentile_names.count != options.npercentiles)
         return frame_fail(x.dk, DK_EINVAL, "describe: %zu names for %zu percentiles",
                           options.percentile_names.count, options.npercentiles);
-    return describe_numbers(x, &options);
+    for (size_t i = 0; i < sizeof(layouts) / sizeof(*layouts); i++)
+        for (int32_t k = 0; k < x.expression->ncolumns; k++)
+            if (layouts[i].describes(x.expression->columns[k]->type))
+                return describe_columns(x, &layouts[i], &options);
+    return frame_fail(x.dk, DK_ETYPE,
+                      "describe: no column can be summarized: convert binary and nested columns "
+                      "with astype(), or count their values with dk_count()");
 }
 
 dk_frame dk_describe(dk_frame x, const dk_describe_options *options)
