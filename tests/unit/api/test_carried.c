@@ -53,10 +53,31 @@ static void test_objects(void **state)
     dk_close(dk);
 }
 
+/* They are sorted, grouped, summed and compared with their like, and not with strings. */
+static void test_decimals(void **state)
+{
+    (void)state;
+    dk_context *dk = dk_open(NULL);
+    dk_type type = dk_type_decimal(38, 2);
+    dk_frame df = texts_of(dk), decimal = dk_astype(dk_neg(dk_col(df, "n")), type);
+    assert_int_equal(dk_frame_column_dtype(dk_max(decimal), 0), type);
+    assert_int_equal(dk_frame_column_dtype(dk_count(decimal), 0), DK_INT64);
+    dk_table *groups = computed(dk_sum(dk_groupby(dk_col(df, "n"), decimal)));
+    assert_int_equal(dk_table_int(groups, 0, 0), 3); /* that of -3.00 */
+    dk_table_unref(groups);
+    assert_null(dk_frame_error(dk_lt(decimal, decimal)));
+    expect_refusal(dk_lt(decimal, dk_col(df, "t")), "lt: the library does not calculate");
+    dk_table *sum = computed(dk_sum(decimal));
+    assert_int_equal(dk_table_int(sum, 0, 0), -6);
+    dk_table_unref(sum);
+    dk_close(dk);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_objects),
+        cmocka_unit_test(test_decimals),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
