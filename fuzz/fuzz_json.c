@@ -8,6 +8,7 @@
 
 #include "column/vec.h"
 #include "io/json.h"
+#include "io/json/valid.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -71,6 +72,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
     if (write(fd, bytes + 1, nbytes - 1) != (ssize_t)nbytes - 1)
         abort();
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    (void)json_is_valid((const char *)bytes + 1, nbytes - 1);
     int64_t whole = read_file(memory, path, -1, bytes[0]);
     int64_t parts = read_file(memory, path, 1 + bytes[0], bytes[0]);
     close(fd);

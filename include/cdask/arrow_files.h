@@ -19,7 +19,7 @@ typedef struct dk_arrow_options {
      * one partition per file. */
     int64_t blocksize;
     /* Read all times in a unit coarser than nanoseconds as wide ones (cdask/types.h). Otherwise
-     * only columns are wide that need it in the first record batch of the first files. */
+     * only columns are wide that need it in the first rows of the first files. */
     bool wide_times;
     uint64_t reserved[15];
 } dk_arrow_options;

@@ -7,6 +7,9 @@
  *     "time"                       times of day, in microseconds
  *     "binary", "uuid"             bytes; a UUID has 16
  *
+ * With "[pyarrow]" behind its name a type is Arrow-backed: its comparisons are missing where a
+ * value is.
+ *
  * They come from dk_astype(), from Arrow, and from Parquet files that are read with
  * `logical_types`. dk_frame_column_dtype() gives them. In tables they are stored as DK_INT64 or
  * DK_TEXT, which is what dk_table_column_dtype() says, and dk_table_logical_type() tells the rest.
@@ -38,6 +41,11 @@ DK_API dk_type dk_type_narrow(dk_type type);
 /* Returns a decimal literal with the digits that `text` shows, such as "-12.50" or "1e-3".
  * Errors (carried): DK_EPARSE (it is no number, or has more than 38 digits). */
 DK_API dk_frame dk_decimal(dk_context *dk, const char *text);
+
+/* Returns a literal of the type "binary", which dk_astype() makes a UUID of 16 bytes.
+ * Ownership: copies the bytes.   Errors (carried): DK_EINVAL (`bytes` is NULL, and `nbytes` not 0).
+ */
+DK_API dk_frame dk_binary(dk_context *dk, const void *bytes, size_t nbytes);
 
 /* Returns the logical type of `column` (-1: the index); of other columns their dtype. */
 DK_API dk_type dk_table_logical_type(const dk_table *table, int32_t column);

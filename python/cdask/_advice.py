@@ -21,8 +21,8 @@ _PHRASES = {
     "and meta has none: pass a meta with such a value":
         "and meta has none: pass a meta with such a value, as in meta=pd.Series([pd.Timestamp('9999-12-31')])",
     "to datetime64[ns]: it is outside of 1677-09-21 to 2262-04-11":
-        "to datetime64[ns]: it is outside of 1677-09-21 to 2262-04-11. Such strings are converted by "
-        "dd.to_datetime(column, meta=pd.Series([pd.Timestamp('9999-12-31')]))",
+        "to datetime64[ns]: it is outside of 1677-09-21 to 2262-04-11. For a coarser unit, pass wide_times=True "
+        "to astype(), or use dd.to_datetime(column, meta=pd.Series([pd.Timestamp('9999-12-31')]))",
     "cannot aggregate non-numeric type: decimal":
         "convert the column with astype(float) first, as windows cannot aggregate decimal",
     "choose a wide date_type": "pass wide_times=True, and no dtype in nanoseconds",

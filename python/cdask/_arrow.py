@@ -203,7 +203,9 @@ def pandas(handle):
         index = pd.Index(columns.pop(), name=None if name == UNNAMED else _labels.label_of(name))
     elif b"cdask.levels" in metadata:
         start = len(names) - int(metadata[b"cdask.levels"])
-        index = pd.MultiIndex.from_arrays(columns[start:], names=[
+        levels = [np.array(batch.column(i).to_pylist(), object) if batch.column(i).type == pa.uuid() else columns[i]
+                  for i in range(start, len(names))]  # Arrow cannot factorize its UUIDs
+        index = pd.MultiIndex.from_arrays(levels, names=[
             None if name == UNNAMED_LEVEL.format(i) else _labels.label_of(name) for i, name in enumerate(names[start:])])
         del names[start:], columns[start:]
     if metadata.get(b"cdask.series") == b"1":

@@ -77,10 +77,8 @@ def plain_dtype(dtype: Any) -> Any:
 
 def type_of(column: pd.Series) -> Any:
     """The type of a column that the library has to carry; None: it has that type. Without values nobody can tell."""
-    if isinstance(column.dtype, pd.ArrowDtype) and pa.types.is_time(column.dtype.pyarrow_dtype):
-        return TIMES
-    if isinstance(column.dtype, pd.ArrowDtype) and column.dtype.pyarrow_dtype in (pa.binary(), pa.large_binary()):
-        return _logical.BINARY
+    if (backed := _logical.backed(column.dtype)) is not None and not _logical.is_wide(backed):
+        return backed
     if column.dtype != object:
         if isinstance(column.dtype, pd.IntervalDtype):
             return OBJECTS

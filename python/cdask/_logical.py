@@ -27,6 +27,10 @@ class WideZoned(pd.DatetimeTZDtype):
     """Wide timestamps with a time zone. It equals pandas' dtype."""
 
 
+class Backed(pd.ArrowDtype):
+    """Arrow-backed wide times, times of day, binary or UUIDs, as they enter or leave the library. It equals pandas' dtype."""
+
+
 # ---- types ----
 
 
@@ -47,11 +51,29 @@ def name_of(dtype: Any) -> str | None:
         if mark == "wide":
             return f"{dtype}[wide]"
         return mark if mark and mark not in ("object", "date", "time") else None
+    if isinstance(dtype, Backed):
+        return f"{name_of_arrow(dtype.pyarrow_dtype)}[pyarrow]"
     if isinstance(dtype, WideZoned):
         return f"datetime64[{dtype.unit}, {_zones.named(dtype.tz)}][wide]"
     if isinstance(dtype, pd.ArrowDtype) and pa.types.is_decimal128(of := dtype.pyarrow_dtype) and is_arrow_decimal(of):
         return f"decimal({of.precision}, {of.scale})[pyarrow]"
     return None
+
+
+def name_of_arrow(of: pa.DataType) -> str | None:
+    """The logical type for Arrow's values, unless they are decimals."""
+    if pa.types.is_time(of):
+        return "time"
+    if pa.types.is_date(of):
+        return "date[wide]"
+    if pa.types.is_temporal(of):
+        return name_of(widened(pa.nulls(0, of).to_pandas().dtype))
+    return "uuid" if of == pa.uuid() else "binary" if of in (pa.binary(), pa.large_binary()) else None
+
+
+def backed(dtype: Any) -> Backed | None:
+    """The logical type for the values of an Arrow-backed dtype; None: there is none."""
+    return Backed(dtype.pyarrow_dtype) if isinstance(dtype, pd.ArrowDtype) and name_of_arrow(dtype.pyarrow_dtype) else None
 
 
 @functools.cache
@@ -80,7 +102,7 @@ def is_decimal(dtype: Any) -> bool:
 
 
 def is_wide(dtype: Any) -> bool:
-    return (name_of(dtype) or "").endswith("[wide]")
+    return "[wide]" in (name_of(dtype) or "")
 
 
 def is_bytes(dtype: Any) -> bool:
@@ -110,10 +132,14 @@ def as_in_pandas(dtype: Any) -> Any:
     """The dtype without what marks it."""
     if isinstance(dtype, WideZoned):
         return pd.DatetimeTZDtype(dtype.unit, dtype.tz)
+    if isinstance(dtype, Backed):
+        return pd.ArrowDtype(dtype.pyarrow_dtype)
     return np.dtype(dtype.str) if isinstance(dtype, np.dtype) and dtype.metadata else dtype
 
 
 def arrow_type(dtype: Any) -> pa.DataType:
+    if isinstance(dtype, Backed):
+        return pa.date32() if pa.types.is_date(of := dtype.pyarrow_dtype) else of
     if is_decimal(dtype):
         return pa.decimal128(_abi.dk_type_precision(kind_of(dtype)), scale_of(dtype))
     if is_bytes(dtype):
@@ -121,8 +147,18 @@ def arrow_type(dtype: Any) -> pa.DataType:
     return pa.date32() if dtype.kind == "O" else pa.array(pd.Series(dtype=as_in_pandas(dtype))).type
 
 
+def has_far_times(values: pa.Array) -> bool:
+    if not (name_of_arrow(values.type) or "").endswith("[wide]"):
+        return False
+    is_date = pa.types.is_date(values.type)
+    counts = (values.cast(pa.date32()).cast(pa.int32()) if is_date else values.cast(pa.int64())).fill_null(0).to_numpy()
+    return bool(len(counts) and np.abs(counts).max() > (2**63 - 1) // NANOSECONDS["D" if is_date else values.type.unit])
+
+
 def wide_type_of(column: pd.Series | pd.Index, are_dates: bool = False) -> Any:
     """The wide dtype of times of which one lies outside the range of nanoseconds; else None."""
+    if isinstance(column.dtype, pd.ArrowDtype):
+        return backed(column.dtype) if has_far_times(arrow_values(column)) else None
     wide = WIDE_DATES if are_dates else widened(column.dtype)
     if wide is None:
         return None
@@ -140,7 +176,7 @@ def wide_type_of(column: pd.Series | pd.Index, are_dates: bool = False) -> Any:
 # ---- values ----
 
 
-def arrow_values(column: pd.Series) -> pa.Array:
+def arrow_values(column: pd.Series | pd.Index) -> pa.Array:
     values = pa.array(column, from_pandas=True)
     return values.combine_chunks() if isinstance(values, pa.ChunkedArray) else values
 
@@ -161,7 +197,7 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     except pa.ArrowException as problem:
         raise TypeError(f"column {column.name!r}: {problem}") from None
     if not is_wide(dtype):
-        return like(column, pd.arrays.ArrowExtensionArray(values))
+        return like(column, pd.arrays.ArrowExtensionArray(values.cast(pa.large_binary()) if of == pa.binary() else values))
     counts = (values.cast(pa.int32()) if of == pa.date32() else values).cast(pa.int64())
     return like(column, pd.Int64Dtype().__from_arrow__(counts))  # type: ignore[attr-defined]
 
@@ -181,7 +217,7 @@ def decoded(column: pd.Series, dtype: Any) -> pa.Array:
     table, typed = import_batch(pa.record_batch([stored], names=["values"]), None), _abi.table_p()
     try:
         call(_abi.dk_table_with_type, table, 0, (name_of(dtype) or "").encode(), ctypes.byref(typed))
-        return batch_of(typed).column(0)
+        return batch_of(typed).column(0).cast(of)
     finally:
         _abi.dk_table_unref(table)
         _abi.dk_table_unref(typed)

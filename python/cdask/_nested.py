@@ -1,6 +1,7 @@
 """The library's lists, structs and maps (include/cdask/nested.h) as dtypes, and their values from and to pandas.
 
 The suffix of a type's name says what pandas gets: an Arrow array, Python's lists, or without one the objects that pyarrow makes.
+With both, Python's lists have <NA> for missing items.
 """
 from __future__ import annotations
 
@@ -131,10 +132,17 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
 
 
-def python_lists(lists: pa.Array) -> np.ndarray:
-    """The items are those of a pandas column, whose missing values are NaN."""
+def python_items(items: pa.Array, are_nullable: bool) -> list[Any]:
+    """Those of a pandas column, with its kind of missing values."""
     from ._arrow import values
-    items = pd.Series(values(lists.values)).tolist()
+    if are_nullable:
+        return pd.arrays.ArrowExtensionArray(items).tolist()
+    made = values(items)
+    return (items.to_pandas(integer_object_nulls=True) if isinstance(made.dtype, pd.ArrowDtype) else pd.Series(made)).tolist()
+
+
+def python_lists(lists: pa.Array, are_nullable: bool) -> np.ndarray:
+    items = python_items(lists.values, are_nullable)
     bounds = itertools.pairwise(lists.offsets.to_numpy().tolist())
     made = np.fromiter((items[start:end] for start, end in bounds), object, len(lists))
     made[lists.is_null().to_numpy(zero_copy_only=False)] = None
@@ -146,6 +154,7 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
     values = decoded(column, dtype)
     if isinstance(dtype, pd.ArrowDtype):
         return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
-    is_python = (name_of(dtype) or "").endswith(PYTHON)
-    objects = python_lists(values) if is_python else values.to_pandas(integer_object_nulls=True).to_numpy(object, copy=True)
+    name = name_of(dtype) or ""
+    objects = (python_lists(values, name.endswith(ARROW + PYTHON)) if name.endswith(PYTHON) else
+               values.to_pandas(integer_object_nulls=True).to_numpy(object, copy=True))
     return pd.Series(objects, column.index, dtype=object, name=column.name, copy=False)

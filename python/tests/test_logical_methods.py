@@ -107,7 +107,7 @@ def test_methods_of_wide_times():
 
 @pytest.mark.parametrize("options", [{}, {"format": "%Y-%m-%d"}])
 def test_remedy_for_far_strings_works(options):
-    strings = dd.from_pandas(FAR.dt.strftime("%Y-%m-%d"), npartitions=4)
+    strings = dd.from_pandas(FAR.dt.strftime("%Y-%m-%d"), npartitions=4).map_partitions(lambda part: part)  # no sample is taken
     for made in (dd.to_datetime(strings, **options), strings.astype("datetime64[us]")):
         with pytest.raises((OverflowError, ValueError), match=r"meta=pd.Series\(\[pd.Timestamp\('9999-12-31'\)\]\)"):
             made.compute()

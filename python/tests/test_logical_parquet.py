@@ -52,8 +52,8 @@ def test_times_of_day_and_uuids(tmp_path, options):
     pq.write_table(table, tmp_path / "a.parquet", row_group_size=50, **options)
     rows = dd.read_parquet(tmp_path / "a.parquet", dtype_backend="pyarrow")
     assert "map_partitions" not in rows.explain()
-    assert rows.compute().to_dict("list") == {"ms": clocks, "us": clocks, "id": ids}
-    assert rows[rows.ms > datetime.time(12, 0)].id.compute().tolist() == ids[::3]
+    assert pa.Table.from_pandas(rows.compute(), preserve_index=False).to_pydict() == {"ms": clocks, "us": clocks, "id": ids}
+    assert rows[rows.ms > datetime.time(12, 0)].id.compute().tolist() == [one or pd.NA for one in ids[::3]]
     plain = dd.read_parquet(tmp_path / "a.parquet").compute()
     assert (plain.ms.dtype, plain.us.dtype, plain.id[1]) == ("timedelta64[ms]", "timedelta64[us]", str(ids[1]))
 

@@ -5,8 +5,8 @@
  * "string". A column has the values of the plain type, and all functions work on them. Nullable
  * categories are those of "string": they behave as others do, but convert to that type.
  *
- * Nullable types, times and days may be marked as Arrow-backed. Such times follow the three-valued
- * logic of nullable types, and isin() matches their missing values as Arrow does.
+ * Nullable types, times, days, binary and UUIDs may be marked as Arrow-backed. They follow the
+ * three-valued logic of nullable types then, and isin() matches their missing values as Arrow does.
  *
  * Carried types are days, objects of Python, periods, and those of logical/types.h. Their values
  * are stored as timestamps, strings or integers, and the library filters, moves and joins them as
@@ -52,17 +52,28 @@ static inline bool type_is_date(dk_type type)
     return type_without_arrow(type) == DATE_TYPE;
 }
 
+/* Times of day, wide times, binary and UUIDs. Decimals and nested types record in their details
+ * whether they are Arrow-backed. */
+static inline bool type_is_markable_logical(dk_type type)
+{
+    unsigned kind = (unsigned)type_without_arrow(type) & 0xffffU, details = type_details(type);
+    return details >= 0x4000U &&
+           (kind == (DK_INT64 | CARRIED) || (kind == (DK_TEXT | CARRIED) && details < 0x6000U));
+}
+
 static inline bool type_is_carried(dk_type type)
 {
     dk_type base = type_base(type);
-    return type_is_date(type) || (((unsigned)type & 0xff00U) == CARRIED &&
-                                  (base == DK_TEXT || (base == DK_INT64 && type_details(type))));
+    return type_is_date(type) || type_is_markable_logical(type) ||
+           (((unsigned)type & 0xff00U) == CARRIED &&
+            (base == DK_TEXT || (base == DK_INT64 && type_details(type))));
 }
 
 /* `type` marked as Arrow-backed, if it can be. */
 static inline dk_type type_with_arrow(dk_type type)
 {
-    bool can_be = type_is_nullable(type) || type_is_temporal(type);
+    bool can_be =
+        type_is_nullable(type) || type_is_temporal(type) || type_is_markable_logical(type);
     return can_be ? (dk_type)((unsigned)type | ARROW_BACKED) : type;
 }
 

@@ -110,6 +110,8 @@ static const char *carried_name(dk_type type)
 
 const char *dk_type_name(dk_type type)
 {
+    if (type_is_foreign(type))
+        return carried_name(type_without_arrow(type));
     if (type_is_arrow(type))
         return arrow_name(type);
     if (type_is_nullable(type))

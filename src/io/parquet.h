@@ -46,7 +46,8 @@ dk_file_options parquet_file_options(const dk_to_parquet_options *options);
 dk_status parquet_check_options(const dk_to_parquet_options *options, dk_error *err) DK_NODISCARD;
 /* Writes a table as a file, which is there when it is complete. `nullables` has a '1' for each
  * column, and then each level of the index, that pandas is to have in a type with <NA>: a nullable
- * one, or for times an Arrow-backed one; NULL: none.   Errors: DK_ENOFILE, DK_EIO, DK_EINVAL,
+ * one, or for times an Arrow-backed one. It has a 'd' for timestamps that are dates, and a 'D' if
+ * these are Arrow-backed. NULL: none.   Errors: DK_ENOFILE, DK_EIO, DK_EINVAL,
  * DK_EOVERFLOW, DK_ENOMEM. */
 dk_status parquet_write(dk_table *table, const char *path, const char *nullables,
                         const dk_to_parquet_options *options, dk_error *err) DK_NODISCARD;

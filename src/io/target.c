@@ -5,7 +5,6 @@
 
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
-#include "column/logical/annotation.h"
 #include "io/csv.h"
 #include "io/remote/listing.h"
 #include "io/remote/upload.h"
@@ -124,19 +123,13 @@ static dk_status finish_encoding(enum text_codec codec, dk_status status, struct
 }
 
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
-                        const dk_file_options *options, const char *precisions, struct encoded *out,
-                        dk_error *err)
+                        const dk_file_options *options, struct encoding_hints hints,
+                        struct encoded *out, dk_error *err)
 {
     dk_table *shown = NULL, *plain = NULL;
     encoded_init(out, rows);
-    out->precisions = precisions;
+    out->hints = hints;
     dk_status status = options->no_index ? table_relabel(rows, 0, NULL, NULL, &shown) : DK_OK;
-    if (status == DK_OK && type->is_text) {
-        dk_table *typed = shown;
-        shown = NULL;
-        status = table_printable(typed ? typed : rows, &shown);
-        dk_table_unref(typed);
-    }
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
     else if (status == DK_OK)
@@ -340,8 +333,9 @@ static dk_status put_part(struct target *target, dk_table *table, int64_t first,
     int64_t left = table->nrows - first;
     if (cut_part(target, table, first, left < most ? left : most, &part) != DK_OK)
         return error_nomem(err);
-    dk_status status =
-        target_encode(target->type, target->path, part, target->options, precisions, &encoded, err);
+    dk_status status = target_encode(
+        target->type, target->path, part, target->options,
+        (struct encoding_hints){precisions, target->nullables, target->old_schema}, &encoded, err);
     dk_table_unref(part);
     DK_TRY(status);
     status = target_put(target, &encoded, err);

@@ -16,14 +16,21 @@
 #include "io/fs/fs.h"
 #include "io/text_codec.h"
 
+/* What rows have to agree with outside their table. All is borrowed, and may be zero. */
+struct encoding_hints {
+    const char *precisions; /* CSV: as csv_format_with() takes it */
+    const char *nullables;  /* as of parquet_write() */
+    struct word old_schema; /* Parquet: parquet_put_schema_footer() of the file appended to */
+};
+
 /* Rows on their way into a file. */
 struct encoded {
     dk_table *schema; /* a table like theirs without rows */
     int64_t nrows;
     struct writer notes; /* what the format wants to know of them later */
     struct writer bytes;
-    struct text_sum sum;    /* of the bytes before they were compressed */
-    const char *precisions; /* borrowed; what encode() is told, as csv_format_with() takes it */
+    struct text_sum sum;         /* of the bytes before they were compressed */
+    struct encoding_hints hints; /* what encode() is told */
 };
 
 struct upload;
@@ -34,6 +41,7 @@ struct target {
     const dk_file_options *options; /* borrowed */
     const char *path;               /* borrowed; as the user knows it */
     const char *nullables;          /* borrowed; as of parquet_write(), set behind target_open() */
+    struct word old_schema;         /* as in encoding_hints, set behind target_open() */
     const char *staged;             /* borrowed; NULL: `path` is a stream */
     struct fs_file file;
     struct upload *upload; /* in its place, for a URL */
@@ -75,11 +83,11 @@ extern const struct target_type csv_target, tsv_target, json_target, parquet_tar
 dk_status target_find(const char *path, const dk_file_options *options,
                       const struct target_type **out, dk_error *err) DK_NODISCARD;
 
-/* Encodes rows for a file with this path. `precisions` may be NULL. There is nothing to free on
+/* Encodes rows for a file with this path. There is nothing to free on
  * failure.   Errors: DK_ENOMEM, DK_EOVERFLOW. */
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
-                        const dk_file_options *options, const char *precisions, struct encoded *out,
-                        dk_error *err) DK_NODISCARD;
+                        const dk_file_options *options, struct encoding_hints hints,
+                        struct encoded *out, dk_error *err) DK_NODISCARD;
 /* The same for what an encoder has made of the rows. */
 dk_status target_encode_bytes(const char *path, dk_table *rows, const dk_file_options *options,
                               struct word bytes, struct encoded *out, dk_error *err) DK_NODISCARD;

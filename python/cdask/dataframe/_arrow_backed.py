@@ -1,8 +1,8 @@
 """Marks on the library's types that dtypes do not show: Arrow-backed columns, and categories of "string".
 
 Such a column has the dtype of its plain or nullable counterpart. The mark gives it pandas' logic of missing values
-(src/column/nullable.h). Plain timestamps, durations and dates have another logic, so marked ones are Arrow-backed again wherever
-users get them: in results, in the partitions of their functions, and in files.
+(src/column/nullable.h). Plain timestamps, durations, dates, times of day, binary and UUIDs have another logic, so marked ones are
+Arrow-backed again wherever users get them: in results, in the partitions of their functions, and in files.
 """
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _labels
+from .. import _abi, _arrow, _carried, _labels, _logical
 from .._arrow import ARROW_BACKED, NULLABLE_MARK, STRING_CATEGORY
 
 
@@ -25,8 +25,19 @@ def is_time(kind: int) -> bool:
     return kind & 0xff in (_abi.DK_TIMESTAMP, _abi.DK_DURATION)
 
 
+def is_logical(kind: int) -> bool:
+    """Whether it is a logical type that can have the mark. That of decimals and nested values shows in their dtype."""
+    return kind & 0xdf00 == _carried.CARRIED and not is_time(kind) and (
+        _carried.is_times(dtype := _arrow.dtype(kind)) or _logical.is_wide(dtype) or _logical.is_bytes(dtype))
+
+
+def has_backed_form(kind: int) -> bool:
+    return is_time(kind) or is_logical(kind)
+
+
 def is_arrow_time(dtype: Any) -> bool:
-    return isinstance(dtype, pd.ArrowDtype) and any(
+    """Of those that are not wide."""
+    return isinstance(dtype, pd.ArrowDtype) and not isinstance(dtype, _logical.Backed) and any(
         is_one(dtype.pyarrow_dtype) for is_one in (pa.types.is_timestamp, pa.types.is_duration, pa.types.is_date))
 
 
@@ -58,10 +69,13 @@ def without_mark(dtype: Any) -> Any:
 
 
 def backed_dtype(kind: int) -> pd.ArrowDtype | None:
-    """The dtype of an Arrow-backed timestamp, duration or date. None: it is another type."""
-    if not is_time(kind) or not kind & ARROW_BACKED:
+    """The dtype in which users get a marked column, unless that is a nullable one. None: it is another type."""
+    if not kind & ARROW_BACKED or not has_backed_form(kind):
         return None
     plain = _arrow.dtype(kind)
+    if is_logical(kind):
+        of = pa.time64("us") if _carried.is_times(plain) else _logical.arrow_type(plain)
+        return _logical.Backed(pa.binary() if of == pa.large_binary() else of)
     return pd.ArrowDtype(pa.date32() if _arrow.is_dates(plain) else pa.array(pd.Series(dtype=plain)).type)
 
 
@@ -76,7 +90,7 @@ def marked(column: Any) -> Any:
     kind = kinds_of(column)[0]
     if kind == _abi.DK_CATEGORY:
         return column._like(_abi.dk_astype(column._frame, STRING_CATEGORY))
-    can_be = is_time(kind) or kind & 0xff00 == NULLABLE_MARK and kind != STRING_CATEGORY
+    can_be = has_backed_form(kind) or kind & 0xff00 == NULLABLE_MARK and kind != STRING_CATEGORY
     return column._like(_abi.dk_astype(column._frame, kind | ARROW_BACKED)) if can_be else column
 
 
@@ -89,10 +103,10 @@ def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
     """What pandas or a cast made of `source`, where columns of the same name and kind of type have their marks again. Without
     `of_times`, pandas has had Arrow-backed times, and the types of `made` say which still are."""
     def family(kind: int) -> int:
-        return _abi.DK_TIMESTAMP if is_time(kind) else kind & 0xff
+        return _abi.DK_TIMESTAMP if has_backed_form(kind) else kind & 0xff
 
     own = {i: family(kind) for i, kind in enumerate(kinds_of(source))
-           if kind != _arrow.unmarked(kind) and (of_times or not is_time(kind))}
+           if kind != _arrow.unmarked(kind) and (of_times or not has_backed_form(kind))}
     if not own:
         return made
     if made.ndim == 1:
@@ -118,8 +132,8 @@ def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
 
 
 def arrow_times(rows: Any) -> list[int]:
-    """The positions of the columns that are Arrow-backed times."""
-    return [i for i, kind in enumerate(kinds_of(rows)) if is_time(kind) and kind & ARROW_BACKED]
+    """The positions of the columns that are Arrow-backed times, binary or UUIDs."""
+    return [i for i, kind in enumerate(kinds_of(rows)) if kind & ARROW_BACKED and has_backed_form(kind)]
 
 
 def with_missing_of(made: Any, times: Any) -> Any:
@@ -142,6 +156,8 @@ class WithArrowTimes:
         backed = part.copy(deep=False)
         for i in self.positions:
             column = part.iloc[:, i]
+            if column.dtype == object and pd.api.types.infer_dtype(column) not in ("date", "empty"):
+                continue  # pandas compares other objects, but not their Arrow arrays
             values = pa.array(column, pa.date32() if column.dtype == object else None, from_pandas=True)
             backed.isetitem(i, pd.array(values, pd.ArrowDtype(values.type)))
         with contextlib.suppress(TypeError, NotImplementedError):  # pandas compares only plain times with strings

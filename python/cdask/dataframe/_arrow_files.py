@@ -52,7 +52,7 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
         None: each file is a partition.
     wide_times : bool
         Read all dates, timestamps and durations over the whole range of their unit. Without it, that is done for columns with a
-        value outside 1677 to 2262 in the first record batch of one of the first 16 files.
+        value outside 1677 to 2262 in the first rows of one of the first 16 files.
 
     Returns
     -------

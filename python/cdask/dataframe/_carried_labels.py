@@ -5,9 +5,10 @@ from collections.abc import Iterable
 from typing import Any
 
 import pandas as pd
+import pyarrow as pa
 
 from .. import _abi, _arrow, _carried, _logical
-from ._arrow_backed import backed_dtype, is_arrow_time, is_time, with_level_kinds
+from ._arrow_backed import backed_dtype, has_backed_form, is_arrow_time, with_level_kinds
 
 
 def are_numbers(dtype: Any) -> bool:
@@ -29,6 +30,8 @@ def kind_of_labels(dtype: Any, plain: int) -> int:
 
 def type_of_level(level: pd.Index) -> Any:
     """Its type, where times of day, decimals and bytes are told from other objects, and wide times from others."""
+    if (backed := _logical.backed(level.dtype)) is not None and not _logical.is_wide(backed):
+        return backed
     if level.dtype == object and level.inferred_type in ("decimal", "bytes"):
         found = _carried.type_of(level.to_series())
         return found if are_numbers(found) else level.dtype
@@ -53,12 +56,19 @@ def plain_labels(labels: Iterable[Any], dtype: Any) -> pd.Series:
     return _carried.encoded(column.astype(_logical.as_in_pandas(dtype)), dtype) if are_numbers(dtype) else column
 
 
+def plain_level(level: pd.Index, dtype: Any) -> Any:
+    """Arrow cannot factorize its UUIDs, but their bytes."""
+    values: Any = plain_labels(level.to_series(), dtype)
+    if values.dtype != pd.ArrowDtype(pa.uuid()):
+        return values.array
+    return pd.arrays.ArrowExtensionArray(_logical.arrow_values(values).storage.cast(pa.large_binary()))
+
+
 def with_plain_labels(data: Any, dtype: Any) -> Any:
     """A pandas object with what stands for its labels."""
     if isinstance(dtype, list):
         levels = [data.index.get_level_values(i) for i in range(len(dtype))]
-        plain = [plain_labels(level.to_series(), of).array if are_numbers(of) else level
-                 for level, of in zip(levels, dtype)]
+        plain = [plain_level(level, of) if are_numbers(of) else level for level, of in zip(levels, dtype)]
         return data.set_axis(pd.MultiIndex.from_arrays(plain, names=data.index.names))
     return data.set_axis(pd.Index(plain_labels(data.index.to_series(), dtype).array, name=data.index.name))
 
@@ -88,7 +98,8 @@ def with_index_kind(rows: Any, kind: int) -> Any:
 def with_backed_index(rows: Any) -> Any:
     """Lazy rows whose index, if it has plain times, is Arrow-backed."""
     kind = _abi.dk_frame_index_dtype(rows._frame)
-    return with_index_kind(rows, kind | _arrow.ARROW_BACKED) if is_time(kind) and not kind & _arrow.ARROW_BACKED else rows
+    is_plain = has_backed_form(kind) and not kind & _arrow.ARROW_BACKED and not _logical.is_bytes(_arrow.dtype(kind))
+    return with_index_kind(rows, kind | _arrow.ARROW_BACKED) if is_plain else rows
 
 
 def with_index_mark_of(made: Any, source: Any) -> Any:

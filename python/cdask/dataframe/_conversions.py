@@ -15,11 +15,14 @@ from ._collections import Collection
 from ._dask_collections import is_dask_array, own_rows
 from ._frames import DataFrame, Series
 from ._integers import parsed, parsed_type
+from ._logical_columns import has_far_strings
 from ._meta import is_near
 from ._nullable import is_nullable
 from ._rowwise import rowwise
 from ._scalars import Scalar
 from ._typed import type_with_na
+
+FAR_DAY = pd.Series([pd.Timestamp("9999-01-01")], dtype="datetime64[us]")
 
 
 def to_datetime(arg: Any, **kwargs: Any) -> Series:
@@ -32,9 +35,9 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     arg : Series, DataFrame or dict of Series
         For what is not lazy, the result is that of pandas.
     **kwargs
-        As of pandas, for example `format`, `unit`, `utc` and `errors`; and `meta`, an example of the result. Without
-        `format`, pandas guesses it from the first value of the column. That is looked for in all partitions
-        first, so to give the format is faster.
+        As of pandas, for example `format`, `unit`, `utc` and `errors`; `meta`, an example of the result; and
+        `wide_times` as in :meth:`Series.astype`. Without `format`, pandas guesses it from the first value of the column.
+        That is looked for in all partitions first, so to give the format is faster.
 
     Returns
     -------
@@ -43,18 +46,22 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     arg = own_rows(arg)
     if isinstance(arg, dict) and (known := next((one for one in arg.values() if isinstance(one, Series)), None)) is not None:
         arg = known.to_frame("")._assigned(arg)[list(arg)]
+    is_wide = kwargs.pop("wide_times", False)
     if isinstance(arg, DataFrame):
-        far = far_example(kwargs.pop("meta", None), None)
+        far = far_example(kwargs.pop("meta", FAR_DAY if is_wide else None), None)
         return rowwise(pd.to_datetime, arg, meta=pd.Series(dtype="datetime64[us]") if far is None else far, **kwargs)
     if type(arg).__name__ == "Index":
         from ._index import indexes
-        return indexes(to_datetime(arg.to_series(), **kwargs))
+        return indexes(to_datetime(arg.to_series(), wide_times=is_wide, **kwargs))
     meta = kwargs.pop("meta", None)
     meta = meta[1] if isinstance(meta, tuple) else meta  # a name and a type
     dtype = time_type_of(arg, kwargs) if meta is None and isinstance(arg, Series) else getattr(meta, "dtype", meta)
     if not isinstance(arg, Series):
         return converted(pd.to_datetime, arg, dtype, kwargs)
     far = far_example(meta, arg.name)
+    if far is None and _logical.widened(wanted := pd.api.types.pandas_dtype(dtype)) is not None and (
+            is_wide or isinstance(arg.dtype, pd.StringDtype) and has_far_strings(arg)):
+        far = far_example(FAR_DAY.dt.tz_localize(getattr(wanted, "tz", None)).astype(wanted), arg.name)
     example = pd.Series(dtype=dtype, name=arg.name) if far is None else far
     if arg.dtype == "str" and kwargs.get("format") is None:
         return rowwise(to_datetime_like, arg, Scalar(_abi.dk_first(arg._frame)), meta=example, **kwargs)

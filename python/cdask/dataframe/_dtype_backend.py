@@ -6,7 +6,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _arrow, _logical
-from ._arrow_backed import with_marks
+from ._arrow_backed import has_backed_form, with_marks
 from ._nested_columns import with_arrow_nested
 
 BACKENDS = (None, "numpy_nullable", "pyarrow")
@@ -29,6 +29,5 @@ def with_backend(rows: Any, backend: str | None) -> Any:
     if backend != "pyarrow":
         return rows
     decimals = {name: pd.ArrowDtype(_logical.arrow_type(dtype)) for name, dtype in types.items() if _logical.is_decimal(dtype)}
-    marked = [name for name, dtype in types.items() if not _logical.is_wide(dtype) and (
-        nullable_type(dtype) or _logical.unit_of(dtype) or _arrow.is_dates(dtype))]
+    marked = [name for name, dtype in types.items() if nullable_type(dtype) or has_backed_form(_arrow.kind_of(dtype))]
     return with_arrow_nested(with_marks(rows.astype(decimals), marked))

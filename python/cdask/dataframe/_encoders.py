@@ -321,9 +321,13 @@ class OrcEncoder(MapEncoder):
         return bytes(part.reset_index(drop=not self.write_index).to_orc())
 
 
-def needs_encoder(rows: Any, has_dates: bool = False, has_nested: bool = False) -> bool:
-    """Whether the library cannot write these columns. `has_dates`: days have to stay days, and not become timestamps.
-    `has_nested`: the format has lists and structs."""
-    types = [of for of in types_with_labels(rows) if not (has_nested and _nested.has_arrow_values(of))]
-    return bool(any(map(_carried.is_carried, types)) or _labels.shared(rows._names()) or
-                (has_dates and any(map(_arrow.is_dates, types))))
+def is_written(dtype: Any, has_nested: bool) -> bool:
+    """Whether the library writes a column. It only carries Python objects, periods and decimals of 256 bits."""
+    if _nested.name_of(dtype):
+        return has_nested and pa.types.is_nested(_nested.arrow_type(dtype))
+    return not _carried.is_carried(dtype) or _carried.is_times(dtype) or _logical.name_of(dtype) is not None
+
+
+def needs_encoder(rows: Any, has_nested: bool = False) -> bool:
+    """Whether the library cannot write these columns. `has_nested`: the format has lists and structs."""
+    return bool(_labels.shared(rows._names())) or not all(is_written(of, has_nested) for of in types_with_labels(rows))

@@ -31,7 +31,8 @@ from ._levels import xs
 from ._lists import Accessor, Parts, exploded, objects_like
 from ._mapped import Overlapping, is_delayed
 from ._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
-from ._logical_columns import WideDatetimes, carried_type, cast_natively, logical_labels_made, wide_types_made
+from ._logical_columns import (WideDatetimes, carried_type, cast_natively, is_parsed_as_times, logical_labels_made, parsed_as_wide,
+                               uuid_types_made, wide_types_made)
 from ._meta import (
     as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
     types_behind_object, without_words)
@@ -217,7 +218,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
                           "Try passing larger `npartitions` to `head`.", stacklevel=2)
         return found
 
-    def astype(self, dtype):
+    def astype(self, dtype, *, wide_times=False):
         """Converts the values to another type.
 
         Follows :meth:`pandas.DataFrame.astype`.
@@ -226,6 +227,9 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         ----------
         dtype : str, type or dtype
             For a dataframe also a dict of column names to types.
+        wide_times : bool
+            Strings become timestamps and dates over the whole range of their unit. Without it, that is done if a sample, which
+            is computed now, has a value outside 1677 to 2262.
 
         Returns
         -------
@@ -238,13 +242,19 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             computing fails.
         """
         if not hasattr(dtype, "items"):
+            if is_parsed_as_times(self._types(), dtype):
+                if not isinstance(self, Series):
+                    return self.astype(dict.fromkeys(self._names(), dtype), wide_times=wide_times)
+                if (wide := parsed_as_wide(self, dtype, wide_times)) is not None:
+                    return wide
             if any(gets_mark(of, dtype) for of in self._types()):
                 if not isinstance(self, Series):
                     return self.astype(dict.fromkeys(self._names(), dtype))
                 return marked(self._cast(without_mark(dtype_of_name(dtype))))
             return with_marks_of(self._cast(dtype), self) if dtype == "category" else self._cast(dtype)
         known = set(self._names())
-        return self._assigned({_labels.meant(name, known): self[name].astype(of) for name, of in dtype.items()})
+        return self._assigned({_labels.meant(name, known): self[name].astype(of, wide_times=wide_times)
+                               for name, of in dtype.items()})
 
     def _cast(self, dtype):
         if all(is_cast_here(of, dtype) for of in self._types()):
@@ -363,7 +373,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
     def _types_made(self, meta):
         """The types that tables do not have, of what a function makes of these rows."""
         own = self._types()
-        return {name: carried_type(of, own) for name, of in types_of(meta).items()} | wide_types_made(meta, self._names(), own)
+        types = {name: carried_type(of, own) for name, of in types_of(meta).items()}
+        return types | wide_types_made(meta, self._names(), own) | uuid_types_made(meta, own)
 
     def groupby(self, by=None, sort=True, dropna=True, group_keys=True, observed=None, *, level=None, as_index=True):
         """Groups the rows by one or several keys.

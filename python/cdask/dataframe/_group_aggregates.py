@@ -34,11 +34,11 @@ def is_native(groups: Any, column: Any, func: str) -> bool:
 
 
 def is_collected(groups: Any) -> bool:
-    """Whether the library gives pandas' agg(list). Categories and bins may have groups without rows."""
+    """Whether the library gives pandas' agg(list). Categories without rows get empty lists there."""
     from ._nested_columns import is_collected_natively
-    has_plain_keys = bool(groups._keys) and all(key.dtype.kind in "iubf" or key.dtype == "str" for key in groups._keys)
+    has_empty = groups._options.get("observed") is False and any(key.dtype == "category" for key in groups._keys or ())
     columns = columns_of(groups)
-    return has_plain_keys and bool(columns) and all(is_collected_natively(column.dtype) for column in columns)
+    return bool(groups._keys) and not has_empty and bool(columns) and all(is_collected_natively(one.dtype) for one in columns)
 
 
 def plain(func: Any) -> Any:

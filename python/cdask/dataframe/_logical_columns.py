@@ -3,14 +3,19 @@ from __future__ import annotations
 
 import functools
 import operator
+import uuid
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
 from .. import _abi, _arrow, _carried, _logical
+from .._compute import compute
 from ._carried_labels import type_of_level
+from ._meta import is_near
 from ._nullable import types_with_labels
+
+SAMPLED_PARTITIONS, SAMPLED_ROWS = 8, 8192
 
 
 def cast_natively(column: Any, dtype: Any) -> Any:
@@ -27,6 +32,39 @@ def cast_natively(column: Any, dtype: Any) -> Any:
         return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(wanted))) if is_native else None
     except TypeError:
         return None
+
+
+def has_far_strings(column: Any) -> bool:
+    """Whether a sample of strings has a timestamp outside 1677 to 2262. It is taken only where that needs no other rows."""
+    if not is_near(column):
+        return False
+    numbers = sorted(set(np.linspace(0, column.npartitions - 1, SAMPLED_PARTITIONS).astype(int).tolist()))
+    heads = [column.partitions[number].head(SAMPLED_ROWS, compute=False) for number in numbers]
+    wide = [one._like(_abi.dk_astype(one._frame, _logical.kind_named("datetime64[s][wide]"))) for one in heads]
+    try:
+        return any(_logical.wide_type_of(one) is not None for one in compute(wide))
+    except (ValueError, OSError):  # which comes again with the result
+        return False
+
+
+def wide_timestamps(dtype: Any) -> Any:
+    """The wide type for a dtype of timestamps or dates; None: it is another one, or has nanoseconds."""
+    try:
+        wanted = pd.api.types.pandas_dtype(dtype)
+    except TypeError:  # astype() says what is wrong
+        return None
+    return _logical.backed(wanted) or _logical.widened(wanted) if wanted.kind == "M" else None
+
+
+def is_parsed_as_times(types: list[Any], dtype: Any) -> bool:
+    return any(isinstance(of, pd.StringDtype) for of in types) and wide_timestamps(dtype) is not None
+
+
+def parsed_as_wide(column: Any, dtype: Any, is_asked: bool) -> Any:
+    """astype() of strings to the wide form of `dtype`, if that is asked for or a sample needs it; else None."""
+    if not is_asked and not has_far_strings(column):
+        return None
+    return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(wide_timestamps(dtype))))
 
 
 class WideDatetimes:
@@ -70,7 +108,19 @@ def wide_types_made(meta: Any, names: list[Any], own: list[Any]) -> dict[Any, An
     return {name: wide for name, column in columns if name not in near and (wide := wide_type_like(column)) is not None}
 
 
+def are_uuids(values: pd.Series | pd.Index) -> bool:
+    return values.dtype == object and all(type(one) is uuid.UUID for one in values.dropna())
+
+
+def uuid_types_made(meta: Any, own: list[Any]) -> dict[Any, Any]:
+    """The UUIDs that a function makes of rows with such a column are no arbitrary objects."""
+    columns = () if "uuid" not in map(_logical.name_of, own) else meta.items() if meta.ndim == 2 else [(None, meta)]
+    return {name: _logical.UUIDS for name, column in columns if column.notna().any() and are_uuids(column)}
+
+
 def wide_type_like(example: Any) -> Any:
+    if isinstance(example.dtype, pd.ArrowDtype):
+        return backed if _logical.is_wide(backed := _logical.backed(example.dtype)) else None
     is_date = example.dtype == object and pd.api.types.infer_dtype(example) == "date"
     return _logical.WIDE_DATES if is_date else _logical.widened(example.dtype)
 
@@ -81,6 +131,8 @@ def logical_level_made(level: pd.Index, own: Any) -> Any:
         return None
     if _logical.is_wide(own):
         return wide_type_like(level)
+    if _logical.name_of(own) == "uuid" and are_uuids(level):
+        return own
     return own if level.dtype == own and level.inferred_type in ("decimal", "bytes", "empty", "unknown-array") else None
 
 

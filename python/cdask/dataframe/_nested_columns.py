@@ -7,10 +7,11 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _arrow, _carried, _nested
+from .. import _abi, _arrow, _carried, _logical, _nested
 from ._arguments import label_list, operand
-from ._arrow_backed import kinds_of
+from ._arrow_backed import backed_dtype, kinds_of
 from ._native import made_of
+from ._nullable import is_nullable
 from ._rowwise import rowwise, side_by_side
 
 
@@ -88,17 +89,40 @@ def split_strings(strings: Any, pat: str | None, n: int) -> Any:
 
 
 def is_collected_natively(dtype: Any) -> bool:
-    """Python's numbers have 64 bits, and so have the columns that pandas makes of them."""
-    return not _carried.is_carried(dtype) and str(dtype) in ("int64", "float64", "bool", "str")
+    if _nested.name_of(dtype):
+        return not (_nested.name_of(dtype) or "").endswith(_nested.PYTHON) and pa.types.is_nested(_nested.arrow_type(dtype))
+    is_logical = _logical.name_of(dtype) is not None or _carried.is_times(dtype)
+    return is_logical or not _carried.is_carried(dtype) and dtype != "category"
+
+
+def suffix_of_lists(kind: int) -> str:
+    """As in pandas, lists of Arrow-backed values are Arrow-backed, and Python's lists of nullable ones have <NA>."""
+    dtype = _arrow.dtype(kind)
+    if isinstance(dtype, pd.ArrowDtype) or backed_dtype(kind) or str(dtype) == "string":
+        return _nested.ARROW
+    return _nested.ARROW + _nested.PYTHON if is_nullable(dtype) else _nested.PYTHON
+
+
+def as_python_numbers(column: Any) -> Any:
+    """They have 64 bits, and so have the columns that pandas makes of them."""
+    dtype = column.dtype
+    if dtype.kind not in "iuf" or dtype.itemsize == 8:
+        return column
+    name = "float64" if dtype.kind == "f" else "int64"
+    return column.astype(name.capitalize() if is_nullable(dtype) else name)
 
 
 def collected(groups: Any) -> Any:
     """agg(list) of a groupby."""
-    made = groups._made(_abi.dk_aggregate(groups._frame, b"list"), "list")
+    from ._groupby import grouped
+    own = groups._own()
+    numbers = [name for name, of in zip(own._names(), own._types()) if of.kind in "iuf"]
+    rows = as_python_numbers(own) if own.ndim == 1 else own._assigned({name: as_python_numbers(own[name]) for name in numbers})
+    groups = grouped(rows, groups._keys, groups._options, all_rows=groups._options.get("all_rows", groups._rows))
+    made, suffixes = groups._made(_abi.dk_aggregate(groups._frame, b"list"), "list"), list(map(suffix_of_lists, kinds_of(rows)))
     if made.ndim == 1:
-        return with_suffix(made, _nested.PYTHON)
-    lists = [name for name, kind in zip(made._names(), kinds_of(made)) if _nested.is_kind(kind)]
-    return made._assigned({name: with_suffix(made[name], _nested.PYTHON) for name in lists})
+        return with_suffix(made, suffixes[0])
+    return made._assigned({name: with_suffix(made[name], suffix) for name, suffix in zip(rows._names(), suffixes)})
 
 
 # ---- accessors ----

@@ -65,7 +65,8 @@ class Restored:
     def labels(self, index: Any) -> Any:
         if not isinstance(index, pd.MultiIndex):
             return typed(index, self.levels[0])
-        return index.set_levels([typed(index.levels[i], of) for i, of in self.levels.items()], level=list(self.levels))
+        types = {i: _logical.UUIDS if _logical.name_of(of) == "uuid[pyarrow]" else of for i, of in self.levels.items()}
+        return index.set_levels([typed(index.levels[i], of) for i, of in types.items()], level=list(types))
 
 
 def is_restored(kind: int) -> bool:
@@ -139,7 +140,7 @@ def is_arrow_date(dtype: Any) -> bool:
 def type_of(column: pd.Series) -> Any:
     """Its type, if that is one of those here; else None."""
     if has_mark(column.dtype):
-        return column.dtype
+        return _logical.wide_type_of(column) or column.dtype
     if column.dtype == object and pd.api.types.infer_dtype(column) == "date":
         return _logical.wide_type_of(column, are_dates=True) or _arrow.DATES
     return column.dtype if is_nullable(column.dtype) else _carried.type_of(column)
@@ -200,6 +201,8 @@ class Plain:
 def with_types(lazy: Any, types: dict[Any, Any]) -> Any:
     """`lazy`, whose columns are plain, with these types of them."""
     def with_type(column: Any, of: Any) -> Any:
+        if isinstance(of, _logical.Backed):
+            return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(of)))
         if is_arrow_date(of) or not is_arrow_time(of) and of != "category":
             column = column._like(_abi.dk_astype(column._frame, _arrow.DATE if is_arrow_date(of) else _arrow.kind_of(of)))
         return marked(column) if has_mark(of) else column

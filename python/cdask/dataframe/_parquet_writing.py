@@ -16,7 +16,6 @@ from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
 from ._listing import PARQUET_ENDINGS
-from ._native_writes import for_native_writer
 from ._storage import is_url
 from ._stored_types import stores_schema, types_to_append
 from ._write_calls import files_like, local_path, tell_of_older
@@ -185,13 +184,10 @@ class ParquetWriting(Collection):
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
             metadata=name_list(metadata_list(custom_metadata) + notes), partition_on=label_list(keys), append=append,
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
-        encoder, stored = None, types_to_append(frame, folder) if append else {}
-        values = frame.drop(columns=keys, errors="ignore") if keys else frame
-        has_options = bool(types or stored or of_pyarrow or frame.columns.name is not None or codec == "brotli")
-        is_typed = needs_encoder(values, True, has_nested=not append)
-        if is_typed and not has_options and not append and (native := for_native_writer(frame, keys)) is not None:
-            frame = native
-        elif has_options or is_typed:
+        encoder, values = None, frame.drop(columns=keys, errors="ignore") if keys else frame
+        has_options = types or of_pyarrow or frame.columns.name is not None or codec == "brotli"
+        if has_options or needs_encoder(values, has_nested=True):
+            stored = types_to_append(frame, folder) if append else {}
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
             encoder = ParquetEncoder(frame, types, stored, settings | of_pyarrow, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression

@@ -14,6 +14,7 @@ dk_type column_logical_type(const struct column *column)
 dk_status column_annotate(struct column **column, dk_type type)
 {
     struct column *given = *column;
+    type = type_without_arrow(type);
     if (!type_is_logical(type) || type_plain(type) != given->view.type)
         type = given->view.type;
     if (type == column_logical_type(given))
@@ -56,7 +57,7 @@ static dk_status hand_over(dk_table *table, dk_status status, dk_table **out)
 static bool changes_type(const struct column *column, dk_type type)
 {
     return column && (column->annotation || type_is_logical(type)) &&
-           column_logical_type(column) != type;
+           column_logical_type(column) != type_without_arrow(type);
 }
 
 dk_status table_annotate(dk_table *table, const dk_type *types, dk_table **out)
@@ -85,17 +86,26 @@ dk_status table_annotate_nested(dk_table **table, int32_t column, const char *na
 
 /* ---- printing ---- */
 
+/* As repr() of Python. */
 static void print_bytes(struct text *out, struct word bytes)
 {
-    text_puts(out, "b'");
+    static const char letters[] = {['\t'] = 't', ['\n'] = 'n', ['\r'] = 'r'};
+    bool has_single = bytes.nbytes && memchr(bytes.bytes, '\'', bytes.nbytes);
+    char quote = has_single && !memchr(bytes.bytes, '"', bytes.nbytes) ? '"' : '\'';
+    text_putc(out, 'b');
+    text_putc(out, quote);
     for (size_t i = 0; i < bytes.nbytes; i++) {
         uint8_t byte = (uint8_t)bytes.bytes[i];
-        if (byte < ' ' || byte > '~')
+        if (byte < sizeof(letters) && letters[byte])
+            text_printf(out, "\\%c", letters[byte]);
+        else if (byte < ' ' || byte > '~')
             text_printf(out, "\\x%02x", byte);
+        else if (byte == '\\' || bytes.bytes[i] == quote)
+            text_printf(out, "\\%c", byte);
         else
-            text_printf(out, "%s%c", byte == '\\' || byte == '\'' ? "\\" : "", byte);
+            text_putc(out, bytes.bytes[i]);
     }
-    text_putc(out, '\'');
+    text_putc(out, quote);
 }
 
 static dk_status print_binary(struct memory *memory, const struct view *view, struct column **out)

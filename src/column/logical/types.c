@@ -61,7 +61,7 @@ static dk_type narrow_type_of(unsigned details)
 bool type_is_wide(dk_type type)
 {
     unsigned details = type_details(type);
-    return ((unsigned)type & 0xffffU) == (DK_INT64 | CARRIED) &&
+    return ((unsigned)type_without_arrow(type) & 0xffffU) == (DK_INT64 | CARRIED) &&
            (details & 0xe000U) == WIDE_FAMILY && type_is_valid(type_plain(narrow_type_of(details)));
 }
 
@@ -127,7 +127,7 @@ static dk_type common_time(dk_type a, dk_type b)
     return type_widened(type_of_times(as_timestamp(a), as_timestamp(b)));
 }
 
-dk_type logical_common_type(dk_type a, dk_type b)
+static dk_type common_unmarked(dk_type a, dk_type b)
 {
     dk_type other = type_is_decimal(a) ? b : a;
     if (a == b)
@@ -142,6 +142,12 @@ dk_type logical_common_type(dk_type a, dk_type b)
     return type_is_bytes(a) && type_is_bytes(b) ? BINARY_TYPE : DK_TYPE_COUNT;
 }
 
+dk_type logical_common_type(dk_type a, dk_type b)
+{
+    dk_type common = common_unmarked(type_without_arrow(a), type_without_arrow(b));
+    return type_is_arrow(a) || type_is_arrow(b) ? type_with_arrow(common) : common;
+}
+
 /* ---- names ---- */
 
 struct type_name logical_type_name(dk_type type)
@@ -151,8 +157,9 @@ struct type_name logical_type_name(dk_type type)
         (void)snprintf(name.text, sizeof(name.text), "decimal(%d, %d)%s", decimal_precision(type),
                        decimal_scale(type), type_is_arrow_decimal(type) ? ARROW_SUFFIX : "");
     else
-        (void)snprintf(name.text, sizeof(name.text), "%s%s", dk_type_name(type_narrowed(type)),
-                       type_is_wide(type) ? WIDE_SUFFIX : "");
+        (void)snprintf(name.text, sizeof(name.text), "%s%s%s", dk_type_name(type_narrowed(type)),
+                       type_is_wide(type) ? WIDE_SUFFIX : "",
+                       type_is_logical(type) && type_is_arrow(type) ? ARROW_SUFFIX : "");
     return name;
 }
 
@@ -177,10 +184,9 @@ static int read_digits(const char **at, const char *end)
     return number;
 }
 
-static dk_type decimal_named(const char *name, size_t nbytes)
+static dk_type decimal_named(const char *name, size_t nbytes, bool is_arrow)
 {
     static const char prefix[] = "decimal(";
-    bool is_arrow = cut_suffix(name, &nbytes, ARROW_SUFFIX);
     if (!cut_suffix(name, &nbytes, ")") || nbytes < strlen(prefix) ||
         memcmp(name, prefix, strlen(prefix)) != 0)
         return DK_TYPE_COUNT;
@@ -197,15 +203,18 @@ static dk_type decimal_named(const char *name, size_t nbytes)
 dk_type logical_type_named(const char *name, size_t nbytes)
 {
     static const dk_type simple[] = {BINARY_TYPE, UUID_TYPE, TIME_OF_DAY_TYPE};
+    bool is_arrow = cut_suffix(name, &nbytes, ARROW_SUFFIX);
     for (size_t i = 0; i < sizeof(simple) / sizeof(*simple); i++) {
         const char *known = dk_type_name(simple[i]);
         if (strlen(known) == nbytes && memcmp(known, name, nbytes) == 0)
-            return simple[i];
+            return is_arrow ? type_with_arrow(simple[i]) : simple[i];
     }
     if (!cut_suffix(name, &nbytes, WIDE_SUFFIX))
-        return decimal_named(name, nbytes);
-    if (cut_suffix(name, &nbytes, WIDE_SUFFIX))
+        return decimal_named(name, nbytes, is_arrow);
+    if (cut_suffix(name, &nbytes, WIDE_SUFFIX) || cut_suffix(name, &nbytes, ARROW_SUFFIX))
         return DK_TYPE_COUNT;
     dk_type wide = type_widened(type_named(name, nbytes));
-    return type_is_wide(wide) ? wide : DK_TYPE_COUNT;
+    if (!type_is_wide(wide))
+        return DK_TYPE_COUNT;
+    return is_arrow ? type_with_arrow(wide) : wide;
 }

@@ -68,13 +68,18 @@ int64_t type_tick_ns(dk_type type);
 
 static inline bool type_is_bytes(dk_type type)
 {
-    return type == BINARY_TYPE || type == UUID_TYPE;
+    return type_without_arrow(type) == BINARY_TYPE || type_without_arrow(type) == UUID_TYPE;
+}
+
+static inline bool type_is_time_of_day(dk_type type)
+{
+    return type_without_arrow(type) == TIME_OF_DAY_TYPE;
 }
 
 static inline bool type_is_logical(dk_type type)
 {
     return type_is_decimal(type) || type_is_wide(type) || type_is_bytes(type) ||
-           type == TIME_OF_DAY_TYPE;
+           type_is_time_of_day(type);
 }
 
 /* Integers and bools, also nullable ones. */

@@ -37,7 +37,7 @@ struct value_text logical_value_text(dk_type type, int128 value)
     char clock[40];
     if (type_is_wide(type)) {
         wide_time_format(type, (int64_t)value, out.text);
-    } else if (type == TIME_OF_DAY_TYPE) {
+    } else if (type_is_time_of_day(type)) {
         int64_t ns = (int64_t)(value % (NS_PER_DAY / 1000)) * 1000;
         timestamp_format(ns, false, ns % NS_PER_SECOND ? 6 : 0, clock);
         (void)snprintf(out.text, sizeof(out.text), "%s", clock + strlen("1970-01-01 "));
@@ -49,6 +49,7 @@ struct value_text logical_value_text(dk_type type, int128 value)
 
 bool logical_can_cast(dk_type from, dk_type to)
 {
+    from = type_without_arrow(from), to = type_without_arrow(to);
     dk_type other = type_is_decimal(from) ? to : from;
     if (type_is_logical(from) && (from == to || is_string(to)))
         return true;
@@ -186,9 +187,11 @@ static dk_status row_to_time(const struct cast *cast, int64_t row)
     dk_type narrow = type_narrowed(cast->to);
     int64_t unit = type_is_date(narrow) ? NS_PER_DAY : type_unit_ns(narrow);
     int128 ns = 0;
+    struct word word = is_string(cast->from) ? word_at(cast->in, row) : (struct word){"0", 1};
+    if (!word.nbytes || timestamp_is_missing_word(word.bytes, word.nbytes))
+        return or_nomem(cast, vec_append_null(cast->out));
     if (is_string(cast->from))
-        DK_TRY(
-            wide_time_parse(word_at(cast->in, row), type_zone(type_plain(narrow)), &ns, cast->err));
+        DK_TRY(wide_time_parse(word, type_zone(type_plain(narrow)), &ns, cast->err));
     else
         ns = (int128)view_int(cast->in, row) * type_tick_ns(cast->from);
     int128 count = wide_floor_divide(ns, unit) * (unit / type_tick_ns(cast->to));
@@ -304,10 +307,10 @@ static cast_row *find_cast(dk_type from, dk_type to)
 dk_status logical_cast(const struct view *in, dk_type from, struct vec *out, dk_type to,
                        dk_error *err)
 {
-    const struct cast cast = {in, from, out, to, err};
+    const struct cast cast = {in, type_without_arrow(from), out, type_without_arrow(to), err};
     if (type_is_float(out->type))
         return cast_to_floats(&cast);
-    cast_row *convert = find_cast(from, to);
+    cast_row *convert = find_cast(cast.from, cast.to);
     if (vec_reset(out, 0) != DK_OK || vec_reserve(out, in->nrows) != DK_OK)
         return error_nomem(err);
     if (!convert)

@@ -41,8 +41,7 @@ static dk_status print_rows(struct arena *arena, const struct column *column, st
     struct nested_type type;
     DK_TRY(nested_type_parse(arena, column_nested_name(column), &type, NULL));
     DK_TRY(nested_to_json(&type, &column->view, strings, NULL));
-    DK_TRY(vec_freeze(strings, out));
-    return column_annotate_nested(out, NESTED_AS_JSON, 0);
+    return vec_freeze(strings, out);
 }
 
 dk_status column_print_nested(struct column **column)
@@ -50,8 +49,6 @@ dk_status column_print_nested(struct column **column)
     struct column *printed = NULL;
     struct arena arena;
     struct vec strings;
-    if (strcmp(column_nested_name(*column), NESTED_AS_JSON) == 0)
-        return DK_OK;
     arena_init(&arena, (*column)->memory);
     vec_init(&strings, arena.memory, DK_TEXT);
     dk_status status = print_rows(&arena, *column, &strings, &printed);

@@ -6,9 +6,6 @@
 #include "column/column.h"
 #include "column/nested/type.h"
 
-/* The name of a column that column_print_nested() has made: its strings are JSON. */
-#define NESTED_AS_JSON ""
-
 /* NULL: the column is not nested. The name may come from another process, and is not checked. */
 const char *column_nested_name(const struct column *column);
 /* Replaces `*column` as column_annotate() does, unless it has no strings.   Errors: DK_ENOMEM. */

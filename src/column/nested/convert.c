@@ -50,6 +50,7 @@ dk_type nested_flat_type(const struct nested_type *type, unsigned flags)
 
 bool nested_leaf_of(dk_type flat, struct nested_type *out)
 {
+    flat = type_without_arrow(flat);
     dk_type narrow = type_narrowed(flat), plain = type_plain(narrow);
     *out = (struct nested_type){.kind = NESTED_DATE32};
     if (type_is_date(narrow))
@@ -158,7 +159,7 @@ static dk_status rescale(const struct view *in, struct scale from, struct scale 
 
 static struct scale scale_of_flat(dk_type flat)
 {
-    return (struct scale){flat == TIME_OF_DAY_TYPE ? 1000 : type_tick_ns(flat), true};
+    return (struct scale){type_is_time_of_day(flat) ? 1000 : type_tick_ns(flat), true};
 }
 
 /* ---- floats ---- */
@@ -233,9 +234,22 @@ static dk_status copy_values(const struct view *in, struct vec *out, dk_error *e
                                                                               : error_nomem(err);
 }
 
+/* Guards the conversions above against a pair of types that nobody has united. */
+static bool can_cast_leaf(const struct nested_type *from, const struct nested_type *to)
+{
+    if (nested_is_between(to, NESTED_STRING, NESTED_UUID))
+        return nested_stored_type(from) == DK_TEXT;
+    if (nested_is_between(to, NESTED_FLOAT, NESTED_DOUBLE))
+        return from->kind < to->kind;
+    return !nested_is_decimal(to) ||
+           (to->scale >= from->scale && to->scale - from->scale <= DECIMAL_DIGITS_MAX);
+}
+
 static dk_status cast_leaf(const struct nested_type *from, const struct nested_type *to,
                            const struct view *in, struct vec *out, dk_error *err)
 {
+    if (!can_cast_leaf(from, to))
+        return nested_refuse_rows(err);
     if (nested_is_between(to, NESTED_STRING, NESTED_UUID))
         return copy_values(in, out, err);
     if (nested_is_between(to, NESTED_FLOAT, NESTED_DOUBLE))
@@ -246,16 +260,16 @@ static dk_status cast_leaf(const struct nested_type *from, const struct nested_t
                    "does not fit into the type that the column has in other files", out, err);
 }
 
-static dk_status cast_items(const struct nested_type *from, const struct nested_type *to,
-                            const struct view *in, struct vec *given, struct vec *made,
-                            struct vec *out, dk_error *err)
+static dk_status cast_items(nested_leaf_cast *of_leaves, const struct nested_type *from,
+                            const struct nested_type *to, const struct view *in, struct vec *given,
+                            struct vec *made, struct vec *out, dk_error *err)
 {
     struct vec offsets;
     vec_init(&offsets, out->memory, DK_INT64);
     dk_status status = list_unpack(in, (struct list_padding){0}, &offsets, given, err);
     struct view items = vec_view(given), lists = *in;
     if (status == DK_OK)
-        status = nested_cast(from->children, to->children, &items, made, err);
+        status = nested_cast_with(of_leaves, from->children, to->children, &items, made, err);
     items = vec_view(made);
     lists.offsets = offsets.data;
     if (status == DK_OK && list_pack(&lists, NULL, &items, out) != DK_OK)
@@ -264,9 +278,9 @@ static dk_status cast_items(const struct nested_type *from, const struct nested_
     return status;
 }
 
-static dk_status cast_fields(const struct nested_type *from, const struct nested_type *to,
-                             const struct view *in, struct vec *given, struct vec *made,
-                             struct vec *out, dk_error *err)
+static dk_status cast_fields(nested_leaf_cast *of_leaves, const struct nested_type *from,
+                             const struct nested_type *to, const struct view *in, struct vec *given,
+                             struct vec *made, struct vec *out, dk_error *err)
 {
     DK_TRY(struct_unpack(in, 0, given, from->nchildren, err));
     for (int32_t i = 0; i < to->nchildren; i++) {
@@ -275,44 +289,39 @@ static dk_status cast_fields(const struct nested_type *from, const struct nested
         int32_t at = is_in_place ? i : nested_find_field(from, name);
         struct view field = at < 0 ? *in : vec_view(&given[at]);
         static const struct nested_type absent = {.kind = NESTED_NULL};
-        DK_TRY(nested_cast(at < 0 ? &absent : &from->children[at], &to->children[i], &field,
-                           &made[i], err));
+        DK_TRY(nested_cast_with(of_leaves, at < 0 ? &absent : &from->children[at], &to->children[i],
+                                &field, &made[i], err));
     }
     return struct_pack(in, made, to->nchildren, out) == DK_OK ? DK_OK : error_nomem(err);
 }
 
-/* Guards the conversions above against a pair of types that nobody has united. */
-static bool can_cast_level(const struct nested_type *from, const struct nested_type *to)
-{
-    if (!nested_is_leaf(from) || !nested_is_leaf(to))
-        return nested_is_list(from) ? nested_is_list(to) : from->kind == to->kind;
-    if (nested_is_between(to, NESTED_STRING, NESTED_UUID))
-        return nested_stored_type(from) == DK_TEXT;
-    if (nested_is_between(to, NESTED_FLOAT, NESTED_DOUBLE))
-        return from->kind < to->kind;
-    return !nested_is_decimal(to) ||
-           (to->scale >= from->scale && to->scale - from->scale <= DECIMAL_DIGITS_MAX);
-}
-
-dk_status nested_cast(const struct nested_type *from, const struct nested_type *to,
-                      const struct view *in, struct vec *out, dk_error *err)
+dk_status nested_cast_with(nested_leaf_cast *of_leaves, const struct nested_type *from,
+                           const struct nested_type *to, const struct view *in, struct vec *out,
+                           dk_error *err)
 {
     if (from->kind == NESTED_NULL)
         return nested_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
     if (nested_types_equal(from, to))
         return copy_values(in, out, err);
-    if (!can_cast_level(from, to))
+    if (nested_is_leaf(from) && nested_is_leaf(to))
+        return of_leaves(from, to, in, out, err);
+    if (nested_is_list(from) ? !nested_is_list(to) : from->kind != to->kind)
         return nested_refuse_rows(err);
-    if (nested_is_leaf(to))
-        return cast_leaf(from, to, in, out, err);
     struct vec *given = nested_children_new(out->memory, from);
     struct vec *made = nested_children_new(out->memory, to);
-    dk_status status = !given || !made      ? error_nomem(err)
-                       : nested_is_list(to) ? cast_items(from, to, in, given, made, out, err)
-                                            : cast_fields(from, to, in, given, made, out, err);
+    dk_status status = !given || !made ? error_nomem(err)
+                       : nested_is_list(to)
+                           ? cast_items(of_leaves, from, to, in, given, made, out, err)
+                           : cast_fields(of_leaves, from, to, in, given, made, out, err);
     nested_children_free(out->memory, to, made);
     nested_children_free(out->memory, from, given);
     return status;
+}
+
+dk_status nested_cast(const struct nested_type *from, const struct nested_type *to,
+                      const struct view *in, struct vec *out, dk_error *err)
+{
+    return nested_cast_with(cast_leaf, from, to, in, out, err);
 }
 
 dk_status nested_check_cast(struct arena *arena, const struct nested_type *from,

@@ -24,6 +24,13 @@ dk_status nested_from_flat(enum nested_kind kind, dk_type flat, const struct vie
  * Errors: DK_EOVERFLOW, DK_EPARSE, DK_ENOMEM. */
 dk_status nested_cast(const struct nested_type *from, const struct nested_type *to,
                       const struct view *in, struct vec *out, dk_error *err) DK_NODISCARD;
+/* Converts leaves that are not of the null type, and differ. It resets `out`. */
+typedef dk_status nested_leaf_cast(const struct nested_type *from, const struct nested_type *to,
+                                   const struct view *in, struct vec *out, dk_error *err);
+/* nested_cast() with another conversion of the leaves. */
+dk_status nested_cast_with(nested_leaf_cast *of_leaves, const struct nested_type *from,
+                           const struct nested_type *to, const struct view *in, struct vec *out,
+                           dk_error *err) DK_NODISCARD;
 /* Whether it can.   Errors: DK_ETYPE, with both names; DK_ENOMEM. */
 dk_status nested_check_cast(struct arena *arena, const struct nested_type *from,
                             const struct nested_type *to, dk_error *err) DK_NODISCARD;
@@ -32,6 +39,21 @@ dk_status nested_check_cast(struct arena *arena, const struct nested_type *from,
  * infinities are null.   Errors: DK_EPARSE, DK_ENOMEM.   (json.c) */
 dk_status nested_to_json(const struct nested_type *type, const struct view *in, struct vec *out,
                          dk_error *err) DK_NODISCARD;
+
+/* Another form of the leaves and field names in JSON. */
+struct nested_json_style {
+    /* `value` has the leaf's width. False: it gets the usual form. */
+    bool (*put_leaf)(void *self, const struct nested_type *leaf, struct word value);
+    void (*put_name)(void *self, const char *name);
+    void *self;
+};
+/* Appends one row as JSON. `style` may be NULL. False: the row is damaged.   (json.c) */
+bool nested_put_json(struct text *out, const struct nested_type *type, struct word value,
+                     const struct nested_json_style *style);
+/* Appends a leaf that is not null in the usual form. */
+void nested_put_json_leaf(struct text *out, const struct nested_type *type, struct word value);
+/* The value of a leaf of floats. */
+double nested_float_value(enum nested_kind kind, const char *bytes);
 
 /* The nanoseconds that one count of a date, time, timestamp or duration stands for; else 1. */
 int64_t nested_tick_ns(enum nested_kind kind);

@@ -32,21 +32,27 @@ static void put_uuid(struct text *out, struct word value)
     text_putc(out, '"');
 }
 
-static void put_float(struct text *out, enum nested_kind kind, const char *bytes)
+double nested_float_value(enum nested_kind kind, const char *bytes)
 {
-    char digits[NUMBER_TEXT_MAX];
     float narrow = kind == NESTED_HALF ? half_read(bytes) : 0;
     if (kind == NESTED_FLOAT)
         memcpy(&narrow, bytes, sizeof(narrow));
     double wide = narrow;
     if (kind == NESTED_DOUBLE)
         memcpy(&wide, bytes, sizeof(wide));
-    if (!isfinite(wide))
+    return wide;
+}
+
+static void put_float(struct text *out, enum nested_kind kind, const char *bytes)
+{
+    char digits[NUMBER_TEXT_MAX];
+    double value = nested_float_value(kind, bytes);
+    if (!isfinite(value))
         text_puts(out, "null");
     else
         text_append(out, digits,
-                    kind == NESTED_DOUBLE ? number_format_float64(wide, digits)
-                                          : number_format_float32(narrow, digits));
+                    kind == NESTED_DOUBLE ? number_format_float64(value, digits)
+                                          : number_format_float32((float)value, digits));
 }
 
 /* Divides little-endian bytes by ten, and returns the remainder. */
@@ -93,7 +99,7 @@ static void put_time(struct text *out, const struct nested_type *type, int64_t c
     text_printf(out, "\"%s%s\"", logical_value_text(flat, stored).text, type->zone ? "Z" : "");
 }
 
-static void put_leaf(struct text *out, const struct nested_type *type, struct word value)
+void nested_put_json_leaf(struct text *out, const struct nested_type *type, struct word value)
 {
     int64_t aligned = 0;
     struct view one = {.type = nested_stored_type(type), .nrows = 1, .data = &aligned};
@@ -115,29 +121,35 @@ static void put_leaf(struct text *out, const struct nested_type *type, struct wo
         put_time(out, type, view_int(&one, 0));
 }
 
-/* These return false for a damaged value. */
-static bool put_value(struct text *out, const struct nested_type *type, struct word value);
+static void put_name(struct text *out, const char *name, const struct nested_json_style *style)
+{
+    if (style)
+        style->put_name(style->self, name);
+    else
+        put_string(out, (struct word){name, strlen(name)}, false);
+    text_putc(out, ':');
+}
 
+/* These return false for a damaged value. */
 static bool put_struct(struct text *out, const struct nested_type *type, struct word value,
-                       bool as_pair)
+                       bool as_pair, const struct nested_json_style *style)
 {
     struct cursor in = cursor_of_word(value);
     text_putc(out, as_pair ? '[' : '{');
     for (int32_t i = 0; i < type->nchildren; i++) {
         const struct nested_type *field = &type->children[i];
         text_puts(out, i ? "," : "");
-        if (!as_pair) {
-            put_string(out, (struct word){field->name, strlen(field->name)}, false);
-            text_putc(out, ':');
-        }
-        if (!put_value(out, field, field_next(&in)))
+        if (!as_pair)
+            put_name(out, field->name, style);
+        if (!nested_put_json(out, field, field_next(&in), style))
             return false;
     }
     text_putc(out, as_pair ? ']' : '}');
     return !in.overrun;
 }
 
-static bool put_list(struct text *out, const struct nested_type *type, struct word value)
+static bool put_list(struct text *out, const struct nested_type *type, struct word value,
+                     const struct nested_json_style *style)
 {
     struct list_reader list;
     if (!list_open(&list, value, type_nbytes(nested_stored_type(type->children))))
@@ -145,15 +157,17 @@ static bool put_list(struct text *out, const struct nested_type *type, struct wo
     text_putc(out, '[');
     for (int64_t i = 0; i < list.count; i++) {
         text_puts(out, i ? "," : "");
-        if (type->kind == NESTED_MAP ? !put_struct(out, type->children, list_next(&list), true)
-                                     : !put_value(out, type->children, list_next(&list)))
+        if (type->kind == NESTED_MAP
+                ? !put_struct(out, type->children, list_next(&list), true, style)
+                : !nested_put_json(out, type->children, list_next(&list), style))
             return false;
     }
     text_putc(out, ']');
     return !list.in.overrun;
 }
 
-static bool put_value(struct text *out, const struct nested_type *type, struct word value)
+bool nested_put_json(struct text *out, const struct nested_type *type, struct word value,
+                     const struct nested_json_style *style)
 {
     size_t width = type_nbytes(nested_stored_type(type)) + nested_fixed_nbytes(type);
     if (!value.bytes || type->kind == NESTED_NULL) {
@@ -161,11 +175,12 @@ static bool put_value(struct text *out, const struct nested_type *type, struct w
         return true;
     }
     if (!nested_is_leaf(type))
-        return nested_is_list(type) ? put_list(out, type, value)
-                                    : put_struct(out, type, value, false);
+        return nested_is_list(type) ? put_list(out, type, value, style)
+                                    : put_struct(out, type, value, false, style);
     if (width && value.nbytes != width)
         return false;
-    put_leaf(out, type, value);
+    if (!style || !style->put_leaf(style->self, type, value))
+        nested_put_json_leaf(out, type, value);
     return true;
 }
 
@@ -178,7 +193,7 @@ dk_status nested_to_json(const struct nested_type *type, const struct view *in, 
     for (int64_t row = 0; row < in->nrows && status == DK_OK; row++) {
         struct word value = nested_value_at(in, row);
         text.length = 0;
-        if (!put_value(&text, type, value))
+        if (!nested_put_json(&text, type, value, NULL))
             status = nested_refuse_rows(err);
         else if (text.failed)
             status = error_nomem(err);

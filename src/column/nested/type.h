@@ -91,6 +91,8 @@ enum nested_flag {
     NESTED_WIDE = 1,   /* "[wide]": its times become columns of wide times */
     NESTED_ARROW = 2,  /* "[pyarrow]": pandas has an Arrow array */
     NESTED_PYTHON = 4, /* "[python]": pandas has Python's lists, not NumPy's arrays */
+    /* In no name, and of any node: the file that is being written allows no null there. */
+    NESTED_REQUIRED = 8,
 };
 
 #define NESTED_SIZE_MAX (1 << 24)

@@ -84,7 +84,7 @@ static dk_frame mark_series(dk_frame x, dk_type type)
 /* Integers become wide times and times of day as they are: as counts of their unit. */
 static bool are_counts(dk_frame x, dk_type type)
 {
-    return (type_is_wide(type) || type == TIME_OF_DAY_TYPE) && !x.expression->error &&
+    return (type_is_wide(type) || type_is_time_of_day(type)) && !x.expression->error &&
            is_series(x) && type_is_integral(x.expression->columns[0]->type);
 }
 

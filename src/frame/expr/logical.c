@@ -43,6 +43,7 @@ const struct col *logical_literal(dk_context *dk, dk_type type, int128 value)
 
 static const struct col *type_literal(dk_context *dk, dk_type type)
 {
+    type = type_without_arrow(type);
     return stored_literal(dk, DK_INT64, (uint32_t)type, logical_type_name(type).text);
 }
 
@@ -64,6 +65,29 @@ dk_frame dk_decimal(dk_context *dk, const char *text)
     NEED_CONTEXT(dk);
     building_begin(dk);
     return hand_out(decimal_literal(dk, text));
+}
+
+static dk_frame binary_literal(dk_context *dk, const char *bytes, size_t nbytes)
+{
+    char shown[48];
+    struct vec vec;
+    struct column *column = NULL;
+    if (!bytes && nbytes)
+        return frame_fail(dk, DK_EINVAL, "dk_binary: NULL is not %zu bytes", nbytes);
+    (void)snprintf(shown, sizeof(shown), "<%zu bytes>", nbytes);
+    vec_init(&vec, dk->memory, DK_TEXT);
+    bool is_made = vec_append_text(&vec, nbytes ? bytes : "", nbytes) == DK_OK &&
+                   vec_freeze(&vec, &column) == DK_OK;
+    vec_deinit(&vec);
+    return frame_series(dk, NULL, NULL,
+                        is_made ? intern_literal(dk, BINARY_TYPE, column, shown) : NULL);
+}
+
+dk_frame dk_binary(dk_context *dk, const void *bytes, size_t nbytes)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(binary_literal(dk, bytes, nbytes));
 }
 
 static bool is_literal(const struct col *column)
@@ -113,7 +137,7 @@ static bool keeps_values(dk_type from, dk_type to)
     if (type_is_decimal(from) && type_is_decimal(to))
         return type_plain(from) == type_plain(to) && decimal_scale(from) == decimal_scale(to) &&
                decimal_precision(from) <= decimal_precision(to);
-    return from == to;
+    return type_without_arrow(from) == type_without_arrow(to);
 }
 
 /* "column 'price'" as a literal, for errors of values that come from it. NULL: out of memory. */
@@ -220,6 +244,8 @@ dk_status logical_call_scaled(const struct logical_call *call, const struct col 
                          call->function->symbol, logical_type_name(left).text,
                          logical_type_name(right).text,
                          op == OP_MUL ? ": the scale would be above 38; round() first" : "");
+    if (type_is_arrow(left) || type_is_arrow(right))
+        type = type_with_arrow(type);
     const struct col *inputs[] = {a, b, type_literal(call->dk, left),
                                   type_literal(call->dk, right)};
     return call_kernel(call->dk, call->function->name, inputs, 4, type, out, call->err);
@@ -266,6 +292,7 @@ static dk_status lower_time_arithmetic(const struct logical_call *call, const st
     for (int i = 0; i < 2; i++) {
         dk_type narrow = type_plain(type_narrowed(sides[i]->type));
         dk_type type = type_widened(time_type(type_base(narrow), unit, type_zone(narrow)));
+        type = type_is_arrow(sides[i]->type) ? type_with_arrow(type) : type;
         if (type_is_wide(type) || type_is_wide(sides[i]->type))
             DK_TRY(logical_cast_col(call->dk, sides[i], type, &sides[i], call->err));
     }

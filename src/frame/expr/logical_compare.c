@@ -142,7 +142,7 @@ dk_status logical_bound(dk_context *dk, const struct col *literal, dk_type type,
 {
     struct span span = {0};
     bool is_found = false;
-    *is_exact = literal->type == type;
+    *is_exact = type_without_arrow(literal->type) == type_without_arrow(type);
     *out = *is_exact ? literal : NULL;
     if (*is_exact || (!type_is_decimal(type) && !is_time(type)))
         return DK_OK;
@@ -278,7 +278,11 @@ dk_frame logical_isin(dk_frame series, const dk_frame *values, size_t count)
             return frame_fail(series.dk, DK_EINVAL, "the members of a list have to be literals");
     const struct col *column = expression->columns[0];
     vec_init(&members, series.dk->memory, type_plain(column->type));
-    dk_status status = find_members(series.dk, column->type, values, count, &members, &err);
+    /* Arrow's isin() has no missing results either. */
+    dk_status status =
+        column_mark(series.dk, column, type_without_arrow(column->type), &column, &err);
+    if (status == DK_OK)
+        status = find_members(series.dk, column->type, values, count, &members, &err);
     if (status == DK_OK)
         status = call_isin(series.dk, column, &members, &result, &err);
     vec_deinit(&members);

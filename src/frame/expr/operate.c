@@ -72,7 +72,7 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
     };
     bool is_logical = type_is_logical(left->index_type) || type_is_logical(right->index_type);
     DK_TRY(check_levels(left, right, err));
-    if (is_logical && left->index_type != right->index_type)
+    if (is_logical && type_without_arrow(left->index_type) != type_without_arrow(right->index_type))
         return error_set(
             err, DK_ETYPE, "cannot align an index of %s with one of %s: convert one with astype()",
             logical_type_name(left->index_type).text, logical_type_name(right->index_type).text);

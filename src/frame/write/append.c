@@ -151,6 +151,19 @@ static dk_status index_like(const struct parquet_footer *old, struct write_plan 
     return plan->index_name ? DK_OK : error_nomem(err);
 }
 
+static dk_status keep_schema(const struct parquet_footer *old, struct write_plan *plan,
+                             struct arena *arena, dk_error *err)
+{
+    struct writer schema;
+    writer_init(&schema, arena->memory);
+    parquet_put_schema_footer(&schema, old);
+    const char *kept =
+        schema.failed ? NULL : arena_text(arena, schema.bytes.data, schema.bytes.count);
+    plan->old_schema = (struct word){kept, kept ? schema.bytes.count : 0};
+    writer_deinit(&schema);
+    return kept ? DK_OK : error_nomem(err);
+}
+
 /* ---- divisions ---- */
 
 static dk_status refuse_overlap(const struct view *ours, const struct view *theirs, dk_type type,
@@ -232,6 +245,8 @@ dk_status append_prepare(const struct dataset_file *last, bool checks_divisions,
         status = order_like(old, names, plan->keys.count, arena, frame, err);
     if (status == DK_OK)
         status = index_like(old, plan, arena, err);
+    if (status == DK_OK && !plan->file.encoder)
+        status = keep_schema(old, plan, arena, err);
     parquet_footer_free(old);
     return status;
 }

@@ -104,7 +104,10 @@ dk_status write_job_encode(const struct write_job *job, dk_table *rows, const ch
     dk_value made;
     DK_TRY(target_find(path, options, &type, err));
     if (!options->encoder)
-        return target_encode(type, path, rows, options, job->plan.precisions, out, err);
+        return target_encode(type, path, rows, options,
+                             (struct encoding_hints){job->plan.precisions, job->plan.nullables,
+                                                     job->plan.old_schema},
+                             out, err);
     DK_TRY(ask_encoder(job, rows, path, options->metadata, &made, err));
     bytes.bytes = dk_value_data(made, &bytes.nbytes);
     dk_status status = target_encode_bytes(path, rows, options, bytes, out, err);

@@ -156,8 +156,10 @@ dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *opti
     arena_init(&arena, frame.dk->memory);
     building_begin(frame.dk);
     dk_status status = check_files(frame, paths, &plan.file, &err);
-    if (status == DK_OK)
+    if (status == DK_OK) {
+        plan.target = paths.count ? paths.names[0] : "";
         status = write_plan_describe(&plan, frame, &arena, &err);
+    }
     if (status == DK_OK && place_files(&paths, &plan, &arena) != DK_OK)
         status = error_nomem(&err);
     if (status == DK_OK && fs_is_url(plan.target))

@@ -7,6 +7,7 @@
 #include "graph/task.h"
 #include "graph/value.h"
 #include "io/remote/storage.h"
+#include "io/target.h"
 
 /* ---- as bytes ---- */
 
@@ -28,6 +29,7 @@
 #define PLAN_NUMBERS(X) \
     X(kind, enum write_kind) \
     X(is_numbered, bool) \
+    X(is_one_partition, bool) \
     X(append, bool) \
     X(overwrite, bool) \
     X(summary, dk_summary) \
@@ -59,6 +61,9 @@ dk_status write_plan_put(const struct write_plan *plan, struct memory *memory, d
     writer_init(&bytes, memory);
     PLAN_STRINGS(PUT_STRING)
     PLAN_NUMBERS(PUT_NUMBER)
+    writer_u64(&bytes, plan->old_schema.nbytes);
+    if (plan->old_schema.nbytes)
+        writer_put(&bytes, plan->old_schema.bytes, plan->old_schema.nbytes);
     put_names(&bytes, plan->file.metadata);
     put_names(&bytes, plan->keys);
     for (size_t i = 0; i < plan->keys.count; i++)
@@ -91,6 +96,8 @@ dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan 
     *out = (struct write_plan){0};
     PLAN_STRINGS(GET_STRING)
     PLAN_NUMBERS(GET_NUMBER)
+    out->old_schema.nbytes = cursor_u64(&in);
+    out->old_schema.bytes = cursor_skip(&in, out->old_schema.nbytes);
     if (get_names(&in, arena, &out->file.metadata) != DK_OK ||
         get_names(&in, arena, &out->keys) != DK_OK)
         return error_nomem(err);
@@ -115,8 +122,24 @@ dk_status write_plan_staging(const struct write_plan *plan, struct staging *out,
 
 /* ---- from a frame ---- */
 
-static char nullable_flag(dk_type type)
+/* Earlier releases wrote dates into Arrow files as timestamps if all other columns were plain. */
+static bool keeps_dates(const struct write_plan *plan, const struct dk_expression *frame,
+                        const struct level *levels, int32_t nlevels)
 {
+    const struct target_type *type = NULL;
+    bool keeps =
+        target_find(plan->target, &plan->file, &type, NULL) == DK_OK && type == &parquet_target;
+    for (int32_t i = 0; i < frame->ncolumns; i++)
+        keeps |= type_is_foreign(frame->columns[i]->type);
+    for (int32_t i = 0; i < nlevels; i++)
+        keeps |= type_is_foreign(levels[i].type);
+    return keeps;
+}
+
+static char nullable_flag(dk_type type, bool has_dates)
+{
+    if (has_dates && type_is_date(type))
+        return type_is_arrow(type) ? 'D' : 'd';
     return type_is_nullable(type) || type_is_arrow(type) ? '1' : '0';
 }
 
@@ -130,16 +153,19 @@ dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct ar
     if (!id || !nullables)
         return error_nomem(err);
     staging_new_id(id);
-    for (int32_t i = 0; i < count; i++)
-        nullables[i] = nullable_flag(expression->columns[i]->type);
     struct level levels[ROW_KEY_MAX] = {{.type = expression->rows->index_type}};
     int32_t nlevels = levels_read(expression->rows->index_name, levels);
-    for (int32_t i = 0; i < nlevels || i == 0; i++)
-        nullables[count + i] = nullable_flag(levels[i].type);
+    nlevels += !nlevels;
+    bool has_dates = keeps_dates(plan, expression, levels, nlevels);
+    for (int32_t i = 0; i < count; i++)
+        nullables[i] = nullable_flag(expression->columns[i]->type, has_dates);
+    for (int32_t i = 0; i < nlevels; i++)
+        nullables[count + i] = nullable_flag(levels[i].type, has_dates);
     plan->types = logical_types_text(frame, arena);
     if (!plan->types)
         return error_nomem(err);
     plan->id = id;
+    plan->is_one_partition = expression->rows->npartitions == 1;
     plan->nullables = nullables;
     plan->is_numbered = rowset_source(expression->rows)->numbered;
     return DK_OK;

@@ -28,8 +28,10 @@ struct write_plan {
     const char *types;      /* as logical_types_text() writes them; NULL: all are plain */
     const char *precisions; /* as of csv_format_with(); NULL: each partition has its own */
     bool is_numbered;       /* the index only counts the rows, and need not be a column */
+    bool is_one_partition; /* as built; a cluster may write it in pieces (optimize/kept_groups.c) */
     /* Of a dataset: */
     const char *index_name; /* for an index without a name; NULL: the usual one */
+    struct word old_schema; /* as in encoding_hints */
     dk_names keys;          /* partition_on; these are the frame's last columns */
     dk_type key_types[ROW_KEY_MAX];
     bool append;
@@ -48,7 +50,8 @@ dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan 
 dk_status write_plan_staging(const struct write_plan *plan, struct staging *out,
                              dk_error *err) DK_NODISCARD;
 
-/* Fills in what follows from the frame, and a new id. Strings live in `arena`.
+/* Fills in what follows from the frame, and a new id. The ending of `target` may tell the format.
+ * Strings live in `arena`.
  * Errors: DK_ENOMEM. */
 dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct arena *arena,
                               dk_error *err) DK_NODISCARD;

@@ -1,7 +1,7 @@
 #include "frame/write/precisions.h"
 
 #include "column/levels.h"
-#include "column/nullable.h"
+#include "frame/expr/logical.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"
 #include "io/csv.h"
@@ -10,19 +10,25 @@ dk_status find_precisions(dk_task *task, const dk_value *args, size_t nargs, dk_
                           dk_error *err)
 {
     struct text text;
-    if (nargs != 2 || args[0].kind != DK_KIND_TABLE || args[1].kind != DK_KIND_BOOL)
+    dk_table *rows = NULL;
+    if (nargs != 3 || args[0].kind != DK_KIND_TABLE || args[1].kind != DK_KIND_BOOL ||
+        args[2].kind != DK_KIND_TEXT)
         return task_wrong_arguments("frame.precisions", err);
+    if (logical_types_apply(dk_value_data(args[2], NULL), args[0].as.table, &rows) != DK_OK)
+        return error_nomem(err);
     text_init(&text, dk_task_context(task)->memory);
-    dk_status status = csv_find_precisions(args[0].as.table, args[1].as.boolean, &text, err);
+    dk_status status = csv_find_precisions(rows, args[1].as.boolean, &text, err);
     if (status == DK_OK &&
         value_text(text.memory, text.length ? text.data : "", text.length, result) != DK_OK)
         status = error_nomem(err);
     text_deinit(&text);
+    dk_table_unref(rows);
     return status;
 }
 
 static bool has_precision(dk_type type)
 {
+    type = type_narrowed(type);
     return type_is_temporal(type_plain(type)) && !type_is_date(type);
 }
 
@@ -75,8 +81,12 @@ static dk_frame build_search(dk_frame frame, bool no_index, struct arena *arena)
         count += has_precision(columns[count]->type);
     }
     dk_frame some = frame_new(frame.dk, SHAPE_FRAME, expression->rows, count, names, columns);
-    dk_frame search = dk_map_partitions(some, write_task_name(frame.dk, TASK_PRECISIONS, NULL),
-                                        (dk_value[]){dk_value_bool(no_index)}, 1, meta);
+    const char *types = some.expression->error ? "" : logical_types_text(some, arena);
+    dk_value args[2] = {dk_value_bool(no_index)};
+    dk_frame search = frame_nomem(frame.dk);
+    if (types && value_text(arena->memory, types, strlen(types), &args[1]) == DK_OK)
+        search = dk_map_partitions(some, write_task_name(frame.dk, TASK_PRECISIONS, NULL), args, 2,
+                                   meta);
     building_end(frame.dk);
     dk_table_unref(meta);
     return search;

@@ -42,6 +42,7 @@ static dk_status stage_file(struct stage *stage, dk_table *rows, const char *fol
     DK_TRY(target_open(&target, rows->memory, type, stage->path,
                        stage->is_stream ? NULL : staged.text, &stage->options, err));
     target.nullables = stage->nullables;
+    target.old_schema = stage->job.plan.old_schema;
     DK_TRY(target_close(&target, put_rows(stage, &target, rows, err), err));
     struct written_file file = {.path = arena_strdup(&stage->job.arena, folder),
                                 .staged = arena_strdup(&stage->job.arena, staged.text),
@@ -187,6 +188,9 @@ static dk_status stage_rows(struct stage *stage, const dk_value *args, dk_error 
     stage->job.partition = args[STAGE_PARTITION].as.integer;
     stage->options = stage->job.plan.file;
     stage->nullables = stage->job.plan.nullables;
+    if (stage->job.plan.is_one_partition && stage->job.partition &&
+        !args[STAGE_ROWS].as.table->nrows)
+        return DK_OK; /* a piece that the rows did not need */
     DK_TRY(find_place(stage, args[STAGE_NAMES], err));
     DK_TRY(write_job_index(&stage->job, args[STAGE_ROWS].as.table, &rows, err));
     dk_status status = stage->job.plan.keys.count ? stage_groups(stage, rows, err)

@@ -32,7 +32,7 @@ dk_status commit_partitions(dk_task *task, const dk_value *args, size_t nargs, d
  * (single_file.c) */
 dk_status encode_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err) DK_NODISCARD;
-/* frame.precisions(rows, no_index) -> csv_find_precisions()   (precisions.c) */
+/* frame.precisions(rows, no_index, types) -> csv_find_precisions()   (precisions.c) */
 dk_status find_precisions(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err) DK_NODISCARD;
 

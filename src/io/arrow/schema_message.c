@@ -121,15 +121,15 @@ static void put_pair(struct writer *out, uint32_t place, const char *key, const 
 /* The parts of a field. */
 enum { NAME, IS_NULLABLE, TYPE_NUMBER, TYPE, DICTIONARY, CHILDREN, METADATA, COUNT };
 
-static void mark_as_uuid(struct writer *out, uint32_t metadata)
+static void mark_as_extension(struct writer *out, uint32_t metadata, const char *name)
 {
     uint32_t pairs = flat_list(out, 1);
     flat_refer(out, metadata, pairs);
-    put_pair(out, pairs + 4, ARROW_KEY_EXTENSION, ARROW_UUID);
+    put_pair(out, pairs + 4, ARROW_KEY_EXTENSION, name);
 }
 
 /* The entries of a map, and their keys, are never null. */
-enum role { ROLE_VALUE, ROLE_ENTRIES, ROLE_KEY };
+enum role { ROLE_VALUE, ROLE_JSON, ROLE_ENTRIES, ROLE_KEY };
 
 static uint32_t put_nested_field(struct writer *out, const struct nested_type *type,
                                  const char *name, enum role role)
@@ -137,8 +137,11 @@ static uint32_t put_nested_field(struct writer *out, const struct nested_type *t
     static const uint8_t sizes[COUNT] = {4, 4, 4, 4, 0, 4, 4};
     struct arrow_type found = arrow_type_of_nested(type);
     uint32_t places[COUNT];
-    uint32_t table = flat_table(out, sizes, type->kind == NESTED_UUID ? COUNT : METADATA, places);
-    flat_set(out, places[IS_NULLABLE], role == ROLE_VALUE);
+    const char *extension = type->kind == NESTED_UUID ? ARROW_UUID
+                            : role == ROLE_JSON       ? "arrow.json"
+                                                      : NULL;
+    uint32_t table = flat_table(out, sizes, extension ? COUNT : METADATA, places);
+    flat_set(out, places[IS_NULLABLE], role < ROLE_ENTRIES && !(type->flags & NESTED_REQUIRED));
     flat_set(out, places[TYPE_NUMBER], found.number);
     flat_refer(out, places[NAME], flat_text(out, name));
     flat_refer(out, places[TYPE], put_parameters(out, found, type->zone));
@@ -152,15 +155,16 @@ static uint32_t put_nested_field(struct writer *out, const struct nested_type *t
             out, children + 4 + 4 * (uint32_t)i,
             put_nested_field(out, &type->children[i], arrow_nested_child_name(type, i), below));
     }
-    if (type->kind == NESTED_UUID)
-        mark_as_uuid(out, places[METADATA]);
+    if (extension)
+        mark_as_extension(out, places[METADATA], extension);
     return table;
 }
 
 static uint32_t put_field(struct writer *out, const struct arrow_field *field, int32_t number)
 {
     if (field->nested)
-        return put_nested_field(out, field->nested, field->name, ROLE_VALUE);
+        return put_nested_field(out, field->nested, field->name,
+                                field->is_json ? ROLE_JSON : ROLE_VALUE);
     const uint8_t sizes[COUNT] = {4, 4, 4, 4, field->type == DK_CATEGORY ? 4 : 0, 4, 4};
     bool is_uuid = field->type == UUID_TYPE;
     uint32_t places[COUNT];
@@ -174,7 +178,7 @@ static uint32_t put_field(struct writer *out, const struct arrow_field *field, i
         flat_refer(out, places[DICTIONARY], put_dictionary(out, number, field->is_ordered));
     flat_refer(out, places[CHILDREN], flat_list(out, 0));
     if (is_uuid)
-        mark_as_uuid(out, places[METADATA]);
+        mark_as_extension(out, places[METADATA], ARROW_UUID);
     return table;
 }
 

@@ -12,6 +12,7 @@ struct arrow_field {
     dk_type type;
     const struct nested_type *nested; /* in place of `type`; NULL: it is flat */
     dk_type values;                   /* of a category: the type of its dictionary */
+    bool is_json;                     /* `nested` is a string of JSON */
     bool is_ordered;                  /* a category */
     bool is_long;                     /* a text, or the words of a category: offsets have 64 bits */
 };

@@ -17,7 +17,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
 {
     struct text text;
     text_init(&text, rows->memory);
-    dk_status status = format_rows(rows, options, false, out->precisions, &text, err);
+    dk_status status = format_rows(rows, options, false, out->hints.precisions, &text, err);
     if (status == DK_OK && text.length)
         writer_put(&out->bytes, text.data, text.length);
     text_deinit(&text);

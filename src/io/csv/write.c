@@ -4,16 +4,22 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/plain.h"
 #include "base/text.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/levels.h"
 #include "column/kernels/temporal/datetime.h"
+#include "column/logical/annotation.h"
+#include "column/logical/wide_time.h"
 #include "io/csv.h"
 #include "io/csv/float_repr.h"
 
 /* A column to be written. `digits` behind the seconds and `only_days` hold for all its values. */
 struct field {
     struct view view;
+    dk_type type;           /* its logical one */
+    struct column *printed; /* owns the view, if the values have been printed as a whole */
+    bool is_duration;
     bool only_days;
     int digits;
     struct zone *zone; /* of timestamps that have one */
@@ -58,10 +64,11 @@ static void put_text(const struct printer *printer, const char *bytes, size_t nb
 }
 
 /* "-1 days +23:59:59.500000", or "-1 days" when all durations of the column are days. */
-static void put_duration(const struct printer *printer, const struct field *field, int64_t ns)
+static void put_duration(const struct printer *printer, const struct field *field, int64_t count)
 {
-    int64_t days = ns / NS_PER_DAY - (ns % NS_PER_DAY < 0);
-    int64_t rest = ns - days * NS_PER_DAY;
+    int64_t tick = type_tick_ns(field->type), per_day = NS_PER_DAY / tick;
+    int64_t days = count / per_day - (count % per_day < 0);
+    int64_t rest = (count % per_day + per_day) % per_day * tick;
     int64_t seconds = rest / NS_PER_SECOND;
     int64_t fraction = rest % NS_PER_SECOND;
     char text[64];
@@ -100,9 +107,34 @@ static size_t format_time(const struct field *field, int64_t ns, char out[64])
     return field->zone ? nbytes + zone_print_offset(offset, out + nbytes) : nbytes;
 }
 
+static size_t format_wide_time(const struct field *field, int64_t count, char out[64])
+{
+    char near[64];
+    struct folded_time time = wide_time_fold(field->type, count);
+    int nbytes = (int)format_time(field, time.ns, near);
+    int64_t year =
+        ((near[0] - '0') * 10 + near[1] - '0') * 100 + (near[2] - '0') * 10 + near[3] - '0';
+    return (size_t)plain_printf(out, 64, "%04lld%.*s", (long long)(year + time.years), nbytes - 4,
+                                near + 4);
+}
+
+/* As str() of Python's Decimal, which has an exponent if the first digit is below 10^-6. */
+static size_t format_decimal(int128 value, int scale, char out[64])
+{
+    int ndigits = scale > 6 ? decimal_count_digits(value) : 1;
+    if (ndigits - 1 - scale >= -6)
+        return decimal_format(value, scale, out);
+    size_t nbytes = decimal_format(value, ndigits - 1, out);
+    return nbytes + (size_t)snprintf(out + nbytes, 64 - nbytes, "E%d", ndigits - 1 - scale);
+}
+
 static size_t format_number(const struct field *field, int64_t row, char out[64])
 {
     const struct view *view = &field->view;
+    if (type_is_decimal(field->type))
+        return format_decimal(decimal_at(view, row), decimal_scale(field->type), out);
+    if (field->type != view->type)
+        return format_wide_time(field, view_int(view, row), out);
     switch (type_base(view->type)) {
     case DK_FLOAT32:
         return float_repr_single(((const float *)view->data)[row], out);
@@ -121,11 +153,11 @@ static void put_value(const struct printer *printer, const struct field *field, 
     char text[64];
     if (!view_is_valid(view, row)) {
         put_text(printer, printer->missing, printer->missing_nbytes);
-    } else if (view->type == DK_TEXT) {
+    } else if (field->type == DK_TEXT) {
         put_view_text(printer, view, row);
     } else if (view->type == DK_CATEGORY) {
         put_view_text(printer, &view->dictionary->view, ((const int32_t *)view->data)[row]);
-    } else if (type_base(view->type) == DK_DURATION) {
+    } else if (field->is_duration) {
         put_duration(printer, field, ((const int64_t *)view->data)[row]);
     } else if (view->type == DK_BOOL) {
         bool value = ((const uint8_t *)view->data)[row];
@@ -136,22 +168,26 @@ static void put_value(const struct printer *printer, const struct field *field, 
 }
 
 /* Durations have no form with milliseconds. */
-static char precision_of(const struct view *view)
+static char precision_of(const struct column *column)
 {
+    const struct view *view = &column->view;
+    dk_type type = type_narrowed(column_logical_type(column));
+    int64_t tick = type_tick_ns(column_logical_type(column));
     const int64_t *values = view->data;
     bool days = true;
     bool seconds = true;
-    bool millis = type_base(view->type) == DK_TIMESTAMP;
+    bool millis = type_base(type) == DK_TIMESTAMP;
     bool micros = true;
-    if (!type_is_temporal(view->type))
+    if (!type_is_temporal(type))
         return '-';
     for (int64_t i = 0; i < view->nrows; i++) {
         if (!view_is_valid(view, i))
             continue;
-        days &= values[i] % NS_PER_DAY == 0;
-        seconds &= values[i] % NS_PER_SECOND == 0;
-        millis &= values[i] % 1000000 == 0;
-        micros &= values[i] % 1000 == 0;
+        int64_t ns = tick == 1 ? values[i] : values[i] % (NS_PER_DAY / tick) * tick;
+        days &= ns % NS_PER_DAY == 0;
+        seconds &= ns % NS_PER_SECOND == 0;
+        millis &= ns % 1000000 == 0;
+        micros &= ns % 1000 == 0;
     }
     return days ? 'D' : seconds ? 's' : millis ? 'm' : micros ? 'u' : 'n';
 }
@@ -171,22 +207,36 @@ dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text 
     if (!no_index && levels_read(table->index_name, NULL))
         DK_TRY(levels_spread(table, "", true, &flat, err));
     else if (!no_index)
-        text_putc(out, table->index ? precision_of(&table->index->view) : '-');
+        text_putc(out, table->index ? precision_of(table->index) : '-');
     const dk_table *fields = flat ? flat : table;
     for (int32_t i = 0; i < fields->ncolumns; i++)
-        text_putc(out, precision_of(&fields->columns[i]->view));
+        text_putc(out, precision_of(fields->columns[i]));
     dk_table_unref(flat);
     return out->failed ? error_nomem(err) : DK_OK;
 }
 
-static void add_field(struct printer *printer, const struct view *view)
+static int32_t zone_of(const struct field *field)
+{
+    return type_zone(type_plain(type_narrowed(field->type)));
+}
+
+static dk_status add_field(struct printer *printer, struct column *column, dk_error *err)
 {
     struct field *field = &printer->fields[printer->nfields++];
     char wanted = *printer->precisions ? *printer->precisions++ : '-';
-    char precision = csv_finer_precision(precision_of(view), wanted);
-    field->view = *view;
-    field->only_days = precision == 'D' && !type_zone(view->type);
+    char precision = csv_finer_precision(precision_of(column), wanted);
+    field->type = column_logical_type(column);
+    field->is_duration = type_base(type_narrowed(field->type)) == DK_DURATION;
+    field->only_days = precision == 'D' && !zone_of(field);
     field->digits = precision == 'm' ? 3 : precision == 'u' ? 6 : precision == 'n' ? 9 : 0;
+    if (column->annotation && !type_is_decimal(field->type) && !type_is_wide(field->type)) {
+        field->printed = column_ref(column);
+        field->type = DK_TEXT;
+        if (column_printable(&field->printed) != DK_OK)
+            return error_nomem(err);
+    }
+    field->view = field->printed ? field->printed->view : column->view;
+    return DK_OK;
 }
 
 static void put_header(const struct printer *printer, const dk_table *table, bool with_index)
@@ -221,7 +271,7 @@ static dk_status read_zones(const struct printer *printer, dk_error *err)
 {
     for (size_t i = 0; i < printer->nfields; i++) {
         struct field *field = &printer->fields[i];
-        int32_t number = type_zone(field->view.type);
+        int32_t number = zone_of(field);
         if (!number)
             continue;
         field->zone = memory_alloc(printer->out->memory, sizeof(*field->zone));
@@ -232,10 +282,12 @@ static dk_status read_zones(const struct printer *printer, dk_error *err)
     return DK_OK;
 }
 
-static void free_zones(const struct printer *printer)
+static void free_fields(const struct printer *printer)
 {
-    for (size_t i = 0; i < printer->nfields; i++)
+    for (size_t i = 0; i < printer->nfields; i++) {
         memory_free(printer->out->memory, printer->fields[i].zone, sizeof(struct zone));
+        column_unref(printer->fields[i].printed);
+    }
 }
 
 /* A table whose index has several levels, each of which is a column. */
@@ -281,16 +333,16 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
     printer.fields = memory_calloc(out->memory, nbytes);
     dk_status status = printer.fields ? DK_OK : error_nomem(err);
     if (printer.fields) {
-        if (index)
-            add_field(&printer, &index->view);
-        for (int32_t i = 0; i < table->ncolumns; i++)
-            add_field(&printer, &table->columns[i]->view);
+        status = index ? add_field(&printer, index, err) : DK_OK;
+        for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
+            status = add_field(&printer, table->columns[i], err);
         if (with_header && !given->no_header)
             put_header(&printer, table, index != NULL);
-        status = read_zones(&printer, err);
+        if (status == DK_OK)
+            status = read_zones(&printer, err);
         if (status == DK_OK)
             put_rows(&printer, table->nrows);
-        free_zones(&printer);
+        free_fields(&printer);
         memory_free(out->memory, printer.fields, nbytes);
     }
     column_unref(index);

@@ -84,8 +84,9 @@ dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings
 
 /* ---- wide times ---- */
 
-#define SAMPLED_FILES 16
-#define SAMPLED_ROWS  65536
+#define SAMPLED_FILES   16
+#define SAMPLED_ROWS    65536
+#define SAMPLED_BATCHES 256 /* of a local file; a remote one costs a request for each */
 
 static dk_type wide_type_of(const struct ipc_column *column)
 {
@@ -96,9 +97,9 @@ static dk_type wide_type_of(const struct ipc_column *column)
 
 /* What is wrong with a file is reported when it is read. */
 static dk_status sample_columns(const struct ipc_plan *plan, const struct ipc_contents *contents,
-                                struct ipc_open_batch *batch, struct ipc_column *columns)
+                                struct ipc_open_batch *batch, int64_t nrows,
+                                struct ipc_column *columns)
 {
-    int64_t nrows = ipc_batch_at(contents, 0)->nrows;
     for (int32_t i = 0; i < plan->ncolumns; i++) {
         struct column *values = NULL;
         const struct ipc_field *field =
@@ -106,8 +107,7 @@ static dk_status sample_columns(const struct ipc_plan *plan, const struct ipc_co
                 ? ipc_find_field(&contents->schema, columns[i].name, columns[i].at)
                 : NULL;
         if (field && type_is_temporal(ipc_type_of(field)) &&
-            ipc_batch_column(batch, field, NULL, 0, nrows < SAMPLED_ROWS ? nrows : SAMPLED_ROWS,
-                             &values, NULL) == DK_ENOMEM)
+            ipc_batch_column(batch, field, NULL, 0, nrows, &values, NULL) == DK_ENOMEM)
             return DK_ENOMEM;
         if (values && values->annotation)
             columns[i].type = wide_type_of(&columns[i]);
@@ -121,17 +121,22 @@ static dk_status sample_file(const struct ipc_plan *plan, const struct ipc_file 
 {
     const struct ipc_contents *contents = atomic_load(&file->contents);
     struct parquet_codecs codecs = {.memory = plan->arena.memory};
-    struct ipc_open_batch batch = {0};
     struct fs_input input = FS_INPUT_CLOSED;
     if (!contents->nrows)
         return DK_OK;
     dk_status status = data_file_open(&file->file, &input, NULL);
-    if (status == DK_OK)
-        status = ipc_batch_open(&batch, &codecs, input, &ipc_batch_at(contents, 0)->block,
+    int64_t nleft = contents->nrows < SAMPLED_ROWS ? contents->nrows : SAMPLED_ROWS;
+    for (int32_t i = 0; status == DK_OK && nleft > 0 && i < (input.remote ? 1 : SAMPLED_BATCHES);
+         i++) {
+        struct ipc_open_batch batch = {0};
+        int64_t nrows = ipc_batch_at(contents, i)->nrows;
+        status = ipc_batch_open(&batch, &codecs, input, &ipc_batch_at(contents, i)->block,
                                 file->file.path, NULL);
-    if (status == DK_OK)
-        status = sample_columns(plan, contents, &batch, columns);
-    ipc_batch_close(&batch);
+        if (status == DK_OK)
+            status = sample_columns(plan, contents, &batch, nrows < nleft ? nrows : nleft, columns);
+        ipc_batch_close(&batch);
+        nleft -= nrows;
+    }
     parquet_codecs_deinit(&codecs);
     fs_input_close(&input);
     return status == DK_ENOMEM ? status : DK_OK;

@@ -322,7 +322,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
 {
     struct parquet_columns columns;
     int64_t most = options->group_rows ? options->group_rows : BATCH_ROWS;
-    DK_TRY(parquet_columns_open(&columns, rows, NULL, err));
+    DK_TRY(parquet_columns_open(&columns, rows, out->hints.nullables, err));
     dk_status status = DK_OK;
     if (codec_of(options) == PARQUET_PLAIN &&
         vector_reserve(&out->bytes.bytes, measure_rows(columns.table) + 4096) != DK_OK)

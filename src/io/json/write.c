@@ -5,10 +5,14 @@
 #include <string.h>
 
 #include "base/plain.h"
+#include "base/utf8.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/levels.h"
+#include "column/logical/annotation.h"
+#include "column/logical/values.h"
+#include "column/logical/wide_time.h"
 #include "column/nested/annotation.h"
-#include "column/time_type.h"
+#include "column/nested/convert.h"
 #include "io/csv/float_repr.h"
 #include "io/target.h"
 
@@ -16,8 +20,9 @@ struct field {
     struct view view;
     size_t name; /* where its name, with what stands around it, begins in `names`, */
     size_t nname;
-    bool is_json; /* its strings are printed lists or structs */
-    int digits;   /* of times: behind the seconds */
+    dk_type type;              /* its logical one */
+    struct nested_type nested; /* if that is NESTED_TYPE */
+    int digits;                /* of times: behind the seconds */
 };
 
 struct printer {
@@ -26,6 +31,7 @@ struct printer {
     int64_t unit_ns; /* times are numbers of it; 0: texts */
     struct text names;
     struct field *fields;
+    const char *fault; /* what is wrong with the value at hand; NULL: nothing */
 };
 
 /* ---- texts ---- */
@@ -129,7 +135,7 @@ static void put_float(const struct printer *printer, double value, bool is_singl
 {
     char text[64];
     int digits = printer->options->double_precision;
-    if (isinf(value)) {
+    if (!isfinite(value)) {
         text_puts(printer->out, "null");
         return;
     }
@@ -167,9 +173,10 @@ static void put_timestamp(struct text *out, int64_t ns, int digits, bool has_zon
 }
 
 /* "P1DT2H3M4.5S" */
-static void put_duration(struct text *out, int64_t ns)
+static void put_duration(struct text *out, int128 ns)
 {
-    int64_t days = ns / NS_PER_DAY - (ns % NS_PER_DAY < 0), rest = ns - days * NS_PER_DAY;
+    int64_t days = (int64_t)wide_floor_divide(ns, NS_PER_DAY);
+    int64_t rest = (int64_t)(ns - (int128)days * NS_PER_DAY);
     int64_t seconds = rest / NS_PER_SECOND, part = rest % NS_PER_SECOND;
     text_printf(out, "\"P%lldDT%dH%dM%d", (long long)days, (int)(seconds / 3600),
                 (int)(seconds / 60 % 60), (int)(seconds % 60));
@@ -189,6 +196,32 @@ static void put_time(const struct printer *printer, const struct field *field, i
         put_duration(printer->out, ns);
 }
 
+/* A number of the option's unit. */
+static void put_epoch(const struct printer *printer, int128 ns)
+{
+    char digits[DECIMAL_TEXT_MAX];
+    text_append(printer->out, digits,
+                decimal_format(wide_floor_divide(ns, printer->unit_ns), 0, digits));
+}
+
+static void put_wide_time(const struct printer *printer, dk_type type, int64_t count)
+{
+    char text[WIDE_TIME_TEXT_MAX];
+    dk_type narrow = type_narrowed(type);
+    if (printer->unit_ns) {
+        put_epoch(printer, (int128)count * type_tick_ns(type));
+    } else if (type_base(narrow) == DK_DURATION) {
+        put_duration(printer->out, (int128)count * type_tick_ns(type));
+    } else {
+        bool has_zone = type_zone(type_plain(narrow));
+        size_t length = wide_time_format(type, count, text) - (has_zone ? strlen("+00:00") : 0);
+        char *blank = memchr(text, ' ', length);
+        if (blank)
+            *blank = 'T';
+        text_printf(printer->out, "\"%.*s%s\"", (int)length, text, has_zone ? "Z" : "");
+    }
+}
+
 /* As few digits behind the seconds as all times of the column need. */
 static int count_digits(const struct view *view)
 {
@@ -204,18 +237,89 @@ static int count_digits(const struct view *view)
     return digits;
 }
 
+/* ---- logical and nested types ---- */
+
+static void put_binary(struct printer *printer, struct word value)
+{
+    if (!text_is_utf8(value.bytes, value.nbytes))
+        printer->fault = "has bytes that are not UTF-8, which JSON cannot hold: decode them first, "
+                         "or write Parquet";
+    else
+        put_text(printer->out, value.bytes, value.nbytes, printer->options->force_ascii);
+}
+
+static void put_field_name(void *self, const char *name)
+{
+    const struct printer *printer = self;
+    put_text(printer->out, name, strlen(name), printer->options->force_ascii);
+}
+
+static bool put_leaf_epoch(const struct printer *printer, const struct nested_type *leaf,
+                           struct word value)
+{
+    int32_t days = 0;
+    int64_t count = 0;
+    if (!printer->unit_ns || (!nested_is_between(leaf, NESTED_DATE32, NESTED_DATE64) &&
+                              !nested_is_between(leaf, NESTED_TIMESTAMP_S, NESTED_DURATION_NS)))
+        return false;
+    memcpy(leaf->kind == NESTED_DATE32 ? (void *)&days : &count, value.bytes, value.nbytes);
+    put_epoch(printer, ((int128)count + days) * nested_tick_ns(leaf->kind));
+    return true;
+}
+
+/* Leaves follow the options, as columns do. */
+static bool put_leaf(void *self, const struct nested_type *leaf, struct word value)
+{
+    struct printer *printer = self;
+    if (nested_is_between(leaf, NESTED_HALF, NESTED_DOUBLE)) {
+        put_float(printer, nested_float_value(leaf->kind, value.bytes),
+                  leaf->kind != NESTED_DOUBLE);
+    } else if (nested_is_string(leaf)) {
+        put_text(printer->out, value.bytes, value.nbytes, printer->options->force_ascii);
+    } else if (nested_is_between(leaf, NESTED_BINARY, NESTED_FIXED_BINARY)) {
+        put_binary(printer, value);
+    } else if (nested_is_decimal(leaf)) {
+        text_putc(printer->out, '"');
+        nested_put_json_leaf(printer->out, leaf, value);
+        text_putc(printer->out, '"');
+    } else {
+        return put_leaf_epoch(printer, leaf, value);
+    }
+    return true;
+}
+
+/* Decimals are strings, as in pandas, so that no reader rounds them. */
+static void put_logical(struct printer *printer, const struct field *field, int64_t row)
+{
+    static const struct nested_type uuid = {.kind = NESTED_UUID};
+    const struct nested_json_style style = {put_leaf, put_field_name, printer};
+    const struct view *view = &field->view;
+    if (field->type == NESTED_TYPE || field->type == UUID_TYPE) {
+        if (!nested_put_json(printer->out, field->type == UUID_TYPE ? &uuid : &field->nested,
+                             nested_value_at(view, row), &style))
+            printer->fault = "has a value that is not of its type";
+    } else if (field->type == BINARY_TYPE) {
+        put_binary(printer, word_at(view, row));
+    } else if (type_is_wide(field->type)) {
+        put_wide_time(printer, field->type, view_int(view, row));
+    } else {
+        text_putc(printer->out, '"');
+        text_puts(printer->out, logical_value_text(field->type, decimal_at(view, row)).text);
+        text_putc(printer->out, '"');
+    }
+}
+
 /* ---- rows ---- */
 
-static void put_value(const struct printer *printer, const struct field *field, int64_t row)
+static void put_value(struct printer *printer, const struct field *field, int64_t row)
 {
     const struct view *view = &field->view;
     if (!view_is_valid(view, row)) {
         text_puts(printer->out, "null");
         return;
     }
-    if (field->is_json) {
-        text_append(printer->out, (const char *)view->data + view->offsets[row],
-                    (size_t)(view->offsets[row + 1] - view->offsets[row]));
+    if (field->type != view->type) {
+        put_logical(printer, field, row);
         return;
     }
     switch (type_base(view->type)) {
@@ -243,27 +347,41 @@ static void put_value(const struct printer *printer, const struct field *field, 
     }
 }
 
-static void put_rows(const struct printer *printer, const dk_table *rows)
+static const char *name_of(const dk_table *rows, int32_t i, char room[LEVELS_SHOWN_MAX])
 {
+    return rows->names[i] ? levels_shown(rows->names[i], room) : "0";
+}
+
+static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_error *err)
+{
+    char room[LEVELS_SHOWN_MAX];
     for (int64_t row = 0; row < rows->nrows; row++) {
         for (int32_t i = 0; i < rows->ncolumns; i++) {
             const struct field *field = &printer->fields[i];
             text_append(printer->out, printer->names.data + field->name, field->nname);
             put_value(printer, field, row);
+            if (printer->fault)
+                return error_set(err, DK_EINVAL, "column '%s' %s", name_of(rows, i, room),
+                                 printer->fault);
         }
         text_puts(printer->out, rows->ncolumns ? "}\n" : "{}\n");
     }
+    return DK_OK;
 }
 
 /* {"a": stands before the first value, ,"b": before the others. */
-static void describe(struct printer *printer, const dk_table *rows)
+static dk_status describe(struct printer *printer, const dk_table *rows, struct arena *arena,
+                          dk_error *err)
 {
     char room[LEVELS_SHOWN_MAX];
     for (int32_t i = 0; i < rows->ncolumns; i++) {
-        const char *name = rows->names[i] ? levels_shown(rows->names[i], room) : "0";
+        const char *name = name_of(rows, i, room);
         struct field *field = &printer->fields[i];
         field->view = rows->columns[i]->view;
-        field->is_json = column_nested_name(rows->columns[i]) != NULL;
+        field->type = column_logical_type(rows->columns[i]);
+        if (field->type == NESTED_TYPE)
+            DK_TRY(nested_type_parse(arena, column_nested_name(rows->columns[i]), &field->nested,
+                                     err));
         field->name = printer->names.length;
         text_putc(&printer->names, i ? ',' : '{');
         put_text(&printer->names, name, strlen(name), printer->options->force_ascii);
@@ -272,6 +390,7 @@ static void describe(struct printer *printer, const dk_table *rows)
         if (type_is_temporal(field->view.type))
             field->digits = count_digits(&field->view);
     }
+    return printer->names.failed ? error_nomem(err) : DK_OK;
 }
 
 static int64_t unit_of(const char *unit)
@@ -302,6 +421,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
                              dk_error *err)
 {
     struct text text;
+    struct arena arena;
     size_t nbytes = (size_t)rows->ncolumns * sizeof(struct field);
     struct printer printer = {
         .out = &text, .options = options, .unit_ns = unit_of(options->date_unit)};
@@ -310,16 +430,18 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
         return error_nomem(err);
     text_init(&text, rows->memory);
     text_init(&printer.names, rows->memory);
-    describe(&printer, rows);
-    if (!printer.names.failed)
-        put_rows(&printer, rows);
+    arena_init(&arena, rows->memory);
+    dk_status status = describe(&printer, rows, &arena, err);
+    if (status == DK_OK)
+        status = put_rows(&printer, rows, err);
     if (text.length)
         writer_put(&out->bytes, text.data, text.length);
-    out->bytes.failed |= text.failed || printer.names.failed;
+    out->bytes.failed |= text.failed;
+    arena_deinit(&arena);
     text_deinit(&printer.names);
     text_deinit(&text);
     memory_free(rows->memory, printer.fields, nbytes);
-    return DK_OK;
+    return status;
 }
 
 const struct target_type json_target = {

@@ -66,22 +66,49 @@ static dk_status describe_nested(struct arena *arena, const struct parquet_field
     return status == DK_ENOMEM ? status : DK_OK;
 }
 
-dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes arrow)
+/* A schema that makes no sense has no fields. */
+static dk_status read_schema(struct arena *arena, struct parquet_bytes arrow,
+                             struct ipc_schema *schema)
 {
     struct ipc_head head = {.kind = 0};
-    struct ipc_schema schema;
-    char *bytes = arena_alloc(&footer->arena, arrow.nbytes + 1);
+    char *bytes = arena_alloc(arena, arrow.nbytes + 1);
+    *schema = (struct ipc_schema){.nfields = 0};
     if (!bytes)
         return DK_ENOMEM;
     if (!ipc_head_parse(&head, bytes, decode_base64(arrow, bytes)) || head.kind != IPC_SCHEMA)
         return DK_OK;
-    DK_TRY(ipc_schema_read(&footer->arena, &head.in, head.table, &schema));
-    for (int32_t i = 0; i < schema.nfields && !head.in.is_damaged; i++) {
+    DK_TRY(ipc_schema_read(arena, &head.in, head.table, schema));
+    schema->nfields = head.in.is_damaged ? 0 : schema->nfields;
+    return DK_OK;
+}
+
+dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes arrow)
+{
+    struct ipc_schema schema;
+    DK_TRY(read_schema(&footer->arena, arrow, &schema));
+    for (int32_t i = 0; i < schema.nfields; i++) {
         const struct parquet_field *field = parquet_footer_find(footer, schema.fields[i].name, i);
         if (field && field->is_nested)
             DK_TRY(describe_nested(&footer->arena, field, &schema.fields[i]));
         else if (field)
             describe(&footer->elements[field->element - footer->elements], &schema.fields[i]);
+    }
+    return DK_OK;
+}
+
+dk_status parquet_arrow_types(struct parquet_footer *footer, struct nested_type **types)
+{
+    struct ipc_schema schema;
+    DK_TRY(read_schema(&footer->arena, footer->arrow, &schema));
+    for (int32_t i = 0; i < schema.nfields; i++) {
+        const struct parquet_field *field = parquet_footer_find(footer, schema.fields[i].name, i);
+        struct nested_type *type = arena_alloc(&footer->arena, sizeof(*type));
+        dk_status status =
+            type ? ipc_nested_type(&footer->arena, &schema.fields[i], type, NULL) : DK_ENOMEM;
+        if (status == DK_ENOMEM)
+            return status;
+        if (field && status == DK_OK)
+            types[field - footer->fields] = type;
     }
     return DK_OK;
 }

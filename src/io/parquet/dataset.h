@@ -52,6 +52,8 @@ dk_status parquet_check_appended(const struct parquet_footer *old, const char *p
 
 /* ---- summaries (write_summary.c) ---- */
 
+/* Writes `footer` without its row groups. */
+void parquet_put_schema_footer(struct writer *bytes, const struct parquet_footer *footer);
 /* Writes the bytes of _metadata and _common_metadata for at least one file.
  * Errors: DK_ETYPE (the schemas differ), those of parquet_footer_read(). */
 dk_status parquet_summarize(const struct vector *files, struct writer *all, struct writer *common,

@@ -36,7 +36,7 @@ static void take_converted(struct parquet_element *element, int64_t type)
         [16] = {.meaning = MEANS_INTEGER, .width = 16},
         [17] = {.meaning = MEANS_INTEGER, .width = 32},
         [18] = {.meaning = MEANS_INTEGER, .width = 64},
-        [19] = {.meaning = MEANS_TEXT},
+        [19] = {.meaning = MEANS_TEXT, .is_json = true},
     };
     bool is_known = type >= 0 && type < (int64_t)(sizeof(known) / sizeof(*known));
     const struct parquet_element *found = is_known ? &known[type] : &known[1];
@@ -45,6 +45,7 @@ static void take_converted(struct parquet_element *element, int64_t type)
     element->unit_ns = found->unit_ns;
     element->width = found->width;
     element->is_unsigned = found->is_unsigned;
+    element->is_json = found->is_json;
 }
 
 static int64_t take_unit(struct cursor *in, const struct thrift_field *unit)
@@ -101,6 +102,7 @@ static void take_logical(struct cursor *in, const struct thrift_field *type,
         element->has_unknown_type = id >= sizeof(meanings);
         element->meaning =
             element->has_unknown_type ? MEANS_ITSELF : (enum parquet_meaning)meanings[id];
+        element->is_json = id == 12;
         element->container = id == 2 ? CONTAINER_MAP : id == 3 ? CONTAINER_LIST : CONTAINER_NONE;
         if (thrift_struct(in, &field))
             take_parameters(in, element);
@@ -159,6 +161,7 @@ static dk_status take_element(struct parquet_footer *footer, struct cursor *in,
 {
     struct thrift_field field = {0};
     bool is_logical = false;
+    element->bytes.data = in->at;
     while (thrift_next(in, &field)) {
         switch (field.id) {
         case 1:
@@ -196,6 +199,7 @@ static dk_status take_element(struct parquet_footer *footer, struct cursor *in,
             thrift_skip(in, &field);
         }
     }
+    element->bytes.nbytes = in->overrun ? 0 : (size_t)(in->at - element->bytes.data);
     if (!element->name || element->physical > PARQUET_FIXED ||
         element->repetition > PARQUET_REPEATED)
         in->overrun = true;

@@ -31,4 +31,9 @@ dk_status parquet_pandas_read(struct parquet_footer *footer,
 dk_status parquet_arrow_read(struct parquet_footer *footer,
                              struct parquet_bytes arrow) DK_NODISCARD;
 
+/* Makes `types[i]` the type that this schema gives field i; NULL where it gives none. They live in
+ * the footer.   Errors: DK_ENOMEM. */
+dk_status parquet_arrow_types(struct parquet_footer *footer,
+                              struct nested_type **types) DK_NODISCARD;
+
 #endif

@@ -170,15 +170,14 @@ static dk_status read_bytes(struct parquet_footer *footer, struct fs_input input
     return parquet_read_at(input, footer->begin, whole, length, path, err);
 }
 
-static dk_status read_footer(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
-                             const char *path, dk_error *err)
+static dk_status parse_footer(struct parquet_footer *footer, struct parquet_bytes bytes,
+                              const char *path, dk_error *err)
 {
-    struct parquet_bytes bytes = {0};
     struct parquet_notes notes = {.pandas = {0}};
-    DK_TRY(read_bytes(footer, input, nbytes, path, &bytes, err));
     footer->bytes = bytes;
     struct cursor in = {bytes.data, bytes.data + bytes.nbytes, false};
     dk_status status = parquet_elements_read(footer, &in, &notes);
+    footer->arrow = notes.arrow;
     if (status == DK_OK && !in.overrun)
         status = find_fields(footer, &in);
     if (status == DK_OK && !in.overrun)
@@ -197,19 +196,43 @@ static dk_status read_footer(struct parquet_footer *footer, struct fs_input inpu
     return in.overrun ? no_parquet(path, "its footer makes no sense", err) : DK_OK;
 }
 
-dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
-                              const char *path, struct parquet_footer **out, dk_error *err)
+static struct parquet_footer *new_footer(struct memory *memory)
 {
     struct parquet_footer *footer = memory_calloc(memory, sizeof(*footer));
-    if (!footer)
-        return error_nomem(err);
-    arena_init(&footer->arena, memory);
-    dk_status status = read_footer(footer, input, nbytes, path, err);
+    if (footer)
+        arena_init(&footer->arena, memory);
+    return footer;
+}
+
+static dk_status hand_over(struct parquet_footer *footer, dk_status status,
+                           struct parquet_footer **out)
+{
     if (status == DK_OK)
         *out = footer;
     else
         parquet_footer_free(footer);
     return status;
+}
+
+dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                              const char *path, struct parquet_footer **out, dk_error *err)
+{
+    struct parquet_bytes bytes = {0};
+    struct parquet_footer *footer = new_footer(memory);
+    if (!footer)
+        return error_nomem(err);
+    dk_status status = read_bytes(footer, input, nbytes, path, &bytes, err);
+    if (status == DK_OK)
+        status = parse_footer(footer, bytes, path, err);
+    return hand_over(footer, status, out);
+}
+
+dk_status parquet_footer_parse(struct memory *memory, struct parquet_bytes bytes, const char *path,
+                               struct parquet_footer **out, dk_error *err)
+{
+    struct parquet_footer *footer = new_footer(memory);
+    return footer ? hand_over(footer, parse_footer(footer, bytes, path, err), out)
+                  : error_nomem(err);
 }
 
 void parquet_footer_free(struct parquet_footer *footer)

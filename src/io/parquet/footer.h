@@ -43,9 +43,15 @@ enum parquet_container { CONTAINER_NONE, CONTAINER_LIST, CONTAINER_MAP };
 /* The column_orders entry of a column. */
 enum parquet_order { ORDER_ABSENT, ORDER_OF_TYPE, ORDER_TOTAL /* of IEEE 754 */, ORDER_UNKNOWN };
 
+struct parquet_bytes {
+    const char *data; /* NULL: none */
+    size_t nbytes;
+};
+
 /* A node of the schema. */
 struct parquet_element {
     const char *name;
+    struct parquet_bytes bytes;     /* its own in the footer */
     enum parquet_physical physical; /* of one without children */
     enum parquet_repetition repetition;
     enum parquet_meaning meaning;
@@ -60,17 +66,13 @@ struct parquet_element {
     int64_t unit_ns;    /* of times */
     int32_t zone;       /* of timestamps; 0: none */
     bool is_unsigned;
+    bool is_json;
     bool has_unknown_type; /* a logical type of a later version of the format */
     bool is_nullable;      /* pandas had missing values as <NA> */
     bool is_duration;      /* which Parquet has as times of day, or as plain numbers */
     bool has_unknown_zone; /* `zone` is UTC in its place */
     bool is_category;      /* pandas had it as one, */
     bool is_ordered;       /* whose words are in an order that means something */
-};
-
-struct parquet_bytes {
-    const char *data; /* NULL: none */
-    size_t nbytes;
 };
 
 struct parquet_place_in_file {
@@ -150,6 +152,7 @@ struct parquet_footer {
     int32_t nfields;
     struct parquet_labels labels;
     struct parquet_bytes partitioning; /* the value of HIVE_ENTRY_KEY; no data: none */
+    struct parquet_bytes arrow;        /* that of ARROW:schema */
     uint32_t writer_faults;            /* see statistics_trust.h */
     bool is_summary;                   /* the values are in other files */
 };
@@ -159,6 +162,10 @@ struct parquet_footer {
 dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
                               const char *path, struct parquet_footer **out,
                               dk_error *err) DK_NODISCARD;
+/* The same for the bytes of a footer, which have to stay.   Errors: DK_EPARSE, DK_ENOTSUP,
+ * DK_ENOMEM. */
+dk_status parquet_footer_parse(struct memory *memory, struct parquet_bytes bytes, const char *path,
+                               struct parquet_footer **out, dk_error *err) DK_NODISCARD;
 /* NULL is ignored. */
 void parquet_footer_free(struct parquet_footer *footer);
 

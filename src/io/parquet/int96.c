@@ -39,6 +39,15 @@ int128 parquet_int96_us(const char *bytes)
     return us < INT64_MIN && julian >= INT64_MIN ? us + ((int128)1 << 64) : us;
 }
 
+bool parquet_int96_write(int128 ns, char *out)
+{
+    int128 days = wide_floor_divide(ns, NS_PER_DAY), julian = days + JULIAN_DAY_OF_1970;
+    struct int96 value = {(int64_t)(ns - days * NS_PER_DAY), (int32_t)julian};
+    memcpy(out, &value.ns, sizeof(value.ns));
+    memcpy(out + sizeof(value.ns), &value.day, sizeof(value.day));
+    return value.day == julian;
+}
+
 /* ---- the sample ---- */
 
 /* Of one column. Remote files cost a request each, and their bytes more. */

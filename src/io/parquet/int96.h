@@ -12,6 +12,8 @@
 bool parquet_int96_ns(const char *bytes, int64_t *out);
 /* Since 1970, rounded down. */
 int128 parquet_int96_us(const char *bytes);
+/* Writes nanoseconds since 1970. False: the day does not fit. */
+bool parquet_int96_write(int128 ns, char *out);
 
 /* Makes a column of INT96 wide, in microseconds, if a sample of its pages has a value outside the
  * range of nanoseconds, and none within it whose digits would be lost.

@@ -13,6 +13,8 @@
  * column holds.   Errors: DK_ENOTSUP (too deep), DK_ENOMEM. */
 dk_status parquet_find_nested_types(struct parquet_footer *footer,
                                     struct parquet_field *fields) DK_NODISCARD;
+/* The type of an element without children. */
+struct nested_type parquet_leaf_type(const struct parquet_element *element);
 /* Takes from Arrow's type what Parquet cannot say: durations, zones, and large and fixed layouts.
  */
 void parquet_refine_nested_type(const struct parquet_field *field, const struct nested_type *arrow);

@@ -29,7 +29,7 @@ static enum nested_kind with_unit(enum nested_kind seconds, int64_t unit_ns)
     return (enum nested_kind)((int)seconds + (unit_ns == 1 ? 3 : unit_ns == 1000 ? 2 : 1));
 }
 
-static struct nested_type leaf_type(const struct parquet_element *element)
+struct nested_type parquet_leaf_type(const struct parquet_element *element)
 {
     static const uint8_t kinds[] = {
         [PARQUET_BOOL] = NESTED_BOOL,    [PARQUET_INT32] = NESTED_INT32,
@@ -143,7 +143,7 @@ static dk_status take_leaf(struct walk *walk, struct parquet_field *field)
         return DK_ENOMEM;
     *copy = *walk->next++;
     copy->repetition = field->definition ? PARQUET_OPTIONAL : PARQUET_REQUIRED;
-    *field->type = leaf_type(copy);
+    *field->type = parquet_leaf_type(copy);
     field->element = copy;
     field->is_nested = false;
     field->children = NULL;

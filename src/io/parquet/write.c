@@ -8,7 +8,7 @@
 #include "io/output.h"
 #include "io/parquet.h"
 #include "io/parquet/compress.h"
-#include "io/parquet/write_nested.h"
+#include "io/parquet/write_append.h"
 #include "io/target.h"
 
 /* Small enough to be skipped, and large enough that nobody cares how many there are. */
@@ -24,10 +24,11 @@ struct writing {
     int64_t group_rows;
     struct parquet_columns columns;
     struct parquet_encoder encoder;
-    struct vector groups; /* struct parquet_out_group */
-    struct vector chunks; /* struct parquet_out_chunk */
-    struct vector pages;  /* struct parquet_out_page: those with values */
-    bool is_unordered;    /* of the column at hand */
+    struct vector groups;                    /* struct parquet_out_group */
+    struct vector chunks;                    /* struct parquet_out_chunk */
+    struct vector pages;                     /* struct parquet_out_page: those with values */
+    const struct parquet_out_column *column; /* the one at hand, */
+    int32_t leaf;                            /* and the number of its next leaf */
 };
 
 /* ---- bytes ---- */
@@ -122,7 +123,7 @@ static dk_status write_page(struct writing *writing, bool is_dictionary, int64_t
 /* ---- groups ---- */
 
 /* The bounds of a chunk are those of all of its pages, or are not known. */
-static void add_bounds(dk_type type, const struct parquet_out_page *page,
+static void add_bounds(const struct parquet_out_column *column, const struct parquet_out_page *page,
                        struct parquet_out_chunk *chunk)
 {
     bool is_first = chunk->nmissing == page->first_row;
@@ -131,8 +132,10 @@ static void add_bounds(dk_type type, const struct parquet_out_page *page,
         return;
     if (is_first || !page->bounds.are_known)
         chunk->bounds = page->bounds;
+    else if (chunk->bounds.are_known && column->order == BOUNDS_SIGNED_BYTES)
+        parquet_widen_signed_bounds(&chunk->bounds, &page->bounds);
     else if (chunk->bounds.are_known)
-        parquet_widen_bounds(type, &chunk->bounds, &page->bounds);
+        parquet_widen_bounds(column->values->type, &chunk->bounds, &page->bounds);
 }
 
 /* Writes the pages of values. */
@@ -150,9 +153,11 @@ static dk_status write_pages(struct writing *writing, const struct view *rows, i
             return error_nomem(err);
         DK_TRY(write_page(writing, false, page.nrows, encoding, chunk, err));
         page.nbytes = chunk->nbytes - nbytes;
-        if (!writing->is_unordered)
+        if (writing->column->order == BOUNDS_PLAIN)
             parquet_find_bounds(&values, &page.bounds);
-        add_bounds(rows->type, &page, chunk);
+        else if (writing->column->order == BOUNDS_SIGNED_BYTES)
+            parquet_find_signed_bounds(&values, &page.bounds);
+        add_bounds(writing->column, &page, chunk);
         if (vector_append(&writing->pages, &page, 1) != DK_OK)
             return error_nomem(err);
         chunk->npages++;
@@ -198,16 +203,12 @@ static dk_status write_chunk(struct writing *writing, const struct view *rows, d
     return end_chunk(writing, &chunk, err);
 }
 
-/* The chunk of a nested column's leaf. Values of a fixed length get no dictionary. */
-static dk_status write_leaf(void *self, const struct parquet_out_leaf *leaf, dk_error *err)
+static dk_status write_stored_leaf(struct writing *writing, const struct parquet_out_leaf *leaf,
+                                   dk_error *err)
 {
-    static const struct view nothing = {.type = DK_BOOL};
-    struct writing *writing = self;
     struct parquet_out_chunk chunk = {.nvalues = leaf->nlevels,
                                       .nmissing = leaf->nlevels - leaf->values.nrows};
-    int32_t length = 0;
-    bool is_fixed = parquet_leaf_physical(leaf->type, &length) == PARQUET_FIXED;
-    DK_TRY(begin_chunk(writing, is_fixed ? &nothing : &leaf->values, &chunk, err));
+    DK_TRY(begin_chunk(writing, &leaf->values, &chunk, err));
     for (struct parquet_leaf_page part = {0}; parquet_next_leaf_page(leaf, &part); chunk.npages++) {
         struct parquet_out_page page = {
             .begin = place_of_next(writing), .first_row = part.first_row, .nrows = part.nrows};
@@ -220,6 +221,31 @@ static dk_status write_leaf(void *self, const struct parquet_out_leaf *leaf, dk_
     return end_chunk(writing, &chunk, err);
 }
 
+/* The chunk of a nested column's leaf. */
+static dk_status write_leaf(void *self, const struct parquet_out_leaf *leaf, dk_error *err)
+{
+    struct writing *writing = self;
+    struct parquet_out_leaf stored = *leaf;
+    struct parquet_storage storage = parquet_leaf_storage(leaf->type);
+    struct vec room;
+    if (writing->column->old) {
+        const char *path[PARQUET_PATH_MAX];
+        int32_t depth = 0;
+        const struct parquet_element *old =
+            parquet_find_old_leaf(writing->column->old, writing->leaf++, path, &depth);
+        DK_TRY(parquet_check_json(old, &leaf->values, err));
+        storage = parquet_element_storage(old);
+    }
+    writing->encoder.fixed_nbytes = (size_t)storage.length;
+    vec_init(&room, writing->memory, DK_TEXT);
+    dk_status status =
+        parquet_store_leaves(leaf->type, storage, &leaf->values, &room, &stored.values, err);
+    if (status == DK_OK)
+        status = write_stored_leaf(writing, &stored, err);
+    vec_deinit(&room);
+    return status;
+}
+
 static dk_status write_group(struct writing *writing, int64_t first, int64_t nrows, dk_error *err)
 {
     struct parquet_out_group group = {.nrows = nrows};
@@ -227,11 +253,13 @@ static dk_status write_group(struct writing *writing, int64_t first, int64_t nro
         return error_nomem(err);
     for (int32_t i = 0; i < writing->columns.count; i++) {
         struct view rows = view_slice(&writing->columns.views[i], first, nrows);
-        writing->is_unordered = writing->columns.all[i].is_unordered;
-        writing->encoder.has_uuids = writing->columns.all[i].logical == UUID_TYPE;
-        const struct nested_type *nested = writing->columns.all[i].nested;
-        DK_TRY(nested ? parquet_shred(writing->memory, nested, &rows, write_leaf, writing, err)
-                      : write_chunk(writing, &rows, err));
+        const struct parquet_out_column *column = writing->column = &writing->columns.all[i];
+        writing->leaf = 0;
+        writing->encoder.fixed_nbytes = (size_t)column->storage.length;
+        dk_status status = column->nested ? parquet_shred(writing->memory, column->nested, &rows,
+                                                          write_leaf, writing, err)
+                                          : write_chunk(writing, &rows, err);
+        DK_TRY(parquet_explain_misfit(column, status, err));
     }
     return DK_OK;
 }
@@ -281,9 +309,20 @@ static dk_status store_nested(struct parquet_columns *columns, int32_t i, dk_err
     return status;
 }
 
+/* As in a new dataset. */
+static dk_status store_column(struct parquet_columns *columns, int32_t i, dk_error *err)
+{
+    struct parquet_out_column *column = &columns->all[i];
+    columns->views[i].type = type_in_file(columns->views[i].type);
+    column->storage.physical = parquet_physical_of(columns->views[i].type);
+    if (column->nested)
+        return store_nested(columns, i, err);
+    return column->logical ? parquet_store_logical(columns, i, err) : DK_OK;
+}
+
 /* Begins with a table; there is something to clean up also on failure. */
 static dk_status begin(struct writing *writing, dk_table *table, const char *nullables,
-                       const dk_file_options *options, dk_error *err)
+                       struct word old_schema, const dk_file_options *options, dk_error *err)
 {
     *writing = (struct writing){.memory = table->memory, .group_rows = GROUP_ROWS};
     vector_init(&writing->groups, table->memory, sizeof(struct parquet_out_group));
@@ -293,17 +332,11 @@ static dk_status begin(struct writing *writing, dk_table *table, const char *nul
         writing->group_rows = options->group_rows;
     DK_TRY(parquet_codec_find(options->compression, &writing->codec, err));
     DK_TRY(parquet_columns_open(&writing->columns, table, nullables, err));
-    for (int32_t i = 0; i < writing->columns.count; i++) {
-        struct view *view = &writing->columns.views[i];
-        if (writing->columns.all[i].nested)
-            DK_TRY(store_nested(&writing->columns, i, err));
-        if (writing->columns.all[i].logical)
-            DK_TRY(parquet_store_logical(&writing->columns, i, err));
-        view->type = type_in_file(view->type);
-        writing->columns.all[i].physical = writing->columns.all[i].logical == UUID_TYPE
-                                               ? PARQUET_FIXED
-                                               : parquet_physical_of(view->type);
-    }
+    if (old_schema.nbytes)
+        DK_TRY(parquet_store_like(&writing->columns, old_schema, err));
+    for (int32_t i = 0; i < writing->columns.count; i++)
+        if (!writing->columns.all[i].old)
+            DK_TRY(store_column(&writing->columns, i, err));
     return DK_OK;
 }
 
@@ -341,7 +374,8 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
                              dk_error *err)
 {
     struct writing writing;
-    dk_status status = begin(&writing, rows, NULL, options, err);
+    dk_status status =
+        begin(&writing, rows, out->hints.nullables, out->hints.old_schema, options, err);
     writing.out = &out->bytes;
     if (status == DK_OK && parquet_encoder_init(&writing.encoder, rows->memory) != DK_OK)
         status = error_nomem(err);
@@ -364,7 +398,8 @@ static dk_status write_mark(struct target *target, dk_error *err)
     if (!writing)
         return error_nomem(err);
     target->state = writing;
-    DK_TRY(begin(writing, target->schema, target->nullables, target->options, err));
+    DK_TRY(begin(writing, target->schema, target->nullables, target->old_schema, target->options,
+                 err));
     return target_write(target, "PAR1", FIRST_BYTE, err);
 }
 
@@ -399,8 +434,7 @@ static dk_status write_footer(struct target *target, dk_error *err)
     parquet_put_indexes(&out, target->nbytes, writing->chunks.data, writing->chunks.count,
                         writing->pages.data);
     size_t begin = out.bytes.count;
-    parquet_put_footer(&out, target->nrows, writing->columns.nlevels, writing->columns.all,
-                       writing->columns.count, writing->codec, writing->groups.data,
+    parquet_put_footer(&out, target->nrows, &writing->columns, writing->codec, writing->groups.data,
                        writing->groups.count, writing->chunks.data, target->options->metadata);
     uint32_t nbytes = (uint32_t)(out.bytes.count - begin);
     writer_u32(&out, nbytes);

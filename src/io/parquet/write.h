@@ -15,15 +15,27 @@
 
 #define PARQUET_UUID_NBYTES 16
 
+/* How the values of a leaf lie in the file. */
+struct parquet_storage {
+    enum parquet_physical physical;
+    int32_t length; /* of PARQUET_FIXED and PARQUET_INT96; else 0 */
+};
+
+/* How the bounds of the stored values are found. */
+enum parquet_bounds_order { BOUNDS_PLAIN, BOUNDS_SIGNED_BYTES, BOUNDS_NONE };
+
 struct parquet_out_column {
     const char *name;
     const struct view *values;
-    enum parquet_physical physical;
-    bool is_nullable;  /* pandas has missing values as <NA> */
-    bool is_unordered; /* the order of the stored values is not theirs, so they get no bounds */
-    dk_type logical;   /* 0: the values are plain */
+    struct parquet_storage storage; /* if it is flat */
+    enum parquet_bounds_order order;
+    bool is_nullable;           /* pandas has missing values as <NA> */
+    dk_type logical;            /* 0: the values are plain */
     struct nested_type *nested; /* NULL: the values are flat */
     struct column *converted;   /* owns the values, if they are not the table's */
+    /* Of a column that is stored as in the file that it is appended to; else NULL: */
+    const struct parquet_element *old;    /* its elements there */
+    const struct nested_type *arrow_type; /* for ARROW:schema */
 };
 
 /* What a table has in a file: its columns, and behind them those of its index. */
@@ -34,6 +46,7 @@ struct parquet_columns {
     int32_t nlevels;    /* of the index: the last columns */
     int32_t count;
     struct parquet_out_column *all;
+    struct parquet_footer *old;      /* of the file that is appended to; NULL: none */
     struct view *views;              /* theirs, whose types may be changed */
     char (*names)[LEVELS_SHOWN_MAX]; /* of columns that are no plain texts */
 };
@@ -48,6 +61,11 @@ void parquet_columns_close(struct parquet_columns *columns);
  * (write_logical.c)   Errors: DK_EOVERFLOW, DK_ENOMEM. */
 dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i,
                                 dk_error *err) DK_NODISCARD;
+/* The same for a flat column whose `leaves` have the values of `type`, and which gets `storage`.
+ * `leaves` may be the column's own values. */
+dk_status parquet_store_flat(struct parquet_columns *columns, int32_t i,
+                             const struct nested_type *type, const struct view *leaves,
+                             dk_error *err) DK_NODISCARD;
 /* Annotates the element of a decimal, date, time of day or UUID. Other types need nothing here. */
 void parquet_put_logical_type(struct thrift_out *out, dk_type type);
 
@@ -93,7 +111,7 @@ struct parquet_encoder {
     struct memory *memory;
     struct writer body;   /* levels and values */
     uint8_t *there;       /* which rows of the page have a value */
-    bool has_uuids;       /* the strings are written without their lengths */
+    size_t fixed_nbytes;  /* of each string, which is written without its length; or 0 */
     bool is_coded;        /* the rows of the group are places in a dictionary */
     uint32_t *codes;      /* these */
     int32_t ncodes;       /* in the dictionary */
@@ -126,6 +144,9 @@ void parquet_put_varint(struct writer *out, uint64_t value);
 /* Finds the least and the greatest value; they are not known if there is none, or if it is long.
  * (write_bounds.c) */
 void parquet_find_bounds(const struct view *rows, struct parquet_bounds *out);
+/* The same for big-endian integers in two's complement, and the widening of these. */
+void parquet_find_signed_bounds(const struct view *rows, struct parquet_bounds *out);
+void parquet_widen_signed_bounds(struct parquet_bounds *bounds, const struct parquet_bounds *more);
 /* The bounds of all, both of which are known. */
 void parquet_widen_bounds(dk_type type, struct parquet_bounds *bounds,
                           const struct parquet_bounds *more);
@@ -137,9 +158,8 @@ void parquet_put_indexes(struct writer *bytes, int64_t place, struct parquet_out
 
 /* Writes the footer's bytes: `groups[0 .. ngroups)`, with a chunk for each leaf of each.
  * `metadata` are keys, each with its value behind it.   (write_footer.c) */
-void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
-                        const struct parquet_out_column *columns, int32_t ncolumns, int32_t codec,
-                        const struct parquet_out_group *groups, size_t ngroups,
+void parquet_put_footer(struct writer *bytes, int64_t nrows, const struct parquet_columns *all,
+                        int32_t codec, const struct parquet_out_group *groups, size_t ngroups,
                         const struct parquet_out_chunk *chunks, dk_names metadata);
 
 #endif

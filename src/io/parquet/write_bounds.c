@@ -41,7 +41,23 @@
 #define IS_FLOAT
 #include "io/parquet/write_bounds.inc.h"
 
-static void find_words(const struct view *rows, struct parquet_bounds *out)
+/* The order of big-endian integers in two's complement, which may differ in length. */
+static int compare_signed(struct word a, struct word b)
+{
+    bool is_negative = a.nbytes && (uint8_t)*a.bytes >= 0x80;
+    if (is_negative != (b.nbytes && (uint8_t)*b.bytes >= 0x80))
+        return is_negative ? -1 : 1;
+    if (a.nbytes == b.nbytes)
+        return word_compare(a, b);
+    return (a.nbytes > b.nbytes) == is_negative ? -1 : 1; /* neither has a byte to spare */
+}
+
+static inline int compare_words(struct word a, struct word b, bool is_signed)
+{
+    return is_signed ? compare_signed(a, b) : word_compare(a, b);
+}
+
+static inline void find_bytes(const struct view *rows, bool is_signed, struct parquet_bounds *out)
 {
     struct word least = {0}, greatest = {0};
     bool are_there = false;
@@ -51,9 +67,9 @@ static void find_words(const struct view *rows, struct parquet_bounds *out)
         struct word word = word_at(rows, i);
         if (!are_there)
             least = greatest = word;
-        else if (word_compare(word, least) < 0)
+        else if (compare_words(word, least, is_signed) < 0)
             least = word;
-        else if (word_compare(word, greatest) > 0)
+        else if (compare_words(word, greatest, is_signed) > 0)
             greatest = word;
         are_there = true;
     }
@@ -69,17 +85,40 @@ static void find_words(const struct view *rows, struct parquet_bounds *out)
         memcpy(out->greatest, greatest.bytes, greatest.nbytes);
 }
 
-static void widen_words(struct parquet_bounds *bounds, const struct parquet_bounds *more)
+static void widen_bytes(struct parquet_bounds *bounds, const struct parquet_bounds *more,
+                        bool is_signed)
 {
     struct word least = {more->least, more->nleast}, greatest = {more->greatest, more->ngreatest};
-    if (word_compare(least, (struct word){bounds->least, bounds->nleast}) < 0) {
+    if (compare_words(least, (struct word){bounds->least, bounds->nleast}, is_signed) < 0) {
         memcpy(bounds->least, more->least, sizeof(more->least));
         bounds->nleast = more->nleast;
     }
-    if (word_compare(greatest, (struct word){bounds->greatest, bounds->ngreatest}) > 0) {
+    if (compare_words(greatest, (struct word){bounds->greatest, bounds->ngreatest}, is_signed) >
+        0) {
         memcpy(bounds->greatest, more->greatest, sizeof(more->greatest));
         bounds->ngreatest = more->ngreatest;
     }
+}
+
+static void find_words(const struct view *rows, struct parquet_bounds *out)
+{
+    find_bytes(rows, false, out);
+}
+
+static void widen_words(struct parquet_bounds *bounds, const struct parquet_bounds *more)
+{
+    widen_bytes(bounds, more, false);
+}
+
+void parquet_find_signed_bounds(const struct view *rows, struct parquet_bounds *out)
+{
+    *out = (struct parquet_bounds){.are_known = false};
+    find_bytes(rows, true, out);
+}
+
+void parquet_widen_signed_bounds(struct parquet_bounds *bounds, const struct parquet_bounds *more)
+{
+    widen_bytes(bounds, more, true);
 }
 
 /* In the unit of the file. */

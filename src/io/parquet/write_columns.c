@@ -1,4 +1,5 @@
 #include "column/logical/annotation.h"
+#include "column/logical/values.h"
 #include "column/nested/annotation.h"
 #include "column/nested/rows.h"
 #include "io/parquet/write.h"
@@ -44,7 +45,36 @@ static dk_status find_columns(struct parquet_columns *columns)
 static void mark_nullables(struct parquet_columns *columns, const char *nullables)
 {
     for (int32_t i = 0; nullables && nullables[i] && i < columns->count; i++)
-        columns->all[i].is_nullable = nullables[i] == '1';
+        columns->all[i].is_nullable = nullables[i] == '1' || nullables[i] == 'D';
+}
+
+/* Replaces timestamps by the days that they stand for. */
+static dk_status make_days(struct column **column)
+{
+    struct column *days = NULL;
+    dk_type type = type_widened(DATE_TYPE);
+    if (!*column || type_base((*column)->view.type) != DK_TIMESTAMP)
+        return DK_OK;
+    DK_TRY(logical_cast_column((*column)->memory, &(*column)->view, DATE_TYPE, type, &days, NULL));
+    column_unref(*column);
+    *column = days;
+    return column_annotate(column, type);
+}
+
+static dk_status find_dates(struct parquet_columns *columns, const char *nullables)
+{
+    dk_table *given = columns->table, *copy = NULL;
+    if (!nullables || !strpbrk(nullables, "dD"))
+        return DK_OK;
+    DK_TRY(table_new(given->memory, given->nrows, given->ncolumns,
+                     (const char *const *)given->names, given->columns, given->index_name,
+                     given->index, given->is_series, &copy));
+    dk_table_unref(given);
+    columns->table = copy;
+    for (int32_t i = 0; i <= copy->ncolumns && nullables[i]; i++)
+        if (strchr("dD", nullables[i]))
+            DK_TRY(make_days(i < copy->ncolumns ? &copy->columns[i] : &copy->index));
+    return DK_OK;
 }
 
 dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
@@ -57,7 +87,9 @@ dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
         DK_TRY(levels_spread(table, "__index_level_#__", false, &columns->table, err));
     else
         columns->table = dk_table_ref(table);
-    dk_status status = find_columns(columns);
+    dk_status status = find_dates(columns, nullables);
+    if (status == DK_OK)
+        status = find_columns(columns);
     if (status == DK_OK) {
         mark_nullables(columns, nullables);
         return DK_OK;
@@ -77,6 +109,7 @@ void parquet_columns_close(struct parquet_columns *columns)
     memory_free(columns->memory, columns->views, count * sizeof(*columns->views));
     memory_free(columns->memory, columns->names, count * sizeof(*columns->names));
     dk_table_unref(columns->table);
+    parquet_footer_free(columns->old);
     arena_deinit(&columns->arena);
     *columns = (struct parquet_columns){0};
 }

@@ -4,7 +4,7 @@
 #include "column/logical/types.h"
 #include "io/parquet/pages.h"
 #include "io/parquet/write.h"
-#include "io/parquet/write_nested.h"
+#include "io/parquet/write_append.h"
 #include "io/parquet/write_pandas.h"
 
 /* ---- the schema ---- */
@@ -62,9 +62,9 @@ void parquet_put_annotation(struct thrift_out *out, dk_type logical)
 static void put_column(struct thrift_out *out, const struct parquet_out_column *column)
 {
     thrift_begin(out, 0);
-    thrift_put_int(out, 1, THRIFT_I32, column->physical);
-    if (column->logical == UUID_TYPE)
-        thrift_put_int(out, 2, THRIFT_I32, PARQUET_UUID_NBYTES);
+    thrift_put_int(out, 1, THRIFT_I32, column->storage.physical);
+    if (column->storage.length)
+        thrift_put_int(out, 2, THRIFT_I32, column->storage.length);
     thrift_put_int(out, 3, THRIFT_I32, PARQUET_OPTIONAL);
     thrift_put_text(out, 4, column->name);
     parquet_put_annotation(out, column->logical ? column->logical : column->values->type);
@@ -79,19 +79,28 @@ static int32_t count_leaves(const struct parquet_out_column *columns, int32_t nc
     return count;
 }
 
+static int32_t count_elements(const struct parquet_out_column *column)
+{
+    if (column->old)
+        return parquet_count_old_elements(column->old);
+    return column->nested ? parquet_count_elements(column->nested) : 1;
+}
+
 static void put_schema(struct thrift_out *out, const struct parquet_out_column *columns,
                        int32_t ncolumns)
 {
     size_t nelements = 1;
     for (int32_t i = 0; i < ncolumns; i++)
-        nelements += columns[i].nested ? (size_t)parquet_count_elements(columns[i].nested) : 1;
+        nelements += (size_t)count_elements(&columns[i]);
     thrift_put_list(out, 2, THRIFT_STRUCT, nelements);
     thrift_begin(out, 0);
     thrift_put_text(out, 4, "schema");
     thrift_put_int(out, 5, THRIFT_I32, ncolumns);
     thrift_end(out);
     for (int32_t i = 0; i < ncolumns; i++) {
-        if (columns[i].nested)
+        if (columns[i].old)
+            parquet_put_old_elements(out, columns[i].old);
+        else if (columns[i].nested)
             parquet_put_nested_elements(out, columns[i].nested, columns[i].name);
         else
             put_column(out, &columns[i]);
@@ -120,11 +129,15 @@ static void put_chunk(struct thrift_out *out, const struct parquet_out_column *c
                       const struct parquet_out_chunk *chunk, int32_t codec)
 {
     const char *path[PARQUET_PATH_MAX] = {column->name};
-    int32_t depth = 1, length = 0;
-    enum parquet_physical physical = column->physical;
-    if (column->nested)
-        physical = parquet_leaf_physical(
-            parquet_find_leaf(column->nested, column->name, leaf, path, &depth), &length);
+    int32_t depth = 1;
+    enum parquet_physical physical = column->storage.physical;
+    if (column->old) {
+        physical = parquet_find_old_leaf(column->old, leaf, path, &depth)->physical;
+    } else if (column->nested) {
+        const struct nested_type *type =
+            parquet_find_leaf(column->nested, column->name, leaf, path, &depth);
+        physical = parquet_leaf_storage(type).physical;
+    }
     thrift_begin(out, 0);
     thrift_put_int(out, 2, THRIFT_I64, 0);
     thrift_begin(out, 3);
@@ -210,26 +223,38 @@ static void put_orders(struct thrift_out *out, int32_t ncolumns)
     }
 }
 
-void parquet_put_footer(struct writer *bytes, int64_t nrows, int32_t nlevels,
-                        const struct parquet_out_column *columns, int32_t ncolumns, int32_t codec,
-                        const struct parquet_out_group *groups, size_t ngroups,
+/* Polars gives JSON another type with ARROW:schema, so the files of a dataset have to agree. */
+static bool gets_arrow_schema(const struct parquet_columns *all)
+{
+    for (int32_t i = 0; all->old && !all->old->arrow.data && i < all->old->nelements; i++)
+        if (all->old->elements[i].is_json)
+            return false;
+    return true;
+}
+
+void parquet_put_footer(struct writer *bytes, int64_t nrows, const struct parquet_columns *all,
+                        int32_t codec, const struct parquet_out_group *groups, size_t ngroups,
                         const struct parquet_out_chunk *chunks, dk_names metadata)
 {
+    const struct parquet_out_column *columns = all->all;
+    int32_t ncolumns = all->count;
     struct memory *memory = bytes->bytes.memory;
     struct thrift_out out = {.bytes = bytes};
     struct text pandas, arrow;
     text_init(&pandas, memory);
     text_init(&arrow, memory);
-    parquet_describe(&pandas, nrows, nlevels, columns, ncolumns);
+    parquet_describe(&pandas, nrows, all->nlevels, columns, ncolumns);
     parquet_describe_types(&arrow, &pandas, columns, ncolumns);
     bytes->failed |= pandas.failed || arrow.failed;
     thrift_put_int(&out, 1, THRIFT_I32, 1); /* the version that writers should always state */
     put_schema(&out, columns, ncolumns);
     thrift_put_int(&out, 3, THRIFT_I64, nrows);
     put_groups(&out, columns, ncolumns, codec, groups, ngroups, chunks);
-    thrift_put_list(&out, 5, THRIFT_STRUCT, 2 + metadata.count / 2);
+    thrift_put_list(&out, 5, THRIFT_STRUCT,
+                    1 + (size_t)gets_arrow_schema(all) + metadata.count / 2);
     put_pair(&out, "pandas", &pandas);
-    put_pair(&out, "ARROW:schema", &arrow);
+    if (gets_arrow_schema(all))
+        put_pair(&out, "ARROW:schema", &arrow);
     for (size_t i = 0; i + 1 < metadata.count; i += 2)
         put_texts(&out, metadata.names[i], metadata.names[i + 1]);
     put_created_by(&out);

@@ -1,57 +1,74 @@
 /* Columns of logical types as Parquet stores them. */
 #include "column/logical/values.h"
-#include "io/parquet/write.h"
+#include "column/nested/convert.h"
+#include "io/parquet/write_nested.h"
 
 enum { CONVERTED_DECIMAL = 5, CONVERTED_DATE, CONVERTED_TIME_MICROS = 8 };
 enum { LOGICAL_DECIMAL = 5, LOGICAL_DATE, LOGICAL_TIME, LOGICAL_UUID = 14, TIME_UNIT_MICROS = 2 };
 
 /* ---- values ---- */
 
-static bool is_wide_decimal(dk_type type)
+/* Makes `values`, which it takes, those of column `i`. */
+static dk_status replace_values(struct parquet_columns *columns, int32_t i, struct vec *values,
+                                dk_error *err)
 {
-    return type_is_decimal(type) && type_plain(type) == DK_TEXT;
-}
-
-/* As few bytes of two's complement as the value needs, the highest first. */
-static dk_status append_big_endian(struct vec *out, int128 value)
-{
-    char bytes[sizeof(value)];
-    size_t first = 0;
-    for (size_t i = 0; i < sizeof(bytes); i++)
-        bytes[i] = (char)((uint128)value >> 8 * (sizeof(bytes) - 1 - i));
-    while (first + 1 < sizeof(bytes) &&
-           bytes[first] == ((uint8_t)bytes[first + 1] < 0x80 ? 0 : '\xff'))
-        first++;
-    return vec_append_text(out, bytes + first, sizeof(bytes) - first);
-}
-
-/* Wide decimals as bytes, and days as int32. */
-static dk_status convert_rows(const struct view *in, struct vec *out)
-{
-    for (int64_t row = 0; row < in->nrows; row++) {
-        int128 value = decimal_at(in, row);
-        int32_t days = (int32_t)value;
-        if (view_is_null(in, row))
-            DK_TRY(vec_append_null(out));
-        else if (out->type == DK_TEXT)
-            DK_TRY(append_big_endian(out, value));
-        else
-            DK_TRY(
-                vec_append_view(out, &(struct view){.type = DK_INT32, .nrows = 1, .data = &days}));
-    }
+    struct column *frozen = NULL;
+    if (vec_freeze(values, &frozen) != DK_OK)
+        return error_nomem(err);
+    column_unref(columns->all[i].converted);
+    columns->all[i].converted = frozen;
+    columns->views[i] = frozen->view;
     return DK_OK;
 }
 
-static dk_status convert_column(struct memory *memory, struct parquet_out_column *column,
-                                dk_type stored, dk_error *err)
+dk_status parquet_store_flat(struct parquet_columns *columns, int32_t i,
+                             const struct nested_type *type, const struct view *leaves,
+                             dk_error *err)
 {
-    struct vec vec;
-    vec_init(&vec, memory, stored);
-    dk_status status = convert_rows(column->values, &vec);
+    struct parquet_out_column *column = &columns->all[i];
+    enum parquet_physical physical = column->storage.physical;
+    struct vec room;
+    struct view stored;
+    if (physical == PARQUET_INT96 || type->kind == NESTED_HALF)
+        column->order = BOUNDS_NONE;
+    else if (nested_is_decimal(type) && physical >= PARQUET_BYTES)
+        column->order = BOUNDS_SIGNED_BYTES;
+    vec_init(&room, columns->memory, leaves->type);
+    dk_status status = parquet_store_leaves(type, column->storage, leaves, &room, &stored, err);
+    if (status == DK_OK && !room.nrows && vec_append_view(&room, &stored) != DK_OK)
+        status = error_nomem(err);
     if (status == DK_OK)
-        status = vec_freeze(&vec, &column->converted);
-    vec_deinit(&vec);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+        status = replace_values(columns, i, &room, err);
+    vec_deinit(&room);
+    return status;
+}
+
+/* The fewest bytes that hold so many digits with a sign. */
+static int32_t decimal_nbytes(int precision)
+{
+    int32_t nbytes = 1;
+    while ((decimal_power(precision) - 1) >> (8 * nbytes - 1))
+        nbytes++;
+    return nbytes;
+}
+
+/* Wide decimals as bytes, and days as int32. */
+static dk_status store_as_leaves(struct parquet_columns *columns, int32_t i, dk_error *err)
+{
+    struct parquet_out_column *column = &columns->all[i];
+    struct nested_type leaf;
+    struct vec leaves;
+    nested_leaf_of(column->logical, &leaf);
+    column->storage = nested_is_decimal(&leaf)
+                          ? (struct parquet_storage){PARQUET_FIXED, decimal_nbytes(leaf.size)}
+                          : parquet_leaf_storage(&leaf);
+    vec_init(&leaves, columns->memory, nested_stored_type(&leaf));
+    dk_status status = nested_from_flat(leaf.kind, column->logical, column->values, &leaves, err);
+    struct view view = vec_view(&leaves);
+    if (status == DK_OK)
+        status = parquet_store_flat(columns, i, &leaf, &view, err);
+    vec_deinit(&leaves);
+    return status;
 }
 
 /* Parquet has no seconds for timestamps. */
@@ -79,18 +96,18 @@ dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i, dk_e
 {
     struct parquet_out_column *column = &columns->all[i];
     dk_type type = column->logical, wanted = type_in_file(type);
-    if (type == UUID_TYPE)
-        DK_TRY(check_uuids(column, err));
-    if (is_wide_decimal(type) || type_is_date(type_narrowed(type)))
-        DK_TRY(
-            convert_column(columns->memory, column, type_is_wide(type) ? DK_INT32 : DK_TEXT, err));
-    else if (wanted != type)
-        DK_TRY(logical_cast_column(columns->memory, column->values, type, wanted,
-                                   &column->converted, err));
-    column->logical = type_is_logical(wanted) ? wanted : 0;
-    column->is_unordered = is_wide_decimal(type);
-    if (column->converted)
-        columns->views[i] = column->converted->view;
+    if ((type_is_decimal(type) && type_plain(type) == DK_TEXT) || type_is_date(type_narrowed(type)))
+        return store_as_leaves(columns, i, err);
+    if (type == UUID_TYPE) {
+        column->storage = (struct parquet_storage){PARQUET_FIXED, PARQUET_UUID_NBYTES};
+        return check_uuids(column, err);
+    }
+    if (wanted == type)
+        return DK_OK;
+    DK_TRY(logical_cast_column(columns->memory, column->values, type, wanted, &column->converted,
+                               err));
+    column->logical = wanted;
+    columns->views[i] = column->converted->view;
     return DK_OK;
 }
 

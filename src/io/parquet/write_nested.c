@@ -48,7 +48,7 @@ static dk_status descend(const struct levels *above, const struct view *values, 
         bool is_there = has_slot && !view_is_null(values, row);
         int64_t nitems = is_there && offsets ? offsets[row + 1] - offsets[row] : 0;
         if (has_slot && !is_there && !is_optional)
-            return DK_EPARSE;
+            return DK_ETYPE;
         row += has_slot;
         repetitions[count] = ((const uint8_t *)above->repetitions.data)[i];
         definitions[count++] = (uint8_t)(definition + (is_there && is_optional) + (nitems > 0));
@@ -83,8 +83,24 @@ static dk_status drop_nulls(const struct view *values, struct vec *kept, struct 
 }
 
 static dk_status shred_node(const struct shredder *shredder, const struct nested_type *type,
-                            const struct view *values, enum parquet_repetition repetition,
-                            const struct levels *above);
+                            const struct view *values, const struct levels *above);
+
+static dk_status refuse_null(const struct nested_type *type, dk_error *err)
+{
+    return error_set(err, DK_ETYPE, "%s%.100s%s is missing, which the schema requires: fill it in",
+                     type->name ? "the field '" : "a list or an item", type->name ? type->name : "",
+                     type->name ? "'" : "");
+}
+
+static dk_status check_lengths(const struct nested_type *type, const struct view *lists,
+                               const int64_t *offsets, dk_error *err)
+{
+    for (int64_t i = 0; i < lists->nrows; i++)
+        if (!view_is_null(lists, i) && offsets[i + 1] - offsets[i] != type->size)
+            return error_set(err, DK_ETYPE, "a list has %lld items, and the schema requires %d",
+                             (long long)(offsets[i + 1] - offsets[i]), (int)type->size);
+    return DK_OK;
+}
 
 /* The buffers of one node. */
 struct scratch {
@@ -95,19 +111,21 @@ struct scratch {
 };
 
 static dk_status shred_with(const struct shredder *shredder, const struct nested_type *type,
-                            const struct view *values, enum parquet_repetition repetition,
-                            const struct levels *above, struct scratch *own)
+                            const struct view *values, const struct levels *above,
+                            struct scratch *own)
 {
     struct view present = {0};
     dk_error *err = shredder->err;
     if (nested_is_list(type))
         DK_TRY(list_unpack(values, (struct list_padding){0}, &own->offsets, own->children, err));
+    if (type->kind == NESTED_FIXED_LIST)
+        DK_TRY(check_lengths(type, values, own->offsets.data, err));
     dk_status status =
-        descend(above, values, repetition == PARQUET_OPTIONAL, own->offsets.data, &own->levels);
+        descend(above, values, !(type->flags & NESTED_REQUIRED), own->offsets.data, &own->levels);
     if (status == DK_OK && !nested_is_list(type))
         status = drop_nulls(values, &own->present, &present);
     if (status != DK_OK)
-        return status == DK_ENOMEM ? error_nomem(err) : nested_refuse_rows(err);
+        return status == DK_ENOMEM ? error_nomem(err) : refuse_null(type, err);
     if (nested_is_leaf(type))
         return shredder->write(shredder->self,
                                &(struct parquet_out_leaf){
@@ -119,26 +137,20 @@ static dk_status shred_with(const struct shredder *shredder, const struct nested
         DK_TRY(struct_unpack(&present, 0, own->children, type->nchildren, err));
     for (int32_t i = 0; i < type->nchildren; i++) {
         struct view child = vec_view(&own->children[i]);
-        bool is_key = repetition == PARQUET_REPEATED && i == 0;
-        DK_TRY(shred_node(shredder, &type->children[i], &child,
-                          type->kind == NESTED_MAP ? PARQUET_REPEATED
-                          : is_key                 ? PARQUET_REQUIRED
-                                                   : PARQUET_OPTIONAL,
-                          &own->levels));
+        DK_TRY(shred_node(shredder, &type->children[i], &child, &own->levels));
     }
     return DK_OK;
 }
 
 static dk_status shred_node(const struct shredder *shredder, const struct nested_type *type,
-                            const struct view *values, enum parquet_repetition repetition,
-                            const struct levels *above)
+                            const struct view *values, const struct levels *above)
 {
     struct scratch own = {.children = nested_children_new(shredder->memory, type)};
     levels_init(&own.levels, shredder->memory);
     vec_init(&own.offsets, shredder->memory, DK_INT64);
     vec_init(&own.present, shredder->memory, values->type);
-    dk_status status = own.children ? shred_with(shredder, type, values, repetition, above, &own)
-                                    : error_nomem(shredder->err);
+    dk_status status =
+        own.children ? shred_with(shredder, type, values, above, &own) : error_nomem(shredder->err);
     vec_deinit(&own.present);
     vec_deinit(&own.offsets);
     levels_deinit(&own.levels);
@@ -154,9 +166,9 @@ dk_status parquet_shred(struct memory *memory, const struct nested_type *type,
     levels_init(&top, memory);
     bool has_room = nested_fill_nulls(&top.repetitions, rows->nrows) == DK_OK && /* zeros */
                     nested_fill_nulls(&top.definitions, rows->nrows) == DK_OK;
-    dk_status status = has_room ? shred_node(&(struct shredder){memory, write, self, err}, type,
-                                             rows, PARQUET_OPTIONAL, &top)
-                                : error_nomem(err);
+    dk_status status =
+        has_room ? shred_node(&(struct shredder){memory, write, self, err}, type, rows, &top)
+                 : error_nomem(err);
     levels_deinit(&top);
     return status;
 }
@@ -197,36 +209,16 @@ static void put_levels(struct writer *out, const uint8_t *levels, int64_t count,
         memcpy((char *)out->bytes.data + at, &nbytes, sizeof(nbytes));
 }
 
-/* Decimals are big-endian. False: a value has another length. */
-static bool put_fixed(struct writer *out, const struct nested_type *type, const struct view *values,
-                      size_t length)
-{
-    for (int64_t row = 0; row < values->nrows; row++) {
-        struct word value = nested_value_at(values, row);
-        char reversed[32];
-        if (value.nbytes != length)
-            return false;
-        for (size_t i = 0; nested_is_decimal(type) && i < length; i++)
-            reversed[i] = value.bytes[length - 1 - i];
-        writer_put(out, nested_is_decimal(type) ? reversed : value.bytes, length);
-    }
-    return true;
-}
-
 dk_status parquet_encode_leaf_page(struct parquet_encoder *encoder,
                                    const struct parquet_out_leaf *leaf,
                                    const struct parquet_leaf_page *page, dk_error *err)
 {
     struct writer *out = &encoder->body;
     struct view values = view_slice(&leaf->values, page->first_value, page->nvalues);
-    int32_t length = 0;
     out->bytes.count = 0;
     if (leaf->max_repetition)
         put_levels(out, leaf->repetitions + page->first_level, page->nlevels, leaf->max_repetition);
     put_levels(out, leaf->definitions + page->first_level, page->nlevels, leaf->max_definition);
-    if (parquet_leaf_physical(leaf->type, &length) != PARQUET_FIXED)
-        parquet_encode_values(encoder, &values, page->first_value, NULL, values.nrows);
-    else if (!put_fixed(out, leaf->type, &values, (size_t)length))
-        return nested_refuse_rows(err);
+    parquet_encode_values(encoder, &values, page->first_value, NULL, values.nrows);
     return out->failed ? error_nomem(err) : DK_OK;
 }

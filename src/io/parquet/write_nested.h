@@ -1,5 +1,6 @@
 /* Nested columns as Parquet stores them: a chunk of levels and values for each leaf. Lists and maps
- * have the three levels of the specification, and all but keys is optional. */
+ * have the three levels of the specification, and all but keys is optional, except in an append
+ * (write_append.h). NESTED_REQUIRED marks the nodes that are not. */
 #ifndef IO_PARQUET_WRITE_NESTED_H
 #define IO_PARQUET_WRITE_NESTED_H
 
@@ -8,10 +9,11 @@
 
 /* ---- the schema (write_nested_schema.c) ---- */
 
-/* Replaces the units that Parquet lacks.   Errors: DK_ETYPE (a struct has no fields). */
+/* Replaces the units that Parquet lacks, and marks the entries and keys of maps as required.
+ *  Errors: DK_ETYPE (a struct has no fields). */
 dk_status parquet_adapt_nested_type(struct nested_type *type, dk_error *err) DK_NODISCARD;
-/* How a leaf lies in the file, and the bytes of one of PARQUET_FIXED. */
-enum parquet_physical parquet_leaf_physical(const struct nested_type *leaf, int32_t *length);
+/* How a leaf is stored in a new dataset. */
+struct parquet_storage parquet_leaf_storage(const struct nested_type *leaf);
 int32_t parquet_count_leaves(const struct nested_type *type);
 int32_t parquet_count_elements(const struct nested_type *type);
 void parquet_put_nested_elements(struct thrift_out *out, const struct nested_type *type,
@@ -25,7 +27,13 @@ const struct nested_type *parquet_find_leaf(const struct nested_type *type, cons
 /* Annotates an element with values of a flat type.   (write_footer.c) */
 void parquet_put_annotation(struct thrift_out *out, dk_type logical);
 
-/* ---- the values (write_nested.c) ---- */
+/* ---- the values ---- */
+
+/* Makes `*out` the `values` of a leaf as `storage` has them. It shows them or `room`, an empty vec.
+ * Errors: DK_ETYPE (a value has another length, or does not fit), DK_ENOMEM.   (write_leaves.c) */
+dk_status parquet_store_leaves(const struct nested_type *leaf, struct parquet_storage storage,
+                               const struct view *values, struct vec *room, struct view *out,
+                               dk_error *err) DK_NODISCARD;
 
 struct parquet_out_leaf {
     const struct nested_type *type;
@@ -40,7 +48,8 @@ struct parquet_out_leaf {
 typedef dk_status parquet_leaf_writer(void *self, const struct parquet_out_leaf *leaf,
                                       dk_error *err);
 
-/* Calls `write` for each leaf.   Errors: DK_EPARSE, DK_ENOMEM, and its own. */
+/* Calls `write` for each leaf.   Errors: DK_ETYPE (a required value is null, or a fixed list
+ * has another length), DK_EPARSE, DK_ENOMEM, and its own.   (write_nested.c) */
 dk_status parquet_shred(struct memory *memory, const struct nested_type *type,
                         const struct view *rows, parquet_leaf_writer *write, void *self,
                         dk_error *err) DK_NODISCARD;
@@ -53,7 +62,7 @@ struct parquet_leaf_page {
 };
 /* Goes on to the next page. False: there is none. */
 bool parquet_next_leaf_page(const struct parquet_out_leaf *leaf, struct parquet_leaf_page *page);
-/* Makes `body` that page.   Errors: DK_EPARSE (a value has a wrong length), DK_ENOMEM. */
+/* Makes `body` that page.   The leaf has its stored values.   Errors: DK_ENOMEM. */
 dk_status parquet_encode_leaf_page(struct parquet_encoder *encoder,
                                    const struct parquet_out_leaf *leaf,
                                    const struct parquet_leaf_page *page,

@@ -13,6 +13,10 @@ dk_status parquet_adapt_nested_type(struct nested_type *type, dk_error *err)
         type->kind++;
     if (type->kind == NESTED_DATE64)
         type->kind = NESTED_DATE32;
+    if (type->kind == NESTED_MAP) {
+        type->children->flags |= NESTED_REQUIRED;
+        type->children->children->flags |= NESTED_REQUIRED;
+    }
     for (int32_t i = 0; i < type->nchildren; i++)
         DK_TRY(parquet_adapt_nested_type(&type->children[i], err));
     return nested_is_decimal(type) && (type->scale < 0 || type->scale > type->size)
@@ -21,14 +25,15 @@ dk_status parquet_adapt_nested_type(struct nested_type *type, dk_error *err)
                : DK_OK;
 }
 
-enum parquet_physical parquet_leaf_physical(const struct nested_type *leaf, int32_t *length)
+struct parquet_storage parquet_leaf_storage(const struct nested_type *leaf)
 {
-    *length = leaf->kind == NESTED_HALF ? 2 : (int32_t)nested_fixed_nbytes(leaf);
-    if (*length)
-        return PARQUET_FIXED;
+    int32_t length = leaf->kind == NESTED_HALF ? 2 : (int32_t)nested_fixed_nbytes(leaf);
+    if (length)
+        return (struct parquet_storage){PARQUET_FIXED, length};
     if (leaf->kind == NESTED_FLOAT || leaf->kind == NESTED_DOUBLE)
-        return leaf->kind == NESTED_FLOAT ? PARQUET_FLOAT : PARQUET_DOUBLE;
-    return parquet_physical_of(nested_stored_type(leaf));
+        return (struct parquet_storage){leaf->kind == NESTED_FLOAT ? PARQUET_FLOAT : PARQUET_DOUBLE,
+                                        0};
+    return (struct parquet_storage){parquet_physical_of(nested_stored_type(leaf)), 0};
 }
 
 int32_t parquet_count_leaves(const struct nested_type *type)
@@ -134,11 +139,11 @@ static void annotate_leaf(struct thrift_out *out, const struct nested_type *leaf
 static void put_leaf(struct thrift_out *out, const struct nested_type *leaf, const char *name,
                      enum parquet_repetition repetition)
 {
-    int32_t length = 0;
+    struct parquet_storage storage = parquet_leaf_storage(leaf);
     thrift_begin(out, 0);
-    thrift_put_int(out, 1, THRIFT_I32, parquet_leaf_physical(leaf, &length));
-    if (length)
-        thrift_put_int(out, 2, THRIFT_I32, length);
+    thrift_put_int(out, 1, THRIFT_I32, storage.physical);
+    if (storage.length)
+        thrift_put_int(out, 2, THRIFT_I32, storage.length);
     thrift_put_int(out, 3, THRIFT_I32, repetition);
     thrift_put_text(out, 4, name);
     annotate_leaf(out, leaf);

@@ -24,10 +24,11 @@ static bool is_unnamed(const char *name)
 }
 
 /* Of a logical type, or of dates, which pandas has as objects. */
-static void put_object_type(struct text *out, dk_type type)
+static void put_object_type(struct text *out, dk_type type, bool is_arrow)
 {
     const char *kind = type_is_bytes(type) ? "bytes" : dk_type_name(type);
-    text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"object\", \"metadata\": ", kind);
+    text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"%s\", \"metadata\": ", kind,
+                is_arrow && type_is_date(type) ? dk_type_name(type_with_arrow(type)) : "object");
     if (type_is_decimal(type))
         text_printf(out, "{\"precision\": %d, \"scale\": %d}}", decimal_precision(type),
                     decimal_scale(type));
@@ -55,7 +56,7 @@ static void put_column(struct text *out, const struct parquet_out_column *column
     text_puts(out, ", \"field_name\": ");
     put_text(out, column->name);
     if (column->nested || type_is_carried(type)) {
-        put_object_type(out, column->nested ? OBJECT_TYPE : type);
+        put_object_type(out, column->nested ? OBJECT_TYPE : type, column->is_nullable);
         return;
     }
     text_printf(out, ", \"pandas_type\": \"%s\", \"numpy_type\": \"%s\", \"metadata\": ",

@@ -26,12 +26,13 @@ void parquet_describe_types(struct text *out, const struct text *pandas,
     writer_init(&message, memory);
     for (int32_t i = 0; fields && i < ncolumns; i++) {
         const struct column *words = columns[i].values->dictionary;
-        fields[i] = (struct arrow_field){.name = columns[i].name,
-                                         .type = columns[i].logical ? columns[i].logical
-                                                                    : columns[i].values->type,
-                                         .values = DK_TEXT,
-                                         .nested = columns[i].nested,
-                                         .is_ordered = words && words->is_ordered};
+        fields[i] = (struct arrow_field){
+            .name = columns[i].name,
+            .type = columns[i].logical ? columns[i].logical : columns[i].values->type,
+            .values = DK_TEXT,
+            .nested = columns[i].old ? columns[i].arrow_type : columns[i].nested,
+            .is_json = columns[i].old && columns[i].old->is_json,
+            .is_ordered = words && words->is_ordered};
     }
     if (fields && !pandas->failed)
         arrow_put_schema(&message, fields, ncolumns, pandas->data);

@@ -63,12 +63,11 @@ static void add_groups(struct groups *groups, const struct parquet_footer *foote
     groups->nrows = (int64_t)((uint64_t)groups->nrows + (uint64_t)footer->nrows);
 }
 
-static void put_summary(struct writer *bytes, const struct parquet_footer *first,
-                        const struct groups *groups)
+static void put_footer(struct writer *bytes, const struct parquet_footer *first,
+                       const struct groups *groups)
 {
     struct thrift_out out = {.bytes = bytes};
     struct cursor in = cursor_of(first);
-    writer_put(bytes, "PAR1", 4);
     for (struct thrift_field field = {0}; thrift_next(&in, &field);) {
         if (field.id != FILE_NROWS && field.id != FILE_GROUPS) {
             thrift_copy(&out, &in, &field);
@@ -83,6 +82,18 @@ static void put_summary(struct writer *bytes, const struct parquet_footer *first
             writer_put(bytes, groups->bytes.bytes.data, groups->bytes.bytes.count);
     }
     writer_u8(bytes, THRIFT_STOP);
+}
+
+void parquet_put_schema_footer(struct writer *bytes, const struct parquet_footer *footer)
+{
+    put_footer(bytes, footer, &(struct groups){.count = 0});
+}
+
+static void put_summary(struct writer *bytes, const struct parquet_footer *first,
+                        const struct groups *groups)
+{
+    writer_put(bytes, "PAR1", 4);
+    put_footer(bytes, first, groups);
     writer_u32(bytes, (uint32_t)(bytes->bytes.count - 4));
     writer_put(bytes, "PAR1", 4);
 }

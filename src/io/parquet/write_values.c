@@ -97,13 +97,15 @@ static char *make_room(struct writer *out, size_t nbytes)
 }
 
 /* A dictionary may have an empty entry, which null rows have left in it. */
-static void put_uuids(struct writer *out, const struct view *rows)
+static void put_fixed(struct writer *out, const struct view *rows, size_t nbytes)
 {
-    static const char zeros[PARQUET_UUID_NBYTES];
     for (int64_t i = 0; i < rows->nrows; i++) {
         struct word word = word_at(rows, i);
-        if (!view_is_null(rows, i))
-            writer_put(out, word.nbytes == sizeof(zeros) ? word.bytes : zeros, sizeof(zeros));
+        char *to = view_is_null(rows, i) ? NULL : make_room(out, nbytes);
+        if (to && word.nbytes == nbytes)
+            memcpy(to, word.bytes, nbytes);
+        else if (to)
+            memset(to, 0, nbytes);
     }
 }
 
@@ -123,6 +125,14 @@ static void put_words(struct writer *out, const struct view *rows)
             memcpy(to + sizeof(length), word.bytes, length);
         to += sizeof(length) + length;
     }
+}
+
+static void put_strings(struct parquet_encoder *encoder, const struct view *rows)
+{
+    if (encoder->fixed_nbytes)
+        put_fixed(&encoder->body, rows, encoder->fixed_nbytes);
+    else
+        put_words(&encoder->body, rows);
 }
 
 static void put_bools(struct writer *out, const struct view *rows, const uint8_t *there,
@@ -246,7 +256,7 @@ dk_status parquet_encode_dictionary(struct parquet_encoder *encoder, dk_type typ
 {
     encoder->body.bytes.count = 0;
     if (encoder->words)
-        (encoder->has_uuids ? put_uuids : put_words)(&encoder->body, &encoder->words->view);
+        put_strings(encoder, &encoder->words->view);
     else
         put_range(&encoder->body, encoder->least, encoder->ncodes, type);
     return encoder->body.failed ? DK_ENOMEM : DK_OK;
@@ -259,7 +269,7 @@ void parquet_encode_values(struct parquet_encoder *encoder, const struct view *p
     if (encoder->is_coded)
         put_codes(out, encoder->codes + first, page->nrows, encoder->ncodes, there, nthere);
     else if (page->type == DK_TEXT || page->type == DK_CATEGORY)
-        (encoder->has_uuids ? put_uuids : put_words)(out, page);
+        put_strings(encoder, page);
     else if (page->type == DK_BOOL)
         put_bools(out, page, there, nthere);
     else

@@ -104,11 +104,20 @@ static dk_status parsed(dk_context *dk, struct trial *trial)
     return compute_checked(dk_sum(dk_col(late, "price")), check_decimal, "0.125");
 }
 
+static dk_status found_bytes(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_strings(dk, &df));
+    dk_frame bytes = dk_astype(dk_col(df, "price"), dk_type_named("binary[pyarrow]"));
+    DK_TRY(compute_rows(dk_filter(bytes, dk_lt(bytes, dk_binary(dk, "0.10\0", 5))), 3));
+    DK_TRY(compute_rows(dk_filter(bytes, dk_ne(bytes, dk_binary(dk, "0.10", 4))), 1));
+    return refused(built(dk_binary(dk, NULL, 1)), DK_EINVAL);
+}
+
 static const struct scenario scenarios[] = {
-    {"summed", summed},
-    {"compared", compared},
-    {"exported", exported},
-    {"parsed", parsed},
+    {"found_bytes", found_bytes}, {"summed", summed}, {"compared", compared},
+    {"exported", exported},       {"parsed", parsed},
 };
 
 int main(void)

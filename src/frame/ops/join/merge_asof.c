@@ -4,6 +4,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/join/join_asof.h"
 #include "column/kernels/cast/number_text.h"
+#include "column/logical/types.h"
 #include "frame/exec/join_build.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/cast.h"
@@ -103,10 +104,16 @@ static dk_status add_groups(struct merge *merge, const dk_merge_asof_options *op
     return DK_OK;
 }
 
-/* Integers are searched as int64, so a greater uint64 is an error; floats as float64. */
+/* Integers are searched as int64, so a greater uint64 is an error; floats as float64. Logical types
+ * are searched as the integers that they are stored as. */
 static bool searched_type(dk_type left, dk_type right, dk_type *out)
 {
-    *out = left;
+    if (type_is_logical(left) || type_is_logical(right)) {
+        *out = type_without_arrow(logical_common_type(left, right));
+        return *out != DK_TYPE_COUNT && type_plain(*out) != DK_TEXT;
+    }
+    left = type_is_nullable(left) ? type_plain(left) : left;
+    right = type_is_nullable(right) ? type_plain(right) : right;
     if (type_is_number(left) && type_is_number(right)) {
         *out = type_is_integer(left) && type_is_integer(right) ? DK_INT64 : DK_FLOAT64;
         return true;
@@ -156,8 +163,16 @@ static dk_status read_tolerance(const char *text, dk_type type, int64_t *out, dk
     bool is_negative = false;
     uint64_t whole = 0;
     double number = 0;
-    if (type_is_temporal(type))
-        return is_no_time(text) ? DK_OK : freq_parse(text, out, err);
+    if (type_is_temporal(type_narrowed(type))) {
+        DK_TRY(is_no_time(text) ? DK_OK : freq_parse(text, out, err));
+        *out /= type_tick_ns(type);
+        return DK_OK;
+    }
+    if (type_is_logical(type))
+        return error_set(err, DK_ETYPE,
+                         "merge_asof: keys of %s take no tolerance: filter the result by their "
+                         "difference",
+                         logical_type_name(type).text);
     bool is_whole = number_parse_uint64(text, strlen(text), &is_negative, &whole) && !is_negative;
     if (type == DK_INT64 && is_whole && whole <= INT64_MAX) {
         *out = (int64_t)whole;
