@@ -836,6 +836,7 @@ functions(
     dk_type_scale=(c_int32, dk_type),
     dk_type_narrow=(dk_type, dk_type),
     dk_decimal=(dk_frame, context_p, c_char_p),
+    dk_binary=(dk_frame, context_p, c_void_p, c_size_t),
     dk_table_logical_type=(dk_type, table_p, c_int32),
     dk_table_decimal=(c_size_t, table_p, c_int32, c_int64, c_char_p),
     dk_table_with_type=(dk_status, table_p, c_int32, c_char_p, POINTER(table_p), error_p),

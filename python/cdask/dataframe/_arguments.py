@@ -3,6 +3,7 @@ import ctypes
 import datetime
 import operator
 import os
+import uuid
 from collections.abc import Iterable
 from decimal import Decimal
 from typing import Any, SupportsIndex
@@ -47,6 +48,9 @@ def literal(value):
         return _abi.dk_duration(_context.current(), value.as_unit("ns").value) if is_near(value) else wide_time(value)
     if isinstance(value, Decimal):
         return decimal(value)
+    if isinstance(value, uuid.UUID):
+        stored = operand(value.bytes)
+        return _abi.dk_astype(stored._frame, _logical.kind_named("uuid"))
     if isinstance(value, np.generic) and type(value.item()) in LITERALS:
         return literal(value.item())
     if isinstance(value, np.ndarray) and value.ndim == 0:  # as numpy's numbers come when they are compared
@@ -104,7 +108,8 @@ def integer(context, value):
 
 
 LITERALS = {bool: _abi.dk_bool, int: integer, float: _abi.dk_float,
-            str: lambda context, value: _abi.dk_text(context, value.encode())}
+            str: lambda context, value: _abi.dk_text(context, value.encode()),
+            bytes: lambda context, value: _abi.dk_binary(context, value, len(value))}
 
 
 def operand(value):

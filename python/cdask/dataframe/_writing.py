@@ -90,7 +90,7 @@ def json_format(rows: Any, given: dict[str, Any], mode: str) -> Format:
     digits, unit = rest.pop("double_precision", 10), rest.pop("date_unit", "ms")
     is_plain = rest.pop("lines", False) is True and rest.pop("orient") == "records" and rest.pop("force_ascii", True) is True
     is_plain = is_plain and rest.pop("date_format", "epoch") == "epoch" and unit in ("s", "ms", "us", "ns") and not rest
-    if is_plain and digits in range(1, 16) and compression is None and hasattr(rows, "columns") and not needs_encoder(rows):
+    if is_plain and digits in range(1, 16) and compression is None and hasattr(rows, "columns") and not needs_encoder(rows, True):
         options.double_precision, options.force_ascii, options.date_unit = digits, True, unit.encode()
         return options, None
     return options, JsonEncoder(rows, {**given, "compression": compression})
@@ -273,7 +273,7 @@ class Writing(SqlWriting):
         """Writes all partitions into one Feather file, which is an Arrow file. A failure leaves the old file as it was.
 
         Follows :meth:`pandas.DataFrame.to_feather`. Labels that are not only numbers of rows become a column, which pandas and
-        cdask read as the index. Lists, decimals, periods and other objects need all rows in memory.
+        cdask read as the index. Periods and Python objects need all rows in memory.
 
         Parameters
         ----------

@@ -14,6 +14,7 @@ static const struct {
     const char *name; /* NULL: cannot be disabled */
     void (*apply)(struct dag *dag);
 } rules[] = {
+    {"field_pushdown", rule_field_pushdown},
     {"unused_repartition", rule_unused_repartition},
     {"unused_sort", rule_unused_sort},
     {"unused_index", rule_unused_index},

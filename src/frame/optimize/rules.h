@@ -4,6 +4,7 @@
 
 #include "frame/optimize/dag.h"
 
+void rule_field_pushdown(struct dag *dag);       /* field_pushdown.c */
 void rule_unused_repartition(struct dag *dag);   /* remove_unused.c */
 void rule_split_shared(struct dag *dag);         /* split_shared.c */
 void rule_unite_copies(struct dag *dag);         /* split_shared.c */
