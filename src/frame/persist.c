@@ -2,6 +2,8 @@
 #include <cdask/external.h>
 
 #include "frame/delayed.h"
+#include "frame/ops/repartition/pieces.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
 #include "frame/persisted.h"
@@ -14,6 +16,7 @@ struct wish {
     size_t first;
     size_t count;
     int64_t nrows; /* see job_bound_rows() */
+    bool is_in_pieces;
     dk_frame kept;
 };
 
@@ -60,6 +63,7 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
         return DK_OK;
     }
     wish->nrows = job_bound_rows(job, i);
+    wish->is_in_pieces = rows_are_pieces(job_optimized_rows(job, i));
     return job_partitions(job, i, keys, persisting->err);
 }
 
@@ -138,9 +142,19 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     return rows ? frame_of_results(dk, rows, wish->frame.expression) : frame_nomem(dk);
 }
 
+static dk_frame keep_pieces(const struct persisting *persisting, const struct wish *wish)
+{
+    dk_table *divisions = NULL;
+    if (dk_frame_divisions(wish->frame, &divisions, NULL) != DK_OK)
+        return frame_nomem(persisting->dk);
+    return pieces_as_one(keep_rows(persisting, wish), divisions);
+}
+
 static dk_frame keep(const struct persisting *persisting, const struct wish *wish)
 {
     building_begin(persisting->dk);
+    if (wish->is_in_pieces)
+        return hand_out(keep_pieces(persisting, wish));
     if (wish->frame.expression->shape != SHAPE_DELAYED)
         return hand_out(keep_rows(persisting, wish));
     dk_value result = dk_value_ref(persisting->results[wish->first]);

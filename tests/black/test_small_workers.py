@@ -121,12 +121,18 @@ def test_duplicated(client: Client, rows: dd.DataFrame, keep: Any) -> None:
     assert "duplicated-barrier" in keys_of_run(client, rows[rows.duplicated(["k", "rare"], keep=keep)].id)
 
 
+def test_outer_join_rereads(client: Client, rows: dd.DataFrame) -> None:
+    wide = rows.assign(a=rows.x + 1, b=rows.y + 1, c=rows.k + 1)
+    joined = wide.merge(wide, left_on="k", right_on="id", how="outer")
+    assert keys_of_run(client, joined.groupby(joined.rare_y.fillna(1)).last()).count("join-reread") == 2 * 2 * NFILES
+
+
 def test_tasks_that_are_larger_than_a_worker(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
     """No plan divides these. Their memory spills."""
     keys_of_run(client, rows.groupby("rare").x.median())
     keys_of_run(client, rows[["x", "y", "k"]].median())
     groups = rows.groupby("id")[["k", "x", "y"]].max()
-    groups.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
+    groups.to_parquet(tmp_path, compute_kwargs={"scheduler": client}, name_function=lambda _: "all.parquet")
     assert_same(pd.read_parquet(tmp_path), groups.compute(scheduler="threads"))
 
 
@@ -158,3 +164,30 @@ def test_slices_come_first_on_dask(clients_of_dask: Any, which: int, folder: pat
     keys = keys_on_dask(clients_of_dask, which, dd.read_parquet(sorted(folder.iterdir())[:8]).sort_values("k"))
     kinds = [kind for key in keys for kind in ("sort-slice", "sort-gather") if kind in key]
     assert kinds.count("sort-gather") == 8 and "sort-gather" not in kinds[:7 * 8]
+
+
+ON_DASK = {
+    "hot join": lambda a: a[["rare", "x"]].merge(a[["id", "y"]], left_on="rare", right_on="id", how="left", broadcast=False),
+    "hot sort": lambda a: a[["rare", "x"]].sort_values("rare"),
+    "groups": lambda a: a.groupby("k").x.agg(["first", "sum"]),
+}
+
+
+@pytest.mark.parametrize("name", ON_DASK)
+def test_shuffles_on_dask(clients_of_dask: Any, name: str, folder: pathlib.Path) -> None:
+    keys = keys_on_dask(clients_of_dask, 0, ON_DASK[name](dd.read_parquet(sorted(folder.iterdir())[:2])))
+    assert sum(("hash-aggregate-finish" if name == "groups" else "-gather") in key for key in keys) > 1
+    assert not any("hash-aggregate-slice" in key for key in keys)  # of so few buckets
+
+
+def test_join_rereads_on_dask(clients_of_dask: Any, folder: pathlib.Path) -> None:
+    """The inputs exceed the worker, so it keeps none while it samples them and counts frequent keys."""
+    files = sorted(folder.iterdir())[:8]
+    keys = keys_on_dask(clients_of_dask, 0, dd.read_parquet(files).merge(dd.read_parquet(files), on="id").max())
+    assert sum("shuffle-join-reread" in key for key in keys) == 2 * 2 * len(files)
+
+
+def test_chains_are_fused_on_dask(clients_of_dask: Any, folder: pathlib.Path) -> None:
+    rows = dd.read_parquet(sorted(folder.iterdir())[:3])
+    keys = keys_on_dask(clients_of_dask, 0, rows[["k"]].merge(rows[rows.rare > 0], left_on="k", right_on="id").x.sum())
+    assert any("hash-join-build" in key for key in keys) and not any("-input" in key for key in keys)

@@ -8,6 +8,7 @@
 #include "frame/ops/explode.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
+#include "frame/ops/sort/real_parts.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
@@ -32,6 +33,8 @@ static const struct {
     {"frame.label", label_rows},
     {"frame.facts", learn_facts},
     {"frame.bounds", choose_bounds},
+    {"frame.nbytes", measure_value},
+    {"frame.count_parts", count_real_parts},
     {"frame.hot", find_hot_keys},
     {"frame.tally", tally_hot_keys},
     {"frame.cells", cut_hot_keys},

@@ -72,6 +72,8 @@ static enum reliance reliance_of(const struct dag_node *node, int32_t input)
         return has_inexact_aggregates(node) ? RELIES_ALWAYS : RELIES_NEVER;
     case ROWS_REGROUPED:
         return reliance_of_operator(node->rows, input);
+    case ROWS_MAP:
+        return writes_groups(node) ? RELIES_NEVER : RELIES_ALWAYS;
     default:
         return RELIES_ALWAYS;
     }
@@ -100,19 +102,34 @@ static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
            (node->rows->numbered && node->required & REQUIRES_INDEX);
 }
 
+/* Dask's collection protocol persists by an external scheduler, and takes each key for a partition.
+ */
+static void require_partitions(struct dag *dag, const struct rowset *rows)
+{
+    const struct plan_target *target = dag->target;
+    const struct rowset *groups = rows_before_filters(rows);
+    if (target->may_split_groups && groups_exceed_workers(dag, rows))
+        return;
+    if (target->may_split_groups && target->get == dag->dk->cluster_get &&
+        groups->kind == ROWS_GROUP && groups->npartitions == 1)
+        plan_of(dag, groups)->is_kept = true;
+    else
+        fix(dag, rows);
+}
+
 void find_fixed_partitions(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nroots; i++) {
-        const struct rowset *rows = dag->roots[i].frame->rows;
-        if (dag->roots[i].required & REQUIRES_PARTITIONS &&
-            !(dag->target->may_split_groups && groups_exceed_workers(dag, rows)))
-            fix(dag, rows);
+        if (dag->roots[i].required & REQUIRES_PARTITIONS)
+            require_partitions(dag, dag->roots[i].frame->rows);
     }
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct dag_node *node = dag_node_at(dag, i);
         ((struct partition_plan *)node->detail)->required = node->required;
         if (fixes_itself(dag, node))
             fix(dag, node->rows);
+        if (writes_groups(node))
+            plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)))->is_kept = true;
         for (int32_t k = 0; k < rowset_ninputs(node->rows); k++)
             if (reliance_of(node, k) == RELIES_ALWAYS)
                 fix(dag, rowset_input(node->rows, k));

@@ -33,15 +33,21 @@ static bool has_value_in_each_row(const struct col *col)
     return false;
 }
 
-bool key_can_be_hashed(const struct col *key)
+static bool has_hashable_parts(const struct col *key, bool takes_categories)
 {
     bool has_parts = key->kind == COL_CALL && key->function->joins_keys;
     for (int32_t i = 0; i < (has_parts ? key->ninputs : 1); i++) {
         const struct col *part = has_parts ? key->inputs[i] : key;
-        if (type_plain(part->type) == DK_CATEGORY || !has_value_in_each_row(part))
+        if ((type_plain(part->type) == DK_CATEGORY && !takes_categories) ||
+            !has_value_in_each_row(part))
             return false;
     }
     return true;
+}
+
+bool key_can_be_hashed(const struct col *key)
+{
+    return has_hashable_parts(key, false);
 }
 
 /* An aggregate of a later pass may depend on one of an earlier pass, so they cannot share one. */
@@ -54,7 +60,18 @@ static bool has_one_pass(const struct dag_node *node)
     return true;
 }
 
-bool groups_can_be_unordered(const struct dag_node *node)
+/* Categorical keys travel as their strings. The dictionary of an aggregate could not be restored.
+ */
+bool groups_can_be_shuffled(const struct dag_node *node)
+{
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        if (type_plain(node->aggregates.items[i]->type) == DK_CATEGORY)
+            return false;
+    }
+    return has_one_pass(node) && has_hashable_parts(node->rows->column, true);
+}
+
+static bool groups_can_be_unordered(const struct dag_node *node)
 {
     return node->rows->kind == ROWS_GROUP && !node->has_categories && has_one_pass(node) &&
            key_can_be_hashed(node->rows->column);

@@ -9,7 +9,10 @@
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
+#include "frame/ops/repartition/pieces.h"
 #include "frame/ops/shuffle/buckets.h"
+#include "frame/ops/shuffle/reread.h"
+#include "frame/ops/sort/real_parts.h"
 #include "frame/ops/sort/sort.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/optimize/required.h"
@@ -18,8 +21,6 @@
 #include "frame/optimize/statistics.h"
 #include "frame/plan/build_sizes.h"
 
-/* One task takes so many times the usual input before a shuffle pays. */
-#define SHUFFLED_TASKS_MIN 3
 /* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
 #define PARALLEL_NBYTES 4e6
 #define TASKS_MAX       (BUCKETS_MAX / 2.0 / BUCKETS_PER_JOIN_TASK)
@@ -111,7 +112,7 @@ static double nbytes_of_partials(struct dag *dag, const struct dag_node *node, i
 
 /* `input` is sorted by its first column. */
 static const struct rowset *sort_rows(struct dag *dag, const struct dk_expression *input,
-                                      int32_t npartitions, const struct rowset *indexed)
+                                      int32_t npartitions, const struct rowset *indexed, bool fills)
 {
     const struct regroup regroup = {
         .operator= & sort_operator,
@@ -119,20 +120,24 @@ static const struct rowset *sort_rows(struct dag *dag, const struct dk_expressio
         .ninputs = 1,
         .nkeys = 1,
         .sort = {.ordering = {.nkeys = 1}},
+        .numbers = &(const int64_t){SORT_FILLS},
+        .nnumbers = fills,
     };
     return dag_operator(dag, &regroup, npartitions, indexed);
 }
 
 /* Sorts unordered `groups` by their key, and maps the aggregates of `node` to that. */
 static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag_node *node,
-                                               const struct rowset *groups, int32_t npartitions)
+                                               const struct rowset *groups)
 {
+    const struct partition_plan *plan = node->detail;
     struct col_list columns = {0};
     dag_append(dag, &columns, dag_index(dag, groups));
     for (int32_t i = 0; i < node->aggregates.count; i++)
         dag_append(dag, &columns, rewrite_aggregate(dag, node->aggregates.items[i], groups));
     const struct dk_expression *input = dag_frame(dag, groups, columns.items, columns.count);
-    const struct rowset *sorted = sort_rows(dag, input, npartitions, node->rows);
+    const struct rowset *sorted = sort_rows(dag, input, plan->npartitions, node->rows,
+                                            plan->is_kept && plan->npartitions > 1);
     for (int32_t i = 0; i < node->aggregates.count; i++)
         rewrite_output(dag, node->aggregates.items[i],
                        dag_output(dag, sorted, i, node->aggregates.items[i]));
@@ -152,14 +157,24 @@ static const struct rowset *replace_groups(struct dag *dag, struct dag_node *nod
     wanted.aggregation.is_unordered = true;
     wanted.npartitions = plan->nbuckets;
     const struct rowset *groups = rewrite_groups(dag, node, wanted);
-    return groups && sorts_groups(node) ? sort_groups_by_key(dag, node, groups, plan->npartitions)
-                                        : groups;
+    return groups && sorts_groups(node) ? sort_groups_by_key(dag, node, groups) : groups;
+}
+
+static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node, int32_t ninputs)
+{
+    const struct partition_plan *plan = node->detail;
+    if (plan->is_fixed || node->rows->aggregation.limit)
+        return 1;
+    int32_t count =
+        count_tasks(dag, estimate_rows(dag, node->rows) * width_of_groups(node), ninputs);
+    bool needs_pieces = count >= SHUFFLED_TASKS_MIN && target_shape(dag->target)->worker_nbytes;
+    return plan->is_kept && !needs_pieces ? 1 : count;
 }
 
 static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     int32_t ninputs = count_of_input(dag, node, 0);
-    if (!groups_can_be_unordered(node))
+    if (!groups_can_be_shuffled(node))
         return;
     double nbytes = nbytes_of_partials(dag, node, ninputs);
     bool is_large = ninputs > 1 && count_tasks(dag, nbytes, ninputs) >= SHUFFLED_TASKS_MIN;
@@ -167,11 +182,8 @@ static void plan_groups(struct dag *dag, struct dag_node *node, struct partition
         return;
     plan->nbuckets = ninputs > 1 ? count_parallel_tasks(dag, nbytes, ninputs) : 1;
     plan->npartitions = plan->nbuckets;
-    if (sorts_groups(node)) {
-        double result_nbytes = estimate_rows(dag, node->rows) * width_of_groups(node);
-        bool is_one = plan->is_fixed || node->rows->aggregation.limit;
-        plan->npartitions = is_one ? 1 : count_tasks(dag, result_nbytes, ninputs);
-    }
+    if (sorts_groups(node))
+        plan->npartitions = count_sorted_groups(dag, node, ninputs);
     edit_replace(dag, node, replace_groups, plan);
 }
 
@@ -184,9 +196,7 @@ static bool has_dense_keys(struct dag *dag, const struct rowset *groups)
 
 bool groups_exceed_workers(struct dag *dag, const struct rowset *rows)
 {
-    while (rows->kind == ROWS_FILTER || operator_kind_of(rows) == OPERATOR_RESET_INDEX ||
-           (rows->regroup && only_sets_index(rows->regroup)))
-        rows = rowset_input(rows, 0);
+    rows = rows_before_filters(rows);
     if (rows->kind != ROWS_GROUP || !has_dense_keys(dag, rows))
         return false;
     double nbytes = estimate_rows(dag, rows) * width_of_groups(dag_node_of(dag, rows));
@@ -203,7 +213,7 @@ static const struct rowset *quantile_by_sorting(struct dag *dag, const struct co
 {
     const struct col *const key_and_values[] = {values, values};
     const struct rowset *sorted =
-        sort_rows(dag, dag_frame(dag, rows, key_and_values, 2), npartitions, NULL);
+        sort_rows(dag, dag_frame(dag, rows, key_and_values, 2), npartitions, NULL, false);
     const struct col *sorted_values = dag_output(dag, sorted, 0, values);
     const struct dk_expression *input = dag_frame(dag, sorted, &sorted_values, 1);
     bool is_median = wanted->number == AGG_MEDIAN;
@@ -321,6 +331,24 @@ static double nbytes_of_input(struct dag *dag, const struct regroup *regroup, in
            used_width(dag, regroup->inputs[input]);
 }
 
+static bool is_worth_rereading(struct dag *dag, const struct regroup *regroup)
+{
+    double nbytes = 0;
+    for (int32_t i = 0; i < regroup->ninputs; i++)
+        nbytes += can_be_reread(regroup->inputs[i]->rows) ? nbytes_of_input(dag, regroup, i) : 0;
+    if (!(nbytes > TARGET_SMALL_NBYTES))
+        return false;
+    const struct cluster_shape *shape = target_shape(dag->target);
+    return shape->worker_nbytes && nbytes > (double)shape->nworkers * (double)shape->worker_nbytes;
+}
+
+static const struct rowset *replace_by_rereading_join(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    regroup.text = JOIN_REREADS;
+    return rebuild(dag, node, regroup);
+}
+
 static void plan_join(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
@@ -339,25 +367,17 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
                                        fmin(regroup->join.ntasks, TASKS_MAX));
         plan->npartitions = regroup->join.keeps_order ? counts[join.probe] : plan->nbuckets;
         edit_replace(dag, node, replace_join, plan);
-    } else if (!plan->is_fixed && count_tasks(dag, nbytes, most) > plan->npartitions) {
+        return;
+    }
+    if (!plan->is_fixed && count_tasks(dag, nbytes, most) > plan->npartitions) {
         plan->npartitions = count_tasks(dag, nbytes, most);
         edit_replace(dag, node, replace_count, plan);
     }
+    if (is_worth_rereading(dag, regroup))
+        edit_replace(dag, node, replace_by_rereading_join, plan);
 }
 
 /* ---- what follows them ---- */
-
-/* Formats that can skip rows are about as quick to read as spill files. */
-static bool is_worth_rereading(struct dag *dag, const struct regroup *regroup)
-{
-    const struct source *source = rowset_source(regroup->inputs[0]->rows)->source;
-    double nbytes = nbytes_of_input(dag, regroup, 0);
-    if (!source || !source_is_read(source) || !source->type->skip ||
-        !(nbytes > TARGET_SMALL_NBYTES))
-        return false;
-    const struct cluster_shape *shape = target_shape(dag->target);
-    return shape->worker_nbytes && nbytes > (double)shape->nworkers * (double)shape->worker_nbytes;
-}
 
 static const struct rowset *replace_by_rereading_sort(struct dag *dag, struct dag_node *node)
 {
@@ -415,6 +435,9 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
         plan_distinct(dag, node, plan);
     } else if (regroup->operator== & duplicated_operator) {
         plan_duplicated(dag, node, plan);
+    } else if (pieces_of(node->rows) && !plan->is_fixed) {
+        plan->npartitions = count_of_input(dag, node, 0);
+        edit_replace(dag, node, bypass_operator, plan);
     } else if (is_split_out(node->rows)) {
         plan_split_out(dag, node, plan);
     } else if (only_sets_index(regroup) && count_of_input(dag, node, 0) != plan->npartitions) {
@@ -439,6 +462,8 @@ static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows
         plan_reduction(dag, node, plan);
     else if (rows->regroup)
         plan_operator(dag, node, plan);
+    else if (writes_groups(node) && count_of_input(dag, node, 0) != rows->npartitions)
+        edit_replace(dag, node, replace_write, plan);
     return plan;
 }
 

@@ -16,6 +16,7 @@ bool groups_exceed_workers(struct dag *dag, const struct rowset *rows);
 struct partition_plan {
     bool is_fixed;       /* a consumer depends on the partitions that it was built with */
     unsigned required;   /* by the consumers that stay in the plan */
+    bool is_kept;        /* groups that are written or persisted, in pieces if they are large */
     int32_t npartitions; /* 0: not planned yet */
     int32_t nbuckets;    /* of its shuffle by hash; 0: it has none */
 };
@@ -25,10 +26,22 @@ void find_fixed_partitions(struct dag *dag);
 /* A repartitioning that cuts one partition into several, as `split_out=` does. */
 bool is_split_out(const struct rowset *rows);
 
+/* ---- results that are kept in pieces (kept_groups.c) ---- */
+
+/* What the rows are made of by filters and changes of the index. */
+const struct rowset *rows_before_filters(const struct rowset *rows);
+/* Whether the node writes a Parquet dataset of groups, whose files nobody has named. */
+bool writes_groups(const struct dag_node *node);
+/* Lets such a node write each partition that its input has now. */
+const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
+/* Whether optimized rows are such pieces, of which all but the first may be empty. */
+bool rows_are_pieces(const struct rowset *rows);
+
 /* Replaces an operator by its only input. (remove_unused.c) */
 const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node);
-/* Whether a ROWS_GROUP may have `is_unordered`. (hash_aggregate.c) */
-bool groups_can_be_unordered(const struct dag_node *node);
+/* Whether a ROWS_GROUP may have `is_unordered`, if it is sorted again where it has categories.
+ * (hash_aggregate.c) */
+bool groups_can_be_shuffled(const struct dag_node *node);
 /* The estimated bytes of a row of those columns of `frame` that are used. (join_strategy.c) */
 double used_width(const struct dag *dag, const struct dk_expression *frame);
 /* How many rows there can be, or probably are at most; NAN: there is no telling. */

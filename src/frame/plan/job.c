@@ -163,12 +163,22 @@ dk_task_id job_result(const struct job *job, size_t i)
                                               : lower_task(&job->lowering, job->places[i]);
 }
 
-int64_t job_bound_rows(const struct job *job, size_t i)
+static const struct plan_root *root_of(const struct job *job, size_t i)
 {
     const struct plan_root *root = job->roots.data;
     for (size_t before = 0; before < i; before++)
         root += job->frames[before].expression->shape != SHAPE_DELAYED;
-    return root->nrows;
+    return root;
+}
+
+int64_t job_bound_rows(const struct job *job, size_t i)
+{
+    return root_of(job, i)->nrows;
+}
+
+const struct rowset *job_optimized_rows(const struct job *job, size_t i)
+{
+    return root_of(job, i)->frame->rows;
 }
 
 int32_t job_npartitions(const struct job *job, size_t i)

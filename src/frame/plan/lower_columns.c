@@ -134,6 +134,7 @@ static const struct col *key_column(struct lowering *lowering, const struct col 
     } else {
         key.kind = COL_SOURCE;
         key.type = type_plain(index->rows->column->inputs[number]->type);
+        key.type = key.type == DK_CATEGORY ? DK_TEXT : key.type; /* as in sink_keys_of() */
         key.number = number;
         key.text = "key";
     }

@@ -47,6 +47,9 @@ static dk_status drop_old_placeholder(struct dataset *dataset, dk_error *err)
 
 /* ---- names ---- */
 
+/* The pieces of one partition keep their order for readers that sort names as strings. */
+#define PIECE_NAME "part.%05lld.parquet"
+
 static dk_status name_files(struct committing *committing, int64_t first_number, dk_error *err)
 {
     struct written_file *written = committing->written.data;
@@ -55,6 +58,8 @@ static dk_status name_files(struct committing *committing, int64_t first_number,
         const char *name = string_at(committing->names, (size_t)written[i].partition);
         if (name)
             fs_format(&path, "%s%s", written[i].path, name);
+        else if (committing->job.plan.is_one_partition && !first_number && written[i].partition)
+            fs_format(&path, "%s" PIECE_NAME, written[i].path, (long long)written[i].partition);
         else
             fs_format(&path, "%s" PART_NAME, written[i].path,
                       (long long)(first_number + written[i].partition));

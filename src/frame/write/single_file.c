@@ -2,6 +2,7 @@
  * so the file may be a pipe, workers need not see it, and memory does not grow with the rows. */
 #include "base/machine.h"
 #include "frame/expr/build.h"
+#include "frame/ops/repartition/pieces.h"
 #include "frame/write/precisions.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"
@@ -212,11 +213,14 @@ static dk_status compute_into_file(struct saving *saving, dk_error *err)
     bool persists = !are_apart(saving->frame.expression, !needs_precisions(saving));
     if (persists)
         DK_TRY(dk_persist(&saving->frame, 1, &saving->compute, &saving->frame));
+    dk_frame kept = saving->frame;
+    if (persists && pieces_of(kept.expression->rows))
+        saving->frame.expression = pieces_of(kept.expression->rows);
     memory_begin(saving->arena.memory); /* one computation uses what the one before has freed */
     dk_status status = write_partitions(saving, needs_precisions(saving), err);
     memory_end(saving->arena.memory);
     if (persists)
-        dk_forget(saving->frame);
+        dk_forget(kept);
     return status;
 }
 

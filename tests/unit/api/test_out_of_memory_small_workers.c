@@ -1,5 +1,5 @@
 /* Every allocation of a client fails once while it plans for workers with little memory, plans
- * again, and concatenates the partitions of a result. */
+ * again, concatenates the partitions of a result, and writes groups in pieces. */
 #include "out_of_memory.h"
 
 enum { NROWS = 24000, NPARTITIONS = 3 };
@@ -81,8 +81,40 @@ static dk_status gathered(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+/* Only the plan is made: its tasks would write files in every trial. */
+static dk_status count_writes(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                              size_t nkeys, const dk_get_options *options, dk_value *out,
+                              dk_error *err)
+{
+    (void)dk, (void)keys, (void)nkeys, (void)options, (void)out, (void)err;
+    nruns = 0;
+    for (uint32_t id = 0; id < dk_graph_ntasks(graph); id++)
+        nruns +=
+            strncmp(dk_graph_key(graph, (dk_task_id){id}).name, "map-0-0-frame.write", 19) == 0;
+    return DK_ECANCELED;
+}
+
+static dk_status written_in_pieces(dk_context *dk, struct trial *trial)
+{
+    dk_external_scheduler scheduler = {.get = count_writes,
+                                       .nthreads = &(int32_t){1},
+                                       .memory_limits = &(int64_t){2500000},
+                                       .nworkers = 1};
+    dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
+    dk_frame rows;
+    dk_table *table = NULL;
+    char folder[128];
+    snprintf(folder, sizeof(folder), "%s/groups", trial->days.folder);
+    DK_TRY(make_rows(dk, &rows));
+    dk_frame written = dk_to_parquet(dk_sum(dk_groupby_column(rows, "id")), folder, NULL);
+    DK_TRY(refused(dk_compute_many(&written, 1, &options, &table), DK_ECANCELED));
+    assert_int_equal(nruns, 3);
+    return DK_OK;
+}
+
 static const struct scenario scenarios[] = {{"planned_again", planned_again},
-                                            {"gathered", gathered}};
+                                            {"gathered", gathered},
+                                            {"written_in_pieces", written_in_pieces}};
 
 int main(void)
 {

@@ -105,6 +105,7 @@ static void test_tasks_check_their_arguments(void **state)
     (void)state;
     static const char *const functions[] = {"frame.facts",
                                             "frame.bounds",
+                                            "frame.count_parts",
                                             "frame.split",
                                             "frame.hot",
                                             "frame.tally",
@@ -138,6 +139,10 @@ static void test_tasks_check_their_arguments(void **state)
     }
     /* More keys than columns, parts that there are not, starts that are no numbers. */
     assert_refused(dk, "frame.facts", (const dk_value[]){many, dk_value_int(0), rows}, 3);
+    assert_refused(dk, "frame.facts",
+                   (const dk_value[]){order, dk_value_int(0), rows, dk_value_int(0)}, 4);
+    assert_refused(dk, "frame.count_parts", (const dk_value[]){dk_value_int(2), dk_value_int(0)},
+                   2);
     assert_refused(dk, "frame.sort", (const dk_value[]){many, dk_value_int(0), rows}, 3);
     assert_refused(dk, "frame.sort", (const dk_value[]){order, dk_value_int(3), rows}, 3);
     assert_refused(dk, "frame.bounds", (const dk_value[]){order, dk_value_int(2), list}, 3);

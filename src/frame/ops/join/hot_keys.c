@@ -1,10 +1,13 @@
 /* Bounds that spread the rows of frequent keys: the tasks that choose them, and what these do. */
 #include "frame/ops/join/hot_keys.h"
 
+#include <string.h>
+
 #include "column/vec.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/ops/shuffle/reread.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
 #include "graph/value.h"
@@ -53,12 +56,16 @@ dk_status hot_keys_choose(struct regroup_job *job, const char *order, enum join_
         arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*tallies));
     if (!tallies)
         return DK_ENOMEM;
+    bool rereads = job->regroup->text && strcmp(job->regroup->text, JOIN_REREADS) == 0;
+    if (rereads)
+        DK_TRY(reread_inputs(job, hot, 0));
     DK_TRY(add_tallies(job, hot, tallies));
     DK_TRY(push_join(job, kind, ours));
     DK_TRY(push_tasks(job, facts, count));
     DK_TRY(regroup_push(job, dk_value_task(hot)));
     DK_TRY(push_tasks(job, tallies, count));
-    return regroup_add(job, "cells", 0, "frame.cells", out);
+    DK_TRY(regroup_add(job, "cells", 0, "frame.cells", out));
+    return rereads ? reread_inputs(job, *out, 1) : DK_OK;
 }
 
 /* ---- tables of one column ---- */

@@ -1,8 +1,11 @@
 /* The tasks of an exchange, as they are added to a graph. */
 #include "frame/ops/shuffle/exchange.h"
 
+#include <math.h>
 #include <string.h>
 
+#include "frame/optimize/statistics.h"
+#include "frame/plan/build_sizes.h"
 #include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
 
@@ -21,12 +24,28 @@ static dk_status push_order(struct regroup_job *job, const char *order)
     return regroup_push(job, text);
 }
 
+/* The task that chooses the bounds holds a sampled row and its position twice, and sorts and weighs
+ * it. */
+static int64_t count_samples(const struct regroup_job *job, int32_t nkeys, int32_t npartitions)
+{
+    struct plan_target *target = &job->emission->lowering->target;
+    double width = 6 * sizeof(int64_t);
+    for (int32_t i = 0; i < nkeys; i++)
+        width += 2 * estimate_width(job->regroup->inputs[0]->columns[i]);
+    if (FACTS_SAMPLE * width * npartitions <= TARGET_SMALL_NBYTES ||
+        !target_shape(target)->worker_nbytes)
+        return FACTS_SAMPLE;
+    double count = BUILD_WORKER_PART * target_worker_nbytes(target) / (width * npartitions);
+    return (int64_t)fmax(FACTS_SAMPLE_MIN, fmin(count, FACTS_SAMPLE));
+}
+
 dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,
                          int32_t *count)
 {
     int32_t room = 0;
     for (int32_t input = 0; input < job->regroup->ninputs; input++)
         room += job->inputs[input].ntasks;
+    int64_t nsamples = count_samples(job, (int32_t)strlen(order) - 1, room);
     *count = 0;
     *facts = arena_alloc(&job->emission->lowering->arena, (size_t)room * sizeof(dk_task_id));
     if (!*facts)
@@ -36,6 +55,8 @@ dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id 
             DK_TRY(push_order(job, order));
             DK_TRY(regroup_push(job, dk_value_int(*count)));
             DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
+            if (nsamples != FACTS_SAMPLE)
+                DK_TRY(regroup_push(job, dk_value_int(nsamples)));
             DK_TRY(regroup_add(job, "facts", *count, "frame.facts", &(*facts)[*count]));
             (*count)++;
         }
@@ -43,14 +64,14 @@ dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id 
     return DK_OK;
 }
 
-dk_status exchange_choose(struct regroup_job *job, const char *order, bool distinct,
-                          dk_task_id *out)
+dk_status exchange_choose(struct regroup_job *job, const char *order, dk_value nparts,
+                          bool distinct, dk_task_id *out)
 {
     int32_t count = 0;
     dk_task_id *facts = NULL;
     DK_TRY(exchange_learn(job, order, &facts, &count));
     DK_TRY(push_order(job, order));
-    DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
+    DK_TRY(regroup_push(job, nparts));
     DK_TRY(regroup_push(job, dk_value_bool(distinct)));
     for (int32_t i = 0; i < count; i++)
         DK_TRY(regroup_push(job, dk_value_task(facts[i])));

@@ -15,8 +15,10 @@ struct order_text {
 };
 struct order_text order_text_of(const struct ordering *ordering);
 
-/* A sample of so many rows of each partition tells the bounds. */
-#define FACTS_SAMPLE 512
+/* A sample of so many rows of each partition gives the bounds; of fewer where a worker could not
+ * hold all samples. */
+#define FACTS_SAMPLE     512
+#define FACTS_SAMPLE_MIN 32
 
 /* Adds the tasks that sort the rows of an input by its keys; out[i] gives part i of as many as the
  * result has partitions. `bounds` gives those of the parts: a table or a task.
@@ -32,9 +34,9 @@ dk_status exchange_split(struct regroup_job *job, int32_t input, const char *ord
 dk_status exchange_push_part(struct regroup_job *job, const char *order, enum sorted_labels labels,
                              int32_t part) DK_NODISCARD;
 /* Adds tasks that learn the facts of each partition of all inputs, and one that chooses bounds from
- * them. `distinct`: rows with equal keys are in one part. */
-dk_status exchange_choose(struct regroup_job *job, const char *order, bool distinct,
-                          dk_task_id *out) DK_NODISCARD;
+ * them. `nparts` is an integer or a task. `distinct`: rows with equal keys are in one part. */
+dk_status exchange_choose(struct regroup_job *job, const char *order, dk_value nparts,
+                          bool distinct, dk_task_id *out) DK_NODISCARD;
 /* Adds the tasks that learn the facts of all partitions, which are numbered through all inputs.
  * Ownership: `*facts` are the emission's. */
 dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,

@@ -12,11 +12,13 @@ dk_status learn_facts(dk_task *task, const dk_value *args, size_t nargs, dk_valu
 {
     struct ordering ordering;
     struct key_facts facts = {.marks = NULL};
-    if (nargs != 3 || !read_order(args[0], &ordering) || !is_number(args[1], INT32_MAX) ||
-        !has_keys(args[2], &ordering))
+    dk_value nsamples = nargs == 4 ? args[3] : dk_value_int(FACTS_SAMPLE);
+    if (nargs < 3 || nargs > 4 || !read_order(args[0], &ordering) ||
+        !is_number(args[1], INT32_MAX) || !has_keys(args[2], &ordering) ||
+        !is_number(nsamples, FACTS_SAMPLE + 1) || !nsamples.as.integer)
         return task_wrong_arguments("frame.facts", err);
-    DK_TRY(key_facts_learn(&ordering, args[2].as.table, args[1].as.integer, FACTS_SAMPLE, &facts,
-                           err));
+    DK_TRY(key_facts_learn(&ordering, args[2].as.table, args[1].as.integer, nsamples.as.integer,
+                           &facts, err));
     const dk_value items[] = {dk_value_table(facts.marks), dk_value_int(facts.nrows),
                               dk_value_int(facts.nmissing), dk_value_bool(facts.is_sorted)};
     return value_list(task->context->memory, items, 4, result) == DK_OK ? DK_OK : error_nomem(err);

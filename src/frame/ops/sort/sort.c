@@ -8,6 +8,7 @@
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/index/number.h"
+#include "frame/ops/sort/real_parts.h"
 #include "frame/expr/unset.h"
 
 static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels labels)
@@ -17,9 +18,12 @@ static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels lab
     if (job->inputs[0].ntasks == 1 && job->rows->npartitions == 1)
         return exchange_sort(job, order, labels, 0, &job->out[0]);
     dk_task_id bounds = {0};
-    DK_TRY(exchange_choose(job, order, job->regroup->sort.keeps_groups, &bounds));
-    if (job->regroup->nnumbers && job->regroup->numbers[0] == SORT_REREADS)
-        DK_TRY(reread_input(job, bounds));
+    dk_value nparts = dk_value_int(job->rows->npartitions);
+    if (sort_has_mode(job->regroup, SORT_FILLS))
+        DK_TRY(real_parts_add(job, &nparts));
+    DK_TRY(exchange_choose(job, order, nparts, job->regroup->sort.keeps_groups, &bounds));
+    if (sort_has_mode(job->regroup, SORT_REREADS))
+        DK_TRY(reread_inputs(job, bounds, 0));
     return exchange_emit(job, 0, order, labels, dk_value_task(bounds), job->out);
 }
 

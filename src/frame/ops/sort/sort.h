@@ -6,7 +6,15 @@
 
 extern const struct row_operator sort_operator;
 
-/* As its only number: it reads its input twice (shuffle/reread.h). */
-#define SORT_REREADS 1
+/* Its only number, if it has one. */
+enum sort_mode {
+    SORT_REREADS = 1, /* it reads its input twice (shuffle/reread.h) */
+    SORT_FILLS        /* it uses as few partitions as the rows need (real_parts.h) */
+};
+
+static inline bool sort_has_mode(const struct regroup *regroup, enum sort_mode mode)
+{
+    return regroup->nnumbers && regroup->numbers[0] == mode;
+}
 
 #endif

@@ -1,0 +1,14 @@
+/* One partition that is persisted in several pieces, because no worker could hold it. The optimizer
+ * uses the pieces themselves where partitions are not observed. */
+#ifndef FRAME_OPS_REPARTITION_PIECES_H
+#define FRAME_OPS_REPARTITION_PIECES_H
+
+#include "frame/ops/operator.h"
+
+/* The partitions of `pieces` as one. The caller is building.
+ * Ownership: *takes* `divisions`, which may be NULL. */
+dk_frame pieces_as_one(dk_frame pieces, dk_table *divisions);
+/* The reverse; NULL: the rows are something else. */
+const struct dk_expression *pieces_of(const struct rowset *rows);
+
+#endif
