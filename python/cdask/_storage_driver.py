@@ -9,6 +9,7 @@ import datetime
 import functools
 import os
 import pickle
+import sys
 import tempfile
 import threading
 import uuid
@@ -18,8 +19,8 @@ from typing import Any
 from . import _abi, _exceptions, _forked, _pickling, _redact
 
 # The names that drivers have for these in info().
-VERSIONS = ("ETag", "etag", "generation", "md5Hash", "sha", "blob_id", "modify")
-TIMES = ("mtime", "LastModified", "last_modified", "updated", "modificationTime", "created")
+VERSIONS = ("ETag", "etag", "e_tag", "generation", "md5Hash", "sha", "blob_id", "modify")
+TIMES = ("mtime", "LastModified", "last_modified", "updated", "modificationTime", "modification_time", "created")
 STAGING = ".cdask-"  # readers skip such names
 STATUSES = ((FileNotFoundError, _abi.DK_ENOFILE, "No such file or directory"), (FileExistsError, _abi.DK_EIO, "File exists"),
             (PermissionError, _abi.DK_EIO, "Permission denied"), (MemoryError, _abi.DK_ENOMEM, "out of memory"),
@@ -33,7 +34,7 @@ class Refusal(OSError):
 def mtime_ns(info: Mapping[str, Any]) -> int:
     found = next((info[name] for name in TIMES if info.get(name) is not None), None)
     seconds = found.timestamp() if isinstance(found, datetime.datetime) else found
-    if isinstance(seconds, int) and 9e9 <= seconds < 9e12:  # WebHDFS counts milliseconds
+    if isinstance(seconds, int) and 9e9 <= seconds < 9e12:  # HDFS counts milliseconds
         return seconds * 10**6
     return int(seconds * 1e9) if isinstance(seconds, (int, float)) and 0 < seconds < 9e9 else 0
 
@@ -67,6 +68,15 @@ def has_renames(system: Any) -> bool:
     return not system.async_impl and type(system).mv is not AbstractFileSystem.mv
 
 
+def survives_fork(system: Any) -> bool:
+    """A Java VM does not, nor a driver with an extension module of its own, such as hdfs-native: its threads stay behind."""
+    if is_of_arrow(system):
+        return system.fs.type_name != "hdfs"
+    package = type(system).__module__.partition(".")[0] + "."
+    return not any(name.startswith(package) and str(getattr(module, "__file__", "")).endswith(".so")
+                   for name, module in list(sys.modules.items()))
+
+
 def finds_by_walking(system: Any) -> bool:
     """Whether find() is the one of fsspec, which takes a folder that it cannot list for an empty one."""
     from fsspec.asyn import AsyncFileSystem
@@ -89,7 +99,7 @@ class FileSystem:
         # For a range from byte 0, fsspec would seek in a stream of pyarrow's that cannot seek.
         self.range_options = {"seekable": True} if is_of_arrow(system) else {}
         self.renames, self.walks = has_renames(system), finds_by_walking(system)
-        self.is_in_java = is_of_arrow(system) and system.fs.type_name == "hdfs"
+        self.survives_fork = survives_fork(system)
         self.member: tuple[str, Any] | None = None
 
     def spawned(self, pickled: bytes) -> FileSystem:
@@ -296,7 +306,7 @@ def file_system_of(name: bytes) -> FileSystem:
     pickled = base64.b64decode(name.partition(b":")[2])
     if not pickled and known is None:
         raise Refusal("the file system cannot be pickled, which other processes need: use the scheduler 'threads'")
-    if known is not None and known.is_in_java and pickled:
+    if known is not None and not known.survives_fork and pickled:
         with _lock:
             if _by_name[name] is known:
                 _by_name[name] = known.spawned(pickled)

@@ -1,4 +1,4 @@
-"""A file system in a new process, for a forked one: HDFS' client runs in a Java VM, whose threads a fork leaves behind."""
+"""A file system in a new process, for a forked one: a fork leaves the threads of a Java VM or a native driver behind."""
 from __future__ import annotations
 
 import contextlib

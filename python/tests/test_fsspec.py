@@ -1,5 +1,7 @@
 """The file systems of fsspec serve the library's readers and writers, in any process."""
+import importlib
 import os
+import sys
 import uuid
 
 import numpy as np
@@ -162,6 +164,32 @@ def test_forked_processes_do_not_use_the_java_vm_of_hdfs(tmp_path):
     (tmp_path / "part.1.parquet").unlink()
     with pytest.raises(FileNotFoundError):
         df.compute(**how)
+
+
+NATIVE_DRIVER = """
+import os
+from fsspec.implementations.local import LocalFileSystem
+LOADED_IN = os.getpid()
+class Driver(LocalFileSystem):
+    protocol = "native"
+    def info(self, path, **options):
+        assert os.getpid() == LOADED_IN, "its threads have stayed behind"
+        found = super().info(path)
+        return {**{name: found[name] for name in ("name", "size", "type")}, "modification_time": int(found["mtime"] * 1000)}
+"""
+
+
+def test_driver_with_native_code(tmp_path, monkeypatch):
+    """Like hdfs-native, it has an extension module, cannot be used after a fork, and has a name of its own for a file's time."""
+    (tmp_path / "native_driver.py").write_text(NATIVE_DRIVER)
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setitem(sys.modules, "native_driver.runtime", pd._libs.lib)
+    ROWS.to_parquet(tmp_path / "rows.parquet")
+    df = dd.read_parquet(tmp_path / "rows.parquet", filesystem=importlib.import_module("native_driver").Driver())
+    check(df, scheduler="processes", num_workers=1)
+    os.utime(tmp_path / "rows.parquet", (2e9, 2e9))
+    with pytest.raises(OSError, match="has changed"):
+        df.compute(scheduler="processes", num_workers=1)
 
 
 def test_folder_with_brackets_in_its_name():
