@@ -1153,6 +1153,7 @@ int32_t dk_type_precision(dk_type type);
 int32_t dk_type_scale(dk_type type);
 dk_type dk_type_narrow(dk_type type);
 dk_frame dk_decimal(dk_context *dk, const char *text);
+dk_frame dk_binary(dk_context *dk, const void *bytes, size_t nbytes);
 dk_type dk_table_logical_type(const dk_table *table, int32_t column);
 size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t row, char *out);
 dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, dk_table **out, dk_error *err);
