@@ -132,13 +132,21 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
 
 
+def arrow_objects(values: pa.Array) -> np.ndarray:
+    """The objects that pyarrow makes for pandas; where it makes none, as of lists of UUIDs, Python's."""
+    try:
+        return np.asarray(values.to_pandas(integer_object_nulls=True).to_numpy(object, copy=True))
+    except pa.ArrowNotImplementedError:
+        return np.fromiter(values.to_pylist(), object, len(values))
+
+
 def python_items(items: pa.Array, are_nullable: bool) -> list[Any]:
     """Those of a pandas column, with its kind of missing values."""
     from ._arrow import values
     if are_nullable:
         return pd.arrays.ArrowExtensionArray(items).tolist()
     made = values(items)
-    return (items.to_pandas(integer_object_nulls=True) if isinstance(made.dtype, pd.ArrowDtype) else pd.Series(made)).tolist()
+    return list((arrow_objects(items) if isinstance(made.dtype, pd.ArrowDtype) else pd.Series(made)).tolist())
 
 
 def python_lists(lists: pa.Array, are_nullable: bool) -> np.ndarray:
@@ -155,6 +163,5 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
     if isinstance(dtype, pd.ArrowDtype):
         return pd.Series(pd.arrays.ArrowExtensionArray(values), column.index, name=column.name)
     name = name_of(dtype) or ""
-    objects = (python_lists(values, name.endswith(ARROW + PYTHON)) if name.endswith(PYTHON) else
-               values.to_pandas(integer_object_nulls=True).to_numpy(object, copy=True))
+    objects = python_lists(values, name.endswith(ARROW + PYTHON)) if name.endswith(PYTHON) else arrow_objects(values)
     return pd.Series(objects, column.index, dtype=object, name=column.name, copy=False)

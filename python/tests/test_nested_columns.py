@@ -251,3 +251,8 @@ def test_levels_and_offsets_that_lie(tmp_path):
     path.write_bytes(path.read_bytes().replace(np.int32([0, 77, 78]).tobytes(), np.int32([0, 77, 5]).tobytes()))
     with pytest.raises(ValueError, match=r"a\.feather: column 'l': its offsets"):
         dd.read_feather(path).compute()
+
+
+def test_lists_of_uuids_reach_pandas():
+    ids = pa.ListArray.from_arrays([0, 2, 2], pa.array([bytes(16), None], pa.uuid()))
+    assert dd.from_arrow(pa.table({"ids": ids})).ids.compute().tolist() == ids.to_pylist()
