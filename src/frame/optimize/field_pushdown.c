@@ -58,8 +58,8 @@ static const struct col *step_down(const struct col *col)
 
 static const struct col *bottom_of(const struct col *col)
 {
-    while (step_down(col))
-        col = step_down(col);
+    for (const struct col *below = step_down(col); below; below = step_down(col))
+        col = below;
     return col;
 }
 
@@ -75,8 +75,10 @@ static bool reaches_scan(struct dag *dag, const struct col *structs, uint64_t ta
     if (known || !passes_columns(col->rows))
         return known == col;
     bool reaches = false;
-    for (int32_t i = 0; i < col->rows->regroup->ninputs && !reaches; i++)
-        reaches = operator_input_of(col, i) && reaches_scan(dag, operator_input_of(col, i), tag);
+    for (int32_t i = 0; i < col->rows->regroup->ninputs && !reaches; i++) {
+        const struct col *input = operator_input_of(col, i);
+        reaches = input && reaches_scan(dag, input, tag);
+    }
     dag_remember(dag, col, tag, reaches ? (const void *)col : dag);
     return reaches;
 }
@@ -98,7 +100,7 @@ static const struct col *field_call(struct dag *dag, const struct col *col)
 static const struct field_path *descend(struct dag *dag, const struct col **col,
                                         const struct field_path *path)
 {
-    for (; step_down(*col); *col = step_down(*col)) {
+    for (const struct col *below = NULL; (below = step_down(*col)); *col = below) {
         struct field_path *step = (*col)->kind == COL_CALL ? dag_alloc(dag, sizeof(*step)) : NULL;
         if (!step)
             continue;
@@ -158,9 +160,10 @@ static const struct col *take_field(struct dag *dag, const struct col *col,
 static const struct col *through_filters(struct dag *dag, const struct col *col,
                                          const struct col *field)
 {
-    if (!step_down(col))
+    const struct col *below = step_down(col);
+    if (!below)
         return field;
-    field = through_filters(dag, step_down(col), field);
+    field = through_filters(dag, below, field);
     if (!field || col->kind != COL_TAKE)
         return field;
     const struct rowset *rows = rewrite_rows(dag, col->rows);
@@ -292,9 +295,11 @@ static void add_field(struct dag *dag, const struct col *col, const struct field
     while (*end)
         end = &(*end)->next;
     *end = added;
-    for (int32_t i = 0; i < regroup->ninputs; i++)
-        if (operator_input_of(col, i))
-            add_field(dag, operator_input_of(col, i), path, tag);
+    for (int32_t i = 0; i < regroup->ninputs; i++) {
+        const struct col *input = operator_input_of(col, i);
+        if (input)
+            add_field(dag, input, path, tag);
+    }
 }
 
 /* `tag` is that of reaches_scan(), and the next one marks what has been visited. */
