@@ -166,7 +166,7 @@ def test_logical_types_of_arrow(tmp_path: Path) -> None:
     for found in (pq.read_table(tmp_path / "b.parquet"), pa.ipc.open_file(tmp_path / "b.arrow").read_all()):
         assert found.to_pydict() == table.to_pydict() and len(found.to_pandas()) == 2
     assert (tmp_path / "b.csv").read_text().splitlines()[1:] == [
-        "-1.50,-1234567890123456789012.5,9999-12-31,9999-12-31 00:00:00,10:30:00,b'\\xff'", ",128.0,,,,"]
+        "-1.50,-1234567890123456789012.5,9999-12-31,9999-12-31,10:30:00,b'\\xff'", ",128.0,,,,"]
 
 
 def test_short_decimals(tmp_path: Path) -> None:
