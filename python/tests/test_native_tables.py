@@ -92,3 +92,17 @@ def test_sums_of_decimals_in_few_groups(greatest):
     rows["x"] = rows.x.mask(random.random(5003) < 0.1, None)
     made = dd.from_pandas(rows, npartitions=2).groupby("k").x.agg(["sum", "count"]).compute()
     pd.testing.assert_frame_equal(made, rows.groupby("k").x.agg(["sum", "count"]))
+
+
+@pytest.mark.parametrize(("function", "expression"), [
+    ("dropna", "df.dropna()"), ("describe", "df.describe()"), ("rank", "df.v.rank()"), ("idxmax", "df[['v']].idxmax()"),
+    ("idxmax", "df.groupby('a').v.idxmax()"), ("explode", "df.a.str.split().explode().astype('str')"),
+    ("melt", "df.melt('a', 'v')"), ("pivot_table", "df.pivot_table(index='a', columns='b', values='v')"),
+    ("pivot_table", "df.pivot_table(index=['a', 'c'], columns='b', values='v', aggfunc='max', fill_value=0)")])
+def test_python_calls_the_c_function(monkeypatch, function, expression):
+    rows = pd.DataFrame({"a": ["x y", "z", "z", "x y"], "b": [1, 2, 1, 3], "c": [5, 5, 6, 6], "v": [1.5, 2, 3, None]})
+    calls, called = [], getattr(_abi, f"dk_{function}")
+    monkeypatch.setattr(_abi, f"dk_{function}", lambda *args: calls.append(args) or called(*args))
+    made, expected = (eval(expression, {"df": df}) for df in (dd.from_pandas(rows, npartitions=2), rows))
+    assert calls
+    (pd.testing.assert_frame_equal if expected.ndim == 2 else pd.testing.assert_series_equal)(made.compute(), expected)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from .. import _abi, _arrow, _labels
-from ._arguments import name_list, operand
+from ._arguments import label_list, name_list, operand
 from ._collections import Collection
 from ._group_keys import key_of, level_called, levels_of
 from ._level_words import categories_of_levels
@@ -105,6 +105,27 @@ def with_keys(df: Any, index: Any, columns: Any) -> tuple[Any, Any, Any]:
     return df, *names
 
 
+def is_plain_table(df: Any, keys: list[Hashable], values: Hashable, aggfunc: Any) -> bool:
+    """Whether dk_pivot_table() gives pandas' result, so that no dtype has to be translated between its steps."""
+    types = dict(zip(df._names(), map(str, df._types())))
+    return (isinstance(aggfunc, str) and aggfunc in ("mean", "sum", "count", "min", "max") and
+            len({*keys, values}) > len(keys) and types.get(values) in ("int64", "float64") and
+            all(types.get(key) in ("int64", "str") for key in keys))
+
+
+def plain_table(df: Any, rows: list[Hashable], across: Hashable, values: Hashable, aggfunc: str, fill_value: Any) -> Any:
+    from ._io import from_pandas
+    aggregates = df.groupby([*rows, across])[values].agg(aggfunc)
+    found = values_of(levels_of(aggregates[aggregates.notna()])[-1])
+    keys, fill = from_pandas(pd.Series(found), sort=False), None if fill_value is None else operand(fill_value)
+    options = _abi.dk_pivot_options(keys._frame, name_list(map(str, range(len(found)))))
+    if fill is not None:
+        options.fill_value = fill._frame
+    made = _abi.dk_pivot_table(df._frame, label_list(rows), _labels.encoded(across), _labels.encoded(values), aggfunc.encode(),
+                               options)
+    return type(df)(made)._renamed(named(found))._with_name_of_columns(across)
+
+
 def pivot_table(df: DataFrame, index: Any = None, columns: Any = None, values: Any = None, aggfunc: Any = "mean",
                 fill_value: Any = None, *, observed: bool = True, **options: Any) -> Any:
     """A row for each value of one column, a column for each value of another, with aggregates of a third one. The different
@@ -145,8 +166,11 @@ def pivot_table(df: DataFrame, index: Any = None, columns: Any = None, values: A
     if options or not rows or len(across) != 1 or values is None or isinstance(values, list) or isinstance(aggfunc, (list, dict)):
         from ._pivot_any import pivoted
         return pivoted(df, rows, across, values, aggfunc, fill_value, {"observed": observed, **options})
-    made = df.groupby([*rows, *across], observed=observed)[values].agg(aggfunc)
-    made = unstack(made[made.notna()], -1, fill_value, is_sorted=True)
+    if is_plain_table(df, [*rows, *across], values, aggfunc):
+        made = plain_table(df, rows, across[0], values, aggfunc, fill_value)
+    else:
+        made = df.groupby([*rows, *across], observed=observed)[values].agg(aggfunc)
+        made = unstack(made[made.notna()], -1, fill_value, is_sorted=True)
     return made.rename_axis(None) if has_no_name else made
 
 
