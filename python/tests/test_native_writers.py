@@ -12,7 +12,9 @@ import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
 
+import cdask
 import cdask.dataframe as dd
+from cdask import _abi, _context
 from cdask.dataframe._encoders import Encoder
 
 AT, DAY, CLOCK, SPAN = datetime.datetime, datetime.date, datetime.time, datetime.timedelta
@@ -266,3 +268,15 @@ def test_dates_are_appended_to_timestamps(tmp_path):
     dd.from_arrow(pa.table({"c": [DAY(2021, 3, 4)]})).to_parquet(tmp_path, append=True, write_index=False)
     for found in (dd.read_parquet(tmp_path).compute(), pd.read_parquet(tmp_path)):
         assert found.c.tolist() == [AT(2020, 1, 2), AT(2021, 3, 4)]
+
+
+def test_all_types_spill_and_reach_other_processes(tmp_path, native):
+    table = pa.table(FLAT | NESTED).take(list(range(4)) * 5000).append_column("n", [range(20000, 0, -1)])
+    pq.write_table(table, tmp_path / "a.parquet", row_group_size=2500)
+    before = _abi.dk_context_memory(_context.current()).put_on_disk
+    with native(), cdask.config.set(memory_budget="2MB"):
+        rows = dd.read_parquet(tmp_path / "a.parquet", dtype_backend="pyarrow", split_row_groups=True)
+        rows = rows.sort_values("n").persist()
+        rows.to_parquet(tmp_path / "b", write_index=False, compute_kwargs={"scheduler": "processes"})
+    assert _abi.dk_context_memory(_context.current()).put_on_disk > before
+    assert plain_values(pq.read_table(tmp_path / "b")) == plain_values(table.sort_by("n"))
