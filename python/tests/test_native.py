@@ -174,3 +174,11 @@ def test_unsigned_literals() -> None:
                              lambda df: df.assign(x=large).x, lambda df: df.h.between(5, large), lambda df: df.h - large]
     for call in calls:
         pd.testing.assert_series_equal(call(rows).compute(), call(table))
+
+
+@pytest.mark.parametrize("method", ["strip", "lstrip", "rstrip"])
+def test_strip_where_most_partitions_have_nothing_to_strip(method):
+    clean = ["a b", None, "", "~x!"]
+    words = pd.Series([*clean, *clean, "é", "a", "\u2003b\u00a0", "c", "a", "b", " c", "d\t"], dtype="str")
+    got = getattr(dd.from_pandas(words, npartitions=4).str, method)().compute()
+    pd.testing.assert_series_equal(got, getattr(words.str, method)())

@@ -97,9 +97,25 @@ static struct word strip(enum text_side side, struct word word, const struct wor
     return word;
 }
 
+/* Printable ASCII at both ends of all strings: most columns have nothing to strip. */
+static bool has_printable_ends(const struct view *in)
+{
+    const unsigned char *bytes = in->data;
+    bool has = true;
+    for (int64_t i = 0; i < in->nrows && has; i++) {
+        int64_t start = in->offsets[i], end = in->offsets[i + 1];
+        has = start == end || (bytes[start] > ' ' && bytes[start] < 0x7f && bytes[end - 1] > ' ' &&
+                               bytes[end - 1] < 0x7f);
+    }
+    return has;
+}
+
 dk_status text_strip_apply(enum text_side side, const struct view *in, const struct word *unwanted,
                            struct vec *out, dk_error *err)
 {
+    if (!unwanted && in->nrows && has_printable_ends(in))
+        return vec_reset(out, 0) == DK_OK && vec_append_view(out, in) == DK_OK ? DK_OK
+                                                                               : error_nomem(err);
     if (begin(in, out) != DK_OK)
         return error_nomem(err);
     for (int64_t i = 0; i < in->nrows; i++)
