@@ -54,9 +54,9 @@ class Throttle:
 
     def wait_while_caller_is_quick(self) -> None:
         with self.queue:
-            for _ in range(NAPS if time.monotonic() > self.retry_at else 0):
+            for nap in range(NAPS if time.monotonic() > self.retry_at else 0):
                 nstarted, began = self.nstarted, time.monotonic()
-                time.sleep(NAP_S)
+                time.sleep(NAP_S * 2**nap)  # each waking takes the GIL from the caller
                 if (self.nstarted - nstarted) * QUICK_S < (now := time.monotonic()) - began:
                     self.retry_at, self.retry_s = now + self.retry_s, min(2 * self.retry_s + NAP_S / 2, RETRY_MAX_S)
                     return
@@ -71,7 +71,7 @@ class Step:
     def __init__(self, run: Run, task: Any) -> None:
         self.run, self.task, self.id = run, task, -1  # until the library has it
         self.inputs: dict[Any, Step] = {}
-        self.users: list[None] = []
+        self.users = bytearray()  # which the garbage collector does not track
         self.result: Any = None
 
 
@@ -163,7 +163,7 @@ class Graph:
             for one in step.inputs.values():
                 words[at] = one.id
                 at += 2
-                one.users.append(None)
+                one.users.append(0)
             step.id = native_key.index = next(numbers)
             if status := _abi.dk_graph_add(handle, native_key, FUNCTION, arguments, count + 1, *pointers):
                 check(status, error)
@@ -214,7 +214,7 @@ def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.O
             return None
     steps = [graph.steps[key] for key in wanted]
     for step in steps:
-        step.users.append(None)
+        step.users.append(0)
     ids = (_abi.dk_task_id * len(steps))(*((step.id,) for step in steps))
     _compute.perform(options, graph.run.get, _context.current(), graph, ids, len(ids),
                      ctypes.byref(options.filled.run), (_abi.dk_value * len(ids))(), ctypes.byref(options.error))
