@@ -175,14 +175,31 @@ def test_digits_among_other_dates(tmp_path: Path) -> None:
             read(tmp_path / "a.csv", texts, date_format=form)
 
 
+@pytest.mark.parametrize("options", [
+    {"parse_dates": {"when": [1, 2, 3, 4]}}, {"parse_dates": {"when": ["y", "m", "d", "t"]}, "index_col": "when"},
+    {"parse_dates": {"when": ["d", "m", "y", "t"]}, "date_format": {"when": "%d %m %Y %H:%M"}, "dtype": {"n": "float64"}},
+    {"parse_dates": {"when": ["d", "m", "y", "t"]}, "dayfirst": True, "dtype": "str"}], ids=str)
+def test_dates_of_several_columns(tmp_path: Path, options: dict[str, Any]) -> None:
+    """The second partition begins with a day that could be a month, and a date with a missing part is missing."""
+    path = tmp_path / "a.csv"
+    path.write_text("n,y,m,d,t\n1,2024,1,13,08:05\n2,2024,02,03,23:00\n3,2024,3,,00:00\n")
+    want = pd.DataFrame({"when": pd.to_datetime(["2024-01-13 08:05", "2024-02-03 23:00", None]), "n": [1, 2, 3]})
+    dtype = options.get("dtype", {})
+    want = want.astype({"n": dtype} if isinstance(dtype, str) else dtype)
+    got = dd.read_csv(path, blocksize=20, **options).compute()
+    pd.testing.assert_frame_equal(got.reset_index(drop="index_col" not in options), want)
+
+
 def test_parse_dates_is_checked(tmp_path: Path) -> None:
     """parse_dates and date_format take what pandas takes."""
     path = tmp_path / "a.csv"
     path.write_text("day,n\n2024-01-02,1\n")
     for flag in (True, False, None):
         assert dd.read_csv(path, parse_dates=flag).compute().day[0] == "2024-01-02"
-    with pytest.raises(TypeError, match="Only booleans and lists are accepted for the 'parse_dates' parameter"):
-        dd.read_csv(path, parse_dates={"day": [0]})
+    with pytest.raises(ValueError, match="'n' must be a new name"):
+        dd.read_csv(path, parse_dates={"n": [0]})
+    with pytest.raises(ValueError, match="no column 2 among"):
+        dd.read_csv(path, parse_dates={"when": [0, 2]})
     with pytest.raises(NotImplementedError, match="mixed"):
         dd.read_csv(path, parse_dates=["day"], date_format="mixed")
     with pytest.raises(ValueError, match="'Q' is a bad directive"):
@@ -481,16 +498,16 @@ def test_leap_seconds(tmp_path: Path, form: str) -> None:
     pd.testing.assert_series_equal(got, pd.read_csv(tmp_path / "a.csv", parse_dates=["day"]).day)
 
 
-@pytest.mark.parametrize("parse_dates", [[["date", "time"]], [(0, 1)], {"when": ["date", "time"]}], ids=str)
+@pytest.mark.parametrize("parse_dates", [[["date", "time"]], [(0, 1)]], ids=str)
 def test_dates_in_several_columns(tmp_path: Path, parse_dates: Any) -> None:
-    """They are not joined, as in pandas 3, and the error says how to."""
+    """Without a name they are not joined, and the error says how to."""
     path = tmp_path / "a.csv"
     path.write_text("date,time\n020124,0830\n")
-    with pytest.raises(TypeError, match="dtype=str") as caught:
+    with pytest.raises(TypeError, match="one column of dates of several") as caught:
         dd.read_csv(path, parse_dates=parse_dates)
-    [advice] = re.findall(r"dd\.to_datetime\(.*\)", str(caught.value))
-    got = eval(advice.replace("...", "'%d%m%y %H%M'"), {"dd": dd, "df": dd.read_csv(path, dtype=str)})
-    assert got.compute()[0] == pd.Timestamp("2024-01-02 08:30")
+    [advice] = re.findall(r"parse_dates=(\{.*\})", str(caught.value))
+    got = dd.read_csv(path, parse_dates=eval(advice), date_format="%d%m%y %H%M")
+    assert got.when.compute()[0] == pd.Timestamp("2024-01-02 08:30")
 
 
 def test_other_processes_give_the_same_advice(tmp_path: Path) -> None:

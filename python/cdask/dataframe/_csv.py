@@ -17,6 +17,7 @@ from ._csv_converters import as_written, converted, with_converted_paths
 from ._csv_dates import index_as_dates, set_dates
 from ._csv_dialect import set_dialect, set_lines
 from ._csv_files import codec_name, compression_name, is_open_file, read_open_file, rereadable, warn_of_whole_files
+from ._csv_joined_dates import read_with_joined_dates
 from ._csv_keys import Keys
 from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
@@ -203,9 +204,9 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
         inferred otherwise. Integers and bools of any type may have missing values. A category of numbers is read as
         these numbers, unless a CategoricalDtype lists them. Values that it does not list are missing. A ``pd.ArrowDtype``
         gives decimals, dates, times of day, binary or UUIDs.
-    parse_dates : list of str or int, or bool
+    parse_dates : list of str or int, dict of str to such a list, or bool
         Columns to read as timestamps: their names, or their positions among the columns that are read. True: the column
-        of `index_col`.
+        of `index_col`. A dict, as in pandas 2, makes each of its keys of the listed columns, joined by blanks.
     na_values : word, list of words, or dict of column name to these
         Further words or numbers that mean a missing value, in all columns or in those that a dict names.
     keep_default_na : bool
@@ -269,6 +270,8 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     if dtype_backend not in BACKENDS:
         raise ValueError(f"read_csv(dtype_backend={dtype_backend!r}): expected 'numpy_nullable', 'pyarrow' or None")
     urlpath = rereadable(urlpath)
+    if isinstance(parse_dates, Mapping):
+        return read_with_joined_dates(read_csv, **{name: value for name, value in locals().items() if name != "others"})
     if len(decimal) != 1 or not decimal.isascii():
         raise ValueError(f"decimal={decimal!r}: expected one character, such as ','")
     options = _abi.dk_csv_options(true_values=name_list(words(true_values)),

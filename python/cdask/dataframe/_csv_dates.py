@@ -29,23 +29,13 @@ def single_columns(parse_dates: Any) -> list[Any]:
     chosen = _labels.listed(parse_dates)
     for one in chosen:
         if isinstance(one, (list, tuple)):
-            raise TypeError(f"parse_dates takes single columns, not {one!r}. {how_to_join(one)}")
+            raise TypeError(f"parse_dates takes single columns, not {one!r}. To make one column of dates of several, "
+                            f"pass parse_dates={{'when': {one!r}}}")
     return chosen
 
 
-def how_to_join(columns: Any) -> str:
-    """Advice for columns, by name or position, that have the parts of one date."""
-    parts = (f"df.iloc[:, {one}]" if hasattr(one, "__index__") else f"df[{one!r}]" for one in _labels.listed(columns))
-    joined = " + ' ' + ".join(parts)
-    return (f"To make one column of dates of several, read them with dtype=str and without parse_dates, then use "
-            f"dd.to_datetime({joined}, format=...) with their form, such as '%d/%m/%Y %H:%M'")
-
-
 def set_dates(options: _abi.dk_csv_options, parse_dates: Any, date_format: Any, dayfirst: bool) -> None:
-    """pandas' `parse_dates`, `date_format` and `dayfirst`.   Errors: TypeError."""
-    if isinstance(parse_dates, Mapping):
-        advice = "".join(f". {how_to_join(columns)}" for columns in list(parse_dates.values())[:1])
-        raise TypeError(f"Only booleans and lists are accepted for the 'parse_dates' parameter{advice}")
+    """pandas' `parse_dates`, `date_format` and `dayfirst`."""
     if not isinstance(parse_dates, bool):  # True is about the index, which is no column here
         chosen = _labels.listed(parse_dates)
         options.parse_dates = name_list(one for one in chosen if not hasattr(one, "__index__"))
