@@ -303,30 +303,31 @@ static dk_status combine_batch(struct batch *batch, dk_value *out, dk_error *err
 typedef dk_status batch_function(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                                  dk_value *out, dk_error *err);
 
-static dk_status finish_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
-                              dk_value *out, dk_error *err)
+/* Aggregates them by a hash table of their rows, and has `conclude` make the value. */
+static dk_status hash_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                            dk_status (*conclude)(struct batch *, dk_value *, dk_error *),
+                            dk_value *out, dk_error *err)
 {
     struct batch batch;
     dk_status status = batch_open(aggregate, from, to, &batch, err);
     if (status == DK_OK)
         status = aggregate_batch(&batch, err);
     if (status == DK_OK)
-        status = finish_batch(&batch, out, err);
+        status = conclude(&batch, out, err);
     batch_close(&batch);
     return status;
+}
+
+static dk_status finish_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
+                              dk_value *out, dk_error *err)
+{
+    return hash_parts(aggregate, from, to, finish_batch, out, err);
 }
 
 static dk_status combine_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                                dk_value *out, dk_error *err)
 {
-    struct batch batch;
-    dk_status status = batch_open(aggregate, from, to, &batch, err);
-    if (status == DK_OK)
-        status = aggregate_batch(&batch, err);
-    if (status == DK_OK)
-        status = combine_batch(&batch, out, err);
-    batch_close(&batch);
-    return status;
+    return hash_parts(aggregate, from, to, combine_batch, out, err);
 }
 
 /* Where keys repeat, an index of the groups is much smaller than a hash table of the rows, and no
