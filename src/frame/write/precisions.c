@@ -87,6 +87,8 @@ static dk_frame build_search(dk_frame frame, bool no_index, struct arena *arena)
     if (types && value_text(arena->memory, types, strlen(types), &args[1]) == DK_OK)
         search = dk_map_partitions(some, write_task_name(frame.dk, TASK_PRECISIONS, NULL), args, 2,
                                    meta);
+    else
+        frame_hold(search); /* which the caller forgets */
     building_end(frame.dk);
     dk_table_unref(meta);
     return search;
