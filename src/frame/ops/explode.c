@@ -58,17 +58,18 @@ static dk_status unpack_all(struct explosion *self, dk_error *err)
 /* Short lists are written as a whole block, which has no branch that depends on their length. */
 #define BLOCK_ROWS 8
 
-static dk_status find_parents(struct explosion *self)
+/* With `labels`, each row gets that of its parent instead of the parent's number. */
+static dk_status find_parents(struct explosion *self, const int64_t *labels)
 {
     const int64_t *offsets = self->offsets.data;
     int64_t nrows = self->table->nrows, count = offsets[nrows];
     DK_TRY(vec_reset(&self->parents, count + BLOCK_ROWS));
     int64_t *parents = self->parents.data;
     for (int64_t row = 0; row < nrows; row++) {
-        int64_t at = offsets[row], end = offsets[row + 1];
+        int64_t at = offsets[row], end = offsets[row + 1], parent = labels ? labels[row] : row;
         do {
             for (int i = 0; i < BLOCK_ROWS; i++)
-                parents[at + i] = row;
+                parents[at + i] = parent;
         } while ((at += BLOCK_ROWS) < end);
     }
     self->parents.nrows = count;
@@ -92,14 +93,26 @@ static dk_status make_output(const void *explosion, int32_t i, struct column **o
     return DK_OK;
 }
 
+/* The values of an integer index, if nothing else is repeated; else NULL. */
+static const int64_t *only_repeated_labels(const struct explosion *self, int32_t noutputs)
+{
+    const struct column *index = self->table->index;
+    for (int32_t i = 0; i < noutputs; i++) {
+        if (self->outputs[i].as.integer >= self->nkeys)
+            return NULL;
+    }
+    return index && index->view.type == DK_INT64 && !index->view.validity ? index->view.data : NULL;
+}
+
 static dk_status explode_table(struct explosion *self, int32_t noutputs, dk_table **out,
                                dk_error *err)
 {
     struct column *index = NULL;
     DK_TRY(unpack_all(self, err));
-    if (find_parents(self) != DK_OK)
+    const int64_t *labels = only_repeated_labels(self, noutputs);
+    if (find_parents(self, labels) != DK_OK)
         return error_nomem(err);
-    if (self->table->index)
+    if (self->table->index && !labels)
         DK_TRY(repeat_column(self, self->table->index, &index, err));
     dk_status status = make_table(self->table, index ? index : self->numbers, noutputs, make_output,
                                   self, out, err);
