@@ -5,6 +5,7 @@
 #include "column/nested/convert.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/operate.h"
+#include "frame/optimize/predicates.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 
@@ -31,11 +32,6 @@ struct field_edits {
 };
 
 /* ---- what can move ---- */
-
-static bool is_call_of(const struct col *col, const char *name)
-{
-    return col->kind == COL_CALL && strcmp(col->function->name, name) == 0;
-}
 
 /* Whether the operator does nothing with a column but take some of its rows. */
 static bool passes_columns(const struct rowset *rows)
