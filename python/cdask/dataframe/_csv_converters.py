@@ -12,6 +12,15 @@ from ._rowwise import rowwise
 SAMPLE_ROWS = 1000
 
 
+def with_strings(dtype: Any, names: Sequence[Any], chosen: Sequence[Any]) -> Any:
+    """`dtype` as a dict of the columns `names`, by which the chosen ones are strings."""
+    if dtype is not None and not isinstance(dtype, Mapping):
+        dtype = dict.fromkeys(names, dtype)
+    dtype = dtype.copy() if isinstance(dtype, dict) else dict(dtype or {})  # a defaultdict keeps its default
+    dtype.update(dict.fromkeys(chosen, str))
+    return dtype
+
+
 def as_written(options: Any, converters: Mapping[str, Any], names: Sequence[str], dtype: Any,
                na_values: Any) -> tuple[Any, Any, list[Converted]]:
     """`dtype` and `na_values` by which the converted columns are strings, in which "" and "NA" are not missing, and the
@@ -19,10 +28,7 @@ def as_written(options: Any, converters: Mapping[str, Any], names: Sequence[str]
     for name, function in converters.items():
         if not callable(function):
             raise TypeError(f"converters: the value for {name!r} must be a function, not {type(function).__name__}")
-    if dtype is not None and not isinstance(dtype, Mapping):
-        dtype = dict.fromkeys(names, dtype)
-    dtype = dtype.copy() if isinstance(dtype, dict) else dict(dtype or {})  # a defaultdict keeps its default
-    dtype.update({name: str for name in converters if name in names})
+    dtype = with_strings(dtype, names, [name for name in converters if name in names])
     defaults = [] if options.keep_default_na_off else sorted(STR_NA_VALUES)
     options.keep_default_na_off = True
     missing = {name: [*defaults, *words_for(name, na_values)] for name in names}

@@ -7,6 +7,7 @@ from typing import Any
 
 from .. import _labels
 from ._conversions import to_datetime
+from ._csv_converters import with_strings
 from ._csv_rows import index_column, labelled
 
 
@@ -17,15 +18,6 @@ def column_of(part: Any, names: Sequence[Any]) -> Any:
     if hasattr(part, "__index__") and 0 <= part < len(names):
         return names[part]
     raise ValueError(f"parse_dates: there is no column {part!r} among {list(names)}")
-
-
-def with_strings(dtype: Any, names: Sequence[Any], parts: Sequence[Any]) -> Any:
-    """`dtype`, by which the parts keep their leading zeros."""
-    if dtype is not None and not isinstance(dtype, Mapping):
-        dtype = dict.fromkeys(names, dtype)
-    dtype = dtype.copy() if isinstance(dtype, dict) else dict(dtype or {})  # a defaultdict keeps its default
-    dtype.update(dict.fromkeys(parts, str))
-    return dtype
 
 
 def read_with_joined_dates(read: Callable[..., Any], *, parse_dates: Mapping[Any, Any], date_format: Any, dayfirst: bool,
@@ -40,7 +32,7 @@ def read_with_joined_dates(read: Callable[..., Any], *, parse_dates: Mapping[Any
     for name, parts in joined.items():
         if name in others or not parts:
             raise ValueError(f"parse_dates: {name!r} must be a new name, with a list of the columns that make its dates")
-    data = read(dtype=with_strings(dtype, names, used), **options)
+    data = read(dtype=with_strings(dtype, names, used), **options)  # which keep their leading zeros
     made = data[others]
     for name, parts in joined.items():
         strings = functools.reduce(lambda left, right: left + " " + right, (data[part] for part in parts))
