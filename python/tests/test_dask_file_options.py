@@ -148,9 +148,12 @@ def test_names_that_are_not_padded_warn(tmp_path):
         lazy(DATA[["n"]], 2).to_hdf(tmp_path / "a.h5", "/*", name_function=lambda i: f"p{9 + i}")
 
 
-def test_divisions_of_an_append_count_if_the_files_are_in_order(tmp_path):
+def test_an_append_that_runs_twice_is_refused(tmp_path):
+    """Also if the older files are in no order."""
     dd.from_pandas(DATA[::-1], npartitions=3, sort=False).to_parquet(tmp_path / "a")
-    lazy().to_parquet(tmp_path / "a", append=True)
+    lazy().to_parquet(tmp_path / "a", append=True, ignore_divisions=True)
+    with pytest.raises(ValueError, match="divisions overlap"):
+        lazy().to_parquet(tmp_path / "a", append=True)
     assert_frame_equal(dd.read_parquet(tmp_path / "a").compute(), pd.concat([DATA[::-1], DATA]))
     lazy().to_parquet(tmp_path / "b")
     with pytest.raises(ValueError, match="divisions overlap"):

@@ -8,14 +8,13 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from .. import _abi, _context, _labels
+from .. import _abi, _labels
 from ._arguments import label_list, name_list, refuse
 from ._arrow_backed import arrow_times
 from ._collections import Collection
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
-from ._listing import PARQUET_ENDINGS
 from ._storage import is_url
 from ._stored_types import stores_schema, types_to_append
 from ._write_calls import files_like, local_path, tell_of_older
@@ -99,12 +98,6 @@ def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: ParquetEncoder 
         _abi.dk_forget(written)
         raise naming.problem
     return type(frame)(written)
-
-
-def has_divisions(folder: Any) -> bool:
-    """Whether the files follow each other by their index. If not, an append has no order to break."""
-    options = _abi.dk_parquet_options(calculate_divisions=True, blocksize=-1, extensions=name_list(PARQUET_ENDINGS))
-    return bool(Collection(_abi.dk_read_parquet(_context.current(), name_list(folder), ctypes.byref(options))).known_divisions)
 
 
 class ParquetWriting(Collection):
@@ -191,13 +184,7 @@ class ParquetWriting(Collection):
             settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
             encoder = ParquetEncoder(frame, types, stored, settings | of_pyarrow, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression
-        try:
-            written = lazy_dataset(frame, folder, options, encoder, name_function)
-        except ValueError as problem:
-            if "the divisions overlap" not in str(problem) or keys or has_divisions(folder):
-                raise
-            options.ignore_divisions = True
-            written = lazy_dataset(frame, folder, options, encoder, name_function)
+        written = lazy_dataset(frame, folder, options, encoder, name_function)
         if not compute:
             return written
         paths = written.compute(**(compute_kwargs or {})).path
