@@ -95,6 +95,8 @@ class DaskCollection:
         return getattr(sys.modules.get("cdask.distributed.for_dask"), "newest_default", lambda: None)() or default_dask_client()
 
     def __dask_graph__(self) -> Mapping[Any, Any]:
+        from ._dask_recovery import register_by_open_clients
+        register_by_open_clients()
         return self._dask_graph().layers
 
     def __dask_keys__(self) -> list[Any]:

@@ -19,7 +19,7 @@ from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
 from . import _abi, _context, _errors, _native_value, _tasks
 from ._dask_fusion import PICK, Outline, find_inlined
-from ._dask_queue import queue_kept_moving
+from ._dask_recovery import register_by_dask_client
 from ._dask_worker import BUILD
 from ._native_value import NativeValue
 
@@ -207,9 +207,9 @@ def on_client(options: Any, client: Any, wishes: dict[str, Any], persists: bool)
             if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
                 raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
         graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
-        with queue_kept_moving(client):
-            return client.get(graph.layers, graph.keys, sync=not persists,
-                              **{name: wish for name, wish in wishes.items() if wish})
+        if (registering := register_by_dask_client(client)) is not None and not client.asynchronous:
+            registering.result()
+        return client.get(graph.layers, graph.keys, sync=not persists, **{name: wish for name, wish in wishes.items() if wish})
     return ExternalGet(options, run, client, SALT if persists else uuid.uuid4().hex)
 
 

@@ -86,26 +86,7 @@ def test_workers_of_dask_killed(tables: Tables, tmp_path: pathlib.Path) -> None:
     with stock_cluster(tmp_path, [DASK], [DASK], [DASK]) as address, distributed.Client(address, set_as_default=False) as client:
         a, b = (table.partitions[:4][["id"]] for table in tables)
         wanted = a.merge(b, on="id", how="left").id.compute(scheduler="threads")
-        a = dying_once(tmp_path / "before", a, 2).map_partitions(pd.DataFrame.sort_index)  # Dask needs the same rows again
+        a = dying_once(tmp_path / "before", a, 2)
         rows = dying_once(tmp_path / "after", a.merge(b, on="id", how="left", broadcast=False), 1)
         got = rows.id.compute(scheduler=client)
         assert sorted(got) == sorted(wanted) and len(client.nthreads()) == 1
-
-
-def test_queue_of_dask_that_nothing_looks_at(tables: Tables, tmp_path: pathlib.Path) -> None:
-    """That is how a lost worker can leave it. Here the end of a task does not move the queue either."""
-    def stall(dask_scheduler):
-        look = dask_scheduler.stimulus_queue_slots_maybe_opened
-        dask_scheduler.nstalls = 0
-
-        def look_only_after_releases(*, stimulus_id):
-            if stimulus_id.startswith("client-releases-keys"):
-                return look(stimulus_id=stimulus_id)
-            dask_scheduler.nstalls += bool(dask_scheduler.queued)
-        dask_scheduler.stimulus_queue_slots_maybe_opened = look_only_after_releases
-
-    with stock_cluster(tmp_path, [DASK]) as address, distributed.Client(address, set_as_default=False) as client:
-        client.run_on_scheduler(stall)
-        total = tables[0].partitions[:4].id.sum()
-        assert total.compute(scheduler=client) == total.compute(scheduler="threads")
-        assert client.run_on_scheduler(lambda dask_scheduler: dask_scheduler.nstalls) > 0

@@ -15,6 +15,7 @@ import threading
 import time
 
 from .. import _abi, _compute, _context, _tasks, _values
+from .._dask_recovery import register_by_own_client
 from .._errors import call
 from .._waiting import seconds, waited, waited_with
 from . import for_dask, said
@@ -67,6 +68,7 @@ class Connection:
         for_dask.announce_clients()
         for topic, handler in said.HANDLERS.items():
             self.subscribe_topic(topic, handler)
+        register_by_own_client(self)
 
     def _connect(self):
         _tasks.begin()

@@ -8,9 +8,7 @@
 #include "core/scheduler/state.h"
 
 bool sched_is_barrier(const struct sched_task *task);
-
-/* Called when any task begins to wait. If it is a barrier whose map tasks may give other rows than
- * the last time, releases all results that were made from the old rows. */
-void sched_barrier_waits(struct sched *sched, struct sched_task *task);
+/* Whether it is one whose map tasks may give other rows when they run again (lineage.h). */
+bool sched_is_restarting_barrier(const struct sched_task *task);
 
 #endif

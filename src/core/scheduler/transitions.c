@@ -5,6 +5,7 @@
 
 #include "core/scheduler/barriers.h"
 #include "core/scheduler/clients.h"
+#include "core/scheduler/lineage.h"
 #include "core/scheduler/messages.h"
 #include "core/scheduler/misfits.h"
 #include "core/scheduler/patience.h"
@@ -188,7 +189,7 @@ static void released_to_waiting(struct sched *sched, struct sched_task *task)
         return;
     }
     enter(sched, task, SCHED_WAITING);
-    sched_barrier_waits(sched, task);
+    sched_release_stale_results(sched, task);
     for (struct sched_edge *e = sched_first_dependency(task); e;
          e = sched_next_dependency(task, e)) {
         sched_edge_set_waiting_on(sched, e, !e->from->replicas);

@@ -72,6 +72,7 @@ static dk_status label_map(struct emission *emission, const struct pass *pass,
 {
     out->partition = emission_label(emission, pass, "partition", 0, 0);
     out->call = emission_label(emission, pass, "map", 0, 0);
+    /* Schedulers know the rows of users' functions by this name (core/scheduler/lineage.h). */
     out->conform = emission_label(emission, pass, "conform", 0, 0);
     return out->partition && out->call && out->conform ? DK_OK : DK_ENOMEM;
 }

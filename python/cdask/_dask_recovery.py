@@ -1,0 +1,81 @@
+"""Registers _scheduler_plugin.py with Dask's scheduler, through a client of either package."""
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import functools
+import hashlib
+import importlib.resources
+import logging
+import pickle
+import sys
+import weakref
+from typing import Any
+
+from . import _forked
+
+log = logging.getLogger("distributed.client")
+_registered: weakref.WeakKeyDictionary[Any, Any] = weakref.WeakKeyDictionary()  # the id of its scheduler, by Dask's client
+
+
+class PluginSource:
+    """Unpickles as the plugin."""
+
+    def __init__(self) -> None:
+        self.source = importlib.resources.files("cdask").joinpath("_scheduler_plugin.py").read_text()
+
+    def __reduce__(self) -> Any:
+        return eval, ("exec(source, globals()) or RecoveryPlugin()", {"__name__": "cdask_recovery", "source": self.source})
+
+
+@functools.cache
+def request() -> dict[str, Any]:
+    """Clients with different versions of the plugin may share a scheduler."""
+    plugin = PluginSource()
+    name = f"cdask-recovery-{hashlib.sha256(plugin.source.encode()).hexdigest()[:8]}"
+    return {"plugin": pickle.dumps(plugin), "name": name, "idempotent": True}
+
+
+def warn_of_refusal(problem: Exception) -> None:
+    log.warning("Dask's scheduler did not take cdask's recovery plugin (%s). If a worker is lost, a computation may stall, and "
+                "functions that do not repeat their rows exactly may lose or double rows: allow register_scheduler_plugin in "
+                "distributed.scheduler.blocked-handlers, or use `cdask scheduler`", problem)
+
+
+def register_by_own_client(client: Any) -> None:
+    try:
+        if "cdask" not in client._ask("identity", _limit=client._timeout):
+            client._ask("register_scheduler_plugin", _limit=client._timeout, **request())
+    except Exception as problem:
+        if client.status == "running":
+            warn_of_refusal(problem)
+
+
+async def _register(client: Any) -> None:
+    try:
+        await client.scheduler.register_scheduler_plugin(**request())
+    except Exception as problem:
+        if client.status == "running":
+            warn_of_refusal(problem)
+
+
+def register_by_dask_client(client: Any) -> concurrent.futures.Future[None] | None:
+    """Does not wait, since the caller may be in an event loop. The twin of cdask's client leaves it to that."""
+    if hasattr(type(client), "cdask_client") or client.status != "running":
+        return None
+    identity = client._scheduler_identity
+    if "cdask" in identity or _registered.get(client, ()) == identity.get("id"):
+        return None
+    _registered[client] = identity.get("id")
+    return asyncio.run_coroutine_threadsafe(_register(client), client.loop.asyncio_loop)
+
+
+def register_by_open_clients() -> None:
+    """Dask does not tell a collection which client asks for its graph."""
+    kind = getattr(sys.modules.get("distributed"), "Client", None)
+    if kind is None or _forked.is_forked():
+        return
+    with contextlib.suppress(RuntimeError):  # another thread opens or closes one; Dask asks for a graph several times
+        for client in list(kind._instances):
+            register_by_dask_client(client)

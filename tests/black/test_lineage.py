@@ -1,0 +1,176 @@
+"""A worker is lost, and a user's function gives other rows the second time: no result mixes both runs, and nothing stalls."""
+import contextlib
+import os
+import pathlib
+import signal
+import sys
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import cloudpickle
+import dask
+import distributed
+import numpy as np
+import pandas as pd
+import pytest
+from cluster import DASK, Cluster, Process
+from test_recovery import TIMEOUT, until
+from test_stock_dask import CLIENTS, stock_cluster
+
+import cdask.dataframe as dd
+import cdask.distributed
+
+cloudpickle.register_pickle_by_value(sys.modules[__name__])
+NROWS, NPARTITIONS = 1200, 4
+IDS = pd.DataFrame({"id": range(NROWS)})
+
+
+def with_random_keys(rows: pd.DataFrame) -> pd.DataFrame:
+    """Other keys and another order each time. `k` is unique, and `tie` has two values."""
+    random = np.random.default_rng()
+    keyed = rows.assign(k=random.integers(0, 1000, len(rows)) * NROWS + rows.id, tie=random.integers(0, 2, len(rows)))
+    return keyed.iloc[random.permutation(len(rows))]
+
+
+def random_rows() -> dd.DataFrame:
+    return dd.from_pandas(IDS, NPARTITIONS).map_partitions(with_random_keys, meta=with_random_keys(IDS))
+
+
+SHUFFLES: dict[str, Callable[[dd.DataFrame], dd.DataFrame]] = {
+    "join": lambda rows: rows.merge(dd.from_pandas(IDS.rename(columns={"id": "k"}), 3), on="k", how="left", broadcast=False),
+    "sort": lambda rows: rows.sort_values("tie"),
+    "set_index": lambda rows: rows.set_index("k"),
+    "groups": lambda rows: rows.groupby("k").id.max(split_out=NPARTITIONS).to_frame(),
+    "distinct": lambda rows: rows.drop_duplicates("k"),
+    "shuffle": lambda rows: rows.shuffle("k"),
+    "repartition": lambda rows: rows.repartition(npartitions=7),
+}
+
+
+def all_shuffles() -> dd.DataFrame:
+    """Each id once for each shuffle."""
+    return dd.concat([shuffle(random_rows())[["id"]].reset_index(drop=True).assign(shuffle=name)
+                      for name, shuffle in SHUFFLES.items()])
+
+
+def check_rows(rows: pd.DataFrame) -> None:
+    assert {name: sorted(ids) == list(IDS.id) for name, ids in rows.groupby("shuffle").id} == dict.fromkeys(SHUFFLES, True)
+
+
+def count_call(marker: pathlib.Path) -> int:
+    with open(marker, "ab", buffering=0) as calls:
+        calls.write(b".")
+        return calls.tell()
+
+
+def dying_last(marker: pathlib.Path, rows: dd.DataFrame) -> dd.DataFrame:
+    """Kills the worker that gets the last partition."""
+    def pass_on(part: pd.DataFrame, npartitions: int) -> pd.DataFrame:
+        if count_call(marker) == npartitions:
+            os.kill(os.getpid(), signal.SIGKILL)
+        return part
+
+    return rows.map_partitions(pass_on, rows.npartitions, meta=rows._meta)
+
+
+@contextlib.contextmanager
+def cluster_of(scheduler: str, folder: pathlib.Path, nworkers: int) -> Iterator[str]:
+    if scheduler == "dask":
+        with stock_cluster(folder, *[[DASK]] * nworkers) as address:
+            yield address
+        return
+    with contextlib.closing(Cluster(folder, "--python", sys.executable)) as cluster:
+        for worker in [cluster.start_hosted_worker("--memory-limit", "2GB", "--no-nanny") for _ in range(nworkers)]:
+            worker.wait_for("Registered to:")
+        yield cluster.address
+
+
+@pytest.mark.parametrize("package", CLIENTS)
+@pytest.mark.parametrize("scheduler", ["dask", "cdask"])
+def test_rows_of_one_run(scheduler: str, package: str, tmp_path: pathlib.Path) -> None:
+    """Workers die during a computation, during a write, and while they hold persisted partitions."""
+    with cluster_of(scheduler, tmp_path, 4) as address, CLIENTS[package].Client(address) as client:
+        rows = all_shuffles()
+        check_rows(dying_last(tmp_path / "computed", rows).compute())
+        dying_last(tmp_path / "written", rows).to_parquet(tmp_path / "out" / "rows", write_index=False)
+        check_rows(pd.read_parquet(tmp_path / "out" / "rows"))
+        kept = client.persist(rows)
+        CLIENTS[package].wait(kept)
+        victim, _ = client.nthreads()
+        os.kill(client.run(os.getpid)[victim], signal.SIGKILL)
+        until(lambda: len(client.nthreads()) == 1)
+        check_rows(kept.compute())
+    assert os.listdir(tmp_path / "out") == ["rows"] and len(os.listdir(tmp_path / "out" / "rows")) == rows.npartitions
+
+
+def fill_slots_during_removals(dask_scheduler: Any) -> None:
+    """As if tasks that need the lost results held all slots, until the removal of the worker releases them."""
+    follow, dask_scheduler.nqueued = dask_scheduler.transitions, 0
+
+    def transitions(recommendations: dict[Any, str], stimulus_id: str) -> None:
+        is_removal = sys._getframe(1).f_code.co_name == "remove_worker"
+        if is_removal:
+            dask_scheduler.decide_worker_rootish_queuing_enabled = lambda: None
+        follow(recommendations, stimulus_id)
+        if is_removal:
+            del dask_scheduler.decide_worker_rootish_queuing_enabled
+            dask_scheduler.nqueued += len(dask_scheduler.queued)
+    dask_scheduler.transitions = transitions
+
+
+def die_when_alone(part: pd.DataFrame, marker: pathlib.Path) -> pd.DataFrame:
+    """The first call kills its worker, once the other workers have nothing to do."""
+    if count_call(marker) == 1:
+        here = distributed.get_worker().address
+        with distributed.Client(distributed.get_worker().scheduler.address, set_as_default=False) as client:
+            while any(keys for worker, keys in client.processing().items() if worker != here):
+                time.sleep(0.02)
+        os.kill(os.getpid(), signal.SIGKILL)
+    return part
+
+
+def persist_and_wait(client: Any, rows: dd.DataFrame) -> pd.DataFrame:
+    kept = client.persist(rows)
+    with client.as_current():
+        distributed.wait(kept, TIMEOUT)
+    return kept.compute(scheduler=client)
+
+
+WAYS: dict[str, tuple[str, Callable[[Any, Any], Any]]] = {
+    "compute": ("dask", lambda client, rows: rows.compute(scheduler=client)),
+    "dask.compute": ("dask", lambda client, rows: dask.compute(rows, scheduler=client)[0]),
+    "client.compute": ("dask", lambda client, rows: client.compute(rows).result(TIMEOUT)),
+    "persist": ("dask", persist_and_wait),
+    "cdask's client": ("cdask", lambda client, rows: client.compute(rows).result(TIMEOUT)),
+}
+
+
+def remove_plugins(dask_scheduler: Any) -> None:
+    for name in [name for name in dask_scheduler.plugins if name.startswith("cdask")]:
+        dask_scheduler.remove_plugin(name)
+
+
+def test_queue_moves_after_a_loss(tmp_path: pathlib.Path) -> None:
+    """Each way of computing has to register the plugin by itself."""
+    with stock_cluster(tmp_path, *[[DASK]] * (len(WAYS) + 1)) as address:
+        for name, (package, compute) in WAYS.items():
+            with distributed.Client(address, set_as_default=False) as observer:
+                observer.run_on_scheduler(remove_plugins if name != "compute" else fill_slots_during_removals)
+            rows = dd.from_pandas(IDS, 12).map_partitions(die_when_alone, tmp_path / name, meta=IDS)
+            with CLIENTS[package].Client(address, set_as_default=False) as client:
+                assert list(compute(client, rows).id) == list(IDS.id), name
+        with distributed.Client(address, set_as_default=False) as observer:
+            assert observer.run_on_scheduler(lambda dask_scheduler: dask_scheduler.nqueued) >= len(WAYS)
+
+
+def test_plugin_is_refused(caplog: pytest.LogCaptureFixture) -> None:
+    blocked = "import dask; dask.config.set({'distributed.scheduler.blocked-handlers': ['register_scheduler_plugin']})"
+    scheduler = Process(sys.executable, "-c", f"{blocked}; from dask.__main__ import main; main()", "scheduler",
+                        "--host", "127.0.0.1", "--port", "0", "--no-dashboard")
+    try:
+        with cdask.distributed.Client(scheduler.wait_for(r"Scheduler at:\s*(tcp://\S+)")[1]) as client:
+            assert client.status == "running"
+    finally:
+        scheduler.stop()
+    assert "did not take cdask's recovery plugin" in caplog.text and "blocked-handlers" in caplog.text
