@@ -8,7 +8,7 @@
 #include "frame/ops/explode.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
-#include "frame/ops/sort/real_parts.h"
+#include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
@@ -34,7 +34,7 @@ static const struct {
     {"frame.facts", learn_facts},
     {"frame.bounds", choose_bounds},
     {"frame.nbytes", measure_value},
-    {"frame.count_parts", count_real_parts},
+    {"frame.count_parts", count_partitions_by_size},
     {"frame.hot", find_hot_keys},
     {"frame.tally", tally_hot_keys},
     {"frame.cells", cut_hot_keys},

@@ -12,7 +12,7 @@
 #include "frame/ops/repartition/pieces.h"
 #include "frame/ops/shuffle/buckets.h"
 #include "frame/ops/shuffle/reread.h"
-#include "frame/ops/sort/real_parts.h"
+#include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/sort/sort.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/optimize/required.h"

@@ -8,7 +8,7 @@
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/index/number.h"
-#include "frame/ops/sort/real_parts.h"
+#include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/expr/unset.h"
 
 static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels labels)
@@ -20,7 +20,7 @@ static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels lab
     dk_task_id bounds = {0};
     dk_value nparts = dk_value_int(job->rows->npartitions);
     if (sort_has_mode(job->regroup, SORT_FILLS))
-        DK_TRY(real_parts_add(job, &nparts));
+        DK_TRY(adaptive_partitions_add(job, &nparts));
     DK_TRY(exchange_choose(job, order, nparts, job->regroup->sort.keeps_groups, &bounds));
     if (sort_has_mode(job->regroup, SORT_REREADS))
         DK_TRY(reread_inputs(job, bounds, 0));

@@ -1,9 +1,9 @@
-#include "frame/ops/sort/real_parts.h"
+#include "frame/ops/sort/adaptive_partitions.h"
 
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/plan/emission.h"
 
-dk_status real_parts_add(struct regroup_job *job, dk_value *out)
+dk_status adaptive_partitions_add(struct regroup_job *job, dk_value *out)
 {
     struct lowering *lowering = job->emission->lowering;
     const struct regroup_input *input = job->inputs;
@@ -36,8 +36,8 @@ dk_status measure_value(dk_task *task, const dk_value *args, size_t nargs, dk_va
 
 enum { COUNT_MOST, COUNT_PART_NBYTES, COUNT_SIZES };
 
-dk_status count_real_parts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                           dk_error *err)
+dk_status count_partitions_by_size(dk_task *task, const dk_value *args, size_t nargs,
+                                   dk_value *result, dk_error *err)
 {
     int64_t nbytes = 0;
     (void)task;

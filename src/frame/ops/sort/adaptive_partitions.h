@@ -1,6 +1,6 @@
 /* How many partitions the rows of a sort need on a cluster, by their real size. */
-#ifndef FRAME_OPS_SORT_REAL_PARTS_H
-#define FRAME_OPS_SORT_REAL_PARTS_H
+#ifndef FRAME_OPS_SORT_ADAPTIVE_PARTITIONS_H
+#define FRAME_OPS_SORT_ADAPTIVE_PARTITIONS_H
 
 #include "frame/ops/operator.h"
 #include "graph/task.h"
@@ -10,13 +10,13 @@
 
 /* Adds the tasks that measure the job's input. `*out` is the task that gives the number, which is
  * at most that of the job's partitions. */
-dk_status real_parts_add(struct regroup_job *job, dk_value *out) DK_NODISCARD;
+dk_status adaptive_partitions_add(struct regroup_job *job, dk_value *out) DK_NODISCARD;
 
 /* frame.nbytes(value) -> its size */
 dk_status measure_value(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
 /* frame.count_parts(most, bytes of a part, sizes...) -> from 1 to `most` */
-dk_status count_real_parts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                           dk_error *err) DK_NODISCARD;
+dk_status count_partitions_by_size(dk_task *task, const dk_value *args, size_t nargs,
+                                   dk_value *result, dk_error *err) DK_NODISCARD;
 
 #endif
