@@ -26,7 +26,7 @@ void find_fixed_partitions(struct dag *dag);
 /* A repartitioning that cuts one partition into several, as `split_out=` does. */
 bool is_split_out(const struct rowset *rows);
 
-/* ---- results that are kept in pieces (kept_groups.c) ---- */
+/* ---- results that are kept in pieces (split_groups.c) ---- */
 
 /* What the rows are made of by filters and changes of the index. */
 const struct rowset *rows_before_filters(const struct rowset *rows);

@@ -28,7 +28,8 @@ struct write_plan {
     const char *types;      /* as logical_types_text() writes them; NULL: all are plain */
     const char *precisions; /* as of csv_format_with(); NULL: each partition has its own */
     bool is_numbered;       /* the index only counts the rows, and need not be a column */
-    bool is_one_partition; /* as built; a cluster may write it in pieces (optimize/kept_groups.c) */
+    bool
+        is_one_partition; /* as built; a cluster may write it in pieces (optimize/split_groups.c) */
     /* Of a dataset: */
     const char *index_name; /* for an index without a name; NULL: the usual one */
     struct word old_schema; /* as in encoding_hints */
