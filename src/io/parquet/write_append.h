@@ -20,7 +20,7 @@ dk_status parquet_store_like(struct parquet_columns *columns, struct word schema
 dk_status parquet_explain_misfit(const struct parquet_out_column *column, dk_status status,
                                  dk_error *err) DK_NODISCARD;
 
-/* ---- values (write_fit.c) ---- */
+/* ---- values (write_append_cast.c) ---- */
 
 /* Whether values of `from` are of the kind that `to` holds, which may be narrower. */
 bool parquet_may_fit(const struct nested_type *from, const struct nested_type *to);
