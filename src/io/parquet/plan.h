@@ -84,8 +84,8 @@ struct parquet_source {
     bool is_ordered;     /* divisions are known: labels that do not ascend are an error */
     dk_table *divisions; /* NULL: not known, or of another source */
     struct token token;
-    atomic_int nscans;     /* of remote_ahead_partitions() */
-    atomic_int last_begun; /* the partition of the latest scan of a remote file */
+    atomic_int nscans;   /* of remote_ahead_partitions() */
+    atomic_uint *nbegun; /* how many scans of each partition have begun; NULL: not counted */
 };
 
 static inline struct data_file parquet_data_file(const struct parquet_file *file)

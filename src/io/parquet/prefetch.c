@@ -148,15 +148,15 @@ static void prefetch_later_partitions(struct walk *walk, int64_t room)
 {
     const struct parquet_source *own = walk->prefetch->source;
     struct parquet_source *whole = own->whole;
-    if (!whole)
+    if (!whole || !whole->nbegun)
         return;
     int32_t first = own->files->first_partition + walk->prefetch->partition;
     int32_t count = remote_ahead_partitions(own->files->remote, first, &whole->nscans);
-    int32_t begun = atomic_load(&whole->last_begun); /* by another thread, which may be done */
-    for (int32_t i = (begun > first ? begun : first) + 1;
-         i <= first + count && i < whole->npartitions; i++) {
+    for (int32_t i = first + 1; i <= first + count && i < whole->npartitions; i++) {
         bool is_small = whole->files[whole->partitions[i].file].nbytes <= REMOTE_TAIL_NBYTES;
-        if (is_small && i <= first + count - NEWEST_PARTITIONS)
+        /* Tasks run in any order: another thread may have read it, and dropped its bytes. */
+        bool has_begun = atomic_load(&whole->nbegun[i]) >= atomic_load(&whole->nbegun[first]);
+        if (has_begun || (is_small && i <= first + count - NEWEST_PARTITIONS))
             continue;
         if (!enter_partition(walk, whole, i) || (room = prefetch_partition(walk, room)) < 0)
             return;
@@ -188,9 +188,9 @@ void parquet_prefetch_group(struct parquet_prefetch *prefetch, int32_t group)
     int64_t room = remote_ahead_nbytes(walk.file->remote) - drop_batches(prefetch, group);
     /* The first rows may be all that is wanted, unless the scan has gone beyond them. */
     bool is_first = prefetch->group < 0 && !walk.file->first_partition && !prefetch->partition;
-    if (prefetch->group < 0 && prefetch->source->whole)
-        atomic_store(&prefetch->source->whole->last_begun,
-                     walk.file->first_partition + prefetch->partition);
+    const struct parquet_source *whole = prefetch->source->whole;
+    if (prefetch->group < 0 && whole && whole->nbegun)
+        atomic_fetch_add(&whole->nbegun[walk.file->first_partition + prefetch->partition], 1);
     prefetch->group = group;
     walk.group = group > prefetch->next_group ? group : prefetch->next_group;
     bool had_groups = has_group(&walk);

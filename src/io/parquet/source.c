@@ -89,6 +89,9 @@ static dk_status hand_over(struct parquet_source *source, dk_status status, stru
 {
     if (status == DK_OK) {
         make_token(source);
+        if (source->files->remote) /* only for prefetching, which does without */
+            source->nbegun =
+                arena_calloc(&source->arena, (size_t)source->npartitions * sizeof(*source->nbegun));
         *out = &source->source;
     } else {
         source_unref(&source->source);
