@@ -185,6 +185,28 @@ def test_a_footer_is_asked_for_beside_the_listing(s3):
     assert dd.read_parquet(f"{s3.url}/c/").c.sum().compute() == 1
 
 
+def test_numbered_footers_are_asked_for_beside_the_listing(s3):
+    for folder, numbers in {"a": [8], "b": [8, 9, 10], "c": [8, 10, 11, 12, 13]}.items():
+        for number in numbers:
+            s3.put(f"{folder}/part-{number:02}.parquet", pd.DataFrame({"n": [number]}).to_parquet())
+    dd.read_parquet(f"{s3.url}/a/")
+    s3.proxy.requests.clear()
+    together = threading.Barrier(5, timeout=60)
+    s3.proxy.fault = failing(5, lambda _: together.wait() is None)
+    assert dd.read_parquet(f"{s3.url}/b/").n.compute().tolist() == [8, 9, 10]
+    assert len(s3.proxy.requests) == 5 and not together.broken
+    assert dd.read_parquet(f"{s3.url}/c/").n.compute().tolist() == [8, 10, 11, 12, 13]
+
+
+def test_partitions_in_any_order_are_fetched_once(s3):
+    df = dd.read_parquet(s3.put("a.parquet", WIDE.to_parquet(row_group_size=len(WIDE) // 5)), split_row_groups=True)
+    for _ in range(2):
+        s3.proxy.requests.clear()
+        assert len(df[["c0"]].partitions[[3, 0, 1, 2]].compute(scheduler="sync")) == len(WIDE) // 5 * 4
+        ranges = [headers["Range"] for *_, headers in s3.proxy.requests]
+        assert ranges and len(ranges) == len(set(ranges))
+
+
 def test_the_tables_of_a_join_are_fetched_together(s3):
     left, right = (dd.read_parquet(s3.put(f"{name}.parquet", WIDE[["n", name]].to_parquet())) for name in ("c0", "c1"))
     together = threading.Barrier(2, timeout=60)

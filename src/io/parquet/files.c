@@ -150,7 +150,7 @@ static dk_status find_files(struct parquet_source *source, const char *const *pa
         status = data_files_find_all(&source->arena, paths, npaths, endings_of(options),
                                      prunes && filter.keys.count ? &filter : NULL, &found,
                                      are_usual(options->extensions) ? &others : NULL, err);
-    footer_guess_end(guess, status == DK_OK ? found.data : NULL);
+    footer_guess_end(guess, found.data, status == DK_OK ? found.count : 0);
     if (status == DK_OK)
         status = keep_files(source, &found, err);
     if (status == DK_OK && pruned.count && keep_pruned(source, &pruned) != DK_OK)
