@@ -4,12 +4,16 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "core/scheduler/tasks.h"
 
 #define NAME_NBYTES 256
 
 /* Layers with at most this many inputs count as roots: groups, and tasks of them. */
 #define ROOTISH_GROUPS 5
 #define ROOTISH_TASKS  5
+/* A task with more inputs is a reducer, even if its whole layer shares them. */
+#define BROADCASTS_MAX       32
+#define SIBLING_DISTANCE_MAX 8
 
 static struct wire_bytes bytes_of(const char *text)
 {
@@ -197,6 +201,32 @@ void sched_prefix_learn_running(struct sched *sched, struct sched_prefix *prefix
         change_duration(sched, prefix, average_s, fmax(duration_s, prefix->max_exec_s));
 }
 
+/* Whether another task of `group` needs the same input. Layers may take turns in its list. */
+static bool has_sibling(const struct sched *sched, const struct sched_edge *edge,
+                        const struct sched_group *group)
+{
+    const struct sched_edge *before = edge->previous, *after = edge->next;
+    for (int i = 0; i < SIBLING_DISTANCE_MAX; i++) {
+        if ((before && sched_dependent(sched, before)->group == group) ||
+            (after && sched_dependent(sched, after)->group == group))
+            return true;
+        before = before ? before->previous : NULL;
+        after = after ? after->next : NULL;
+    }
+    return false;
+}
+
+bool sched_needs_only_broadcasts(const struct sched *sched, const struct sched_task *task)
+{
+    uint64_t size = task->group->size;
+    if (size < 2 || !task->ndependencies || task->ndependencies > BROADCASTS_MAX)
+        return false;
+    for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
+        if (e->from->ndependents < size || !has_sibling(sched, e, task->group))
+            return false;
+    return true;
+}
+
 bool sched_is_rootish(const struct sched *sched, const struct sched_task *task)
 {
     const struct sched_group *group = task->group;
@@ -207,7 +237,11 @@ bool sched_is_rootish(const struct sched *sched, const struct sched_task *task)
         return false;
     if (sched->nable[task->language] < sched->nworkers)
         return false; /* the queue is for workers that are all alike */
-    if (group->size <= 2 * sched->total_nthreads || group->dependencies.count >= ROOTISH_GROUPS)
+    if (group->size <= 2 * sched->total_nthreads)
+        return false;
+    if (sched_needs_only_broadcasts(sched, task))
+        return true;
+    if (group->dependencies.count >= ROOTISH_GROUPS)
         return false;
     uint64_t ninputs = 0;
     for (size_t i = 0; i < group->dependencies.count; i++)

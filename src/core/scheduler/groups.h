@@ -31,5 +31,8 @@ void sched_prefix_learn_running(struct sched *sched, struct sched_prefix *prefix
 /* Part of a layer that is much larger than the cluster, with few inputs in common: its tasks are
  * given out a few at a time.   Source: distributed.scheduler.SchedulerState.is_rootish. */
 bool sched_is_rootish(const struct sched *sched, const struct sched_task *task);
+/* Whether its whole layer needs each of its inputs, as the scans that probe a hash table do. Where
+ * those inputs are then says nothing about where it should run. */
+bool sched_needs_only_broadcasts(const struct sched *sched, const struct sched_task *task);
 
 #endif

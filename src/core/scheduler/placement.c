@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/scheduler/groups.h"
 #include "core/scheduler/processing.h"
 #include "core/scheduler/tasks.h"
 
@@ -204,7 +205,8 @@ best_of(struct sched *sched, const struct sched_task *task, uint32_t avoided,
     if (!task->is_actor)
         for (struct sched_worker *worker = contest.holders; worker; worker = worker->next_holder)
             consider(&contest, worker);
-    if (!contest.best)
+    if (!contest.best || ((int64_t)contest.best->nprocessing >= contest.best->nthreads &&
+                          sched_needs_only_broadcasts(sched, task)))
         consider_all(&contest);
     return contest.best;
 }

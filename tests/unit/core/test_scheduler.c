@@ -46,6 +46,31 @@ static void test_placement(void **state)
     end_story(&story);
 }
 
+/* Proves that a layer whose tasks all need the same inputs is spread over the workers. A wide one
+ * queues, also if it has many such inputs. */
+static void test_broadcast_inputs(void **state)
+{
+    (void)state;
+    struct story story;
+    begin_story(&story, NULL);
+    add_worker(&story, "w1", 1);
+    submit(&story, "a; x-1=a; x-2=a", "x-1,x-2");
+    add_worker(&story, "w2", 1);
+    expect_diary(&story, "w1: compute-task a\n");
+    finish(&story, "w1", "a");
+    expect_diary(&story, "w1: compute-task x-1 a@w1\nw2: compute-task x-2 a@w1\n");
+    end_story(&story);
+
+    begin_story(&story, NULL);
+    add_worker(&story, "w1", 1);
+    submit(&story, "a; b; c; d; e; x-1=a,b,c,d,e; x-2=a,b,c,d,e; x-3=a,b,c,d,e", "x-1,x-2,x-3");
+    for (char key[] = "a"; key[0] <= 'e'; key[0]++)
+        finish(&story, "w1", key);
+    assert_string_equal(state_of(&story, "x-2"), "processing");
+    assert_string_equal(state_of(&story, "x-3"), "queued");
+    end_story(&story);
+}
+
 /* Proves that root tasks beyond 1.1 a thread queue here, and that what they feed goes first. */
 static void test_queue(void **state)
 {
@@ -960,6 +985,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_life_of_a_graph),
         cmocka_unit_test(test_placement),
+        cmocka_unit_test(test_broadcast_inputs),
         cmocka_unit_test(test_queue),
         cmocka_unit_test(test_failure_and_retry),
         cmocka_unit_test(test_retries),
