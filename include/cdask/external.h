@@ -68,6 +68,11 @@ DK_API dk_status dk_run_function(dk_context *dk, const char *function, const dk_
 DK_API dk_status dk_run_packed_task(dk_context *dk, dk_part task, const dk_value *inputs,
                                     size_t ninputs, dk_value *result, dk_error *err) DK_NODISCARD;
 
+/* Lets the process keep up to `nbytes` of the memory that tasks and values free, since new pages
+ * cost more than most tasks need to fill them. With 0 or less, as at first, little is kept between
+ * tasks, and the rest goes back to the system. A worker should pass 0 when it becomes idle. */
+DK_API void dk_keep_freed_memory(dk_context *dk, int64_t nbytes);
+
 /* ---- values as bytes ---- */
 
 /* A value in parts of bytes. The buffers of large tables are parts themselves, not copies. */

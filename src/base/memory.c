@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/memory_hard_budget.h"
+#include "base/memory_kept.h"
 #include "base/plain.h"
 #include "base/traffic.h"
 
@@ -35,6 +36,7 @@ struct ledger {
     struct memory memory;
     struct traffic traffic;
     atomic_bool has_hard_budget;
+    atomic_llong kept;
 };
 
 struct traffic *memory_traffic(struct memory *memory)
@@ -50,6 +52,7 @@ struct memory *memory_new(const dk_allocator *allocator, int64_t limit)
         return NULL;
     *memory_traffic(memory) = (struct traffic){0};
     atomic_init(&((struct ledger *)memory)->has_hard_budget, false);
+    atomic_init(&((struct ledger *)memory)->kept, 0);
     memory->allocator = chosen;
     atomic_init(&memory->current, 0);
     atomic_init(&memory->peak, 0);
@@ -266,6 +269,30 @@ bool memory_give_back(struct memory *memory)
     return bulk_give_back(&memory->bulk);
 }
 
+long long memory_kept(const struct memory *memory)
+{
+    return atomic_load_explicit(&((const struct ledger *)memory)->kept, memory_order_relaxed);
+}
+
+static void limit_unused(struct memory *memory)
+{
+    long long most = atomic_load_explicit(&memory->budget, memory_order_relaxed) / UNUSED_PART;
+    long long kept = memory_kept(memory);
+    bulk_set_most_unused(&memory->bulk, (size_t)(kept && kept < most ? kept : most));
+}
+
+void memory_keep(struct memory *memory, long long nbytes)
+{
+    long long before = atomic_exchange(&((struct ledger *)memory)->kept, nbytes);
+    limit_unused(memory);
+    if (nbytes && !before)
+        memory_begin(memory);
+    if (nbytes < before)
+        (void)memory_give_back(memory);
+    if (!nbytes && before)
+        memory_end(memory);
+}
+
 /* ---- on disk ---- */
 
 dk_status memory_set_budget(struct memory *memory, int64_t budget, bool is_asked_for,
@@ -275,7 +302,7 @@ dk_status memory_set_budget(struct memory *memory, int64_t budget, bool is_asked
         return DK_ENOMEM;
     atomic_store_explicit(&memory->is_asked_for, is_asked_for, memory_order_relaxed);
     atomic_store_explicit(&memory->budget, budget, memory_order_release);
-    bulk_set_most_unused(&memory->bulk, (size_t)budget / UNUSED_PART);
+    limit_unused(memory);
     return DK_OK;
 }
 

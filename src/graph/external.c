@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/memory_kept.h"
 #include "base/memory_room.h"
 #include "graph/graph.h"
 #include "graph/task.h"
@@ -46,8 +47,14 @@ const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id tas
     return graph_annotations(graph, task.id);
 }
 
-/* A task reuses the pages that it and the last one have freed. Few stay in between, since Dask's
- * workers spill and pause by the size of their process. */
+void dk_keep_freed_memory(dk_context *dk, int64_t nbytes)
+{
+    if (context_check(dk, NULL) == DK_OK)
+        memory_keep(dk->memory, nbytes > 0 ? nbytes : 0);
+}
+
+/* A task reuses the pages that it and the last one have freed. Unless the worker allows more, few
+ * stay in between, since Dask's workers spill and pause by the size of their process. */
 #define KEPT_NBYTES_MAX ((long long)48 << 20)
 
 static dk_status call_with_warm_memory(dk_task *task, const dk_value *args, size_t nargs,
@@ -56,7 +63,7 @@ static dk_status call_with_warm_memory(dk_task *task, const dk_value *args, size
     struct memory *memory = task->context->memory;
     memory_begin(memory);
     dk_status status = task->function->call(task, args, nargs, result, err);
-    if (memory_unused(memory) > KEPT_NBYTES_MAX)
+    if (memory_unused(memory) > KEPT_NBYTES_MAX && memory_unused(memory) > memory_kept(memory))
         (void)memory_give_back(memory);
     memory_end(memory);
     return status;

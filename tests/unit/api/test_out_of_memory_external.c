@@ -66,6 +66,15 @@ static dk_status computed_externally(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+static dk_status with_kept_memory(dk_context *dk, struct trial *trial)
+{
+    dk_keep_freed_memory(dk, INT64_C(1) << 30);
+    dk_status status = computed_externally(dk, trial);
+    dk_keep_freed_memory(dk, -1);
+    dk_keep_freed_memory(NULL, 0);
+    return status;
+}
+
 static dk_status without_scheduler(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -112,6 +121,7 @@ static dk_status packed_task(dk_context *dk, struct trial *trial)
 
 static const struct scenario scenarios[] = {
     {"computed_externally", computed_externally},
+    {"with_kept_memory", with_kept_memory},
     {"without_scheduler", without_scheduler},
     {"packed_task", packed_task},
 };

@@ -1,0 +1,12 @@
+/* Freed memory that a process keeps between computations, because more of them follow. */
+#ifndef BASE_MEMORY_KEPT_H
+#define BASE_MEMORY_KEPT_H
+
+#include "base/memory.h"
+
+/* Up to `nbytes` of freed blocks keep their pages from now on. 0 ends that, and gives them back. */
+void memory_keep(struct memory *memory, long long nbytes);
+/* The last `nbytes` of memory_keep(). */
+long long memory_kept(const struct memory *memory);
+
+#endif
