@@ -580,6 +580,7 @@ functions(
     release,
     dk_run_function=(dk_status, context_p, c_char_p, value_p, c_size_t, value_p, error_p),
     dk_run_packed_task=(dk_status, context_p, dk_part, value_p, c_size_t, value_p, error_p),
+    dk_keep_freed_memory=(None, context_p, c_int64),
     dk_value_pack=(dk_status, context_p, dk_value, POINTER(packed_p), error_p),
     dk_value_unpack=(dk_status, context_p, POINTER(dk_part), c_size_t, value_p, error_p),
 )
