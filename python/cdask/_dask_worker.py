@@ -8,7 +8,8 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from . import _abi, _native_value, _tasks, _values
+from . import _abi, _dask_bundle, _native_value, _tasks, _values
+from ._dask_memory import keep_warm
 from ._native_value import NativeValue
 from ._warnings import Told
 
@@ -38,7 +39,7 @@ def result_of(inputs: Sequence[Any], run: Callable[[list[Any], Any], None]) -> A
     with contextlib.ExitStack() as stack:
         stack.callback(_values.drop, values)
         values.extend(map(_native_value.value_of, inputs))
-        run(values, ctypes.byref(result))
+        run(values, ctypes.pointer(result))
         values.append(result)
         return _tasks._awaited(_native_value.object_of(result))
 
@@ -48,12 +49,17 @@ def run_packed(task: bytes, *inputs: Any) -> Any:
     def run(values: list[Any], result: Any) -> None:
         _native_value.call(_abi.dk_run_packed_task, _abi.dk_part(*_values._place_of(task)),
                            (_abi.dk_value * len(values))(*values), len(values), result)
+    keep_warm()
     return result_of(inputs, run)
+
+
+def received(constants: NativeValue | tuple[bytes, ...]) -> NativeValue:
+    return constants if isinstance(constants, NativeValue) else _native_value.unpacked(*constants)
 
 
 def run_function(function: str, constants: NativeValue | tuple[bytes, ...], positions: Sequence[int], *inputs: Any) -> Any:
     """A task of Dask's client. `constants` is the list of all arguments, in which the inputs have the `positions`."""
-    held = constants if isinstance(constants, NativeValue) else _native_value.unpacked(*constants)
+    held = received(constants)
     items = held.items()
     arguments = (_abi.dk_value * len(items))(*items)
 
@@ -61,6 +67,15 @@ def run_function(function: str, constants: NativeValue | tuple[bytes, ...], posi
         for position, value in zip(positions, values, strict=True):
             arguments[position] = value
         _native_value.call(_abi.dk_run_function, function.encode(), arguments, len(arguments), result)
+    return result_of(inputs, run)
+
+
+def run_bundle(code: _dask_bundle.Code, constants: NativeValue | tuple[bytes, ...], *inputs: Any) -> Any:
+    """Fused tasks of Dask's client."""
+    held = received(constants)
+
+    def run(values: list[Any], result: Any) -> None:
+        result[0] = _dask_bundle.run(code, held.items(), values)
     return result_of(inputs, run)
 
 
@@ -80,4 +95,5 @@ def convert(description: bytes, function: bytes, partition: NativeValue) -> Any:
     return work(finish(description, [partition]), *args)
 
 
-VERBS: dict[str, Callable[..., Any]] = {verb.__name__: verb for verb in (run_packed, run_function, as_table, finish, convert)}
+VERBS: dict[str, Callable[..., Any]] = {
+    verb.__name__: verb for verb in (run_packed, run_function, run_bundle, as_table, finish, convert)}

@@ -26,6 +26,12 @@ def call(function: Callable[..., int], *arguments: Any) -> None:
         del problem  # its traceback refers to this frame
 
 
+def items_of(value: Any) -> list[Any]:
+    """The values in a list, which are borrowed from it."""
+    count = ctypes.c_size_t()
+    return list(_abi.dk_value_items(value, ctypes.byref(count))[:count.value])
+
+
 class NativeValue:
     """Owns a reference of a dk_value."""
 
@@ -49,9 +55,7 @@ class NativeValue:
         return f"<cdask {_abi.dk_kind_name(self.value.kind).decode()} of {self.nbytes} bytes>"
 
     def items(self) -> list[Any]:
-        """The values in a list, which are borrowed from it."""
-        count = ctypes.c_size_t()
-        return list(_abi.dk_value_items(self.value, ctypes.byref(count))[:count.value])
+        return items_of(self.value)
 
     def parts(self) -> list[memoryview]:
         """The packed value. Large buffers are not copied."""

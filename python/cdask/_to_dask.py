@@ -7,6 +7,7 @@ from __future__ import annotations
 import collections
 import ctypes
 import functools
+import math
 import os
 import uuid
 import weakref
@@ -17,21 +18,25 @@ import toolz
 from dask._task_spec import Task, TaskRef
 from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
-from . import _abi, _context, _errors, _native_value, _tasks
-from ._dask_fusion import PICK, Outline, find_inlined
+from . import _abi, _context, _dask_bundle, _errors, _native_value, _tasks
+from ._dask_fusion import SLICE, Bundle, Cluster, Fusion, Outline
 from ._dask_recovery import register_by_dask_client
 from ._dask_worker import BUILD
 from ._native_value import NativeValue
 
 KEPT = "cluster.result"  # the function of tasks that stand for persisted results
-SLICE = "frame.slice_shards"  # too many for a layer each
+PICK = "frame.concat"  # with two arguments it takes one table out of the result of a pass
+SPLIT = "split-stage"  # Dask never steals tasks of this name, which would move the whole result
+ROOTISH_INPUTS = 5  # Dask's default for distributed.scheduler.rootish-taskgroup-dependencies
+SPLIT_PRIORITY = 1 << 30  # a result is cut as soon as it is there; else it would spill, and be read for each part
 ENTRY = Task(None, eval, _abi.dk_python_entry().decode())
 SALT = os.urandom(8).hex()  # delayed calls are numbered in each process, and processes may share a cluster
 
 
-def entered(key: Any, verb: str, *arguments: Any) -> Task:
-    """A task that calls a function of _dask_worker."""
-    return Task(key, toolz.apply, ENTRY, BUILD, verb, *arguments)
+def entered(key: Any, verb: str, *arguments: Any, is_scan: bool = False) -> Task:
+    """A task that calls a function of _dask_worker. Dask queues scans for any free worker; else they would all follow their
+    hash table to one."""
+    return Task(key, toolz.apply, ENTRY, BUILD, verb, *arguments, _data_producer=is_scan)
 
 
 def finisher(description: bytes) -> Callable[[Any], Any]:
@@ -89,57 +94,80 @@ def annotations_of(graph: Any, task: Any) -> dict[str, Any]:
 
 
 class Step:
-    """A task of the library."""
+    """A task of the library. It borrows from the graph."""
 
     def __init__(self, graph: Any, task: Any) -> None:
-        named = _abi.dk_graph_key(graph, task)
+        named, count = _abi.dk_graph_key(graph, task), ctypes.c_size_t()
+        self.graph, self.task = graph, task
         self.name, self.index = named.name.decode(errors="replace"), 0 if named.index == _abi.DK_NO_INDEX else named.index
-        self.identity = self.name, self.index
         self.function = _tasks.sent_name(_abi.dk_graph_function(graph, task)).decode()
-        self.constants, self.inputs = _native_value.arguments_of(graph, task, Constants)
-        self.annotations = annotations_of(graph, task)
-        nargs = len(self.constants.items()) if self.function == PICK else 0
-        self.outline = Outline(self.function, nargs, tuple(self.inputs.values()), bool(self.annotations))
-        self.is_trivial = self.outline.is_pick
-
-    def take_name(self, inside: Sequence[Step]) -> None:
-        """A fused chain has the name of its first task that does any work."""
-        if len(inside) == 1 and not inside[0].is_trivial:
-            self.name, self.index, self.is_trivial = inside[0].name, inside[0].index, False
+        values = _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value]
+        self.arguments = [one.as_.task if one.kind == _abi.DK_KIND_TASK else one for one in values]
+        self.inputs = [one for one in self.arguments if type(one) is int]
+        self.annotations = {} if self.function == SLICE else annotations_of(graph, task)
+        self.is_pick = self.function == PICK and len(self.arguments) == 2 and bool(self.inputs)
+        has_rows = any(one.kind == _abi.DK_KIND_TABLE for one in values)
+        self.outline = Outline(self.function, self.name, self.index, self.inputs, bool(self.annotations), has_rows, self.is_pick)
 
 
 class DaskGraph:
-    """The tasks that `wanted` need, as a graph of Dask's. It does not need the library's graph afterwards."""
+    """The tasks that `wanted` need, as a graph of Dask's. It does not need the library's graph afterwards.
 
-    def __init__(self, graph: Any, wanted: Any, nwanted: int, suffix: str) -> None:
+    A key has the name and partition of a task, the number of partitions, and a hash. The hash includes the keys of the
+    dependencies, since plans may compute a result in several ways."""
+
+    def __init__(self, graph: Any, wanted: Any, nwanted: int, suffix: str, cluster: Cluster) -> None:
         _native_value.register_with_dask()
         self.suffix = suffix
         self.tasks: dict[Any, Any] = {}
         self.annotations: dict[Any, dict[str, Any]] = {}
-        self.priorities: collections.defaultdict[Any, int] = collections.defaultdict(int)  # of slices
-        self.key_of: dict[int, Any] = {}
+        self.priorities: collections.defaultdict[Any, int] = collections.defaultdict(int)  # too many for a layer each
+        self.group_sizes: collections.Counter[str] = collections.Counter()
+        self.locations: dict[int, tuple[Any, int | None]] = {}  # a key, and a position if that has several results
         order, count = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))(), ctypes.c_size_t()
         _errors.call(_abi.dk_graph_order, graph, wanted, nwanted, order, ctypes.byref(count))
         steps = {task.id: Step(graph, task) for task in order[:count.value]}
-        inlined = find_inlined({id: step.outline for id, step in steps.items()}, {wanted[i].id for i in range(nwanted)})
-        for id, step in steps.items():
-            step.take_name([steps[one] for one in step.inputs.values() if one in inlined])
-            self.key_of[id] = self.add(step, inlined)
-        self.keys = [self.key_of[wanted[i].id] for i in range(nwanted)]
+        ids = [wanted[i].id for i in range(nwanted)]
+        for bundle in Fusion({id: step.outline for id, step in steps.items()}, ids, cluster).bundles():
+            is_alone = bundle.tasks and not steps[bundle.tasks[0]].outline.can_fuse
+            key = self.add_alone(steps[bundle.tasks[0]]) if is_alone else self.add_bundle(bundle, steps)
+            self.locations.update((id, (key, i if len(bundle.results) > 1 else None)) for i, id in enumerate(bundle.results))
+        self.keys = [self.locations[id][0] for id in ids]
+        self.npartitions = nwanted  # of what is persisted; fewer than the keys if these are pieces of one
 
-    def add(self, step: Step, inlined: set[int]) -> Any:
-        """Returns the task's key. It includes those of the dependencies, since plans may compute a result in several ways."""
+    def add_alone(self, step: Step) -> Any:
+        constants, positions = _native_value.arguments_of(step.graph, step.task, Constants)
         if step.function == KEPT:
-            return self.add_kept(kept_future(step.constants.items()[0]), is_partition=step.name != KEPT)
-        needed = tuple((self.key_of[one], one in inlined) for one in step.inputs.values())
-        key = (f"{step.name}-{self.suffix}", step.index, hash((step.identity, needed)) % 2**48)
-        inputs = [self.tasks.pop(one) if is_inlined else TaskRef(one) for one, is_inlined in needed]
-        self.tasks[key] = entered(key, "run_function", step.function, step.constants, tuple(step.inputs), *inputs)
-        if step.function == SLICE:
-            self.priorities[key] = step.annotations["priority"]
-        elif step.annotations:
+            return self.add_kept(kept_future(constants.items()[0]), is_partition=step.name != KEPT)
+        needed = tuple(self.locations[one][0] for one in step.inputs)
+        key = (f"{step.name}-{self.suffix}", step.index, 1, hash((step.name, step.index, needed)) % 2**48)
+        self.tasks[key] = entered(key, "run_function", step.function, constants, tuple(positions), *map(TaskRef, needed))
+        if step.annotations:
             self.annotations[key] = step.annotations
         return key
+
+    def add_bundle(self, bundle: Bundle, steps: dict[int, Step]) -> Any:
+        """It has the name of its first task that does any work, by which schedulers know the rows of a user's function."""
+        inside = {id: steps[id] for id in bundle.tasks}
+        used = [*(one for step in inside.values() for one in step.inputs), *bundle.results]
+        found = {id: self.locations[id] for id in used if id not in inside}
+        numbers = {key: i for i, key in enumerate(dict.fromkeys(key for key, _ in found.values()))}
+        code, constants = _dask_bundle.encode({id: (step.function, step.arguments) for id, step in inside.items()},
+                                              {id: (numbers[key], at) for id, (key, at) in found.items()}, bundle.results)
+        named = min(inside.values(), key=lambda step: step.is_pick, default=steps[bundle.results[0]])
+        name = f"{named.name}-{self.suffix}" if inside else self.name_split(named, *numbers)
+        self.group_sizes[name] += 1
+        identity = tuple((steps[id].name, steps[id].index) for id in (*inside, *bundle.results)), tuple(found.values())
+        key = (name, named.index, bundle.npipelines, hash(identity) % 2**48)
+        self.tasks[key] = entered(key, "run_bundle", code, Constants(constants), *map(TaskRef, numbers), is_scan=bundle.is_scan)
+        if not inside or named.function == SLICE:
+            self.priorities[key] = SPLIT_PRIORITY
+        return key
+
+    def name_split(self, result: Step, source: Any) -> str:
+        """Dask would send a large group that depends on a small one to any worker, and the whole source with it."""
+        group = len(self.tasks) if self.group_sizes[source[0]] < ROOTISH_INPUTS else 0
+        return f"{SPLIT}-{group}-{source[0] if result.is_pick else f'{result.name}-{self.suffix}'}"
 
     def add_kept(self, future: TaskRef, is_partition: bool) -> Any:
         self.tasks[future.key] = future
@@ -168,18 +196,23 @@ def workers_of(client: Any) -> list[dict[str, Any]]:
     return list(client.scheduler_info(n_workers=-1)["workers"].values())
 
 
+def cluster_of(workers: Sequence[dict[str, Any]]) -> Cluster:
+    limits = [worker["memory_limit"] / max(worker["nthreads"], 1) for worker in workers if worker.get("memory_limit")]
+    return Cluster(sum(worker["nthreads"] for worker in workers), min(limits, default=math.inf))
+
+
 class ExternalGet:
     """Makes `options`, a dk_compute_options, plan for a cluster and call run(graph), which returns the wanted results."""
 
     def __init__(self, options: Any, run: Callable[[DaskGraph], Sequence[Any]], client: Any, suffix: str = SALT) -> None:
         self.problems: list[BaseException] = []
-        problems = self.problems
+        problems, workers = self.problems, workers_of(client)
 
         @_abi.dk_get
         def get(context: Any, graph: Any, keys: Any, nkeys: int, unused: Any, results: Any, error: Any) -> int:
             problems.clear()  # the library plans again if a message tells it the real size of a join
             try:
-                for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix))):
+                for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix, cluster_of(workers)))):
                     results[i] = _native_value.value_of(result)
                 return _abi.DK_OK
             except BaseException as problem:  # also Ctrl-C, which cannot pass through the library
@@ -188,7 +221,6 @@ class ExternalGet:
                     error[0].message = str(problem).encode(errors="replace")[:_abi.DK_ERROR_MESSAGE_MAX - 1]
                 return _abi.DK_ECANCELED
 
-        workers = workers_of(client)
         self.scheduler = _abi.dk_external_scheduler(
             get, (ctypes.c_int32 * len(workers))(*(worker["nthreads"] for worker in workers)),
             (ctypes.c_int64 * len(workers))(*(int(worker.get("memory_limit") or 0) for worker in workers)), len(workers))
@@ -229,5 +261,6 @@ def partition_graph(frame: Any, client: Any) -> DaskGraph:
     status = _abi.dk_persist((_abi.dk_frame * 1)(frame), 1, ctypes.byref(options), kept)
     get.check()
     _errors.check(status, error)
+    found[-1].npartitions = _abi.dk_frame_npartitions(kept[0])
     _abi.dk_forget(kept[0])
     return found.pop()

@@ -11,7 +11,7 @@ import pandas as pd
 import pytest
 from cluster import DASK, Cluster
 from test_dataframe_shuffles import assert_same
-from test_stock_dask import stock_cluster
+from test_stock_dask import count_partitions, stock_cluster
 
 import cdask
 import cdask.dataframe as dd
@@ -147,9 +147,10 @@ def clients_of_dask(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[
 
 
 def keys_on_dask(clients: tuple[distributed.Client, Client], which: int, query: Any) -> list[str]:
+    """A task that takes several partitions is listed for each."""
     with distributed.get_task_stream(clients[0]) as stream:
         assert_same(query.compute(scheduler=clients[which]), query.compute(scheduler="threads"))
-    return [str(task["key"]) for task in stream.data]
+    return [str(task["key"]) for task in stream.data for _ in range(count_partitions(task["key"]))]
 
 
 @pytest.mark.parametrize("which", [0, 1], ids=["dask", "cdask"])

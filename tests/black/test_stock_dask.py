@@ -240,6 +240,11 @@ def test_workers_without_cdask(tmp_path):
                         compute()
 
 
+def count_partitions(key):
+    """Under Dask's client a task may read several."""
+    return key[2] if isinstance(key, tuple) and len(key) == 4 else 1
+
+
 def test_the_readmes_example(client, tmp_path, monkeypatch):
     subprocess.run([CDASK, "demo-data", "--freq", "600s", "--end", "2015-01-20"], cwd=tmp_path, check=True, capture_output=True)
     monkeypatch.chdir(tmp_path)
@@ -249,4 +254,16 @@ def test_the_readmes_example(client, tmp_path, monkeypatch):
         with distributed.get_task_stream(observer) as stream:
             exec(re.search(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1], scope)
     assert_same(results[0], scope["spread"].compute(scheduler="sync"))
-    assert sum(task["key"][0].startswith("read-csv") for task in stream.data) == scope["df"].npartitions
+    scans = [task["key"] for task in stream.data if task["key"][0].startswith("read-csv")]
+    assert sum(map(count_partitions, scans)) == scope["df"].npartitions
+
+
+def test_scans_that_probe_one_hash_table_are_fused_and_spread(dasks, tmp_path):
+    dd.from_pandas(table(), npartitions=30).to_parquet(tmp_path / "rows")
+    few = dd.from_pandas(pd.DataFrame({"k": range(20), "w": range(20)}), npartitions=1)
+    query = dd.read_parquet(tmp_path / "rows").merge(few, on="k").groupby("s").w.sum()
+    with distributed.get_task_stream(dasks) as stream:
+        assert_same(query.compute(), query.compute(scheduler="sync"))
+    scans = [task for task in stream.data if task["key"][0].startswith("read-parquet")]
+    assert [count_partitions(task["key"]) for task in scans] == [15, 15]
+    assert len({task["worker"] for task in scans}) == 2 and len(stream.data) < 10

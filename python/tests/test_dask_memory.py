@@ -1,0 +1,48 @@
+"""A worker of Dask's keeps freed memory while it is busy, up to a part of its limit, and gives it back when it is idle."""
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+pytest.importorskip("distributed")
+
+PROGRAM = """
+import sys, threading
+import distributed, numpy as np, pandas as pd, psutil
+import cdask.dataframe as dd
+from cdask import _dask_memory
+
+def megabytes():
+    return psutil.Process().memory_info().rss >> 20
+
+def fill_and_free():
+    kept = [(rows + i).persist(scheduler="sync") for i in range(8)]
+    full = megabytes()
+    del kept
+    return full - megabytes()
+
+rows = dd.from_pandas(pd.DataFrame({"x": np.ones(4_000_000)}), npartitions=1)
+sleeping = threading.Event()
+_dask_memory.time = type("Clock", (), {"now": 0, "monotonic": lambda self: self.now, "sleep": lambda self, _: sleeping.wait()})()
+with distributed.Client(processes=False, n_workers=1, threads_per_worker=1, memory_limit=sys.argv[1], host="127.0.0.1",
+                        protocol="tcp://", dashboard_address=None) as client:
+    assert rows.head(1).x[0] == 1
+    freed = fill_and_free()
+    busy = megabytes()
+    _dask_memory.time.now = 60
+    sleeping.set()
+    for thread in threading.enumerate():
+        if thread.name == "cdask-memory":
+            thread.join()
+    print(freed, busy - megabytes())
+"""
+
+
+@pytest.mark.parametrize(("limit", "is_kept"), [("0", True), ("1GB", False)])
+def test_freed_memory(limit, is_kept):
+    done = subprocess.run([sys.executable, "-c", PROGRAM, limit], capture_output=True, text=True, timeout=300, check=False)
+    assert done.returncode == 0, done.stderr
+    at_once, when_idle = map(int, done.stdout.split())
+    assert (at_once < 50 and when_idle > 200) if is_kept else (at_once > 200 and when_idle < 50)
