@@ -1,27 +1,32 @@
-"""TPC-H on a local cluster: cluster_queries.py cdask|dask QUERY,... FOLDER SCALE WORKERS BYTES_A_WORKER
+"""TPC-H on one machine: cluster_queries.py ENGINE QUERY[:SECONDS],... FOLDER SCALE WORKERS BYTES_A_WORKER REPEATS
 
-Prints an object for each query. Its seconds are null if the query failed, took longer than PATIENCE_S or gave another answer than
-cdask's threads."""
+ENGINE is "threads", "cluster" (cdask's), "stock" (cdask on Dask's scheduler and workers) or "dask". Prints an object for each
+query, with the medians of its repeats. Its seconds are null if the query failed, gave another answer than DuckDB, or was stopped
+after SECONDS."""
 from __future__ import annotations
 
+import contextlib
 import importlib
 import json
+import multiprocessing
 import os
+import signal
 import sys
-import threading
 import time
 import urllib.request
-from collections.abc import Callable
-from concurrent.futures import Future
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any
+from statistics import median
+from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 os.environ.setdefault("CDASK_LIBRARY", str(ROOT / "build/release/lib/libcdask.so"))
+os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(ROOT / "python"), os.environ.get("PYTHONPATH")]))
 sys.path[:0] = [str(ROOT / "python"), str(ROOT / "bench")]
 
-import pandas as pd  # noqa: E402
+import psutil  # noqa: E402
 from query_suites import difference  # noqa: E402
+from tpch.answers import answer_of  # noqa: E402
 from tpch.for_cdask import QUERIES  # noqa: E402
 
 PATIENCE_S = 300  # workers that have all paused may never resume
@@ -29,29 +34,51 @@ METRICS = {"spilled_mb": 'dask_worker_spill_bytes_total{activity="disk-write"}',
            "sent_mb": "dask_worker_transfer_outgoing_bytes_total"}
 
 
-def timed(work: Callable[[], Any]) -> tuple[Any, float]:
-    start = time.perf_counter()
-    answer = work()
-    return answer, time.perf_counter() - start
+class Setup(NamedTuple):
+    engine: str
+    folder: Path
+    scale: float
+    nworkers: int
+    limit: int
+    repeats: int
+
+    @property
+    def library(self) -> str:
+        return "dask" if self.engine == "dask" else "cdask"
 
 
-def with_patience(work: Callable[[], Any]) -> Any:
-    """Raises TimeoutError, and leaves the work behind."""
-    outcome: Future[Any] = Future()
-
-    def run() -> None:
-        try:
-            outcome.set_result(work())
-        except BaseException as error:
-            outcome.set_exception(error)
-
-    threading.Thread(target=run, daemon=True).start()
-    return outcome.result(PATIENCE_S)
+class Stopped(BaseException):
+    """No library catches it."""
 
 
-def compute(library: str, name: str, folder: Path, scale: float, **options: Any) -> Any:
-    dd = importlib.import_module(f"{library}.dataframe")
-    return QUERIES[name](lambda table: dd.read_parquet(str(folder / table)), scale).compute(**options)
+@contextlib.contextmanager
+def time_limit(seconds: float) -> Iterator[None]:
+    def stop(*unused: Any) -> None:
+        raise Stopped
+
+    before = signal.signal(signal.SIGALRM, stop)
+    signal.setitimer(signal.ITIMER_REAL, seconds)
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        signal.signal(signal.SIGALRM, before)
+
+
+def processor_seconds() -> float:
+    """Of this process and its descendants."""
+    total = 0.0
+    for process in (psutil.Process(), *psutil.Process().children(recursive=True)):
+        with contextlib.suppress(psutil.NoSuchProcess):
+            total += sum(process.cpu_times()[:2])
+    return total
+
+
+def timed(work: Callable[[], Any], limit_s: float) -> tuple[Any, float, float]:
+    cpu_start, start = processor_seconds(), time.perf_counter()
+    with time_limit(limit_s):
+        answer = work()
+    return answer, time.perf_counter() - start, processor_seconds() - cpu_start
 
 
 def megabytes_moved(client: Any) -> dict[str, float]:
@@ -66,35 +93,71 @@ def megabytes_moved(client: Any) -> dict[str, float]:
     return totals
 
 
-def measure_query(client: Any, library: str, name: str, folder: Path, scale: float, times_threads: bool) -> dict[str, Any]:
-    wanted = compute("cdask", name, folder, scale, scheduler="threads")  # pays for imports and cold files
-    report = {"name": name, "version": sys.modules[library].__version__, "seconds": None}
-    if times_threads:
-        _, report["threads_seconds"] = timed(lambda: compute("cdask", name, folder, scale, scheduler="threads"))
-    workers, before = set(client.nthreads()), megabytes_moved(client)
+def time_query(setup: Setup, name: str, limit_s: float) -> dict[str, Any]:
+    dd = importlib.import_module(f"{setup.library}.dataframe")
+    options = {"num_workers": setup.nworkers} if setup.engine == "threads" else {}
+
+    def work() -> Any:
+        return QUERIES[name](lambda table: dd.read_parquet(str(setup.folder / table)), setup.scale).compute(**options)
+
     try:
-        answer, seconds = timed(lambda: with_patience(lambda: compute(library, name, folder, scale)))
+        answers, seconds, cpu_seconds = zip(*(timed(work, limit_s) for _ in range(setup.repeats)), strict=True)
+    except Stopped:
+        return {"stopped_after": limit_s}
     except Exception as error:
-        return {**report, "problem": repr(error)[:200]}
-    if not isinstance(wanted, pd.DataFrame):
-        wanted = pd.DataFrame([wanted if isinstance(wanted, pd.Series) else {"value": wanted}])
-    if problem := difference(answer, wanted, ordered=False):
-        return {**report, "problem": problem}
-    report |= {"seconds": seconds, "killed": len(workers - set(client.nthreads()))}
-    if report["killed"]:  # and their counters with them
+        return {"problem": repr(error)[:200]}
+    if problem := difference(answers[-1], answer_of(name, setup.folder, setup.scale), ordered=False):
+        return {"problem": problem}
+    return {"seconds": median(seconds), "cpu_seconds": median(cpu_seconds)}
+
+
+def measure_query(client: Any, setup: Setup, name: str, limit_s: float) -> dict[str, Any]:
+    workers = set(client.nthreads() if client else ())
+    before = megabytes_moved(client) if setup.engine == "cluster" else None
+    report = {"name": name, "seconds": None, **time_query(setup, name, limit_s)}
+    report["version"] = sys.modules[setup.library].__version__
+    if report["seconds"] is None:
         return report
-    return report | {field: total - before[field] for field, total in megabytes_moved(client).items()}
+    report["killed"] = len(workers - set(client.nthreads() if client else ()))
+    if before is None or report["killed"]:  # and their counters with them
+        return report
+    return report | {field: (total - before[field]) / setup.repeats for field, total in megabytes_moved(client).items()}
 
 
-def main(library: str, names: str, folder: str, scale: str, nworkers: str, limit: str) -> None:
-    """A query that fails or loses a worker leaves the next one a new cluster."""
-    distributed = importlib.import_module(f"{library}.distributed")
-    left = names.split(",")
+@contextlib.contextmanager
+def dask_client(setup: Setup, **options: Any) -> Iterator[Any]:
+    """Workers are forked from a process that has their imports, so that a new cluster is quick and its first query pays for none.
+    They end without waiting for a query that was stopped."""
+    import dask
+    import distributed
+    dask.config.set({"distributed.worker.multiprocessing-method": "forkserver"})
+    distributed.utils.get_mp_context()  # which sets a shorter list
+    multiprocessing.set_forkserver_preload(["distributed", "dask.dataframe", "distributed.shuffle", "pyarrow.dataset"])
+    with distributed.Client(dashboard_address=None, **options) as client:
+        yield client
+        for nanny in client.cluster.workers.values():
+            nanny.status = distributed.Status.closing_gracefully  # so that it starts no other
+            if nanny.pid:
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(nanny.pid, signal.SIGKILL)
+
+
+def open_client(setup: Setup) -> Any:
+    options = {"n_workers": setup.nworkers, "threads_per_worker": 1, "memory_limit": setup.limit}
+    if setup.engine == "cluster":
+        return importlib.import_module("cdask.distributed").Client(dashboard_address="127.0.0.1:0", **options)
+    return contextlib.nullcontext() if setup.engine == "threads" else dask_client(setup, **options)
+
+
+def main(engine: str, queries: str, folder: str, scale: str, *numbers: str) -> None:
+    """A query that fails, is stopped or loses a worker leaves the next one a new cluster."""
+    setup = Setup(engine, Path(folder), float(scale), *map(int, numbers))
+    left = queries.split(",")
     while left:
-        with distributed.Client(n_workers=int(nworkers), threads_per_worker=1, memory_limit=int(limit),
-                                dashboard_address="127.0.0.1:0") as client:
+        with open_client(setup) as client:
             while left:
-                report = measure_query(client, library, left.pop(0), Path(folder), float(scale), not int(limit))
+                name, _, seconds = left.pop(0).partition(":")
+                report = measure_query(client, setup, name, float(seconds or PATIENCE_S))
                 print(json.dumps(report), flush=True)
                 if report.get("killed") != 0:
                     break
