@@ -9,6 +9,10 @@
 #define PATIENCE_MS 5
 /* Waking the loop costs more than a job that is shorter. */
 #define SHORT_NS 20000
+/* After a job shorter than BRIEF_NS the loop may be lent to the threads, for at most LOAN_NS. */
+#define BRIEF_NS  200000
+#define LOAN_NS   500000
+#define SECOND_NS 1000000000
 
 struct executor {
     struct memory *memory;
@@ -17,7 +21,8 @@ struct executor {
     pthread_cond_t wanted;
     pthread_cond_t place; /* there is one for a job that returns */
     pthread_cond_t called;
-    struct list waiting; /* under the lock, as all down to is_closing */
+    pthread_cond_t returned; /* the loop is no longer lent, or no longer in use */
+    struct list waiting;     /* under the lock, as all down to is_closing */
     struct list finished;
     struct list leaving; /* jobs that have left, and the loop has not heard of it */
     struct list calls;   /* of struct loop_call */
@@ -26,6 +31,10 @@ struct executor {
     uint32_t nreturning;       /* jobs that wait for a place */
     uint32_t nplaces;          /* for them */
     bool is_patient;           /* the timer runs, and collects finished jobs */
+    bool was_brief;            /* the last job */
+    bool is_lent;              /* the loop waits, and the threads report finished jobs themselves */
+    bool has_borrower;         /* one of them does, and owns all that is the loop's */
+    struct loop_call *errand;  /* of the borrower, for the loop's own thread; NULL: none */
     bool is_closing;
     sigset_t signals; /* blocked in its threads, as in the one that made it */
     uv_async_t wake;
@@ -35,6 +44,7 @@ struct executor {
     uint64_t nbegun_before; /* when it last rang */
     uint32_t nclosing;      /* handles */
     uint32_t njobs;
+    bool expects_more;
     void (*closed)(void *self);
     void *closed_self;
 };
@@ -53,6 +63,142 @@ static struct job *take_first(struct list *jobs)
     return job;
 }
 
+static void tell(struct executor *executor, struct list *jobs)
+{
+    while (!list_is_empty(jobs)) {
+        struct job *job = take_first(jobs);
+        executor->njobs--;
+        job->done(job);
+    }
+}
+
+/* All of `from` to the end of `to`. */
+static void move_all(struct list *from, struct list *to)
+{
+    while (!list_is_empty(from)) {
+        struct list *link = from->next;
+        list_remove(link);
+        list_append(to, link);
+    }
+}
+
+/* The lock is held, except during the call. */
+static void make_call(struct executor *executor, struct loop_call *call)
+{
+    pthread_mutex_unlock(&executor->lock);
+    call->function(call->self);
+    pthread_mutex_lock(&executor->lock);
+    call->is_done = true;
+    pthread_cond_broadcast(&executor->called);
+}
+
+/* How many threads the jobs need that were submitted since the last call. */
+static uint32_t take_submitted(struct executor *executor)
+{
+    uint32_t count = executor->nsubmitted;
+    executor->nsubmitted = 0;
+    return count < executor->nthreads ? count : executor->nthreads;
+}
+
+static void wake_threads(struct executor *executor, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        pthread_cond_signal(&executor->wanted);
+}
+
+/* ---- lending the loop ----
+ *
+ * A brief job costs less than the two wake-ups that take it to the loop and bring the next one. So
+ * the loop's thread sleeps in a callback, and the thread that finishes a job calls `done` in its
+ * place and takes the job that this submits. */
+
+/* The lock is held, as in the next function. */
+static void end_loan(struct executor *executor)
+{
+    executor->is_lent = false;
+    pthread_cond_signal(&executor->returned);
+}
+
+static void borrow_loop(struct executor *executor)
+{
+    struct list jobs;
+    list_init(&jobs);
+    executor->has_borrower = true;
+    while (executor->is_lent && !list_is_empty(&executor->finished)) {
+        move_all(&executor->finished, &jobs);
+        pthread_mutex_unlock(&executor->lock);
+        tell(executor, &jobs);
+        pthread_mutex_lock(&executor->lock);
+    }
+    uint32_t nwanted = take_submitted(executor);
+    bool takes_one = nwanted && !executor->nreturning;
+    wake_threads(executor, nwanted - takes_one);
+    executor->has_borrower = false;
+    if (!list_is_empty(&executor->finished))
+        uv_async_send(&executor->wake);
+    if (!executor->is_lent || !executor->was_brief || executor->is_closing ||
+        list_is_empty(&executor->waiting))
+        end_loan(executor);
+}
+
+/* `done` may write to a socket whose peer has gone, and only the loop's thread is prepared for the
+ * signal. */
+static bool is_sigpipe_harmless(const struct executor *executor)
+{
+    struct sigaction action;
+    return sigismember(&executor->signals, SIGPIPE) == 1 ||
+           (sigaction(SIGPIPE, NULL, &action) == 0 && action.sa_handler == SIG_IGN);
+}
+
+static bool begin_loan(struct executor *executor)
+{
+    if (!executor->expects_more || !is_sigpipe_harmless(executor))
+        return false;
+    pthread_mutex_lock(&executor->lock);
+    bool is_lent = executor->was_brief && !executor->is_closing &&
+                   !list_is_empty(&executor->waiting) && list_is_empty(&executor->calls) &&
+                   list_is_empty(&executor->leaving);
+    executor->is_lent = is_lent;
+    executor->was_brief &= !is_lent; /* until a job shows that the threads are not held up */
+    pthread_mutex_unlock(&executor->lock);
+    return is_lent;
+}
+
+static void await_return(struct executor *executor)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_sec += (until.tv_nsec + LOAN_NS) / SECOND_NS;
+    until.tv_nsec = (until.tv_nsec + LOAN_NS) % SECOND_NS;
+    pthread_mutex_lock(&executor->lock);
+    while (executor->is_lent || executor->has_borrower) {
+        struct loop_call *errand = executor->errand;
+        executor->errand = NULL;
+        if (errand)
+            make_call(executor, errand);
+        else if (!executor->is_lent)
+            pthread_cond_wait(&executor->returned, &executor->lock);
+        else if (pthread_cond_timedwait(&executor->returned, &executor->lock, &until) != 0)
+            executor->is_lent = false;
+    }
+    pthread_mutex_unlock(&executor->lock);
+}
+
+void executor_call_unlent(struct executor *executor, void (*function)(void *self), void *self)
+{
+    struct loop_call call = {.function = function, .self = self};
+    if (!executor->has_borrower) {
+        function(self);
+        return;
+    }
+    pthread_mutex_lock(&executor->lock);
+    executor->errand = &call;
+    end_loan(executor);
+    while (!call.is_done)
+        pthread_cond_wait(&executor->called, &executor->lock);
+    pthread_mutex_unlock(&executor->lock);
+}
+
 /* ---- the threads' side ---- */
 
 /* Gives the place to a job that returns. */
@@ -67,13 +213,19 @@ static bool make_way(struct executor *executor)
 }
 
 /* Returns whether its thread still takes jobs. */
-static bool finish(struct executor *executor, struct job *job, bool was_short)
+static bool finish(struct executor *executor, struct job *job, uint64_t took_ns)
 {
     bool stays = !job->has_left;
     if (job->is_telling)
         list_remove(&job->link);
     list_append(&executor->finished, &job->link);
-    if (was_short && stays && executor->is_patient && !list_is_empty(&executor->waiting))
+    executor->was_brief = took_ns < BRIEF_NS;
+    if (executor->is_lent && stays) {
+        if (!executor->has_borrower)
+            borrow_loop(executor);
+        return true;
+    }
+    if (took_ns < SHORT_NS && stays && executor->is_patient && !list_is_empty(&executor->waiting))
         return true;
     pthread_mutex_unlock(&executor->lock); /* or the loop would wake up only to wait for it */
     uv_async_send(&executor->wake);
@@ -96,9 +248,9 @@ static void *work(void *self)
         pthread_mutex_unlock(&executor->lock);
         uint64_t begun_ns = uv_hrtime();
         job->run(job);
-        bool was_short = uv_hrtime() - begun_ns < SHORT_NS;
+        uint64_t took_ns = uv_hrtime() - begun_ns;
         pthread_mutex_lock(&executor->lock);
-        if (!finish(executor, job, was_short))
+        if (!finish(executor, job, took_ns))
             break;
     }
     executor->nrunning_threads--;
@@ -115,6 +267,7 @@ static void free_executor(struct executor *executor)
     pthread_cond_destroy(&executor->wanted);
     pthread_cond_destroy(&executor->place);
     pthread_cond_destroy(&executor->called);
+    pthread_cond_destroy(&executor->returned);
     memory_free(executor->memory, executor, sizeof(*executor));
 }
 
@@ -130,15 +283,6 @@ static void on_closed(uv_handle_t *handle)
         closed(self);
 }
 
-static void tell(struct executor *executor, struct list *jobs)
-{
-    while (!list_is_empty(jobs)) {
-        struct job *job = take_first(jobs);
-        executor->njobs--;
-        job->done(job);
-    }
-}
-
 static struct job *next_leaving(struct executor *executor)
 {
     struct job *job = NULL;
@@ -149,16 +293,6 @@ static struct job *next_leaving(struct executor *executor)
     }
     pthread_mutex_unlock(&executor->lock);
     return job;
-}
-
-/* All of `from` to the end of `to`. */
-static void move_all(struct list *from, struct list *to)
-{
-    while (!list_is_empty(from)) {
-        struct list *link = from->next;
-        list_remove(link);
-        list_append(to, link);
-    }
 }
 
 /* Gives waiting jobs back if nothing has begun for a while. */
@@ -196,11 +330,7 @@ static void make_calls(struct executor *executor)
     while (!list_is_empty(&executor->calls)) {
         struct loop_call *call = LIST_ENTRY(executor->calls.next, struct loop_call, link);
         list_remove(&call->link);
-        pthread_mutex_unlock(&executor->lock);
-        call->function(call->self);
-        pthread_mutex_lock(&executor->lock);
-        call->is_done = true;
-        pthread_cond_broadcast(&executor->called);
+        make_call(executor, call);
     }
     pthread_mutex_unlock(&executor->lock);
 }
@@ -245,6 +375,15 @@ static void start(struct executor *executor, uint32_t nthreads)
     pthread_mutex_unlock(&executor->lock);
 }
 
+static void init_monotonic(pthread_cond_t *condition)
+{
+    pthread_condattr_t attributes;
+    pthread_condattr_init(&attributes);
+    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    pthread_cond_init(condition, &attributes);
+    pthread_condattr_destroy(&attributes);
+}
+
 dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads,
                        struct executor **out, dk_error *err)
 {
@@ -257,6 +396,7 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
     pthread_cond_init(&executor->wanted, NULL);
     pthread_cond_init(&executor->place, NULL);
     pthread_cond_init(&executor->called, NULL);
+    init_monotonic(&executor->returned);
     list_init(&executor->calls);
     list_init(&executor->waiting);
     list_init(&executor->finished);
@@ -280,10 +420,19 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
 static void on_handover(uv_prepare_t *handover)
 {
     struct executor *executor = handover->data;
-    for (uint32_t i = 0; i < executor->nsubmitted && i < executor->nthreads; i++)
-        pthread_cond_signal(&executor->wanted);
-    executor->nsubmitted = 0;
+    uint32_t nwanted = take_submitted(executor);
+    bool is_lent = begin_loan(executor);
+    wake_threads(executor, nwanted);
+    if (is_lent) {
+        await_return(executor);
+        uv_update_time(handover->loop);
+    }
     uv_prepare_stop(handover);
+}
+
+void executor_expect_more(struct executor *executor, bool expects_more)
+{
+    executor->expects_more = expects_more;
 }
 
 void executor_submit(struct executor *executor, struct job *job)
@@ -310,6 +459,7 @@ void executor_leave(struct executor *executor, struct job *job)
         if (!job->is_telling)
             list_append(&executor->leaving, &job->link);
         job->is_telling = true;
+        end_loan(executor);
         uv_async_send(&executor->wake);
     }
     pthread_mutex_unlock(&executor->lock);
@@ -336,6 +486,7 @@ void executor_call_in_loop(struct executor *executor, void (*function)(void *sel
     struct loop_call call = {.function = function, .self = self};
     pthread_mutex_lock(&executor->lock);
     list_append(&executor->calls, &call.link);
+    end_loan(executor);
     uv_async_send(&executor->wake);
     while (!call.is_done)
         pthread_cond_wait(&executor->called, &executor->lock);

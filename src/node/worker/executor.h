@@ -12,7 +12,7 @@ struct executor;
 /* Part of whatever is to be done; stays where it is until `done`. */
 struct job {
     void (*run)(struct job *job);  /* in one of the threads */
-    void (*done)(struct job *job); /* then, in the loop's */
+    void (*done)(struct job *job); /* then, in the loop's; but see executor_expect_more() */
     void (*left)(struct job *job); /* in the loop's, after executor_leave(), before `done` */
     bool has_left;                 /* under the executor's lock, as the next */
     bool is_telling;               /* that it has */
@@ -28,6 +28,13 @@ dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads
  * threads are woken in the loop's next turn.
  * Thread: the loop's. */
 void executor_submit(struct executor *executor, struct job *job);
+/* Says whether `done` is likely to submit further jobs. While it is and jobs are brief, the loop
+ * pauses for up to half a millisecond at a time, and the jobs' threads call `done` in its place,
+ * one at a time.   Thread: the loop's. */
+void executor_expect_more(struct executor *executor, bool expects_more);
+/* Calls `function` in the loop's own thread, even from a `done` in another one: for callbacks of
+ * the host.   Thread: the loop's, or that of a `done`. */
+void executor_call_unlent(struct executor *executor, void (*function)(void *self), void *self);
 /* The job's thread is no longer one of those that take jobs, another is started in its place; when
  * the job has run the thread ends. For jobs that wait for others. A second call does nothing, nor
  * does one when no thread can be started.   Thread: the job's. */

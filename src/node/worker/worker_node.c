@@ -21,6 +21,18 @@
 #define TASKS_MS  10000 /* for our tasks to end */
 #define ORPHAN_MS 100   /* the same, when nobody waits for them: those that look up do so by then */
 
+struct host_line {
+    const struct worker_node_options *options;
+    const char *level;
+    const char *text;
+};
+
+static void log_in_host(void *self)
+{
+    const struct host_line *line = self;
+    line->options->log(line->options->self, line->level, "distributed.worker", line->text);
+}
+
 void worker_log(struct worker_node *node, const char *level, const char *format, ...)
 {
     char text[1024];
@@ -29,8 +41,11 @@ void worker_log(struct worker_node *node, const char *level, const char *format,
     redact_vprintf(text, sizeof(text), format, args);
     va_end(args);
     logs_add(&node->logs, level, "distributed.worker", text);
-    if (node->options.log)
-        node->options.log(node->options.self, level, "distributed.worker", text);
+    struct host_line line = {&node->options, level, text};
+    if (node->options.log && node->executor)
+        executor_call_unlent(node->executor, log_in_host, &line);
+    else if (node->options.log)
+        log_in_host(&line);
 }
 
 /* ---- status ---- */
