@@ -12,18 +12,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 static const char *const words[] = {"a", "b", "c", "d", "tcp://w0:1", "tcp://w1:1", "R", NULL};
 static const char *const names[] = {"key",      "keys",     "who_has", "nbytes",
                                     "priority", "run_id",   "actor",   "resource_restrictions",
-                                    "worker",   "run_spec", NULL};
-static const char *const ops[] = {"compute-task",
-                                  "compute-task",
-                                  "compute-task",
-                                  "free-keys",
-                                  "remove-replicas",
-                                  "acquire-replicas",
-                                  "steal-request",
-                                  "refresh-who-has",
-                                  "cancel-compute",
-                                  "remove-worker",
-                                  NULL};
+                                    "worker",   "run_spec", "after",   "after_run_id",
+                                    "inputs",   NULL};
+static const char *const ops[] = {"compute-task",      "compute-task",  "compute-task",
+                                  "compute-successor", "free-keys",     "remove-replicas",
+                                  "acquire-replicas",  "steal-request", "refresh-who-has",
+                                  "cancel-compute",    "remove-worker", NULL};
 
 struct world {
     struct any_input input;
@@ -74,8 +68,8 @@ static void take(struct world *world, struct wire_value message)
         step(world, &event);
     else if (status != DK_EPARSE)
         abort();
-    if (status == DK_OK && event.kind == WKR_COMPUTE_TASK)
-        wire_box_unref(event.as.compute.run_spec);
+    if (status == DK_OK)
+        wkr_decoded_deinit(&event);
     vector_deinit(&scratch);
 }
 
@@ -102,9 +96,12 @@ static struct wire_value some_order(struct any_input *input)
                                  {wire_text("keys"), wire_array(keys, 2)},
                                  {wire_text("who_has"), some_replicas(input)},
                                  {wire_text("run_spec"), wire_int(1)},
-                                 {wire_text("run_id"), wire_int(any_byte(input))},
+                                 {wire_text("run_id"), wire_int(any_byte(input) % 4)},
+                                 {wire_text("after"), wire_text(any_of(input, words))},
+                                 {wire_text("after_run_id"), wire_int(any_byte(input) % 4)},
+                                 {wire_text("inputs"), wire_array(keys, any_byte(input) % 3)},
                                  {wire_text("worker"), wire_text("tcp://w0:1")}};
-    return any_message(input, any_of(input, ops), given, 6, names, NFIELDS);
+    return any_message(input, any_of(input, ops), given, 9, names, NFIELDS);
 }
 
 static void end_run(struct world *world, const struct wkr_instruction *run)

@@ -284,10 +284,11 @@ void sim_letter_from_client(struct cluster *cluster, struct sim_client *client)
 static struct wire_value registration(struct cluster *cluster, const struct sim_worker *worker,
                                       struct wire_builder *builder)
 {
-    struct wire_filling native = wire_begin_map(builder, 1);
+    struct wire_filling native = wire_begin_map(builder, 2);
     struct wire_filling extra = wire_begin_map(builder, 1);
     struct wire_filling map = wire_begin_map(builder, 8);
     wire_put(&native, "native", wire_bool(true));
+    wire_put(&native, "successors", wire_bool(true));
     wire_put(&extra, "cdask", wire_end_map(&native));
     wire_put(&map, "op", wire_text("register-worker"));
     wire_put(&map, "address", wire_text(worker->address));

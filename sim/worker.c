@@ -402,8 +402,8 @@ static void obey(struct cluster *cluster, struct sim_worker *worker, const struc
         obey_other(cluster, worker, &message);
     else
         sim_fail(cluster, SIM_NO_KEY, "to worker %u: %s", worker->number, cluster->err.message);
-    if (status == DK_OK && event.kind == WKR_COMPUTE_TASK)
-        wire_box_unref(event.as.compute.run_spec);
+    if (status == DK_OK)
+        wkr_decoded_deinit(&event);
     arena_deinit(&arena);
 }
 

@@ -48,6 +48,8 @@ static const char usage[] =
     "  --no-work-stealing       disable work stealing\n"
     "  --work-stealing-interval TIME\n"
     "                           interval of work stealing (default 1 s)\n"
+    "  --no-speculative-assignment\n"
+    "                           send a task to its worker only when its inputs are computed\n"
     "  --no-memory-manager      keep all replicas until a client starts the active memory\n"
     "                           manager\n"
     "  --memory-manager-interval TIME\n"
@@ -106,6 +108,7 @@ enum {
     UNKNOWN_DURATION,
     NO_STEALING,
     STEALING_INTERVAL,
+    NO_SPECULATION,
     NO_MANAGER,
     MANAGER_INTERVAL,
     WITHOUT_RECOVERY,
@@ -139,6 +142,7 @@ static const struct option options[] = {
     {"unknown-task-duration", required_argument, NULL, UNKNOWN_DURATION},
     {"no-work-stealing", no_argument, NULL, NO_STEALING},
     {"work-stealing-interval", required_argument, NULL, STEALING_INTERVAL},
+    {"no-speculative-assignment", no_argument, NULL, NO_SPECULATION},
     {"no-memory-manager", no_argument, NULL, NO_MANAGER},
     {"memory-manager-interval", required_argument, NULL, MANAGER_INTERVAL},
     {"no-recovery", no_argument, NULL, WITHOUT_RECOVERY},
@@ -328,6 +332,9 @@ static bool take_option(struct command *command, int option, int index, const ch
         return true;
     case STEALING_INTERVAL:
         return read_limit("work-stealing-interval", value, 0.001, &core->steal_interval_us);
+    case NO_SPECULATION:
+        core->no_speculation = true;
+        return true;
     case NO_MANAGER:
         core->no_memory_manager = true;
         return true;
@@ -385,6 +392,7 @@ static const struct setting_table known_settings = {
         {"distributed.scheduler.idle-timeout", "idle-timeout", SETTING_VALUE},
         {"distributed.scheduler.work-stealing", "no-work-stealing", SETTING_WHEN_OFF},
         {"distributed.scheduler.work-stealing-interval", "work-stealing-interval", SETTING_VALUE},
+        {SETTING_SPECULATION, "no-speculative-assignment", SETTING_WHEN_OFF},
         {"distributed.scheduler.unknown-task-duration", "unknown-task-duration", SETTING_VALUE},
         {"distributed.scheduler.active-memory-manager.start", "no-memory-manager",
          SETTING_WHEN_OFF},

@@ -11,6 +11,9 @@
 /* The variable with the settings of another process, among which are all defaults. */
 #define SETTINGS_INHERITED "DASK_INTERNAL_INHERIT_CONFIG"
 
+/* Not one of Dask's: see core/speculation.h. */
+#define SETTING_SPECULATION "distributed.scheduler.speculative-assignment"
+
 struct setting {
     const char *name;  /* "distributed.scheduler.worker-ttl", with hyphens or underscores */
     const char *value; /* a list has a setting for each of its elements, all of one name */

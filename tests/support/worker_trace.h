@@ -4,6 +4,7 @@
  * event the state is validated.
  *
  *     compute x [run=1] [prio=0,0,0] [needs=a@A+B:100,b@C] [res=GPU:1]
+ *     successor y RUN x RUN_OF_X [other inputs] | rejoin
  *     free x y | remove x | acquire a@A:100 | refresh a@A+B | steal x | cancel x | lost A
  *     scatter x:8 | done x [8 [microseconds]] | fail x | reschedule x | secede x
  *     came A x:8 y | busy A | down A | garbled A | pause | unpause | at 150 (milliseconds)
@@ -143,6 +144,8 @@ static inline void trace_instruction(struct trace *trace, const struct wkr_instr
                     instruction->error == trace->box ? "" : " without its error");
     else if (instruction->kind == WKR_SEND_STEAL_RESPONSE)
         text_printf(&trace->log, " %s", wkr_state_name(instruction->state));
+    if (instruction->successor_run_id)
+        text_printf(&trace->log, " successor=%lld", (long long)instruction->successor_run_id);
     text_putc(&trace->log, '\n');
 }
 
@@ -233,6 +236,22 @@ static inline dk_status trace_compute(struct trace *trace, char *words)
             compute->ndependencies = list.count;
         }
     }
+    return trace_step(trace, &event);
+}
+
+static inline dk_status trace_successor(struct trace *trace, char *words)
+{
+    struct wkr_event event = {.kind = WKR_COMPUTE_SUCCESSOR};
+    struct wkr_compute_successor *successor = &event.as.successor;
+    char *rest;
+    successor->key = trace_key(trace, strtok_r(words, " ", &rest));
+    successor->run_id = strtoll(strtok_r(NULL, " ", &rest), NULL, 10);
+    successor->after = trace_key(trace, strtok_r(NULL, " ", &rest));
+    successor->after_run_id = strtoll(strtok_r(NULL, " ", &rest), NULL, 10);
+    successor->run_spec = trace->box;
+    successor->inputs.list = trace->keys;
+    for (char *word = strtok_r(NULL, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+        trace->keys[successor->inputs.count++] = trace_key(trace, word);
     return trace_step(trace, &event);
 }
 
@@ -352,6 +371,8 @@ static inline dk_status trace_event(struct trace *trace, char *line)
             return plays[i].play(trace, plays[i].kind, words);
     if (strcmp(word, "compute") == 0)
         return trace_compute(trace, words);
+    if (strcmp(word, "successor") == 0)
+        return trace_successor(trace, words);
     if (strcmp(word, "scatter") == 0)
         return trace_scatter(trace, words);
     if (strcmp(word, "at") == 0)
@@ -367,6 +388,8 @@ static inline dk_status trace_event(struct trace *trace, char *line)
     } else if (strcmp(word, "lost") == 0) {
         event.kind = WKR_REMOVE_WORKER;
         event.as.address = trace_bytes(words);
+    } else if (strcmp(word, "rejoin") == 0) {
+        event.kind = WKR_REJOIN;
     } else if (strcmp(word, "pause") == 0 || strcmp(word, "unpause") == 0) {
         event.kind = *word == 'p' ? WKR_PAUSE : WKR_UNPAUSE;
     } else {

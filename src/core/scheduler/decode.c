@@ -86,6 +86,7 @@ static dk_status decode_finished(struct decoder *decoder, const struct wire_valu
 {
     struct sched_finished *finished = &event->as.finished;
     DK_TRY(begin(decoder, message, SCHED_TASK_FINISHED, event));
+    finished->successor_run_id = 0;
     DK_TRY(decode_key(decoder, wire_find(message, "key"), &finished->key));
     if (!wire_read_int(wire_find(message, "run_id"), &finished->run_id))
         return decode_refuse(decoder, message, "run_id");
@@ -93,6 +94,7 @@ static dk_status decode_finished(struct decoder *decoder, const struct wire_valu
     finished->type = wire_find(message, "type");
     finished->type_name = wire_find(message, "typename");
     finished->ran = decode_ran(message);
+    (void)wire_read_int(wire_find(message, "successor_run_id"), &finished->successor_run_id);
     finished->compute_s = seconds_of(finished->ran.startstops, "compute");
     finished->transfer_s = seconds_of(finished->ran.startstops, "transfer");
     return DK_OK;
@@ -251,6 +253,7 @@ static void read_kinds(const struct wire_value *message, struct sched_add_worker
     const struct wire_value *own = wire_find(wire_find(message, "extra"), "cdask");
     bool is_dasks = !own || own->kind != WIRE_MAP;
     added->has_native = wire_is_true(wire_find(own, "native"));
+    added->takes_successors = wire_is_true(wire_find(own, "successors"));
     added->has_python = is_dasks || wire_is_true(wire_find(own, "python"));
     added->has_dask = is_dasks || wire_is_true(wire_find(own, "dask"));
 }

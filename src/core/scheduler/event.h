@@ -114,6 +114,7 @@ struct sched_add_worker {
     bool has_python;
     bool has_dask;
     bool has_native;
+    bool takes_successors; /* see core/speculation.h */
 };
 
 struct sched_add_client {
@@ -162,6 +163,7 @@ struct sched_finished {
     const struct wire_value *type_name; /* the same */
     double compute_s;                   /* negative: unknown */
     double transfer_s;                  /* likewise */
+    int64_t successor_run_id;           /* that the worker has started; 0: none */
 };
 
 struct sched_inventory {

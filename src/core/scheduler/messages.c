@@ -122,6 +122,30 @@ void sched_tell_compute(struct sched *sched, struct sched_task *task)
     send(&draft, SCHED_TO_WORKER, task->run->worker->id);
 }
 
+void sched_tell_successor(struct sched *sched, uint32_t worker, const struct sched_task *task,
+                          int64_t run_id, int64_t after_run_id)
+{
+    struct draft draft = begin(sched, "compute-successor");
+    struct wire_value *inputs =
+        sched_outbox_alloc(sched->out, task->ndependencies * sizeof(*inputs));
+    uint32_t ninputs = 0;
+    struct sched_edge *e = inputs ? sched_first_dependency(task) : NULL;
+    for (; e; e = sched_next_dependency(task, e)) {
+        struct wire_value key = sched_outbox_key(sched->out, sched_key(sched, e->from));
+        if (e->is_waiting_on)
+            put(&draft, "after", key);
+        else
+            inputs[ninputs++] = key;
+    }
+    put(&draft, "after_run_id", wire_int(after_run_id));
+    put(&draft, "inputs", wire_array(inputs, ninputs));
+    put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
+    put(&draft, "run_id", wire_int(run_id));
+    put(&draft, "priority", priority_of(sched, task));
+    put(&draft, "run_spec", sched_outbox_box(sched->out, task->run_spec));
+    send(&draft, SCHED_TO_WORKER, worker);
+}
+
 static void tell_keys(struct sched *sched, const char *op, uint32_t worker, struct wire_bytes key)
 {
     struct draft draft = begin(sched, op);

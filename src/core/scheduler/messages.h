@@ -5,6 +5,9 @@
 #include "core/scheduler/state.h"
 
 void sched_tell_compute(struct sched *sched, struct sched_task *task);
+/* A task that waits only for the run `after_run_id` on that worker: see core/speculation.h. */
+void sched_tell_successor(struct sched *sched, uint32_t worker, const struct sched_task *task,
+                          int64_t run_id, int64_t after_run_id);
 /* "free-keys", "remove-replicas", "steal-request" ...: an operation on one key. */
 void sched_tell_free(struct sched *sched, uint32_t worker, struct wire_bytes key);
 void sched_tell_remove_replica(struct sched *sched, uint32_t worker, struct wire_bytes key);

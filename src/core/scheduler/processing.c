@@ -7,6 +7,7 @@
 #include "core/scheduler/barriers.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/runs.h"
+#include "core/scheduler/speculation.h"
 #include "core/scheduler/steal.h"
 #include "core/scheduler/tasks.h"
 
@@ -125,6 +126,7 @@ struct sched_worker *sched_processing_remove(struct sched *sched, struct sched_t
 {
     struct sched_worker *worker = task->run->worker;
     sched_steal_forget(sched, task->run);
+    sched_chain_revoke(sched, task);
     if (task->run->is_long_running)
         worker->nlong_running--;
     else

@@ -14,6 +14,7 @@
 #include "core/scheduler/relations.h"
 #include "core/scheduler/retire.h"
 #include "core/scheduler/shuffles.h"
+#include "core/scheduler/speculation.h"
 #include "core/scheduler/steal.h"
 #include "core/scheduler/tasks.h"
 #include "core/scheduler/transitions.h"
@@ -113,6 +114,7 @@ static void free_relations(struct sched *sched, struct sched_task *task)
         sched_remove_replica(sched, task->replicas);
     while (task->desires)
         sched_remove_desire(sched, task->desires);
+    sched_chain_free(sched, task);
     memory_free(sched->memory, task->run, sizeof(*task->run));
 }
 

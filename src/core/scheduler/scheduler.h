@@ -58,6 +58,7 @@ struct sched_options {
     double epoch_s; /* of the time 0 of events, since 1970: for those who are told of times */
     struct sched_rebalance rebalance;
     bool no_stealing;
+    bool no_speculation;    /* see core/speculation.h */
     bool no_memory_manager; /* until it is started */
 };
 

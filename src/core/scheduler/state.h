@@ -105,7 +105,8 @@ struct sched_task {
     struct sched_edge *last_dependent;
     struct sched_replica *replicas;
     struct sched_desire *desires;
-    struct sched_run *run; /* while it is processing or without a worker */
+    struct sched_run *run;     /* while it is processing or without a worker */
+    struct sched_chain *chain; /* see speculation.h; NULL: it is in none */
     struct sched_group *group;
     int64_t nbytes;            /* of the result; -1: unknown */
     struct wire_box *run_spec; /* NULL: pure data */
@@ -140,6 +141,7 @@ struct sched_prefix {
     double compute_s;                 /* what they have taken, ever */
     double transfer_s;
     int64_t nbytes;             /* of their results that are there, copies left out */
+    int64_t last_nbytes;        /* of the latest result */
     struct wire_box *type;      /* of the last of their results, shared by all that are alike, */
     struct wire_box *type_name; /* and what people call it; NULL: unknown */
     uint32_t ntasks[SCHED_NSTATES];
@@ -183,6 +185,7 @@ struct sched_worker {
     bool has_python;
     bool has_dask;
     bool has_native;
+    bool takes_successors;
     struct vector resources; /* of struct sched_resource: supply */
     struct vector used;      /* the same, in use */
     int64_t last_seen_us;
@@ -191,6 +194,7 @@ struct sched_worker {
     struct sched_run *processing;
     uint32_t nprocessing;
     uint32_t nlong_running;
+    uint32_t nsuccessors; /* waiting tasks that were sent ahead */
     uint32_t nactors;
     struct sched_replica *replicas;
     uint32_t nreplicas;

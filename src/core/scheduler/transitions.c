@@ -16,6 +16,7 @@
 #include "core/scheduler/relations.h"
 #include "core/scheduler/runs.h"
 #include "core/scheduler/shuffles.h"
+#include "core/scheduler/speculation.h"
 #include "core/scheduler/tasks.h"
 
 #define KEPT_RECOMMENDATIONS 4096
@@ -201,6 +202,8 @@ static void released_to_waiting(struct sched *sched, struct sched_task *task)
         sched_edge_set_waiter(e, sched_task_is(sched_dependent(sched, e), SCHED_WAITING));
     if (!task->nwaiting_on)
         sched_recommend(sched, task, SCHED_PROCESSING);
+    else
+        sched_speculate_on(sched, task);
 }
 
 static void released_to_erred(struct sched *sched, struct sched_task *task)
@@ -287,6 +290,7 @@ static void to_forgotten(struct sched *sched, struct sched_task *task)
 
 static void waiting_to_released(struct sched *sched, struct sched_task *task)
 {
+    sched_chain_revoke(sched, task);
     stop_waiting(sched, task);
     stop_awaiting(sched, task);
     enter(sched, task, SCHED_RELEASED);
@@ -306,12 +310,29 @@ static void give_out(struct sched *sched, struct sched_task *task, struct sched_
     }
     enter_on(sched, task, SCHED_PROCESSING, worker);
     sched->nassigned++;
-    if (!sched_fail_if_too_large(sched, task))
-        sched_tell_compute(sched, task);
+    if (sched_fail_if_too_large(sched, task))
+        return;
+    sched_tell_compute(sched, task);
+    sched_speculate_after(sched, task);
+}
+
+static void successor_to_processing(struct sched *sched, struct sched_task *task)
+{
+    if (sched_chain_promote(sched, task) != DK_OK) {
+        sched->has_failed = true;
+        return;
+    }
+    enter_on(sched, task, SCHED_PROCESSING, task->run->worker);
+    sched->nassigned++;
 }
 
 static void waiting_to_processing(struct sched *sched, struct sched_task *task)
 {
+    if (sched_has_started(task)) {
+        successor_to_processing(sched, task);
+        return;
+    }
+    sched_chain_revoke(sched, task);
     bool is_root = sched_is_rootish(sched, task);
     struct sched_worker *worker = sched->nresumable ? sched_resume(sched, task) : NULL;
     if (!worker)
@@ -451,6 +472,7 @@ static void memory_to_released(struct sched *sched, struct sched_task *task)
         struct sched_task *dependent = sched_dependent(sched, e);
         if (!e->is_waiter)
             continue;
+        sched_chain_revoke(sched, dependent);
         if (sched_task_is(dependent, SCHED_WAITING))
             sched_edge_set_waiting_on(sched, e, true);
         else /* ready, or running: it has to wait again */
@@ -561,6 +583,7 @@ static void stop_scheduling(struct sched *sched, struct sched_task *task,
                             const struct sched_worker *holder)
 {
     withdraw(sched, task, SCHED_MEMORY);
+    sched_chain_revoke(sched, task);
     if (sched_task_is(task, SCHED_QUEUED))
         heap_remove(&sched->queued, task);
     if (sched_task_is(task, SCHED_NO_WORKER))

@@ -4,6 +4,7 @@
 #include "core/scheduler/processing.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/runs.h"
+#include "core/scheduler/speculation.h"
 #include "core/scheduler/tasks.h"
 
 struct check {
@@ -115,22 +116,61 @@ static void check_state(struct check *check, const struct sched_task *task)
         expect(check, sched_task_is_needed(task) || !task->run_spec, task, "but nobody needs it");
 }
 
+static bool is_in_chain(const struct sched_task *task, const struct sched_chain *chain)
+{
+    for (uint32_t i = chain->first; i < chain->end; i++)
+        if (chain->successors[i].task == task)
+            return true;
+    return chain->head == task;
+}
+
+static bool awaits(const struct sched_task *task, const struct sched_task *dependency)
+{
+    for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
+        if (e->from == dependency)
+            return e->is_waiting_on;
+    return false;
+}
+
+static void check_chain(struct check *check, const struct sched_task *task)
+{
+    const struct sched_chain *chain = task->chain;
+    if (!chain)
+        return;
+    expect(check, is_in_chain(task, chain), task, "its chain does not list it");
+    expect(check, chain->head && sched_task_worker(chain->head) == chain->worker, task,
+           "the head of its chain is not processing on the chain's worker");
+    if (chain->head != task)
+        return;
+    expect(check, chain->first < chain->end, task, "its chain is empty");
+    const struct sched_task *before = task;
+    for (uint32_t i = chain->first; i < chain->end; i++) {
+        const struct sched_task *successor = chain->successors[i].task;
+        expect(check, successor->chain == chain, successor, "it is in another chain");
+        expect(check, awaits(successor, before) && successor->nwaiting_on == 1, successor,
+               "it does not await its predecessor alone");
+        before = successor;
+    }
+}
+
 static void check_task(struct check *check, const struct sched_task *task)
 {
     check_state(check, task);
     check_dependencies(check, task);
     check_dependents(check, task);
     check_relations(check, task);
+    check_chain(check, task);
 }
 
 static void check_processing(struct check *check, const struct sched_worker *worker)
 {
-    uint32_t nprocessing = 0, nlong_running = 0, ncounted = 0;
+    uint32_t nprocessing = 0, nlong_running = 0, ncounted = 0, nsuccessors = 0;
     int64_t incoming = 0;
     for (struct sched_run *run = worker->processing; run; run = run->next) {
         nprocessing++;
         nlong_running += run->is_long_running;
         incoming += run->incoming_nbytes;
+        nsuccessors += run->task->chain ? run->task->chain->end - run->task->chain->first : 0;
         expect(check, run->worker == worker, run->task, "on the list of another worker");
         expect(check, run->task->run == run, run->task, "and has another run");
     }
@@ -141,6 +181,7 @@ static void check_processing(struct check *check, const struct sched_worker *wor
     expect_worker(check, nlong_running == worker->nlong_running, worker, "counts the seceded");
     expect_worker(check, ncounted + nlong_running == nprocessing, worker, "counts its prefixes");
     expect_worker(check, incoming == worker->incoming_nbytes, worker, "counts its transfers");
+    expect_worker(check, nsuccessors == worker->nsuccessors, worker, "counts its successors");
 }
 
 static void check_worker(struct check *check, const struct sched_worker *worker)

@@ -12,6 +12,7 @@
 #include "core/scheduler/processing.h"
 #include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
+#include "core/scheduler/speculation.h"
 #include "core/scheduler/speeds.h"
 #include "core/scheduler/steal.h"
 #include "core/scheduler/relations.h"
@@ -101,6 +102,7 @@ static struct sched_worker *make_worker(struct sched *sched, const struct sched_
     worker->nthreads = added->nthreads < 1 ? 1 : added->nthreads;
     worker->memory_limit = added->memory_limit;
     worker->has_native = added->has_native;
+    worker->takes_successors = added->takes_successors;
     worker->has_python = added->has_python;
     worker->has_dask = added->has_dask;
     worker->last_seen_us = sched->now_us;
@@ -261,6 +263,8 @@ static void lose_processing(struct sched *sched, struct sched_worker *worker, bo
         struct sched_run *run = worker->processing;
         struct sched_task *task = run->task;
         task->group->prefix->nsuspicious += !is_expected;
+        if (!is_expected)
+            sched_chain_suspect(task);
         if (!is_expected && ++task->suspicious > sched->options.allowed_failures)
             sched_fail_as_killer(sched, task, worker);
         else
@@ -413,6 +417,7 @@ void sched_describe_result(struct sched *sched, struct sched_task *task,
     const struct wire_value *type = finished->type;
     struct sched_prefix *prefix = task->group->prefix;
     sched_task_set_nbytes(task, finished->nbytes);
+    prefix->last_nbytes = finished->nbytes;
     wire_box_unref(task->type);
     task->type = NULL;
     if (!type)
@@ -488,6 +493,7 @@ void sched_worker_finished(struct sched *sched, uint32_t worker,
         note(sched, from, task, &finished->ran, finished->nbytes, false);
         sched_describe_result(sched, task, finished);
         task->erred_on = SCHED_NOBODY;
+        sched_chain_advance(sched, task, finished->successor_run_id);
         sched_task_succeed(sched, task, from);
     }
     sched_drain(sched);

@@ -121,7 +121,34 @@ static dk_status decode_compute(struct decoder *decoder, const struct wire_value
     return out->run_spec ? DK_OK : error_nomem(decoder->err);
 }
 
+static dk_status decode_successor(struct decoder *decoder, const struct wire_value *message,
+                                  struct wkr_event *event)
+{
+    struct wkr_compute_successor *out = &event->as.successor;
+    const struct wire_value *run_spec = wire_find(message, "run_spec");
+    if (!run_spec)
+        return decode_refuse(decoder, message, "run_spec");
+    if (!wire_read_int(wire_find(message, "run_id"), &out->run_id) || out->run_id <= 0)
+        return decode_refuse(decoder, message, "run_id");
+    if (!wire_read_int(wire_find(message, "after_run_id"), &out->after_run_id))
+        return decode_refuse(decoder, message, "after_run_id");
+    DK_TRY(decode_key(decoder, wire_find(message, "key"), &out->key));
+    DK_TRY(decode_key(decoder, wire_find(message, "after"), &out->after));
+    DK_TRY(decode_keys(decoder, wire_find(message, "inputs"), &out->inputs));
+    decode_priority(wire_find(message, "priority"), &out->priority);
+    out->run_spec = wire_box_new(decoder->arena->memory, run_spec);
+    return out->run_spec ? DK_OK : error_nomem(decoder->err);
+}
+
 /* ---- all ---- */
+
+void wkr_decoded_deinit(struct wkr_event *event)
+{
+    if (event->kind == WKR_COMPUTE_TASK)
+        wire_box_unref(event->as.compute.run_spec);
+    else if (event->kind == WKR_COMPUTE_SUCCESSOR)
+        wire_box_unref(event->as.successor.run_spec);
+}
 
 static dk_status decode_key_event(struct decoder *decoder, const struct wire_value *message,
                                   struct wkr_event *event)
@@ -160,6 +187,7 @@ dk_status wkr_decode(struct decoder *decoder, const struct wire_value *message,
                             struct wkr_event *event);
     } ops[] = {
         {"compute-task", WKR_COMPUTE_TASK, decode_compute},
+        {"compute-successor", WKR_COMPUTE_SUCCESSOR, decode_successor},
         {"free-keys", WKR_FREE_KEYS, decode_keys_event},
         {"remove-replicas", WKR_REMOVE_REPLICAS, decode_keys_event},
         {"acquire-replicas", WKR_ACQUIRE_REPLICAS, decode_replicas_event},

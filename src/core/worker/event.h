@@ -22,6 +22,7 @@ struct wkr_peer_id {
 enum wkr_event_kind {
     /* The scheduler's wishes. */
     WKR_COMPUTE_TASK,
+    WKR_COMPUTE_SUCCESSOR,
     WKR_FREE_KEYS,        /* keys: nobody needs them */
     WKR_REMOVE_REPLICAS,  /* keys: other workers have them, too */
     WKR_ACQUIRE_REPLICAS, /* replicas: get copies */
@@ -82,6 +83,17 @@ struct wkr_compute_task {
     bool is_actor;
 };
 
+/* A task to compute when a run here has succeeded: see core/speculation.h. */
+struct wkr_compute_successor {
+    struct wire_bytes key;
+    int64_t run_id;
+    struct wkr_priority priority;
+    struct wire_bytes after; /* the predecessor */
+    int64_t after_run_id;
+    struct key_list inputs;    /* its other dependencies */
+    struct wire_box *run_spec; /* one more reference is taken */
+};
+
 struct wkr_replicas_list {
     const struct wkr_replicas *list;
     size_t count;
@@ -135,6 +147,7 @@ struct wkr_event {
     int64_t now_us; /* the only clock; never goes back */
     union {
         struct wkr_compute_task compute;
+        struct wkr_compute_successor successor;
         struct key_list keys;
         struct wkr_replicas_list replicas;
         struct wire_bytes key;

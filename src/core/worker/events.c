@@ -133,9 +133,8 @@ static dk_status prepare(struct wkr_step_context *step, struct wkr_task *task,
     return wkr_recommend(step, task, WKR_WAITING);
 }
 
-static dk_status compute_task(struct wkr_step_context *step)
+dk_status wkr_compute(struct wkr_step_context *step, const struct wkr_compute_task *event)
 {
-    const struct wkr_compute_task *event = &step->event->as.compute;
     struct wkr_task *task;
     DK_TRY(wkr_ensure_task(step->worker, event->key, &task));
     bool is_new_run = task->run_id != event->run_id;
@@ -169,6 +168,7 @@ static dk_status free_keys(struct wkr_step_context *step)
     const struct key_list *keys = &step->event->as.keys;
     for (size_t i = 0; i < keys->count; i++) {
         struct wkr_task *task = wkr_find_task(step->worker, keys->list[i]);
+        wkr_revoke_successor(step->worker, keys->list[i]);
         if (task)
             DK_TRY(wkr_recommend(step, task, WKR_RELEASED));
     }
@@ -288,6 +288,7 @@ static dk_status rejoin(struct wkr_step_context *step)
         struct wkr_task *task = task_at(step->worker, (struct wkr_task_id){number});
         if (!task || task->state == WKR_MEMORY || task->state == WKR_RELEASED)
             continue;
+        wkr_drop_successors(step->worker, &task->successor);
         if (task->state == WKR_EXECUTING || task->state == WKR_LONG_RUNNING)
             task->run_id = -1;
         else
@@ -521,7 +522,9 @@ static dk_status handle_known(struct wkr_step_context *step)
 {
     switch (step->event->kind) {
     case WKR_COMPUTE_TASK:
-        return compute_task(step);
+        return wkr_compute(step, &step->event->as.compute);
+    case WKR_COMPUTE_SUCCESSOR:
+        return wkr_keep_successor(step->worker, &step->event->as.successor);
     case WKR_FREE_KEYS:
         return free_keys(step);
     case WKR_REMOVE_REPLICAS:

@@ -35,7 +35,8 @@ struct wkr_instruction {
     uint32_t ntasks;
     int64_t nbytes; /* finished: of the value; gather: what is expected in all */
     int64_t run_id;
-    double start; /* finished, erred; no run is known of when stop is 0 */
+    int64_t successor_run_id; /* finished: of the successor that has started; 0: none */
+    double start;             /* finished, erred; no run is known of when stop is 0 */
     double stop;
     double transfer_start; /* the same of what it needed from others */
     double transfer_stop;

@@ -129,6 +129,7 @@ void wkr_free_task(struct wkr *worker, struct wkr_task *task)
         wkr_remove_edge(worker, LIST_ENTRY(task->dependents.next, struct wkr_edge, in_dependency));
     while (!list_is_empty(&task->replicas))
         wkr_remove_replica(worker, LIST_ENTRY(task->replicas.next, struct wkr_replica, in_task));
+    wkr_drop_successors(worker, &task->successor);
     list_remove(&task->in_state);
     worker->count[task->state]--;
     *task_at(worker, task->id.number) = NULL;
@@ -146,6 +147,9 @@ void wkr_set_state(struct wkr *worker, struct wkr_task *task, enum wkr_state sta
     list_remove(&task->in_state);
     list_append(&worker->in_state[state], &task->in_state);
     task->state = state;
+    /* A run reaches memory only by executing_to_memory(), which decides about the successor. */
+    if (task->successor && state != WKR_MEMORY && !wkr_may_have_successor(state))
+        wkr_drop_successors(worker, &task->successor);
 }
 
 void wkr_set_activity(struct wkr *worker, struct wkr_task *task, enum wkr_activity activity)

@@ -24,6 +24,20 @@ struct wkr_need {
     double amount;
 };
 
+/* A task that was sent ahead. It enters the state machine when its predecessor has succeeded. */
+struct wkr_successor {
+    uint32_t number; /* of its key in successor_keys */
+    uint32_t ninputs;
+    size_t nbytes; /* of this block */
+    int64_t run_id;
+    int64_t after_run_id;
+    struct wkr_priority priority;
+    struct wire_box *run_spec;
+    struct wkr_successor *next;
+    struct wkr_successor **link; /* its predecessor's pointer to it */
+    struct wire_bytes inputs[];  /* the keys of its other dependencies */
+};
+
 struct wkr_task {
     struct wkr_task_id id;
     enum wkr_state state;
@@ -52,12 +66,13 @@ struct wkr_task {
         came_start; /* its data came from a peer, which no task that waited for it has told yet; */
     double came_stop; /* 0: it is not so */
     struct wkr_peer *coming_from;
-    struct list dependencies; /* of struct wkr_edge, by in_user */
-    struct list dependents;   /* of struct wkr_edge, by in_dependency */
-    struct list replicas;     /* of struct wkr_replica, by in_task */
-    struct list in_state;     /* among those of its state */
-    uint32_t queued;          /* its place in ready or constrained */
-    uint64_t serial;          /* of equals the one that was known first goes first */
+    struct wkr_successor *successor; /* NULL: none */
+    struct list dependencies;        /* of struct wkr_edge, by in_user */
+    struct list dependents;          /* of struct wkr_edge, by in_dependency */
+    struct list replicas;            /* of struct wkr_replica, by in_task */
+    struct list in_state;            /* among those of its state */
+    uint32_t queued;                 /* its place in ready or constrained */
+    uint64_t serial;                 /* of equals the one that was known first goes first */
 };
 
 struct wkr_edge {
@@ -114,8 +129,10 @@ struct wkr {
     bool is_running; /* not paused */
     bool is_broken;
     struct wkr_supply *resources;
-    struct keys keys;                  /* of tasks */
-    struct vector tasks;               /* of struct wkr_task *, by number; NULL: none */
+    struct keys keys;    /* of tasks */
+    struct vector tasks; /* of struct wkr_task *, by number; NULL: none */
+    struct keys successor_keys;
+    struct vector successors;          /* of struct wkr_successor *, by number; NULL: none */
     struct keys addresses;             /* of peers */
     struct vector peers;               /* of struct wkr_peer *, by number; NULL: none */
     struct list in_state[WKR_NSTATES]; /* forgotten ones stay until the next step */
@@ -223,8 +240,25 @@ void wkr_note_run(struct wkr *worker, const struct wkr_executed *run);
 /* How many tasks may be given out to run. */
 uint32_t wkr_nruns_max(const struct wkr *worker);
 
+/* ---- successors.c ---- */
+
+/* Keeps it if its predecessor's run is still to end here.   Errors: DK_ENOMEM. */
+dk_status wkr_keep_successor(struct wkr *worker,
+                             const struct wkr_compute_successor *event) DK_NODISCARD;
+/* Starts or drops the successor of a task that is reported by `finished`.   Errors: DK_ENOMEM. */
+dk_status wkr_start_successor(struct wkr_step_context *step, struct wkr_task *task,
+                              struct wkr_instruction *finished) DK_NODISCARD;
+/* Drops `*link`, if there is one, and all successors after it. */
+void wkr_drop_successors(struct wkr *worker, struct wkr_successor **link);
+/* The same for the successor with this key. */
+void wkr_revoke_successor(struct wkr *worker, struct wire_bytes key);
+bool wkr_may_have_successor(enum wkr_state state);
+
 /* ---- events.c ---- */
 
+/* Handles a "compute-task" whose resources the worker has. */
+dk_status wkr_compute(struct wkr_step_context *step,
+                      const struct wkr_compute_task *event) DK_NODISCARD;
 dk_status wkr_handle_event(struct wkr_step_context *step) DK_NODISCARD;
 
 #endif

@@ -355,7 +355,11 @@ static dk_status executing_to_memory(struct wkr_step_context *step, struct wkr_t
                                      int64_t run_id)
 {
     DK_TRY(keep(step, task));
-    return wkr_instruct_finished(step, task, run_id);
+    DK_TRY(wkr_instruct_finished(step, task, run_id));
+    if (!task->successor)
+        return DK_OK;
+    struct wkr_instruction *instructions = step->out->list.data;
+    return wkr_start_successor(step, task, &instructions[step->out->list.count - 1]);
 }
 
 static dk_status flight_to_memory(struct wkr_step_context *step, struct wkr_task *task,

@@ -140,6 +140,18 @@ static dk_status check_state(const struct wkr *worker, const struct wkr_task *ta
     return check_activity(worker, task, task->state, err);
 }
 
+static dk_status check_successors(const struct wkr *worker, const struct wkr_task *task,
+                                  size_t *count, dk_error *err)
+{
+    CHECK(task, !task->successor || wkr_may_have_successor(task->state));
+    for (struct wkr_successor *const *link = &task->successor; *link; link = &(*link)->next) {
+        CHECK(task, (*link)->link == link);
+        CHECK(task, ((struct wkr_successor **)worker->successors.data)[(*link)->number] == *link);
+        ++*count;
+    }
+    return DK_OK;
+}
+
 static dk_status check_task(const struct wkr *worker, const struct wkr_task *task, dk_error *err)
 {
     CHECK(task, task->recommendation == 0);
@@ -180,6 +192,7 @@ struct sums {
     int64_t nbytes;
     uint32_t ngathers, nbusy;
     int64_t incoming_nbytes;
+    size_t nsuccessors;
 };
 
 static dk_status check_sums(const struct wkr *worker, const struct sums *sums, dk_error *err)
@@ -194,13 +207,14 @@ static dk_status check_sums(const struct wkr *worker, const struct sums *sums, d
     CHECK(NULL, sums->nbusy == worker->nbusy);
     CHECK(NULL, sums->incoming_nbytes == worker->incoming_nbytes);
     CHECK(NULL, worker->nexecuting <= worker->options.nthreads * (1 + worker->options.ahead_max));
+    CHECK(NULL, sums->nsuccessors == worker->successor_keys.count);
     CHECK(NULL, worker->recommendations.count == 0);
     return DK_OK;
 }
 
 dk_status wkr_validate(const struct wkr *worker, dk_error *err)
 {
-    struct sums sums = {{0}, {0}, 0, 0, 0, 0};
+    struct sums sums = {0};
     for (size_t i = 0; i < worker->tasks.count; i++) {
         const struct wkr_task *task = ((struct wkr_task **)worker->tasks.data)[i];
         if (!task)
@@ -208,6 +222,7 @@ dk_status wkr_validate(const struct wkr *worker, dk_error *err)
         sums.state[task->state]++;
         sums.activity[task->activity]++;
         sums.nbytes += task->state == WKR_MEMORY ? task->nbytes : 0;
+        DK_TRY(check_successors(worker, task, &sums.nsuccessors, err));
         if (task->state != WKR_FORGOTTEN)
             DK_TRY(check_task(worker, task, err));
     }

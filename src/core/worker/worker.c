@@ -54,6 +54,8 @@ static void init(struct wkr *worker, struct memory *memory)
     worker->find_missing_us = INT64_MAX;
     keys_init(&worker->keys, memory);
     keys_init(&worker->addresses, memory);
+    keys_init(&worker->successor_keys, memory);
+    vector_init(&worker->successors, memory, sizeof(struct wkr_successor *));
     vector_init(&worker->tasks, memory, sizeof(struct wkr_task *));
     vector_init(&worker->peers, memory, sizeof(struct wkr_peer *));
     vector_init(&worker->recommendations, memory, sizeof(struct wkr_recommendation));
@@ -115,6 +117,8 @@ void wkr_free(struct wkr *worker)
     vector_deinit(&worker->peers);
     keys_deinit(&worker->keys);
     keys_deinit(&worker->addresses);
+    keys_deinit(&worker->successor_keys);
+    vector_deinit(&worker->successors);
     memory_free(worker->memory, worker, sizeof(*worker));
 }
 
@@ -232,6 +236,11 @@ void wkr_task_dependencies(const struct wkr *worker, struct wkr_task_id task,
 struct wire_bytes wkr_peer_address(const struct wkr *worker, struct wkr_peer_id peer)
 {
     return keys_packed(&worker->addresses, peer.number);
+}
+
+bool wkr_has_backlog(const struct wkr *worker)
+{
+    return worker->successor_keys.count || heap_count(&worker->ready);
 }
 
 struct wkr_counts wkr_counts(const struct wkr *worker)

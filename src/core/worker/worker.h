@@ -82,6 +82,9 @@ void wkr_task_dependencies(const struct wkr *worker, struct wkr_task_id task,
 struct wire_bytes wkr_peer_address(const struct wkr *worker, struct wkr_peer_id peer);
 struct wkr_counts wkr_counts(const struct wkr *worker);
 
+/* Whether the end of a run may start another task without a message from the scheduler. */
+bool wkr_has_backlog(const struct wkr *worker);
+
 /* {key: {"state", ...}} of all tasks, with keys as texts. */
 struct wire_value wkr_dump(const struct wkr *worker, struct wire_builder *builder);
 

@@ -18,6 +18,7 @@
 #include "base/machine.h"
 #include "base/thread.h"
 #include "node/scheduler/scheduler_node.h"
+#include "node/settings.h"
 #include "node/tls_policy.h"
 
 #define START_MS     30000
@@ -180,6 +181,17 @@ static dk_status load_certificates(dk_cluster *cluster, const dk_cluster_options
     return tls_config_new(&files, &cluster->tls, err);
 }
 
+static dk_status read_speculation(struct sched_options *out, dk_error *err)
+{
+    struct settings settings;
+    dk_status status = settings_read(&settings, err);
+    const struct setting *setting =
+        status == DK_OK ? settings_find(&settings, SETTING_SPECULATION) : NULL;
+    out->no_speculation = setting && setting_is_off(setting->value);
+    settings_free(&settings);
+    return status;
+}
+
 static dk_status start_scheduler(dk_cluster *cluster, const dk_cluster_options *given,
                                  const char *host, dk_error *err)
 {
@@ -196,6 +208,7 @@ static dk_status start_scheduler(dk_cluster *cluster, const dk_cluster_options *
     bool has_dashboard;
     DK_TRY(choose_dashboard(given, &dashboard, &has_dashboard, err));
     options.dashboard = has_dashboard ? &dashboard : NULL;
+    DK_TRY(read_speculation(&options.core, err));
     if (uv_loop_init(&cluster->loop) != 0)
         return error_set(err, DK_EIO, "cannot make an event loop for the scheduler");
     cluster->has_loop = true;

@@ -173,6 +173,8 @@ void worker_handle(struct worker_node *node, struct wkr_event *event, struct wir
     if (event->kind == WKR_FREE_KEYS && wkr_counts(node->core).tasks[WKR_CANCELLED])
         worker_cancel_runs(node);
     set_deadline(node);
+    if (node->executor)
+        executor_expect_more(node->executor, wkr_has_backlog(node->core));
     retry_failed_gathers(node);
     worker_check_replications(node);
     worker_watch_memory(node);
@@ -262,8 +264,8 @@ void worker_receive(struct worker_node *node, const struct wire_value *message)
         receive_other(node, message, &err);
     else
         worker_leave(node, "worker-stream-broken", &err);
-    if (status == DK_OK && event.kind == WKR_COMPUTE_TASK)
-        wire_box_unref(event.as.compute.run_spec);
+    if (status == DK_OK)
+        wkr_decoded_deinit(&event);
     vector_deinit(&scratch);
     arena_deinit(&arena);
 }

@@ -290,11 +290,12 @@ static void begin_stream(struct worker_node *node, const struct wire_value *repl
 
 static struct wire_value extra(const struct worker_node *node, struct wire_builder *builder)
 {
-    struct wire_filling kinds = wire_begin_map(builder, 4);
+    struct wire_filling kinds = wire_begin_map(builder, 5);
     struct wire_filling map = wire_begin_map(builder, 1);
     wire_put(&kinds, "native", wire_bool(true));
     wire_put(&kinds, "python", wire_bool(node->has_python));
     wire_put(&kinds, "dask", wire_bool(node->has_dask));
+    wire_put(&kinds, "successors", wire_bool(true));
     wire_put(&kinds, "version", wire_text(CDASK_VERSION));
     wire_put(&map, "cdask", wire_end_map(&kinds));
     return wire_end_map(&map);

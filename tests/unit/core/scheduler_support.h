@@ -91,8 +91,8 @@ static inline void note_run_id(struct story *story, const struct wire_value *mes
 /* "WORKER: compute-task KEY [dep@holders]" and so on. */
 static inline void show_message(struct story *story, const struct sched_message *message)
 {
-    static const char *const fields[] = {"key",    "keys",           "who_has",
-                                         "worker", "exception_text", "text"};
+    static const char *const fields[] = {"key",     "after",  "inputs",         "keys",
+                                         "who_has", "worker", "exception_text", "text"};
     text_printf(&story->diary, "%s: ", target_name(story, message));
     show_value(&story->diary, wire_find(&message->value, "op")[0]);
     for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
@@ -103,7 +103,8 @@ static inline void show_message(struct story *story, const struct sched_message 
         show_value(&story->diary, *value);
     }
     text_puts(&story->diary, "\n");
-    if (wire_text_is(wire_find(&message->value, "op"), "compute-task"))
+    if (wire_text_is(wire_find(&message->value, "op"), "compute-task") ||
+        wire_text_is(wire_find(&message->value, "op"), "compute-successor"))
         note_run_id(story, &message->value);
 }
 
