@@ -256,7 +256,11 @@ size_t batch_next(const struct batch *batch, struct wire_bytes *out, size_t max)
     size_t skipped = batch->written_nbytes;
     size_t n = 0;
     for (size_t i = batch->written_piece; i < batch->pieces.count && n < max; i++) {
-        if (pieces[i].nbytes > skipped)
+        bool continues = n && pieces[i].where == IN_COPIES &&
+                         find(batch, &pieces[i]) == out[n - 1].data + out[n - 1].nbytes;
+        if (continues) /* else many small frames take a system call for every few of them */
+            out[n - 1].nbytes += pieces[i].nbytes;
+        else if (pieces[i].nbytes > skipped)
             out[n++] =
                 (struct wire_bytes){find(batch, &pieces[i]) + skipped, pieces[i].nbytes - skipped};
         skipped = 0;

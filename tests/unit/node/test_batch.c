@@ -132,7 +132,7 @@ static void test_payloads(void **state)
     memset(small, 'x', 5);
     memset(large, 'b', LARGE);
     assert_int_equal(nreleased, 0);
-    assert_int_equal(write_all(&batch, 1000, &bytes), 8);
+    assert_int_equal(write_all(&batch, 1000, &bytes), 7); /* neighbouring copies are one piece */
     batch_clear(&batch);
     assert_int_equal(nreleased, 2);
 
