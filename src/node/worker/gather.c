@@ -15,13 +15,13 @@
 
 /* ---- reading results ---- */
 
-/* Whether cdask has packed it, which its header says. */
+/* Whether it is a plain number, or cdask has packed it, which its header says. */
 static bool is_ours(struct worker_node *node, const struct wire_value *from)
 {
     struct wire_value header;
     struct arena arena;
     if (from->kind != WIRE_SERIALIZED)
-        return false;
+        return from->kind == WIRE_INT || from->kind == WIRE_FLOAT;
     arena_init(&arena, node->memory);
     bool is = wire_unpack(&arena, from->as.payload->header, &header, NULL) == DK_OK &&
               wire_text_is(wire_find(&header, "serializer"), "cdask");

@@ -20,6 +20,8 @@ struct shipment {
     bool may_share;
     struct arena arena;
     struct aside aside;
+    struct wire_entry *results; /* in the order of the question; nil: the next parcel */
+    size_t nresults;
     struct parcel *parcels;
     size_t nparcels;
     int64_t nbytes;
@@ -50,11 +52,13 @@ static void on_shipped(void *self)
 static void log_unconfirmed(const struct shipment *shipment)
 {
     char key[DK_ERROR_KEY_MAX] = "?";
-    if (shipment->nparcels)
-        key_text(shipment->parcels[0].key, key, sizeof(key));
+    if (shipment->nresults) {
+        struct wire_value first = shipment->results[0].key;
+        key_text((struct wire_bytes){first.as.bytes, first.count}, key, sizeof(key));
+    }
     worker_log(shipment->node, "WARNING",
                "%s has not confirmed that it has '%s'%s, which it was sent", shipment->peer, key,
-               shipment->nparcels > 1 ? " and others" : "");
+               shipment->nresults > 1 ? " and others" : "");
 }
 
 static void on_confirmed(void *self, bool is_ok)
@@ -81,11 +85,16 @@ static void refuse(struct shipment *shipment)
 static void send_off(struct shipment *shipment)
 {
     struct wire_builder builder = {&shipment->arena, false};
-    struct wire_filling data = wire_begin_map(&builder, shipment->nparcels);
+    struct wire_filling data = wire_begin_map(&builder, shipment->nresults);
     struct wire_filling shared = wire_begin_array(&builder, shipment->nparcels);
     struct wire_filling map = wire_begin_map(&builder, 3);
-    for (size_t i = 0; i < shipment->nparcels; i++) {
-        const struct parcel *parcel = &shipment->parcels[i];
+    for (size_t i = 0, nparcels = 0; i < shipment->nresults; i++) {
+        const struct wire_entry *result = &shipment->results[i];
+        if (result->value.kind != WIRE_NIL) {
+            wire_put_key(&data, result->key, result->value);
+            continue;
+        }
+        const struct parcel *parcel = &shipment->parcels[nparcels++];
         if (parcel->share.fd >= 0)
             wire_add(&shared, share_wire(&parcel->share, parcel->key, &builder));
         else
@@ -154,7 +163,19 @@ static void pack_and_send(struct shipment *shipment)
 
 /* ---- collecting ---- */
 
-static dk_status collect_one(struct shipment *shipment, struct wire_bytes key)
+/* A number goes in the message itself, without the frames and header of a payload. Nil for other
+ * values. */
+static struct wire_value number_of(const struct content *content)
+{
+    if (content->has_value && content->value.kind == DK_KIND_INT)
+        return wire_int(content->value.as.integer);
+    if (content->has_value && content->value.kind == DK_KIND_FLOAT)
+        return wire_float(content->value.as.real);
+    return wire_nil();
+}
+
+/* `key` is in the shipment's arena. */
+static void collect_one(struct shipment *shipment, struct wire_bytes key)
 {
     struct worker_node *node = shipment->node;
     struct wkr_task_id task;
@@ -162,16 +183,14 @@ static dk_status collect_one(struct shipment *shipment, struct wire_bytes key)
     if (wkr_find(node->core, key, &task))
         stored = store_find(&node->store, task);
     if (!stored)
-        return DK_OK; /* the peer will ask somebody else */
-    char *copy = arena_alloc(&shipment->arena, key.nbytes);
-    if (!copy)
-        return error_nomem(&shipment->err);
-    memcpy(copy, key.data, key.nbytes);
-    shipment->parcels[shipment->nparcels++] =
-        parcel_of((struct wire_bytes){copy, key.nbytes}, &stored->content, node->nspilled++);
+        return; /* the peer will ask somebody else */
+    struct wire_value number = number_of(&stored->content);
+    shipment->results[shipment->nresults++] = (struct wire_entry){wire_packed(key), number};
+    if (number.kind == WIRE_NIL)
+        shipment->parcels[shipment->nparcels++] =
+            parcel_of(key, &stored->content, node->nspilled++);
     shipment->nbytes += stored->content.nbytes;
     worker_count_use(node, &stored->content);
-    return DK_OK;
 }
 
 static dk_status collect(struct shipment *shipment)
@@ -185,10 +204,11 @@ static dk_status collect(struct shipment *shipment)
     vector_deinit(&scratch);
     DK_TRY(status);
     shipment->parcels = arena_alloc(&shipment->arena, keys.count * sizeof(*shipment->parcels));
-    if (!shipment->parcels)
+    shipment->results = arena_alloc(&shipment->arena, keys.count * sizeof(*shipment->results));
+    if (!shipment->parcels || !shipment->results)
         return error_nomem(&shipment->err);
     for (size_t i = 0; i < keys.count; i++)
-        DK_TRY(collect_one(shipment, keys.list[i]));
+        collect_one(shipment, keys.list[i]);
     return DK_OK;
 }
 
