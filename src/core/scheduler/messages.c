@@ -14,12 +14,17 @@ struct draft {
     uint32_t nfields;
 };
 
-static struct draft begin(struct sched *sched, const char *op)
+static inline struct draft begin_with(struct sched *sched, const char *op, uint32_t nfields_max)
 {
-    return (struct draft){sched->out, sched_outbox_begin(sched->out, op, NFIELDS_MAX), 0};
+    return (struct draft){sched->out, sched_outbox_begin(sched->out, op, nfields_max), 0};
 }
 
-static void put(struct draft *draft, const char *name, struct wire_value value)
+static struct draft begin(struct sched *sched, const char *op)
+{
+    return begin_with(sched, op, NFIELDS_MAX);
+}
+
+static inline void put(struct draft *draft, const char *name, struct wire_value value)
 {
     if (draft->entries)
         draft->entries[++draft->nfields] = (struct wire_entry){wire_text(name), value};
@@ -105,20 +110,26 @@ static struct wire_value annotations_of(struct sched *sched, const struct sched_
     return sched_outbox_box(sched->out, task->needs->annotations);
 }
 
+/* Dask's workers require every field; cdask's take a missing one for empty. */
 void sched_tell_compute(struct sched *sched, struct sched_task *task)
 {
+    bool is_dasks = !task->run->worker->has_native;
     struct draft draft = begin(sched, "compute-task");
     put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
     put(&draft, "run_id", wire_int(task->run->id));
     put(&draft, "priority", priority_of(sched, task));
     put_stimulus(&draft, sched);
-    put(&draft, "who_has", each_dependency(sched, task, addresses_of));
-    put(&draft, "nbytes", each_dependency(sched, task, nbytes_of));
+    if (is_dasks || task->ndependencies) {
+        put(&draft, "who_has", each_dependency(sched, task, addresses_of));
+        put(&draft, "nbytes", each_dependency(sched, task, nbytes_of));
+    }
     put(&draft, "run_spec", sched_outbox_box(sched->out, task->run_spec));
-    put(&draft, "resource_restrictions", resources_of(sched, task));
-    put(&draft, "actor", wire_bool(task->is_actor));
-    put(&draft, "annotations", annotations_of(sched, task));
-    put(&draft, "span_id", wire_nil());
+    if (is_dasks || task->needs || task->is_actor) {
+        put(&draft, "resource_restrictions", resources_of(sched, task));
+        put(&draft, "actor", wire_bool(task->is_actor));
+        put(&draft, "annotations", annotations_of(sched, task));
+        put(&draft, "span_id", wire_nil());
+    }
     send(&draft, SCHED_TO_WORKER, task->run->worker->id);
 }
 
@@ -148,7 +159,7 @@ void sched_tell_successor(struct sched *sched, uint32_t worker, const struct sch
 
 static void tell_keys(struct sched *sched, const char *op, uint32_t worker, struct wire_bytes key)
 {
-    struct draft draft = begin(sched, op);
+    struct draft draft = begin_with(sched, op, 2);
     put(&draft, "keys", sched_outbox_keys(sched->out, &key, 1));
     put_stimulus(&draft, sched);
     send(&draft, SCHED_TO_WORKER, worker);
@@ -288,7 +299,7 @@ static void tell_client(struct draft *draft, const struct sched_client *client)
 void sched_tell_in_memory(struct sched *sched, struct sched_task *task,
                           const struct sched_client *client)
 {
-    struct draft draft = begin(sched, "key-in-memory");
+    struct draft draft = begin_with(sched, "key-in-memory", 2);
     put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
     if (task->type)
         put(&draft, "type", sched_outbox_box(sched->out, task->type));

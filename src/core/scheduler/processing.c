@@ -156,7 +156,7 @@ void sched_processing_secede(struct sched *sched, struct sched_task *task)
 /* Tasks so short that a worker would wait for the next one longer than it runs: it gets some in
  * advance, as many as take this long, but no more than so many for each thread. */
 #define ADVANCE_S      0.002
-#define ADVANCE_NTASKS 64
+#define ADVANCE_NTASKS 192
 
 bool sched_takes_in_advance(const struct sched *sched, const struct sched_worker *worker)
 {
