@@ -9,7 +9,8 @@
 #define FIRST_BLOCK_NBYTES   ((size_t)0)
 #define LARGEST_BLOCK_NBYTES ((size_t)0)
 #else
-#define FIRST_BLOCK_NBYTES   ((size_t)4096)
+/* Most arenas hold one small message. glibc caches blocks up to this size for each thread. */
+#define FIRST_BLOCK_NBYTES   ((size_t)1024)
 #define LARGEST_BLOCK_NBYTES ((size_t)1 << 20)
 #endif
 

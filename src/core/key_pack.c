@@ -12,9 +12,7 @@ static dk_status pack_key(const struct wire_value *value, struct vector *out, in
 
 static dk_status pack_whole(struct vector *out, struct wire_value value, dk_error *err)
 {
-    struct vector frames; /* stays empty: there is no payload in a key */
-    vector_init(&frames, out->memory, sizeof(struct wire_bytes));
-    return wire_pack(out, &frames, &value, err);
+    return wire_pack(out, NULL, &value, err); /* there is no payload in a key */
 }
 
 static dk_status pack_header(struct vector *out, uint32_t count, dk_error *err)
@@ -27,11 +25,22 @@ static dk_status pack_header(struct vector *out, uint32_t count, dk_error *err)
     return vector_append(out, header, count < 16 ? 1 : 3);
 }
 
+/* The usual key, a tuple of strings and integers, is canonical as it is. */
+static bool is_flat(const struct wire_value *tuple)
+{
+    for (uint32_t i = 0; i < tuple->count; i++)
+        if (tuple->as.items[i].kind != WIRE_TEXT && tuple->as.items[i].kind != WIRE_INT)
+            return false;
+    return tuple->count <= UINT16_MAX;
+}
+
 static dk_status pack_parts(const struct wire_value *value, struct vector *out, int depth,
                             dk_error *err)
 {
     if (depth == KEY_DEPTH_MAX)
         return error_set(err, DK_EPARSE, "a key nested deeper than %d", KEY_DEPTH_MAX);
+    if (is_flat(value))
+        return pack_whole(out, *value, err);
     DK_TRY(pack_header(out, value->count, err));
     for (uint32_t i = 0; i < value->count; i++)
         DK_TRY(pack_key(&value->as.items[i], out, depth + 1, err));

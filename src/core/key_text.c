@@ -161,11 +161,22 @@ static void show_quoted(struct shown *shown, struct wire_bytes text)
     put(shown, &quote, 1);
 }
 
+/* Without printf: a client shows the key of every future. */
+static void show_natural(struct shown *shown, uint64_t number)
+{
+    char digits[20];
+    size_t at = sizeof(digits);
+    do
+        digits[--at] = (char)('0' + number % 10);
+    while (number /= 10);
+    put(shown, digits + at, sizeof(digits) - at);
+}
+
 static void show_number(struct shown *shown, const unsigned char **at)
 {
     unsigned char tag = *(*at)++;
     if (tag < 0x80) {
-        show(shown, "%d", tag);
+        show_natural(shown, tag);
     } else if (tag >= 0xe0) {
         show(shown, "%d", (int)tag - 256);
     } else if (tag == 0xcb) {
@@ -174,7 +185,7 @@ static void show_number(struct shown *shown, const unsigned char **at)
         memcpy(&real, &bits, sizeof(real));
         show_real(shown, real);
     } else if (tag >= 0xcc && tag <= 0xcf) {
-        show(shown, "%" PRIu64, take_number(at, 1 << (tag - 0xcc)));
+        show_natural(shown, take_number(at, 1 << (tag - 0xcc)));
     } else {
         int nbytes = 1 << (tag - 0xd0);
         int shift = 64 - 8 * nbytes;

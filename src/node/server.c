@@ -295,7 +295,7 @@ static bool is_blocked(const struct server *server, const struct wire_value *nam
 /* In Dask's words. */
 static void refuse_blocked(struct request *request, const struct wire_value *name)
 {
-    struct wire_bytes op;
+    struct wire_bytes op = {"?", 1};
     char text[512];
     (void)wire_read_text(name, &op);
     snprintf(

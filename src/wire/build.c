@@ -33,11 +33,6 @@ void wire_put_key(struct wire_filling *map, struct wire_value key, struct wire_v
         map->builder->failed = true;
 }
 
-void wire_put(struct wire_filling *map, const char *name, struct wire_value value)
-{
-    wire_put_key(map, wire_text(name), value);
-}
-
 void wire_add(struct wire_filling *array, struct wire_value item)
 {
     if (array->count < array->capacity)

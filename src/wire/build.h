@@ -25,8 +25,11 @@ struct wire_filling {
 struct wire_filling wire_begin_map(struct wire_builder *builder, size_t capacity);
 struct wire_filling wire_begin_array(struct wire_builder *builder, size_t capacity);
 /* `name` is borrowed, as is what values point to. */
-void wire_put(struct wire_filling *map, const char *name, struct wire_value value);
 void wire_put_key(struct wire_filling *map, struct wire_value key, struct wire_value value);
+static inline void wire_put(struct wire_filling *map, const char *name, struct wire_value value)
+{
+    wire_put_key(map, wire_text(name), value);
+}
 void wire_add(struct wire_filling *array, struct wire_value item);
 struct wire_value wire_end_map(const struct wire_filling *map);
 struct wire_value wire_end_array(const struct wire_filling *array);

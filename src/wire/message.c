@@ -93,18 +93,27 @@ static dk_status resolve_map(struct resolver *resolver, struct wire_value *map)
     return DK_OK;
 }
 
+static bool is_container(const struct wire_value *value)
+{
+    return value->kind == WIRE_ARRAY || value->kind == WIRE_MAP;
+}
+
 /* From the leaves up, in the order of the bytes. Nobody has seen the tree yet. */
 static dk_status resolve(struct resolver *resolver, struct wire_value *value)
 {
     if (value->kind == WIRE_ARRAY) {
         for (uint32_t i = 0; i < value->count; i++)
-            DK_TRY(resolve(resolver, &value->as.items[i]));
+            if (is_container(&value->as.items[i]))
+                DK_TRY(resolve(resolver, &value->as.items[i]));
     }
     if (value->kind != WIRE_MAP)
         return DK_OK;
     for (uint32_t i = 0; i < value->count; i++) {
-        DK_TRY(resolve(resolver, &value->as.entries[i].key));
-        DK_TRY(resolve(resolver, &value->as.entries[i].value));
+        struct wire_entry *entry = &value->as.entries[i];
+        if (is_container(&entry->key))
+            DK_TRY(resolve(resolver, &entry->key));
+        if (is_container(&entry->value))
+            DK_TRY(resolve(resolver, &entry->value));
     }
     return resolve_map(resolver, value);
 }

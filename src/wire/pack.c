@@ -9,6 +9,10 @@
 
 #include "base/error.h"
 
+/* msgpack's string whose length is in its first byte. */
+#define FIXSTR     0xa0
+#define FIXSTR_MAX 31
+
 static inline int append(struct vector *to, const void *bytes, size_t nbytes)
 {
     if (nbytes > to->capacity - to->count && vector_reserve(to, to->count + nbytes) != DK_OK)
@@ -80,12 +84,46 @@ static int pack_plain(struct packer *packer, const struct wire_value *value)
 
 static dk_status pack_value(struct packer *packer, const struct wire_value *value, int depth);
 
+/* Copies at most 32 bytes, by two moves that may overlap. */
+static inline void copy_short(char *to, const char *from, size_t nbytes)
+{
+    if (nbytes >= 16) {
+        memcpy(to, from, 16);
+        memcpy(to + nbytes - 16, from + nbytes - 16, 16);
+    } else if (nbytes >= 8) {
+        memcpy(to, from, 8);
+        memcpy(to + nbytes - 8, from + nbytes - 8, 8);
+    } else if (nbytes >= 4) {
+        memcpy(to, from, 4);
+        memcpy(to + nbytes - 4, from + nbytes - 4, 4);
+    } else {
+        for (size_t i = 0; i < nbytes; i++)
+            to[i] = from[i];
+    }
+}
+
+/* Most elements of a message are short strings, such as the names of its fields. */
+static inline dk_status pack_element(struct packer *packer, const struct wire_value *value,
+                                     int depth)
+{
+    struct vector *to = packer->to;
+    size_t nbytes = value->count;
+    if (value->kind != WIRE_TEXT || nbytes > FIXSTR_MAX || nbytes >= to->capacity - to->count ||
+        depth > WIRE_DEPTH_MAX)
+        return pack_value(packer, value, depth);
+    char *at = (char *)to->data + to->count;
+    to->count += 1 + nbytes;
+    copy_short(at + 1, value->as.bytes, nbytes);
+    *at = (char)(FIXSTR | nbytes);
+    return DK_OK;
+}
+
 static dk_status pack_items(struct packer *packer, const struct wire_value *array, int depth)
 {
     if (msgpack_pack_array(packer->to, array->count))
         return error_nomem(packer->err);
     for (uint32_t i = 0; i < array->count; i++)
-        DK_TRY(pack_value(packer, &array->as.items[i], depth + 1));
+        DK_TRY(pack_element(packer, &array->as.items[i], depth + 1));
     return DK_OK;
 }
 
@@ -94,8 +132,8 @@ static dk_status pack_entries(struct packer *packer, const struct wire_value *ma
     if (msgpack_pack_map(packer->to, map->count))
         return error_nomem(packer->err);
     for (uint32_t i = 0; i < map->count; i++) {
-        DK_TRY(pack_value(packer, &map->as.entries[i].key, depth + 1));
-        DK_TRY(pack_value(packer, &map->as.entries[i].value, depth + 1));
+        DK_TRY(pack_element(packer, &map->as.entries[i].key, depth + 1));
+        DK_TRY(pack_element(packer, &map->as.entries[i].value, depth + 1));
     }
     return DK_OK;
 }

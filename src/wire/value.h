@@ -100,12 +100,32 @@ static inline struct wire_value wire_packed(struct wire_bytes bytes)
     return (struct wire_value){WIRE_PACKED, (uint32_t)bytes.nbytes, {.bytes = bytes.data}};
 }
 
-struct wire_value wire_array(struct wire_value *items, uint32_t count);
-struct wire_value wire_map(struct wire_entry *entries, uint32_t count);
+static inline struct wire_value wire_array(struct wire_value *items, uint32_t count)
+{
+    return (struct wire_value){WIRE_ARRAY, count, .as.items = items};
+}
+
+static inline struct wire_value wire_map(struct wire_entry *entries, uint32_t count)
+{
+    return (struct wire_value){WIRE_MAP, count, .as.entries = entries};
+}
 
 /* The value under the text `key`; NULL when there is none, or `map` is NULL or no map. Of equal
- * keys the last counts, as in Python. */
-const struct wire_value *wire_find_bytes(const struct wire_value *map, struct wire_bytes key);
+ * keys the last counts, as in Python. Inline, so that a literal is compared without a call. */
+static inline const struct wire_value *wire_find_bytes(const struct wire_value *map,
+                                                       struct wire_bytes key)
+{
+    if (!map || map->kind != WIRE_MAP)
+        return NULL;
+    for (uint32_t i = map->count; i-- > 0;) {
+        const struct wire_value *found = &map->as.entries[i].key;
+        if (found->kind == WIRE_TEXT && found->count == key.nbytes &&
+            memcmp(found->as.bytes, key.data, key.nbytes) == 0)
+            return &map->as.entries[i].value;
+    }
+    return NULL;
+}
+
 static inline const struct wire_value *wire_find(const struct wire_value *map, const char *key)
 {
     return wire_find_bytes(map, (struct wire_bytes){key, strlen(key)});
@@ -115,8 +135,22 @@ static inline const struct wire_value *wire_find(const struct wire_value *map, c
 bool wire_read_int(const struct wire_value *value, int64_t *out);
 /* Integers count as numbers. */
 bool wire_read_float(const struct wire_value *value, double *out);
-bool wire_read_text(const struct wire_value *value, struct wire_bytes *out);
-bool wire_text_is(const struct wire_value *value, const char *text);
+
+static inline bool wire_read_text(const struct wire_value *value, struct wire_bytes *out)
+{
+    if (!value || value->kind != WIRE_TEXT)
+        return false;
+    *out = (struct wire_bytes){value->as.bytes, value->count};
+    return true;
+}
+
+static inline bool wire_text_is(const struct wire_value *value, const char *text)
+{
+    struct wire_bytes found;
+    return wire_read_text(value, &found) && found.nbytes == strlen(text) &&
+           memcmp(found.data, text, found.nbytes) == 0;
+}
+
 /* Whether it is the boolean true; neither NULL nor anything else is. */
 bool wire_is_true(const struct wire_value *value);
 /* Whether it is an array or a set; NULL is neither. */

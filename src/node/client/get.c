@@ -24,7 +24,9 @@ struct departure {
     struct vector seen;      /* of const char *: see() */
     struct vector shared;    /* of dk_future *: ours, of what other clients have begun */
     struct wait_limit limit; /* for which they are waited for */
-    char suffix[48]; /* of the names of tasks; "": they are called as the graph calls them */
+    char suffix[48];   /* of the names of tasks; "": they are called as the graph calls them */
+    const char *named; /* the graph's name of the last task, which the next often shares, */
+    char name[512];    /* and the same with the suffix */
 };
 
 static dk_status keep(struct departure *departure, struct wire_bytes *out)
@@ -40,7 +42,6 @@ static dk_status keep(struct departure *departure, struct wire_bytes *out)
 /* A result that is on the cluster has its key already. */
 static dk_status name_task(struct departure *departure, uint32_t id)
 {
-    char name[512];
     const struct task *task = graph_task(departure->graph, id);
     const dk_future *kept = kept_result(departure->graph, task);
     if (kept) {
@@ -48,10 +49,12 @@ static dk_status name_task(struct departure *departure, uint32_t id)
         return DK_OK;
     }
     const char *given = graph_name(departure->graph, task);
-    snprintf(name, sizeof(name), "%.400s-%s", given, departure->suffix);
+    if (!departure->named || strcmp(given, departure->named) != 0)
+        snprintf(departure->name, sizeof(departure->name), "%.400s-%s", given, departure->suffix);
+    departure->named = given;
     departure->scratch.count = 0;
     DK_TRY(client_pack_key(departure->client,
-                           (dk_key){*departure->suffix ? name : given, task->index},
+                           (dk_key){*departure->suffix ? departure->name : given, task->index},
                            &departure->scratch));
     return keep(departure, &departure->keys[id]);
 }

@@ -1,5 +1,4 @@
 /* Events go into the core, instructions come out and are carried out. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -182,8 +181,17 @@ void worker_handle(struct worker_node *node, struct wkr_event *event, struct wir
 
 struct wire_bytes worker_stimulus(struct worker_node *node, const char *name, char out[64])
 {
-    int length = snprintf(out, 64, "%s-%" PRIu64, name, ++node->nstimuli);
-    return (struct wire_bytes){out, (size_t)length};
+    /* Without printf, since every task ends with one. */
+    size_t length = strnlen(name, 40), ndigits = 1;
+    uint64_t number = ++node->nstimuli;
+    for (uint64_t rest = number; rest >= 10; rest /= 10)
+        ndigits++;
+    memcpy(out, name, length);
+    out[length++] = '-';
+    for (size_t i = ndigits; i > 0; i--, number /= 10)
+        out[length + i - 1] = (char)('0' + number % 10);
+    out[length + ndigits] = '\0';
+    return (struct wire_bytes){out, length + ndigits};
 }
 
 void worker_happen(struct worker_node *node, struct wkr_event *event, const char *name,
