@@ -21,7 +21,7 @@ static inline dk_status make_nested(struct column **column)
     struct vec vec;
     int64_t nrows = (*column)->view.nrows;
     arena_init(&arena, (*column)->memory);
-    vec_init(&vec, arena.memory, DK_TEXT);
+    vec_init(&vec, arena.memory, CONTAINER_TYPE);
     for (int64_t i = 0; i < nrows; i++)
         values[i] = (struct json_value){rows[i % 3], (uint32_t)strlen(rows[i % 3]),
                                         i % 4 ? JSON_NESTED : JSON_NULL, false};

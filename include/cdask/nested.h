@@ -11,9 +11,9 @@
  *     "list.len"      (lists)                         "list.slice"  (lists, start, stop, step)
  *     "str.split"     (strings, pat, n)               "list.join"   (lists of strings, separator)
  *
- * dk_astype(x, DK_TEXT) gives JSON. In tables they are stored as DK_TEXT in a private encoding:
- * dk_table_to_arrow() gives their values. They cannot be keys or the index, and are nested at most
- * 60 levels deep.
+ * dk_astype(x, DK_TEXT) gives JSON. Tables have them in Arrow's layout, which dk_table_to_arrow()
+ * shares. To the other functions of tables they are DK_TEXT, in a private encoding. They cannot be
+ * keys or the index, and are nested at most 60 levels deep.
  *
  * Thread: any, for all functions here. */
 #ifndef CDASK_NESTED_H

@@ -18,6 +18,7 @@ from . import _abi, _context
 from ._errors import call
 
 ARROW, PYTHON = "[pyarrow]", "[python]"
+CONTAINER = 0x1000  # in a dk_type: it is stored with child columns
 
 
 # ---- types ----
@@ -25,7 +26,7 @@ ARROW, PYTHON = "[pyarrow]", "[python]"
 
 def is_kind(kind: int) -> bool:
     """Whether a dk_type is a nested one, whose number belongs to the context."""
-    return kind & ~(0x1FFF << 16) == _abi.DK_TEXT | 0x4000 | 0x6000 << 16
+    return kind & ~(0x1FFF << 16 | CONTAINER) == _abi.DK_TEXT | 0x4000 | 0x6000 << 16
 
 
 @functools.cache
@@ -98,7 +99,7 @@ def has_arrow_values(dtype: Any) -> bool:
 
 
 def unpacked(rows: pa.Array, name: str) -> pa.Array:
-    """Stored rows as an Arrow array."""
+    """Encoded rows as an Arrow array."""
     from ._arrow import batch_of, import_batch
     table, typed = import_batch(pa.record_batch([rows], names=["values"]), None), _abi.table_p()
     try:
@@ -114,7 +115,7 @@ def whole(values: Any) -> pa.Array:
 
 
 def decoded(column: pd.Series, dtype: Any) -> pa.Array:
-    """The values of a column in Arrow. Results have their types, tasks get stored rows as strings, and scalars as bytes."""
+    """The values of a column in Arrow. Results have their types, tasks get encoded rows as strings, and scalars as bytes."""
     if isinstance(column.dtype, (pd.ArrowDtype, pd.StringDtype)):
         values = whole(pa.array(column, from_pandas=True))
     else:

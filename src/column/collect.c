@@ -21,7 +21,8 @@ static bool are_plain(const struct table_rows *parts, size_t nparts, int32_t i)
 {
     for (size_t k = 0; k < nparts; k++) {
         const struct column *column = column_of(&parts[k], i);
-        if (column && (column->view.type == DK_CATEGORY || column->view.validity))
+        if (column && (column->view.type == DK_CATEGORY || column->view.type == CONTAINER_TYPE ||
+                       column->view.validity))
             return false;
     }
     return true;

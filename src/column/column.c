@@ -1,6 +1,6 @@
 #include "column/column.h"
 
-#include "column/vec.h"
+#include "column/children.h"
 
 static struct column *release_parts(struct buffer *data, struct buffer *offsets,
                                     struct buffer *validity, struct column *dictionary)
@@ -20,6 +20,7 @@ struct column *column_new(struct memory *memory, dk_type type, int64_t nrows, st
     if (!column)
         return release_parts(data, offsets, validity, dictionary);
     atomic_init(&column->refs, 1);
+    atomic_init(&column->strings, NULL);
     column->memory = memory;
     column->data = data;
     column->offsets = offsets;
@@ -50,6 +51,8 @@ void column_unref(struct column *column)
     if (atomic_fetch_sub_explicit(&column->refs, 1, memory_order_acq_rel) > 1)
         return;
     release_parts(column->data, column->offsets, column->validity, column->dictionary);
+    children_unref(column->children);
+    column_unref(atomic_load_explicit(&column->strings, memory_order_relaxed));
     buffer_unref(column->annotation);
     memory_free(column->memory, column, sizeof(*column));
 }
@@ -62,6 +65,7 @@ struct column *column_slice(struct column *column, int64_t start, int64_t nrows)
     if (!slice)
         return NULL;
     slice->view = view_slice(&column->view, start, nrows);
+    slice->children = children_ref(column->children);
     slice->annotation = buffer_ref(column->annotation);
     return slice;
 }

@@ -31,18 +31,25 @@ struct buffer *buffer_ref(struct buffer *buffer);
 void buffer_unref(struct buffer *buffer);
 
 /* What a kernel reads: a window on a column or on a morsel. Borrowed, passed by value or const
- * pointer. data      first value of the window (text: the byte pool that `offsets` points into;
- * bool: one byte a value) offsets   text only: nrows + 1 entries validity  bit (validity_offset +
- * i) is 0 when value i is missing; NULL: none is. Floats: always NULL. dictionary  category only:
- * the text column the codes point into */
+ * pointer.
+ *  data        first value of the window; text: the byte pool; bool: one byte a value
+ *  offsets     text and lists: nrows + 1 positions in the pool or the child
+ *  first_row   structs: the row of the children at which the window begins
+ *  validity    bit (validity_offset + i) is 0 when value i is missing; NULL: none is. Floats: NULL
+ *  dictionary  category only: the text column the codes point into
+ *  children    lists and structs only (children.h) */
 struct view {
     dk_type type;
     int64_t nrows;
     const void *data;
-    const int64_t *offsets;
+    union {
+        const int64_t *offsets;
+        int64_t first_row;
+    };
     const uint8_t *validity;
     int64_t validity_offset;
     struct column *dictionary;
+    const struct children *children;
 };
 
 /* A concrete column: a view and the buffers that keep it alive. */
@@ -54,8 +61,10 @@ struct column {
     struct buffer *offsets;
     struct buffer *validity;
     struct column *dictionary;
-    struct buffer *annotation; /* its logical type (logical/annotation.h); NULL: none */
-    bool is_ordered;           /* of a dictionary: its words are in an order that means something */
+    struct children *children;
+    struct column *_Atomic strings; /* what dk_table_text() shows of other values, once asked */
+    struct buffer *annotation;      /* its logical type (logical/annotation.h); NULL: none */
+    bool is_ordered; /* of a dictionary: its words are in an order that means something */
     /* Words of a dictionary that stand as they came, such as those of a file: a column that is made
      * with them gets them sorted. */
     bool is_unsorted;
@@ -86,7 +95,7 @@ dk_status column_take(struct memory *memory, const struct view *view, const int6
 /* Writes the values of rows[i], all of one width, to `to`, whether they are missing or not. */
 void view_copy_rows(const struct view *view, const int64_t *rows, int64_t nrows, void *to);
 
-size_t type_nbytes(dk_type type); /* of one value in `data`; 0 for text */
+size_t type_nbytes(dk_type type); /* of one value in `data`; 0 for text and containers */
 bool type_is_float(dk_type type);
 bool type_is_unsigned(dk_type type); /* integers without a sign, not bool */
 bool type_is_integer(dk_type type);  /* signed and unsigned, not bool */
@@ -98,6 +107,8 @@ int64_t view_int(const struct view *view, int64_t row);
 /* True when the value is there: neither null nor NaN. */
 bool view_is_valid(const struct view *view, int64_t row);
 int64_t view_count_missing(const struct view *view);
+/* The bytes of the window's values and offsets, without bitmaps and dictionary. */
+int64_t view_nbytes(const struct view *view);
 
 static inline bool bit_get(const uint8_t *bits, int64_t i)
 {

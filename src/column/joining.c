@@ -2,22 +2,54 @@
 
 #include <assert.h>
 
+#include "column/children.h"
 #include "column/dictionary.h"
 
+static dk_status reserve(struct vec *vec, const struct view *views, size_t nviews);
+
+static dk_status reserve_children(struct vec *vec, const struct view *views, size_t nviews)
+{
+    for (size_t k = 0; k < nviews; k++)
+        DK_TRY(vec_match_children(vec, &views[k]));
+    struct view *parts = memory_alloc(vec->memory, nviews * sizeof(*parts));
+    dk_status status = parts ? DK_OK : DK_ENOMEM;
+    for (int32_t i = 0; vec->children && i < vec->children->count && status == DK_OK; i++) {
+        size_t nparts = 0;
+        for (size_t k = 0; k < nviews; k++)
+            if (views[k].children)
+                parts[nparts++] = view_child(&views[k], i);
+        status = reserve(vec_child(vec, i), parts, nparts);
+    }
+    memory_free(vec->memory, parts, nviews * sizeof(*parts));
+    return status;
+}
+
 /* Room for all the rows at once, so that no part is moved again. */
-static dk_status reserve(struct vec *vec, struct column *const *columns, size_t ncolumns)
+static dk_status reserve(struct vec *vec, const struct view *views, size_t nviews)
 {
     int64_t nrows = 0;
     size_t text_nbytes = 0;
-    for (size_t i = 0; i < ncolumns; i++) {
-        const struct view *view = &columns[i]->view;
+    for (const struct view *view = views; view < views + nviews; view++) {
         nrows += view->nrows;
-        if (view->type == DK_TEXT) {
+        if (view->type == DK_TEXT)
             text_nbytes += (size_t)(view->offsets[view->nrows] - view->offsets[0]);
-        }
     }
+    if (vec->type == CONTAINER_TYPE)
+        DK_TRY(reserve_children(vec, views, nviews));
     DK_TRY(vec_reserve(vec, nrows));
     return text_nbytes ? vec_reserve_text(vec, text_nbytes) : DK_OK;
+}
+
+static dk_status reserve_pieces(struct vec *vec, struct column *const *pieces, size_t npieces)
+{
+    struct view *views = memory_alloc(vec->memory, npieces * sizeof(*views));
+    if (!views)
+        return DK_ENOMEM;
+    for (size_t k = 0; k < npieces; k++)
+        views[k] = pieces[k]->view;
+    dk_status status = reserve(vec, views, npieces);
+    memory_free(vec->memory, views, npieces * sizeof(*views));
+    return status;
 }
 
 /* Whether the rows of `next` lie behind those of `first`, `nrows` further on in the same buffers.
@@ -27,18 +59,31 @@ static bool goes_on(const struct column *first, int64_t nrows, const struct colu
     const struct view *a = &first->view, *b = &next->view;
     if (first->data != next->data || first->offsets != next->offsets ||
         first->validity != next->validity || first->dictionary != next->dictionary ||
-        (a->validity != NULL) != (b->validity != NULL))
+        first->children != next->children || (a->validity != NULL) != (b->validity != NULL))
         return false;
     if (a->validity &&
         (b->validity - a->validity) * 8 + b->validity_offset != a->validity_offset + nrows)
         return false;
-    if (a->type == DK_TEXT)
+    if (a->type == DK_TEXT || view_is_list(a))
         return b->data == a->data && b->offsets == a->offsets + nrows;
+    if (a->type == CONTAINER_TYPE)
+        return b->first_row == a->first_row + nrows;
     return (const char *)b->data == (const char *)a->data + (size_t)nrows * type_nbytes(a->type);
 }
 
 /* Of buffers up to this size it does not matter how little of them is used. */
 #define SMALL_NBYTES ((size_t)64 << 10)
+
+/* Whether so many rows of a slice are most of what it keeps alive. */
+static bool are_most_rows(const struct column *slice, int64_t nrows)
+{
+    if (view_is_struct(&slice->view))
+        return slice->children->count && are_most_rows(slice->children->columns[0], nrows);
+    const struct buffer *counted = slice->offsets ? slice->offsets : slice->data;
+    size_t nbytes = slice->offsets ? sizeof(int64_t) : type_nbytes(slice->view.type);
+    size_t small = slice->children ? 0 : SMALL_NBYTES; /* a few lists may have many items */
+    return counted && (counted->nbytes <= small || (size_t)nrows * nbytes >= counted->nbytes / 2);
+}
 
 /* Slices of one column that are put together again need no copy, unless that would keep much more
  * of it alive. NULL when they are none, or out of memory. */
@@ -55,11 +100,8 @@ static struct column *join_slices(struct column *const *columns, size_t ncolumns
             return NULL;
         nrows += columns[i]->view.nrows;
     }
-    if (!first || !first->data || (first->dictionary && first->dictionary->is_unsorted))
-        return NULL;
-    const struct buffer *counted = first->offsets ? first->offsets : first->data;
-    size_t nbytes = first->offsets ? sizeof(int64_t) : type_nbytes(first->view.type);
-    if (counted->nbytes > SMALL_NBYTES && (size_t)nrows * nbytes < counted->nbytes / 2)
+    if (!first || (first->dictionary && first->dictionary->is_unsorted) ||
+        !are_most_rows(first, nrows))
         return NULL;
     struct column *joined = column_slice(first, 0, first->view.nrows);
     if (joined)
@@ -75,7 +117,7 @@ dk_status joining_begin(struct joining *joining, struct memory *memory,
     joining->shared = join_slices(pieces, npieces);
     if (joining->shared)
         return DK_OK;
-    DK_TRY(reserve(&joining->vec, pieces, npieces));
+    DK_TRY(reserve_pieces(&joining->vec, pieces, npieces));
     return joining->vec.type == DK_CATEGORY
                ? dictionary_unite(memory, pieces, npieces, &joining->vec.dictionary)
                : DK_OK;

@@ -65,6 +65,7 @@ static inline bool type_is_carried(dk_type type)
 {
     dk_type base = type_base(type);
     return type_is_date(type) || type_is_markable_logical(type) ||
+           ((unsigned)type & 0xffffU) == (CONTAINER_TYPE | CARRIED) ||
            (((unsigned)type & 0xff00U) == CARRIED &&
             (base == DK_TEXT || (base == DK_INT64 && type_details(type))));
 }
@@ -92,7 +93,7 @@ static inline bool type_is_foreign(dk_type type)
 static inline dk_type type_plain(dk_type type)
 {
     if (type_is_nullable(type) || type_is_carried(type))
-        return type_base(type);
+        return (dk_type)((unsigned)type & (CONTAINER | 0xffU));
     return type_is_arrow(type) ? type_without_arrow(type) : type;
 }
 

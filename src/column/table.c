@@ -120,7 +120,8 @@ const char *dk_table_column_name(const dk_table *table, int32_t i)
 
 dk_type dk_table_column_dtype(const dk_table *table, int32_t i)
 {
-    return table->columns[i]->view.type;
+    dk_type type = table->columns[i]->view.type;
+    return type_base(type) == DK_TEXT ? DK_TEXT : type;
 }
 
 dk_type dk_table_column_type(const dk_table *table, int32_t i)

@@ -1,9 +1,17 @@
 #include "column/table_codec.h"
 
+#include "column/children.h"
 #include "column/logical/annotation.h"
 #include "column/nested/annotation.h"
 
-enum part { HAS_DATA = 1, HAS_OFFSETS = 2, HAS_VALIDITY = 4, HAS_DICTIONARY = 8, IS_ORDERED = 16 };
+enum part {
+    HAS_DATA = 1,
+    HAS_OFFSETS = 2,
+    HAS_VALIDITY = 4,
+    HAS_DICTIONARY = 8,
+    IS_ORDERED = 16,
+    HAS_CHILDREN = 32,
+};
 
 struct place {
     uint64_t offset;
@@ -56,11 +64,10 @@ static dk_status put_validity(struct writer *out, struct pieces *pieces, const s
     return DK_OK;
 }
 
-static dk_status put_column(struct writer *out, struct pieces *pieces, const struct column *column)
+static unsigned parts_of(const struct view *view)
 {
-    const struct view *view = &column->view;
-    unsigned parts = HAS_DATA;
-    if (view->type == DK_TEXT)
+    unsigned parts = view->type == CONTAINER_TYPE ? 0 : HAS_DATA;
+    if (view->type == DK_TEXT || view_is_list(view))
         parts |= HAS_OFFSETS;
     if (view->validity)
         parts |= HAS_VALIDITY;
@@ -68,19 +75,41 @@ static dk_status put_column(struct writer *out, struct pieces *pieces, const str
         parts |= HAS_DICTIONARY;
     if (view->dictionary && view->dictionary->is_ordered)
         parts |= IS_ORDERED;
-    writer_u32(out, (uint32_t)column_logical_type(column));
-    if (column_nested_name(column))
-        writer_text(out, column_nested_name(column));
+    return view->children ? parts | HAS_CHILDREN : parts;
+}
+
+static dk_status put_column(struct writer *out, struct pieces *pieces, const struct column *column);
+
+/* All that follows the type. */
+static dk_status put_view(struct writer *out, struct pieces *pieces, const struct view *view)
+{
+    unsigned parts = parts_of(view);
     writer_u8(out, (uint8_t)parts);
     writer_u64(out, (uint64_t)view->nrows);
-    DK_TRY(put_data(out, pieces, view));
+    if (parts & HAS_DATA)
+        DK_TRY(put_data(out, pieces, view));
     if (parts & HAS_OFFSETS)
         DK_TRY(put_offsets(out, pieces, view));
     if (parts & HAS_VALIDITY)
         DK_TRY(put_validity(out, pieces, view));
-    if (parts & HAS_DICTIONARY)
-        return put_column(out, pieces, view->dictionary);
-    return DK_OK;
+    if (parts & HAS_CHILDREN)
+        writer_u32(out, (uint32_t)view_nchildren(view));
+    for (int32_t i = 0; i < view_nchildren(view); i++) {
+        struct view child = view_child(view, i);
+        writer_u32(out, (uint32_t)child.type);
+        DK_TRY(put_view(out, pieces, &child));
+    }
+    return view->dictionary ? put_column(out, pieces, view->dictionary) : DK_OK;
+}
+
+static dk_status put_column(struct writer *out, struct pieces *pieces, const struct column *column)
+{
+    const char *nested = column_nested_name(column);
+    unsigned type = (unsigned)column_logical_type(column);
+    writer_u32(out, nested ? type | (unsigned)column->view.type : type);
+    if (nested)
+        writer_text(out, nested);
+    return put_view(out, pieces, &column->view);
 }
 
 dk_status table_put(struct writer *out, struct pieces *pieces, const dk_table *table)
@@ -105,6 +134,7 @@ struct reader {
     struct memory *memory;
     struct cursor *cursor;
     struct buffer_source buffers;
+    int32_t depth; /* of the column at hand */
 };
 
 /* A buffer of at least `nbytes`, which its place must have. */
@@ -123,6 +153,7 @@ struct parts {
     struct buffer *offsets;
     struct buffer *validity;
     struct column *dictionary;
+    struct children *children;
     int64_t validity_offset;
 };
 
@@ -144,10 +175,36 @@ static dk_status get_dictionary(struct reader *reader, bool is_ordered, struct p
     return parts->dictionary->view.type == DK_TEXT ? DK_OK : DK_EPARSE;
 }
 
-/* Which parts a column of `type` has. */
-static bool parts_fit(dk_type type, unsigned which)
+static bool is_child_type(dk_type type)
 {
-    if (!(which & HAS_DATA) || which > (IS_ORDERED << 1) - 1)
+    return type == DK_BOOL || type_is_integer(type) || type_base(type) == DK_TEXT;
+}
+
+static dk_status get_children(struct reader *reader, bool is_list, int64_t nrows,
+                              struct parts *parts)
+{
+    uint32_t count = cursor_u32(reader->cursor);
+    if (count > cursor_left(reader->cursor) || count > INT32_MAX || (is_list && count != 1))
+        return DK_EPARSE;
+    parts->children = children_new(reader->memory, is_list, (int32_t)count);
+    if (!parts->children)
+        return DK_ENOMEM;
+    for (uint32_t i = 0; i < count; i++) {
+        struct column **child = &parts->children->columns[i];
+        DK_TRY(get_column(reader, is_list ? -1 : nrows, child));
+        if (!is_child_type((*child)->view.type))
+            return DK_EPARSE;
+    }
+    return DK_OK;
+}
+
+/* Which parts a column of `type` has. A container without children has only nulls. */
+static bool parts_fit(dk_type type, int64_t nrows, unsigned which)
+{
+    unsigned layout = which & ~(unsigned)HAS_VALIDITY;
+    if (type == CONTAINER_TYPE)
+        return layout ? (layout | HAS_OFFSETS) == (HAS_CHILDREN | HAS_OFFSETS) : which || !nrows;
+    if (!(which & HAS_DATA) || which >= HAS_CHILDREN)
         return false;
     if (type_is_float(type) && (which & HAS_VALIDITY))
         return false;
@@ -160,28 +217,34 @@ static bool parts_fit(dk_type type, unsigned which)
 static dk_status get_parts(struct reader *reader, dk_type type, int64_t nrows, unsigned which,
                            struct parts *parts)
 {
-    DK_TRY(get_buffer(reader, (uint64_t)nrows * type_nbytes(type), &parts->data));
+    if (which & HAS_DATA)
+        DK_TRY(get_buffer(reader, (uint64_t)nrows * type_nbytes(type), &parts->data));
     if (which & HAS_OFFSETS)
         DK_TRY(get_buffer(reader, ((uint64_t)nrows + 1) * sizeof(int64_t), &parts->offsets));
     if (which & HAS_VALIDITY)
         DK_TRY(get_validity(reader, nrows, parts));
-    return which & HAS_DICTIONARY ? get_dictionary(reader, which & IS_ORDERED, parts) : DK_OK;
+    if (!(which & (HAS_DICTIONARY | HAS_CHILDREN)))
+        return DK_OK;
+    if (++reader->depth > NESTED_DEPTH_MAX)
+        return DK_EPARSE;
+    DK_TRY(which & HAS_CHILDREN ? get_children(reader, which & HAS_OFFSETS, nrows, parts)
+                                : get_dictionary(reader, which & IS_ORDERED, parts));
+    reader->depth--;
+    return DK_OK;
 }
 
 /* More rows than that have no buffer that they fit in, but sums that overflow. */
 #define NROWS_MAX (INT64_MAX / 64)
 
-/* A column of `wanted` rows; -1: of any number. */
-static dk_status get_column(struct reader *reader, int64_t wanted, struct column **out)
+/* All that follows the type. */
+static dk_status get_values(struct reader *reader, dk_type type, int64_t wanted,
+                            struct column **out)
 {
     struct parts parts = {0};
-    dk_type logical = (dk_type)cursor_u32(reader->cursor);
-    const char *nested = logical == NESTED_TYPE ? cursor_text(reader->cursor) : NULL;
-    dk_type type = nested || type_is_logical(logical) ? type_plain(logical) : logical;
     unsigned which = cursor_u8(reader->cursor);
     int64_t nrows = cursor_i64(reader->cursor);
     bool fits = wanted < 0 ? nrows >= 0 && nrows < NROWS_MAX : nrows == wanted;
-    if (!type_is_valid(type) || !fits || !parts_fit(type, which))
+    if (!type_is_storage(type) || !fits || !parts_fit(type, nrows, which))
         return DK_EPARSE;
     dk_status status = get_parts(reader, type, nrows, which, &parts);
     if (status != DK_OK) {
@@ -189,15 +252,35 @@ static dk_status get_column(struct reader *reader, int64_t wanted, struct column
         buffer_unref(parts.offsets);
         buffer_unref(parts.validity);
         column_unref(parts.dictionary);
+        children_unref(parts.children);
         return status;
     }
-    *out = column_new(reader->memory, type, nrows, parts.data, parts.offsets, parts.validity,
-                      parts.dictionary);
+    *out = type == CONTAINER_TYPE
+               ? container_new(reader->memory, nrows, parts.offsets, parts.validity, parts.children)
+               : column_new(reader->memory, type, nrows, parts.data, parts.offsets, parts.validity,
+                            parts.dictionary);
     if (!*out)
         return DK_ENOMEM;
     (*out)->view.validity_offset = parts.validity_offset;
-    return nested ? column_annotate_nested(out, nested, strlen(nested))
-                  : column_annotate(out, logical);
+    return DK_OK;
+}
+
+/* A column of `wanted` rows; -1: of any number. */
+static dk_status get_column(struct reader *reader, int64_t wanted, struct column **out)
+{
+    dk_type logical = (dk_type)cursor_u32(reader->cursor);
+    if (type_is_logical(logical) && !reader->depth) {
+        DK_TRY(get_values(reader, type_plain(logical), wanted, out));
+        return column_annotate(out, logical);
+    }
+    if (!type_is_nested(logical) || reader->depth)
+        return get_values(reader, logical, wanted, out);
+    const char *name = cursor_text(reader->cursor);
+    DK_TRY(name ? get_values(reader, type_plain(logical), wanted, out) : DK_EPARSE);
+    if (!column_is_sound(*out)) /* values that are not stored as their type says are converted */
+        return DK_EPARSE;
+    dk_status status = column_annotate_nested(out, name, strlen(name));
+    return status == DK_OK || status == DK_ENOMEM ? status : DK_EPARSE;
 }
 
 /* A table while it is read. */
@@ -218,6 +301,8 @@ static dk_status get_draft(struct reader *reader, struct draft *draft)
     draft->index_name = cursor_text(reader->cursor);
     if (has_index)
         DK_TRY(get_column(reader, draft->nrows, &draft->index));
+    if (has_index && draft->index->view.type == CONTAINER_TYPE)
+        return DK_EPARSE;
     draft->names = memory_calloc(reader->memory, n * sizeof(*draft->names));
     draft->columns = memory_calloc(reader->memory, n * sizeof(*draft->columns));
     if (!draft->names || !draft->columns)
@@ -250,7 +335,7 @@ dk_status table_get(struct memory *memory, struct cursor *cursor, struct buffer_
         (draft.is_series && ncolumns != 1))
         return DK_EPARSE;
     draft.ncolumns = (int32_t)ncolumns;
-    struct reader reader = {memory, cursor, buffers};
+    struct reader reader = {memory, cursor, buffers, 0};
     dk_status status = get_draft(&reader, &draft);
     if (status == DK_OK) {
         status = table_new(memory, draft.nrows, draft.ncolumns, draft.names, draft.columns,

@@ -34,5 +34,6 @@ dk_status table_get_whole(struct memory *memory, struct cursor *cursor,
 /* Whether no kernel will read beyond the buffers, whatever is in them: for tables of strangers.
  * `err` names the column.   Errors: DK_EPARSE. */
 dk_status table_check(const dk_table *table, dk_error *err) DK_NODISCARD;
+bool column_is_sound(const struct column *column);
 
 #endif

@@ -1,4 +1,5 @@
 /* Moving the bytes of tables to disk, where the ledger says that memory is short. */
+#include "column/children.h"
 #include "column/table.h"
 
 /* Nobody else looks at it, so its bytes can be somewhere else from now on. */
@@ -33,8 +34,13 @@ static void move_column(struct column *column, int64_t *nbytes)
         return;
     struct view *view = &column->view;
     view->data = moved(view->data, move_buffer(column->data, nbytes));
-    view->offsets = moved(view->offsets, move_buffer(column->offsets, nbytes));
+    if (column->offsets)
+        view->offsets = moved(view->offsets, move_buffer(column->offsets, nbytes));
     view->validity = moved(view->validity, move_buffer(column->validity, nbytes));
+    struct children *children = column->children;
+    if (children && atomic_load_explicit(&children->refs, memory_order_acquire) == 1)
+        for (int32_t i = 0; i < children->count; i++)
+            move_column(children->columns[i], nbytes);
 }
 
 int64_t table_put_on_disk(dk_table *table)
@@ -48,18 +54,23 @@ int64_t table_put_on_disk(dk_table *table)
     return nbytes;
 }
 
+static void fetch_view(struct memory *memory, const struct view *view)
+{
+    size_t nrows = (size_t)view->nrows;
+    if (nrows && (view->type == DK_TEXT || view_is_list(view)))
+        memory_fetch(memory, view->offsets, (nrows + 1) * sizeof(int64_t));
+    else if (nrows && view->data)
+        memory_fetch(memory, view->data, nrows * type_nbytes(view->type));
+    for (int32_t i = 0; view_is_struct(view) && i < view_nchildren(view); i++) {
+        struct view field = view_child(view, i);
+        fetch_view(memory, &field);
+    }
+}
+
 static void fetch_column(const struct column *column)
 {
-    const struct view *view = column ? &column->view : NULL;
-    if (!view || !view->nrows)
-        return;
-    struct memory *memory = column->memory;
-    size_t nrows = (size_t)view->nrows;
-    if (view->type == DK_TEXT) {
-        memory_fetch(memory, view->offsets, (nrows + 1) * sizeof(int64_t));
-        return;
-    }
-    memory_fetch(memory, view->data, nrows * type_nbytes(view->type));
+    if (column)
+        fetch_view(column->memory, &column->view);
 }
 
 void table_fetch(const dk_table *table)

@@ -1,39 +1,27 @@
 /* What a table keeps alive, in bytes. */
+#include "column/children.h"
 #include "column/table.h"
 
-#define MAX_BUFFERS 6 /* data, offsets, validity, and the same of a dictionary */
-
-static int list_buffers(const struct column *column, const struct buffer *buffers[MAX_BUFFERS])
+/* Its children, or its dictionary. */
+static int32_t count_inner(const struct column *column)
 {
-    int count = 0;
-    for (; column; column = column->dictionary) {
-        const struct buffer *parts[3] = {column->data, column->offsets, column->validity};
-        for (int i = 0; i < 3; i++) {
-            if (parts[i])
-                buffers[count++] = parts[i];
-        }
-    }
-    return count;
+    return column->dictionary ? 1 : view_nchildren(&column->view);
+}
+
+static const struct column *inner_column(const struct column *column, int32_t i)
+{
+    return column->dictionary ? column->dictionary : column->children->columns[i];
 }
 
 static bool holds(const struct column *column, const struct buffer *buffer)
 {
-    const struct buffer *buffers[MAX_BUFFERS];
-    int count = list_buffers(column, buffers);
-    for (int i = 0; i < count; i++) {
-        if (buffers[i] == buffer)
-            return true;
-    }
-    return false;
+    bool is_held =
+        column->data == buffer || column->offsets == buffer || column->validity == buffer;
+    for (int32_t i = 0; !is_held && i < count_inner(column); i++)
+        is_held = holds(inner_column(column, i), buffer);
+    return is_held;
 }
 
-/* Column `i`; the index comes after the columns, NULL when there is none. */
-static const struct column *column_at(const dk_table *table, int32_t i)
-{
-    return i < table->ncolumns ? table->columns[i] : table->index;
-}
-
-/* Only a buffer or dictionary with several references can also be in a column before. */
 static bool counted_before(const dk_table *table, int32_t column, const struct buffer *buffer)
 {
     for (int32_t i = 0; i < column; i++) {
@@ -43,36 +31,35 @@ static bool counted_before(const dk_table *table, int32_t column, const struct b
     return false;
 }
 
-static bool is_shared(const struct column *column)
+static bool has_others(const atomic_int *refs)
 {
-    if (atomic_load_explicit(&column->refs, memory_order_relaxed) > 1)
-        return true;
-    if (column->dictionary && is_shared(column->dictionary))
-        return true;
-    const struct buffer *buffers[MAX_BUFFERS];
-    int count = list_buffers(column, buffers);
-    for (int i = 0; i < count; i++) {
-        if (atomic_load_explicit(&buffers[i]->refs, memory_order_relaxed) > 1)
-            return true;
+    return atomic_load_explicit(refs, memory_order_relaxed) > 1;
+}
+
+/* `column` is the one at `position`, or inside it. Only what has several references, or is inside
+ * something that has, can also be in a column before. */
+static int64_t count_nbytes(const dk_table *table, int32_t position, const struct column *column,
+                            bool is_shared)
+{
+    const struct buffer *buffers[] = {column->data, column->offsets, column->validity};
+    int64_t nbytes = 0;
+    is_shared |= has_others(&column->refs);
+    for (size_t i = 0; i < sizeof(buffers) / sizeof(*buffers); i++) {
+        const struct buffer *buffer = buffers[i];
+        if (buffer &&
+            !((is_shared || has_others(&buffer->refs)) && counted_before(table, position, buffer)))
+            nbytes += (int64_t)buffer->nbytes;
     }
-    return false;
+    is_shared |= column->children && has_others(&column->children->refs);
+    for (int32_t i = 0; i < count_inner(column); i++)
+        nbytes += count_nbytes(table, position, inner_column(column, i), is_shared);
+    return nbytes;
 }
 
 int64_t dk_table_nbytes(const dk_table *table)
 {
-    int64_t nbytes = 0;
-    for (int32_t c = 0; c <= table->ncolumns; c++) {
-        const struct column *column = column_at(table, c);
-        if (!column)
-            continue;
-        bool shared = is_shared(column);
-        const struct buffer *buffers[MAX_BUFFERS];
-        int count = list_buffers(column, buffers);
-        for (int i = 0; i < count; i++) {
-            if (shared && counted_before(table, c, buffers[i]))
-                continue;
-            nbytes += (int64_t)buffers[i]->nbytes;
-        }
-    }
+    int64_t nbytes = table->index ? count_nbytes(table, table->ncolumns, table->index, false) : 0;
+    for (int32_t i = 0; i < table->ncolumns; i++)
+        nbytes += count_nbytes(table, i, table->columns[i], false);
     return nbytes;
 }

@@ -6,6 +6,7 @@
 
 #include "column/kernels/cast/category.h"
 #include "column/logical/decimal.h"
+#include "column/nested/row_encoding.h"
 #include "column/table.h"
 
 /* The index of numbered rows has no column; its labels are the row numbers. */
@@ -38,7 +39,7 @@ static double as_float(const struct view *view, int64_t row)
 
 static bool is_text(const struct view *view)
 {
-    return view->type == DK_TEXT || view->type == DK_CATEGORY;
+    return type_base(view->type) == DK_TEXT || view->type == DK_CATEGORY;
 }
 
 static int64_t as_int(const struct view *view, int64_t row)
@@ -119,6 +120,21 @@ static const char *text_at(const struct view *view, int64_t row, size_t *nbytes)
     return pool ? pool + view->offsets[row] : "";
 }
 
+/* The strings that stand for lists or structs. The first caller makes them, and the column keeps
+ * them. NULL: out of memory. */
+static const struct column *strings_of(struct column *column)
+{
+    struct column *kept = atomic_load_explicit(&column->strings, memory_order_acquire);
+    if (kept)
+        return kept;
+    struct column *made = column_ref(column);
+    if (column_encode_rows(&made) == DK_OK &&
+        atomic_compare_exchange_strong(&column->strings, &kept, made))
+        return made;
+    column_unref(made);
+    return kept;
+}
+
 const char *dk_table_text(const dk_table *table, int32_t column, int64_t row, size_t *nbytes)
 {
     const struct view *view = view_of(table, column);
@@ -127,6 +143,11 @@ const char *dk_table_text(const dk_table *table, int32_t column, int64_t row, si
         return NULL;
     if (view->type == DK_TEXT)
         return text_at(view, row, nbytes);
+    if (view->type != DK_CATEGORY) {
+        const struct column *strings =
+            strings_of(column < 0 ? table->index : table->columns[column]);
+        return strings ? text_at(&strings->view, row, nbytes) : NULL;
+    }
     int64_t whole;
     double number;
     if (read_category(view, row, &whole, &number))

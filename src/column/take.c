@@ -1,7 +1,7 @@
 /* Rows of a column in any order. */
 #include <string.h>
 
-#include "column/vec.h"
+#include "column/children.h"
 
 /* Values that lie anywhere are asked for so many rows before their turn: the processor by itself
  * waits for memory about twice as long. */
@@ -126,8 +126,11 @@ dk_status vec_take(struct vec *vec, const struct view *view, const int64_t *rows
 {
     bool holes = any_negative(rows, nrows);
     bool nulls = holes || view->validity;
-    DK_TRY(view->type == DK_TEXT ? take_text(vec, view, rows, nrows, nulls)
-                                 : take_fixed(vec, view, rows, nrows, holes));
+    if (view->type == CONTAINER_TYPE)
+        DK_TRY(children_take(vec, view, rows, nrows));
+    else
+        DK_TRY(view->type == DK_TEXT ? take_text(vec, view, rows, nrows, nulls)
+                                     : take_fixed(vec, view, rows, nrows, holes));
     if (nulls)
         take_validity(vec, view, rows, nrows);
     return DK_OK;

@@ -81,6 +81,11 @@ bool type_is_valid(dk_type type)
            type_zone(type) < (base == DK_TIMESTAMP ? NZONES : 1);
 }
 
+bool type_is_storage(dk_type type)
+{
+    return type == CONTAINER_TYPE || type_is_valid(type);
+}
+
 static const char *arrow_name(dk_type type)
 {
     if (type_is_nullable(type) || type_is_date(type))
@@ -119,7 +124,7 @@ const char *dk_type_name(dk_type type)
     if (type_is_carried(type))
         return carried_name(type);
     if (!type_is_valid(type))
-        return "unknown";
+        return type == CONTAINER_TYPE ? "nested" : "unknown";
     if (type_base(type) == DK_TIMESTAMP)
         return timestamps[type_zone(type)][type_unit(type)];
     return type_base(type) == DK_DURATION ? durations[type_unit(type)] : others[type];
@@ -127,7 +132,7 @@ const char *dk_type_name(dk_type type)
 
 dk_type dk_type_base(dk_type type)
 {
-    return type_is_valid(type_plain(type)) ? type_base(type) : DK_TYPE_COUNT;
+    return type_is_storage(type_plain(type)) ? type_base(type) : DK_TYPE_COUNT;
 }
 
 static bool is_called(const char *name, const char *wanted, size_t nbytes)

@@ -16,6 +16,11 @@ static inline dk_type type_base(dk_type type)
     return (dk_type)((unsigned)type & 0xff);
 }
 
+/* Lists and structs, whose values are in child columns (children.h). Like the unit of a time it is
+ * a mark above a base: the one that the public API reports. */
+#define CONTAINER      0x1000U
+#define CONTAINER_TYPE ((dk_type)(DK_TEXT | CONTAINER))
+
 #define ARROW_BACKED 0x2000U /* a mark beside the unit, see nullable.h */
 
 static inline enum time_unit type_unit(dk_type type)
@@ -48,6 +53,8 @@ static inline dk_type time_type(dk_type base, enum time_unit unit, int32_t zone)
 
 /* False for numbers that are no type: what comes from elsewhere may have any. */
 bool type_is_valid(dk_type type);
+/* The same for the types of columns, of which some have no name in the public API. */
+bool type_is_storage(dk_type type);
 
 /* The type that is called so, such as "int64" or "datetime64[us, Europe/Berlin]"; DK_TYPE_COUNT:
  * none. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "column/bits.h"
+#include "column/children.h"
 #include "column/dictionary.h"
 
 #define FIRST_CAPACITY ((int64_t)64)
@@ -31,12 +32,13 @@ void vec_deinit(struct vec *vec)
     if (vec->validity)
         memory_free(vec->memory, vec->validity, validity_nbytes(vec->capacity));
     column_unref(vec->dictionary);
+    children_unref(vec->children);
     vec_init(vec, vec->memory, vec->type);
 }
 
 /* Allocates the new parts first and moves in only when all are there, so a failure leaves the vec
  * as it was. */
-static dk_status grow_text(struct vec *vec, int64_t capacity)
+static dk_status grow_offsets(struct vec *vec, int64_t capacity)
 {
     int64_t *offsets = memory_alloc_bulk(vec->memory, offsets_nbytes(capacity));
     if (!offsets)
@@ -68,7 +70,9 @@ static dk_status grow(struct vec *vec, int64_t capacity)
     uint8_t *validity = memory_alloc_bulk(vec->memory, validity_nbytes(capacity));
     if (!validity)
         return DK_ENOMEM;
-    dk_status status = vec->type == DK_TEXT ? grow_text(vec, capacity) : grow_data(vec, capacity);
+    dk_status status = vec->type == DK_TEXT || vec_is_list(vec) ? grow_offsets(vec, capacity)
+                       : vec->type == CONTAINER_TYPE            ? DK_OK
+                                                                : grow_data(vec, capacity);
     if (status != DK_OK) {
         memory_free(vec->memory, validity, validity_nbytes(capacity));
         return status;
@@ -102,7 +106,9 @@ dk_status vec_reset(struct vec *vec, int64_t nrows)
     vec->pool_nbytes = 0;
     vec->has_nulls = false;
     DK_TRY(vec_reserve(vec, nrows));
-    vec->nrows = vec->type == DK_TEXT ? 0 : nrows;
+    vec->nrows = vec->type == DK_TEXT || vec->type == CONTAINER_TYPE ? 0 : nrows;
+    for (int32_t i = 0; vec->children && i < vec->children->count; i++)
+        DK_TRY(vec_reset(vec_child(vec, i), 0));
     return DK_OK;
 }
 
@@ -160,6 +166,8 @@ dk_status vec_append_null(struct vec *vec)
     DK_TRY(make_row(vec));
     if (vec->type == DK_TEXT) {
         vec->offsets[vec->nrows + 1] = (int64_t)vec->pool_nbytes;
+    } else if (vec->type == CONTAINER_TYPE) {
+        DK_TRY(children_append_null(vec));
     } else {
         memset((char *)vec->data + (size_t)vec->nrows * type_nbytes(vec->type), 0,
                type_nbytes(vec->type));
@@ -208,13 +216,24 @@ static void append_fixed_view(struct vec *vec, const struct view *view)
         memcpy(end, view->data, (size_t)view->nrows * width);
 }
 
+static dk_status append_nulls(struct vec *vec, int64_t nrows)
+{
+    for (int64_t i = 0; i < nrows; i++)
+        DK_TRY(vec_append_null(vec));
+    return DK_OK;
+}
+
 dk_status vec_append_view(struct vec *vec, const struct view *view)
 {
     DK_TRY(vec_reserve(vec, vec->nrows + view->nrows));
+    if (view->type == CONTAINER_TYPE && !view->children)
+        return append_nulls(vec, view->nrows);
     if (view->type == DK_TEXT) {
         DK_TRY(append_text_view(vec, view));
     } else if (view->type == DK_CATEGORY) {
         DK_TRY(dictionary_append_codes(vec, view));
+    } else if (view->type == CONTAINER_TYPE) {
+        DK_TRY(children_append(vec, view));
     } else {
         append_fixed_view(vec, view);
     }
@@ -239,6 +258,7 @@ struct view vec_view(const struct vec *vec)
         .offsets = vec->offsets,
         .validity = vec->has_nulls ? vec->validity : NULL,
         .dictionary = vec->dictionary,
+        .children = vec->children,
     };
     return view;
 }
@@ -247,10 +267,12 @@ struct view vec_view(const struct vec *vec)
 static dk_status adopt(struct vec *vec, struct buffer *buffers[3])
 {
     struct memory *memory = vec->memory;
-    buffers[0] = buffer_adopt(memory, vec->data, vec->data_capacity);
-    vec->data = NULL;
-    if (!buffers[0])
-        return DK_ENOMEM;
+    if (vec->type != CONTAINER_TYPE) {
+        buffers[0] = buffer_adopt(memory, vec->data, vec->data_capacity);
+        vec->data = NULL;
+        if (!buffers[0])
+            return DK_ENOMEM;
+    }
     if (vec->offsets) {
         buffers[1] = buffer_adopt(memory, vec->offsets, offsets_nbytes(vec->capacity));
         vec->offsets = NULL;
@@ -285,7 +307,7 @@ static void trim(struct vec *vec)
 static dk_status complete(struct vec *vec)
 {
     DK_TRY(vec_reserve(vec, vec->nrows));
-    if (!vec->data)
+    if (!vec->data && vec->type != CONTAINER_TYPE)
         DK_TRY(vec_reserve_text(vec, 1));
     if (vec->type != DK_CATEGORY)
         return DK_OK;
@@ -299,19 +321,25 @@ static dk_status complete(struct vec *vec)
 dk_status vec_freeze(struct vec *vec, struct column **out)
 {
     struct buffer *buffers[3] = {NULL, NULL, NULL};
+    struct children *children = NULL;
     dk_status status = complete(vec);
     if (status == DK_OK) {
         trim(vec);
         status = adopt(vec, buffers);
     }
+    if (status == DK_OK && vec->children)
+        status = children_freeze(vec->children, &children);
     if (status != DK_OK) {
         for (int i = 0; i < 3; i++)
             buffer_unref(buffers[i]);
         vec_deinit(vec);
         return status;
     }
-    struct column *column = column_new(vec->memory, vec->type, vec->nrows, buffers[0], buffers[1],
-                                       buffers[2], column_ref(vec->dictionary));
+    struct column *column =
+        vec->type == CONTAINER_TYPE
+            ? container_new(vec->memory, vec->nrows, buffers[1], buffers[2], children)
+            : column_new(vec->memory, vec->type, vec->nrows, buffers[0], buffers[1], buffers[2],
+                         column_ref(vec->dictionary));
     vec_deinit(vec);
     if (!column)
         return DK_ENOMEM;

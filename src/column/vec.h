@@ -6,7 +6,7 @@
 #include "column/column.h"
 
 /*  data      capacity * type_nbytes(type) bytes; text: the byte pool of `pool_nbytes` used bytes
- *  offsets   text only, capacity + 1 entries, offsets[0] == 0
+ *  offsets   text and lists only, capacity + 1 entries, offsets[0] == 0
  *  validity  bitmap of capacity bits; meaningful only while `has_nulls` */
 struct vec {
     struct memory *memory;
@@ -20,6 +20,7 @@ struct vec {
     uint8_t *validity;
     bool has_nulls;
     struct column *dictionary; /* category: a reference of its own */
+    struct children *children; /* lists and structs: vecs, too (children.h) */
 };
 
 void vec_init(struct vec *vec, struct memory *memory, dk_type type);
@@ -29,7 +30,7 @@ void vec_deinit(struct vec *vec);
  * rows. */
 dk_status vec_reserve(struct vec *vec, int64_t capacity) DK_NODISCARD;
 /* Empties it for the next morsel of `nrows` rows (reserved, nrows set, no nulls, pool empty), with
- * values not yet written. */
+ * values not yet written. Text and containers have no rows then. */
 dk_status vec_reset(struct vec *vec, int64_t nrows) DK_NODISCARD;
 
 /* Marks row `i` missing (a float becomes NaN). The first null clears the way: the bitmap is set to

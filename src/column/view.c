@@ -1,7 +1,7 @@
 #include <math.h>
 
 #include "column/bits.h"
-#include "column/column.h"
+#include "column/children.h"
 
 static const uint8_t widths[DK_TYPE_COUNT] = {
 #define TYPE_WIDTH(type, name, nbytes) [type] = nbytes,
@@ -39,8 +39,10 @@ struct view view_slice(const struct view *view, int64_t start, int64_t nrows)
 {
     struct view slice = *view;
     slice.nrows = nrows;
-    if (view->type == DK_TEXT) {
+    if (view->type == DK_TEXT || view_is_list(view)) {
         slice.offsets = view->offsets + start;
+    } else if (view->type == CONTAINER_TYPE) {
+        slice.first_row = view->children ? view->first_row + start : 0;
     } else {
         slice.data = (const char *)view->data + (size_t)start * type_nbytes(view->type);
     }
@@ -82,6 +84,20 @@ int64_t view_count_missing(const struct view *view)
     if (!view->validity)
         return 0;
     return bits_count_zeros(view->validity, view->validity_offset, view->nrows);
+}
+
+int64_t view_nbytes(const struct view *view)
+{
+    int64_t nbytes = view->nrows * (int64_t)type_nbytes(view->type);
+    if (view->type == DK_TEXT || view_is_list(view))
+        nbytes += (view->nrows + 1) * (int64_t)sizeof(int64_t);
+    if (view->type == DK_TEXT && view->nrows)
+        nbytes += view->offsets[view->nrows] - view->offsets[0];
+    for (int32_t i = 0; i < view_nchildren(view); i++) {
+        struct view child = view_child(view, i);
+        nbytes += view_nbytes(&child);
+    }
+    return nbytes;
 }
 
 void bits_mark_valid(uint8_t *to, const struct view *view)

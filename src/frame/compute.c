@@ -227,8 +227,9 @@ static dk_status unpack_logical(const dk_table *table, dk_value *out)
         return value_text(table->memory, digits,
                           decimal_format(decimal_at(&column->view, 0), decimal_scale(type), digits),
                           out);
-    struct word bytes = word_at(&column->view, 0);
-    return value_bytes(table->memory, bytes.bytes, bytes.nbytes, out);
+    size_t nbytes = 0;
+    const char *bytes = dk_table_text(table, 0, 0, &nbytes);
+    return bytes ? value_bytes(table->memory, bytes, nbytes, out) : DK_ENOMEM;
 }
 
 /* The one value of a scalar's table; takes the value, also on failure. */

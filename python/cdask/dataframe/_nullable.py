@@ -70,7 +70,7 @@ class Restored:
 
 
 def is_restored(kind: int) -> bool:
-    return _arrow.unmarked(kind) & 0xff00 in (NULLABLE, DATE)
+    return _nested.is_kind(kind) or _arrow.unmarked(kind) & 0xff00 in (NULLABLE, DATE)
 
 
 def kinds_of_levels(frame: Any) -> list[int]:

@@ -225,7 +225,7 @@ static dk_status clip_kernel(const struct column_function *function,
 #define WHERE(called, choice, says)                                                                \
     {                                                                                              \
         .name = called, .op = choice, .help = says, .parameters = "cond other", .least = 2,        \
-        .most = 3, .rule = where_rule, .kernel = where_kernel                                      \
+        .most = 3, .takes_containers = true, .rule = where_rule, .kernel = where_kernel            \
     }
 
 const struct column_function choice_functions[] = {

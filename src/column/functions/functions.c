@@ -70,6 +70,12 @@ dk_status function_takes(const struct column_function *function, size_t ninputs,
 dk_status function_resolve(struct function_use *use, dk_error *err)
 {
     DK_TRY(function_takes(use->function, (size_t)use->ninputs, err));
+    for (int32_t i = 0; i < use->ninputs && !use->function->takes_containers; i++)
+        if (use->inputs[i].type == CONTAINER_TYPE)
+            return error_set(err, DK_ETYPE,
+                             "%s does not take lists and structs: extract a field or an item, or "
+                             "convert them to strings with astype()",
+                             use->function->name);
     return use->function->rule(use, err);
 }
 

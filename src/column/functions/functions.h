@@ -64,11 +64,15 @@ struct column_function {
     bool takes_list; /* all inputs behind the first, which are literals, come in one of many rows */
     bool wants_same_columns; /* of two frames, else one may lack some */
     bool fills; /* the result is the first input where that has no missing value, of its own type */
-    bool joins_keys; /* the result is the row key of the inputs; `op`: of missing ones, too */
-    int32_t op;      /* what the rule and the kernel are told, where several rows share them */
+    bool joins_keys;       /* the result is the row key of the inputs; `op`: of missing ones, too */
+    bool takes_containers; /* inputs may be lists and structs */
+    int32_t op; /* what the rule and the kernel are told, where several rows share them */
     function_rule rule;
     function_kernel kernel;
     const struct prepared_kernel *prepared; /* NULL: `kernel` has nothing to prepare */
+    /* Shows the result, of type `type`, as a part of an input. False, or NULL: `kernel` makes it.
+     */
+    bool (*window)(const struct view *const *inputs, dk_type type, struct view *out);
 };
 
 /* Ends with a row without a name. */

@@ -57,6 +57,7 @@ static dk_status missing_kernel(const struct column_function *function,
 
 const struct column_function missing_functions[] = {
     {.name = "isna",
+     .takes_containers = true,
      .op = OP_ISNA,
      .help = "Whether the value is missing.",
      .least = 1,
@@ -64,6 +65,7 @@ const struct column_function missing_functions[] = {
      .rule = unary_rule,
      .kernel = unary_kernel},
     {.name = "notna",
+     .takes_containers = true,
      .op = OP_NOTNA,
      .help = "Whether there is a value.",
      .least = 1,

@@ -6,6 +6,7 @@
 #include "column/kernels/strings/text.h"
 #include "column/nested/convert.h"
 #include "column/nested/lists.h"
+#include "column/nested/row_encoding.h"
 
 static int64_t integer_in(const struct view *literal)
 {
@@ -29,7 +30,7 @@ static bool is_string(const struct function_input *input)
 
 static bool is_item_type(dk_type type)
 {
-    return type_is_valid(type) && type != DK_CATEGORY;
+    return type_is_storage(type) && type != DK_CATEGORY;
 }
 
 static bool has_integers_behind_first(const struct function_use *use)
@@ -69,7 +70,7 @@ static dk_status user_kernel(const struct column_function *function,
 static dk_status split_rule(struct function_use *use, dk_error *err)
 {
     const struct function_input *inputs = use->inputs;
-    use->type = DK_TEXT;
+    use->type = CONTAINER_TYPE;
     if (inputs[0].type != DK_TEXT)
         return error_set(err, DK_ETYPE, "str.split needs str, not %s; convert it with astype",
                          dk_type_name(inputs[0].type));
@@ -93,26 +94,20 @@ static dk_status split_kernel(const struct column_function *function,
     return list_split(inputs[0], &cut, out, err);
 }
 
-/* ---- parts: (rows, the plain type of the items, integers...) ---- */
+/* ---- parts: (containers, the plain type of the result, a position) ---- */
 
-enum part_op { PART_FIELD, PART_ITEM, PART_SLICE, PART_COLLECTED, PART_LENGTH };
+enum part_op { PART_FIELD, PART_ITEM };
+
+static bool has_containers_and_integers(const struct function_use *use)
+{
+    return use->inputs[0].type == CONTAINER_TYPE && has_integers_behind_first(use);
+}
 
 static dk_status part_rule(struct function_use *use, dk_error *err)
 {
-    const struct function_input *inputs = use->inputs;
-    enum part_op op = (enum part_op)use->function->op;
-    DK_TRY(check(use, inputs[0].type == DK_TEXT && has_integers_behind_first(use), err));
-    if (op == PART_LENGTH) {
-        use->type = DK_INT64;
-        return DK_OK;
-    }
-    dk_type item = type_in(inputs[1].value);
-    int64_t last = integer_in(inputs[use->ninputs - 1].value);
-    use->type = op == PART_FIELD || op == PART_ITEM ? item : DK_TEXT;
-    if (op == PART_SLICE && last <= 0)
-        return error_set(err, DK_EINVAL, "the step of a slice of lists must be positive");
-    return check(use, is_item_type(item) && (op != PART_FIELD || (last >= 0 && last < INT32_MAX)),
-                 err);
+    DK_TRY(check(use, has_containers_and_integers(use), err));
+    use->type = type_in(use->inputs[1].value);
+    return check(use, is_item_type(use->type), err);
 }
 
 static dk_status part_kernel(const struct column_function *function,
@@ -120,22 +115,53 @@ static dk_status part_kernel(const struct column_function *function,
                              dk_error *err)
 {
     (void)ninputs;
-    switch ((enum part_op)function->op) {
-    case PART_FIELD:
-        return struct_unpack(inputs[0], (int32_t)integer_in(inputs[2]), out, 1, err);
-    case PART_ITEM:
-        return list_items_at(inputs[0], integer_in(inputs[2]), out, err);
-    case PART_SLICE:
-        return list_slices(inputs[0], type_in(inputs[1]),
-                           (struct list_slice){integer_in(inputs[2]), integer_in(inputs[3]),
-                                               integer_in(inputs[4])},
-                           out, err);
-    case PART_COLLECTED:
-        return list_from_fields(inputs[0], type_in(inputs[1]), out, err);
-    case PART_LENGTH:
-        break;
-    }
-    return list_lengths(inputs[0], out, err);
+    return (function->op == PART_FIELD ? struct_field
+                                       : list_items_at)(inputs[0], integer_in(inputs[2]), out, err);
+}
+
+static bool field_window(const struct view *const *inputs, dk_type type, struct view *out)
+{
+    return struct_show_field(inputs[0], integer_in(inputs[2]), type, out);
+}
+
+/* ---- lists: (lists, the bounds of a slice or nothing) ---- */
+
+enum list_op { LIST_LENGTH, LIST_SLICE };
+
+static dk_status list_rule(struct function_use *use, dk_error *err)
+{
+    DK_TRY(check(use, has_containers_and_integers(use), err));
+    use->type = use->function->op == LIST_LENGTH ? DK_INT64 : CONTAINER_TYPE;
+    if (use->function->op == LIST_SLICE && integer_in(use->inputs[3].value) <= 0)
+        return error_set(err, DK_EINVAL, "the step of a slice of lists must be positive");
+    return DK_OK;
+}
+
+static dk_status list_kernel(const struct column_function *function,
+                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                             dk_error *err)
+{
+    (void)ninputs;
+    if (function->op == LIST_LENGTH)
+        return list_lengths(inputs[0], out, err);
+    struct list_slice slice = {integer_in(inputs[1]), integer_in(inputs[2]), integer_in(inputs[3])};
+    return list_slices(inputs[0], slice, out, err);
+}
+
+static dk_status join_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_TEXT;
+    if (!is_string(&use->inputs[1]))
+        return error_set(err, DK_ETYPE, "the separator must be a string");
+    return check(use, use->inputs[0].type == CONTAINER_TYPE, err);
+}
+
+static dk_status join_kernel(const struct column_function *function,
+                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                             dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return list_join(inputs[0], word_at(inputs[1], 0), out, err);
 }
 
 static dk_status pack_rule(struct function_use *use, dk_error *err)
@@ -149,42 +175,48 @@ static dk_status pack_kernel(const struct column_function *function,
                              dk_error *err)
 {
     (void)function, (void)ninputs;
-    return fields_pack(inputs[0], out) == DK_OK ? DK_OK : error_nomem(err);
+    return nested_encode_fields(inputs[0], out) == DK_OK ? DK_OK : error_nomem(err);
 }
 
-/* ---- strings: (rows, the separator or the name of their type) ---- */
+/* ---- to and from strings: (values, the name of the nested type) ---- */
 
-enum string_op { STRING_JOINED, STRING_JSON };
+enum typed_op { TYPED_JSON, TYPED_DECODED, TYPED_COLLECTED };
 
-static dk_status string_rule(struct function_use *use, dk_error *err)
+static dk_status typed_rule(struct function_use *use, dk_error *err)
 {
-    use->type = DK_TEXT;
-    if (!is_string(&use->inputs[1]))
-        return error_set(err, DK_ETYPE, "the separator must be a string");
-    return check(use, use->inputs[0].type == DK_TEXT, err);
+    dk_type given = use->inputs[0].type;
+    bool is_json = use->function->op == TYPED_JSON;
+    use->type = is_json ? DK_TEXT : CONTAINER_TYPE;
+    return check(use, is_string(&use->inputs[1]) && (is_json ? type_base(given) : given) == DK_TEXT,
+                 err);
 }
 
-static dk_status print_as(struct arena *arena, struct word name, const struct view *in,
-                          struct vec *out, dk_error *err)
+static dk_status convert_as(struct arena *arena, enum typed_op op, struct word name,
+                            const struct view *in, struct vec *out, dk_error *err)
 {
     struct nested_type type;
     const char *terminated = arena_text(arena, name.bytes, name.nbytes);
     if (!terminated)
         return error_nomem(err);
     DK_TRY(nested_type_parse(arena, terminated, &type, err));
-    return nested_to_json(&type, in, out, err);
+    if (op == TYPED_JSON)
+        return nested_to_json(&type, in, out, err);
+    if (op == TYPED_COLLECTED && !nested_is_list(&type))
+        return nested_refuse_rows(err);
+    if (nested_shape(out, &type) != DK_OK)
+        return error_nomem(err);
+    return (op == TYPED_DECODED ? nested_decode_rows : nested_decode_fields)(in, out, err);
 }
 
-static dk_status string_kernel(const struct column_function *function,
-                               const struct view *const *inputs, int32_t ninputs, struct vec *out,
-                               dk_error *err)
+static dk_status typed_kernel(const struct column_function *function,
+                              const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                              dk_error *err)
 {
     struct arena arena;
     (void)ninputs;
-    if (function->op == STRING_JOINED)
-        return list_join(inputs[0], word_at(inputs[1], 0), out, err);
     arena_init(&arena, out->memory);
-    dk_status status = print_as(&arena, nested_value_at(inputs[1], 0), inputs[0], out, err);
+    dk_status status = convert_as(&arena, (enum typed_op)function->op,
+                                  nested_value_at(inputs[1], 0), inputs[0], out, err);
     arena_deinit(&arena);
     return status;
 }
@@ -198,7 +230,8 @@ static dk_status leaf_rule(struct function_use *use, dk_error *err)
     DK_TRY(check(use, has_integers_behind_first(use), err));
     int64_t kind = integer_in(use->inputs[1].value);
     dk_type flat = type_plain(type_in(use->inputs[2].value));
-    DK_TRY(check(use, kind >= 0 && kind < NESTED_LIST && is_item_type(flat), err));
+    DK_TRY(check(
+        use, kind >= 0 && kind < NESTED_LIST && is_item_type(flat) && flat != CONTAINER_TYPE, err));
     dk_type stored = nested_stored_type(&(struct nested_type){.kind = (enum nested_kind)kind});
     bool is_to_flat = use->function->op == LEAF_TO_FLAT;
     bool has_floats = kind == NESTED_NULL || kind == NESTED_HALF;
@@ -218,10 +251,12 @@ static dk_status leaf_kernel(const struct column_function *function,
         (enum nested_kind)integer_in(inputs[1]), type_in(inputs[2]), inputs[0], out, err);
 }
 
-#define FUNCTION(called, family, number, fewest, count, names, says)                               \
+#define MEMBERS(called, family, number, fewest, count, names, says)                                \
+    .name = (called), .op = (number), .help = (says), .parameters = (names), .least = (fewest),    \
+    .most = (count), .takes_containers = true, .rule = family##_rule, .kernel = family##_kernel
+#define FUNCTION(...)                                                                              \
     {                                                                                              \
-        .name = (called), .op = (number), .help = (says), .parameters = (names),                   \
-        .least = (fewest), .most = (count), .rule = family##_rule, .kernel = family##_kernel       \
+        MEMBERS(__VA_ARGS__)                                                                       \
     }
 #define INTERNAL(called, family, number, count, names, says)                                       \
     FUNCTION("nested." called, family, number, count, count, names, says)
@@ -234,14 +269,17 @@ const struct column_function nested_functions[] = {
     FUNCTION("list.join", user, 0, 2, 2, "sep", "The strings of each list, joined."),
     FUNCTION("str.split", split, 0, 1, 3, "pat n",
              "The list of parts, split at `pat` or at whitespace."),
-    INTERNAL("field", part, PART_FIELD, 3, "dtype position", "The stored values of a field."),
+    {MEMBERS("nested.field", part, PART_FIELD, 3, 3, "dtype position",
+             "The stored values of a field."),
+     .window = field_window},
     INTERNAL("get", part, PART_ITEM, 3, "dtype position", "The stored values of an item."),
-    INTERNAL("slice", part, PART_SLICE, 5, "dtype start stop step", "A slice of each list."),
-    INTERNAL("collected", part, PART_COLLECTED, 2, "dtype", "Concatenated fields as a list."),
-    INTERNAL("len", part, PART_LENGTH, 1, NULL, "The number of items in each list."),
+    INTERNAL("slice", list, LIST_SLICE, 4, "start stop step", "A slice of each list."),
+    INTERNAL("len", list, LIST_LENGTH, 1, NULL, "The number of items in each list."),
+    INTERNAL("join", join, 0, 2, "sep", "The strings of each list, joined."),
     INTERNAL("pack", pack, 0, 1, NULL, "Each value as a field."),
-    INTERNAL("join", string, STRING_JOINED, 2, "sep", "The strings of each list, joined."),
-    INTERNAL("json", string, STRING_JSON, 2, "type", "Each value as JSON."),
+    INTERNAL("collected", typed, TYPED_COLLECTED, 2, "type", "Concatenated fields as a list."),
+    INTERNAL("decoded", typed, TYPED_DECODED, 2, "type", "Encoded rows as lists or structs."),
+    INTERNAL("json", typed, TYPED_JSON, 2, "type", "Each value as JSON."),
     INTERNAL("to_flat", leaf, LEAF_TO_FLAT, 3, "kind dtype", "Leaves as a column."),
     INTERNAL("from_flat", leaf, LEAF_FROM_FLAT, 3, "kind type", "A column as leaves."),
     {0},

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
+#include "column/nested/row_encoding.h"
 
 dk_type column_logical_type(const struct column *column)
 {
@@ -84,6 +85,25 @@ dk_status table_annotate_nested(dk_table **table, int32_t column, const char *na
     return DK_OK;
 }
 
+static bool is_unnamed_container(const struct column *column)
+{
+    return column->view.type == CONTAINER_TYPE && !column->annotation;
+}
+
+dk_status table_encode_unnamed(dk_table *table, dk_table **out)
+{
+    dk_table *copy = NULL;
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++) {
+        if (!is_unnamed_container(table->columns[i]))
+            continue;
+        if (!copy)
+            DK_TRY(copy_table(table, &copy));
+        status = column_encode_rows(&copy->columns[i]);
+    }
+    return hand_over(copy ? copy : dk_table_ref(table), status, out);
+}
+
 /* ---- printing ---- */
 
 /* As repr() of Python. */
@@ -135,7 +155,7 @@ dk_status column_printable(struct column **column)
     struct column *given = *column, *strings = NULL;
     dk_type type = column_logical_type(given);
     if (!given->annotation)
-        return DK_OK;
+        return is_unnamed_container(given) ? column_encode_rows(column) : DK_OK;
     if (type == NESTED_TYPE)
         return column_print_nested(column);
     DK_TRY(type == BINARY_TYPE
@@ -161,6 +181,8 @@ dk_status table_printable(const dk_table *table, dk_table **out)
 dk_type dk_table_logical_type(const dk_table *table, int32_t column)
 {
     const struct column *found = column < 0 ? table->index : table->columns[column];
+    if (found && !found->annotation && type_base(found->view.type) == DK_TEXT)
+        return DK_TEXT;
     return found ? column_logical_type(found) : DK_INT64;
 }
 
@@ -172,8 +194,8 @@ static dk_status with_nested_type(dk_table *table, int32_t column, const char *n
     dk_table *typed = dk_table_ref(table);
     arena_init(&arena, table->memory);
     dk_status status = nested_type_parse(&arena, name, &type, err);
-    if (status == DK_OK && table_annotate_nested(&typed, column, name, strlen(name)) != DK_OK)
-        status = error_nomem(err);
+    if (status == DK_OK && (status = table_annotate_nested(&typed, column, name, strlen(name))))
+        status = status == DK_ENOMEM ? error_nomem(err) : nested_refuse_rows(err);
     arena_deinit(&arena);
     return hand_over(typed, status, out);
 }
@@ -188,7 +210,7 @@ dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, 
     dk_type stored = table->columns[column]->view.type;
     bool is_nested = type && (strchr(type, '<') || strncmp(type, "decimal128", 10) == 0 ||
                               strncmp(type, "decimal256", 10) == 0);
-    if (is_nested && stored == DK_TEXT)
+    if (is_nested && type_base(stored) == DK_TEXT)
         return with_nested_type(table, column, type, out, err);
     if (named == DK_TYPE_COUNT || type_plain(named) != stored)
         return error_set(err, DK_ETYPE, "'%s' is no logical type that is stored as %s",

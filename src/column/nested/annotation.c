@@ -4,6 +4,7 @@
 
 #include "column/logical/annotation.h"
 #include "column/nested/convert.h"
+#include "column/nested/row_encoding.h"
 
 const char *column_nested_name(const struct column *column)
 {
@@ -12,22 +13,66 @@ const char *column_nested_name(const struct column *column)
                : NULL;
 }
 
-dk_status column_annotate_nested(struct column **column, const char *name, size_t nbytes)
+/* Replaces the strings or containers of `*column` by containers of `type`. */
+static dk_status convert_rows(struct column **column, const struct nested_type *type)
+{
+    struct vec containers;
+    if ((*column)->view.type != DK_TEXT)
+        DK_TRY(column_encode_rows(column));
+    struct column *strings = *column;
+    vec_init(&containers, strings->memory, CONTAINER_TYPE);
+    dk_status status = nested_shape(&containers, type);
+    if (status == DK_OK)
+        status = nested_decode_rows(&strings->view, &containers, NULL);
+    if (status == DK_OK)
+        status = vec_freeze(&containers, column);
+    if (status == DK_OK)
+        column_unref(strings);
+    vec_deinit(&containers);
+    return status;
+}
+
+/* `*column` is nobody else's. */
+static dk_status store_as(struct column **column, const char *name)
+{
+    struct arena arena;
+    struct nested_type type;
+    arena_init(&arena, (*column)->memory);
+    dk_status status = nested_type_parse(&arena, name, &type, NULL);
+    if (status == DK_OK && !nested_fits(&(*column)->view, &type))
+        status = nested_is_leaf(&type) ? DK_EPARSE : convert_rows(column, &type);
+    arena_deinit(&arena);
+    return status;
+}
+
+static struct buffer *make_annotation(struct memory *memory, const char *name, size_t nbytes)
 {
     static const dk_type type = NESTED_TYPE;
-    struct column *given = *column;
-    if (given->view.type != DK_TEXT)
-        return DK_OK;
-    struct buffer *annotation = buffer_new(given->memory, sizeof(type) + nbytes + 1);
-    struct column *annotated = annotation ? column_slice(given, 0, given->view.nrows) : NULL;
-    if (!annotated) {
-        buffer_unref(annotation);
-        return DK_ENOMEM;
-    }
+    struct buffer *annotation = buffer_new(memory, sizeof(type) + nbytes + 1);
+    if (!annotation)
+        return NULL;
     char *bytes = annotation->data;
     memcpy(bytes, &type, sizeof(type));
     memcpy(bytes + sizeof(type), name, nbytes);
     bytes[sizeof(type) + nbytes] = '\0';
+    return annotation;
+}
+
+dk_status column_annotate_nested(struct column **column, const char *name, size_t nbytes)
+{
+    struct column *given = *column;
+    if (type_base(given->view.type) != DK_TEXT)
+        return DK_OK;
+    struct buffer *annotation = make_annotation(given->memory, name, nbytes);
+    struct column *annotated = annotation ? column_slice(given, 0, given->view.nrows) : NULL;
+    dk_status status = annotated
+                           ? store_as(&annotated, (const char *)annotation->data + sizeof(dk_type))
+                           : DK_ENOMEM;
+    if (status != DK_OK) {
+        column_unref(annotated);
+        buffer_unref(annotation);
+        return status;
+    }
     buffer_unref(annotated->annotation);
     annotated->annotation = annotation;
     column_unref(given);

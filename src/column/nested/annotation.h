@@ -6,14 +6,19 @@
 #include "column/column.h"
 #include "column/nested/type.h"
 
-/* NULL: the column is not nested. The name may come from another process, and is not checked. */
+/* NULL: the column has none. A column with a name is stored as the name says. */
 const char *column_nested_name(const struct column *column);
-/* Replaces `*column` as column_annotate() does, unless it has no strings.   Errors: DK_ENOMEM. */
+/* Replaces `*column` as column_annotate() does, unless it has neither containers nor strings. Those
+ * are taken for the row encoding (row_encoding.h).
+ * Errors: DK_EPARSE (the values are of another type), those of nested_type_parse(). */
 dk_status column_annotate_nested(struct column **column, const char *name,
                                  size_t nbytes) DK_NODISCARD;
 /* The same for a column of `*table`, which is replaced.   (logical/annotation.c) */
 dk_status table_annotate_nested(dk_table **table, int32_t column, const char *name,
                                 size_t nbytes) DK_NODISCARD;
+/* `table` with the row encoding in place of containers that have no name, without which nobody
+ * outside the engine can use them.   Errors: DK_ENOMEM.   (logical/annotation.c) */
+dk_status table_encode_unnamed(dk_table *table, dk_table **out) DK_NODISCARD;
 /* Replaces a nested `*column` by its JSON.   Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status column_print_nested(struct column **column) DK_NODISCARD;
 

@@ -45,7 +45,7 @@ dk_type nested_flat_type(const struct nested_type *type, unsigned flags)
         return flags & NESTED_WIDE ? type_widened(flat_time_type(type)) : flat_time_type(type);
     return type->kind <= NESTED_DECIMAL128 && decimal_is_possible(type->size, type->scale)
                ? decimal_type(type->size, type->scale, false)
-               : NESTED_TYPE;
+               : nested_unnumbered_type(type);
 }
 
 bool nested_leaf_of(dk_type flat, struct nested_type *out)
@@ -260,45 +260,28 @@ static dk_status cast_leaf(const struct nested_type *from, const struct nested_t
                    "does not fit into the type that the column has in other files", out, err);
 }
 
-static dk_status cast_items(nested_leaf_cast *of_leaves, const struct nested_type *from,
-                            const struct nested_type *to, const struct view *in, struct vec *given,
-                            struct vec *made, struct vec *out, dk_error *err)
-{
-    struct vec offsets;
-    vec_init(&offsets, out->memory, DK_INT64);
-    dk_status status = list_unpack(in, (struct list_padding){0}, &offsets, given, err);
-    struct view items = vec_view(given), lists = *in;
-    if (status == DK_OK)
-        status = nested_cast_with(of_leaves, from->children, to->children, &items, made, err);
-    items = vec_view(made);
-    lists.offsets = offsets.data;
-    if (status == DK_OK && list_pack(&lists, NULL, &items, out) != DK_OK)
-        status = error_nomem(err);
-    vec_deinit(&offsets);
-    return status;
-}
-
 static dk_status cast_fields(nested_leaf_cast *of_leaves, const struct nested_type *from,
-                             const struct nested_type *to, const struct view *in, struct vec *given,
-                             struct vec *made, struct vec *out, dk_error *err)
+                             const struct nested_type *to, const struct view *in, struct vec *out,
+                             dk_error *err)
 {
-    DK_TRY(struct_unpack(in, 0, given, from->nchildren, err));
+    static const struct nested_type absent = {.kind = NESTED_NULL};
     for (int32_t i = 0; i < to->nchildren; i++) {
         const char *name = to->children[i].name;
         bool is_in_place = i < from->nchildren && strcmp(from->children[i].name, name) == 0;
         int32_t at = is_in_place ? i : nested_find_field(from, name);
-        struct view field = at < 0 ? *in : vec_view(&given[at]);
-        static const struct nested_type absent = {.kind = NESTED_NULL};
+        struct view field = at < 0 ? *in : view_child(in, at);
         DK_TRY(nested_cast_with(of_leaves, at < 0 ? &absent : &from->children[at], &to->children[i],
-                                &field, &made[i], err));
+                                &field, vec_child(out, i), err));
     }
-    return struct_pack(in, made, to->nchildren, out) == DK_OK ? DK_OK : error_nomem(err);
+    return DK_OK;
 }
 
 dk_status nested_cast_with(nested_leaf_cast *of_leaves, const struct nested_type *from,
                            const struct nested_type *to, const struct view *in, struct vec *out,
                            dk_error *err)
 {
+    if (nested_shape(out, to) != DK_OK)
+        return error_nomem(err);
     if (from->kind == NESTED_NULL)
         return nested_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
     if (nested_types_equal(from, to))
@@ -307,15 +290,13 @@ dk_status nested_cast_with(nested_leaf_cast *of_leaves, const struct nested_type
         return of_leaves(from, to, in, out, err);
     if (nested_is_list(from) ? !nested_is_list(to) : from->kind != to->kind)
         return nested_refuse_rows(err);
-    struct vec *given = nested_children_new(out->memory, from);
-    struct vec *made = nested_children_new(out->memory, to);
-    dk_status status = !given || !made ? error_nomem(err)
-                       : nested_is_list(to)
-                           ? cast_items(of_leaves, from, to, in, given, made, out, err)
-                           : cast_fields(of_leaves, from, to, in, given, made, out, err);
-    nested_children_free(out->memory, to, made);
-    nested_children_free(out->memory, from, given);
-    return status;
+    if (vec_begin_containers(out, in) != DK_OK)
+        return error_nomem(err);
+    if (!nested_is_list(to))
+        return cast_fields(of_leaves, from, to, in, out, err);
+    struct view items = view_child(in, 0);
+    return nested_cast_with(of_leaves, from->children, to->children, &items, vec_child(out, 0),
+                            err);
 }
 
 dk_status nested_cast(const struct nested_type *from, const struct nested_type *to,

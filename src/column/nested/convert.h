@@ -2,11 +2,10 @@
 #ifndef COLUMN_NESTED_CONVERT_H
 #define COLUMN_NESTED_CONVERT_H
 
-#include "column/nested/rows.h"
-#include "column/nested/type.h"
+#include "column/nested/values.h"
 
-/* The type of a column with the values of a leaf, without the marks of pandas. NESTED_TYPE for
- * containers and for decimals that no column holds. Of `flags` only NESTED_WIDE counts. */
+/* The type of a column with the values of a leaf, without the marks of pandas. An unnumbered nested
+ * type for containers and for decimals that no column holds. Of `flags` only NESTED_WIDE counts. */
 dk_type nested_flat_type(const struct nested_type *type, unsigned flags);
 /* The leaf for the values of a column. False: there is none. */
 bool nested_leaf_of(dk_type flat, struct nested_type *out);
@@ -47,9 +46,10 @@ struct nested_json_style {
     void (*put_name)(void *self, const char *name);
     void *self;
 };
-/* Appends one row as JSON. `style` may be NULL. False: the row is damaged.   (json.c) */
-bool nested_put_json(struct text *out, const struct nested_type *type, struct word value,
-                     const struct nested_json_style *style);
+/* Appends one row of `values`, which fit the type, as JSON. `style` may be NULL. False: a leaf has
+ * the wrong length.   (json.c) */
+bool nested_put_json(struct text *out, const struct nested_type *type, const struct view *values,
+                     int64_t row, const struct nested_json_style *style);
 /* Appends a leaf that is not null in the usual form. */
 void nested_put_json_leaf(struct text *out, const struct nested_type *type, struct word value);
 /* The value of a leaf of floats. */

@@ -130,54 +130,50 @@ static void put_name(struct text *out, const char *name, const struct nested_jso
     text_putc(out, ':');
 }
 
-/* These return false for a damaged value. */
-static bool put_struct(struct text *out, const struct nested_type *type, struct word value,
-                       bool as_pair, const struct nested_json_style *style)
+static bool put_struct(struct text *out, const struct nested_type *type, const struct view *structs,
+                       int64_t row, bool as_pair, const struct nested_json_style *style)
 {
-    struct cursor in = cursor_of_word(value);
     text_putc(out, as_pair ? '[' : '{');
     for (int32_t i = 0; i < type->nchildren; i++) {
         const struct nested_type *field = &type->children[i];
+        struct view values = view_child(structs, i);
         text_puts(out, i ? "," : "");
         if (!as_pair)
             put_name(out, field->name, style);
-        if (!nested_put_json(out, field, field_next(&in), style))
+        if (!nested_put_json(out, field, &values, row, style))
             return false;
     }
     text_putc(out, as_pair ? ']' : '}');
-    return !in.overrun;
+    return true;
 }
 
-static bool put_list(struct text *out, const struct nested_type *type, struct word value,
-                     const struct nested_json_style *style)
+static bool put_list(struct text *out, const struct nested_type *type, const struct view *lists,
+                     int64_t row, const struct nested_json_style *style)
 {
-    struct list_reader list;
-    if (!list_open(&list, value, type_nbytes(nested_stored_type(type->children))))
-        return false;
+    struct view items = view_items(lists);
     text_putc(out, '[');
-    for (int64_t i = 0; i < list.count; i++) {
-        text_puts(out, i ? "," : "");
-        if (type->kind == NESTED_MAP
-                ? !put_struct(out, type->children, list_next(&list), true, style)
-                : !nested_put_json(out, type->children, list_next(&list), style))
+    for (int64_t i = lists->offsets[row]; i < lists->offsets[row + 1]; i++) {
+        text_puts(out, i > lists->offsets[row] ? "," : "");
+        if (type->kind == NESTED_MAP ? !put_struct(out, type->children, &items, i, true, style)
+                                     : !nested_put_json(out, type->children, &items, i, style))
             return false;
     }
     text_putc(out, ']');
-    return !list.in.overrun;
+    return true;
 }
 
-bool nested_put_json(struct text *out, const struct nested_type *type, struct word value,
-                     const struct nested_json_style *style)
+bool nested_put_json(struct text *out, const struct nested_type *type, const struct view *values,
+                     int64_t row, const struct nested_json_style *style)
 {
-    size_t width = type_nbytes(nested_stored_type(type)) + nested_fixed_nbytes(type);
-    if (!value.bytes || type->kind == NESTED_NULL) {
+    if (view_is_null(values, row) || type->kind == NESTED_NULL) {
         text_puts(out, "null");
         return true;
     }
     if (!nested_is_leaf(type))
-        return nested_is_list(type) ? put_list(out, type, value, style)
-                                    : put_struct(out, type, value, false, style);
-    if (width && value.nbytes != width)
+        return nested_is_list(type) ? put_list(out, type, values, row, style)
+                                    : put_struct(out, type, values, row, false, style);
+    struct word value = nested_value_at(values, row);
+    if (nested_fixed_nbytes(type) && value.nbytes != nested_fixed_nbytes(type))
         return false;
     if (!style || !style->put_leaf(style->self, type, value))
         nested_put_json_leaf(out, type, value);
@@ -188,18 +184,21 @@ dk_status nested_to_json(const struct nested_type *type, const struct view *in, 
                          dk_error *err)
 {
     struct text text;
+    if (!nested_fits(in, type) && view_count_missing(in) < in->nrows)
+        return nested_refuse_rows(err);
     text_init(&text, out->memory);
     dk_status status = vec_reset(out, 0) == DK_OK ? DK_OK : error_nomem(err);
     for (int64_t row = 0; row < in->nrows && status == DK_OK; row++) {
-        struct word value = nested_value_at(in, row);
         text.length = 0;
-        if (!nested_put_json(&text, type, value, NULL))
+        if (!nested_put_json(&text, type, in, row, NULL))
             status = nested_refuse_rows(err);
         else if (text.failed)
             status = error_nomem(err);
         else
             status = nested_append_value(
-                out, value.bytes ? (struct word){text.data, text.length} : value, err);
+                out,
+                view_is_null(in, row) ? (struct word){0} : (struct word){text.data, text.length},
+                err);
     }
     text_deinit(&text);
     return status;

@@ -1,104 +1,124 @@
 #include "column/nested/lists.h"
 
 #include "base/text.h"
+#include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/text.h"
+
+static dk_status or_nomem(dk_status status, dk_error *err)
+{
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+/* The result for an input that lacks the children that a kernel needs. */
+static dk_status without_children(const struct view *in, struct vec *out, dk_error *err)
+{
+    return in->children ? nested_refuse_rows(err)
+                        : or_nomem(nested_fill_nulls(out, in->nrows), err);
+}
+
+/* ---- structs ---- */
+
+static bool find_field(const struct view *structs, int64_t position, dk_type type, struct view *out)
+{
+    if (!view_is_struct(structs) || position < 0 || position >= view_nchildren(structs))
+        return false;
+    *out = view_child(structs, (int32_t)position);
+    return nested_retype(out, type);
+}
+
+bool struct_show_field(const struct view *structs, int64_t position, dk_type type, struct view *out)
+{
+    return find_field(structs, position, type, out) && !(type_is_float(type) && out->validity);
+}
+
+dk_status struct_field(const struct view *structs, int64_t position, struct vec *out, dk_error *err)
+{
+    struct view field;
+    if (!find_field(structs, position, out->type, &field))
+        return without_children(structs, out, err);
+    return vec_reset(out, 0) == DK_OK ? or_nomem(nested_append_child(out, &field), err)
+                                      : error_nomem(err);
+}
+
+/* ---- a value for each list ---- */
+
+static bool find_items(const struct view *lists, dk_type type, struct view *out)
+{
+    if (!view_is_list(lists))
+        return false;
+    *out = view_items(lists);
+    return nested_retype(out, type);
+}
 
 dk_status list_lengths(const struct view *lists, struct vec *out, dk_error *err)
 {
+    if (!view_is_list(lists))
+        return without_children(lists, out, err);
     if (vec_reset(out, lists->nrows) != DK_OK)
         return error_nomem(err);
-    for (int64_t row = 0; row < lists->nrows; row++) {
-        struct list_reader list = {.count = 0};
-        if (view_is_null(lists, row))
-            vec_set_null(out, row);
-        else if (!list_open(&list, word_at(lists, row), 0))
-            return nested_refuse_rows(err);
-        ((int64_t *)out->data)[row] = list.count;
-    }
+    const int64_t *restrict offsets = lists->offsets;
+    int64_t *restrict lengths = out->data;
+    for (int64_t row = 0, nrows = lists->nrows; row < nrows; row++)
+        lengths[row] = offsets[row + 1] - offsets[row];
+    validity_merge(out, lists, NULL);
     return DK_OK;
-}
-
-/* `position` is in the list, and not before its next item. */
-static struct word list_seek(struct list_reader *list, int64_t position)
-{
-    if (list->width) {
-        list->in.at += (size_t)(position - list->next) * list->width;
-        list->next = position;
-    }
-    while (list->next < position)
-        (void)list_next(list);
-    return list_next(list);
 }
 
 dk_status list_items_at(const struct view *lists, int64_t position, struct vec *out, dk_error *err)
 {
-    size_t width = type_nbytes(out->type);
-    if (vec_reset(out, 0) != DK_OK || vec_reserve(out, lists->nrows) != DK_OK)
-        return error_nomem(err);
-    for (int64_t row = 0; row < lists->nrows; row++) {
-        struct list_reader list = {.count = 0};
-        if (!view_is_null(lists, row) && !list_open(&list, word_at(lists, row), width))
-            return nested_refuse_rows(err);
-        int64_t at = position < 0 ? position + list.count : position;
-        struct word item = at >= 0 && at < list.count ? list_seek(&list, at) : (struct word){0};
-        DK_TRY(list.in.overrun ? nested_refuse_rows(err) : nested_append_value(out, item, err));
+    struct view items;
+    if (!find_items(lists, out->type, &items))
+        return without_children(lists, out, err);
+    size_t nbytes = (size_t)lists->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc(out->memory, nbytes);
+    for (int64_t row = 0; rows && row < lists->nrows; row++) {
+        int64_t count = lists->offsets[row + 1] - lists->offsets[row];
+        int64_t at = position < 0 ? position + count : position;
+        rows[row] = at >= 0 && at < count ? lists->offsets[row] + at : -1;
     }
-    return DK_OK;
+    dk_status status = rows ? vec_take(out, &items, rows, lists->nrows) : DK_ENOMEM;
+    memory_free(out->memory, rows, nbytes);
+    return or_nomem(status, err);
+}
+
+/* False: an item is null. */
+static bool join_items(const struct view *items, int64_t first, int64_t end, struct word separator,
+                       struct text *out)
+{
+    out->length = 0;
+    for (int64_t i = first; i < end; i++) {
+        struct word item = nested_value_at(items, i);
+        if (!item.bytes)
+            return false;
+        if (i > first && separator.nbytes)
+            text_append(out, separator.bytes, separator.nbytes);
+        if (item.nbytes)
+            text_append(out, item.bytes, item.nbytes);
+    }
+    return true;
 }
 
 dk_status list_join(const struct view *lists, struct word separator, struct vec *out, dk_error *err)
 {
+    struct view items;
     struct text joined;
+    if (!find_items(lists, DK_TEXT, &items))
+        return without_children(lists, out, err);
     text_init(&joined, out->memory);
-    dk_status status = vec_reset(out, 0) == DK_OK ? DK_OK : error_nomem(err);
+    dk_status status = vec_reset(out, 0);
     for (int64_t row = 0; row < lists->nrows && status == DK_OK; row++) {
-        struct list_reader list = {.count = 0};
-        bool is_null = view_is_null(lists, row);
-        bool is_sound = is_null || list_open(&list, word_at(lists, row), 0);
-        joined.length = 0;
-        for (int64_t i = 0; is_sound && !is_null && i < list.count; i++) {
-            struct word item = list_next(&list);
-            is_null = !item.bytes;
-            if (i && separator.nbytes)
-                text_append(&joined, separator.bytes, separator.nbytes);
-            if (item.nbytes)
-                text_append(&joined, item.bytes, item.nbytes);
-        }
-        struct word value = {is_null ? NULL : joined.length ? joined.data : "", joined.length};
-        status = !is_sound || list.in.overrun ? nested_refuse_rows(err)
-                 : joined.failed              ? error_nomem(err)
-                                              : nested_append_value(out, value, err);
+        bool is_valid =
+            !view_is_null(lists, row) &&
+            join_items(&items, lists->offsets[row], lists->offsets[row + 1], separator, &joined);
+        status = joined.failed ? DK_ENOMEM
+                 : is_valid    ? vec_append_text(out, joined.data, joined.length)
+                               : vec_append_null(out);
     }
     text_deinit(&joined);
-    return status;
+    return or_nomem(status, err);
 }
 
 /* ---- kernels that make lists ---- */
-
-/* Appends the items that a row gives. */
-typedef dk_status item_source(struct word row, const void *argument, struct vec *items,
-                              dk_error *err);
-
-static dk_status make_lists(const struct view *in, item_source *source, const void *argument,
-                            dk_type item_type, struct vec *out, dk_error *err)
-{
-    struct vec offsets, items;
-    vec_init(&offsets, out->memory, DK_INT64);
-    vec_init(&items, out->memory, item_type);
-    dk_status status = vec_reset(&offsets, in->nrows + 1) == DK_OK ? DK_OK : error_nomem(err);
-    for (int64_t row = 0; row <= in->nrows && status == DK_OK; row++) {
-        ((int64_t *)offsets.data)[row] = items.nrows;
-        if (row < in->nrows && !view_is_null(in, row))
-            status = source(nested_value_at(in, row), argument, &items, err);
-    }
-    struct view lists = *in, values = vec_view(&items);
-    lists.offsets = offsets.data;
-    if (status == DK_OK && list_pack(&lists, NULL, &values, out) != DK_OK)
-        status = error_nomem(err);
-    vec_deinit(&items);
-    vec_deinit(&offsets);
-    return status;
-}
 
 static int64_t clamp_position(int64_t position, int64_t count)
 {
@@ -106,49 +126,58 @@ static int64_t clamp_position(int64_t position, int64_t count)
     return position < 0 ? 0 : position > count ? count : position;
 }
 
-static dk_status append_slice(struct word row, const void *argument, struct vec *items,
-                              dk_error *err)
+/* `positions` is scratch. */
+static dk_status take_slices(const struct view *lists, struct list_slice slice,
+                             struct vec *positions, struct vec *out)
 {
-    const struct list_slice *slice = argument;
-    struct list_reader list;
-    if (!list_open(&list, row, type_nbytes(items->type)))
-        return nested_refuse_rows(err);
-    int64_t stop = clamp_position(slice->stop, list.count);
-    int64_t step = slice->step < list.count ? slice->step : list.count;
-    for (int64_t at = clamp_position(slice->start, list.count); at < stop; at += step)
-        DK_TRY(nested_append_value(items, list_seek(&list, at), err));
-    return list.in.overrun ? nested_refuse_rows(err) : DK_OK;
+    struct view items = view_items(lists);
+    DK_TRY(vec_reset(out, 0));
+    DK_TRY(vec_match_children(out, lists));
+    DK_TRY(vec_begin_containers(out, lists));
+    DK_TRY(vec_reset(positions, out->offsets[lists->nrows]));
+    int64_t *taken = positions->data, ntaken = 0;
+    for (int64_t row = 0; row < lists->nrows; row++) {
+        int64_t first = lists->offsets[row], count = lists->offsets[row + 1] - first;
+        int64_t stop = clamp_position(slice.stop, count);
+        int64_t step = slice.step < count ? slice.step : count;
+        for (int64_t at = clamp_position(slice.start, count); at < stop; at += step)
+            taken[ntaken++] = first + at;
+        out->offsets[row + 1] = ntaken;
+    }
+    return vec_take(vec_child(out, 0), &items, taken, ntaken);
 }
 
-dk_status list_slices(const struct view *lists, dk_type item_type, struct list_slice slice,
-                      struct vec *out, dk_error *err)
+dk_status list_slices(const struct view *lists, struct list_slice slice, struct vec *out,
+                      dk_error *err)
 {
-    return make_lists(lists, append_slice, &slice, item_type, out, err);
+    struct vec positions;
+    if (!view_is_list(lists))
+        return without_children(lists, out, err);
+    vec_init(&positions, out->memory, DK_INT64);
+    dk_status status = take_slices(lists, slice, &positions, out);
+    vec_deinit(&positions);
+    return or_nomem(status, err);
 }
 
-static dk_status append_fields(struct word row, const void *argument, struct vec *items,
-                               dk_error *err)
+static dk_status split_strings(const struct view *strings, const struct text_cut *cut,
+                               struct vec *out)
 {
-    struct cursor in = cursor_of_word(row);
-    (void)argument;
-    while (cursor_left(&in))
-        DK_TRY(nested_append_value(items, field_next(&in), err));
-    return in.overrun ? nested_refuse_rows(err) : DK_OK;
-}
-
-dk_status list_from_fields(const struct view *rows, dk_type item_type, struct vec *out,
-                           dk_error *err)
-{
-    return make_lists(rows, append_fields, NULL, item_type, out, err);
-}
-
-static dk_status append_parts(struct word row, const void *cut, struct vec *items, dk_error *err)
-{
-    return text_append_parts(row, cut, items) == DK_OK ? DK_OK : error_nomem(err);
+    struct nested_type item = {.kind = NESTED_STRING};
+    struct view rows = *strings;
+    rows.offsets = NULL;
+    DK_TRY(nested_shape(
+        out, &(struct nested_type){.kind = NESTED_LIST, .nchildren = 1, .children = &item}));
+    DK_TRY(vec_begin_containers(out, &rows));
+    for (int64_t row = 0; row < rows.nrows; row++) {
+        if (!view_is_null(strings, row))
+            DK_TRY(text_append_parts(nested_value_at(strings, row), cut, vec_child(out, 0)));
+        out->offsets[row + 1] = vec_child(out, 0)->nrows;
+    }
+    return DK_OK;
 }
 
 dk_status list_split(const struct view *strings, const struct text_cut *cut, struct vec *out,
                      dk_error *err)
 {
-    return make_lists(strings, append_parts, cut, DK_TEXT, out, err);
+    return or_nomem(split_strings(strings, cut, out), err);
 }

@@ -10,6 +10,16 @@ dk_type nested_stored_type(const struct nested_type *type)
     return types[type->kind];
 }
 
+dk_type nested_unnumbered_type(const struct nested_type *type)
+{
+    return (dk_type)((unsigned)NESTED_TYPE | (nested_is_leaf(type) ? 0 : CONTAINER));
+}
+
+bool nested_can_be_column(const struct nested_type *type)
+{
+    return type_base(nested_stored_type(type)) == DK_TEXT;
+}
+
 size_t nested_fixed_nbytes(const struct nested_type *type)
 {
     if (type->kind == NESTED_UUID || type->kind == NESTED_DECIMAL128)

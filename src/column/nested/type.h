@@ -11,25 +11,25 @@
 #include "base/arena.h"
 #include "base/error.h"
 #include "base/text.h"
+#include "column/children.h"
 #include "column/nullable.h"
-
-/* Containers inside each other; a map counts as a list of structs. */
-#define NESTED_DEPTH_MAX 60
 
 #define NESTED_FAMILY    0x6000U
 #define NESTED_TYPES_MAX 0x1fff /* in one context; they are numbered from 1 */
-/* A nested type whose name is kept beside it. */
+/* A nested type whose name is kept beside it. Those of expressions have a number, and the mark
+ * CONTAINER unless they are a single leaf, such as a decimal that no other column holds. */
 #define NESTED_TYPE ((dk_type)(DK_TEXT | CARRIED | NESTED_FAMILY << 16))
 
 static inline bool type_is_nested(dk_type type)
 {
-    return ((unsigned)type & ~((unsigned)NESTED_TYPES_MAX << 16)) == (unsigned)NESTED_TYPE;
+    unsigned varying = (unsigned)NESTED_TYPES_MAX << 16 | CONTAINER;
+    return ((unsigned)type & ~varying) == (unsigned)NESTED_TYPE;
 }
 
 /* Whether the values have no order, and cannot be keys. */
 static inline bool type_is_opaque(dk_type type)
 {
-    return type == OBJECT_TYPE || type_is_nested(type);
+    return type == OBJECT_TYPE || type == CONTAINER_TYPE || type_is_nested(type);
 }
 
 /* Kind, name, Arrow format, and the vec that holds the values. Values of other widths than 1, 2, 4
@@ -73,11 +73,11 @@ static inline bool type_is_opaque(dk_type type)
     X(NESTED_DECIMAL64, "decimal64", "d:", DK_INT64)                                               \
     X(NESTED_DECIMAL128, "decimal128", "d:", DK_TEXT)                                              \
     X(NESTED_DECIMAL256, "decimal256", "d:", DK_TEXT)                                              \
-    X(NESTED_LIST, "list", "+l", DK_TEXT)                                                          \
-    X(NESTED_LARGE_LIST, "large_list", "+L", DK_TEXT)                                              \
-    X(NESTED_FIXED_LIST, "fixed_size_list", "+w:", DK_TEXT)                                        \
-    X(NESTED_MAP, "map", "+m", DK_TEXT)                                                            \
-    X(NESTED_STRUCT, "struct", "+s", DK_TEXT)
+    X(NESTED_LIST, "list", "+l", CONTAINER_TYPE)                                                   \
+    X(NESTED_LARGE_LIST, "large_list", "+L", CONTAINER_TYPE)                                       \
+    X(NESTED_FIXED_LIST, "fixed_size_list", "+w:", CONTAINER_TYPE)                                 \
+    X(NESTED_MAP, "map", "+m", CONTAINER_TYPE)                                                     \
+    X(NESTED_STRUCT, "struct", "+s", CONTAINER_TYPE)
 
 enum nested_kind {
 #define NESTED_ENUM(kind, name, format, stored) kind,
@@ -143,6 +143,10 @@ static inline bool nested_is_string(const struct nested_type *type)
 
 /* The type of vecs with such values. */
 dk_type nested_stored_type(const struct nested_type *type);
+/* NESTED_TYPE with the mark of that storage. */
+dk_type nested_unnumbered_type(const struct nested_type *type);
+/* Whether a column can have the type as a nested one. */
+bool nested_can_be_column(const struct nested_type *type);
 /* The bytes of a leaf that is stored as a string of fixed length; else 0. */
 size_t nested_fixed_nbytes(const struct nested_type *type);
 /* Whether the parameters are ones that the kind can have. */

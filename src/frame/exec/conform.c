@@ -9,6 +9,8 @@
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/levels.h"
 #include "column/logical/annotation.h"
+#include "column/nested/annotation.h"
+#include "column/nested/row_encoding.h"
 #include "column/table.h"
 #include "graph/context.h"
 #include "graph/task.h"
@@ -76,6 +78,35 @@ static dk_status conform_column(struct memory *memory, const char *what, const c
     return status;
 }
 
+/* A function gets lists and structs without their type, and may return them in the row encoding. */
+static dk_status conform_nested(const char *name, const struct column *meta, struct column *given,
+                                struct column **out, dk_error *err)
+{
+    const char *type = column_nested_name(meta);
+    *out = column_ref(given);
+    dk_status status = type ? column_annotate_nested(out, type, strlen(type))
+                       : meta->view.type == DK_TEXT ? column_encode_rows(out)
+                                                    : DK_OK;
+    if (status == DK_OK || status == DK_ENOMEM)
+        return status == DK_OK ? DK_OK : error_nomem(err);
+    status = nested_refuse_rows(err);
+    error_prefix(err, "the function gave column '%s' where meta says %.200s", name ? name : "",
+                 type);
+    return status;
+}
+
+static dk_type type_of_meta(const struct column *meta)
+{
+    return column_nested_name(meta) ? meta->view.type : column_logical_type(meta);
+}
+
+static bool is_nested_pair(const struct column *meta, const struct column *given)
+{
+    if (given->view.type == CONTAINER_TYPE)
+        return meta->view.type == CONTAINER_TYPE || meta->view.type == DK_TEXT;
+    return given->view.type == DK_TEXT && meta->view.type == CONTAINER_TYPE && meta->annotation;
+}
+
 /* Row keys do not show the scale or the unit of their parts. */
 static dk_status check_levels(const dk_table *meta, const dk_table *given, dk_error *err)
 {
@@ -138,8 +169,11 @@ static dk_status conform_into(const dk_table *meta, const dk_table *given, struc
                               dk_table **out, dk_error *err)
 {
     for (int32_t i = 0; i < meta->ncolumns; i++)
-        DK_TRY(conform_column(given->memory, "column", meta->names[i], given->columns[i],
-                              column_logical_type(meta->columns[i]), &columns[i], err));
+        DK_TRY(is_nested_pair(meta->columns[i], given->columns[i])
+                   ? conform_nested(meta->names[i], meta->columns[i], given->columns[i],
+                                    &columns[i], err)
+                   : conform_column(given->memory, "column", meta->names[i], given->columns[i],
+                                    type_of_meta(meta->columns[i]), &columns[i], err));
     struct column *index = NULL;
     DK_TRY(conform_index(meta, given, &index, err));
     dk_status status =

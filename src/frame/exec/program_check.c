@@ -63,6 +63,11 @@ static dk_type type_of(const struct check *check, int32_t reg)
     return program_type(check->program, reg);
 }
 
+static bool has_keys(const struct check *check, int32_t reg, int32_t domain)
+{
+    return has_rows(check, reg, domain) && type_of(check, reg) != CONTAINER_TYPE;
+}
+
 /* ---- steps ---- */
 
 static bool load_is_sound(const struct check *check, const struct step *step)
@@ -114,7 +119,7 @@ static bool join_step_is_sound(const struct check *check, const struct step *ste
         return parent_has(check, step) && type_of(check, step->inputs[0]) == DK_INT32 &&
                type_of(check, step->out) == DK_INT32;
     for (int32_t i = 0; i < step->ninputs; i++) {
-        if (!has_rows(check, step->inputs[i], step->domain))
+        if (!has_keys(check, step->inputs[i], step->domain))
             return false;
     }
     if (step->kind == STEP_PROBE)
@@ -261,7 +266,7 @@ static bool aggregation_is_sound(const struct check *check, const struct sink *s
     const struct aggregation *aggregation = &sink->grouped->aggregation;
     struct sink_keys keys = sink_keys_of(check->program, sink);
     for (int32_t i = 0; i < keys.count; i++) {
-        if (!has_rows(check, keys.registers[i], sink->domain))
+        if (!has_keys(check, keys.registers[i], sink->domain))
             return false;
     }
     return !aggregation->limit || (aggregation->limit > 0 && sink->specs.count);
@@ -276,7 +281,7 @@ static bool sink_is_sound(const struct check *check, const struct sink *sink)
             return false;
     }
     int32_t labels = sink->grouped ? sink->key : sink->index;
-    if (labels != NO_REGISTER && !has_rows(check, labels, sink->domain))
+    if (labels != NO_REGISTER && !has_keys(check, labels, sink->domain))
         return false;
     if (sink->grouped)
         return specs_are_sound(check, sink) && aggregation_is_sound(check, sink);

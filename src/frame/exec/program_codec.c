@@ -188,7 +188,7 @@ static dk_status get_col(struct reader *reader, struct step *step)
         return nomem(reader);
     col->type = type;
     step->col = col;
-    if (!type_is_valid(type))
+    if (!type_is_storage(type))
         return damaged(reader);
     return step->kind == STEP_LITERAL ? get_literal(reader, type, &col->literal) : DK_OK;
 }
@@ -246,7 +246,7 @@ static dk_status get_types(struct reader *reader)
     DK_TRY(get_count(reader, &count));
     for (size_t i = 0; i < count; i++) {
         dk_type type = (dk_type)cursor_u32(&reader->cursor);
-        if (!type_is_valid(type))
+        if (!type_is_storage(type))
             return damaged(reader);
         if (vector_append(&reader->program->types, &type, 1) != DK_OK ||
             vector_append(&reader->program->registers, &none, 1) != DK_OK)

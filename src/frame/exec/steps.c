@@ -396,6 +396,15 @@ static dk_status call(const struct morsel *morsel, const struct step *step, stru
     return morsel_call(morsel, step, morsel_view(morsel, step->inputs[0]), out, err);
 }
 
+/* Whether the result of a call is a part of its inputs, which `view` then shows. */
+static bool show_call(const struct morsel *morsel, const struct step *step, struct view *view)
+{
+    const struct view *inputs[FUNCTION_INPUTS_MAX];
+    for (int32_t i = 0; i < step->ninputs; i++)
+        inputs[i] = morsel_view(morsel, step->inputs[i]);
+    return step->function->window(inputs, morsel->vecs[step->out].type, view);
+}
+
 static dk_status run_step(struct morsel *morsel, const struct step *step, dk_error *err)
 {
     if (step->kind == STEP_SELECT) { /* which has no register */
@@ -440,6 +449,8 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, dk_err
         status = take(morsel, step, out);
         break;
     case STEP_CALL:
+        if (step->function->window && show_call(morsel, step, view))
+            return DK_OK;
         status = call(morsel, step, out, err);
         break;
     case STEP_SELECT:

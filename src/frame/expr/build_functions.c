@@ -88,7 +88,16 @@ static bool are_counts(dk_frame x, dk_type type)
            is_series(x) && type_is_integral(x.expression->columns[0]->type);
 }
 
-/* Strings are taken for stored rows. Nested values can only get other flags. */
+static dk_frame decode_series(dk_frame x, dk_type type)
+{
+    const struct col *decoded = NULL;
+    dk_error err = {0};
+    if (nested_decoded(x.dk, x.expression->columns[0], type, &decoded, &err) != DK_OK)
+        return frame_error(x.dk, &err);
+    return frame_series(x.dk, decoded->rows, x.expression->names[0], decoded);
+}
+
+/* Strings are taken for encoded rows. Nested values can only get other flags. */
 static dk_frame as_nested_type(dk_frame x, dk_type type)
 {
     if (x.expression->error || !is_series(x))
@@ -96,7 +105,9 @@ static dk_frame as_nested_type(dk_frame x, dk_type type)
     dk_type from = x.expression->columns[0]->type;
     const struct nested_type *own = nested_tree_of(x.dk, from),
                              *wanted = nested_tree_of(x.dk, type);
-    if (wanted && (own ? nested_types_equal(own, wanted) : from == DK_TEXT))
+    if (wanted && from == DK_TEXT && type_plain(type) != DK_TEXT)
+        return decode_series(x, type);
+    if (wanted && (own ? nested_types_equal(own, wanted) : from == type_plain(type)))
         return mark_series(x, type);
     return frame_fail(x.dk, DK_ETYPE, "cannot convert %.200s to %.200s",
                       own ? nested_name_of(x.dk, from) : logical_type_name(from).text,

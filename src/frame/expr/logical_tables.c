@@ -83,5 +83,11 @@ dk_status logical_types_apply(const char *text, dk_table *table, dk_table **out)
     }
     dk_status status = table_annotate(table, types, out);
     memory_free(table->memory, types, nbytes);
-    return status == DK_OK ? apply_nested_types(all, out) : status;
+    DK_TRY(status);
+    DK_TRY(apply_nested_types(all, out));
+    dk_table *named = *out;
+    *out = NULL;
+    status = table_encode_unnamed(named, out);
+    dk_table_unref(named);
+    return status;
 }

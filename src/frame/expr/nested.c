@@ -12,6 +12,13 @@ static const struct col *integer_literal(dk_context *dk, int64_t value)
     return logical_literal(dk, DK_INT64, value);
 }
 
+/* The name of a nested type; NULL: out of memory. */
+static const struct col *name_literal(dk_context *dk, dk_type type)
+{
+    const struct dk_expression *name = text_literal(dk, nested_name_of(dk, type)).expression;
+    return name->error ? NULL : name->columns[0];
+}
+
 /* An input is NULL if there was no memory for it. */
 static dk_status call_kernel(dk_context *dk, const char *name, const struct col *const *inputs,
                              int32_t ninputs, dk_type type, const struct col **out, dk_error *err)
@@ -58,7 +65,7 @@ static dk_status typed_child(dk_context *dk, const struct nested_type *child, un
     dk_type type = nested_flat_type(child, flags);
     if (are_leaves && !nested_is_stored_as(child, type))
         DK_TRY(convert_leaves(dk, "nested.to_flat", child, type, stored, &stored, err));
-    if (type == NESTED_TYPE)
+    if (type_is_nested(type))
         DK_TRY(nested_intern_tree(dk, child, flags, &type, err));
     return column_mark(dk, stored, with_flags(type, flags), out, err);
 }
@@ -174,14 +181,13 @@ static dk_status lower_slice(const struct logical_call *call, const struct neste
     static const int64_t defaults[] = {0, INT64_MAX, 1};
     dk_context *dk = call->dk;
     dk_type result = call->inputs[0]->type;
-    const struct col *inputs[5] = {call->inputs[0],
-                                   integer_literal(dk, nested_stored_type(type->children))};
+    const struct col *inputs[4] = {call->inputs[0]};
     for (int32_t i = 0; i < 3; i++)
-        DK_TRY(integer_argument(call, i + 1, defaults[i], &inputs[i + 2]));
+        DK_TRY(integer_argument(call, i + 1, defaults[i], &inputs[i + 1]));
     struct nested_type list = {.kind = NESTED_LIST, .nchildren = 1, .children = type->children};
     if (type->kind == NESTED_FIXED_LIST)
         DK_TRY(nested_intern_tree(dk, &list, type->flags, &result, call->err));
-    return call_kernel(dk, "nested.slice", inputs, 5, result, out, call->err);
+    return call_kernel(dk, "nested.slice", inputs, 4, result, out, call->err);
 }
 
 static dk_status lower_list_call(const struct logical_call *call, const struct nested_type *type,
@@ -221,9 +227,7 @@ static bool asks_for_strings(const struct logical_call *call)
 
 static dk_status lower_json(const struct logical_call *call, const struct col **out)
 {
-    const struct dk_expression *name =
-        text_literal(call->dk, nested_name_of(call->dk, call->inputs[0]->type)).expression;
-    const struct col *inputs[] = {call->inputs[0], name->error ? NULL : name->columns[0]};
+    const struct col *inputs[] = {call->inputs[0], name_literal(call->dk, call->inputs[0]->type)};
     return call_kernel(call->dk, "nested.json", inputs, 2, DK_TEXT, out, call->err);
 }
 
@@ -246,6 +250,13 @@ dk_status nested_lower(const struct logical_call *call, const struct col **out)
         return DK_OK;
     return error_set(call->err, DK_ETYPE, "the column has the type %.300s",
                      nested_name_of(call->dk, call->inputs[0]->type));
+}
+
+dk_status nested_decoded(dk_context *dk, const struct col *strings, dk_type type,
+                         const struct col **out, dk_error *err)
+{
+    const struct col *inputs[] = {strings, name_literal(dk, type)};
+    return call_kernel(dk, "nested.decoded", inputs, 2, type, out, err);
 }
 
 bool nested_call_is_total(const struct col *call)
@@ -288,7 +299,6 @@ dk_status nested_collect(dk_context *dk, const struct rowset *rows, const struct
     DK_TRY(as_items(dk, &column, &item, err));
     DK_TRY(nested_intern_tree(dk, &list, item.flags, &type, err));
     DK_TRY(call_kernel(dk, "nested.pack", &column, 1, DK_TEXT, &joined.a, err));
-    const struct col *inputs[] = {col_intern(dk->expressions, &joined),
-                                  integer_literal(dk, nested_stored_type(&item))};
+    const struct col *inputs[] = {col_intern(dk->expressions, &joined), name_literal(dk, type)};
     return call_kernel(dk, "nested.collected", inputs, 2, type, out, err);
 }

@@ -34,6 +34,10 @@ dk_status nested_child_column(dk_context *dk, const struct nested_type *child, u
 dk_status nested_collect(dk_context *dk, const struct rowset *rows, const struct col *column,
                          const struct col **out, dk_error *err) DK_NODISCARD;
 
+/* Strings in the row encoding as containers of `type`.   Errors: DK_ETYPE, DK_ENOMEM. */
+dk_status nested_decoded(dk_context *dk, const struct col *strings, dk_type type,
+                         const struct col **out, dk_error *err) DK_NODISCARD;
+
 /* Whether it is a call of nested_functions that only damaged rows make fail. */
 bool nested_call_is_total(const struct col *call);
 

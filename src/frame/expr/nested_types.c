@@ -49,9 +49,10 @@ static dk_status intern_name(struct expressions *expressions, const char *name, 
     size_t number = find_number(expressions, name);
     dk_status status = number ? DK_OK : add_type(expressions, name, err);
     number = number ? number : expressions->nested_types.count;
-    pthread_mutex_unlock(&expressions->nodes.lock);
     if (status == DK_OK)
-        *out = (dk_type)((unsigned)NESTED_TYPE | (unsigned)number << 16);
+        *out = (dk_type)((unsigned)nested_unnumbered_type(&type_at(expressions, number - 1)->tree) |
+                         (unsigned)number << 16);
+    pthread_mutex_unlock(&expressions->nodes.lock);
     return status;
 }
 
@@ -74,7 +75,7 @@ dk_status nested_intern(dk_context *dk, const char *name, dk_type *out, dk_error
     arena_init(&scratch, dk->memory);
     dk_status status = nested_type_parse(&scratch, name, &tree, err);
     if (status == DK_OK)
-        status = nested_stored_type(&tree) == DK_TEXT
+        status = nested_can_be_column(&tree)
                      ? nested_intern_tree(dk, &tree, tree.flags, out, err)
                      : error_set(err, DK_EPARSE, "%s is no nested type", name);
     arena_deinit(&scratch);

@@ -3,7 +3,7 @@
 
 #include <cdask/nested.h>
 
-#include "column/nested/rows.h"
+#include "column/nested/lists.h"
 #include "frame/expr/build.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/unset.h"
@@ -19,34 +19,28 @@ struct explosion {
     const dk_value *types;
     const dk_value *outputs;
     int32_t nkeys;
-    struct list_padding padding;
+    int64_t padding;        /* the rows for a list without items */
     struct vec offsets;     /* of the first lists */
     struct vec parents;     /* the row that each row of the result comes from */
     struct column **items;  /* one for each column of lists */
     struct column *numbers; /* `parents`, once they are found */
 };
 
-static dk_status unpack_lists(struct explosion *self, int32_t key, struct vec *offsets,
-                              dk_error *err)
+static dk_status flatten_lists(struct explosion *self, int32_t key, struct vec *offsets,
+                               dk_error *err)
 {
-    struct vec items;
-    vec_init(&items, self->table->memory, (dk_type)self->types[key].as.integer);
-    dk_status status =
-        list_unpack(&self->table->columns[key]->view, self->padding, offsets, &items, err);
-    if (status == DK_OK && vec_freeze(&items, &self->items[key]) != DK_OK)
-        status = error_nomem(err);
-    vec_deinit(&items);
-    return status;
+    return list_flatten(self->table->columns[key], self->padding,
+                        (dk_type)self->types[key].as.integer, offsets, &self->items[key], err);
 }
 
-static dk_status unpack_all(struct explosion *self, dk_error *err)
+static dk_status flatten_all(struct explosion *self, dk_error *err)
 {
     struct vec other;
     size_t nbytes = ((size_t)self->table->nrows + 1) * sizeof(int64_t);
     vec_init(&other, self->table->memory, DK_INT64);
-    dk_status status = unpack_lists(self, 0, &self->offsets, err);
+    dk_status status = flatten_lists(self, 0, &self->offsets, err);
     for (int32_t key = 1; key < self->nkeys && status == DK_OK; key++) {
-        status = unpack_lists(self, key, &other, err);
+        status = flatten_lists(self, key, &other, err);
         if (status == DK_OK && memcmp(other.data, self->offsets.data, nbytes) != 0)
             status = error_set(err, DK_EINVAL,
                                "explode: columns must have matching element counts in each row");
@@ -108,7 +102,7 @@ static dk_status explode_table(struct explosion *self, int32_t noutputs, dk_tabl
                                dk_error *err)
 {
     struct column *index = NULL;
-    DK_TRY(unpack_all(self, err));
+    DK_TRY(flatten_all(self, err));
     const int64_t *labels = only_repeated_labels(self, noutputs);
     if (find_parents(self, labels) != DK_OK)
         return error_nomem(err);
@@ -133,8 +127,8 @@ static bool are_arguments(const dk_value *args, size_t nargs)
     for (size_t i = 0; are && i < nargs - ARG_TYPES; i++) {
         int64_t number = args[ARG_TYPES + i].as.integer;
         are = i >= nkeys ? number < table->ncolumns
-                         : type_is_valid((dk_type)number) && number != DK_CATEGORY &&
-                               table->columns[i]->view.type == DK_TEXT;
+                         : type_is_storage((dk_type)number) && number != DK_CATEGORY &&
+                               table->columns[i]->view.type == CONTAINER_TYPE;
     }
     return are;
 }
@@ -148,12 +142,11 @@ dk_status explode_rows(dk_task *task, const dk_value *args, size_t nargs, dk_val
     dk_table *out = NULL;
     struct memory *memory = args[ARG_TABLE].as.table->memory;
     int32_t nkeys = (int32_t)args[ARG_NKEYS].as.integer;
-    int64_t npadding = !args[ARG_DROPS_EMPTY].as.integer;
     struct explosion self = {.table = args[ARG_TABLE].as.table,
                              .types = args + ARG_TYPES,
                              .outputs = args + ARG_TYPES + nkeys,
                              .nkeys = nkeys,
-                             .padding = {npadding, npadding},
+                             .padding = !args[ARG_DROPS_EMPTY].as.integer,
                              .items = memory_calloc(memory, (size_t)nkeys * sizeof(*self.items))};
     vec_init(&self.offsets, memory, DK_INT64);
     vec_init(&self.parents, memory, DK_INT64);

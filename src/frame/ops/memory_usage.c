@@ -11,11 +11,7 @@
 /* The values alone, without what marks missing ones: so pandas counts, too. */
 static int64_t nbytes_of(const struct view *view)
 {
-    if (view->type != DK_TEXT)
-        return view->nrows * (int64_t)type_nbytes(view->type) +
-               (view->dictionary ? nbytes_of(&view->dictionary->view) : 0);
-    int64_t text = view->nrows ? view->offsets[view->nrows] - view->offsets[0] : 0;
-    return text + (view->nrows + 1) * (int64_t)sizeof(int64_t);
+    return view_nbytes(view) + (view->dictionary ? view_nbytes(&view->dictionary->view) : 0);
 }
 
 /* The labels first, if they are wanted. */

@@ -17,7 +17,7 @@
 double estimate_width(const struct col *col)
 {
     dk_type type = type_plain(col->type);
-    return type == DK_TEXT ? STRING_NBYTES : (double)type_nbytes(type);
+    return type_nbytes(type) ? (double)type_nbytes(type) : STRING_NBYTES;
 }
 
 /* ---- columns ---- */

@@ -271,12 +271,15 @@ dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct 
                             dk_error *err)
 {
     int32_t nlevels = levels_read(table->index_name, NULL);
-    dk_table *flat = table;
+    dk_table *flat = table, *named = NULL;
     schema->release = NULL;
     array->release = NULL;
     if (nlevels)
         DK_TRY(levels_spread(table, ARROW_UNNAMED_LEVEL, false, &flat, err));
-    dk_status status = export_table(flat, nlevels, schema, array, err);
+    dk_status status = table_encode_unnamed(flat, &named) == DK_OK
+                           ? export_table(named, nlevels, schema, array, err)
+                           : error_nomem(err);
+    dk_table_unref(named);
     if (flat != table)
         dk_table_unref(flat);
     return status;

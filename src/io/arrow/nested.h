@@ -37,14 +37,14 @@ dk_status arrow_import_nested(const struct arrow_source *source, struct column *
 
 /* ---- export (nested_export.c) ---- */
 
-/* Whether stored rows may need 64-bit offsets. */
+/* Whether some node needs 64-bit offsets. */
 bool arrow_nested_is_large(const struct view *rows);
-/* The type in which an annotated column is exported: with 64-bit offsets if its rows may need them.
+/* The type in which an annotated column is exported: with 64-bit offsets if it needs them.
  * Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status arrow_nested_type_of(struct arena *arena, const struct column *column,
                                struct nested_type *out) DK_NODISCARD;
-/* Errors: DK_EPARSE (damaged rows), DK_EOVERFLOW (32-bit offsets are too short), DK_ENOMEM. There
- * is nothing to release then. */
+/* `values` fit the type.   Errors: DK_EPARSE (a length or a key of a map is not as the type says),
+ * DK_EOVERFLOW (32-bit offsets are too short), DK_ENOMEM. There is nothing to release then. */
 dk_status arrow_export_nested(const struct nested_type *type, struct column *values,
                               struct ArrowArray *out) DK_NODISCARD;
 /* The bytes of buffer `i` of an array that it has made, or of one below it. */

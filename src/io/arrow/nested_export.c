@@ -1,8 +1,8 @@
-/* Rows of lists and structs, unpacked into Arrow's arrays. A consumer may move a child out, so each
- * array owns its buffers. */
+/* Lists and structs as Arrow's arrays, which share their buffers where they can. A consumer may
+ * move a child out, so each array keeps its own column. */
 #include "column/bits.h"
 #include "column/nested/annotation.h"
-#include "column/nested/rows.h"
+#include "column/nested/lists.h"
 #include "io/arrow/nested.h"
 
 #define BUFFERS_MAX 3
@@ -65,6 +65,10 @@ static dk_status add_offsets(struct node *node, const int64_t *offsets, int64_t 
 {
     if (nrows && !is_large && offsets[nrows] - offsets[0] > INT32_MAX)
         return DK_EOVERFLOW;
+    if (nrows && is_large && !offsets[0]) {
+        share_buffer(node, 1, offsets, 0, ((size_t)nrows + 1) * sizeof(*offsets));
+        return DK_OK;
+    }
     void *to = add_buffer(node, 1, ((size_t)nrows + 1) * (is_large ? 8 : 4));
     for (int64_t i = 1; to && i <= nrows; i++) {
         if (is_large)
@@ -73,6 +77,21 @@ static dk_status add_offsets(struct node *node, const int64_t *offsets, int64_t 
             ((int32_t *)to)[i] = (int32_t)(offsets[i] - offsets[0]);
     }
     return to ? DK_OK : DK_ENOMEM;
+}
+
+/* The bits behind the last row are zeros, so that files do not depend on what lies there. */
+static dk_status add_validity(struct node *node, const struct view *view)
+{
+    size_t nbytes = (size_t)(view->nrows + 7) / 8;
+    int64_t first = view->validity_offset, end = first + view->nrows;
+    if (first % 8 == 0 && (end % 8 == 0 || view->validity[end / 8] >> end % 8 == 0)) {
+        share_buffer(node, 0, view->validity, (size_t)first / 8, nbytes);
+        return DK_OK;
+    }
+    uint8_t *bits = add_buffer(node, 0, nbytes);
+    if (bits)
+        bits_mark_valid(bits, view);
+    return bits ? DK_OK : DK_ENOMEM;
 }
 
 /* ---- leaves ---- */
@@ -116,59 +135,53 @@ static dk_status export_leaf(const struct nested_type *type, struct node *node,
 
 /* ---- containers ---- */
 
-static dk_status export_offsets(const struct nested_type *type, const int64_t *offsets,
-                                struct node *node, struct ArrowArray *array)
+/* A null list of fixed size has items in Arrow. */
+static dk_status fixed_list_items(const struct nested_type *type, struct column *lists,
+                                  struct column **out)
 {
-    if (type->kind != NESTED_FIXED_LIST)
-        return add_offsets(node, offsets, array->length, type->kind == NESTED_LARGE_LIST);
-    array->n_buffers = 1;
-    for (int64_t row = 0; row < array->length; row++)
-        if (offsets[row + 1] - offsets[row] != type->size)
+    const struct view *view = &lists->view;
+    struct vec offsets;
+    for (int64_t row = 0; row < view->nrows; row++)
+        if (!view_is_null(view, row) && view->offsets[row + 1] - view->offsets[row] != type->size)
             return DK_EPARSE;
-    return DK_OK;
+    vec_init(&offsets, lists->memory, DK_INT64);
+    dk_status status = list_flatten(lists, type->size, view_items(view).type, &offsets, out, NULL);
+    vec_deinit(&offsets);
+    return status;
 }
 
-static dk_status unpack_children(const struct nested_type *type, struct node *node,
-                                 struct ArrowArray *array, struct vec *children)
+static dk_status export_child(const struct nested_type *type, struct node *node, int32_t i)
 {
-    const struct view *view = &node->values->view;
-    struct vec offsets;
-    if (type->kind == NESTED_STRUCT) {
-        array->n_buffers = 1;
-        return struct_unpack(view, 0, children, type->nchildren, NULL);
-    }
-    vec_init(&offsets, node->memory, DK_INT64);
+    struct column *child = NULL;
+    if (type->kind == NESTED_FIXED_LIST)
+        DK_TRY(fixed_list_items(type, node->values, &child));
+    else
+        child = column_child(node->values, i);
+    node->pointers[i] = &node->children[i];
     dk_status status =
-        list_unpack(view, (struct list_padding){type->size, 0}, &offsets, children, NULL);
-    if (status == DK_OK)
-        status = export_offsets(type, offsets.data, node, array);
-    vec_deinit(&offsets);
+        child ? arrow_export_nested(&type->children[i], child, &node->children[i]) : DK_ENOMEM;
+    column_unref(child);
     return status;
 }
 
 static dk_status export_children(const struct nested_type *type, struct node *node,
                                  struct ArrowArray *array)
 {
-    struct memory *memory = node->memory;
-    struct vec *vecs = nested_children_new(memory, type);
+    const struct view *view = &node->values->view;
     node->nchildren = (size_t)type->nchildren;
-    node->children = memory_calloc(memory, node->nchildren * sizeof(*node->children));
-    node->pointers = memory_calloc(memory, node->nchildren * sizeof(*node->pointers));
+    node->children = memory_calloc(node->memory, node->nchildren * sizeof(*node->children));
+    node->pointers = memory_calloc(node->memory, node->nchildren * sizeof(*node->pointers));
+    if (!node->children || !node->pointers)
+        return DK_ENOMEM;
     array->n_children = type->nchildren;
     array->children = node->pointers;
-    dk_status status = vecs && node->children && node->pointers
-                           ? unpack_children(type, node, array, vecs)
-                           : DK_ENOMEM;
-    for (int32_t i = 0; i < type->nchildren && status == DK_OK; i++) {
-        struct column *child = NULL;
-        node->pointers[i] = &node->children[i];
-        status = vec_freeze(&vecs[i], &child);
-        if (status == DK_OK)
-            status = arrow_export_nested(&type->children[i], child, &node->children[i]);
-        column_unref(child);
-    }
-    nested_children_free(memory, type, vecs);
-    return status;
+    if (type->kind == NESTED_STRUCT || type->kind == NESTED_FIXED_LIST)
+        array->n_buffers = 1;
+    else
+        DK_TRY(add_offsets(node, view->offsets, view->nrows, type->kind == NESTED_LARGE_LIST));
+    for (int32_t i = 0; i < type->nchildren; i++)
+        DK_TRY(export_child(type, node, i));
+    return DK_OK;
 }
 
 /* Arrow's readers abort on a map with a null entry or key. */
@@ -187,17 +200,11 @@ static dk_status fill_node(const struct nested_type *type, struct node *node,
         array->null_count = view->nrows;
         return DK_OK;
     }
-    if (array->null_count) {
-        uint8_t *bits = add_buffer(node, 0, (size_t)(view->nrows + 7) / 8);
-        if (!bits)
-            return DK_ENOMEM;
-        bits_mark_valid(bits, view);
-    }
+    if (array->null_count)
+        DK_TRY(add_validity(node, view));
     if (nested_is_leaf(type))
         return export_leaf(type, node, array);
     DK_TRY(export_children(type, node, array));
-    column_unref(node->values);
-    node->values = NULL;
     return type->kind == NESTED_MAP && has_null_keys(array) ? DK_EPARSE : DK_OK;
 }
 
@@ -233,10 +240,15 @@ static void enlarge(struct nested_type *type)
         enlarge(&type->children[i]);
 }
 
-/* Every item and every character takes a byte of the rows. */
 bool arrow_nested_is_large(const struct view *rows)
 {
-    return rows->nrows && rows->offsets[rows->nrows] - rows->offsets[0] > INT32_MAX;
+    bool is_large = (rows->type == DK_TEXT || view_is_list(rows)) && rows->nrows &&
+                    rows->offsets[rows->nrows] - rows->offsets[0] > INT32_MAX;
+    for (int32_t i = 0; !is_large && i < view_nchildren(rows); i++) {
+        struct view child = view_child(rows, i);
+        is_large = arrow_nested_is_large(&child);
+    }
+    return is_large;
 }
 
 dk_status arrow_nested_type_of(struct arena *arena, const struct column *column,

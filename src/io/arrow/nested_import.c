@@ -1,8 +1,8 @@
-/* Arrow's nested arrays, packed into rows from the leaves upwards. */
+/* Arrow's nested arrays as columns, which share their buffers where they can. */
 #include "column/bits.h"
 #include "column/logical/types.h"
 #include "column/nested/annotation.h"
-#include "column/nested/rows.h"
+#include "column/nested/values.h"
 #include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
 #include "io/arrow/nested.h"
@@ -97,55 +97,203 @@ static bool find_items(const struct container *lists, int64_t row, int64_t *star
            *end >= *start;
 }
 
-/* `bounds` has room for the starts and the ends. */
-static dk_status pack_lists(const struct container *lists, int64_t *bounds, struct vec *out)
+/* The rows and the validity of an array, with these parts. Takes them, also on failure. */
+static dk_status make_container(const struct arrow_source *source, struct buffer *offsets,
+                                struct children *children, struct column **out)
+{
+    struct view rows = rows_of(source);
+    size_t nbytes = (size_t)(source->offset + source->nrows + 7) / 8;
+    struct buffer *validity = rows.validity ? arrow_share(source, rows.validity, nbytes) : NULL;
+    if (rows.validity && !validity) {
+        buffer_unref(offsets);
+        children_unref(children);
+        return DK_ENOMEM;
+    }
+    *out = container_new(source->owner->memory, rows.nrows, offsets, validity, children);
+    if (*out && validity)
+        (*out)->view.validity_offset = source->offset;
+    return *out ? DK_OK : DK_ENOMEM;
+}
+
+/* The part of the child that lists have. */
+struct item_range {
+    int64_t first;
+    int64_t end;
+    bool is_dense; /* each list follows the one before, and the null ones have no items */
+};
+
+static dk_status find_range(const struct container *lists, struct item_range *out)
 {
     struct view rows = rows_of(lists->source);
-    struct column *items = NULL;
-    int64_t *starts = bounds, *ends = bounds + rows.nrows, first = INT64_MAX, last = 0;
-    for (int64_t row = 0; row < rows.nrows; row++) {
-        if (!find_items(lists, row, &starts[row], &ends[row]))
+    *out = (struct item_range){INT64_MAX, 0, true};
+    for (int64_t row = 0, start = 0, end = 0; row < rows.nrows; row++) {
+        if (!find_items(lists, row, &start, &end))
             return refuse_offsets(lists->source->err);
-        first = starts[row] < first ? starts[row] : first;
-        last = ends[row] > last ? ends[row] : last;
+        out->is_dense &= (!row || start == out->end) && (start == end || !view_is_null(&rows, row));
+        out->first = start < out->first ? start : out->first;
+        out->end = end > out->end ? end : out->end;
     }
-    for (int64_t i = 0; i < 2 * rows.nrows; i++)
-        bounds[i] -= first;
-    DK_TRY(lists->read(lists->parent, 0, lists->type->children, first, last - first, &items));
-    rows.offsets = starts;
-    dk_status status = list_pack(&rows, ends, &items->view, out);
+    return DK_OK;
+}
+
+/* Those of dense lists, counted from their first item. */
+static struct buffer *dense_offsets(const struct container *lists, int64_t first)
+{
+    const struct arrow_source *source = lists->source;
+    size_t nbytes = (size_t)(source->nrows + 1) * sizeof(int64_t);
+    if (!first && source->schema->format[1] == 'L')
+        return arrow_share_aligned(source,
+                                   (const char *)source->array->buffers[1] +
+                                       (size_t)source->offset * sizeof(int64_t),
+                                   nbytes, sizeof(int64_t));
+    struct buffer *buffer = buffer_new(source->owner->memory, nbytes);
+    if (!buffer)
+        return NULL;
+    int64_t *offsets = buffer->data;
+    offsets[0] = 0;
+    for (int64_t row = 0, start = 0, end = 0; row < source->nrows; row++)
+        offsets[row + 1] = find_items(lists, row, &start, &end) ? end - first : 0;
+    return buffer;
+}
+
+static dk_status share_lists(const struct container *lists, int64_t first, struct column *items,
+                             struct column **out)
+{
+    struct children *children = children_new(items->memory, true, 1);
+    struct buffer *offsets = children ? dense_offsets(lists, first) : NULL;
+    if (!offsets) {
+        children_unref(children);
+        return DK_ENOMEM;
+    }
+    children->columns[0] = column_ref(items);
+    return make_container(lists->source, offsets, children, out);
+}
+
+/* `starts` is scratch. */
+static dk_status gather_lists(const struct container *lists, int64_t first,
+                              const struct view *items, struct vec *starts, struct vec *out)
+{
+    struct view rows = rows_of(lists->source);
+    DK_TRY(vec_reset(starts, rows.nrows));
+    DK_TRY(nested_shape(out, lists->type));
+    DK_TRY(vec_begin_containers(out, &rows));
+    for (int64_t row = 0, start = 0, end = 0; row < rows.nrows; row++) {
+        if (view_is_null(&rows, row) || !find_items(lists, row, &start, &end))
+            start = end = first;
+        ((int64_t *)starts->data)[row] = start - first;
+        if (__builtin_add_overflow(out->offsets[row], end - start, &out->offsets[row + 1]))
+            return DK_ENOMEM;
+    }
+    return vec_take_items(out, items, starts->data);
+}
+
+static dk_status copy_lists(const struct container *lists, int64_t first, struct column *items,
+                            struct column **out)
+{
+    struct vec starts, copy;
+    vec_init(&starts, items->memory, DK_INT64);
+    vec_init(&copy, items->memory, CONTAINER_TYPE);
+    dk_status status = gather_lists(lists, first, &items->view, &starts, &copy);
+    if (status == DK_OK)
+        status = vec_freeze(&copy, out);
+    vec_deinit(&copy);
+    vec_deinit(&starts);
+    return status;
+}
+
+static dk_status import_lists(const struct container *lists, struct column **out)
+{
+    struct item_range range;
+    struct column *items = NULL;
+    DK_TRY(find_range(lists, &range));
+    DK_TRY(lists->read(lists->parent, 0, lists->type->children, range.first,
+                       range.end - range.first, &items));
+    dk_status status = (range.is_dense ? share_lists : copy_lists)(lists, range.first, items, out);
     column_unref(items);
     return status;
 }
 
-static dk_status import_lists(const struct container *lists, struct vec *out)
+static bool has_values_under_nulls(const struct view *structs, const struct view *field)
 {
-    struct vec bounds;
-    vec_init(&bounds, out->memory, DK_INT64);
-    dk_status status = vec_reset(&bounds, 2 * lists->source->nrows);
-    if (status == DK_OK)
-        status = pack_lists(lists, bounds.data, out);
-    vec_deinit(&bounds);
+    for (int64_t row = 0; structs->validity && row < structs->nrows; row++)
+        if (view_is_null(structs, row) && !view_is_null(field, row))
+            return true;
+    return false;
+}
+
+/* The same values with another bitmap. */
+static dk_status mask_leaves(const struct view *structs, struct column *field, struct column **out)
+{
+    struct buffer *validity = buffer_new(field->memory, (size_t)(structs->nrows + 7) / 8);
+    *out = validity ? column_slice(field, 0, structs->nrows) : NULL;
+    if (!*out) {
+        buffer_unref(validity);
+        return DK_ENOMEM;
+    }
+    bits_mark_valid(memset(validity->data, 0, validity->nbytes), structs);
+    for (int64_t row = 0; field->view.validity && row < structs->nrows; row++)
+        if (view_is_null(&field->view, row))
+            bit_clear(validity->data, row);
+    buffer_unref((*out)->validity);
+    (*out)->validity = validity;
+    (*out)->view.validity = validity->data;
+    (*out)->view.validity_offset = 0;
+    return DK_OK;
+}
+
+static dk_status mask_containers(const struct view *structs, struct column *field,
+                                 struct column **out)
+{
+    size_t nbytes = (size_t)structs->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc(field->memory, nbytes);
+    if (!rows)
+        return DK_ENOMEM;
+    for (int64_t row = 0; row < structs->nrows; row++)
+        rows[row] = view_is_null(structs, row) ? -1 : row;
+    dk_status status = column_take(field->memory, &field->view, rows, structs->nrows, out, NULL);
+    memory_free(field->memory, rows, nbytes);
     return status;
 }
 
-static dk_status import_structs(const struct container *structs, struct vec *out)
+/* In Arrow the fields of a null struct may have any values. Here they are null. */
+static dk_status import_field(const struct container *structs, int32_t i, struct column **out)
 {
-    const struct nested_type *type = structs->type;
     struct view rows = rows_of(structs->source);
-    struct vec *fields = nested_children_new(out->memory, type);
+    struct column *field = NULL;
+    dk_status status = DK_OK;
+    DK_TRY(structs->read(structs->parent, i, &structs->type->children[i], structs->source->offset,
+                         rows.nrows, &field));
+    if (has_values_under_nulls(&rows, &field->view))
+        status = (field->children ? mask_containers : mask_leaves)(&rows, field, out);
+    else
+        *out = column_ref(field);
+    column_unref(field);
+    return status;
+}
+
+static dk_status import_structs(const struct container *structs, struct column **out)
+{
+    int32_t count = structs->type->nchildren;
+    struct children *fields = children_new(structs->source->owner->memory, false, count);
     dk_status status = fields ? DK_OK : DK_ENOMEM;
-    for (int32_t i = 0; i < type->nchildren && status == DK_OK; i++) {
-        struct column *field = NULL;
-        status = structs->read(structs->parent, i, &type->children[i], structs->source->offset,
-                               rows.nrows, &field);
-        if (status == DK_OK)
-            status = vec_append_view(&fields[i], &field->view);
-        column_unref(field);
-    }
+    for (int32_t i = 0; i < count && status == DK_OK; i++)
+        status = import_field(structs, i, &fields->columns[i]);
     if (status == DK_OK)
-        status = struct_pack(&rows, fields, type->nchildren, out);
-    nested_children_free(out->memory, type, fields);
+        return make_container(structs->source, NULL, fields, out);
+    children_unref(fields);
+    return status;
+}
+
+static dk_status import_nulls(const struct container *nulls, struct column **out)
+{
+    struct vec vec;
+    vec_init(&vec, nulls->source->owner->memory, nested_stored_type(nulls->type));
+    dk_status status = nested_shape(&vec, nulls->type);
+    if (status == DK_OK)
+        status = nested_fill_nulls(&vec, nulls->source->nrows);
+    if (status == DK_OK)
+        status = vec_freeze(&vec, out);
+    vec_deinit(&vec);
     return status;
 }
 
@@ -153,16 +301,10 @@ dk_status arrow_import_node(const struct arrow_source *source, const struct nest
                             arrow_child_reader *read, const void *parent, struct column **out)
 {
     struct container container = {source, type, read, parent};
-    struct vec rows;
-    if (!source->nrows || type->kind == NESTED_NULL)
-        return arrow_make_empty(source, nested_stored_type(type), source->nrows, out);
-    if (nested_is_leaf(type))
-        return import_leaf(source, type, out);
-    vec_init(&rows, source->owner->memory, DK_TEXT);
-    dk_status status = (nested_is_list(type) ? import_lists : import_structs)(&container, &rows);
-    if (status == DK_OK)
-        status = vec_freeze(&rows, out);
-    vec_deinit(&rows);
+    dk_status status = !source->nrows || type->kind == NESTED_NULL ? import_nulls(&container, out)
+                       : nested_is_leaf(type)                      ? import_leaf(source, type, out)
+                       : nested_is_list(type)                      ? import_lists(&container, out)
+                                              : import_structs(&container, out);
     return status == DK_ENOMEM ? error_nomem(source->err) : status;
 }
 

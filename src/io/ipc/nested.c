@@ -62,7 +62,8 @@ dk_status ipc_choose_nested_type(struct ipc_plan *plan, bool has_wide_times,
         return DK_OK;
     arena_init(&scratch, plan->arena.memory);
     dk_status status = unite_files(&scratch, plan, column, &common, err);
-    if (status == DK_OK && nested_stored_type(&common) == DK_TEXT) {
+    if (status == DK_OK && nested_can_be_column(&common)) {
+        column->type = nested_stored_type(&common);
         column->nested = nested_type_name(&plan->arena, &common, has_wide_times ? NESTED_WIDE : 0);
         column->lost = NULL;
         status = column->nested ? DK_OK : error_nomem(err);
@@ -148,26 +149,26 @@ static dk_status cast_rows(const struct nested_type *from, const struct nested_t
 }
 
 static dk_status read_as(struct arena *arena, const struct ipc_nested_batch *self,
-                         const struct ipc_field *field, const char *type_name, int64_t first,
-                         int64_t nrows, struct column **out)
+                         const struct ipc_field *field, const struct ipc_column *column,
+                         int64_t first, int64_t nrows, struct column **out)
 {
     struct nested_type own, wanted;
-    DK_TRY(nested_type_parse(arena, type_name, &wanted, self->err));
+    DK_TRY(nested_type_parse(arena, column->nested, &wanted, self->err));
     DK_TRY(ipc_nested_type(arena, field, &own, self->err));
     DK_TRY(nested_check_cast(arena, &own, &wanted, self->err));
-    if (nested_stored_type(&wanted) != DK_TEXT)
+    if (nested_stored_type(&wanted) != column->type)
         return nested_refuse_rows(self->err);
     DK_TRY(read_field(self, field, &own, first, nrows, out));
     return nested_types_equal(&own, &wanted) ? DK_OK : cast_rows(&own, &wanted, out, self->err);
 }
 
 dk_status ipc_nested_column(const struct ipc_nested_batch *self, const struct ipc_field *field,
-                            const char *type_name, int64_t first, int64_t nrows,
+                            const struct ipc_column *column, int64_t first, int64_t nrows,
                             struct column **out)
 {
     struct arena arena;
     arena_init(&arena, self->batch->codecs->memory);
-    dk_status status = read_as(&arena, self, field, type_name, first, nrows, out);
+    dk_status status = read_as(&arena, self, field, column, first, nrows, out);
     arena_deinit(&arena);
     if (status != DK_OK && status != DK_ENOMEM)
         error_prefix(self->err, "%s: column '%s'", self->batch->path, field->name);

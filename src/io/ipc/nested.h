@@ -19,14 +19,15 @@ struct ipc_nested_batch {
     dk_error *err;
 };
 
-/* Some rows of a field as the nested type of this name. The column is not annotated.
- * Errors: those of ipc_batch_column() and of nested_cast(), DK_ETYPE. */
-dk_status ipc_nested_column(const struct ipc_nested_batch *self, const struct ipc_field *field,
-                            const char *type_name, int64_t first, int64_t nrows,
-                            struct column **out) DK_NODISCARD;
-
 struct ipc_plan;
 struct ipc_column;
+
+/* Some rows of a field as the nested type of `column`, without an annotation.
+ * Errors: those of ipc_batch_column() and of nested_cast(), DK_ETYPE. */
+dk_status ipc_nested_column(const struct ipc_nested_batch *self, const struct ipc_field *field,
+                            const struct ipc_column *column, int64_t first, int64_t nrows,
+                            struct column **out) DK_NODISCARD;
+
 /* Names the type of a column if its files have nested values. Files that do not fit the first ones
  * fail when they are read.   Errors: DK_ENOMEM. */
 dk_status ipc_choose_nested_type(struct ipc_plan *plan, bool has_wide_times,

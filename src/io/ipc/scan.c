@@ -322,7 +322,7 @@ static dk_status find_values(struct ipc_scan *scan, struct shown *shown, dk_erro
     if (shown->column->nested)
         return ipc_nested_column(&(struct ipc_nested_batch){&scan->batch, scan->contents,
                                                             batch->ndictionaries, scan->input, err},
-                                 field, shown->column->nested, first, nrows, &shown->values);
+                                 field, shown->column, first, nrows, &shown->values);
     if (field->has_words)
         DK_TRY(read_words(scan, shown, err));
     struct column *values;

@@ -77,8 +77,9 @@ static dk_status get_columns(struct ipc_plan *plan, struct cursor *in)
         columns[i].type = (dk_type)cursor_u32(in);
         columns[i].at = (int32_t)cursor_u32(in);
         DK_TRY(get_text(plan, in, &columns[i].nested));
-        in->overrun |= columns[i].nested && columns[i].type != DK_TEXT;
-        bool is_type = type_is_valid(columns[i].type) || type_is_logical(columns[i].type);
+        in->overrun |= columns[i].nested ? type_base(columns[i].type) != DK_TEXT
+                                         : columns[i].type == CONTAINER_TYPE;
+        bool is_type = type_is_storage(columns[i].type) || type_is_logical(columns[i].type);
         in->overrun |= !columns[i].name || !is_type || columns[i].at < -1 ||
                        (columns[i].at < 0 && columns[i].type != DK_INT64);
     }

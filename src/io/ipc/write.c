@@ -252,10 +252,7 @@ static size_t measure_rows(const dk_table *rows)
     size_t nbytes = 0, nrows = (size_t)rows->nrows;
     for (int32_t i = 0; i < rows->ncolumns + (rows->index != NULL); i++) {
         const struct view *view = i < rows->ncolumns ? &rows->columns[i]->view : &rows->index->view;
-        nbytes += nrows * (view->type == DK_TEXT ? sizeof(int64_t) : type_nbytes(view->type));
-        if (view->type == DK_TEXT && nrows)
-            nbytes += (size_t)(view->offsets[nrows] - view->offsets[0]);
-        nbytes += nrows / 8 + 64;
+        nbytes += (size_t)view_nbytes(view) + nrows / 8 + 64;
     }
     return nbytes;
 }

@@ -288,6 +288,7 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
         choose_type(&columns[i], &all[i], options->date_type);
         if (nested_is_leaf(&all[i].tree))
             continue;
+        columns[i].type = CONTAINER_TYPE;
         columns[i].nested = nested_type_name(&source->arena, &all[i].tree, 0);
         if (!columns[i].nested)
             return error_nomem(err);

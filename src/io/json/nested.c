@@ -2,7 +2,7 @@
 
 #include "base/utf8.h"
 #include "base/vector.h"
-#include "column/nested/rows.h"
+#include "column/nested/values.h"
 #include "io/json/plan.h"
 
 static struct json_line inside_of(const struct json_value *value)
@@ -173,11 +173,8 @@ static dk_status convert_leaves(const struct nested_type *type, const struct bat
     return DK_OK;
 }
 
-/* `rows`, of int64, gets the offsets. */
-static dk_status collect_items(const struct batch *batch, struct vec *rows, struct vector *items)
+static dk_status collect_items(const struct batch *batch, int64_t *offsets, struct vector *items)
 {
-    int64_t *offsets = rows->data;
-    offsets[0] = 0;
     for (int64_t i = 0; i < batch->nrows; i++) {
         struct json_line list = inside_of(value_at(batch, i));
         struct json_value item;
@@ -218,35 +215,28 @@ static dk_status collect_members(const struct nested_type *type, const struct ba
 
 /* The buffers of one container. */
 struct scratch {
-    struct vec rows; /* their validity, and the offsets of lists */
     struct vector parts;
     struct text name;
-    struct vec *children;
 };
 
 static dk_status convert_containers(const struct nested_type *type, const struct batch *batch,
                                     struct scratch *own, struct vec *out)
 {
     bool is_list = nested_is_list(type);
-    DK_TRY(vec_reset(&own->rows, batch->nrows + 1));
+    DK_TRY(nested_shape(out, type));
+    DK_TRY(vec_begin_containers(out, &(struct view){.nrows = batch->nrows}));
     DK_TRY(vector_reserve(&own->parts, (size_t)type->nchildren + 1));
     for (int64_t i = 0; i < batch->nrows; i++)
         if (value_at(batch, i)->kind == JSON_NULL)
-            vec_set_null(&own->rows, i);
-    DK_TRY(is_list ? collect_items(batch, &own->rows, &own->parts)
+            vec_set_null(out, i);
+    DK_TRY(is_list ? collect_items(batch, out->offsets, &own->parts)
                    : collect_members(type, batch, &own->name, &own->parts));
     for (int32_t i = 0; i < type->nchildren; i++)
         DK_TRY(json_convert_nested(
             &type->children[i], (const struct json_value *)own->parts.data + i,
             (size_t)type->nchildren, NULL, is_list ? (int64_t)own->parts.count : batch->nrows,
-            &own->children[i], batch->faults));
-    struct view rows = vec_view(&own->rows);
-    rows.nrows = batch->nrows;
-    rows.offsets = own->rows.data;
-    if (!is_list)
-        return struct_pack(&rows, own->children, type->nchildren, out);
-    struct view items = vec_view(own->children);
-    return list_pack(&rows, NULL, &items, out);
+            vec_child(out, i), batch->faults));
+    return DK_OK;
 }
 
 dk_status json_convert_nested(const struct nested_type *type, const struct json_value *values,
@@ -259,14 +249,11 @@ dk_status json_convert_nested(const struct nested_type *type, const struct json_
             return refuse(&batch, i);
     if (nested_is_leaf(type))
         return convert_leaves(type, &batch, out);
-    struct scratch own = {.children = nested_children_new(out->memory, type)};
-    vec_init(&own.rows, out->memory, DK_INT64);
+    struct scratch own;
     vector_init(&own.parts, out->memory, sizeof(struct json_value));
     text_init(&own.name, out->memory);
-    dk_status status = own.children ? convert_containers(type, &batch, &own, out) : DK_ENOMEM;
+    dk_status status = convert_containers(type, &batch, &own, out);
     text_deinit(&own.name);
     vector_deinit(&own.parts);
-    vec_deinit(&own.rows);
-    nested_children_free(out->memory, type, own.children);
     return status;
 }

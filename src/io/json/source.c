@@ -213,8 +213,9 @@ static dk_status read_column(struct json_source *source, struct cursor *cursor,
     column->ahead = (int32_t)cursor_u32(cursor);
     column->is_given = cursor_u8(cursor) != 0;
     const char *nested = cursor_text(cursor);
-    if (!name || cursor->overrun || (nested && column->type != DK_TEXT) ||
-        !json_has_type(column->type) || column->unit_ns < 0 || column->unit_ns > 1000000000)
+    if (!name || cursor->overrun ||
+        (nested ? column->type != CONTAINER_TYPE : !json_has_type(column->type)) ||
+        column->unit_ns < 0 || column->unit_ns > 1000000000)
         return error_set(err, DK_EPARSE, "a source of JSON lines is damaged");
     column->name = arena_strdup(&source->arena, name);
     column->nested = nested ? arena_strdup(&source->arena, nested) : NULL;

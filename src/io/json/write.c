@@ -295,8 +295,8 @@ static void put_logical(struct printer *printer, const struct field *field, int6
     const struct nested_json_style style = {put_leaf, put_field_name, printer};
     const struct view *view = &field->view;
     if (field->type == NESTED_TYPE || field->type == UUID_TYPE) {
-        if (!nested_put_json(printer->out, field->type == UUID_TYPE ? &uuid : &field->nested,
-                             nested_value_at(view, row), &style))
+        if (!nested_put_json(printer->out, field->type == UUID_TYPE ? &uuid : &field->nested, view,
+                             row, &style))
             printer->fault = "has a value that is not of its type";
     } else if (field->type == BINARY_TYPE) {
         put_binary(printer, word_at(view, row));

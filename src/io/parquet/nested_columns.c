@@ -193,7 +193,7 @@ static dk_status add_columns(struct arena *scratch, struct parquet_source *sourc
         unsigned flags = options->wide_times ? NESTED_WIDE : type->flags;
         if (type->kind == NESTED_NULL)
             continue;
-        columns[i].type = DK_TEXT;
+        columns[i].type = nested_stored_type(type);
         columns[i].loss = (struct loss){0};
         columns[i].nested = nested_type_name(&source->arena, type, flags);
         if (!columns[i].nested)

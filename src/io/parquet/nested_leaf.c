@@ -1,7 +1,6 @@
 #include "io/parquet/nested_leaf.h"
 
-#include "column/nested/rows.h"
-#include "column/nested/type.h"
+#include "column/nested/values.h"
 
 /* Strips the element of what would make the reader convert its values, and returns their type. */
 static dk_type make_raw(struct parquet_element *element, const struct nested_type *type)

@@ -12,9 +12,9 @@ struct node {
     const struct parquet_field *field;
     struct parquet_leaf *leaf; /* its first one */
     struct node *children;
-    struct vec *parts;      /* the values of the children; of a leaf those that are not null */
+    struct vec present;     /* of a leaf: the values that are not null */
     struct vec definitions; /* bytes: the level of each of its values */
-    struct vec offsets;     /* of lists; of a leaf the position of each value among the parts */
+    struct vec positions;   /* of a leaf: where each value is among those */
     struct vec bitmap;      /* bytes */
 };
 
@@ -44,11 +44,6 @@ static int32_t count_leaves(const struct parquet_field *field)
     return field->is_nested ? field->children[field->type->nchildren].chunk - field->chunk : 1;
 }
 
-static int32_t count_parts(const struct node *node)
-{
-    return node->field->is_nested ? node->field->type->nchildren : 1;
-}
-
 static dk_status open_node(struct parquet_nested_reader *reader, const struct parquet_reader *like,
                            const struct parquet_field *field, struct node *node)
 {
@@ -56,14 +51,11 @@ static dk_status open_node(struct parquet_nested_reader *reader, const struct pa
     const struct nested_type *type = field->type;
     *node = (struct node){.field = field, .leaf = &reader->leaves[reader->nleaves]};
     vec_init(&node->definitions, memory, DK_UINT8);
-    vec_init(&node->offsets, memory, DK_INT64);
+    vec_init(&node->present, memory, nested_stored_type(type));
+    vec_init(&node->positions, memory, DK_INT64);
     vec_init(&node->bitmap, memory, DK_UINT8);
     node->children = arena_calloc(&reader->arena, (size_t)type->nchildren * sizeof(*node));
-    node->parts = arena_alloc(&reader->arena, (size_t)count_parts(node) * sizeof(struct vec));
-    for (int32_t i = 0; node->parts && i < count_parts(node); i++)
-        vec_init(&node->parts[i], memory,
-                 nested_stored_type(field->is_nested ? &type->children[i] : type));
-    if (!node->children || !node->parts)
+    if (!node->children)
         return DK_ENOMEM;
     if (!field->is_nested)
         parquet_leaf_init(&reader->leaves[reader->nleaves++], like, field);
@@ -78,10 +70,9 @@ static void close_node(struct node *node)
         return;
     for (int32_t i = 0; node->children && i < node->field->type->nchildren; i++)
         close_node(&node->children[i]);
-    for (int32_t i = 0; node->parts && i < count_parts(node); i++)
-        vec_deinit(&node->parts[i]);
+    vec_deinit(&node->present);
     vec_deinit(&node->definitions);
-    vec_deinit(&node->offsets);
+    vec_deinit(&node->positions);
     vec_deinit(&node->bitmap);
 }
 
@@ -171,12 +162,11 @@ static int64_t find_values(struct node *node)
 }
 
 /* The same for lists, with their offsets. -1: an entry continues a list that has no items. */
-static int64_t find_lists(struct node *node)
+static int64_t find_lists(struct node *node, int64_t *restrict offsets)
 {
     const uint8_t *repetitions = node->leaf->repetitions.data;
     const uint8_t *definitions = node->leaf->definitions.data;
     uint8_t *restrict found = node->definitions.data;
-    int64_t *restrict offsets = node->offsets.data;
     uint8_t repetition = node->field->repetition, slot = node->field->slot_definition;
     uint8_t item = node->field->children->slot_definition, next = (uint8_t)(repetition + 1);
     int64_t count = 0, nitems = 0, n = node->leaf->count;
@@ -197,26 +187,22 @@ static int64_t find_lists(struct node *node)
     return is_broken ? -1 : count;
 }
 
-/* The rows and the validity of the node's values. */
-static dk_status find_rows(struct node *node, int64_t nrows, struct view *out, dk_error *err)
+/* The rows and the validity of the node's values. `offsets`, for lists, has room for each level. */
+static dk_status find_rows(struct node *node, int64_t nrows, int64_t *offsets, struct view *out,
+                           dk_error *err)
 {
-    bool is_list = nested_is_list(node->field->type);
     int64_t room = node->leaf->count + 1;
     if (vec_reset(&node->definitions, room) != DK_OK ||
-        vec_reset(&node->bitmap, room / 8 + 1) != DK_OK ||
-        (is_list && vec_reset(&node->offsets, room) != DK_OK))
+        vec_reset(&node->bitmap, room / 8 + 1) != DK_OK)
         return error_nomem(err);
-    if ((is_list ? find_lists(node) : find_values(node)) != nrows)
+    if ((offsets ? find_lists(node, offsets) : find_values(node)) != nrows)
         return refuse_levels(err);
     uint8_t *flags = node->definitions.data, definition = node->field->definition, are_all = 1;
     for (int64_t i = 0; i < nrows; i++)
         are_all &= flags[i] = flags[i] >= definition;
     if (!are_all)
         bits_pack(node->bitmap.data, flags, nrows);
-    *out = (struct view){.type = DK_TEXT,
-                         .nrows = nrows,
-                         .offsets = node->offsets.data,
-                         .validity = are_all ? NULL : node->bitmap.data};
+    *out = (struct view){.nrows = nrows, .validity = are_all ? NULL : node->bitmap.data};
     return DK_OK;
 }
 
@@ -225,12 +211,12 @@ static dk_status assemble_leaf(struct node *node, int64_t nrows, struct vec *out
     struct view rows;
     if (node->leaf->values.nrows == nrows)
         return parquet_leaf_values(node->leaf, out, err);
-    DK_TRY(find_rows(node, nrows, &rows, err));
-    DK_TRY(parquet_leaf_values(node->leaf, node->parts, err));
-    if (vec_reset(&node->offsets, nrows) != DK_OK)
+    DK_TRY(find_rows(node, nrows, NULL, &rows, err));
+    DK_TRY(parquet_leaf_values(node->leaf, &node->present, err));
+    if (vec_reset(&node->positions, nrows) != DK_OK)
         return error_nomem(err);
-    struct view values = vec_view(node->parts);
-    int64_t *positions = node->offsets.data, next = 0;
+    struct view values = vec_view(&node->present);
+    int64_t *positions = node->positions.data, next = 0;
     for (int64_t i = 0; i < nrows; i++)
         positions[i] = view_is_null(&rows, i) ? -1 : next++;
     if (next != values.nrows)
@@ -247,14 +233,15 @@ static dk_status assemble(struct node *node, int64_t nrows, struct vec *out, dk_
     struct view rows;
     if (nested_is_leaf(type))
         return assemble_leaf(node, nrows, out, err);
-    DK_TRY(find_rows(node, nrows, &rows, err));
-    int64_t nchild_rows = nested_is_list(type) ? rows.offsets[nrows] : nrows;
+    if (nested_shape(out, type) != DK_OK || vec_reset(out, node->leaf->count) != DK_OK)
+        return error_nomem(err);
+    DK_TRY(find_rows(node, nrows, out->offsets, &rows, err));
+    if (vec_begin_containers(out, &rows) != DK_OK)
+        return error_nomem(err);
+    int64_t nchild_rows = nested_is_list(type) ? out->offsets[nrows] : nrows;
     for (int32_t i = 0; i < type->nchildren; i++)
-        DK_TRY(assemble(&node->children[i], nchild_rows, &node->parts[i], err));
-    struct view items = vec_view(node->parts);
-    dk_status status = nested_is_list(type) ? list_pack(&rows, NULL, &items, out)
-                                            : struct_pack(&rows, node->parts, type->nchildren, out);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+        DK_TRY(assemble(&node->children[i], nchild_rows, vec_child(out, i), err));
+    return DK_OK;
 }
 
 /* ---- rows ---- */
@@ -281,6 +268,8 @@ dk_status parquet_nested_load(struct parquet_nested_reader *reader, struct parqu
                               int64_t first, const int32_t *rows, int64_t nrows, struct vec *out,
                               dk_error *err)
 {
+    if (nested_shape(out, &reader->wanted) != DK_OK)
+        return error_nomem(err);
     if (!nrows)
         return vec_reset(out, 0) == DK_OK ? DK_OK : error_nomem(err);
     while (reader->row < first) {

@@ -542,7 +542,7 @@ static void prepare_rows(struct vec *vec, int64_t nrows)
     bool is_text = vec->type == DK_TEXT;
     size_t width = is_text ? sizeof(*vec->offsets) : type_nbytes(vec->type);
     char *rows = is_text ? (char *)vec->offsets : vec->data;
-    if (vec->nrows + nrows <= vec->capacity)
+    if (width && vec->nrows + nrows <= vec->capacity)
         memory_prepare(vec->memory, rows + (size_t)vec->nrows * width, (size_t)nrows * width);
 }
 

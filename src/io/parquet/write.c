@@ -294,7 +294,7 @@ static dk_status store_nested(struct parquet_columns *columns, int32_t i, dk_err
     struct vec rows;
     DK_TRY(nested_type_parse(&columns->arena, column_nested_name(columns->table->columns[i]), &own,
                              err));
-    vec_init(&rows, columns->memory, DK_TEXT);
+    vec_init(&rows, columns->memory, nested_stored_type(&own));
     dk_status status = parquet_adapt_nested_type(column->nested, err);
     if (status == DK_OK && !nested_types_equal(&own, column->nested)) {
         status = nested_cast(&own, column->nested, column->values, &rows, err);

@@ -62,7 +62,7 @@ static dk_status store_nested_like(struct parquet_columns *columns, int32_t i,
     column->arrow_type = field->type;
     field->type->flags = field->element->repetition == PARQUET_REPEATED ? NESTED_REQUIRED : 0;
     mark_required(field);
-    vec_init(&rows, columns->memory, DK_TEXT);
+    vec_init(&rows, columns->memory, nested_stored_type(field->type));
     dk_status status = parquet_fit(column->nested, field->type, column->values, &rows, err);
     if (status == DK_OK && vec_freeze(&rows, &column->converted) != DK_OK)
         status = error_nomem(err);

@@ -1,7 +1,7 @@
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
-#include "column/nested/rows.h"
+#include "column/nested/values.h"
 #include "io/parquet/write.h"
 
 static dk_status find_nested_type(struct arena *arena, const char *name,
@@ -12,7 +12,7 @@ static dk_status find_nested_type(struct arena *arena, const char *name,
     if (!column->nested)
         return DK_ENOMEM;
     DK_TRY(nested_type_parse(arena, name, column->nested, NULL));
-    return nested_stored_type(column->nested) == DK_TEXT ? DK_OK : DK_EPARSE;
+    return nested_can_be_column(column->nested) ? DK_OK : DK_EPARSE;
 }
 
 static dk_status find_columns(struct parquet_columns *columns)

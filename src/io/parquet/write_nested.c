@@ -2,7 +2,7 @@
  * Source: Melnik et al., "Dremel: Interactive Analysis of Web-Scale Datasets" (2010). */
 #include "io/parquet/write_nested.h"
 
-#include "column/nested/rows.h"
+#include "column/nested/values.h"
 
 /* An entry for each value of a node, and one for each null or empty list above it. */
 struct levels {
@@ -36,7 +36,8 @@ static void levels_deinit(struct levels *levels)
 static dk_status descend(const struct levels *above, const struct view *values, bool is_optional,
                          const int64_t *offsets, struct levels *below)
 {
-    int64_t room = above->definitions.nrows + (offsets ? offsets[values->nrows] : 0), count = 0;
+    int64_t room = above->definitions.nrows + (offsets ? view_child(values, 0).nrows : 0);
+    int64_t count = 0;
     DK_TRY(vec_reset(&below->repetitions, room));
     DK_TRY(vec_reset(&below->definitions, room));
     below->max_repetition = (uint8_t)(above->max_repetition + (offsets != NULL));
@@ -105,23 +106,20 @@ static dk_status check_lengths(const struct nested_type *type, const struct view
 /* The buffers of one node. */
 struct scratch {
     struct levels levels;
-    struct vec offsets;
     struct vec present;
-    struct vec *children;
 };
 
 static dk_status shred_with(const struct shredder *shredder, const struct nested_type *type,
                             const struct view *values, const struct levels *above,
                             struct scratch *own)
 {
-    struct view present = {0};
+    struct view present = *values; /* null lists have no items to leave out */
+    const int64_t *offsets = nested_is_list(type) ? values->offsets : NULL;
     dk_error *err = shredder->err;
-    if (nested_is_list(type))
-        DK_TRY(list_unpack(values, (struct list_padding){0}, &own->offsets, own->children, err));
     if (type->kind == NESTED_FIXED_LIST)
-        DK_TRY(check_lengths(type, values, own->offsets.data, err));
+        DK_TRY(check_lengths(type, values, offsets, err));
     dk_status status =
-        descend(above, values, !(type->flags & NESTED_REQUIRED), own->offsets.data, &own->levels);
+        descend(above, values, !(type->flags & NESTED_REQUIRED), offsets, &own->levels);
     if (status == DK_OK && !nested_is_list(type))
         status = drop_nulls(values, &own->present, &present);
     if (status != DK_OK)
@@ -133,10 +131,8 @@ static dk_status shred_with(const struct shredder *shredder, const struct nested
                                    own->levels.definitions.nrows, own->levels.max_repetition,
                                    own->levels.max_definition, present},
                                err);
-    if (type->kind == NESTED_STRUCT)
-        DK_TRY(struct_unpack(&present, 0, own->children, type->nchildren, err));
     for (int32_t i = 0; i < type->nchildren; i++) {
-        struct view child = vec_view(&own->children[i]);
+        struct view child = view_child(&present, i);
         DK_TRY(shred_node(shredder, &type->children[i], &child, &own->levels));
     }
     return DK_OK;
@@ -145,16 +141,12 @@ static dk_status shred_with(const struct shredder *shredder, const struct nested
 static dk_status shred_node(const struct shredder *shredder, const struct nested_type *type,
                             const struct view *values, const struct levels *above)
 {
-    struct scratch own = {.children = nested_children_new(shredder->memory, type)};
+    struct scratch own;
     levels_init(&own.levels, shredder->memory);
-    vec_init(&own.offsets, shredder->memory, DK_INT64);
     vec_init(&own.present, shredder->memory, values->type);
-    dk_status status =
-        own.children ? shred_with(shredder, type, values, above, &own) : error_nomem(shredder->err);
+    dk_status status = shred_with(shredder, type, values, above, &own);
     vec_deinit(&own.present);
-    vec_deinit(&own.offsets);
     levels_deinit(&own.levels);
-    nested_children_free(shredder->memory, type, own.children);
     return status;
 }
 

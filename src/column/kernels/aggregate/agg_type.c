@@ -19,6 +19,8 @@ static bool is_words(dk_type type)
 
 static bool is_possible(enum agg agg, dk_type in)
 {
+    if (in == CONTAINER_TYPE)
+        return agg == AGG_COUNT || agg == AGG_SIZE || agg == AGG_FIRST || agg == AGG_LAST;
     switch (agg) {
     case AGG_SUM:
         return !is_words(in) && type_base(in) != DK_TIMESTAMP;

@@ -61,6 +61,9 @@ struct group_state {
 struct group_state *group_pick_new(struct memory *memory, dk_type type, enum agg agg) DK_NODISCARD;
 /* min, max, first and last of text; category: first and last. */
 struct group_state *group_text_new(struct memory *memory, dk_type type, enum agg agg) DK_NODISCARD;
+/* first and last of lists and structs. */
+struct group_state *group_encoded_new(struct memory *memory, dk_type type,
+                                      enum agg agg) DK_NODISCARD;
 /* Count of values, and sum of integers, booleans and durations. */
 struct group_state *group_count_new(struct memory *memory, dk_type type) DK_NODISCARD;
 struct group_state *group_sum_new(struct memory *memory, dk_type type) DK_NODISCARD;

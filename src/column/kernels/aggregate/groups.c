@@ -27,6 +27,8 @@ static struct group_state *make_state(struct memory *memory, enum agg kind, dk_t
                                       dk_type other, bool squares)
 {
     bool words = type == DK_TEXT || type == DK_CATEGORY;
+    if (type == CONTAINER_TYPE && (kind == AGG_FIRST || kind == AGG_LAST))
+        return group_encoded_new(memory, type, kind);
     switch (kind) {
     case AGG_SUM:
         return group_sum_new(memory, type);

@@ -179,6 +179,35 @@ static dk_status choose_texts(enum choice choice, const struct view *condition,
     return DK_OK;
 }
 
+/* Appends `count` rows from `start` on; one row stands for all. */
+static dk_status append_run(const struct view *from, int64_t start, int64_t count, struct vec *out)
+{
+    if (from->type == out->type && from->nrows != 1) {
+        struct view run = view_slice(from, start, count);
+        return vec_append_view(out, &run);
+    }
+    for (int64_t i = 0; i < count; i++) /* another type is that of a missing value */
+        DK_TRY(from->type == out->type ? vec_append_view(out, from) : vec_append_null(out));
+    return DK_OK;
+}
+
+static dk_status choose_runs(enum choice choice, const struct view *condition, const struct view *a,
+                             const struct view *b, int64_t nrows, struct vec *out)
+{
+    uint8_t first[BLOCK_ROWS];
+    out->nrows = 0;
+    for (int64_t start = 0; start < nrows; start += BLOCK_ROWS) {
+        int64_t n = nrows - start < BLOCK_ROWS ? nrows - start : BLOCK_ROWS;
+        choose_rows(choice, condition, start, n, first);
+        for (int64_t i = 0, end = 0; i < n; i = end) {
+            while (end < n && first[end] == first[i])
+                end++;
+            DK_TRY(append_run(first[i] ? a : b, start + i, end - i, out));
+        }
+    }
+    return DK_OK;
+}
+
 dk_status choose_apply(enum choice choice, const struct view *condition, const struct view *a,
                        const struct view *b, struct vec *out, dk_error *err)
 {
@@ -189,6 +218,8 @@ dk_status choose_apply(enum choice choice, const struct view *condition, const s
         nrows = condition->nrows;
     if (vec_reset(out, nrows) != DK_OK)
         return error_nomem(err);
+    if (out->type == CONTAINER_TYPE)
+        return choose_runs(choice, condition, a, b, nrows, out) == DK_OK ? DK_OK : error_nomem(err);
     if (out->type != DK_TEXT)
         return choose_fixed(choice, condition, a, b, out, err);
     return choose_texts(choice, condition, a, b, nrows, out) == DK_OK ? DK_OK : error_nomem(err);

@@ -99,11 +99,28 @@ static void scatter_nulls(const struct view *view, const uint32_t *parts, struct
     }
 }
 
+/* For values that are not moved one by one. */
+static dk_status scatter_by_take(struct memory *memory, const struct view *view,
+                                 const uint32_t *parts, struct cursors rows, struct column **out)
+{
+    size_t nbytes = (size_t)view->nrows * sizeof(int64_t);
+    int64_t *order = memory_alloc_bulk(memory, nbytes);
+    if (!order)
+        return DK_ENOMEM;
+    for (int64_t i = 0; i < view->nrows; i++)
+        order[rows.at[parts[i]]++] = i;
+    dk_status status = column_take(memory, view, order, view->nrows, out, NULL);
+    memory_free(memory, order, nbytes);
+    return status;
+}
+
 static dk_status scatter_column(struct memory *memory, const struct view *view,
                                 const uint32_t *parts, const struct cursors *starts,
                                 struct column **out)
 {
     struct vec vec;
+    if (view->type == CONTAINER_TYPE)
+        return scatter_by_take(memory, view, parts, *starts, out);
     vec_init(&vec, memory, view->type);
     dk_status status = view->type == DK_TEXT ? scatter_strings(view, parts, *starts, &vec)
                                              : scatter_fixed(view, parts, starts, &vec);

@@ -216,8 +216,24 @@ static dk_status take_text(const struct view *in, const int32_t *rows, int64_t n
     return DK_OK;
 }
 
+static dk_status take_containers(const struct view *in, const int32_t *rows, int64_t nrows,
+                                 struct vec *out)
+{
+    size_t nbytes = (size_t)nrows * sizeof(int64_t);
+    int64_t *wide = memory_alloc(out->memory, nbytes);
+    if (!wide)
+        return DK_ENOMEM;
+    for (int64_t i = 0; i < nrows; i++)
+        wide[i] = rows[i];
+    dk_status status = vec_take(out, in, wide, nrows);
+    memory_free(out->memory, wide, nbytes);
+    return status;
+}
+
 dk_status take_rows(const struct view *in, const int32_t *rows, int64_t nrows, struct vec *out)
 {
+    if (in->type == CONTAINER_TYPE)
+        return take_containers(in, rows, nrows, out);
     DK_TRY(vec_reset(out, nrows));
     if (in->type == DK_CATEGORY)
         words_share_dictionary(out, in);

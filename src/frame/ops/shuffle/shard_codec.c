@@ -28,7 +28,8 @@ static bool are_equal(const struct view *a, const struct view *b)
     if (a->type != b->type || a->validity || b->validity || a->type == DK_CATEGORY || !nrows)
         return false;
     if (a->type != DK_TEXT)
-        return have_same_bytes(a->data, b->data, nrows * type_nbytes(a->type));
+        return a->type != CONTAINER_TYPE &&
+               have_same_bytes(a->data, b->data, nrows * type_nbytes(a->type));
     return have_same_bytes(a->offsets, b->offsets, (nrows + 1) * sizeof(*a->offsets)) &&
            have_same_bytes(a->data, b->data, (size_t)a->offsets[nrows]);
 }

@@ -225,7 +225,7 @@ static dk_frame top(dk_frame frame, const char *what, int64_t n, dk_names by, dk
         if (key.expression->error)
             return key;
         keys[i] = key.expression->columns[0];
-        dk_type stored = type_plain(keys[i]->type);
+        dk_type stored = type_base(keys[i]->type);
         if ((stored == DK_TEXT && !type_is_decimal(keys[i]->type)) || stored == DK_CATEGORY)
             return frame_fail(frame.dk, DK_ETYPE,
                               "%s: column '%s' is %s, and numbers or timestamps are needed: "
