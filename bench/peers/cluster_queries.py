@@ -2,11 +2,12 @@
 
 ENGINE is "threads", "cluster" (cdask's), "stock" (cdask on Dask's scheduler and workers) or "dask". Prints an object for each
 query, with the medians of its repeats. Its seconds are null if the query failed, gave another answer than DuckDB, or was stopped
-after SECONDS."""
+after SECONDS. With "-" for the queries, it reads one from each line of its input."""
 from __future__ import annotations
 
 import contextlib
 import importlib
+import itertools
 import json
 import multiprocessing
 import os
@@ -133,7 +134,7 @@ def dask_client(setup: Setup, **options: Any) -> Iterator[Any]:
     dask.config.set({"distributed.worker.multiprocessing-method": "forkserver"})
     distributed.utils.get_mp_context()  # which sets a shorter list
     multiprocessing.set_forkserver_preload(["distributed", "dask.dataframe", "distributed.shuffle", "pyarrow.dataset"])
-    with distributed.Client(dashboard_address=None, **options) as client:
+    with distributed.Client(scheduler_kwargs={"dashboard": False}, **options) as client:
         yield client
         for nanny in client.cluster.workers.values():
             nanny.status = distributed.Status.closing_gracefully  # so that it starts no other
@@ -143,20 +144,21 @@ def dask_client(setup: Setup, **options: Any) -> Iterator[Any]:
 
 
 def open_client(setup: Setup) -> Any:
-    options = {"n_workers": setup.nworkers, "threads_per_worker": 1, "memory_limit": setup.limit}
+    options = {"n_workers": setup.nworkers, "threads_per_worker": 1, "memory_limit": setup.limit,
+               "dashboard_address": "127.0.0.1:0"}
     if setup.engine == "cluster":
-        return importlib.import_module("cdask.distributed").Client(dashboard_address="127.0.0.1:0", **options)
+        return importlib.import_module("cdask.distributed").Client(**options)
     return contextlib.nullcontext() if setup.engine == "threads" else dask_client(setup, **options)
 
 
 def main(engine: str, queries: str, folder: str, scale: str, *numbers: str) -> None:
     """A query that fails, is stopped or loses a worker leaves the next one a new cluster."""
     setup = Setup(engine, Path(folder), float(scale), *map(int, numbers))
-    left = queries.split(",")
-    while left:
+    left = map(str.strip, sys.stdin) if queries == "-" else iter(queries.split(","))
+    for first in left:
         with open_client(setup) as client:
-            while left:
-                name, _, seconds = left.pop(0).partition(":")
+            for query in itertools.chain([first], left):
+                name, _, seconds = query.partition(":")
                 report = measure_query(client, setup, name, float(seconds or PATIENCE_S))
                 print(json.dumps(report), flush=True)
                 if report.get("killed") != 0:

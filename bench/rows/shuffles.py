@@ -8,6 +8,7 @@ from statistics import geometric_mean, median
 from typing import Any
 
 import tpch.dataset
+from alternation import alternate
 from contenders import Contender, note, script, take_turns, with_version
 from data import DATA
 from query_suites import queries_of
@@ -42,8 +43,7 @@ def contender(label: str, engine: str, queries: Iterable[str], *words: Any) -> C
                   *words)
 
 
-def run_queries(contenders: list[Contender], rounds: int) -> Turns:
-    turns = take_turns(contenders, rounds)
+def with_problems_noted(turns: Turns) -> Turns:
     for label, runs in turns.items():
         for line in runs[0]:
             if "problem" in line:
@@ -98,10 +98,10 @@ def measure_small_workers(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "small_workers" prints."""
     limit = round(LIMIT_AT_SCALE_10 * max(settings.scale / 10, 1))  # a smaller worker could not hold Python and a partition
     words = prepare_data(settings), settings.scale, NWORKERS, limit, 1
-    turns = run_queries([contender("cdask", "cluster", names_of(settings), *words)], settings.rounds)
+    turns = with_problems_noted(take_turns([contender("cdask", "cluster", names_of(settings), *words)], settings.rounds))
     times = {name: median_of(turns, "cdask", name, "seconds") for name in names_of(settings)}
     if limited := [f"{name}:{DASK_STOPPED_AT * seconds}" for name, seconds in times.items() if seconds]:
-        turns |= run_queries([contender("dask", "dask", limited, *words)], settings.rounds)
+        turns |= with_problems_noted(take_turns([contender("dask", "dask", limited, *words)], settings.rounds))
     print_small_workers(f"TPC-H, scale {settings.scale:g}, on {NWORKERS} workers with {limit >> 20:,} MiB each: seconds", turns,
                         times)
     survived = not any(line.get("killed") for lines in turns.get("cdask", []) for line in lines)
@@ -112,7 +112,8 @@ def measure_local_cluster(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "local_cluster" prints."""
     names, words = names_of(settings), (prepare_data(settings), settings.scale, settings.threads, 0, REPEATS)
     engines = {"threads": "threads", **{label: engine for label, (engine, _) in CLUSTERS.items()}}
-    turns = run_queries([contender(label, engine, names, *words) for label, engine in engines.items()], settings.rounds)
+    contenders = [contender(label, engine, ["-"], *words) for label, engine in engines.items()]
+    turns = with_problems_noted(alternate(contenders, names, settings.rounds))
     times: dict[str, list[Any]] = {label: [median_of(turns, label, name, "seconds") for name in names] for label in engines}
     print_table(f"TPC-H, scale {settings.scale:g}, on {settings.threads} threads and on as many workers: seconds",
                 ["query", *engines], [[name, *map(shown, row)] for name, *row in zip(names, *times.values(), strict=True)])
