@@ -14,7 +14,7 @@ static void check_round_trip(struct memory *memory, const struct view *string, d
     if (logical_cast_column(memory, &value->view, type, DK_TEXT, &printed, NULL) != DK_OK ||
         logical_cast_column(memory, &printed->view, DK_TEXT, type, &again, NULL) != DK_OK)
         abort();
-    if (type == UUID_TYPE ? !word_equal(word_at(&value->view, 0), word_at(&again->view, 0))
+    if (type == UUID_TYPE ? fixed16_compare(&value->view, 0, &again->view, 0) != 0
                           : decimal_at(&value->view, 0) != decimal_at(&again->view, 0))
         abort();
     column_unref(value);

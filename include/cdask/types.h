@@ -11,10 +11,10 @@
  * value is.
  *
  * They come from dk_astype(), from Arrow, and from Parquet files that are read with
- * `logical_types`. dk_frame_column_dtype() gives them. In tables they are stored as DK_INT64 or
- * DK_TEXT, which is what dk_table_column_dtype() says, and dk_table_logical_type() tells the rest.
- * Of a decimal, dk_table_float() gives the nearest double and dk_table_int() the integer part. Of a
- * time, both give the count of its unit. dk_table_text() gives the bytes of binary values.
+ * `logical_types`. dk_frame_column_dtype() gives them. For dk_table_column_dtype() they are
+ * DK_INT64 or DK_TEXT, and dk_table_logical_type() tells the rest. Of a decimal, dk_table_float()
+ * gives the nearest double and dk_table_int() the integer part. Of a time, both give the count of
+ * its unit. dk_table_text() gives the bytes of binary values.
  *
  * Thread: any, for all functions here. */
 #ifndef CDASK_TYPES_H

@@ -36,7 +36,9 @@ static const char *read_level(const char *at, struct level *out)
         for (at++; *at >= '0' && *at <= '9' && more < 1u << 24; at++)
             more = 10 * more + (unsigned)(*at - '0');
     out->type = (dk_type)(type | more << 8);
-    if (type > 0xff || !type_is_valid(type_plain(out->type)) || (more && *at++ != '+'))
+    dk_type storage = type_plain(out->type);
+    if (type > 0xff || !(type_is_valid(storage) || type_is_fixed16(storage)) ||
+        (more && *at++ != '+'))
         return NULL;
     at = read_categories(at, out);
     if (!at)

@@ -89,11 +89,20 @@ static inline bool type_is_foreign(dk_type type)
     return type_is_carried(type) && !type_is_date(type);
 }
 
+/* Of a carried type whose base is DK_TEXT. The details are those of logical/types.h. */
+static inline dk_type storage_above_text(dk_type type)
+{
+    unsigned details = type_details(type);
+    if ((details & 0xe000U) == 0x2000U) /* decimals */
+        return INT128_TYPE;
+    return details == 0x5001U ? BYTES16_TYPE : (dk_type)((unsigned)type & (CONTAINER | 0xffU));
+}
+
 /* How the values of `type` lie in memory: the type of tables. */
 static inline dk_type type_plain(dk_type type)
 {
     if (type_is_nullable(type) || type_is_carried(type))
-        return (dk_type)((unsigned)type & (CONTAINER | 0xffU));
+        return type_base(type) == DK_TEXT ? storage_above_text(type) : type_base(type);
     return type_is_arrow(type) ? type_without_arrow(type) : type;
 }
 

@@ -118,10 +118,14 @@ const char *dk_table_column_name(const dk_table *table, int32_t i)
     return table->names[i];
 }
 
+static dk_type public_type(dk_type storage)
+{
+    return type_base(storage) == DK_TEXT ? DK_TEXT : storage;
+}
+
 dk_type dk_table_column_dtype(const dk_table *table, int32_t i)
 {
-    dk_type type = table->columns[i]->view.type;
-    return type_base(type) == DK_TEXT ? DK_TEXT : type;
+    return public_type(table->columns[i]->view.type);
 }
 
 dk_type dk_table_column_type(const dk_table *table, int32_t i)
@@ -143,9 +147,14 @@ const char *dk_table_index_name(const dk_table *table)
     return levels_read(table->index_name, NULL) ? NULL : table->index_name;
 }
 
-dk_type dk_table_index_dtype(const dk_table *table)
+dk_type table_index_storage(const dk_table *table)
 {
     return table->index ? table->index->view.type : DK_INT64;
+}
+
+dk_type dk_table_index_dtype(const dk_table *table)
+{
+    return public_type(table_index_storage(table));
 }
 
 dk_type dk_table_index_type(const dk_table *table)

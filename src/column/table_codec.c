@@ -265,14 +265,22 @@ static dk_status get_values(struct reader *reader, dk_type type, int64_t wanted,
     return DK_OK;
 }
 
+/* Values of 16 bytes may come as their strings, as older releases packed them. */
+static dk_status get_logical(struct reader *reader, dk_type type, int64_t wanted,
+                             struct column **out)
+{
+    struct cursor ahead = *reader->cursor;
+    bool are_strings = type_is_fixed16(type_plain(type)) && cursor_u8(&ahead) & HAS_OFFSETS;
+    DK_TRY(get_values(reader, are_strings ? DK_TEXT : type_plain(type), wanted, out));
+    return !are_strings || column_is_sound(*out) ? column_annotate(out, type) : DK_EPARSE;
+}
+
 /* A column of `wanted` rows; -1: of any number. */
 static dk_status get_column(struct reader *reader, int64_t wanted, struct column **out)
 {
     dk_type logical = (dk_type)cursor_u32(reader->cursor);
-    if (type_is_logical(logical) && !reader->depth) {
-        DK_TRY(get_values(reader, type_plain(logical), wanted, out));
-        return column_annotate(out, logical);
-    }
+    if (type_is_logical(logical) && !reader->depth)
+        return get_logical(reader, logical, wanted, out);
     if (!type_is_nested(logical) || reader->depth)
         return get_values(reader, logical, wanted, out);
     const char *name = cursor_text(reader->cursor);

@@ -29,10 +29,10 @@ dk_status table_check_alike(const dk_table *first, const dk_table *table, dk_err
         return error_set(err, DK_ETYPE, "cannot concatenate: partitions of %d and %d columns",
                          first->ncolumns, table->ncolumns);
     }
-    if (dk_table_index_dtype(table) != dk_table_index_dtype(first)) {
+    if (table_index_storage(table) != table_index_storage(first)) {
         return error_set(
             err, DK_ETYPE, "cannot concatenate: the index is %s in one partition and %s in another",
-            dk_type_name(dk_table_index_dtype(first)), dk_type_name(dk_table_index_dtype(table)));
+            dk_type_name(table_index_storage(first)), dk_type_name(table_index_storage(table)));
     }
     for (int32_t i = 0; i < first->ncolumns; i++)
         DK_TRY(check_column(first, table, i, err));

@@ -6,7 +6,7 @@
 static int label_compare(const struct view *a, int64_t i, const struct view *b, int64_t j)
 {
     uint64_t left = sort_key_at(a, i), right = sort_key_at(b, j);
-    if (left != right || a->type != DK_TEXT)
+    if (left != right || !sort_keys_are_prefixes(a->type))
         return (left > right) - (left < right);
     return text_compare(a, i, b, j);
 }

@@ -4,9 +4,9 @@
 #include <cdask/arrays.h>
 #include <cdask/types.h>
 
+#include "column/as_strings.h"
 #include "column/kernels/cast/category.h"
 #include "column/logical/decimal.h"
-#include "column/nested/row_encoding.h"
 #include "column/table.h"
 
 /* The index of numbered rows has no column; its labels are the row numbers. */
@@ -120,7 +120,7 @@ static const char *text_at(const struct view *view, int64_t row, size_t *nbytes)
     return pool ? pool + view->offsets[row] : "";
 }
 
-/* The strings that stand for lists or structs. The first caller makes them, and the column keeps
+/* The strings that stand for other values. The first caller makes them, and the column keeps
  * them. NULL: out of memory. */
 static const struct column *strings_of(struct column *column)
 {
@@ -128,7 +128,7 @@ static const struct column *strings_of(struct column *column)
     if (kept)
         return kept;
     struct column *made = column_ref(column);
-    if (column_encode_rows(&made) == DK_OK &&
+    if (column_store_as(&made, DK_TEXT) == DK_OK &&
         atomic_compare_exchange_strong(&column->strings, &kept, made))
         return made;
     column_unref(made);
@@ -143,6 +143,11 @@ const char *dk_table_text(const dk_table *table, int32_t column, int64_t row, si
         return NULL;
     if (view->type == DK_TEXT)
         return text_at(view, row, nbytes);
+    if (view->type == BYTES16_TYPE) {
+        if (nbytes)
+            *nbytes = FIXED16_NBYTES;
+        return fixed16_at(view, row).bytes;
+    }
     if (view->type != DK_CATEGORY) {
         const struct column *strings =
             strings_of(column < 0 ? table->index : table->columns[column]);

@@ -23,6 +23,16 @@
 #define TYPE uint64_t
 #include "column/take.inc.h"
 
+static void take_128(char *to, const char *from, const int64_t *rows, int64_t nrows)
+{
+    static const char zeros[16];
+    for (int64_t i = 0; i < nrows; i++) {
+        if (i + FETCH_AHEAD < nrows && rows[i + FETCH_AHEAD] >= 0)
+            __builtin_prefetch(from + rows[i + FETCH_AHEAD] * 16);
+        memcpy(to + i * 16, rows[i] < 0 ? zeros : from + rows[i] * 16, 16);
+    }
+}
+
 static bool any_negative(const int64_t *rows, int64_t nrows)
 {
     int64_t signs = 0;
@@ -57,6 +67,9 @@ static void take_values(const struct view *view, const int64_t *rows, int64_t nr
         break;
     case 4:
         take_32(to, view->data, rows, nrows, holes);
+        break;
+    case 16:
+        take_128(to, view->data, rows, nrows);
         break;
     default:
         take_64(to, view->data, rows, nrows, holes);

@@ -83,7 +83,7 @@ bool type_is_valid(dk_type type)
 
 bool type_is_storage(dk_type type)
 {
-    return type == CONTAINER_TYPE || type_is_valid(type);
+    return type == CONTAINER_TYPE || type_is_fixed16(type) || type_is_valid(type);
 }
 
 static const char *arrow_name(dk_type type)
@@ -113,6 +113,13 @@ static const char *carried_name(dk_type type)
     return type_base(type) == DK_TEXT ? "object" : "period";
 }
 
+static const char *storage_name(dk_type type)
+{
+    if (type_is_fixed16(type))
+        return type == INT128_TYPE ? "decimal" : "uuid";
+    return type == CONTAINER_TYPE ? "nested" : "unknown";
+}
+
 const char *dk_type_name(dk_type type)
 {
     if (type_is_foreign(type))
@@ -124,7 +131,7 @@ const char *dk_type_name(dk_type type)
     if (type_is_carried(type))
         return carried_name(type);
     if (!type_is_valid(type))
-        return type == CONTAINER_TYPE ? "nested" : "unknown";
+        return storage_name(type);
     if (type_base(type) == DK_TIMESTAMP)
         return timestamps[type_zone(type)][type_unit(type)];
     return type_base(type) == DK_DURATION ? durations[type_unit(type)] : others[type];

@@ -16,10 +16,18 @@ static inline dk_type type_base(dk_type type)
     return (dk_type)((unsigned)type & 0xff);
 }
 
-/* Lists and structs, whose values are in child columns (children.h). Like the unit of a time it is
- * a mark above a base: the one that the public API reports. */
+/* Layouts that the public API has no types for. Like the unit of a time each is a mark above a
+ * base: the one that the API reports. Lists and structs are in children.h, the others in fixed16.h.
+ */
 #define CONTAINER      0x1000U
 #define CONTAINER_TYPE ((dk_type)(DK_TEXT | CONTAINER))
+#define INT128_TYPE    ((dk_type)(DK_TEXT | 0x0800U))
+#define BYTES16_TYPE   ((dk_type)(DK_TEXT | 0x0400U))
+
+static inline bool type_is_fixed16(dk_type type)
+{
+    return type == INT128_TYPE || type == BYTES16_TYPE;
+}
 
 #define ARROW_BACKED 0x2000U /* a mark beside the unit, see nullable.h */
 

@@ -2,6 +2,7 @@
 
 #include "column/bits.h"
 #include "column/children.h"
+#include "column/fixed16.h"
 
 static const uint8_t widths[DK_TYPE_COUNT] = {
 #define TYPE_WIDTH(type, name, nbytes) [type] = nbytes,
@@ -11,7 +12,7 @@ static const uint8_t widths[DK_TYPE_COUNT] = {
 
 size_t type_nbytes(dk_type type)
 {
-    return widths[type_base(type)];
+    return type_is_fixed16(type) ? FIXED16_NBYTES : widths[type_base(type)];
 }
 
 bool type_is_float(dk_type type)

@@ -245,7 +245,7 @@ static dk_status unpack(dk_value *value, dk_error *err)
     dk_type type = column_logical_type(table->columns[0]);
     if (type_is_decimal(type) || type_is_bytes(type) || type_is_nested(type)) {
         status = unpack_logical(table, value) == DK_OK ? DK_OK : error_nomem(err);
-    } else if (view->type == DK_TEXT || view->type == DK_CATEGORY) {
+    } else if (type_base(view->type) == DK_TEXT || view->type == DK_CATEGORY) {
         size_t nbytes = 0;
         const char *text = dk_table_text(table, 0, 0, &nbytes);
         if (text && value_text(table->memory, text, nbytes, value) != DK_OK)

@@ -196,7 +196,7 @@ static dk_status clip_rule(struct function_use *use, dk_error *err)
 {
     struct function_input *inputs = use->inputs;
     use->type = clipped_type(use);
-    if (use->type == DK_BOOL || use->type == DK_TEXT || use->type == DK_CATEGORY)
+    if (use->type == DK_BOOL || type_base(use->type) == DK_TEXT || use->type == DK_CATEGORY)
         return refuse(use, &inputs[use->ninputs - 1], err);
     for (int32_t i = 1; i < use->ninputs; i++)
         if (!is_bound(&inputs[i], use->type))

@@ -102,9 +102,10 @@ static int32_t read_types(const struct function_input *input, dk_type types[ROW_
     for (size_t at = 0, end; at < names.nbytes && ntypes < ROW_KEY_MAX; at = end + 1) {
         for (end = at; end < names.nbytes && names.bytes[end] != ';';)
             end++;
-        types[ntypes] = type_named(names.bytes + at, end - at);
-        if (!type_is_valid(types[ntypes++]))
+        dk_type type = type_named(names.bytes + at, end - at);
+        if (!type_is_valid(type) && !type_is_fixed16(type_plain(type)))
             return 0;
+        types[ntypes++] = type_plain(type);
     }
     return ntypes;
 }

@@ -20,7 +20,7 @@ static dk_type named_type(const struct function_use *use, int32_t literal)
     if (!has_value(input) || input->type != DK_INT64)
         return DK_TYPE_COUNT;
     dk_type type = type_in(input->value);
-    return type_is_valid(type_plain(type)) ? type : DK_TYPE_COUNT;
+    return type_is_storage(type_plain(type)) ? type : DK_TYPE_COUNT;
 }
 
 /* The same if input `values` is stored so. */

@@ -238,7 +238,8 @@ static dk_status leaf_rule(struct function_use *use, dk_error *err)
     use->type = is_to_flat ? flat : stored;
     return check(use,
                  use->inputs[0].type == (is_to_flat ? stored : flat) &&
-                     has_floats == type_is_float(flat) && (is_to_flat || !has_floats),
+                     has_floats == type_is_float(flat) && flat != DK_TEXT &&
+                     stored != BYTES16_TYPE && (is_to_flat || !has_floats),
                  err);
 }
 

@@ -3,29 +3,41 @@
 #include <cdask/types.h>
 
 #include "base/text.h"
+#include "column/as_strings.h"
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
-#include "column/nested/row_encoding.h"
+#include "column/nested/values.h"
 
 dk_type column_logical_type(const struct column *column)
 {
     return column->annotation ? *(const dk_type *)column->annotation->data : column->view.type;
 }
 
+/* Strings may stand for values of 16 bytes, and these for strings. */
+static bool can_hold(dk_type storage, dk_type logical)
+{
+    return (type_is_fixed16(storage) ? DK_TEXT : storage) == type_base(logical);
+}
+
 dk_status column_annotate(struct column **column, dk_type type)
 {
     struct column *given = *column;
     type = type_without_arrow(type);
-    if (!type_is_logical(type) || type_plain(type) != given->view.type)
+    if (!type_is_logical(type) || !can_hold(given->view.type, type))
         type = given->view.type;
     if (type == column_logical_type(given))
         return DK_OK;
     struct column *annotated = column_slice(given, 0, given->view.nrows);
-    if (!annotated)
-        return DK_ENOMEM;
+    dk_status status = annotated ? DK_OK : DK_ENOMEM;
+    if (annotated && type_is_logical(type))
+        status = column_store_as(&annotated, type_plain(type));
+    if (status != DK_OK) {
+        column_unref(annotated);
+        return status;
+    }
     buffer_unref(annotated->annotation);
     annotated->annotation = NULL;
-    if (type != given->view.type) {
+    if (type != annotated->view.type) {
         annotated->annotation = buffer_new(given->memory, sizeof(type));
         if (!annotated->annotation) {
             column_unref(annotated);
@@ -85,21 +97,21 @@ dk_status table_annotate_nested(dk_table **table, int32_t column, const char *na
     return DK_OK;
 }
 
-static bool is_unnamed_container(const struct column *column)
+static bool needs_strings(const struct column *column)
 {
-    return column->view.type == CONTAINER_TYPE && !column->annotation;
+    return column && !column->annotation && type_has_string_form(column->view.type);
 }
 
-dk_status table_encode_unnamed(dk_table *table, dk_table **out)
+dk_status table_encode_untyped(dk_table *table, dk_table **out)
 {
     dk_table *copy = NULL;
     dk_status status = DK_OK;
-    for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++) {
-        if (!is_unnamed_container(table->columns[i]))
+    for (int32_t i = -1; i < table->ncolumns && status == DK_OK; i++) {
+        if (!needs_strings(i < 0 ? table->index : table->columns[i]))
             continue;
         if (!copy)
             DK_TRY(copy_table(table, &copy));
-        status = column_encode_rows(&copy->columns[i]);
+        status = column_store_as(i < 0 ? &copy->index : &copy->columns[i], DK_TEXT);
     }
     return hand_over(copy ? copy : dk_table_ref(table), status, out);
 }
@@ -155,7 +167,7 @@ dk_status column_printable(struct column **column)
     struct column *given = *column, *strings = NULL;
     dk_type type = column_logical_type(given);
     if (!given->annotation)
-        return is_unnamed_container(given) ? column_encode_rows(column) : DK_OK;
+        return needs_strings(given) ? column_store_as(column, DK_TEXT) : DK_OK;
     if (type == NESTED_TYPE)
         return column_print_nested(column);
     DK_TRY(type == BINARY_TYPE
@@ -212,13 +224,16 @@ dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, 
                               strncmp(type, "decimal256", 10) == 0);
     if (is_nested && type_base(stored) == DK_TEXT)
         return with_nested_type(table, column, type, out, err);
-    if (named == DK_TYPE_COUNT || type_plain(named) != stored)
+    if (named == DK_TYPE_COUNT || !can_hold(stored, named))
         return error_set(err, DK_ETYPE, "'%s' is no logical type that is stored as %s",
                          type ? type : "", dk_type_name(stored));
-    if (copy_table(table, &copy) != DK_OK ||
-        hand_over(copy, column_annotate(&copy->columns[column], named), out) != DK_OK)
+    if (copy_table(table, &copy) != DK_OK)
         return error_nomem(err);
-    return DK_OK;
+    dk_status status = hand_over(copy, column_annotate(&copy->columns[column], named), out);
+    if (status == DK_EPARSE)
+        return error_set(err, DK_ETYPE, "a value has another length than those of '%s'%s", type,
+                         type_is_bytes(named) ? ": a UUID has 16 bytes" : "");
+    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t row, char *out)

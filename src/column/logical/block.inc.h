@@ -1,18 +1,21 @@
 /* The functions of block.h: define NAME(function) and TARGET, undefined at the end. */
 
-TARGET static void NAME(load)(const char *restrict words, int64_t n, int64_t *restrict out)
+TARGET static bool NAME(narrow)(const int64_t *restrict halves, int64_t n, int64_t *restrict out)
 {
-    for (int64_t i = 0; i < n; i++)
-        out[i] = decimal_load_small(words + i * DECIMAL_SMALL_NBYTES);
+    uint64_t excess = 0;
+    for (int64_t i = 0; i < n; i++) {
+        out[i] = halves[2 * i];
+        excess |= (uint64_t)halves[2 * i + 1] + ((uint64_t)halves[2 * i] >> 63);
+    }
+    return !excess;
 }
 
-TARGET static void NAME(store)(const int64_t *restrict values, int64_t n, char *restrict words,
-                               int64_t first, int64_t *restrict ends)
+TARGET static void NAME(widen)(const int64_t *restrict values, int64_t n, int64_t *restrict halves)
 {
-    for (int64_t i = 0; i < n; i++)
-        decimal_store_small(words + i * DECIMAL_SMALL_NBYTES, values[i]);
-    for (int64_t i = 0; i < n; i++)
-        ends[i] = first + (i + 1) * DECIMAL_SMALL_NBYTES;
+    for (int64_t i = 0; i < n; i++) {
+        halves[2 * i] = values[i];
+        halves[2 * i + 1] = -(int64_t)(values[i] < 0);
+    }
 }
 
 TARGET static uint64_t NAME(bound)(const int64_t *values, int64_t n)
@@ -34,7 +37,7 @@ TARGET static void NAME(apply)(enum binary_op op, const int64_t *a, const int64_
         out[i] = a[i] * b[i];
 }
 
-static const struct block_kernels NAME(kernels) = {NAME(load), NAME(store), NAME(bound),
+static const struct block_kernels NAME(kernels) = {NAME(narrow), NAME(widen), NAME(bound),
                                                    NAME(apply)};
 
 #undef NAME

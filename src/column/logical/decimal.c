@@ -35,38 +35,17 @@ int128 decimal_from_big_endian(const char *bytes, size_t nbytes)
     return (int128)value;
 }
 
-size_t decimal_encode(int128 value, char out[DECIMAL_LARGE_NBYTES])
-{
-    if (value >= -DECIMAL_SMALL && value < DECIMAL_SMALL) {
-        decimal_store_small(out, (int64_t)value);
-        return DECIMAL_SMALL_NBYTES;
-    }
-    const uint64_t halves[2] = {__builtin_bswap64((uint64_t)((uint128)value >> 64)),
-                                __builtin_bswap64((uint64_t)value)};
-    out[0] = value < 0 ? '\0' : '\xff';
-    memcpy(out + 1, halves, sizeof(halves));
-    return DECIMAL_LARGE_NBYTES;
-}
-
 int128 decimal_at(const struct view *view, int64_t row)
 {
-    uint64_t halves[2];
     if (view->type == DK_UINT64)
         return ((const uint64_t *)view->data)[row];
-    if (view->type != DK_TEXT)
-        return view_int(view, row);
-    struct word word = word_at(view, row);
-    if (word.nbytes != DECIMAL_LARGE_NBYTES)
-        return word.nbytes == DECIMAL_SMALL_NBYTES ? decimal_load_small(word.bytes) : 0;
-    memcpy(halves, word.bytes + 1, sizeof(halves));
-    return (int128)((uint128)__builtin_bswap64(halves[0]) << 64 | __builtin_bswap64(halves[1]));
+    return view->type == INT128_TYPE ? int128_at(view, row) : view_int(view, row);
 }
 
 dk_status decimal_append(struct vec *out, int128 value)
 {
-    char bytes[DECIMAL_LARGE_NBYTES];
-    if (out->type == DK_TEXT)
-        return vec_append_text(out, bytes, decimal_encode(value, bytes));
+    if (out->type == INT128_TYPE)
+        return fixed16_append(out, &value);
     DK_TRY(vec_reserve(out, out->nrows + 1));
     ((int64_t *)out->data)[out->nrows++] = (int64_t)value;
     return DK_OK;
@@ -75,15 +54,10 @@ dk_status decimal_append(struct vec *out, int128 value)
 dk_status decimal_append_small(struct vec *out, const int64_t *values, int64_t n)
 {
     DK_TRY(vec_reserve(out, out->nrows + n));
-    if (out->type != DK_TEXT) {
+    if (out->type == INT128_TYPE)
+        block_kernels()->widen(values, n, (int64_t *)out->data + 2 * out->nrows);
+    else
         memcpy((int64_t *)out->data + out->nrows, values, (size_t)n * sizeof(*values));
-        out->nrows += n;
-        return DK_OK;
-    }
-    DK_TRY(vec_reserve_text(out, (size_t)n * DECIMAL_SMALL_NBYTES));
-    block_kernels()->store(values, n, (char *)out->data + out->pool_nbytes,
-                           (int64_t)out->pool_nbytes, out->offsets + out->nrows + 1);
-    out->pool_nbytes += (size_t)n * DECIMAL_SMALL_NBYTES;
     out->nrows += n;
     return DK_OK;
 }

@@ -86,29 +86,12 @@ dk_type scaled_result_type(enum binary_op op, dk_type a, dk_type b)
 
 /* ---- blocks ---- */
 
-static const int64_t *load_with_nulls(const struct view *view, int64_t start, int64_t n,
-                                      int64_t *room)
-{
-    for (int64_t i = 0; i < n; i++) {
-        struct word word = word_at(view, start + i);
-        bool is_small = word.nbytes == DECIMAL_SMALL_NBYTES;
-        if (!is_small && !view_is_null(view, start + i))
-            return NULL;
-        room[i] = is_small ? decimal_load_small(word.bytes) : 0;
-    }
-    return room;
-}
-
 const int64_t *scaled_block(const struct view *view, int64_t start, int64_t n, int64_t *room)
 {
-    if (view->type != DK_TEXT)
-        return (const int64_t *)view->data + start;
-    if (view->validity)
-        return load_with_nulls(view, start, n, room);
-    if (view->offsets[start + n] - view->offsets[start] != n * DECIMAL_SMALL_NBYTES)
-        return NULL;
-    block_kernels()->load((const char *)view->data + view->offsets[start], n, room);
-    return room;
+    const int64_t *words = view->data;
+    if (view->type != INT128_TYPE)
+        return words + start;
+    return block_kernels()->narrow(words + 2 * start, n, room) ? room : NULL;
 }
 
 /* An input while it is read block by block. */

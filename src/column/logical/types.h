@@ -1,16 +1,16 @@
 /* Logical types that the library computes with: decimals, wide times, times of day, binary and
  * UUIDs.
  *
- * Each is stored as a plain int64 or string whose order and equality are those of its values. So
- * joins, groups, sorts, shuffles, spilling and the wire need no kernels for them. The type is a
- * carried type of nullable.h, and its details say which one. */
+ * Each is stored as an int64, a string or 16 bytes (fixed16.h) whose order and equality are those
+ * of its values. So joins, groups, sorts, shuffles, spilling and the wire need not know them. The
+ * type is a carried type of nullable.h, and its details say which one. */
 #ifndef COLUMN_LOGICAL_TYPES_H
 #define COLUMN_LOGICAL_TYPES_H
 
 #include "column/nullable.h"
 
 #define DECIMAL_DIGITS_MAX    38
-#define DECIMAL_DIGITS_NARROW 18 /* so many are stored as an int64, more as in decimal.h */
+#define DECIMAL_DIGITS_NARROW 18 /* so many are stored as an int64, more as an int128 */
 
 #define BINARY_TYPE ((dk_type)(DK_TEXT | CARRIED | 0x5000U << 16))
 #define UUID_TYPE   ((dk_type)(DK_TEXT | CARRIED | 0x5001U << 16)) /* 16 bytes */

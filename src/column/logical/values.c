@@ -92,9 +92,9 @@ static dk_status refuse_value(const struct cast *cast, int64_t row, const char *
     } else {
         shown = logical_value_text(cast->from, decimal_at(in, row));
     }
-    return error_set(
-        cast->err, in->type == DK_TEXT && !type_is_decimal(cast->from) ? DK_EPARSE : DK_EOVERFLOW,
-        "cannot convert %s to %s: %s", shown.text, logical_type_name(cast->to).text, remedy);
+    return error_set(cast->err, in->type == DK_TEXT ? DK_EPARSE : DK_EOVERFLOW,
+                     "cannot convert %s to %s: %s", shown.text, logical_type_name(cast->to).text,
+                     remedy);
 }
 
 static dk_status or_nomem(const struct cast *cast, dk_status status)
@@ -265,7 +265,7 @@ static dk_status row_to_string(const struct cast *cast, int64_t row)
         if (!text_is_utf8(word.bytes, word.nbytes))
             return refuse_value(cast, row, "they are not UTF-8; decode them with map()");
     } else if (cast->from == UUID_TYPE) {
-        word.nbytes = format_uuid(word_at(cast->in, row), shown.text);
+        word.nbytes = format_uuid(fixed16_at(cast->in, row), shown.text);
     } else {
         shown = logical_value_text(cast->from, decimal_at(cast->in, row));
         word.nbytes = strlen(shown.text);
@@ -281,7 +281,12 @@ static dk_status row_to_uuid(const struct cast *cast, int64_t row)
     if (is_text ? !parse_uuid(word, bytes) : word.nbytes != UUID_NBYTES)
         return refuse_value(cast, row,
                             "a UUID has 16 bytes, or 32 hexadecimal digits and 4 dashes");
-    return or_nomem(cast, vec_append_text(cast->out, is_text ? bytes : word.bytes, UUID_NBYTES));
+    return or_nomem(cast, fixed16_append(cast->out, is_text ? bytes : word.bytes));
+}
+
+static dk_status row_from_uuid(const struct cast *cast, int64_t row)
+{
+    return or_nomem(cast, vec_append_text(cast->out, fixed16_at(cast->in, row).bytes, UUID_NBYTES));
 }
 
 /* ---- all ---- */
@@ -291,6 +296,8 @@ typedef dk_status cast_row(const struct cast *cast, int64_t row);
 /* NULL: the stored values stay as they are. */
 static cast_row *find_cast(dk_type from, dk_type to)
 {
+    if (from == UUID_TYPE && to == BINARY_TYPE)
+        return row_from_uuid;
     if (from == to || to == BINARY_TYPE || (type_is_wide(from) && type_is_integral(to)))
         return NULL;
     if (is_string(to))

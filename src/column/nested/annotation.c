@@ -2,6 +2,7 @@
 
 #include <cdask/nested.h>
 
+#include "column/as_strings.h"
 #include "column/logical/annotation.h"
 #include "column/nested/convert.h"
 #include "column/nested/row_encoding.h"
@@ -17,8 +18,7 @@ const char *column_nested_name(const struct column *column)
 static dk_status convert_rows(struct column **column, const struct nested_type *type)
 {
     struct vec containers;
-    if ((*column)->view.type != DK_TEXT)
-        DK_TRY(column_encode_rows(column));
+    DK_TRY(column_store_as(column, DK_TEXT));
     struct column *strings = *column;
     vec_init(&containers, strings->memory, CONTAINER_TYPE);
     dk_status status = nested_shape(&containers, type);

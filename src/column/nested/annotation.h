@@ -16,9 +16,6 @@ dk_status column_annotate_nested(struct column **column, const char *name,
 /* The same for a column of `*table`, which is replaced.   (logical/annotation.c) */
 dk_status table_annotate_nested(dk_table **table, int32_t column, const char *name,
                                 size_t nbytes) DK_NODISCARD;
-/* `table` with the row encoding in place of containers that have no name, without which nobody
- * outside the engine can use them.   Errors: DK_ENOMEM.   (logical/annotation.c) */
-dk_status table_encode_unnamed(dk_table *table, dk_table **out) DK_NODISCARD;
 /* Replaces a nested `*column` by its JSON.   Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status column_print_nested(struct column **column) DK_NODISCARD;
 

@@ -88,16 +88,10 @@ bool nested_is_stored_as(const struct nested_type *type, dk_type flat)
 
 /* ---- decimals and times ---- */
 
-/* How one side of a conversion stores integers. */
-struct scale {
-    int128 unit; /* what one count stands for */
-    bool is_flat;
-};
-
 /* False: the value is damaged. */
-static bool read_integer(const struct view *in, int64_t row, bool is_flat, int128 *out)
+static bool read_integer(const struct view *in, int64_t row, int128 *out)
 {
-    if (in->type != DK_TEXT || is_flat) {
+    if (in->type != DK_TEXT) {
         *out = decimal_at(in, row);
         return true;
     }
@@ -110,16 +104,14 @@ static bool read_integer(const struct view *in, int64_t row, bool is_flat, int12
 static bool fits_into(int128 value, dk_type type)
 {
     size_t nbits = 8 * type_nbytes(type);
-    if (!nbits)
+    if (type_base(type) == DK_TEXT)
         return decimal_magnitude(value) < decimal_power(DECIMAL_DIGITS_MAX);
     int128 limit = (int128)1 << (nbits - !type_is_unsigned(type));
     return value < limit && value >= (type_is_unsigned(type) ? 0 : -limit);
 }
 
-static dk_status append_integer(struct vec *out, bool is_flat, int128 value, dk_error *err)
+static dk_status append_integer(struct vec *out, int128 value, dk_error *err)
 {
-    if (out->type == DK_TEXT && is_flat)
-        return decimal_append(out, value) == DK_OK ? DK_OK : error_nomem(err);
     size_t width = out->type == DK_TEXT ? sizeof(value) : type_nbytes(out->type);
     /* The low bytes come first. */
     return nested_append_value(out, (struct word){(const char *)&value, width}, err);
@@ -131,8 +123,9 @@ static dk_status refuse_value(int128 value, const char *remedy, dk_error *err)
                      logical_value_text(DK_INT64, value).text, remedy);
 }
 
-static dk_status rescale(const struct view *in, struct scale from, struct scale to,
-                         const char *remedy, struct vec *out, dk_error *err)
+/* `from` and `to` are what one count stands for on each side. */
+static dk_status rescale(const struct view *in, int128 from, int128 to, const char *remedy,
+                         struct vec *out, dk_error *err)
 {
     if (vec_reset(out, 0) != DK_OK || vec_reserve(out, in->nrows) != DK_OK)
         return error_nomem(err);
@@ -143,23 +136,22 @@ static dk_status rescale(const struct view *in, struct scale from, struct scale 
             DK_TRY(nested_append_value(out, (struct word){0}, err));
             continue;
         }
-        if (!read_integer(in, row, from.is_flat, &value))
+        if (!read_integer(in, row, &value))
             return nested_refuse_rows(err);
-        if (__builtin_mul_overflow(decimal_magnitude(value), (uint128)from.unit, &magnitude) ||
-            magnitude >> 127 || (to.unit > 1 && magnitude % (uint128)to.unit))
+        if (__builtin_mul_overflow(decimal_magnitude(value), (uint128)from, &magnitude) ||
+            magnitude >> 127 || (to > 1 && magnitude % (uint128)to))
             return refuse_value(value, remedy, err);
-        int128 scaled =
-            decimal_with_sign(to.unit > 1 ? magnitude / (uint128)to.unit : magnitude, value < 0);
+        int128 scaled = decimal_with_sign(to > 1 ? magnitude / (uint128)to : magnitude, value < 0);
         if (!fits_into(scaled, out->type))
             return refuse_value(value, remedy, err);
-        DK_TRY(append_integer(out, to.is_flat, scaled, err));
+        DK_TRY(append_integer(out, scaled, err));
     }
     return DK_OK;
 }
 
-static struct scale scale_of_flat(dk_type flat)
+static int64_t tick_of_flat(dk_type flat)
 {
-    return (struct scale){type_is_time_of_day(flat) ? 1000 : type_tick_ns(flat), true};
+    return type_is_time_of_day(flat) ? 1000 : type_tick_ns(flat);
 }
 
 /* ---- floats ---- */
@@ -213,15 +205,14 @@ dk_status nested_to_flat(enum nested_kind kind, dk_type flat, const struct view 
     const char *remedy = type_is_temporal(type_plain(flat)) && !type_is_wide(flat)
                              ? "is no time from 1677 to 2262 in its unit: set wide_times"
                              : "has more digits than a column of its type holds";
-    return rescale(in, (struct scale){nested_tick_ns(kind), false}, scale_of_flat(flat), remedy,
-                   out, err);
+    return rescale(in, nested_tick_ns(kind), tick_of_flat(flat), remedy, out, err);
 }
 
 dk_status nested_from_flat(enum nested_kind kind, dk_type flat, const struct view *in,
                            struct vec *out, dk_error *err)
 {
-    return rescale(in, scale_of_flat(flat), (struct scale){nested_tick_ns(kind), false},
-                   "does not fit into Arrow's type", out, err);
+    return rescale(in, tick_of_flat(flat), nested_tick_ns(kind), "does not fit into Arrow's type",
+                   out, err);
 }
 
 /* ---- casts ---- */
@@ -234,11 +225,21 @@ static dk_status copy_values(const struct view *in, struct vec *out, dk_error *e
                                                                               : error_nomem(err);
 }
 
+/* Between strings and UUIDs. */
+static dk_status copy_bytes(const struct view *in, struct vec *out, dk_error *err)
+{
+    if (vec_reset(out, 0) != DK_OK)
+        return error_nomem(err);
+    for (int64_t row = 0; row < in->nrows; row++)
+        DK_TRY(nested_append_value(out, nested_value_at(in, row), err));
+    return DK_OK;
+}
+
 /* Guards the conversions above against a pair of types that nobody has united. */
 static bool can_cast_leaf(const struct nested_type *from, const struct nested_type *to)
 {
     if (nested_is_between(to, NESTED_STRING, NESTED_UUID))
-        return nested_stored_type(from) == DK_TEXT;
+        return type_base(nested_stored_type(from)) == DK_TEXT;
     if (nested_is_between(to, NESTED_FLOAT, NESTED_DOUBLE))
         return from->kind < to->kind;
     return !nested_is_decimal(to) ||
@@ -251,12 +252,12 @@ static dk_status cast_leaf(const struct nested_type *from, const struct nested_t
     if (!can_cast_leaf(from, to))
         return nested_refuse_rows(err);
     if (nested_is_between(to, NESTED_STRING, NESTED_UUID))
-        return copy_values(in, out, err);
+        return in->type == out->type ? copy_values(in, out, err) : copy_bytes(in, out, err);
     if (nested_is_between(to, NESTED_FLOAT, NESTED_DOUBLE))
         return widen_to_floats(from->kind, in, out, err);
     int128 unit = nested_is_decimal(to) ? (int128)decimal_power(to->scale - from->scale)
                                         : nested_tick_ns(from->kind);
-    return rescale(in, (struct scale){unit, false}, (struct scale){nested_tick_ns(to->kind), false},
+    return rescale(in, unit, nested_tick_ns(to->kind),
                    "does not fit into the type that the column has in other files", out, err);
 }
 

@@ -103,7 +103,7 @@ void nested_put_json_leaf(struct text *out, const struct nested_type *type, stru
 {
     int64_t aligned = 0;
     struct view one = {.type = nested_stored_type(type), .nrows = 1, .data = &aligned};
-    if (one.type != DK_TEXT)
+    if (type_base(one.type) != DK_TEXT)
         memcpy(&aligned, value.bytes, value.nbytes);
     if (type->kind == NESTED_BOOL)
         text_puts(out, aligned ? "true" : "false");

@@ -168,20 +168,6 @@ dk_status nested_encode_rows(const struct view *containers, struct vec *out)
     return status;
 }
 
-dk_status column_encode_rows(struct column **column)
-{
-    struct column *given = *column;
-    struct vec strings;
-    vec_init(&strings, given->memory, DK_TEXT);
-    dk_status status = nested_encode_rows(&given->view, &strings);
-    if (status == DK_OK)
-        status = vec_freeze(&strings, column);
-    if (status == DK_OK)
-        column_unref(given);
-    vec_deinit(&strings);
-    return status;
-}
-
 dk_status nested_encode_fields(const struct view *values, struct vec *out)
 {
     struct part part;

@@ -18,8 +18,6 @@ dk_status nested_encode_rows(const struct view *containers, struct vec *out) DK_
 /* `out` has its children, unless all rows are null. */
 dk_status nested_decode_rows(const struct view *strings, struct vec *out,
                              dk_error *err) DK_NODISCARD;
-/* Replaces `*column`, of which the caller has a reference, by its strings; not on failure. */
-dk_status column_encode_rows(struct column **column) DK_NODISCARD;
 
 /* Each value as a field, which is never null. */
 dk_status nested_encode_fields(const struct view *values, struct vec *out) DK_NODISCARD;

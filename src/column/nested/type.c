@@ -1,5 +1,7 @@
 #include "column/nested/type.h"
 
+#include "column/logical/types.h"
+
 dk_type nested_stored_type(const struct nested_type *type)
 {
     static const dk_type types[] = {
@@ -7,7 +9,8 @@ dk_type nested_stored_type(const struct nested_type *type)
         NESTED_KIND_LIST(NESTED_STORED)
 #undef NESTED_STORED
     };
-    return types[type->kind];
+    bool is_unusual = type->kind == NESTED_DECIMAL128 && !decimal_is_possible(1, type->scale);
+    return is_unusual ? DK_TEXT : types[type->kind];
 }
 
 dk_type nested_unnumbered_type(const struct nested_type *type)

@@ -32,9 +32,9 @@ static inline bool type_is_opaque(dk_type type)
     return type == OBJECT_TYPE || type == CONTAINER_TYPE || type_is_nested(type);
 }
 
-/* Kind, name, Arrow format, and the vec that holds the values. Values of other widths than 1, 2, 4
- * and 8 bytes are strings there. Floats are integers, so that null and NaN stay apart. Units go
- * from coarse to fine. */
+/* Kind, name, Arrow format, and the vec that holds the values. Leaves that no flat column
+ * holds, and binary values of any width, are strings there. Floats are integers, so that null and
+ * NaN stay apart. Units go from coarse to fine. */
 #define NESTED_KIND_LIST(X)                                                                        \
     X(NESTED_NULL, "null", "n", DK_UINT8)                                                          \
     X(NESTED_BOOL, "bool", "b", DK_BOOL)                                                           \
@@ -54,7 +54,7 @@ static inline bool type_is_opaque(dk_type type)
     X(NESTED_BINARY, "binary", "z", DK_TEXT)                                                       \
     X(NESTED_LARGE_BINARY, "large_binary", "Z", DK_TEXT)                                           \
     X(NESTED_FIXED_BINARY, "fixed_size_binary", "w:", DK_TEXT)                                     \
-    X(NESTED_UUID, "uuid", "w:16", DK_TEXT)                                                        \
+    X(NESTED_UUID, "uuid", "w:16", BYTES16_TYPE)                                                   \
     X(NESTED_DATE32, "date32", "tdD", DK_INT32)                                                    \
     X(NESTED_DATE64, "date64", "tdm", DK_INT64)                                                    \
     X(NESTED_TIME_S, "time32[s]", "tts", DK_INT32)                                                 \
@@ -71,7 +71,7 @@ static inline bool type_is_opaque(dk_type type)
     X(NESTED_DURATION_NS, "duration[ns]", "tDn", DK_INT64)                                         \
     X(NESTED_DECIMAL32, "decimal32", "d:", DK_INT32)                                               \
     X(NESTED_DECIMAL64, "decimal64", "d:", DK_INT64)                                               \
-    X(NESTED_DECIMAL128, "decimal128", "d:", DK_TEXT)                                              \
+    X(NESTED_DECIMAL128, "decimal128", "d:", INT128_TYPE)                                          \
     X(NESTED_DECIMAL256, "decimal256", "d:", DK_TEXT)                                              \
     X(NESTED_LIST, "list", "+l", CONTAINER_TYPE)                                                   \
     X(NESTED_LARGE_LIST, "large_list", "+L", CONTAINER_TYPE)                                       \
@@ -147,7 +147,7 @@ dk_type nested_stored_type(const struct nested_type *type);
 dk_type nested_unnumbered_type(const struct nested_type *type);
 /* Whether a column can have the type as a nested one. */
 bool nested_can_be_column(const struct nested_type *type);
-/* The bytes of a leaf that is stored as a string of fixed length; else 0. */
+/* The bytes of a leaf of fixed length that is no number of up to 64 bits; else 0. */
 size_t nested_fixed_nbytes(const struct nested_type *type);
 /* Whether the parameters are ones that the kind can have. */
 bool nested_has_valid_parameters(const struct nested_type *type);

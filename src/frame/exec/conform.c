@@ -6,11 +6,12 @@
 #include <cdask/types.h>
 
 #include "base/error.h"
+#include "column/as_strings.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/levels.h"
 #include "column/logical/annotation.h"
 #include "column/nested/annotation.h"
-#include "column/nested/row_encoding.h"
+#include "column/nested/values.h"
 #include "column/table.h"
 #include "graph/context.h"
 #include "graph/task.h"
@@ -65,6 +66,14 @@ static dk_status conform_column(struct memory *memory, const char *what, const c
         *out = column_ref(given);
         return DK_OK;
     }
+    if (type != CONTAINER_TYPE && promised != CONTAINER_TYPE && type_base(type) == DK_TEXT &&
+        type_base(promised) == DK_TEXT) { /* functions get values of 16 bytes as strings, too */
+        *out = column_ref(given);
+        dk_status status = column_store_as(out, promised);
+        return status == DK_EPARSE ? wrong_type(what, name, logical, wanted, err)
+               : status == DK_OK   ? DK_OK
+                                   : error_nomem(err);
+    }
     if (has_rows && !widens(type, promised))
         return wrong_type(what, name, type, promised, err);
     struct vec vec;
@@ -85,7 +94,7 @@ static dk_status conform_nested(const char *name, const struct column *meta, str
     const char *type = column_nested_name(meta);
     *out = column_ref(given);
     dk_status status = type ? column_annotate_nested(out, type, strlen(type))
-                       : meta->view.type == DK_TEXT ? column_encode_rows(out)
+                       : meta->view.type == DK_TEXT ? column_store_as(out, DK_TEXT)
                                                     : DK_OK;
     if (status == DK_OK || status == DK_ENOMEM)
         return status == DK_OK ? DK_OK : error_nomem(err);
@@ -121,8 +130,17 @@ static dk_status check_levels(const dk_table *meta, const dk_table *given, dk_er
     return DK_OK;
 }
 
-static dk_status conform_index(const dk_table *meta, const dk_table *given, struct column **out,
-                               dk_error *err)
+/* A function that works row by row keeps the index of its `partition`; else that is NULL. */
+static dk_type promised_index_type(const dk_table *meta, const dk_table *partition)
+{
+    dk_type type = dk_table_logical_type(meta, -1);
+    bool is_string_form =
+        type == DK_TEXT && partition && type_is_fixed16(table_index_storage(partition));
+    return is_string_form ? table_index_storage(partition) : type;
+}
+
+static dk_status conform_index(const dk_table *meta, const dk_table *partition,
+                               const dk_table *given, struct column **out, dk_error *err)
 {
     *out = NULL;
     DK_TRY(check_levels(meta, given, err));
@@ -132,7 +150,7 @@ static dk_status conform_index(const dk_table *meta, const dk_table *given, stru
     if (!labels)
         return error_nomem(err);
     dk_status status = conform_column(given->memory, "the index", meta->index_name, labels,
-                                      dk_table_logical_type(meta, -1), out, err);
+                                      promised_index_type(meta, partition), out, err);
     column_unref(labels);
     return status;
 }
@@ -165,8 +183,9 @@ static dk_status check_rows(const dk_table *partition, const dk_table *given, dk
 }
 
 /* `columns` is scratch for the columns as promised. */
-static dk_status conform_into(const dk_table *meta, const dk_table *given, struct column **columns,
-                              dk_table **out, dk_error *err)
+static dk_status conform_into(const dk_table *meta, const dk_table *partition,
+                              const dk_table *given, struct column **columns, dk_table **out,
+                              dk_error *err)
 {
     for (int32_t i = 0; i < meta->ncolumns; i++)
         DK_TRY(is_nested_pair(meta->columns[i], given->columns[i])
@@ -175,23 +194,24 @@ static dk_status conform_into(const dk_table *meta, const dk_table *given, struc
                    : conform_column(given->memory, "column", meta->names[i], given->columns[i],
                                     type_of_meta(meta->columns[i]), &columns[i], err));
     struct column *index = NULL;
-    DK_TRY(conform_index(meta, given, &index, err));
-    dk_status status =
+    dk_status status = conform_index(meta, partition, given, &index, err);
+    if (status == DK_OK &&
         table_new(given->memory, given->nrows, meta->ncolumns, (const char *const *)meta->names,
-                  columns, meta->index_name, index, meta->is_series, out);
+                  columns, meta->index_name, index, meta->is_series, out) != DK_OK)
+        status = error_nomem(err);
     column_unref(index);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    return status;
 }
 
-static dk_status conform_table(const dk_table *meta, const dk_table *given, dk_table **out,
-                               dk_error *err)
+static dk_status conform_table(const dk_table *meta, const dk_table *partition,
+                               const dk_table *given, dk_table **out, dk_error *err)
 {
     DK_TRY(check_columns(meta, given, err));
     size_t nbytes = (size_t)meta->ncolumns * sizeof(struct column *);
     struct column **columns = memory_calloc(given->memory, nbytes);
     if (!columns)
         return error_nomem(err);
-    dk_status status = conform_into(meta, given, columns, out, err);
+    dk_status status = conform_into(meta, partition, given, columns, out, err);
     for (int32_t i = 0; i < meta->ncolumns; i++)
         column_unref(columns[i]);
     memory_free(given->memory, columns, nbytes);
@@ -272,7 +292,8 @@ dk_status conform(dk_task *task, const dk_value *args, size_t nargs, dk_value *r
     if (nargs > 2)
         status = check_rows(args[2].as.table, given, err);
     if (status == DK_OK)
-        status = conform_table(args[0].as.table, given, &table, err);
+        status = conform_table(args[0].as.table, nargs > 2 ? args[2].as.table : NULL, given, &table,
+                               err);
     dk_table_unref(given);
     if (status == DK_OK)
         *result = dk_value_table(table);

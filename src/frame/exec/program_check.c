@@ -351,7 +351,7 @@ static bool step_takes(const struct program *program, const struct step *step,
         return (size_t)step->input < ninputs && tables[step->input]->nrows == tables[0]->nrows &&
                table_has(tables[step->input], step->number, type);
     case STEP_LABELS:
-        return dk_table_index_dtype(tables[0]) == type;
+        return table_index_storage(tables[0]) == type;
     case STEP_SCALAR: {
         const dk_table *scalar =
             tables[ninputs + count_build_tables(program) + (size_t)step->number];

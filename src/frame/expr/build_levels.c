@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
@@ -73,6 +74,15 @@ static dk_frame name_series(dk_frame series, const struct level *level)
     return named;
 }
 
+/* Layouts of 16 bytes have no names, so a logical type stands for them. */
+static struct type_name part_type_name(dk_type type)
+{
+    dk_type storage = type_plain(type);
+    if (type_is_fixed16(storage))
+        storage = storage == BYTES16_TYPE ? UUID_TYPE : decimal_type(DECIMAL_DIGITS_MAX, 0, false);
+    return logical_type_name(storage);
+}
+
 /* One of the levels that `labels` is made of. */
 static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_t nlevels,
                              int32_t i)
@@ -82,7 +92,7 @@ static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_
     text_init(&categories, labels.dk->memory);
     text_append(&categories, levels[i].categories.bytes, levels[i].categories.nbytes);
     for (int32_t k = 0; k < nlevels; k++)
-        text_printf(&types, "%s%s", k ? ";" : "", dk_type_name(type_plain(levels[k].type)));
+        text_printf(&types, "%s%s", k ? ";" : "", part_type_name(levels[k].type).text);
     dk_frame series = frame_nomem(labels.dk);
     if (text_status(&types) == DK_OK && text_status(&categories) == DK_OK) {
         dk_frame inputs[4] = {labels, int_literal(labels.dk, i),

@@ -60,7 +60,8 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
     }
     dk_type index_type = dk_table_logical_type(meta, -1);
     dk_type old_type = frame.expression->rows->index_type;
-    if (mapping == MAP_ROWS && type_plain(old_type) == type_plain(index_type))
+    bool is_string_form = type_is_fixed16(type_plain(old_type)) && index_type == DK_TEXT;
+    if (mapping == MAP_ROWS && (type_plain(old_type) == type_plain(index_type) || is_string_form))
         index_type = old_type; /* the labels stay, and tables do not tell what they stand for */
     const char *old_name = frame.expression->rows->index_name;
     bool keeps_levels = mapping == MAP_ROWS && are_same_levels(old_name, meta->index_name);

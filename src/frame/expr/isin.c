@@ -43,7 +43,7 @@ static dk_status build_set(dk_task *task, const dk_value *args, size_t nargs, dk
         return error_set(err, DK_EINVAL, BUILD_TASK " takes a series and a type");
     const struct view *members = &args[0].as.table->columns[0]->view;
     dk_type type = (dk_type)args[1].as.integer;
-    if (!type_is_valid(type) || !member_set_accepts(type, members->type))
+    if (!type_is_storage(type) || !member_set_accepts(type, members->type))
         return error_set(err, DK_ETYPE, BUILD_TASK " got values of another type");
     if (set_table(dk_task_context(task)->memory, member_set_key_type(type), members, &set) != DK_OK)
         return error_nomem(err);

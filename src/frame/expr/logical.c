@@ -432,7 +432,8 @@ bool logical_call_is_total(const struct col *call)
     name += strlen(PREFIX);
     if (type_plain(call->type) == DK_BOOL || strcmp(name, "fold") == 0)
         return true;
-    if (strcmp(name, "cast") == 0 && type_is_float(type_plain(call->type)))
+    if (strcmp(name, "cast") == 0 &&
+        (type_is_float(type_plain(call->type)) || type_without_arrow(call->type) == BINARY_TYPE))
         return true;
     bool widens = strcmp(name, "add") == 0 || strcmp(name, "sub") == 0 || strcmp(name, "mul") == 0;
     return widens && type_is_decimal(call->type) &&

@@ -209,6 +209,18 @@ static dk_status compare_with_literal(const struct logical_call *call, int32_t s
     return is_found ? compare_with_span(call, side ? mirrored(op) : op, column, span, out) : DK_OK;
 }
 
+/* A UUID is compared with binary values as one of them. */
+static dk_status compare_bytes(const struct logical_call *call, const struct col **out)
+{
+    const struct col *sides[2] = {call->inputs[0], call->inputs[1]};
+    bool are_alike = type_plain(sides[0]->type) == type_plain(sides[1]->type);
+    for (int i = 0; i < 2 && !are_alike; i++) {
+        dk_type type = type_is_arrow(sides[i]->type) ? type_with_arrow(BINARY_TYPE) : BINARY_TYPE;
+        DK_TRY(logical_cast_col(call->dk, sides[i], type, &sides[i], call->err));
+    }
+    return compare_stored(call, (enum binary_op)call->function->op, sides[0], sides[1], out);
+}
+
 dk_status logical_lower_comparison(const struct logical_call *call, const struct col **out)
 {
     const struct col *a = call->inputs[0], *b = call->inputs[1];
@@ -221,6 +233,8 @@ dk_status logical_lower_comparison(const struct logical_call *call, const struct
         return DK_OK;
     if (common == DK_FLOAT64)
         return logical_call_floats(call, out);
+    if (type_is_bytes(common))
+        return compare_bytes(call, out);
     if (type_plain(a->type) == type_plain(b->type) &&
         decimal_scale(a->type) == decimal_scale(b->type) &&
         type_tick_ns(a->type) == type_tick_ns(b->type))

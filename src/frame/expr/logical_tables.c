@@ -87,7 +87,7 @@ dk_status logical_types_apply(const char *text, dk_table *table, dk_table **out)
     DK_TRY(apply_nested_types(all, out));
     dk_table *named = *out;
     *out = NULL;
-    status = table_encode_unnamed(named, out);
+    status = table_encode_untyped(named, out);
     dk_table_unref(named);
     return status;
 }

@@ -151,7 +151,7 @@ static bool find_parts(struct dag *dag, const struct rowset *groups, struct enco
         const struct col *part = mapping_apply(&mapping, is_row_key ? key->inputs[i] : key);
         if (!part)
             return false;
-        has_strings |= type_plain(part->type) == DK_TEXT;
+        has_strings |= type_base(part->type) == DK_TEXT;
         dag_append(dag, &encoding->parts, part);
     }
     return has_strings;

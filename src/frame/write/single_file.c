@@ -1,7 +1,7 @@
 /* All partitions in one file. Tasks encode a few at a time, and this process writes them in order:
  * so the file may be a pipe, workers need not see it, and memory does not grow with the rows. */
 #include "base/machine.h"
-#include "column/nested/annotation.h"
+#include "column/logical/annotation.h"
 #include "frame/expr/build.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/write/precisions.h"
@@ -271,7 +271,7 @@ dk_status dk_table_to_file(dk_table *table, const char *path, const dk_file_opti
     if (options)
         DK_TRY(check_texts(options->metadata, "to_file: metadata", err));
     dk_table *named = NULL;
-    if (table_encode_unnamed(table, &named) != DK_OK)
+    if (table_encode_untyped(table, &named) != DK_OK)
         return error_nomem(err);
     dk_status status = output_table(named, path, NULL, options, err);
     dk_table_unref(named);

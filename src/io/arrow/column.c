@@ -240,15 +240,16 @@ static dk_status import_annotated(const struct arrow_source *source, struct colu
     struct column *column = NULL;
     const struct arrow_format *format = &source->format;
     dk_type type = format->logical;
-    dk_status status = import_values(source, &column);
+    if (type == BINARY_TYPE && format->width == 16 &&
+        arrow_metadata_has(source->schema->metadata, ARROW_KEY_EXTENSION, ARROW_UUID))
+        type = UUID_TYPE;
+    dk_status status = type == UUID_TYPE ? arrow_import_logical(source, type, &column)
+                                         : import_values(source, &column);
     if (status == DK_EOVERFLOW && type_is_temporal(format->type)) {
         type = type_widened(format->way == ARROW_SCALE32 ? DATE_TYPE : format->type);
         status = arrow_import_logical(source, type, &column);
     }
     DK_TRY(status);
-    if (type == BINARY_TYPE && format->width == 16 &&
-        arrow_metadata_has(source->schema->metadata, ARROW_KEY_EXTENSION, ARROW_UUID))
-        type = UUID_TYPE;
     if (column_annotate(&column, type) != DK_OK) {
         column_unref(column);
         return nomem(source);

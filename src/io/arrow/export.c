@@ -120,6 +120,10 @@ static dk_status count_days(struct exported_array *exported, const struct view *
 static dk_status convert_logical(struct exported_array *exported, dk_type type)
 {
     const struct view *view = &exported->column->view;
+    if (arrow_logical_is_shared(view)) {
+        exported->buffers[1] = view->data;
+        return DK_OK;
+    }
     exported->packed =
         buffer_new(exported->memory, (size_t)view->nrows * arrow_logical_width(type));
     if (!exported->packed)
@@ -276,7 +280,7 @@ dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct 
     array->release = NULL;
     if (nlevels)
         DK_TRY(levels_spread(table, ARROW_UNNAMED_LEVEL, false, &flat, err));
-    dk_status status = table_encode_unnamed(flat, &named) == DK_OK
+    dk_status status = table_encode_untyped(flat, &named) == DK_OK
                            ? export_table(named, nlevels, schema, array, err)
                            : error_nomem(err);
     dk_table_unref(named);

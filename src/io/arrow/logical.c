@@ -127,9 +127,36 @@ static dk_status convert_rows(const struct arrow_source *source, dk_type type, s
     return DK_OK;
 }
 
+dk_status arrow_import_fixed16(const struct arrow_source *source, dk_type storage,
+                               struct column **out)
+{
+    const char *values =
+        (const char *)source->array->buffers[1] + (size_t)source->offset * FIXED16_NBYTES;
+    struct buffer *data = arrow_share_aligned(
+        source, values, (size_t)source->nrows * FIXED16_NBYTES, sizeof(int64_t));
+    return arrow_make_column(source, storage, data, NULL, out);
+}
+
+/* Whether the array can be shared as it is. */
+static bool has_layout_of(const struct arrow_source *source, dk_type type)
+{
+    if (!type_is_fixed16(type_plain(type)) || source->format.width != FIXED16_NBYTES ||
+        !source->nrows)
+        return false;
+    const uint8_t *bitmap = arrow_has_nulls(source) ? source->array->buffers[0] : NULL;
+    const struct view all = {.type = INT128_TYPE, .data = source->array->buffers[1]};
+    uint128 limit = type_is_decimal(type) ? decimal_power(decimal_precision(type)) : 0;
+    for (int64_t at = source->offset; limit && at < source->offset + source->nrows; at++)
+        if (decimal_magnitude(int128_at(&all, at)) >= limit && (!bitmap || bit_get(bitmap, at)))
+            return false;
+    return true;
+}
+
 dk_status arrow_import_logical(const struct arrow_source *source, dk_type type, struct column **out)
 {
     struct vec vec;
+    if (has_layout_of(source, type))
+        return arrow_import_fixed16(source, type_plain(type), out);
     vec_init(&vec, source->owner->memory, type_plain(type));
     dk_status status = convert_rows(source, type, &vec);
     if (status == DK_OK)
@@ -147,14 +174,21 @@ size_t arrow_logical_width(dk_type type)
     return type_is_wide(type) && type_is_date(type_narrowed(type)) ? 4 : 0;
 }
 
+bool arrow_logical_is_shared(const struct view *view)
+{
+    bool is_shared = type_is_fixed16(view->type) && view->nrows;
+    for (int64_t row = 0; is_shared && view->validity && row < view->nrows; row++)
+        is_shared = !view_is_null(view, row) || !int128_at(view, row);
+    return is_shared;
+}
+
 void arrow_logical_write(const struct view *view, dk_type type, void *out)
 {
     size_t width = arrow_logical_width(type);
     char *to = out;
     for (int64_t row = 0; row < view->nrows; row++, to += width) {
-        int128 value = view_is_null(view, row) || type == UUID_TYPE ? 0 : decimal_at(view, row);
-        if (type == UUID_TYPE && word_at(view, row).nbytes == sizeof(value))
-            memcpy(&value, word_at(view, row).bytes, sizeof(value));
+        int128 value = type == UUID_TYPE ? int128_at(view, row) : decimal_at(view, row);
+        value = view_is_null(view, row) ? 0 : value;
         if (width == sizeof(value))
             memcpy(to, &value, sizeof(value));
         else

@@ -16,9 +16,14 @@ const char *arrow_logical_format(dk_type type, char room[48]);
  * of its times. The column is not annotated.   Errors: DK_EOVERFLOW, DK_ENOMEM. */
 dk_status arrow_import_logical(const struct arrow_source *source, dk_type type,
                                struct column **out) DK_NODISCARD;
+/* Shares an array of 16-byte values as a column of type `storage`.   Errors: DK_ENOMEM. */
+dk_status arrow_import_fixed16(const struct arrow_source *source, dk_type storage,
+                               struct column **out) DK_NODISCARD;
 
-/* The bytes of one value in Arrow, if the stored values have to be converted; else 0. */
+/* The bytes of one value in Arrow, if its buffers are not those of an int64 or a string; else 0. */
 size_t arrow_logical_width(dk_type type);
+/* Whether the function below would write the bytes that the view has. */
+bool arrow_logical_is_shared(const struct view *view);
 /* Writes the values in that width. Missing ones are zeros. */
 void arrow_logical_write(const struct view *view, dk_type type, void *out);
 

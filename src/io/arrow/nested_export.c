@@ -114,7 +114,7 @@ static dk_status export_leaf(const struct nested_type *type, struct node *node,
 {
     const struct view *view = &node->values->view;
     size_t nrows = (size_t)view->nrows;
-    if (nested_fixed_nbytes(type))
+    if (view->type == DK_TEXT && nested_fixed_nbytes(type))
         return export_fixed_bytes(node, view, nested_fixed_nbytes(type));
     if (view->type == DK_BOOL) {
         uint8_t *bits = add_buffer(node, 1, (nrows + 7) / 8);

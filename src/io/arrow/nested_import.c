@@ -55,6 +55,8 @@ static dk_status import_leaf(const struct arrow_source *source, const struct nes
 {
     dk_type stored = nested_stored_type(type);
     size_t width = type_nbytes(stored), nbytes = (size_t)source->nrows * width;
+    if (type_is_fixed16(stored))
+        return arrow_import_fixed16(source, stored, out);
     if (nested_fixed_nbytes(type)) {
         struct arrow_source bytes = *source;
         bytes.format.width = (int64_t)nested_fixed_nbytes(type);

@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "column/as_strings.h"
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/vec.h"
@@ -454,9 +455,11 @@ static dk_status write_words(struct column *values, const struct ipc_field *fiel
                              struct column **out, dk_error *err)
 {
     dk_type type = column_logical_type(values);
-    if (type_is_decimal(type))
-        return logical_cast_column(values->memory, &values->view, type, ipc_decoded_type(type), out,
-                                   err);
+    if (type_is_decimal(type)) {
+        DK_TRY(logical_cast_column(values->memory, &values->view, type, ipc_decoded_type(type), out,
+                                   err));
+        return column_store_as(out, DK_TEXT) == DK_OK ? DK_OK : error_nomem(err);
+    }
     if (type_is_logical(type))
         return error_set(err, DK_ENOTSUP,
                          "%s: column '%s' is a dictionary of %s, which is not supported: write it "

@@ -54,7 +54,7 @@ bool parquet_read_bound(const struct parquet_element *element, dk_type type,
         *out = (int64_t)value;
         return is_read;
     }
-    return bound.data && element->physical <= PARQUET_DOUBLE &&
+    return bound.data && element->physical <= PARQUET_DOUBLE && !type_is_fixed16(type) &&
            element->physical != PARQUET_INT96 && bound.nbytes == parquet_width(element) &&
            parquet_convert(element, bound.data, 1, type, out, NULL) == DK_OK;
 }

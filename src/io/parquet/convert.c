@@ -164,13 +164,17 @@ static double read_decimal(const char *bytes, size_t nbytes)
 }
 
 static dk_status convert_logical_words(const struct parquet_element *element,
-                                       const struct word *words, int64_t n, dk_type type,
-                                       int64_t *to, dk_error *err)
+                                       const struct word *words, int64_t n, dk_type type, char *to,
+                                       dk_error *err)
 {
+    size_t width = type_nbytes(type_plain(type));
     for (int64_t i = 0; i < n; i++) {
         int128 value = 0;
-        DK_TRY(parquet_logical_value(element, words[i], type, &value, err));
-        to[i] = (int64_t)value;
+        if (type == UUID_TYPE && words[i].nbytes == sizeof(value))
+            memcpy(&value, words[i].bytes, sizeof(value));
+        else
+            DK_TRY(parquet_logical_value(element, words[i], type, &value, err));
+        memcpy(to + (size_t)i * width, &value, width); /* the low bytes come first */
     }
     return DK_OK;
 }

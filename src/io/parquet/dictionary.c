@@ -34,7 +34,7 @@ static bool has_own_values(const struct parquet_reader *reader, const struct par
 {
     return !parquet_has_words(reader->element) &&
            parquet_is_copied(reader->element, reader->type) &&
-           cursor_left(&values->in) / type_nbytes(reader->type) >= reader->dictionary.count;
+           cursor_left(&values->in) / type_nbytes(reader->stored) >= reader->dictionary.count;
 }
 
 static void note_far_time(struct parquet_reader *reader, const char *value)
@@ -50,7 +50,7 @@ static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values
                             dk_error *err)
 {
     struct parquet_dictionary *dictionary = &reader->dictionary;
-    size_t width = type_nbytes(reader->type);
+    size_t width = type_nbytes(reader->stored);
     const char *from = NULL;
     dictionary->has_far_times = false;
     if (is_expanded(reader, values) && has_own_values(reader, values)) {
@@ -63,7 +63,7 @@ static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values
     for (uint32_t done = 0; done < dictionary->count;) {
         int64_t n = next_part(dictionary, done);
         void *to = dictionary->fixed.data + done * width;
-        bool has_words = parquet_has_words(reader->element); /* decimals */
+        bool has_words = parquet_has_words(reader->element); /* decimals and UUIDs */
         if (has_words ? !parquet_values_words(values, n, reader->room->words)
                       : !parquet_values_fixed(values, n, reader->room->fixed, &from))
             return damaged(err);
@@ -145,8 +145,8 @@ static dk_status read_texts(struct parquet_reader *reader, struct parquet_values
         return error_nomem(err);
     for (uint32_t done = 0; done < dictionary->count;) {
         int64_t n = next_part(dictionary, done);
-        dk_status status = parquet_reader_words(reader, values, n, err);
-        DK_TRY(status == DK_EPARSE ? damaged(err) : status);
+        if (!parquet_values_words(values, n, reader->room->words))
+            return damaged(err);
         if (parquet_fill_words(&dictionary->texts, n, NULL, reader->room->words, NULL) != DK_OK)
             return error_nomem(err);
         if (!type_is_logical(reader->type) && !parquet_fill_is_text(&dictionary->texts, n))

@@ -11,6 +11,10 @@
 #define FILL_PASTE(a, b) a##_##b
 #define FILL_NAME(a, b)  FILL_PASTE(a, b)
 
+struct halves {
+    uint64_t words[2];
+};
+
 #define VALUE_T uint8_t
 #define WIDTH   1
 #define MISSING 0
@@ -26,6 +30,10 @@
 #define VALUE_T uint64_t
 #define WIDTH   8
 #define MISSING 0
+#include "io/parquet/fill.inc.h"
+#define VALUE_T struct halves
+#define WIDTH   16
+#define MISSING ((struct halves){{0, 0}})
 #include "io/parquet/fill.inc.h"
 #define VALUE_T float
 #define WIDTH   float32
@@ -61,6 +69,8 @@ void parquet_fill_spread(struct vec *vec, int64_t at, int64_t n, const uint8_t *
         spread_8(out, values, there, n);
     else if (width == 4)
         spread_4(out, values, there, n);
+    else if (width == 16)
+        spread_16(out, values, there, n);
     else if (width == 2)
         spread_2(out, values, there, n);
     else
@@ -82,6 +92,9 @@ void parquet_fill_take(void *out, const void *values, size_t width, const uint32
 #pragma GCC unroll 8
         for (int64_t i = 0; i < n; i++)
             memcpy(to + i * 4, from + (size_t)places[i] * 4, 4);
+    } else if (width == 16) {
+        for (int64_t i = 0; i < n; i++)
+            memcpy(to + i * 16, from + (size_t)places[i] * 16, 16);
     } else {
         for (int64_t i = 0; i < n; i++)
             memcpy(to + (size_t)i * width, from + places[i] * width, width);

@@ -16,11 +16,11 @@ static dk_status repeat_string(struct word string, int64_t nrows, struct vec *ou
 /* `value` NULL: zeros. The filled part doubles with each copy. */
 static dk_status repeat_value(const void *value, int64_t nrows, struct vec *out)
 {
-    static const int64_t zero;
+    static const int64_t zero[2];
     size_t width = type_nbytes(out->type), nbytes = width * (size_t)nrows;
     DK_TRY(vec_reset(out, nrows));
     if (nrows)
-        memcpy(out->data, value ? value : &zero, width);
+        memcpy(out->data, value ? value : zero, width);
     for (size_t done = width; done < nbytes; done *= 2)
         memcpy((char *)out->data + done, out->data, done < nbytes - done ? done : nbytes - done);
     return DK_OK;

@@ -130,9 +130,38 @@ static void read_int32(const char *from, int64_t n, int64_t *to)
     }
 }
 
-dk_status parquet_logical_values(const struct parquet_element *element, const char *from, int64_t n,
-                                 dk_type type, int64_t *to, dk_error *err)
+/* Big-endian bytes of which 16 can be read. */
+static int128 read_long_fixed(const char *from, size_t width)
 {
+    uint64_t halves[2];
+    memcpy(halves, from, sizeof(halves));
+    uint128 bits = (uint128)__builtin_bswap64(halves[0]) << 64 | __builtin_bswap64(halves[1]);
+    return (int128)bits >> (128 - 8 * width);
+}
+
+static dk_status read_int128s(const struct parquet_element *element, const char *from, int64_t n,
+                              dk_type type, char *to, dk_error *err)
+{
+    size_t width = parquet_width(element);
+    uint128 limit = decimal_power(decimal_precision(type));
+    bool is_direct = factor_of(element, type) == 1 && element->physical == PARQUET_FIXED && width &&
+                     width <= sizeof(int128);
+    for (int64_t i = 0; i < n; i++, from += width) {
+        bool is_read = is_direct && (size_t)(n - i) * width >= sizeof(int128);
+        int128 value = is_read ? read_long_fixed(from, width) : 0;
+        if (!is_read || decimal_magnitude(value) >= limit)
+            DK_TRY(parquet_logical_value(element, (struct word){from, width}, type, &value, err));
+        memcpy(to + (size_t)i * sizeof(value), &value, sizeof(value));
+    }
+    return DK_OK;
+}
+
+dk_status parquet_logical_values(const struct parquet_element *element, const char *from, int64_t n,
+                                 dk_type type, void *values, dk_error *err)
+{
+    if (type_plain(type) == INT128_TYPE)
+        return read_int128s(element, from, n, type, values, err);
+    int64_t *to = values;
     size_t width = parquet_width(element);
     bool is_direct = factor_of(element, type) == 1 && !element->is_unsigned && width <= sizeof(*to);
     if (is_direct && element->physical == PARQUET_FIXED)

@@ -20,8 +20,8 @@ bool parquet_logical_is_copied(const struct parquet_element *element, dk_type ty
  * Errors: DK_EOVERFLOW, with a text that goes on from the name of the column. */
 dk_status parquet_logical_value(const struct parquet_element *element, struct word bytes,
                                 dk_type type, int128 *out, dk_error *err) DK_NODISCARD;
-/* The same for `n` values of fixed width, of a type that is stored as int64. */
+/* The same for `n` values of fixed width, as the type stores them. */
 dk_status parquet_logical_values(const struct parquet_element *element, const char *from, int64_t n,
-                                 dk_type type, int64_t *to, dk_error *err) DK_NODISCARD;
+                                 dk_type type, void *values, dk_error *err) DK_NODISCARD;
 
 #endif

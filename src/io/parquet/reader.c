@@ -270,43 +270,12 @@ static dk_status take_codes(struct parquet_reader *reader, const struct part *pa
     return take_codes_to(reader, part, nthere, reader->room->codes, err);
 }
 
-/* Of integers in the file, too. */
-static bool read_words(struct parquet_values *values, int64_t n, struct word *out)
-{
-    const char *from = NULL;
-    size_t width = parquet_width(values->element);
-    if (values->element->physical >= PARQUET_BYTES)
-        return parquet_values_words(values, n, out);
-    if (!parquet_values_fixed(values, n, NULL, &from))
-        return false;
-    for (int64_t i = 0; i < n; i++)
-        out[i] = (struct word){from + (size_t)i * width, width};
-    return true;
-}
-
-dk_status parquet_reader_words(struct parquet_reader *reader, struct parquet_values *values,
-                               int64_t n, dk_error *err)
-{
-    struct word *words = reader->room->words;
-    char *encoded = reader->room->fixed;
-    if (!read_words(values, n, words))
-        return too_short(err);
-    if (!type_is_decimal(reader->type) || reader->stored != DK_TEXT)
-        return DK_OK;
-    for (int64_t i = 0; i < n; i++) {
-        int128 value = 0;
-        DK_TRY(parquet_logical_value(reader->element, words[i], reader->type, &value, err));
-        words[i] = (struct word){encoded, decimal_encode(value, encoded)};
-        encoded += words[i].nbytes;
-    }
-    return DK_OK;
-}
-
 static dk_status take_words(struct parquet_reader *reader, const struct part *part, int64_t nthere,
                             dk_error *err)
 {
     struct parquet_room *room = reader->room;
-    DK_TRY(parquet_reader_words(reader, &reader->values, nthere, err));
+    if (!parquet_values_words(&reader->values, nthere, room->words))
+        return too_short(err);
     for (int64_t i = 0; part->is_picked && i < part->nthere; i++)
         room->words[i] = room->words[room->places[i]];
     return DK_OK;
@@ -330,8 +299,8 @@ static dk_status take_numbers(struct parquet_reader *reader, const struct part *
     const char *from = NULL;
     if (reader->values.is_coded) {
         DK_TRY(take_codes(reader, part, nthere, err));
-        parquet_fill_take(to, reader->dictionary.fixed.data, type_nbytes(reader->type), room->codes,
-                          part->nthere);
+        parquet_fill_take(to, reader->dictionary.fixed.data, type_nbytes(reader->stored),
+                          room->codes, part->nthere);
         return reader->dictionary.has_far_times && has_far_time(to, part->nthere)
                    ? parquet_refuse_far_time(reader->element, reader->dictionary.far_time, err)
                    : DK_OK;
@@ -418,8 +387,8 @@ static dk_status fill_codes(struct parquet_reader *reader, const struct part *pa
         return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
     if (reader->stored != DK_TEXT)
-        parquet_fill_take(out->data, dictionary->fixed.data, type_nbytes(reader->type), codes->data,
-                          at);
+        parquet_fill_take(out->data, dictionary->fixed.data, type_nbytes(reader->stored),
+                          codes->data, at);
     else if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
         return error_nomem(err);
     codes->nrows = 0;

@@ -15,9 +15,9 @@ struct parquet_room {
     uint8_t chosen[PARQUET_BATCH / 8 + 8]; /* the same of those that are wanted */
     uint32_t codes[PARQUET_BATCH];
     uint32_t places[PARQUET_BATCH];
-    char fixed[PARQUET_BATCH * DECIMAL_LARGE_NBYTES + PARQUET_SLACK];
+    char fixed[PARQUET_BATCH * 16 + PARQUET_SLACK];
     char gathered[PARQUET_BATCH * 16 + PARQUET_SLACK];
-    char spread[PARQUET_BATCH * 8 + PARQUET_SLACK]; /* values on their way to their rows */
+    char spread[PARQUET_BATCH * 16 + PARQUET_SLACK]; /* values on their way to their rows */
     struct word words[PARQUET_BATCH];
 };
 
@@ -66,10 +66,6 @@ struct parquet_reader {
 void parquet_reader_init(struct parquet_reader *reader, struct memory *memory, const char *name,
                          dk_type type, const struct parquet_field *field);
 void parquet_reader_deinit(struct parquet_reader *reader);
-/* The next `n` plain values of a column that is stored as strings, as `room->words`. Wide decimals
- * are encoded. */
-dk_status parquet_reader_words(struct parquet_reader *reader, struct parquet_values *values,
-                               int64_t n, dk_error *err) DK_NODISCARD;
 /* Gives back what it has read ahead. It has to begin with a chunk then. */
 void parquet_reader_rest(struct parquet_reader *reader);
 /* Begins with the chunk of another group of `nrows` rows. */

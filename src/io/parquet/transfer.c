@@ -154,9 +154,10 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     if (column->field_name)
         get_parent(source, in, column);
     bool is_logical = column->place == PLACE_FILE && type_is_logical(column->type);
-    bool is_container =
-        column->nested && column->place == PLACE_FILE && type_is_storage(column->type);
-    if (!column->name || (!type_is_valid(column->type) && !is_logical && !is_container) ||
+    bool is_container = column->nested && column->place == PLACE_FILE;
+    if (!column->name || (!type_is_storage(column->type) && !is_logical) ||
+        (column->type == CONTAINER_TYPE && !is_container) ||
+        (type_is_fixed16(column->type) && column->place == PLACE_FILE && !column->nested) ||
         column->place > PLACE_LABELS || column->at < 0 ||
         (column->place == PLACE_LABELS && column->type != DK_INT64))
         in->overrun = true;

@@ -135,7 +135,8 @@ static bool fit_float(const struct nested_type *from, const struct nested_type *
 
 static size_t width_of(const struct nested_type *leaf)
 {
-    return type_nbytes(nested_stored_type(leaf)) + nested_fixed_nbytes(leaf);
+    size_t nbytes = nested_fixed_nbytes(leaf);
+    return nbytes ? nbytes : type_nbytes(nested_stored_type(leaf));
 }
 
 static dk_status refuse_value(const struct nested_type *from, const struct nested_type *to,

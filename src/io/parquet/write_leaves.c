@@ -47,8 +47,8 @@ static size_t store_int96(const struct nested_type *leaf, struct parquet_storage
                : 0;
 }
 
-static size_t store_half(const struct nested_type *leaf, struct parquet_storage storage,
-                         struct word value, char out[STORED_NBYTES_MAX])
+static size_t store_bytes(const struct nested_type *leaf, struct parquet_storage storage,
+                          struct word value, char out[STORED_NBYTES_MAX])
 {
     (void)leaf, (void)storage;
     memcpy(out, value.bytes, value.nbytes);
@@ -91,7 +91,7 @@ static leaf_storer *find_storer(const struct nested_type *leaf, struct parquet_s
         return store_decimal;
     if (storage.physical == PARQUET_INT96 && nested_is_timestamp(leaf))
         return store_int96;
-    return leaf->kind == NESTED_HALF ? store_half : NULL;
+    return leaf->kind == NESTED_HALF || leaf->kind == NESTED_UUID ? store_bytes : NULL;
 }
 
 dk_status parquet_store_leaves(const struct nested_type *leaf, struct parquet_storage storage,

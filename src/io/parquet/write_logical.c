@@ -80,27 +80,16 @@ static dk_type type_in_file(dk_type type)
     return type;
 }
 
-/* Tasks can give any bytes that type. */
-static dk_status check_uuids(const struct parquet_out_column *column, dk_error *err)
-{
-    for (int64_t row = 0; row < column->values->nrows; row++) {
-        if (view_is_valid(column->values, row) &&
-            word_at(column->values, row).nbytes != PARQUET_UUID_NBYTES)
-            return error_set(err, DK_EINVAL, "column '%s': a UUID has 16 bytes, not %zu",
-                             column->name, word_at(column->values, row).nbytes);
-    }
-    return DK_OK;
-}
-
 dk_status parquet_store_logical(struct parquet_columns *columns, int32_t i, dk_error *err)
 {
     struct parquet_out_column *column = &columns->all[i];
     dk_type type = column->logical, wanted = type_in_file(type);
-    if ((type_is_decimal(type) && type_plain(type) == DK_TEXT) || type_is_date(type_narrowed(type)))
+    if (type_plain(type) == INT128_TYPE || type_is_date(type_narrowed(type)))
         return store_as_leaves(columns, i, err);
     if (type == UUID_TYPE) {
         column->storage = (struct parquet_storage){PARQUET_FIXED, PARQUET_UUID_NBYTES};
-        return check_uuids(column, err);
+        return parquet_store_flat(columns, i, &(struct nested_type){.kind = NESTED_UUID},
+                                  column->values, err);
     }
     if (wanted == type)
         return DK_OK;

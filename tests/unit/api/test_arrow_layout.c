@@ -10,7 +10,8 @@
 
 #define NROWS 4
 
-/* id: int64, l: large_list<int32>, s: struct<x: double, t: large_string> */
+/* id: int64, l: large_list<int32>, s: struct<x: double, t: large_string>, d: decimal128(30, 2), u:
+ * uuid */
 static const int64_t ids[NROWS] = {3, 1, 2, 0};
 static const uint8_t list_validity[] = {0x0d};
 static const int64_t list_offsets[NROWS + 1] = {0, 2, 2, 2, 5};
@@ -19,7 +20,13 @@ static const double reals[NROWS] = {0.5, 1.5, 2.5, 3.5};
 static const int64_t text_offsets[NROWS + 1] = {0, 1, 3, 3, 6};
 static const char characters[] = "abbccc";
 
-enum { ROOT, ID, LISTS, STRUCTS, ITEMS, REALS, TEXTS, NNODES };
+static const int64_t decimals[2 * NROWS] = {150, 0, -1, -1, 7, 1, 0, -2}; /* low and high halves */
+_Alignas(8) static const
+    char uuids[16 * NROWS + 1] = "0123456789abcdef0123456789abcdeg0123456788abcdefzzzzzzzzzzzzzzzz";
+/* One pair of key and value, each behind its length. */
+static const char uuid_metadata[] = "\1\0\0\0\24\0\0\0ARROW:extension:name\12\0\0\0arrow.uuid";
+
+enum { ROOT, ID, LISTS, STRUCTS, DECIMALS, UUIDS, ITEMS, REALS, TEXTS, NNODES };
 #define NCOLUMNS (ITEMS - ID)
 
 struct batch {
@@ -49,6 +56,8 @@ static void describe_batch(struct batch *batch)
         [ID] = {"id", "l", NROWS, 0, 0, 2, {NULL, ids}},
         [LISTS] = {"l", "+L", NROWS, ITEMS, 1, 2, {list_validity, list_offsets}},
         [STRUCTS] = {"s", "+s", NROWS, REALS, 2, 1, {NULL}},
+        [DECIMALS] = {"d", "d:30,2", NROWS, 0, 0, 2, {NULL, decimals}},
+        [UUIDS] = {"u", "w:16", NROWS, 0, 0, 2, {NULL, uuids}},
         [ITEMS] = {"item", "i", 5, 0, 0, 2, {NULL, items}},
         [REALS] = {"x", "g", NROWS, 0, 0, 2, {NULL, reals}},
         [TEXTS] = {"t", "U", NROWS, 0, 0, 3, {NULL, text_offsets, characters}},
@@ -79,6 +88,7 @@ static dk_table *import_batch(dk_context *dk, struct batch *batch)
     dk_error err = {0};
     dk_table *table = NULL;
     describe_batch(batch);
+    batch->schemas[UUIDS].metadata = uuid_metadata;
     if (dk_table_from_arrow(dk, batch->schemas, batch->arrays, NULL, &table, &err) != DK_OK)
         fail_msg("%s", err.message);
     return table;
@@ -151,6 +161,10 @@ static void assert_layout(const dk_table *table)
     assert_memory_equal(view_child(structs, 0).data, reals, sizeof(reals));
     assert_memory_equal(view_child(structs, 1).offsets, text_offsets, sizeof(text_offsets));
     assert_memory_equal(view_child(structs, 1).data, characters, strlen(characters));
+    assert_null(table->columns[DECIMALS - ID]->offsets);
+    assert_memory_equal(table->columns[DECIMALS - ID]->view.data, decimals, sizeof(decimals));
+    assert_null(table->columns[UUIDS - ID]->offsets);
+    assert_memory_equal(table->columns[UUIDS - ID]->view.data, uuids, sizeof(uuids) - 1);
 }
 
 static void test_scanned_and_shuffled_columns_have_the_layout(void **state)
@@ -181,6 +195,28 @@ static void test_scanned_and_shuffled_columns_have_the_layout(void **state)
     rmdir(folder);
 }
 
+static void test_values_of_16_bytes_are_an_index(void **state)
+{
+    static const struct {
+        const char *key;
+        int64_t ids[NROWS];
+    } orders[] = {{"d", {0, 1, 3, 2}}, {"u", {2, 3, 1, 0}}};
+    struct batch batch;
+    dk_context *dk = dk_open(NULL);
+    dk_table *table = import_batch(dk, &batch);
+    (void)state;
+    for (size_t k = 0; k < sizeof(orders) / sizeof(*orders); k++) {
+        dk_frame groups = dk_groupby_column(dk_from_table(dk, table, 2), orders[k].key);
+        dk_table *result = compute(dk_max(dk_col(groups, "id")));
+        assert_int_equal(dk_table_index_dtype(result), DK_TEXT);
+        assert_null(result->index->offsets);
+        assert_memory_equal(dk_table_values(result, 0, DK_INT64), orders[k].ids, sizeof(ids));
+        dk_table_unref(result);
+    }
+    dk_table_unref(table);
+    dk_close(dk);
+}
+
 /* Programs that were written when these columns were strings see the same. */
 static void test_accessors_show_strings(void **state)
 {
@@ -197,6 +233,9 @@ static void test_accessors_show_strings(void **state)
     assert_memory_equal(dk_table_text(table, LISTS - ID, 0, &nbytes), row, sizeof(row));
     assert_int_equal(nbytes, sizeof(row));
     assert_null(dk_table_text(table, LISTS - ID, 1, &nbytes));
+    assert_null(dk_table_text(table, DECIMALS - ID, 1, &nbytes));
+    assert_memory_equal(dk_table_text(table, UUIDS - ID, 1, &nbytes), uuids + 16, 16);
+    assert_int_equal(nbytes, 16);
     dk_table_unref(table);
     dk_close(dk);
 }
@@ -207,6 +246,7 @@ int main(void)
         cmocka_unit_test(test_imported_arrays_are_exported_without_a_copy),
         cmocka_unit_test(test_exploded_items_are_the_child),
         cmocka_unit_test(test_scanned_and_shuffled_columns_have_the_layout),
+        cmocka_unit_test(test_values_of_16_bytes_are_an_index),
         cmocka_unit_test(test_accessors_show_strings),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

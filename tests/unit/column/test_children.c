@@ -2,6 +2,7 @@
  * refuses children that lie. */
 #include <stdio.h>
 
+#include "column/as_strings.h"
 #include "column/collect.h"
 #include "column/kernels/elementwise/choose.h"
 #include "column/kernels/elementwise/elementwise.h"
@@ -183,7 +184,7 @@ static dk_status sent_as_a_window(struct made *made)
 static dk_status encoded_and_decoded(struct made *made)
 {
     made->columns[1] = column_slice(made->columns[0], 27, 4);
-    DK_TRY(made->columns[1] ? column_encode_rows(&made->columns[1]) : DK_ENOMEM);
+    DK_TRY(made->columns[1] ? column_store_as(&made->columns[1], DK_TEXT) : DK_ENOMEM);
     assert_int_equal(made->columns[1]->view.type, DK_TEXT);
     DK_TRY(column_annotate_nested(&made->columns[1], TYPE, strlen(TYPE)));
     assert_true(nested_fits(&made->columns[1]->view, &made->type));

@@ -14,7 +14,7 @@ const char *agg_name(enum agg agg)
 
 static bool is_words(dk_type type)
 {
-    return type == DK_TEXT || type == DK_CATEGORY;
+    return type_base(type) == DK_TEXT || type == DK_CATEGORY;
 }
 
 static bool is_possible(enum agg agg, dk_type in)
@@ -38,7 +38,7 @@ static bool is_possible(enum agg agg, dk_type in)
     case AGG_CORR_SECOND:
         return !is_words(in) && !type_is_temporal(in);
     case AGG_DECIMAL_SUM:
-        return in == DK_INT64 || in == DK_TEXT;
+        return in == DK_INT64 || in == INT128_TYPE;
     case AGG_CONCAT:
         return in == DK_TEXT;
     case AGG_MIN:
@@ -90,7 +90,7 @@ dk_status agg_type(enum agg agg, dk_type in, dk_type *out, dk_error *err)
             *out = time_type(DK_DURATION, type_unit(in), 0);
         break;
     case AGG_DECIMAL_SUM:
-        *out = DK_TEXT;
+        *out = INT128_TYPE;
         break;
     case AGG_COUNT:
     case AGG_SIZE:

@@ -133,7 +133,7 @@ static dk_status decimal_result(const struct group_state *state, enum agg agg,
     const struct decimal_state *sums = (const struct decimal_state *)state;
     const uint128 limit = decimal_power(DECIMAL_DIGITS_MAX);
     (void)agg;
-    DK_TRY(vec_reserve_text(out, (size_t)n * DECIMAL_SMALL_NBYTES));
+    DK_TRY(vec_reset(out, 0));
     for (int64_t i = 0; i < n; i++) {
         int128 upper = upper_of(sums, groups[i]);
         if (decimal_magnitude(upper) > (limit >> 64) + 1)

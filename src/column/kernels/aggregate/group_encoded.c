@@ -1,12 +1,12 @@
-/* first and last of lists and structs: a state of strings keeps the encoded row of each group. */
+/* Picks among values that have a string form: a state of strings keeps that of each group. */
+#include "column/as_strings.h"
 #include "column/kernels/aggregate/group_state.h"
-#include "column/nested/row_encoding.h"
 
 struct encoded_state {
     struct group_state head;
     struct group_state *strings;
     struct vec block; /* the encoded values at hand */
-    struct vec shape; /* no rows, but the children of the values */
+    struct vec shape; /* no rows, but the children of containers */
 };
 
 static void encoded_free(struct group_state *state)
@@ -37,7 +37,7 @@ static dk_status encoded_update(struct group_state *state, const struct group_ro
     struct encoded_state *self = (struct encoded_state *)state;
     struct view none = view_slice(values, 0, 0);
     DK_TRY(vec_append_view(&self->shape, &none));
-    DK_TRY(nested_encode_rows(values, &self->block));
+    DK_TRY(values_to_strings(values, &self->block));
     struct view encoded = vec_view(&self->block);
     return self->strings->ops->update(self->strings, rows, &encoded);
 }
@@ -54,7 +54,7 @@ static dk_status encoded_partial(const struct group_state *state, const struct p
     if (status == DK_OK)
         status = vec_append_view(columns, &none);
     if (status == DK_OK)
-        status = nested_decode_rows(&encoded, columns, NULL);
+        status = values_from_strings(&encoded, columns);
     vec_deinit(&strings);
     return status;
 }

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/fixed16.h"
+
 #define SLOTS_MIN 64
 /* A code of the dictionary whose word has not been looked up yet. */
 #define CODE_UNSEEN (GROUP_NONE - 1)
@@ -12,7 +14,7 @@
 
 static bool has_texts(dk_type type)
 {
-    return type == DK_TEXT || type == DK_CATEGORY;
+    return type == DK_TEXT || type == DK_CATEGORY || type_is_fixed16(type);
 }
 
 static size_t slots_nbytes(const struct group_index *index)
@@ -125,6 +127,8 @@ static dk_status grow_words(struct group_index *index, size_t capacity)
 dk_status group_index_init(struct group_index *index, struct memory *memory, dk_type type)
 {
     *index = (struct group_index){.memory = memory, .type = type, .ascends = !type_is_float(type)};
+    if (type == CONTAINER_TYPE)
+        return DK_ETYPE;
     return has_texts(type) ? text_index_init(&index->texts, memory) : grow_slots(index, SLOTS_MIN);
 }
 
@@ -343,10 +347,31 @@ struct numbering {
                          uint32_t *groups);
 };
 
+#define FIXED16_BLOCK 512
+
+/* The values are looked up as strings of 16 bytes, where they lie. */
+static dk_status scatter_fixed16(struct group_index *index, const struct view *keys,
+                                 const uint32_t *keep, uint32_t *groups)
+{
+    int64_t offsets[FIXED16_BLOCK + 1];
+    for (int64_t i = 0; i <= FIXED16_BLOCK; i++)
+        offsets[i] = i * FIXED16_NBYTES;
+    for (int64_t start = 0; start < keys->nrows; start += FIXED16_BLOCK) {
+        int64_t left = keys->nrows - start;
+        struct view block = view_slice(keys, start, left < FIXED16_BLOCK ? left : FIXED16_BLOCK);
+        block.type = DK_TEXT;
+        block.offsets = offsets;
+        DK_TRY(
+            text_index_scatter(&index->texts, &block, keep ? keep + start : NULL, groups + start));
+    }
+    return DK_OK;
+}
+
 static dk_status scatter_text(struct group_index *index, const struct view *keys,
                               const uint32_t *keep, uint32_t *groups)
 {
-    dk_status status = text_index_scatter(&index->texts, keys, keep, groups);
+    dk_status status = keys->type == DK_TEXT ? text_index_scatter(&index->texts, keys, keep, groups)
+                                             : scatter_fixed16(index, keys, keep, groups);
     index->count = index->texts.count;
     return status;
 }
@@ -481,6 +506,8 @@ dk_status group_index_column(const struct group_index *index, struct column **ou
 {
     if (has_texts(index->type)) {
         struct view view = vec_view(&index->texts.texts);
+        if (type_is_fixed16(index->type))
+            view = (struct view){.type = index->type, .nrows = view.nrows, .data = view.data};
         return column_copy(index->memory, &view, out, NULL);
     }
     size_t nbytes = index->count * type_nbytes(index->type);

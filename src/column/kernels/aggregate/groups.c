@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "column/as_strings.h"
 #include "column/kernels/aggregate/groups_private.h"
 
 /* The states of more groups miss the second level cache. */
@@ -27,8 +28,6 @@ static struct group_state *make_state(struct memory *memory, enum agg kind, dk_t
                                       dk_type other, bool squares)
 {
     bool words = type == DK_TEXT || type == DK_CATEGORY;
-    if (type == CONTAINER_TYPE && (kind == AGG_FIRST || kind == AGG_LAST))
-        return group_encoded_new(memory, type, kind);
     switch (kind) {
     case AGG_SUM:
         return group_sum_new(memory, type);
@@ -50,6 +49,8 @@ static struct group_state *make_state(struct memory *memory, enum agg kind, dk_t
     case AGG_COV:
         return group_pairs_new(memory, type, other);
     default:
+        if (type_has_string_form(type))
+            return group_encoded_new(memory, type, kind);
         return words ? group_text_new(memory, type, kind) : group_pick_new(memory, type, kind);
     }
 }

@@ -13,6 +13,8 @@ static bool is_plain(dk_type type) /* bool, integer or float */
 
 bool cast_is_possible(dk_type from, dk_type to)
 {
+    if (type_is_fixed16(from) || from == CONTAINER_TYPE) /* only their logical types have casts */
+        return from == to && from != CONTAINER_TYPE;
     if (from == to || to == DK_TEXT || to == DK_CATEGORY)
         return true;
     if (from == DK_TEXT || from == DK_CATEGORY)

@@ -58,7 +58,7 @@ dk_status binary_adapt_literal(enum binary_op op, dk_type column, const struct v
         type = literal->type;
     vec_deinit(out);
     vec_init(out, out->memory, type);
-    if (type == DK_TEXT || type == DK_CATEGORY) {
+    if (is_words(type) || type_is_fixed16(type)) {
         if (vec_append_view(out, literal) != DK_OK)
             return error_nomem(err);
         return DK_OK;

@@ -132,8 +132,8 @@ static dk_status compare_type(enum binary_op op, dk_type a, dk_type b, dk_type *
         return DK_OK;
     if (is_words(a) && is_words(b) && (a == DK_CATEGORY || b == DK_CATEGORY))
         return refuse(op, a, b, "; unordered categories can only be compared by == and !=", err);
-    if ((type_is_countable(a) && type_is_countable(b)) || (a == b && is_words(a)) ||
-        times_are_alike(a, b))
+    if ((type_is_countable(a) && type_is_countable(b)) ||
+        (a == b && (is_words(a) || type_is_fixed16(a))) || times_are_alike(a, b))
         return DK_OK;
     return refuse(op, a, b, hint_of_zones(a, b), err);
 }

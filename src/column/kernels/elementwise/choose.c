@@ -218,7 +218,7 @@ dk_status choose_apply(enum choice choice, const struct view *condition, const s
         nrows = condition->nrows;
     if (vec_reset(out, nrows) != DK_OK)
         return error_nomem(err);
-    if (out->type == CONTAINER_TYPE)
+    if (out->type == CONTAINER_TYPE || type_is_fixed16(out->type))
         return choose_runs(choice, condition, a, b, nrows, out) == DK_OK ? DK_OK : error_nomem(err);
     if (out->type != DK_TEXT)
         return choose_fixed(choice, condition, a, b, out, err);

@@ -1,6 +1,7 @@
 /* Comparisons of numbers, timestamps and durations. */
 #include <string.h>
 
+#include "column/fixed16.h"
 #include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/elementwise/operand.h"
@@ -144,6 +145,23 @@ static void compare_values(enum binary_op op, struct plan plan, struct operand *
     }
 }
 
+static void compare_fixed16(enum binary_op op, const struct view a, const struct view b,
+                            struct vec *out)
+{
+    const uint8_t answers[3] = {op != OP_EQ, op == OP_EQ || op == OP_LE, op == OP_NE};
+    int64_t a_step = a.nrows != 1, b_step = b.nrows != 1;
+    for (int64_t start = 0; start < out->nrows; start += BLOCK_ROWS) {
+        int64_t n = out->nrows - start < BLOCK_ROWS ? out->nrows - start : BLOCK_ROWS;
+        uint8_t *result = (uint8_t *)out->data + start;
+        for (int64_t i = 0; i < n; i++) {
+            int order = fixed16_compare(&a, (start + i) * a_step, &b, (start + i) * b_step);
+            result[i] = answers[(order >= 0) + (order > 0)];
+        }
+        settle_missing(op, &a, start, n, result);
+        settle_missing(op, &b, start, n, result);
+    }
+}
+
 /* Values of kinds that have nothing in common: == nowhere, != everywhere. */
 static void compare_nothing(enum binary_op op, struct vec *out)
 {
@@ -160,6 +178,10 @@ dk_status compare_apply(enum binary_op op, const struct view *a, const struct vi
     int64_t nrows = operand_rows(a, b);
     if (vec_reset(out, nrows) != DK_OK)
         return error_nomem(err);
+    if (a->type == b->type && type_is_fixed16(a->type)) {
+        compare_fixed16(op, *a, *b, out);
+        return DK_OK;
+    }
     bool numbers = type_is_countable(a->type) && type_is_countable(b->type);
     if (!numbers && !times_are_alike(a->type, b->type)) {
         compare_nothing(op, out);

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/fixed16.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/hash/key_words.h"
 #include "column/kernels/sort/row_key.h"
@@ -115,6 +116,8 @@ static bool values_differ(const struct view *key, int64_t a, const struct view *
         return is_valid != view_is_valid(held, b);
     if (key->type == DK_TEXT)
         return !word_equal(word_at(key, a), word_at(held, b));
+    if (type_is_fixed16(key->type))
+        return int128_at(key, a) != int128_at(held, b);
     if (key->type == DK_FLOAT64)
         return ((const double *)key->data)[a] != ((const double *)held->data)[b];
     if (key->type == DK_FLOAT32)
@@ -159,6 +162,8 @@ static void compare_strings(const struct view *key, const struct view *held,
 static void compare_column(const struct view *key, const struct view *held, struct matches *matches)
 {
     size_t width = type_nbytes(key->type);
+    if (key->type == CONTAINER_TYPE) /* as in key_words_read() */
+        return;
     if (key->validity || held->validity || type_is_float(key->type)) {
         for (int32_t i = 0; i < matches->count; i++)
             matches->differs[i] |= values_differ(key, matches->rows[i], held, matches->leaders[i]);
@@ -168,6 +173,8 @@ static void compare_column(const struct view *key, const struct view *held, stru
         compare_fixed(key->data, held->data, 8, matches);
     } else if (width == 4) {
         compare_fixed(key->data, held->data, 4, matches);
+    } else if (width == 16) {
+        compare_fixed(key->data, held->data, 16, matches);
     } else if (width == 2) {
         compare_fixed(key->data, held->data, 2, matches);
     } else {

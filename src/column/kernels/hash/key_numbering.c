@@ -60,7 +60,9 @@ static dk_status init_columns(struct key_numbering *keys, const struct view *col
     for (int32_t k = 0; k < keys->ncolumns; k++) {
         struct numbered_column *column = &keys->columns[k];
         vec_init(&column->numbers, keys->memory, DK_UINT32);
-        DK_TRY(group_index_init(&column->values, keys->memory, type_base(columns[k].type)));
+        dk_type type = columns[k].type;
+        DK_TRY(group_index_init(&column->values, keys->memory,
+                                type_is_temporal(type) ? type_base(type) : type));
         DK_TRY(vec_reserve(&column->numbers, keys->nrows_expected));
     }
     return DK_OK;

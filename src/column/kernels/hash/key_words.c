@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/fixed16.h"
 #include "column/kernels/hash/text_index.h"
 
 #define WIDEN(T)                                                                                   \
@@ -30,6 +31,15 @@ static void read_texts(const struct view *keys, int64_t start, int64_t nrows, st
         out->words[i] = key_word_mix(words[i].low) ^ words[i].high;
 }
 
+static void read_fixed16(const struct view *keys, int64_t start, int64_t nrows,
+                         struct key_words *out)
+{
+    for (int64_t i = 0; i < nrows; i++) {
+        uint128 bits = (uint128)int128_at(keys, start + i);
+        out->words[i] = key_word_mix((uint64_t)bits) ^ (uint64_t)(bits >> 64);
+    }
+}
+
 void key_words_read(const struct view *keys, int64_t start, int64_t nrows, struct key_words *out)
 {
     out->has_missing = keys->validity;
@@ -37,6 +47,10 @@ void key_words_read(const struct view *keys, int64_t start, int64_t nrows, struc
         out->missing[i] = view_is_null(keys, start + i);
     if (keys->type == DK_TEXT) {
         read_texts(keys, start, nrows, out);
+    } else if (type_is_fixed16(keys->type)) {
+        read_fixed16(keys, start, nrows, out);
+    } else if (keys->type == CONTAINER_TYPE) { /* only a damaged task has such keys */
+        memset(out->words, 0, sizeof(out->words));
     } else if (type_is_float(keys->type)) {
         read_floats(keys, start, nrows, out);
     } else if (type_nbytes(keys->type) == 1) {

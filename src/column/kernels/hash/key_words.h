@@ -13,8 +13,8 @@ struct key_words {
 };
 
 /* Reads at most KEY_BLOCK rows from `start` on. Equal keys have equal words, and different words
- * are different keys; equal ones are equal keys but of texts, whose words are hashes. Not of
- * categories. */
+ * are different keys; equal ones are equal keys but of texts and 16-byte values, whose words are
+ * hashes. Not of categories. */
 void key_words_read(const struct view *keys, int64_t start, int64_t nrows, struct key_words *out);
 
 /* Both ends of the result depend on all bits of `word`. */

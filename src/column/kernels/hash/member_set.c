@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "column/fixed16.h"
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/hash/text_index.h"
 
@@ -67,7 +68,7 @@ static uint64_t bits_of(double number)
 
 dk_type member_set_key_type(dk_type type)
 {
-    if (type == DK_TEXT || type == DK_CATEGORY)
+    if (type == DK_TEXT || type == DK_CATEGORY || type_is_fixed16(type))
         return DK_TEXT;
     return type_is_float(type) ? DK_FLOAT64 : type == DK_UINT64 ? DK_UINT64 : DK_INT64;
 }
@@ -210,7 +211,7 @@ static dk_status insert_strings(const struct view *members, uint64_t nslots, str
     return DK_OK;
 }
 
-dk_status member_set_build(dk_type key, const struct view *members, struct vec *out)
+static dk_status build_set(dk_type key, const struct view *members, struct vec *out)
 {
     struct header header = {
         .key = (uint64_t)key,
@@ -231,6 +232,20 @@ dk_status member_set_build(dk_type key, const struct view *members, struct vec *
     memcpy(out->data, &header, sizeof(header));
     out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
     return DK_OK;
+}
+
+dk_status member_set_build(dk_type key, const struct view *members, struct vec *out)
+{
+    if (!type_is_fixed16(members->type))
+        return build_set(key, members, out);
+    struct vec strings;
+    vec_init(&strings, out->memory, DK_TEXT);
+    dk_status status = fixed16_to_strings(members, &strings);
+    struct view view = vec_view(&strings);
+    if (status == DK_OK)
+        status = build_set(key, &view, out);
+    vec_deinit(&strings);
+    return status;
 }
 
 /* ---- probing ---- */
@@ -338,9 +353,23 @@ static bool read_header(struct word set, dk_type key, struct header *header)
            header->nslots <= (set.nbytes - sizeof(*header)) / sizeof(uint64_t);
 }
 
+static dk_status probe_fixed16(struct word set, const struct view *in, struct vec *out,
+                               dk_error *err)
+{
+    struct vec strings;
+    vec_init(&strings, out->memory, DK_TEXT);
+    bool is_made = fixed16_to_strings(in, &strings) == DK_OK;
+    struct view view = vec_view(&strings);
+    dk_status status = is_made ? member_set_probe(set, &view, out, err) : error_nomem(err);
+    vec_deinit(&strings);
+    return status;
+}
+
 dk_status member_set_probe(struct word set, const struct view *in, struct vec *out, dk_error *err)
 {
     struct header header;
+    if (type_is_fixed16(in->type))
+        return probe_fixed16(set, in, out, err);
     if (!read_header(set, member_set_key_type(in->type), &header))
         return error_set(err, DK_EPARSE, "the set of values for isin is damaged");
     if (vec_reset(out, in->nrows) != DK_OK)

@@ -106,7 +106,7 @@ dk_status members_sort(const struct view *list, struct vec *out)
 
 bool members_are_few(const struct view *list)
 {
-    return list->type == DK_BOOL || (list->type != DK_TEXT && list->nrows <= FEW);
+    return list->type == DK_BOOL || (type_base(list->type) != DK_TEXT && list->nrows <= FEW);
 }
 
 #define FIND(name, T)                                                                              \

@@ -48,6 +48,8 @@ static dk_status scatter_fixed(const struct view *view, const uint32_t *parts,
         scatter_values(view, 8, parts, *starts, out->data);
     else if (width == 4)
         scatter_values(view, 4, parts, *starts, out->data);
+    else if (width == 16)
+        scatter_values(view, 16, parts, *starts, out->data);
     else if (width == 2)
         scatter_values(view, 2, parts, *starts, out->data);
     else

@@ -160,7 +160,7 @@ static dk_status sort_side(struct memory *memory, const struct view *labels, str
     side->spare = side->keys + labels->nrows + 1;
     side->nvalid = sort_keys_of(labels, NULL, side->keys);
     sort_keys_radix(side->keys, side->spare, side->nvalid);
-    if (labels->type == DK_TEXT)
+    if (sort_keys_are_prefixes(labels->type))
         sort_keys_text(labels, side->keys, side->spare, side->nvalid);
     for (int64_t i = 0, n = side->nvalid; n < labels->nrows; i++)
         if (!view_is_valid(labels, i))
@@ -171,7 +171,7 @@ static dk_status sort_side(struct memory *memory, const struct view *labels, str
 static int compare(const struct side *a, int64_t i, const struct side *b, int64_t j)
 {
     uint64_t x = a->keys[i].key, y = b->keys[j].key;
-    if (x != y || a->labels->type != DK_TEXT)
+    if (x != y || !sort_keys_are_prefixes(a->labels->type))
         return (x > y) - (x < y);
     return text_compare(a->labels, a->keys[i].row, b->labels, b->keys[j].row);
 }

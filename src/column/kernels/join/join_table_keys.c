@@ -3,7 +3,7 @@
 
 bool key_is_packable(dk_type type)
 {
-    return type != DK_TEXT && type != DK_CATEGORY && !type_is_float(type);
+    return type_base(type) != DK_TEXT && type != DK_CATEGORY && !type_is_float(type);
 }
 
 #define WIDEN(T)                                                                                   \

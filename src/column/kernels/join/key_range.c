@@ -6,6 +6,8 @@
 
 bool keys_equal(const struct view *keys, int64_t a, int64_t b)
 {
+    if (type_is_fixed16(keys->type))
+        return text_compare(keys, a, keys, b) == 0;
     if (keys->type != DK_TEXT)
         return sort_key_at(keys, a) == sort_key_at(keys, b);
     const int64_t *offsets = keys->offsets;
@@ -30,7 +32,7 @@ static struct bound bound_at(const struct view *keys, int64_t row)
 static inline bool is_before(const struct view *view, const struct sort_key *key, int64_t row,
                              const struct bound *bound)
 {
-    if (key->key != bound->key || view->type != DK_TEXT)
+    if (key->key != bound->key || !sort_keys_are_prefixes(view->type))
         return key->key < bound->key;
     return text_compare(view, row, bound->keys, bound->row) < 0;
 }

@@ -4,7 +4,7 @@
 
 enum label_kind label_kind_of(dk_type type)
 {
-    if (type == DK_CATEGORY)
+    if (type == DK_CATEGORY || type_is_fixed16(type))
         return LABEL_NONE;
     return type == DK_TEXT ? LABEL_TEXT : type_is_float(type) ? LABEL_FLOAT : LABEL_INT;
 }

@@ -180,6 +180,13 @@ static void gather_8(const value_64 *restrict in, const int32_t *restrict rows, 
         out[i] = in[rows[i]];
 }
 
+static void gather_16(const char *restrict in, const int32_t *restrict rows, int64_t n,
+                      char *restrict out)
+{
+    for (int64_t i = 0; i < n; i++)
+        memcpy(out + i * 16, in + (size_t)rows[i] * 16, 16);
+}
+
 static void take_values(const struct view *in, const int32_t *rows, int64_t nrows, void *out)
 {
     switch (type_nbytes(in->type)) {
@@ -191,6 +198,9 @@ static void take_values(const struct view *in, const int32_t *rows, int64_t nrow
         break;
     case 4:
         gather_4(in->data, rows, nrows, out);
+        break;
+    case 16:
+        gather_16(in->data, rows, nrows, out);
         break;
     default:
         gather_8(in->data, rows, nrows, out);

@@ -34,7 +34,7 @@ static void sort_rows(const struct view *view, const uint64_t *ranks, struct sor
     struct sort_key *spare = keys + view->nrows + 1;
     int64_t n = sort_keys_of(view, ranks, keys);
     sort_keys_radix(keys, spare, n);
-    if (view->type == DK_TEXT)
+    if (sort_keys_are_prefixes(view->type))
         sort_keys_text(view, keys, spare, n);
     for (int64_t i = 0; i < n; i++)
         rows[i] = keys[i].row;
@@ -64,7 +64,7 @@ dk_status argsort(struct memory *memory, const struct view *view, int64_t *rows)
             rows[i] = i;
         return DK_OK;
     }
-    if (view->type != DK_TEXT && view->type != DK_CATEGORY) {
+    if (!sort_keys_are_prefixes(view->type) && view->type != DK_CATEGORY) {
         bool done = false;
         DK_TRY(sort_numbers(memory, view, rows, &done));
         if (done)

@@ -42,7 +42,7 @@ static int64_t merge_pairs(const struct view *view, const struct sort_key *from,
     for (int64_t i = 0; i < nruns; i += 2, made++) {
         int64_t start = starts[i], middle = starts[i + 1];
         int64_t stop = i + 1 < nruns ? starts[i + 2] : middle;
-        if (view->type == DK_TEXT)
+        if (sort_keys_are_prefixes(view->type))
             merge_texts(view, from + start, middle - start, from + middle, stop - middle,
                         to + start);
         else

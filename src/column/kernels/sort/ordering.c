@@ -10,7 +10,7 @@ static int compare_values(const struct view *a, int64_t i, const struct view *b,
     uint64_t left = sort_key_at(a, i), right = sort_key_at(b, j);
     if (left != right)
         return left < right ? -1 : 1;
-    return a->type == DK_TEXT ? text_compare(a, i, b, j) : 0;
+    return sort_keys_are_prefixes(a->type) ? text_compare(a, i, b, j) : 0;
 }
 
 static int compare_key(const struct ordering *ordering, int32_t key, const struct view *a,
@@ -117,7 +117,7 @@ void ordering_ends(const struct ordering *ordering, struct column *const *keys, 
         *last = nrows - 1;
         return;
     }
-    if (ordering->nkeys == 1 && keys[0]->view.type != DK_TEXT) {
+    if (ordering->nkeys == 1 && !sort_keys_are_prefixes(keys[0]->view.type)) {
         ends_of_numbers(ordering, &keys[0]->view, nrows, first, last);
         return;
     }
@@ -184,7 +184,7 @@ static void sort_valid(struct sorter *sorter, int32_t key, int64_t *rows, int64_
     for (int64_t i = 0; i < n; i++)
         sorter->sorted[i] = (struct sort_key){sort_key_at(view, rows[i]), rows[i]};
     sort_keys_radix(sorter->sorted, sorter->spare, n);
-    if (view->type == DK_TEXT)
+    if (sort_keys_are_prefixes(view->type))
         sort_keys_text(view, sorter->sorted, sorter->spare, n);
     for (int64_t i = 0; i < n; i++)
         rows[i] = sorter->sorted[i].row;

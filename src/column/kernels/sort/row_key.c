@@ -1,6 +1,7 @@
 #include "column/kernels/sort/row_key.h"
 
 #include "base/error.h"
+#include "column/fixed16.h"
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/sort/row_key_number.h"
 #include "column/kernels/elementwise/validity.h"
@@ -81,6 +82,13 @@ static unsigned char *write_word(unsigned char *to, struct word word)
     return to;
 }
 
+static unsigned char *write_string(unsigned char *to, const struct view *view, int64_t row)
+{
+    char room[FIXED16_STRING_MAX];
+    return write_word(to, type_is_fixed16(view->type) ? fixed16_string_at(view, row, room)
+                                                      : word_at(view, row));
+}
+
 /* Writes the text of row `i` of a chunk; NULL: it is missing. */
 static unsigned char *write_row(const struct part *parts, int32_t nparts, int64_t start, int64_t i,
                                 bool keeps_missing, unsigned char *to)
@@ -99,7 +107,7 @@ static unsigned char *write_row(const struct part *parts, int32_t nparts, int64_
             if (is_missing)
                 *to++ = KEY_MISSING;
             else
-                to = write_word(to, word_at(part->view, row));
+                to = write_string(to, part->view, row);
         }
         if (is_missing && !keeps_missing)
             return NULL;
@@ -114,6 +122,10 @@ static size_t chunk_nbytes(const struct part *parts, int32_t nparts, int64_t sta
     for (int32_t k = 0; k < nparts; k++) {
         const struct part *part = &parts[k];
         nbytes += (size_t)n * sizeof(struct key_cell);
+        if (type_is_fixed16(part->view->type)) {
+            nbytes += (size_t)n * 2 * FIXED16_STRING_MAX;
+            continue;
+        }
         for (int64_t i = 0; !part->convert && i < n; i++) {
             int64_t row = (start + i) * part->step;
             nbytes += view_is_null(part->view, row) ? 0 : 2 * word_at(part->view, row).nbytes;
@@ -164,12 +176,15 @@ dk_status row_key_append(const struct view *const *columns, int32_t ncolumns, bo
 {
     int64_t nrows = count_rows(columns, ncolumns);
     size_t nbytes = (size_t)ncolumns * sizeof(struct part);
+    for (int32_t k = 0; k < ncolumns; k++)
+        if (columns[k]->type == CONTAINER_TYPE)
+            return error_set(err, DK_ETYPE, "lists and structs cannot be keys");
     struct part *parts = memory_alloc(out->memory, nbytes);
     if (!parts)
         return error_nomem(err);
     for (int32_t k = 0; k < ncolumns; k++) {
         dk_type type = columns[k]->type;
-        bool is_words = type == DK_TEXT || type == DK_CATEGORY;
+        bool is_words = type == DK_TEXT || type == DK_CATEGORY || type_is_fixed16(type);
         parts[k].view = columns[k];
         parts[k].convert =
             is_words ? NULL : convert_find(type, type_is_float(type) ? DK_FLOAT64 : DK_INT64);

@@ -1,4 +1,5 @@
 #include "base/error.h"
+#include "column/fixed16.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/kernels/sort/row_key_number.h"
@@ -47,6 +48,22 @@ static dk_status read_word(struct key_reader *reader, struct vec *out)
     return vec_append_text(out, "", 0); /* the bytes are there */
 }
 
+static dk_status read_fixed16(struct key_reader *reader, struct vec *out, int64_t row)
+{
+    char string[FIXED16_STRING_MAX];
+    size_t nbytes = 0;
+    if (*reader->at++ != KEY_WORD)
+        return DK_EPARSE;
+    while (reader->end - reader->at > 1 && *reader->at && nbytes < sizeof(string)) {
+        unsigned char byte = *reader->at++;
+        string[nbytes++] = (char)(byte == 1 ? *reader->at++ - 1 : byte);
+    }
+    bool is_read = reader->at < reader->end && !*reader->at++ &&
+                   fixed16_from_string(out->type, (struct word){string, nbytes},
+                                       (char *)out->data + (size_t)row * FIXED16_NBYTES);
+    return is_read ? DK_OK : DK_EPARSE;
+}
+
 static dk_status skip_part(struct key_reader *reader, dk_type type)
 {
     int64_t whole;
@@ -57,7 +74,7 @@ static dk_status skip_part(struct key_reader *reader, dk_type type)
         reader->at++;
         return DK_OK;
     }
-    if (type != DK_TEXT) {
+    if (type_base(type) != DK_TEXT) {
         bool is_number =
             type_is_float(type) ? key_read_float(reader, &number) : key_read_whole(reader, &whole);
         return is_number ? DK_OK : DK_EPARSE;
@@ -80,12 +97,15 @@ static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t r
         reader->at++;
         if (out->type == DK_TEXT)
             return vec_append_null(out);
-        store_whole(out, row, 0);
+        size_t width = type_nbytes(out->type);
+        memset((char *)out->data + (size_t)row * width, 0, width);
         vec_set_null(out, row);
         return DK_OK;
     }
     if (out->type == DK_TEXT)
         return read_word(reader, out);
+    if (type_is_fixed16(out->type))
+        return read_fixed16(reader, out, row);
     if (type_is_float(out->type)) {
         if (!key_read_float(reader, &number))
             return DK_EPARSE;

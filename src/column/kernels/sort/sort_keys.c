@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/fixed16.h"
+
 #define SIGN (UINT64_C(1) << 63)
 
 static uint64_t signed_key(int64_t value)
@@ -21,6 +23,8 @@ static uint64_t float_key(double value)
 
 int text_compare(const struct view *left, int64_t a, const struct view *right, int64_t b)
 {
+    if (left->type != DK_TEXT)
+        return fixed16_compare(left, a, right, b);
     int64_t a_start = left->offsets[a], a_n = left->offsets[a + 1] - a_start;
     int64_t b_start = right->offsets[b], b_n = right->offsets[b + 1] - b_start;
     int64_t shorter = a_n < b_n ? a_n : b_n;
@@ -101,6 +105,15 @@ static int64_t keys_text(const struct view *view, struct sort_key *out)
     return n;
 }
 
+static int64_t keys_one_by_one(const struct view *view, struct sort_key *out)
+{
+    int64_t n = 0;
+    for (int64_t i = 0; i < view->nrows; i++)
+        if (!view_is_null(view, i))
+            out[n++] = (struct sort_key){sort_key_at(view, i), i};
+    return n;
+}
+
 static int64_t keys_category(const struct view *view, const uint64_t *ranks, struct sort_key *out)
 {
     const int32_t *codes = view->data;
@@ -138,7 +151,7 @@ int64_t sort_keys_of(const struct view *view, const uint64_t *ranks, struct sort
     case DK_CATEGORY:
         return keys_category(view, ranks, out);
     default:
-        return keys_i64(view, out);
+        return type_base(view->type) == DK_TEXT ? keys_one_by_one(view, out) : keys_i64(view, out);
     }
 }
 
@@ -169,6 +182,8 @@ uint64_t sort_key_at(const struct view *view, int64_t row)
     case DK_CATEGORY:
         return (uint64_t)((const int32_t *)view->data)[row];
     default:
+        if (type_base(view->type) == DK_TEXT) /* containers have no order */
+            return type_is_fixed16(view->type) ? fixed16_sort_key(view, row) : 0;
         return signed_key(((const int64_t *)view->data)[row]);
     }
 }
@@ -210,6 +225,8 @@ bool view_ascends(const struct view *view)
     case DK_CATEGORY:
         return false;
     default:
+        if (type_base(view->type) == DK_TEXT)
+            return type_is_fixed16(view->type) && ascends_text(view);
         return ascends_i64(view);
     }
 }

@@ -12,6 +12,12 @@ struct sort_key {
     int64_t row;
 };
 
+/* Whether different values may have equal keys: strings, and values of 16 bytes. */
+static inline bool sort_keys_are_prefixes(dk_type type)
+{
+    return type == DK_TEXT || type_is_fixed16(type);
+}
+
 /* True when every value is there and none is less than the one before. May say false of sorted
  * categories. */
 bool view_ascends(const struct view *view);
@@ -46,11 +52,13 @@ static inline uint64_t text_word_at(const struct view *text, int64_t row, int64_
     return n < 8 ? word & UINT64_MAX << 8 * (8 - n) : word;
 }
 
-/* Sorts runs of equal keys of a text by the texts themselves, stable. Keys stay what they are. */
+/* Sorts runs of equal keys that are prefixes by the values themselves, stable. Keys stay what they
+ * are. */
 void sort_keys_text(const struct view *text, struct sort_key *keys, struct sort_key *spare,
                     int64_t n);
 
-/* < 0, 0 or > 0 as row a of `left` is before, equal to or after row b of `right`, bytewise. */
+/* < 0, 0 or > 0 as row a of `left` is before, equal to or after row b of `right`, of a type
+ * whose keys are prefixes. */
 int text_compare(const struct view *left, int64_t a, const struct view *right, int64_t b);
 
 #endif

@@ -105,7 +105,8 @@ static int load_keys(const struct view *text, struct sort_key *keys, int64_t n, 
 static void sort_behind(const struct view *text, struct sort_key *keys, struct sort_key *spare,
                         int64_t n, int64_t depth, int level)
 {
-    int common = n > COMPARED_MAX && level < LEVELS_MAX ? load_keys(text, keys, n, depth) : -1;
+    bool has_more_keys = text->type == DK_TEXT && n > COMPARED_MAX && level < LEVELS_MAX;
+    int common = has_more_keys ? load_keys(text, keys, n, depth) : -1;
     while (common > COMMON_MAX) {
         depth += common;
         common = load_keys(text, keys, n, depth);

@@ -129,7 +129,7 @@ static void number_bounds(struct splitter *splitter)
     splitter->first = first;
     splitter->last = last;
     splitter->is_exact =
-        splitter->ordering->nkeys == 1 && view->type != DK_TEXT && !bounds->ordinals;
+        splitter->ordering->nkeys == 1 && !sort_keys_are_prefixes(view->type) && !bounds->ordinals;
     fill_slots(splitter);
 }
 

@@ -114,7 +114,7 @@ static dk_status append_number(struct memory *memory, struct column *column, int
 dk_status bins_take(struct memory *memory, struct column *column, const int64_t *rows,
                     int64_t nrows, enum bins_gap gap, struct column **out, dk_error *err)
 {
-    if (gap == GAP_MISSING || !type_nbytes(column->view.type))
+    if (gap == GAP_MISSING || type_base(column->view.type) == DK_TEXT)
         return column_take(memory, &column->view, rows, nrows, out, err);
     size_t nbytes = (size_t)nrows * sizeof(*rows);
     int64_t *numbers = memory_alloc(memory, nbytes);

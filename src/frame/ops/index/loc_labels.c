@@ -131,7 +131,7 @@ static dk_status read_logical_end(dk_context *dk, const struct end *end, struct 
     const struct col *bound = NULL;
     bool is_exact = false;
     dk_type type = end->rows->index_type;
-    if (type_plain(type) == DK_TEXT)
+    if (type_base(type) == DK_TEXT)
         return error_set(err, DK_ENOTSUP, "loc: the index is %s: filter by a comparison instead",
                          logical_type_name(type).text);
     if (end->literal->kind == COL_LITERAL && end->literal->type != DK_TEXT)

@@ -25,7 +25,7 @@ static bool are_labels_and_rows(const dk_value *args, size_t nargs)
 {
     return nargs == 2 && args[0].kind == DK_KIND_TABLE && args[1].kind == DK_KIND_TABLE &&
            args[0].as.table->ncolumns == 1 &&
-           args[0].as.table->columns[0]->view.type == dk_table_index_dtype(args[1].as.table);
+           args[0].as.table->columns[0]->view.type == table_index_storage(args[1].as.table);
 }
 
 /* Writes which rows have one of the labels, which are sorted. */

@@ -24,7 +24,7 @@ static bool read_range(const dk_value *args, size_t nargs, struct label *first, 
 {
     if (nargs != 4 || args[0].kind != DK_KIND_TABLE)
         return false;
-    dk_type type = dk_table_index_dtype(args[0].as.table);
+    dk_type type = table_index_storage(args[0].as.table);
     return label_of(args[1], type, first) && label_of(args[2], type, last);
 }
 

@@ -21,7 +21,7 @@ dk_status rows_near(dk_task *task, const dk_value *args, size_t nargs, dk_value 
 {
     (void)task;
     if (nargs != 3 || args[2].kind != DK_KIND_TABLE ||
-        !are_divisions(args[0], args[1], dk_table_index_dtype(args[2].as.table)))
+        !are_divisions(args[0], args[1], table_index_storage(args[2].as.table)))
         return task_wrong_arguments("frame.near", err);
     struct column *divisions = args[0].as.table->columns[0];
     dk_table *table = args[2].as.table, *rows = NULL;

@@ -110,7 +110,7 @@ static bool searched_type(dk_type left, dk_type right, dk_type *out)
 {
     if (type_is_logical(left) || type_is_logical(right)) {
         *out = type_without_arrow(logical_common_type(left, right));
-        return *out != DK_TYPE_COUNT && type_plain(*out) != DK_TEXT;
+        return *out != DK_TYPE_COUNT && type_base(*out) != DK_TEXT;
     }
     left = type_is_nullable(left) ? type_plain(left) : left;
     right = type_is_nullable(right) ? type_plain(right) : right;

@@ -19,7 +19,7 @@ dk_status rows_between(dk_task *task, const dk_value *args, size_t nargs, dk_val
     (void)task;
     if (nargs != 3 || args[0].kind != DK_KIND_TABLE || args[1].kind != DK_KIND_INT ||
         args[2].kind != DK_KIND_TABLE || args[0].as.table->ncolumns != 1 ||
-        args[0].as.table->columns[0]->view.type != dk_table_index_dtype(args[2].as.table) ||
+        args[0].as.table->columns[0]->view.type != table_index_storage(args[2].as.table) ||
         args[1].as.integer < 0 || args[1].as.integer > args[0].as.table->nrows - 2)
         return task_wrong_arguments("frame.between", err);
     struct column *divisions = args[0].as.table->columns[0];
