@@ -44,6 +44,7 @@ static int64_t find_there(const struct view *rows, uint8_t *there)
     if (!type_is_float(rows->type)) {
         if (!rows->validity)
             return rows->nrows;
+        memset(there, 0, (size_t)(rows->nrows + 7) / 8); /* the file gets the last byte whole */
         bits_copy(there, 0, rows->validity, rows->validity_offset, rows->nrows);
         return rows->nrows - bits_count_zeros(there, 0, rows->nrows);
     }
