@@ -176,7 +176,7 @@ def test_files_of_other_types(tmp_path):
     columns = [pa.array([{"l": []}]), pa.array([{"l": [1], "a": 1}], pa.struct([("l", pa.list_(pa.int8())), ("a", pa.int32())])),
                pa.array([None]), pa.array([{"a": 2**40, "l": [0.5]}])]
     for i, column in enumerate(columns):
-        pq.write_table(pa.table({"s": column, "bad": [[1]] if i else [["x"]]}), tmp_path / f"{i}.parquet")
+        pq.write_table(pa.table({"s": column, "bad": [[1]] if i == 1 else [["x"]]}), tmp_path / f"{i}.parquet")
     rows = dd.read_parquet(tmp_path)
     assert rows[["s"]].to_arrow()["s"].to_pylist() == [{"l": [], "a": None}, {"l": [1.0], "a": 1}, None, {"l": [0.5], "a": 2**40}]
     assert rows.s.struct.field("a").sum().compute() == 2**40 + 1 and rows.s.struct.field("l").explode().sum().compute() == 1.5
