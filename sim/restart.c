@@ -64,7 +64,7 @@ static struct wkr_type type_of(void *self, struct wkr_task_id task)
 {
     (void)self;
     (void)task;
-    return (struct wkr_type){"int", {"\x80\x04I.", 4}};
+    return (struct wkr_type){"int", {"\x80\x04I.", 4}, wire_nil()};
 }
 
 void sim_send_inventory(struct cluster *cluster, struct sim_worker *worker)

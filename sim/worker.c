@@ -187,7 +187,7 @@ static void tell(struct cluster *cluster, struct sim_worker *worker,
     struct arena arena;
     arena_init(&arena, cluster->memory);
     struct wire_builder builder = {&arena, false};
-    struct wkr_type type = {"int", {"\x80\x04I.", 4}};
+    struct wkr_type type = {"int", {"\x80\x04I.", 4}, wire_nil()};
     struct wire_value message =
         wkr_message(&builder, worker->core, &worker->out, instruction, stimulus, type);
     if (builder.failed)

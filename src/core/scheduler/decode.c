@@ -93,6 +93,9 @@ static dk_status decode_finished(struct decoder *decoder, const struct wire_valu
     finished->nbytes = decode_nbytes(wire_find(message, "nbytes"));
     finished->type = wire_find(message, "type");
     finished->type_name = wire_find(message, "typename");
+    const struct wire_value *number = wire_find(message, "number");
+    bool is_number = number && (number->kind == WIRE_INT || number->kind == WIRE_FLOAT);
+    finished->number = is_number ? *number : wire_nil();
     finished->ran = decode_ran(message);
     (void)wire_read_int(wire_find(message, "successor_run_id"), &finished->successor_run_id);
     finished->compute_s = seconds_of(finished->ran.startstops, "compute");

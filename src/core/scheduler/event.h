@@ -163,6 +163,7 @@ struct sched_finished {
     const struct wire_value *type_name; /* the same */
     double compute_s;                   /* negative: unknown */
     double transfer_s;                  /* likewise */
+    struct wire_value number;           /* the result itself, if it is a number; else nil */
     int64_t successor_run_id;           /* that the worker has started; 0: none */
 };
 

@@ -296,14 +296,22 @@ static void tell_client(struct draft *draft, const struct sched_client *client)
         send(draft, SCHED_TO_CLIENT, client->id);
 }
 
-void sched_tell_in_memory(struct sched *sched, struct sched_task *task,
-                          const struct sched_client *client)
+static void tell_in_memory(struct sched *sched, struct sched_task *task,
+                           const struct sched_client *client, struct wire_value number)
 {
-    struct draft draft = begin_with(sched, "key-in-memory", 2);
+    struct draft draft = begin_with(sched, "key-in-memory", 3);
     put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
     if (task->type)
         put(&draft, "type", sched_outbox_box(sched->out, task->type));
+    if (client->is_native && number.kind != WIRE_NIL)
+        put(&draft, "number", number);
     tell_client(&draft, client);
+}
+
+void sched_tell_in_memory(struct sched *sched, struct sched_task *task,
+                          const struct sched_client *client)
+{
+    tell_in_memory(sched, task, client, wire_nil());
 }
 
 void sched_tell_erred(struct sched *sched, struct sched_task *task,
@@ -320,10 +328,11 @@ void sched_tell_erred(struct sched *sched, struct sched_task *task,
     tell_client(&draft, client);
 }
 
-void sched_tell_all_in_memory(struct sched *sched, struct sched_task *task)
+void sched_tell_all_in_memory(struct sched *sched, struct sched_task *task,
+                              struct wire_value number)
 {
     for (struct sched_desire *d = task->desires; d; d = d->next_of_task)
-        sched_tell_in_memory(sched, task, d->client);
+        tell_in_memory(sched, task, d->client, number);
 }
 
 void sched_tell_all_erred(struct sched *sched, struct sched_task *task)

@@ -38,7 +38,10 @@ void sched_tell_in_memory(struct sched *sched, struct sched_task *task,
                           const struct sched_client *client);
 void sched_tell_erred(struct sched *sched, struct sched_task *task,
                       const struct sched_client *client);
-void sched_tell_all_in_memory(struct sched *sched, struct sched_task *task);
+/* cdask's clients also get the result if it is a `number` (nil: it is not), which saves them a
+ * gather. The scheduler does not keep it. */
+void sched_tell_all_in_memory(struct sched *sched, struct sched_task *task,
+                              struct wire_value number);
 void sched_tell_all_erred(struct sched *sched, struct sched_task *task);
 void sched_tell_restart(struct sched *sched, const struct sched_client *client);
 /* "lost-data", "task-retried". */

@@ -562,7 +562,8 @@ void sched_drain(struct sched *sched)
         vector_deinit(&sched->recommendations); /* a graph was there, all at once */
 }
 
-void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sched_worker *worker)
+void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sched_worker *worker,
+                        struct wire_value number)
 {
     sched_processing_remove(sched, task);
     if (sched_add_replica(sched, task, worker) != DK_OK) {
@@ -575,7 +576,7 @@ void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sch
     if (!sched_is_barrier(task)) /* its reducers read what it depends on */
         stop_waiting(sched, task);
     release_if_unneeded(sched, task);
-    sched_tell_all_in_memory(sched, task);
+    sched_tell_all_in_memory(sched, task, number);
     sched_client_let_go(sched, task);
 }
 
@@ -605,7 +606,7 @@ void sched_task_adopt(struct sched *sched, struct sched_task *task, struct sched
     enter_on(sched, task, SCHED_MEMORY, worker);
     stop_awaiting(sched, task);
     stop_waiting(sched, task);
-    sched_tell_all_in_memory(sched, task);
+    sched_tell_all_in_memory(sched, task, wire_nil());
     sched_client_let_go(sched, task);
 }
 

@@ -17,8 +17,9 @@ void sched_transition(struct sched *sched, struct sched_task *task, enum sched_s
 /* Does all that is recommended, and what follows from it, until nothing is left. */
 void sched_drain(struct sched *sched);
 
-/* A task that was processing has a result on `worker`. */
-void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sched_worker *worker);
+/* A task that was processing has a result on `worker`. `number` as in sched_finished. */
+void sched_task_succeed(struct sched *sched, struct sched_task *task, struct sched_worker *worker,
+                        struct wire_value number);
 /* A task that is neither in memory nor erred has a result on `worker` from before a restart. The
  * caller keeps it needed, and follows with sched_wake_dependents(). */
 void sched_task_adopt(struct sched *sched, struct sched_task *task, struct sched_worker *worker);

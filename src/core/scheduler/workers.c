@@ -494,7 +494,7 @@ void sched_worker_finished(struct sched *sched, uint32_t worker,
         sched_describe_result(sched, task, finished);
         task->erred_on = SCHED_NOBODY;
         sched_chain_advance(sched, task, finished->successor_run_id);
-        sched_task_succeed(sched, task, from);
+        sched_task_succeed(sched, task, from, finished->number);
     }
     sched_drain(sched);
 }

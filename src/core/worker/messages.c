@@ -1,6 +1,6 @@
 #include "core/worker/messages.h"
 
-#define FIELDS_MAX 13
+#define FIELDS_MAX 14
 
 static struct wire_value text_of(struct wire_bytes text)
 {
@@ -65,6 +65,8 @@ static void put_finished(struct wire_builder *builder, struct wire_filling *mess
     wire_put(message, "typename", wire_text(type.name));
     wire_put(message, "metadata", wire_end_map(&metadata));
     wire_put(message, "status", wire_text("OK"));
+    if (type.number.kind != WIRE_NIL)
+        wire_put(message, "number", type.number);
     if (instruction->successor_run_id)
         wire_put(message, "successor_run_id", wire_int(instruction->successor_run_id));
 }

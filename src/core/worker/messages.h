@@ -9,6 +9,7 @@
 struct wkr_type {
     const char *name;         /* "int" */
     struct wire_bytes pickle; /* of the class */
+    struct wire_value number; /* the value itself, if it is to go with the report; else nil */
 };
 
 /* An instruction of the kind WKR_SEND_..., or WKR_RELEASE_DATA, as the message to be sent. `type`

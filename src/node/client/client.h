@@ -32,6 +32,7 @@ struct result {
     dk_future_status status;
     struct failure *failure; /* of a failed one, and of a cancelled one if somebody has said why */
     dk_future *watched;      /* those that are watched, linked by next_watched */
+    dk_value number;         /* of a finished one, if the scheduler's report had it; else null */
     uint32_t type;           /* 1 + its number in the client's `types`; 0: unknown */
     bool is_given_up;        /* cancelled by this client, and not begun anew */
 };
@@ -40,11 +41,11 @@ struct dk_future {
     dk_client *client;
     uint32_t id;           /* of the key */
     struct wire_bytes key; /* packed: the client's, for as long as a future has it */
-    char text[DK_ERROR_KEY_MAX];
-    int64_t token; /* of a watched one */
+    int64_t token;         /* of a watched one */
     bool is_watched;
     dk_future *next_watched; /* of the same key */
     struct list done;        /* among the client's */
+    char text[];             /* of the key, cut to DK_ERROR_KEY_MAX bytes */
 };
 
 /* Something for the loop's thread to do. It lives where its caller waits. */
@@ -239,6 +240,8 @@ dk_status future_new(dk_client *client, struct wire_bytes key, dk_future **out) 
 dk_status future_of_nothing(dk_client *client, struct wire_bytes key, dk_future **out) DK_NODISCARD;
 /* One more of the same key, which stays as it is.   Errors: DK_ENOMEM. */
 dk_status future_copy(const dk_future *future, dk_future **out) DK_NODISCARD;
+/* As dk_future_free() of each, with one message to the scheduler. */
+void futures_free(dk_client *client, dk_future *const *futures, size_t nfutures);
 /* Waits until none of the keys is pending.   Errors: DK_EIO (the connection is lost), those of
  * limit_wait(). */
 dk_status futures_wait(dk_client *client, dk_future *const *futures, size_t nfutures,

@@ -44,11 +44,20 @@ static dk_status add_result(dk_client *client, struct wire_bytes key, bool begin
     return DK_OK;
 }
 
+static void free_future(dk_client *client, dk_future *future)
+{
+    memory_free(client->memory, future, sizeof(*future) + strlen(future->text) + 1);
+}
+
 static dk_status make_future(dk_client *client, struct wire_bytes key, bool begins, dk_future **out)
 {
-    dk_future *future = memory_alloc(client->memory, sizeof(*future));
+    char text[DK_ERROR_KEY_MAX];
+    key_text(key, text, sizeof(text));
+    size_t nbytes = strlen(text) + 1;
+    dk_future *future = memory_alloc(client->memory, sizeof(*future) + nbytes);
     if (!future)
         return DK_ENOMEM;
+    memcpy(future->text, text, nbytes);
     pthread_mutex_lock(&client->lock);
     dk_status status = add_result(client, key, begins, &future->id);
     if (status == DK_OK) {
@@ -57,13 +66,12 @@ static dk_status make_future(dk_client *client, struct wire_bytes key, bool begi
     }
     pthread_mutex_unlock(&client->lock);
     if (status != DK_OK) {
-        memory_free(client->memory, future, sizeof(*future));
+        free_future(client, future);
         return status;
     }
     future->client = client;
     future->is_watched = false;
     list_init(&future->done);
-    key_text(key, future->text, sizeof(future->text));
     *out = future;
     return DK_OK;
 }
@@ -101,23 +109,30 @@ static void forget(dk_client *client, uint32_t id)
     keys_remove(&client->keys, id);
 }
 
-void dk_future_free(dk_future *future)
+void futures_free(dk_client *client, dk_future *const *futures, size_t nfutures)
 {
-    if (!future)
-        return;
-    dk_client *client = future->client;
     pthread_mutex_lock(&client->lock);
-    watch_forget(future);
-    bool is_last = --result_at(client, future->id)->references == 0;
-    if (is_last)
-        forget(client, future->id);
-    bool is_first =
-        is_last && client->nreleased == 1 && client->state != CLIENT_CLOSED && !client->is_forked;
-    if (is_first)
+    client->references++; /* the last future may be all that keeps the client */
+    bool was_awake = client->nreleased > 0;
+    for (size_t i = 0; i < nfutures; i++) {
+        if (!futures[i])
+            continue;
+        watch_forget(futures[i]);
+        if (--result_at(client, futures[i]->id)->references == 0)
+            forget(client, futures[i]->id);
+        free_future(client, futures[i]);
+        client->references--;
+    }
+    if (!was_awake && client->nreleased && client->state != CLIENT_CLOSED && !client->is_forked)
         uv_async_send(&client->wake);
     pthread_mutex_unlock(&client->lock);
-    memory_free(client->memory, future, sizeof(*future));
     client_unref(client);
+}
+
+void dk_future_free(dk_future *future)
+{
+    if (future)
+        futures_free(future->client, &future, 1);
 }
 
 static void push_released(dk_client *client, const struct vector *released, uint32_t count)
@@ -175,6 +190,7 @@ static void become(dk_client *client, struct result *result, dk_future_status st
                    struct failure *failure)
 {
     result->status = status;
+    result->number = dk_value_null();
     failure_unref(client, result->failure);
     result->failure = failure;
     if (status != DK_FUTURE_PENDING)
@@ -212,6 +228,11 @@ static dk_status set_finished(dk_client *client, const struct wire_value *messag
         return DK_OK;
     DK_TRY(set_type(client, result, wire_find(message, "type")));
     become(client, result, DK_FUTURE_FINISHED, NULL);
+    const struct wire_value *number = wire_find(message, "number");
+    if (number && number->kind == WIRE_INT)
+        result->number = dk_value_int(number->as.integer);
+    else if (number && number->kind == WIRE_FLOAT)
+        result->number = dk_value_float(number->as.real);
     return DK_OK;
 }
 

@@ -189,6 +189,30 @@ dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfu
     return status;
 }
 
+/* False unless the scheduler's reports have brought all results. */
+static bool take_numbers(dk_client *client, dk_future *const *futures, size_t nfutures,
+                         dk_value *results)
+{
+    size_t count = 0;
+    pthread_mutex_lock(&client->lock);
+    while (count < nfutures && future_result(futures[count])->number.kind != DK_KIND_NULL)
+        count++;
+    for (size_t i = 0; count == nfutures && i < nfutures; i++)
+        results[i] = future_result(futures[i])->number;
+    pthread_mutex_unlock(&client->lock);
+    return count == nfutures;
+}
+
+dk_status client_gather_new(dk_client *client, dk_future *const *futures, size_t nfutures,
+                            const dk_wait_options *options, dk_value *results, dk_error *err)
+{
+    struct wait_limit limit = limit_begin(options);
+    DK_TRY(futures_wait(client, futures, nfutures, &limit, err));
+    if (take_numbers(client, futures, nfutures, results))
+        return DK_OK;
+    return client_gather(client, futures, nfutures, DK_DIRECT_AUTO, &limit, results, err);
+}
+
 dk_status dk_client_gather_with(dk_client *client, dk_future *const *futures, size_t nfutures,
                                 dk_direct direct, const dk_wait_options *options, dk_value *results,
                                 dk_error *err)

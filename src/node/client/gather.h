@@ -10,6 +10,12 @@ dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfu
                         dk_direct direct, const struct wait_limit *limit, dk_value *results,
                         dk_error *err) DK_NODISCARD;
 
+/* The same for tasks that the caller has just submitted. If all results are numbers, they have come
+ * with the scheduler's reports, and no worker is asked. */
+dk_status client_gather_new(dk_client *client, dk_future *const *futures, size_t nfutures,
+                            const dk_wait_options *options, dk_value *results,
+                            dk_error *err) DK_NODISCARD;
+
 /* One call, for these files. */
 struct gathering {
     dk_client *client;

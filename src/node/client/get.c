@@ -178,8 +178,7 @@ static dk_status pack_all(struct departure *departure, dk_error *err)
 
 static void free_futures(dk_client *client, dk_future **futures, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
-        dk_future_free(futures[i]);
+    futures_free(client, futures, count);
     memory_free(client->memory, futures, count * sizeof(struct dk_future *));
 }
 
@@ -234,8 +233,7 @@ static dk_status depart(struct departure *departure, const dk_task_id *keys, siz
     dk_wait_options wait = {.cancel = options ? options->cancel : NULL};
     dk_status status = send_tasks(departure, keys, nkeys, options ? options->submit : NULL, err);
     if (status == DK_OK)
-        status = dk_client_gather_with(departure->client, futures, nkeys, DK_DIRECT_AUTO, &wait,
-                                       results, err);
+        status = client_gather_new(departure->client, futures, nkeys, &wait, results, err);
     if (status == DK_ECANCELED)
         cancel_all(futures, nkeys);
     if (status == DK_ETASK && options && options->raised)

@@ -51,12 +51,13 @@ static struct wire_value list_tasks(struct wire_builder *builder, const struct o
     struct wire_filling array = wire_begin_array(builder, ntasks);
     for (size_t i = 0; i < ntasks; i++) {
         const struct outgoing_task *task = &tasks[i];
-        struct wire_filling parts = wire_begin_array(builder, 6);
+        bool needs_python = payload_needs_python(task->payload);
+        struct wire_filling parts =
+            wire_begin_array(builder, task->annotations || needs_python ? 6 : 4);
         wire_add(&parts, wire_packed(task->key));
         wire_add(&parts, list_keys(builder, task->dependencies, task->ndependencies));
         wire_add(&parts, wire_int(task->order));
         wire_add(&parts, wire_bin(task->payload));
-        bool needs_python = payload_needs_python(task->payload);
         if (task->annotations || needs_python)
             wire_add(&parts, own_of(builder, task, all));
         if (needs_python)

@@ -163,17 +163,6 @@ static void pack_and_send(struct shipment *shipment)
 
 /* ---- collecting ---- */
 
-/* A number goes in the message itself, without the frames and header of a payload. Nil for other
- * values. */
-static struct wire_value number_of(const struct content *content)
-{
-    if (content->has_value && content->value.kind == DK_KIND_INT)
-        return wire_int(content->value.as.integer);
-    if (content->has_value && content->value.kind == DK_KIND_FLOAT)
-        return wire_float(content->value.as.real);
-    return wire_nil();
-}
-
 /* `key` is in the shipment's arena. */
 static void collect_one(struct shipment *shipment, struct wire_bytes key)
 {
@@ -184,7 +173,7 @@ static void collect_one(struct shipment *shipment, struct wire_bytes key)
         stored = store_find(&node->store, task);
     if (!stored)
         return; /* the peer will ask somebody else */
-    struct wire_value number = number_of(&stored->content);
+    struct wire_value number = content_number(&stored->content);
     shipment->results[shipment->nresults++] = (struct wire_entry){wire_packed(key), number};
     if (number.kind == WIRE_NIL)
         shipment->parcels[shipment->nparcels++] =

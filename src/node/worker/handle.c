@@ -55,7 +55,9 @@ static struct wkr_type type_of(void *self, struct wkr_task_id task)
     const struct stored *stored = store_find(&node->store, task);
     struct payload_type type = stored ? payload_type(stored->content.value, stored->content.type)
                                       : payload_type(dk_value_null(), dk_value_null());
-    return (struct wkr_type){type.name, type.class};
+    bool tells_number = stored && node->has_native_scheduler;
+    return (struct wkr_type){type.name, type.class,
+                             tells_number ? content_number(&stored->content) : wire_nil()};
 }
 
 static dk_status tell_scheduler(struct worker_node *node, const struct wkr_instruction *instruction,

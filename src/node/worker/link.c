@@ -340,7 +340,7 @@ static struct wire_value registration(struct worker_node *node, struct wire_buil
     wire_put(&map, "extra", extra(node, builder));
     wire_put(&map, "stimulus_id", wire_copy_text(builder, text));
     wire_put(&map, "server_id", wire_text(node->id));
-    if (node->versions && wire_find(&node->versions->value, "cdask")) { /* Dask's refuses these */
+    if (node->has_native_scheduler) {
         wire_put(&map, "recovers", wire_bool(true));
         wire_put(&map, "returns", wire_bool(*node->recovery_id));
     }
@@ -376,6 +376,7 @@ static void take_versions(struct worker_node *node, const struct wire_value *rep
 {
     wire_box_unref(node->versions);
     node->versions = wire_find(reply, "packages") ? wire_box_new(node->memory, reply) : NULL;
+    node->has_native_scheduler = node->versions && wire_find(&node->versions->value, "cdask");
     register_worker(node);
 }
 

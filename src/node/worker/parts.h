@@ -85,6 +85,7 @@ struct worker_node {
     bool has_asked_to_join;          /* the next answer is about that */
     bool is_heartbeat_stale;         /* the open one was for a scheduler that is lost */
     bool is_stream_stale;            /* it is closed because its scheduler was replaced */
+    bool has_native_scheduler;       /* it is cdask's, which takes fields that Dask's refuses */
     char recovery_id[48];            /* of the last scheduler, if it may be restarted; else "" */
     struct wire_box *versions; /* of Python's packages, as the scheduler has them; NULL: unknown */
 

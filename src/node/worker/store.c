@@ -18,6 +18,15 @@ void content_deinit(struct content *content)
     *content = (struct content){.value = dk_value_null(), .type = dk_value_null()};
 }
 
+struct wire_value content_number(const struct content *content)
+{
+    if (content->has_value && content->value.kind == DK_KIND_INT)
+        return wire_int(content->value.as.integer);
+    if (content->has_value && content->value.kind == DK_KIND_FLOAT)
+        return wire_float(content->value.as.real);
+    return wire_nil();
+}
+
 static struct stored **stored_at(const struct store *store, struct wkr_task_id task)
 {
     if (task.number >= store->list.count)

@@ -25,6 +25,9 @@ struct content {
 /* The same, with references of its own. */
 struct content content_ref(const struct content *content);
 void content_deinit(struct content *content);
+/* A number goes in a message itself, without the frames and header of a payload. Nil for other
+ * values. */
+struct wire_value content_number(const struct content *content);
 
 enum stored_state {
     STORED_BROUGHT, /* by the event that is being handled; the core may not want it */
