@@ -76,7 +76,7 @@ def keep_order_of_results() -> None:
 
 
 class DaskCollection:
-    """The keys of a dataframe are its partitions, whose results are tables of the library."""
+    """The keys of a dataframe are its partitions, or the pieces of large groups. Their results are tables of the library."""
 
     __slots__ = ()
     _frame: Any
@@ -148,7 +148,10 @@ class DaskCollection:
 
     def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
         from ._schema import Schema
-        return Schema(self).of(values)
+        schema = Schema(self)
+        if self._dask_graph().npartitions < len(values):
+            schema.description["is_in_pieces"] = True
+        return schema.of(values)
 
     @property
     def __dask_scheduler__(self) -> Any:

@@ -3,6 +3,7 @@
 
 #include "frame/expr/expression.h"
 #include "frame/expr/nested.h"
+#include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
@@ -11,6 +12,9 @@
 enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, NENTRIES };
 static const char *const entries[NENTRIES] = {"is_frame",   "index_type", "index_name", "numbered",
                                               "is_reduced", "names",      "types"};
+
+/* An optional flag that the adopter adds: the results are the pieces of one partition. */
+#define IN_PIECES "is_in_pieces"
 
 /* ---- describing ---- */
 
@@ -209,8 +213,12 @@ dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
     dk_error err = {0};
     bool fits = !divisions || dk_table_nrows(divisions) == (int64_t)nresults + 1;
     building_begin(dk);
-    if (read_description(description, &read) && fits && nresults && nresults <= INT32_MAX)
-        return hand_out(adopt(dk, &read, divisions, results, nresults));
+    if (read_description(description, &read) && fits && nresults && nresults <= INT32_MAX) {
+        dk_value flag = dk_value_find(description, IN_PIECES);
+        bool is_in_pieces = flag.kind == DK_KIND_BOOL && flag.as.boolean;
+        dk_frame adopted = adopt(dk, &read, divisions, results, nresults);
+        return hand_out(is_in_pieces ? pieces_as_one(adopted, NULL) : adopted);
+    }
     error_set(&err, DK_EINVAL, "this does not describe a persisted frame of %zu partitions",
               nresults);
     return hand_out(frame_error(dk, &err));

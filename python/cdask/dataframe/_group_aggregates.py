@@ -114,8 +114,10 @@ def in_partitions(method: Callable) -> Callable:
     def divided(self: Any, *args: Any, **options: Any) -> Any:
         from ._distinct import spread_out
         split_out = options.get("split_out")
-        made = method(self, *args, **{name: value for name, value in options.items() if name not in IGNORED})
-        return made if split_out is None or split_out is False else spread_out(made, split_out, self._rows.npartitions)
+        count = self._rows.npartitions if split_out is True else int(split_out or 1)
+        groups = self._with(split_out=count) if count > 1 else self
+        made = method(groups, *args, **{name: value for name, value in options.items() if name not in IGNORED})
+        return spread_out(made, count, self._rows.npartitions)
     return divided
 
 

@@ -143,11 +143,40 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     if not are_sorted(groups):
         others.append(first_places(groups))
     function = Labelled(groups, names, isinstance(made, Series), of_nothing or [None] * len(names))
-    result: Any = rowwise(function, rows, *others)
+    count = groups._options.get("split_out", 1)
+    is_spread = count > 1 and function.is_sorted and function.is_observed and len(groups._keys) > 1
+    result: Any = rowwise(function, in_order_of_categories(rows, function.places, others, count) if is_spread else rows, *others)
+    if is_spread and not function.as_index:
+        result = result.reset_index(drop=True)
     if not function.is_observed:
         types = dict(zip(names, (column.dtype for column in columns)))
         result = result.astype(types if isinstance(result, DataFrame) else columns[0].dtype)
     return remember(result, groups._keys if groups._options.get("as_index", True) else [])
+
+
+class WithCodes:
+    """Adds the code of each categorical level to a partition of groups. A missing value comes last, as pandas sorts it."""
+
+    needs_all, keeps_rows, __name__ = True, False, "category_codes"
+
+    def __init__(self, places: list[int]) -> None:
+        self.places = places
+
+    def __call__(self, groups: pd.DataFrame, *columns: pd.Series) -> pd.DataFrame:
+        codes = {}
+        for place, column in zip(self.places, columns, strict=True):
+            found = column.cat.categories.get_indexer(groups.index.get_level_values(place).astype(object))
+            codes[f"key {place}"] = np.where(found < 0, len(column.cat.categories), found).astype("int64")
+        return groups.assign(**codes)
+
+
+def in_order_of_categories(groups: Any, places: list[int], categories: list[Any], npartitions: int) -> Any:
+    """`groups` in so many partitions, which can be labelled one by one. No task gets all of them."""
+    coded = rowwise(WithCodes(places), groups.repartition(npartitions=npartitions), *categories)
+    levels = levels_of(coded)[:places[-1] + 1]  # the later ones are in order, and the sort is stable
+    keyed = coded.assign(**{f"key {i}": level for i, level in enumerate(levels) if i not in places})
+    ordered = keyed.sort_values([f"key {i}" for i in range(len(levels))], npartitions=1)
+    return ordered[groups._names()].repartition(npartitions=npartitions)
 
 
 def first_places(groups: Any) -> Any:

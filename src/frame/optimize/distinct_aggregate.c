@@ -6,6 +6,7 @@
 #include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/ops/distinct/distinct.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
@@ -24,21 +25,21 @@ static bool has_parts(const struct col *key)
     return key->kind == COL_CALL && key->function->joins_keys;
 }
 
-static struct distinct_columns list_columns(const struct dag_node *node)
+static struct distinct_columns list_columns(const struct col *aggregate)
 {
     struct distinct_columns columns = {.count = 0};
-    const struct col *key = node->rows->column;
+    const struct col *key = aggregate->rows->column;
     for (int32_t i = 0; key && i < (has_parts(key) ? key->ninputs : 1); i++)
         columns.items[columns.count++] = has_parts(key) ? key->inputs[i] : key;
-    columns.items[columns.count++] = node->aggregates.items[0]->a;
+    columns.items[columns.count++] = aggregate->a;
     return columns;
 }
 
-static bool counts_many_values(struct dag *dag, const struct dag_node *node)
+static bool counts_many_values(struct dag *dag, const struct col *aggregate)
 {
-    if (node->aggregates.count != 1 || node->aggregates.items[0]->number != AGG_NUNIQUE)
+    if (aggregate->number != AGG_NUNIQUE)
         return false;
-    struct distinct_columns columns = list_columns(node);
+    struct distinct_columns columns = list_columns(aggregate);
     /* On a cluster, one worker would have to hold all values. */
     bool takes_any_type = dag->target->is_cluster && columns.count == 1;
     for (int32_t i = 0; i < columns.count; i++) {
@@ -48,7 +49,7 @@ static bool counts_many_values(struct dag *dag, const struct dag_node *node)
     }
     return columns.count <= ROW_KEY_MAX &&
            !(estimate_column(dag, columns.items[columns.count - 1]).ndistinct < VALUES_MIN) &&
-           !(estimate_rows(dag, node->rows->left) < VALUES_MIN);
+           !(estimate_rows(dag, aggregate->rows->left) < VALUES_MIN);
 }
 
 /* Replaces `columns` by the same of their distinct combinations. Missing values stay where there
@@ -85,9 +86,10 @@ static const struct col *join_key(struct dag *dag, const struct col *like,
     return has_parts(like) ? dag_col(dag, &key) : columns->items[0];
 }
 
-static const struct rowset *replace_by_two_levels(struct dag *dag, struct dag_node *node)
+static const struct col *count_in_two_levels(struct dag *dag, struct dag_node *node,
+                                             const struct col *aggregate)
 {
-    struct distinct_columns columns = list_columns(node);
+    struct distinct_columns columns = list_columns(aggregate);
     const struct rowset *input = rewrite_input_rows(dag, node, 0);
     for (int32_t i = 0; i < columns.count; i++)
         columns.items[i] = rewrite_over(dag, columns.items[i], input);
@@ -97,19 +99,37 @@ static const struct rowset *replace_by_two_levels(struct dag *dag, struct dag_no
         return NULL;
     if (outer.column)
         outer.column = join_key(dag, outer.column, &columns);
-    struct col count = *node->aggregates.items[0];
+    struct col count = *aggregate;
     count.rows = dag_rows(dag, &outer);
     count.number = AGG_COUNT;
     count.a = columns.items[columns.count - 1];
-    rewrite_output(dag, node->aggregates.items[0], dag_col(dag, &count));
-    return count.rows;
+    return dag_col(dag, &count);
+}
+
+static const struct rowset *replace_by_two_levels(struct dag *dag, struct dag_node *node)
+{
+    return separate_aggregates(dag, node, counts_many_values, count_in_two_levels);
+}
+
+/* Beside other aggregates it takes a pass more, which pays only where one worker would have to
+ * hold too many values. */
+static bool needs_two_levels(struct dag *dag, const struct dag_node *node)
+{
+    const struct rowset *input = node->rows->left;
+    bool has_many = false;
+    for (int32_t i = 0; i < node->aggregates.count; i++)
+        has_many |= counts_many_values(dag, node->aggregates.items[i]);
+    if (!has_many || node->aggregates.count == 1)
+        return has_many;
+    return dag->target->is_cluster && node->rows->kind == ROWS_REDUCE &&
+           can_separate_aggregates(node) && count_tasks_for_values(dag, input, input->npartitions);
 }
 
 void rule_distinct_aggregate(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        if (counts_many_values(dag, node))
+        if (needs_two_levels(dag, node))
             edit_replace(dag, node, replace_by_two_levels, NULL);
     }
 }

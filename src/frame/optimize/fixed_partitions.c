@@ -1,5 +1,6 @@
 /* Which rowsets may get other partitions than they were built with, if their rows keep their order.
  * `required` cannot tell: it does not record that a single partition is observed as such. */
+#include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/repartition/repartition.h"
@@ -94,24 +95,35 @@ static void fix(struct dag *dag, const struct rowset *rows)
             fix(dag, rowset_input(rows, i));
 }
 
+/* Whether the rows are distinct ones that only `split_out` consumes. All partitions of their
+ * shuffle get the united dictionaries, as the one partition has them. */
+static bool is_distinct_for_split_out(const struct dag *dag, const struct dag_node *node)
+{
+    if (!node->rows->regroup || node->rows->regroup->operator!= & distinct_operator)
+        return false;
+    for (size_t i = 0; i < dag->nodes.count && node->nconsumers == 1; i++) {
+        const struct rowset *rows = dag_node_at(dag, i)->rows;
+        if (is_split_out(rows) && rowset_input(rows, 0) == node->rows)
+            return true;
+    }
+    return false;
+}
+
 /* Dictionaries depend on partitions, and so does an index that counts the rows of each. A reduction
  * is also used as a scalar, and stays one row. */
 static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
 {
-    return dag->has_carried || node->has_categories || node->rows->is_reduced ||
-           (node->rows->numbered && node->required & REQUIRES_INDEX);
+    return dag->has_carried || (node->has_categories && !is_distinct_for_split_out(dag, node)) ||
+           node->rows->is_reduced || (node->rows->numbered && node->required & REQUIRES_INDEX);
 }
 
-/* Dask's collection protocol persists by an external scheduler, and takes each key for a partition.
- */
 static void require_partitions(struct dag *dag, const struct rowset *rows)
 {
     const struct plan_target *target = dag->target;
     const struct rowset *groups = rows_before_filters(rows);
     if (target->may_split_groups && groups_exceed_workers(dag, rows))
         return;
-    if (target->may_split_groups && target->get == dag->dk->cluster_get &&
-        groups->kind == ROWS_GROUP && groups->npartitions == 1)
+    if (target->may_split_groups && can_be_made_in_pieces(groups))
         plan_of(dag, groups)->is_kept = true;
     else
         fix(dag, rows);

@@ -160,6 +160,11 @@ static const struct rowset *replace_groups(struct dag *dag, struct dag_node *nod
     return groups && sorts_groups(node) ? sort_groups_by_key(dag, node, groups) : groups;
 }
 
+static bool needs_pieces(struct dag *dag, int32_t ntasks)
+{
+    return ntasks >= SHUFFLED_TASKS_MIN && target_shape(dag->target)->worker_nbytes;
+}
+
 static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node, int32_t ninputs)
 {
     const struct partition_plan *plan = node->detail;
@@ -167,8 +172,7 @@ static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node,
         return 1;
     int32_t count =
         count_tasks(dag, estimate_rows(dag, node->rows) * width_of_groups(node), ninputs);
-    bool needs_pieces = count >= SHUFFLED_TASKS_MIN && target_shape(dag->target)->worker_nbytes;
-    return plan->is_kept && !needs_pieces ? 1 : count;
+    return plan->is_kept && !needs_pieces(dag, count) ? 1 : count;
 }
 
 static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -226,10 +230,10 @@ static const struct rowset *quantile_by_sorting(struct dag *dag, const struct co
     return dag_operator(dag, &regroup, 1, NULL);
 }
 
-static const struct rowset *replace_quantile(struct dag *dag, struct dag_node *node)
+static const struct col *compute_quantile(struct dag *dag, struct dag_node *node,
+                                          const struct col *wanted)
 {
     const struct partition_plan *plan = node->detail;
-    const struct col *wanted = node->aggregates.items[0];
     const struct rowset *input = rewrite_input_rows(dag, node, 0);
     const struct col *values = rewrite_over(dag, wanted->a, input);
     struct rowset reduced = *node->rows;
@@ -241,20 +245,39 @@ static const struct rowset *replace_quantile(struct dag *dag, struct dag_node *n
     of_one_row.number = AGG_MAX;
     of_one_row.literal = NULL;
     of_one_row.a = dag_output(dag, reduced.left, 0, wanted);
-    rewrite_output(dag, wanted, dag_col(dag, &of_one_row));
-    return of_one_row.rows;
+    return dag_col(dag, &of_one_row);
+}
+
+static bool is_sortable_quantile(struct dag *dag, const struct col *col)
+{
+    (void)dag;
+    return (col->number == AGG_MEDIAN || col->number == AGG_QUANTILE) &&
+           !type_is_foreign(col->a->type) && key_can_be_hashed(col->a);
+}
+
+static const struct rowset *replace_quantiles(struct dag *dag, struct dag_node *node)
+{
+    return separate_aggregates(dag, node, is_sortable_quantile, compute_quantile);
+}
+
+int32_t count_tasks_for_values(struct dag *dag, const struct rowset *rows, int32_t ninputs)
+{
+    if (ninputs == 1)
+        return 0;
+    int32_t count = count_tasks(dag, PAIR_NBYTES * estimate_rows(dag, rows), ninputs);
+    return count >= SHUFFLED_TASKS_MIN ? count : 0;
 }
 
 static void plan_reduction(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    const struct col *only = node->aggregates.count == 1 ? node->aggregates.items[0] : NULL;
-    if (!only || (only->number != AGG_MEDIAN && only->number != AGG_QUANTILE) ||
-        type_is_foreign(only->a->type) || !key_can_be_hashed(only->a))
-        return;
-    int32_t ninputs = count_of_input(dag, node, 0);
-    plan->nbuckets = count_tasks(dag, PAIR_NBYTES * estimate_rows(dag, node->rows->left), ninputs);
-    if (ninputs > 1 && plan->nbuckets >= SHUFFLED_TASKS_MIN)
-        edit_replace(dag, node, replace_quantile, plan);
+    bool has_quantile = false;
+    for (int32_t i = 0; i < node->aggregates.count; i++)
+        has_quantile |= is_sortable_quantile(dag, node->aggregates.items[i]);
+    if (has_quantile && can_separate_aggregates(node))
+        plan->nbuckets =
+            count_tasks_for_values(dag, node->rows->left, count_of_input(dag, node, 0));
+    if (plan->nbuckets)
+        edit_replace(dag, node, replace_quantiles, plan);
 }
 
 /* ---- distinct rows ---- */
@@ -269,6 +292,15 @@ static const struct rowset *replace_distinct(struct dag *dag, struct dag_node *n
     return rebuild(dag, node, regroup);
 }
 
+/* It has no more values than its dictionary, which every task holds anyway. A second key may be the
+ * ones that count the rows. */
+static bool has_one_categorical_key(const struct regroup *regroup)
+{
+    const struct col *const *keys = regroup->inputs[0]->columns;
+    return type_plain(keys[0]->type) == DK_CATEGORY &&
+           (regroup->nkeys == 1 || (regroup->nkeys == 2 && keys[1]->kind == COL_SPREAD));
+}
+
 /* How many tasks find the distinct keys of an operator; 0: one is enough. */
 static int32_t count_distinct_buckets(struct dag *dag, const struct dag_node *node)
 {
@@ -276,11 +308,10 @@ static int32_t count_distinct_buckets(struct dag *dag, const struct dag_node *no
     const struct dk_expression *input = regroup->inputs[0];
     int32_t ninputs = count_of_input(dag, node, 0);
     double ndistinct = ninputs;
-    for (int32_t i = 0; i < regroup->nkeys; i++) {
-        if (type_plain(input->columns[i]->type) == DK_CATEGORY)
-            return 0;
+    for (int32_t i = 0; i < regroup->nkeys; i++)
         ndistinct *= estimate_column(dag, input->columns[i]).ndistinct;
-    }
+    if (has_one_categorical_key(regroup))
+        return 0;
     double width = used_width(dag, input) + 2 * sizeof(int64_t);
     double nbytes = width * at_most(estimate_rows(dag, input->rows), ndistinct);
     if (ninputs == 1 || count_tasks(dag, nbytes, ninputs) < SHUFFLED_TASKS_MIN)
@@ -379,11 +410,12 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
 
 /* ---- what follows them ---- */
 
-static const struct rowset *replace_by_rereading_sort(struct dag *dag, struct dag_node *node)
+static const struct rowset *replace_sort_mode(struct dag *dag, struct dag_node *node)
 {
-    static const int64_t rereads = SORT_REREADS;
+    const struct partition_plan *plan = node->detail;
+    const int64_t mode = plan->is_kept && plan->npartitions > 1 ? SORT_FILLS : SORT_REREADS;
     struct regroup regroup = *node->rows->regroup;
-    regroup.numbers = &rereads;
+    regroup.numbers = &mode;
     regroup.nnumbers = 1;
     return rebuild(dag, node, regroup);
 }
@@ -394,12 +426,12 @@ static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_p
     int32_t ninputs = count_of_input(dag, node, 0), count = 0;
     if (!plan->is_fixed && ninputs > plan->npartitions)
         count = count_tasks(dag, nbytes_of_input(dag, regroup, 0), ninputs);
-    if (count > plan->npartitions) {
+    if (count > plan->npartitions && (!plan->is_kept || needs_pieces(dag, count))) {
         plan->npartitions = count < ninputs ? count : ninputs;
-        edit_replace(dag, node, replace_count, plan);
+        edit_replace(dag, node, plan->is_kept ? replace_sort_mode : replace_count, plan);
     }
     if (regroup->operator== & sort_operator && is_worth_rereading(dag, regroup))
-        edit_replace(dag, node, replace_by_rereading_sort, plan);
+        edit_replace(dag, node, replace_sort_mode, plan);
 }
 
 static const struct rowset *replace_split_out(struct dag *dag, struct dag_node *node)

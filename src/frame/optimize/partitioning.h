@@ -30,12 +30,29 @@ bool is_split_out(const struct rowset *rows);
 
 /* What the rows are made of by filters and changes of the index. */
 const struct rowset *rows_before_filters(const struct rowset *rows);
+/* Whether the rows are groups, or a sort of one partition into one. */
+bool can_be_made_in_pieces(const struct rowset *rows);
 /* Whether the node writes a Parquet dataset of groups, whose files nobody has named. */
 bool writes_groups(const struct dag_node *node);
 /* Lets such a node write each partition that its input has now. */
 const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
 /* Whether optimized rows are such pieces, of which all but the first may be empty. */
 bool rows_are_pieces(const struct rowset *rows);
+
+/* ---- aggregates that need all values of a column (holistic_aggregates.c) ---- */
+
+/* Gives the one-row result of `aggregate`, which belongs to `node`, as a column of new rows. */
+typedef const struct col *(*compute_apart)(struct dag *dag, struct dag_node *node,
+                                           const struct col *aggregate);
+/* False if one aggregate of the node may depend on another. */
+bool can_separate_aggregates(const struct dag_node *node);
+/* Replaces a ROWS_REDUCE, whose aggregates that are `chosen` are computed apart from the others. */
+const struct rowset *separate_aggregates(struct dag *dag, struct dag_node *node,
+                                         bool (*chosen)(struct dag *dag, const struct col *col),
+                                         compute_apart compute);
+/* How many tasks the values of a column of `rows` need; 0: a shuffle does not pay.
+ * (partitioning.c) */
+int32_t count_tasks_for_values(struct dag *dag, const struct rowset *rows, int32_t ninputs);
 
 /* Replaces an operator by its only input. (remove_unused.c) */
 const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node);

@@ -1,6 +1,7 @@
-/* A group-by has one partition. Where that is written or persisted on a cluster, it is made in as
- * many pieces as its real size needs: a write gives each a file, and a persisted frame keeps them
- * behind its one partition (ops/repartition/pieces.h). */
+/* A group-by has one partition, and so has a sort of it, such as value_counts(). Where that is
+ * written or persisted on a cluster, it is made in as many pieces as its real size needs: a write
+ * gives each a file, and a persisted frame keeps them behind its one partition
+ * (ops/repartition/pieces.h). */
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/ops/repartition/repartition.h"
@@ -17,6 +18,13 @@ const struct rowset *rows_before_filters(const struct rowset *rows)
     return rows;
 }
 
+bool can_be_made_in_pieces(const struct rowset *rows)
+{
+    bool is_sort = rows->regroup && rows->regroup->operator== & sort_operator;
+    return rows->npartitions == 1 &&
+           (rows->kind == ROWS_GROUP || (is_sort && rowset_input(rows, 0)->npartitions == 1));
+}
+
 bool rows_are_pieces(const struct rowset *rows)
 {
     const struct regroup *regroup = rows_before_filters(rows)->regroup;
@@ -31,7 +39,7 @@ bool writes_groups(const struct dag_node *node)
         string_at(call->args[STAGE_NAMES - STAGE_PLAN], 0))
         return false;
     const struct rowset *rows = rows_before_filters(call->lazy[0]->rows);
-    return rows->kind == ROWS_GROUP || pieces_of(rows);
+    return can_be_made_in_pieces(rows) || pieces_of(rows);
 }
 
 static const struct rowset *stage_each_piece(struct dag *dag, struct dag_node *node)

@@ -56,13 +56,19 @@ static bool are_shard_arguments(const dk_value *args, dk_value table)
     if (table.kind != DK_KIND_TABLE || !is_number(args[SHARD_NKEYS], ROW_KEY_MAX + 1) ||
         args[SHARD_NKEYS].as.integer > table.as.table->ncolumns)
         return false;
-    for (int64_t i = 0; i < args[SHARD_NKEYS].as.integer; i++)
-        if (table.as.table->columns[i]->view.type == DK_CATEGORY)
-            return false;
     return is_number(args[SHARD_NBUCKETS], BUCKETS_MAX + 1) && args[SHARD_NBUCKETS].as.integer &&
            args[SHARD_KEEPS_INDEX].kind == DK_KIND_BOOL &&
            args[SHARD_ADDS_POSITIONS].kind == DK_KIND_BOOL &&
            is_partition_number(args[SHARD_NUMBER]);
+}
+
+/* Such a table has a shard for every bucket, so that each reducer unites all dictionaries. */
+static bool has_dictionaries(const dk_table *table)
+{
+    for (int32_t i = 0; i < table->ncolumns; i++)
+        if (table->columns[i]->view.type == DK_CATEGORY)
+            return true;
+    return table->index && table->index->view.type == DK_CATEGORY;
 }
 
 /* A partition sends each key once, so a frequent key makes no bucket large. Where no duplicate is
@@ -90,7 +96,8 @@ dk_status shard_distinct_rows(dk_task *task, const dk_value *args, size_t nargs,
     dk_table_unref(rows);
     if (status == DK_OK)
         status = shard_rows_by_hash(distinct, (int32_t)args[SHARD_NKEYS].as.integer,
-                                    args[SHARD_NBUCKETS].as.integer, number == 0, result, err);
+                                    args[SHARD_NBUCKETS].as.integer,
+                                    number == 0 || has_dictionaries(distinct), result, err);
     dk_table_unref(distinct);
     return status;
 }

@@ -6,18 +6,42 @@
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/sort/row_key.h"
 
-void hash_buckets(const dk_table *table, int32_t nkeys, int64_t nbuckets, uint32_t *buckets)
+static void hash_keys(const struct view *keys, int32_t nkeys, int64_t nbuckets, uint32_t *buckets)
 {
-    struct view keys[ROW_KEY_MAX] = {0};
     uint64_t hashes[KEY_BLOCK];
-    for (int32_t i = 0; i < nkeys; i++)
-        keys[i] = table->columns[i]->view;
-    for (int64_t start = 0; start < table->nrows; start += KEY_BLOCK) {
-        int64_t nrows = table->nrows - start < KEY_BLOCK ? table->nrows - start : KEY_BLOCK;
+    for (int64_t start = 0; start < keys->nrows; start += KEY_BLOCK) {
+        int64_t nrows = keys->nrows - start < KEY_BLOCK ? keys->nrows - start : KEY_BLOCK;
         hash_block(keys, nkeys, start, nrows, hashes);
         for (int64_t i = 0; i < nrows; i++)
             buckets[start + i] = hash_partition_of(key_word_mix(hashes[i]), (uint32_t)nbuckets);
     }
+}
+
+void hash_buckets(const dk_table *table, int32_t nkeys, int64_t nbuckets, uint32_t *buckets)
+{
+    struct view keys[ROW_KEY_MAX] = {{.nrows = table->nrows}};
+    for (int32_t i = 0; i < nkeys; i++)
+        keys[i] = table->columns[i]->view;
+    hash_keys(keys, nkeys, nbuckets, buckets);
+}
+
+/* Partitions may have other codes for a category, so its string is hashed. */
+static dk_status hash_decoded(const dk_table *table, int32_t nkeys, int64_t nbuckets,
+                              uint32_t *buckets)
+{
+    struct view keys[ROW_KEY_MAX] = {{.nrows = table->nrows}};
+    struct column *decoded[ROW_KEY_MAX] = {NULL};
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < nkeys && status == DK_OK; i++) {
+        if (table->columns[i]->view.type == DK_CATEGORY)
+            status = key_decode(table->memory, &table->columns[i]->view, &decoded[i]);
+        keys[i] = (decoded[i] ? decoded[i] : table->columns[i])->view;
+    }
+    if (status == DK_OK)
+        hash_keys(keys, nkeys, nbuckets, buckets);
+    for (int32_t i = 0; i < nkeys; i++)
+        column_unref(decoded[i]);
+    return status;
 }
 
 dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nbuckets,
@@ -55,10 +79,9 @@ dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, b
 {
     size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
     uint32_t *buckets = memory_alloc_bulk(table->memory, nbytes);
-    if (!buckets)
-        return error_nomem(err);
-    hash_buckets(table, nkeys, nbuckets, buckets);
-    dk_status status = shard_rows(table, buckets, nbuckets, is_first, out, err);
+    dk_status status = buckets && hash_decoded(table, nkeys, nbuckets, buckets) == DK_OK
+                           ? shard_rows(table, buckets, nbuckets, is_first, out, err)
+                           : error_nomem(err);
     memory_free(table->memory, buckets, nbytes);
     return status;
 }

@@ -19,7 +19,7 @@ dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nb
 /* The map output of one table.   Errors: DK_ENOMEM. */
 dk_status shard_rows(dk_table *table, const uint32_t *buckets, int64_t nbuckets, bool is_first,
                      dk_value *out, dk_error *err) DK_NODISCARD;
-/* The same by hash_buckets(). */
+/* The same by hash_buckets(), which gets categories as their strings. */
 dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, bool is_first,
                              dk_value *out, dk_error *err) DK_NODISCARD;
 
