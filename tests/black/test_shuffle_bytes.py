@@ -1,7 +1,8 @@
 """A sort or a join of four times the cluster's memory writes its data to disk at most twice and sends it once, on one host and
-between hosts."""
+between hosts. For other sizes, and to see the bytes: SHUFFLE_WORKERS=4 SHUFFLE_LIMIT=64000000 pytest -s test_shuffle_bytes.py"""
 import contextlib
 import json
+import os
 import pathlib
 import re
 import sys
@@ -17,9 +18,9 @@ from test_hosts import start  # noqa: F401
 import cdask.dataframe as dd
 from cdask.distributed import Client
 
-NWORKERS, LIMIT = 2, 32_000_000
+NWORKERS, LIMIT = int(os.environ.get("SHUFFLE_WORKERS", 2)), int(os.environ.get("SHUFFLE_LIMIT", 32_000_000))
 NBYTES = 4 * NWORKERS * LIMIT
-NFILES, NCOLUMNS = 128, 8
+NFILES, NCOLUMNS = 64 * NWORKERS, 8
 NROWS = NBYTES // 8 // NCOLUMNS
 METRICS = {"written": r'dask_worker_spill_bytes_total\{activity="disk-write"\}',
            "sent": "dask_worker_transfer_outgoing_bytes_total"}
@@ -69,6 +70,7 @@ def check_moved(start_client: Callable[..., Process], address: str, folder: path
         moved = json.loads(client.wait_for("moved (.*)", timeout=300)[1])
     finally:
         client.stop()
+    print(f"{name} of {NBYTES:,} bytes:", ", ".join(f"{share * NBYTES:,.0f} {way}" for way, share in moved.items()))
     assert 0.5 < moved["written"] <= 2 and 0.3 < moved["sent"] <= 1
 
 
@@ -91,4 +93,5 @@ def test_between_hosts(start: Callable, folder: pathlib.Path, tmp_path: pathlib.
     check_moved(cluster.client_host.start, cluster.address, folder, name)
     ports = pathlib.Path(f"/proc/{cluster.network.router.holder.pid}/net/dev").read_text()
     nbytes = sum(int(re.search(rf"{host.port}: *(\d+)", ports)[1]) for host in hosts)
+    print(f"{nbytes:,} through the router")
     assert 0.3 * NBYTES < nbytes <= NBYTES

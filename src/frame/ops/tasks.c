@@ -10,6 +10,7 @@
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/sort/sorted_quantile.h"
+#include "frame/ops/shuffle/reread.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "frame/plan/build_sizes.h"
@@ -39,6 +40,7 @@ static const struct {
     {"frame.tally", tally_hot_keys},
     {"frame.cells", cut_hot_keys},
     {"frame.split", split_partition},
+    {"frame.reread", reread_partition},
     {"frame.bundle", bundle_splits},
     {"frame.resplit", split_again},
     {"frame.gather", gather_parts},

@@ -1,8 +1,6 @@
 /* Bounds that spread the rows of frequent keys: the tasks that choose them, and what these do. */
 #include "frame/ops/join/hot_keys.h"
 
-#include <string.h>
-
 #include "column/vec.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/shuffle/exchange.h"
@@ -37,7 +35,7 @@ static dk_status add_tallies(struct regroup_job *job, dk_task_id hot, dk_task_id
         for (int32_t i = 0; i < job->inputs[input].ntasks; i++, count++) {
             DK_TRY(regroup_push(job, dk_value_task(hot)));
             DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
-            DK_TRY(regroup_add(job, "tally", count, "frame.tally", &tallies[count]));
+            DK_TRY(add_partition_step(job, PARTITION_TALLY, input, i, count, &tallies[count]));
         }
     }
     return DK_OK;
@@ -56,16 +54,12 @@ dk_status hot_keys_choose(struct regroup_job *job, const char *order, enum join_
         arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*tallies));
     if (!tallies)
         return DK_ENOMEM;
-    bool rereads = job->regroup->text && strcmp(job->regroup->text, JOIN_REREADS) == 0;
-    if (rereads)
-        DK_TRY(reread_inputs(job, hot, 0));
     DK_TRY(add_tallies(job, hot, tallies));
     DK_TRY(push_join(job, kind, ours));
     DK_TRY(push_tasks(job, facts, count));
     DK_TRY(regroup_push(job, dk_value_task(hot)));
     DK_TRY(push_tasks(job, tallies, count));
-    DK_TRY(regroup_add(job, "cells", 0, "frame.cells", out));
-    return rereads ? reread_inputs(job, *out, 1) : DK_OK;
+    return regroup_add(job, "cells", 0, "frame.cells", out);
 }
 
 /* ---- tables of one column ---- */
@@ -149,14 +143,20 @@ dk_status find_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_va
 
 /* ---- frame.tally() ---- */
 
+static bool has_keys_like(dk_value rows, const struct column *keys)
+{
+    return rows.kind == DK_KIND_TABLE && rows.as.table->ncolumns &&
+           rows.as.table->columns[0]->view.type == keys->view.type;
+}
+
+/* Without hot keys it does not look at the rows, which may be null. */
 dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err)
 {
     struct memory *memory = task->context->memory;
     struct column *hot = nargs == 2 ? column_in(args[0]) : NULL, *counts = NULL;
     struct vec made;
-    if (!hot || args[1].kind != DK_KIND_TABLE || !args[1].as.table->ncolumns ||
-        args[1].as.table->columns[0]->view.type != hot->view.type || hot->view.type == DK_CATEGORY)
+    if (!hot || hot->view.type == DK_CATEGORY || (hot->view.nrows && !has_keys_like(args[1], hot)))
         return task_wrong_arguments("frame.tally", err);
     vec_init(&made, memory, DK_INT64);
     dk_status status = vec_reset(&made, hot->view.nrows);

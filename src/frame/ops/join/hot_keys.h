@@ -8,7 +8,7 @@
 #include "frame/ops/operator.h"
 
 /* Adds the tasks that choose bounds for both inputs, whose order is that of one key. `ours` is the
- * side whose rows come first in it. A join that rereads its inputs has new ones afterwards. */
+ * side whose rows come first in it. */
 dk_status hot_keys_choose(struct regroup_job *job, const char *order, enum join_kind kind, int ours,
                           dk_task_id *out) DK_NODISCARD;
 

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "frame/ops/shuffle/reread.h"
 #include "frame/optimize/statistics.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/plan/shuffle_graph.h"
@@ -57,7 +58,7 @@ dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id 
             DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
             if (nsamples != FACTS_SAMPLE)
                 DK_TRY(regroup_push(job, dk_value_int(nsamples)));
-            DK_TRY(regroup_add(job, "facts", *count, "frame.facts", &(*facts)[*count]));
+            DK_TRY(add_partition_step(job, PARTITION_FACTS, input, i, *count, &(*facts)[*count]));
             (*count)++;
         }
     }
@@ -256,7 +257,8 @@ static dk_status add_split(struct regroup_job *job, int32_t input, const struct 
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[partition])));
     if (width == WIDTH_OF_SHARDS)
         DK_TRY(regroup_push(job, dk_value_int(number - partition)));
-    return regroup_add(job, "split", number_of(input, partition), "frame.split", out);
+    return add_partition_step(job, PARTITION_SPLIT, input, partition, number_of(input, partition),
+                              out);
 }
 
 static dk_status add_exchange(struct regroup_job *job, int32_t input, const struct sorting *sorting,

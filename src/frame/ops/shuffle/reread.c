@@ -1,7 +1,30 @@
 #include "frame/ops/shuffle/reread.h"
 
+#include <string.h>
+
+#include "frame/ops/shuffle/exchange_arguments.h"
+#include "frame/ops/sort/sort.h"
+#include "frame/ops/tasks.h"
 #include "frame/plan/emission.h"
+#include "graph/context.h"
 #include "graph/graph.h"
+
+static const struct {
+    const char *name;
+    const char *rereading_name;
+    const char *function;
+    dk_function call;
+} steps[PARTITION_NSTEPS] = {
+    [PARTITION_FACTS] = {"facts", "facts", "frame.facts", learn_facts},
+    [PARTITION_TALLY] = {"tally", "reread-tally", "frame.tally", tally_hot_keys},
+    [PARTITION_SPLIT] = {"split", "reread-split", "frame.split", split_partition},
+};
+
+/* The last arguments of frame.reread(). */
+enum { REREAD_STEP_NARGS, REREAD_STEP, REREAD_POSITION, REREAD_SINK, REREAD_NARGS };
+#define STEP_ARGS_MAX 8
+
+/* ---- adding steps ---- */
 
 bool can_be_reread(const struct rowset *rows)
 {
@@ -9,55 +32,70 @@ bool can_be_reread(const struct rowset *rows)
     return source && source_is_read(source) && source->type->skip;
 }
 
-/* `table` is frame.concat(sink, pass). A pass ignores further arguments that are integers. If it
- * was repeated before, its `ngates` last ones are such. */
-static dk_status repeat_pass(struct regroup_job *job, int64_t number, dk_task_id table,
-                             uint32_t ngates, dk_task_id gate, dk_task_id *out)
+static bool rereads(const struct regroup *regroup)
+{
+    if (regroup->operator== & sort_operator)
+        return sort_has_mode(regroup, SORT_REREADS);
+    return regroup->operator->kind == OPERATOR_JOIN && regroup->text &&
+           strcmp(regroup->text, JOIN_REREADS) == 0;
+}
+
+/* Replaces `table`, which is frame.concat(sink, pass), by the arguments of that pass. */
+static dk_status inline_pass(struct regroup_job *job, enum partition_step step, dk_task_id table)
 {
     const dk_graph *graph = job->emission->graph;
-    dk_value taken = graph_args(graph, graph_task(graph, table.id))[1];
-    const struct task *pass = graph_task(graph, taken.as.task);
-    for (uint32_t i = 0; i + ngates < pass->nargs; i++)
+    const dk_value *taken = graph_args(graph, graph_task(graph, table.id));
+    const struct task *pass = graph_task(graph, taken[1].as.task);
+    dk_value *args = job->args.data;
+    int64_t nargs = (int64_t)job->args.count, position = 0;
+    while (args[position].kind != DK_KIND_TASK || args[position].as.task != table.id)
+        position++;
+    args[position] = dk_value_null();
+    for (uint32_t i = 0; i < pass->nargs; i++)
         DK_TRY(regroup_push(job, dk_value_ref(graph_args(graph, pass)[i])));
-    DK_TRY(regroup_push(job, dk_value_task(gate)));
-    return regroup_add(job, "reread", number, "frame.pass", out);
+    DK_TRY(regroup_push(job, dk_value_int(nargs)));
+    DK_TRY(regroup_push(job, dk_value_int(step)));
+    DK_TRY(regroup_push(job, dk_value_int(position)));
+    return regroup_push(job, taken[0]);
 }
 
-/* `first` numbers the keys of its tasks. */
-static dk_status reread_one(struct regroup_job *job, int64_t first, uint32_t ngates,
-                            dk_task_id gate, struct regroup_input *input)
+dk_status add_partition_step(struct regroup_job *job, enum partition_step step, int32_t input,
+                             int32_t partition, int64_t number, dk_task_id *out)
 {
-    dk_task_id *tasks =
-        arena_alloc(&job->emission->lowering->arena, (size_t)input->ntasks * sizeof(*tasks));
-    if (!tasks)
-        return DK_ENOMEM;
-    for (int32_t i = 0; i < input->ntasks; i++)
-        DK_TRY(repeat_pass(job, first + i, input->tasks[i], ngates, gate, &tasks[i]));
-    for (int32_t i = 0; i < input->ntasks; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(input->sink)));
-        DK_TRY(regroup_push(job, dk_value_task(tasks[i])));
-        DK_TRY(regroup_add(job, "rows", first + i, "frame.concat", &tasks[i]));
-    }
-    input->tasks = tasks;
-    return DK_OK;
+    if (!rereads(job->regroup) || !can_be_reread(job->regroup->inputs[input]->rows))
+        return regroup_add(job, steps[step].name, number, steps[step].function, out);
+    DK_TRY(inline_pass(job, step, job->inputs[input].tasks[partition]));
+    return regroup_add(job, steps[step].rereading_name, number, "frame.reread", out);
 }
 
-dk_status reread_inputs(struct regroup_job *job, dk_task_id after, int32_t round)
+/* ---- frame.reread() ---- */
+
+/* Most joins have no frequent key to count. */
+static bool needs_rows(enum partition_step step, dk_value first)
 {
-    int32_t count = job->regroup->ninputs;
-    struct regroup_input *inputs =
-        arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*inputs));
-    dk_task_id gate = {0};
-    if (!inputs)
-        return DK_ENOMEM;
-    DK_TRY(regroup_push(job, dk_value_task(after)));
-    DK_TRY(regroup_add(job, "sampled", round, "frame.nbytes", &gate));
-    for (int32_t i = 0; i < count; i++) {
-        inputs[i] = job->inputs[i];
-        if (can_be_reread(job->regroup->inputs[i]->rows))
-            DK_TRY(reread_one(job, (int64_t)(round * count + i) << 32, (uint32_t)round, gate,
-                              &inputs[i]));
-    }
-    job->inputs = inputs;
-    return DK_OK;
+    return step != PARTITION_TALLY || first.kind != DK_KIND_TABLE || first.as.table->nrows;
+}
+
+dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    const dk_value *last = nargs > REREAD_NARGS ? args + nargs - REREAD_NARGS : NULL;
+    if (!last || !is_number(last[REREAD_STEP_NARGS], (int64_t)(nargs - REREAD_NARGS)) ||
+        last[REREAD_STEP_NARGS].as.integer > STEP_ARGS_MAX ||
+        !is_number(last[REREAD_STEP], PARTITION_NSTEPS) ||
+        !is_number(last[REREAD_POSITION], last[REREAD_STEP_NARGS].as.integer))
+        return task_wrong_arguments("frame.reread", err);
+    enum partition_step step = (enum partition_step)last[REREAD_STEP].as.integer;
+    size_t count = (size_t)last[REREAD_STEP_NARGS].as.integer;
+    dk_value given[STEP_ARGS_MAX], taken[] = {last[REREAD_SINK], dk_value_null()};
+    dk_task inner = *task;
+    inner.arguments = NULL; /* the functions that it calls get others */
+    if (needs_rows(step, args[0]))
+        DK_TRY(registry_find(&task->context->registry, "frame.pass")
+                   ->call(&inner, args + count, nargs - REREAD_NARGS - count, &taken[1], err));
+    memcpy(given, args, count * sizeof(*given));
+    given[last[REREAD_POSITION].as.integer] = item_of_pass(taken);
+    dk_status status = steps[step].call(&inner, given, count, result, err);
+    dk_value_unref(taken[1]);
+    return status;
 }

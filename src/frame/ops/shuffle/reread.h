@@ -1,17 +1,28 @@
 /* A shuffle by range samples all partitions before it splits any. Where they would spill meanwhile,
- * it drops them and reads their files again, so that only its shards go to disk. */
+ * each task that needs a partition reads its file itself, so that only shards go to disk or to
+ * other workers. */
 #ifndef FRAME_OPS_SHUFFLE_REREAD_H
 #define FRAME_OPS_SHUFFLE_REREAD_H
 
 #include "frame/ops/operator.h"
+#include "graph/task.h"
 
 /* As the `text` of a join by range: it rereads its inputs. */
 #define JOIN_REREADS "rereads"
 
+/* The tasks of such a shuffle that take a partition. */
+enum partition_step { PARTITION_FACTS, PARTITION_TALLY, PARTITION_SPLIT, PARTITION_NSTEPS };
+
 /* Whether the rows come from files that are about as quick to read as spill files. */
 bool can_be_reread(const struct rowset *rows);
-/* Replaces those inputs of the job by tasks that repeat their passes once `after` has finished.
- * `round` tells the calls for one job apart: 0 or 1. The operator does not have `reads_passes`. */
-dk_status reread_inputs(struct regroup_job *job, dk_task_id after, int32_t round) DK_NODISCARD;
+/* As regroup_add() for a step, one of whose arguments is the task of that partition of the input.
+ * The operator does not have `reads_passes`. */
+dk_status add_partition_step(struct regroup_job *job, enum partition_step step, int32_t input,
+                             int32_t partition, int64_t number, dk_task_id *out) DK_NODISCARD;
+
+/* frame.reread(arguments of the step..., those of frame.pass()..., how many the step has, step,
+ * where it takes the table, sink) -> the result of the step */
+dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err) DK_NODISCARD;
 
 #endif

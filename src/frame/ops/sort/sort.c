@@ -6,7 +6,6 @@
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/shuffle/exchange.h"
-#include "frame/ops/shuffle/reread.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/expr/unset.h"
@@ -22,8 +21,6 @@ static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels lab
     if (sort_has_mode(job->regroup, SORT_FILLS))
         DK_TRY(adaptive_partitions_add(job, &nparts));
     DK_TRY(exchange_choose(job, order, nparts, job->regroup->sort.keeps_groups, &bounds));
-    if (sort_has_mode(job->regroup, SORT_REREADS))
-        DK_TRY(reread_inputs(job, bounds, 0));
     return exchange_emit(job, 0, order, labels, dk_value_task(bounds), job->out);
 }
 
