@@ -30,7 +30,10 @@ typedef struct dk_external_scheduler {
     const int32_t *nthreads;      /* of each worker */
     const int64_t *memory_limits; /* of each worker, in bytes; 0: it has none */
     size_t nworkers;              /* length of both; 0: nothing is known */
-    uint64_t reserved[8];
+    /* Not 0: all workers are Dask's, and its scheduler has the plugin of cdask's Python package.
+     * Large shuffles then keep their shards in files of the workers. */
+    uint64_t stores_shards;
+    uint64_t reserved[7];
 } dk_external_scheduler;
 
 /* Passes the graph on to the dk_external_scheduler that `options->caller` points to. Dataframes

@@ -556,7 +556,7 @@ dk_get_sync, dk_get_threads, dk_get_processes, dk_get_distributed = (
 
 class dk_external_scheduler(Structure):
     _fields_ = [("get", dk_get), ("nthreads", POINTER(c_int32)), ("memory_limits", POINTER(c_int64)), ("nworkers", c_size_t),
-                ("reserved", c_uint64 * 8)]
+                ("stores_shards", c_uint64), ("reserved", c_uint64 * 7)]
 
 
 class dk_packed(Structure):

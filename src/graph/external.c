@@ -24,7 +24,7 @@ dk_status dk_get_external(dk_context *dk, const dk_graph *graph, const dk_task_i
 void external_describe_cluster(const dk_get_options *options, struct cluster_shape *out)
 {
     const dk_external_scheduler *scheduler = options ? options->caller : NULL;
-    *out = (struct cluster_shape){0};
+    *out = (struct cluster_shape){.stores_shards = scheduler && scheduler->stores_shards};
     for (size_t i = 0; scheduler && i < scheduler->nworkers; i++)
         cluster_shape_add(out, scheduler->nthreads[i], scheduler->memory_limits[i]);
 }
