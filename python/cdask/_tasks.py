@@ -263,6 +263,22 @@ def _take_part_in_shuffles(*ended):
 
 
 @_abi.dk_function
+def _ask_shard_store(task, args, nargs, result, error):
+    """The second argument may be a whole partition, which is not copied."""
+    try:
+        if "distributed" not in sys.modules or nargs < 2:
+            return _abi.DK_OK
+        from ._shard_store import answer
+        size = ctypes.c_size_t()
+        address = _abi.dk_value_data(args[1], ctypes.byref(size))
+        data = memoryview((ctypes.c_ubyte * size.value).from_address(address) if size.value else b"")
+        result[0] = _values.plain(answer(_values.python_of(args[0]), data, *(_values.python_of(args[i]) for i in range(2, nargs))))
+        return _abi.DK_OK
+    except BaseException as problem:
+        return _exceptions.put(problem, error)
+
+
+@_abi.dk_function
 def _read_dasks(task, args, nargs, result, error):
     try:
         result[0] = _values.value_of(_dasks_side().unpacked(*(_values.python_of(args[i]) for i in range(nargs))))
@@ -342,6 +358,7 @@ def register_name(name):
         if has_dask():
             check_call(_abi.dk_register, _context.current(), b"python.dask", _run_dasks, None)
             check_call(_abi.dk_register, _context.current(), b"python.shuffle", _take_part_in_shuffles, None)
+            check_call(_abi.dk_register, _context.current(), b"python.shards", _ask_shard_store, None)
             check_call(_abi.dk_register, _context.current(), b"python.dask_value", _read_dasks, None)
         _registered.add(b"python")
     if name not in _registered:

@@ -20,6 +20,7 @@ from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
 from . import _abi, _context, _dask_bundle, _errors, _native_value, _tasks
 from ._dask_fusion import SLICE, Bundle, Cluster, Fusion, Outline
+from ._dask_protocol import is_dask_client
 from ._dask_recovery import register_by_dask_client
 from ._dask_worker import BUILD
 from ._native_value import NativeValue
@@ -191,8 +192,11 @@ class DaskGraph:
 
 def workers_of(client: Any) -> list[dict[str, Any]]:
     """What the scheduler of a client of either package says of its workers. In an event loop it cannot be asked."""
+    registering = register_by_dask_client(client) if is_dask_client(client) else None
     if client is None or client.asynchronous:
         return []
+    if registering is not None:
+        registering.result()
     return list(client.scheduler_info(n_workers=-1)["workers"].values())
 
 
@@ -223,7 +227,8 @@ class ExternalGet:
 
         self.scheduler = _abi.dk_external_scheduler(
             get, (ctypes.c_int32 * len(workers))(*(worker["nthreads"] for worker in workers)),
-            (ctypes.c_int64 * len(workers))(*(int(worker.get("memory_limit") or 0) for worker in workers)), len(workers))
+            (ctypes.c_int64 * len(workers))(*(int(worker.get("memory_limit") or 0) for worker in workers)), len(workers),
+            bool(workers) and all(worker.get("cdask_stores_shards") for worker in workers))
         options.scheduler, options.get, options.run.caller = None, _abi.dk_get_external, ctypes.addressof(self.scheduler)
 
     def check(self) -> None:
@@ -239,8 +244,6 @@ def on_client(options: Any, client: Any, wishes: dict[str, Any], persists: bool)
             if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
                 raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
         graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
-        if (registering := register_by_dask_client(client)) is not None and not client.asynchronous:
-            registering.result()
         return client.get(graph.layers, graph.keys, sync=not persists, **{name: wish for name, wish in wishes.items() if wish})
     return ExternalGet(options, run, client, SALT if persists else uuid.uuid4().hex)
 

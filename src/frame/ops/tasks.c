@@ -12,6 +12,7 @@
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/shuffle/return_trip.h"
+#include "frame/ops/shuffle/shard_store.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/ops/tables/spread.h"
@@ -79,6 +80,9 @@ static const struct {
     {RESTARTING_BARRIER_TASK, list_map_outputs},
     {"frame.slice_shards", slice_map_output},
     {"frame.merge_shards", merge_map_outputs},
+    {STORE_SHARDS_TASK, store_shards},
+    {MERGE_DIRECTORIES_TASK, merge_directories},
+    {PUBLISH_DIRECTORY_TASK, publish_directory},
     {"frame.restore", restore_rows},
     {"frame.shard_groups", shard_groups},
     {"frame.finish_bucket", finish_bucket},

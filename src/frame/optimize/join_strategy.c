@@ -287,9 +287,11 @@ static const struct rowset *replace_by_shuffle(struct dag *dag, struct dag_node 
     return rows;
 }
 
-static bool serves_shards(struct dag *dag)
+static bool has_directories(struct dag *dag, const struct dag_node *node)
 {
-    return dag->target->is_cluster && target_shape(dag->target)->serves_shards;
+    int64_t left = rowset_input(node->rows, 0)->npartitions;
+    int64_t right = rowset_input(node->rows, 1)->npartitions, most = left > right ? left : right;
+    return dag->target->is_cluster && target_has_directory(dag->target, most * most);
 }
 
 static dag_replace choose_replacement(struct dag *dag, const struct dag_node *node)
@@ -297,7 +299,7 @@ static dag_replace choose_replacement(struct dag *dag, const struct dag_node *no
     struct join join = join_of(node->rows->regroup);
     const struct dk_expression *build = node->rows->regroup->inputs[1 - join.probe];
     if (join.is_shuffled) /* by range, which only the order of its keys calls for */
-        return join.how != HOW_OUTER && !observes_probe_order(node) && serves_shards(dag)
+        return join.how != HOW_OUTER && !observes_probe_order(node) && has_directories(dag, node)
                    ? replace_by_partitioned_join
                    : NULL;
     if (join.has_ranges)
@@ -306,7 +308,7 @@ static dag_replace choose_replacement(struct dag *dag, const struct dag_node *no
         return exceeds_budget(dag, build) ? replace_by_shuffle : NULL;
     enum strategy strategy = strategy_for_workers(dag, build);
     if (strategy == SHUFFLE)
-        return serves_shards(dag) ? replace_by_partitioned_join : replace_by_shuffle;
+        return has_directories(dag, node) ? replace_by_partitioned_join : replace_by_shuffle;
     return strategy == BROADCAST_IF_SMALL ? replace_by_checked_join : NULL;
 }
 

@@ -112,6 +112,15 @@ dk_status regroup_push_pass(struct regroup_job *job, int32_t input, int32_t part
     return regroup_push(job, dk_value_task(job->inputs[input].tasks[partition]));
 }
 
+bool regroup_has_directories(const struct regroup_job *job)
+{
+    int64_t nmaps = 0;
+    for (int32_t i = 0; i < job->regroup->ninputs; i++)
+        nmaps = job->inputs[i].ntasks > nmaps ? job->inputs[i].ntasks : nmaps;
+    return job->regroup->operator== & partitioned_join_operator ||
+        target_has_directory(&job->emission->lowering->target, nmaps * job->rows->npartitions);
+}
+
 dk_status regroup_shuffle(struct regroup_job *job, int32_t number, const dk_task_id *maps,
                           int32_t nmaps, int32_t nbuckets, struct shuffle_graph *out)
 {
@@ -122,7 +131,8 @@ dk_status regroup_shuffle(struct regroup_job *job, int32_t number, const dk_task
                                   .label = arena_strdup(&job->emission->lowering->arena, label),
                                   .maps = maps,
                                   .nmaps = nmaps,
-                                  .nbuckets = nbuckets};
+                                  .nbuckets = nbuckets,
+                                  .needs_directory = regroup_has_directories(job)};
     return out->label ? shuffle_graph_begin(out) : DK_ENOMEM;
 }
 

@@ -2,10 +2,13 @@
 
 #include <stdio.h>
 
-#include "graph/shards.h"
+#include "frame/ops/shuffle/shard_store.h"
 
 /* With more slices than this, shards move in two steps. */
 #define SLICES_MAX (64 * 64)
+
+/* So many directories of stored outputs are merged at a time. */
+#define MERGE_EVERY 32
 
 /* An output is cut as soon as it is there. Else it would spill, and be read for each slice. */
 #define SLICE_PRIORITY (1 << 30)
@@ -14,7 +17,7 @@ enum { NAME_SLICE, NAME_WIDE_SLICE, NAME_MERGE };
 
 bool shuffles_have_barriers(struct lowering *lowering)
 {
-    return !lowering->target.is_cluster || target_shape(&lowering->target)->serves_shards;
+    return target_has_directory(&lowering->target, 0);
 }
 
 int32_t ceiling_root(int32_t count)
@@ -76,12 +79,42 @@ static dk_status begin_slices(struct shuffle_graph *shuffle)
     return shuffle->scratch && shuffle->merged ? DK_OK : DK_ENOMEM;
 }
 
+static int32_t least_of(int32_t a, int32_t b)
+{
+    return a < b ? a : b;
+}
+
+static dk_status add_stores(struct shuffle_graph *shuffle)
+{
+    int32_t count = shuffle->nmaps, nmerges = 0;
+    const char *store = name_of(shuffle, "store"), *merge = name_of(shuffle, "directory");
+    dk_task_id *tasks =
+        arena_alloc(&shuffle->emission->lowering->arena, (size_t)count * sizeof(*tasks));
+    if (!tasks)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < count; i++)
+        DK_TRY(add_over(shuffle, dk_key_at(store, i), STORE_SHARDS_TASK, &shuffle->maps[i], 1,
+                        &tasks[i]));
+    for (; count > MERGE_EVERY; count = (count + MERGE_EVERY - 1) / MERGE_EVERY) {
+        for (int32_t first = 0; first < count; first += MERGE_EVERY)
+            DK_TRY(add_over(shuffle, dk_key_at(merge, nmerges++), MERGE_DIRECTORIES_TASK,
+                            tasks + first, least_of(MERGE_EVERY, count - first),
+                            &tasks[first / MERGE_EVERY]));
+    }
+    return add_over(shuffle, dk_key_text(name_of(shuffle, "barrier")), PUBLISH_DIRECTORY_TASK,
+                    tasks, count, &shuffle->barrier);
+}
+
 dk_status shuffle_graph_begin(struct shuffle_graph *shuffle)
 {
     struct lowering *lowering = shuffle->emission->lowering;
-    shuffle->has_barrier = shuffles_have_barriers(lowering);
+    shuffle->has_barrier =
+        shuffle->needs_directory ||
+        target_has_directory(&lowering->target, (int64_t)shuffle->nmaps * shuffle->nbuckets);
     if (!shuffle->has_barrier)
         return begin_slices(shuffle);
+    if (!shuffles_have_barriers(lowering))
+        return add_stores(shuffle);
     return add_over(shuffle, dk_key_text(name_of(shuffle, "barrier")),
                     may_differ(lowering) ? RESTARTING_BARRIER_TASK : BARRIER_TASK, shuffle->maps,
                     shuffle->nmaps, &shuffle->barrier);
@@ -100,11 +133,6 @@ static dk_status add_slices(const struct shuffle_graph *shuffle, int name,
         DK_TRY(dk_graph_annotate(shuffle->emission->graph, shuffle->scratch[i], &first));
     }
     return DK_OK;
-}
-
-static int32_t least_of(int32_t a, int32_t b)
-{
-    return a < b ? a : b;
 }
 
 static dk_status add_merges(const struct shuffle_graph *shuffle, int32_t from)

@@ -2,11 +2,14 @@
  *
  * Where workers serve shards, that is one barrier, and the graph has n + m tasks. Under Dask's
  * scheduler a result can only move as a whole, so tasks cut each map output into the slices that
- * reducers need. Many partitions move in two steps there, with about n * sqrt(n) tasks. */
+ * reducers need. Where these would be many, Dask's workers keep the outputs in a shard store
+ * (ops/shuffle/shard_store.h). Without one they move in two steps, with about n * sqrt(n) tasks. */
 #ifndef FRAME_PLAN_SHUFFLE_GRAPH_H
 #define FRAME_PLAN_SHUFFLE_GRAPH_H
 
 #include "frame/plan/emission.h"
+
+struct regroup_job;
 
 struct shuffle_graph {
     /* ---- the caller's ---- */
@@ -16,6 +19,7 @@ struct shuffle_graph {
     const dk_task_id *maps;
     int32_t nmaps;
     int32_t nbuckets;
+    bool needs_directory; /* however few the shards are; the target must be able to have one */
     /* ---- its own ---- */
     bool has_barrier;
     dk_task_id barrier;
@@ -28,6 +32,8 @@ struct shuffle_graph {
 
 /* Whether shuffles get barriers. */
 bool shuffles_have_barriers(struct lowering *lowering);
+/* Whether the shuffles of an operator have directories, which its reducers then may rely on. */
+bool regroup_has_directories(const struct regroup_job *job);
 /* The least number whose square is not below `count`. */
 int32_t ceiling_root(int32_t count);
 

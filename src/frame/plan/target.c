@@ -7,6 +7,8 @@
 /* A reducer holds its input in up to four forms, beside the results that its worker keeps. */
 #define TASK_PART       (1.0 / 16)
 #define TASK_NBYTES_MAX 256e6
+/* So few shards move as results of Dask's, which need no files and are recomputed one by one. */
+#define UNSTORED_SHARDS_MAX (16 * 16)
 
 struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_options *options)
 {
@@ -25,6 +27,13 @@ const struct cluster_shape *target_shape(struct plan_target *target)
         target->dk->describe_cluster(target->dk, target->options, &target->shape);
     target->is_described = true;
     return &target->shape;
+}
+
+bool target_has_directory(struct plan_target *target, int64_t nshards)
+{
+    const struct cluster_shape *shape = target_shape(target);
+    return !target->is_cluster || shape->serves_shards ||
+           (shape->stores_shards && nshards > UNSTORED_SHARDS_MAX);
 }
 
 double target_worker_nbytes(struct plan_target *target)

@@ -29,6 +29,9 @@ struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_optio
 
 /* The first call asks the cluster. */
 const struct cluster_shape *target_shape(struct plan_target *target);
+/* Whether a shuffle with so many shards has a directory (graph/shards.h). Else a task cuts each
+ * shard out of its map output. */
+bool target_has_directory(struct plan_target *target, int64_t nshards);
 /* The memory of the smallest worker, or else the local budget; INFINITY: there is no limit. */
 double target_worker_nbytes(struct plan_target *target);
 /* How many bytes of input one task of a shuffle should get. */

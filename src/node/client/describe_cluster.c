@@ -17,6 +17,8 @@ static void add_worker(struct cluster_shape *shape, const struct wire_value *wor
         nthreads = 1;
     cluster_shape_add(shape, (int32_t)nthreads, limit);
     shape->serves_shards &= wire_find(wire_find(worker, "resources"), RESOURCE_NATIVE) != NULL;
+    /* python/cdask/_scheduler_plugin.py marks the workers. */
+    shape->stores_shards &= wire_find(worker, "cdask_stores_shards") != NULL;
 }
 
 void client_describe_cluster(dk_context *dk, const dk_get_options *options,
@@ -33,8 +35,10 @@ void client_describe_cluster(dk_context *dk, const dk_get_options *options,
     if (!client || client_ask(client, &question, &limit, &answer, NULL) != DK_OK)
         return;
     const struct wire_value *workers = wire_find(&answer.root, "workers");
-    *out = (struct cluster_shape){.serves_shards = client->scheduler.dialect == DIALECT_NATIVE};
+    bool is_native = client->scheduler.dialect == DIALECT_NATIVE;
+    *out = (struct cluster_shape){.serves_shards = is_native, .stores_shards = !is_native};
     for (uint32_t i = 0; workers && workers->kind == WIRE_MAP && i < workers->count; i++)
         add_worker(out, &workers->as.entries[i].value);
+    out->stores_shards &= out->nworkers > 0;
     message_deinit(&answer);
 }

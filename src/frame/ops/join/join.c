@@ -249,8 +249,7 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
     enum sorted_labels kept =
         labels == LABELS_LEFT || labels == LABELS_RIGHT ? SORTED_LABELS : SORTED_NUMBERED;
     /* Two tasks that gather a side each might run on different workers. */
-    bool gathers = job->emission->lowering->target.is_cluster &&
-                   shuffles_have_barriers(job->emission->lowering);
+    bool gathers = job->emission->lowering->target.is_cluster && regroup_has_directories(job);
     int32_t nparts = job->rows->npartitions;
     enum join_how how = job->regroup->join.how;
     int32_t ours = is_right(how) ? nparts : 0;

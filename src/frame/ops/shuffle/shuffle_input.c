@@ -2,6 +2,7 @@
 
 #include "column/collect.h"
 #include "frame/ops/shuffle/shard_codec.h"
+#include "frame/ops/shuffle/shard_store.h"
 #include "graph/context.h"
 
 /* ---- opening ---- */
@@ -96,12 +97,9 @@ static dk_status fetch_outputs(const struct shuffle_input *input, const struct s
 {
     dk_task *task = input->task;
     const struct shard_reader *reader = task->worker ? task->worker->shards : NULL;
-    if (!reader)
-        return error_set(err, DK_ENOTSUP,
-                         "only cdask's workers can fetch the shards of this shuffle: compute "
-                         "again, so that the plan suits the workers that there are now");
     int64_t begin_ns = task_kernel_begin(task);
-    dk_status status = reader->read(reader->self, task, input->locations, range, out, err);
+    dk_status status = reader ? reader->read(reader->self, task, input->locations, range, out, err)
+                              : shard_store_fetch(task, input->locations, range, out, err);
     task_kernel_end(task, "fetch", begin_ns, range->nmaps, 0);
     return status;
 }
@@ -115,7 +113,7 @@ static dk_status read_range(const struct shuffle_input *input, const struct shar
         return error_nomem(err);
     dk_status status = (input->outputs ? cut_outputs : fetch_outputs)(input, range, pieces, err);
     for (size_t i = 0; i < count; i++) {
-        if (status == DK_OK)
+        if (status == DK_OK && pieces[i].kind != DK_KIND_NULL) /* a store gives all as the first */
             status = shards_decode(pieces[i], tables, err);
         dk_value_unref(pieces[i]);
     }
