@@ -94,6 +94,9 @@ static dk_status put_view(struct writer *out, struct pieces *pieces, const struc
         DK_TRY(put_validity(out, pieces, view));
     if (parts & HAS_CHILDREN)
         writer_u32(out, (uint32_t)view_nchildren(view));
+    for (int64_t row = 0; view->children && !view_nchildren(view) && row < view->nrows; row += 8)
+        writer_u8(out,
+                  0); /* rows without buffers take room, so that no reader believes any count */
     for (int32_t i = 0; i < view_nchildren(view); i++) {
         struct view child = view_child(view, i);
         writer_u32(out, (uint32_t)child.type);
@@ -185,6 +188,8 @@ static dk_status get_children(struct reader *reader, bool is_list, int64_t nrows
 {
     uint32_t count = cursor_u32(reader->cursor);
     if (count > cursor_left(reader->cursor) || count > INT32_MAX || (is_list && count != 1))
+        return DK_EPARSE;
+    if (!count && !cursor_skip(reader->cursor, (uint64_t)(nrows + 7) / 8))
         return DK_EPARSE;
     parts->children = children_new(reader->memory, is_list, (int32_t)count);
     if (!parts->children)

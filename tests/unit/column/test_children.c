@@ -252,6 +252,22 @@ static dk_status too_deep(struct made *made)
     return DK_OK;
 }
 
+static dk_status structs_without_fields(struct made *made)
+{
+    made->columns[1] =
+        container_new(made->memory, 80, NULL, NULL, children_new(made->memory, false, 0));
+    DK_TRY(table_new(made->memory, 80, 1, NULL, &made->columns[1], NULL, NULL, true,
+                     &made->tables[1]));
+    DK_TRY(table_put_whole(&made->bytes, made->tables[1]));
+    dk_table *back = NULL;
+    DK_TRY(read_back(made, &back));
+    assert_true(view_is_struct(&back->columns[0]->view));
+    dk_table_unref(back);
+    made->bytes.bytes.count--; /* their rows take bytes, too */
+    assert_int_equal(read_back(made, &back), DK_EPARSE);
+    return DK_OK;
+}
+
 /* ---- running ---- */
 
 static dk_status (*scenario)(struct made *made);
@@ -298,6 +314,8 @@ static void test_codec_refuses_damage_and_depth(void **state)
     struct memory *memory = memory_new(NULL, 0);
     (void)state;
     scenario = damaged;
+    assert_int_equal(run_scenario(memory), DK_OK);
+    scenario = structs_without_fields;
     assert_int_equal(run_scenario(memory), DK_OK);
     scenario = too_deep;
     assert_int_equal(run_scenario(memory), DK_OK);

@@ -4,6 +4,8 @@
 #include "column/kernels/join/align.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/kernels/sort/sort_keys.h"
+#include "column/logical/annotation.h"
+#include "column/table_codec.h"
 #include "support/failing.h"
 
 #define FIRST_BIT 3
@@ -95,12 +97,54 @@ static dk_status through_row_keys(struct memory *memory)
     return status;
 }
 
+static dk_status send_column(struct column *column, dk_table **out)
+{
+    dk_table *table = NULL;
+    struct writer bytes;
+    DK_TRY(table_new(column->memory, NVALUES, 1, NULL, &column, NULL, NULL, true, &table));
+    writer_init(&bytes, column->memory);
+    dk_status status = table_put_whole(&bytes, table);
+    const char *data = bytes.bytes.data;
+    if (status == DK_OK)
+        status = table_get_whole(column->memory,
+                                 &(struct cursor){data, data + bytes.bytes.count, false}, out);
+    writer_deinit(&bytes);
+    dk_table_unref(table);
+    return status;
+}
+
+/* As dk_value_pack() wrote them when decimals were stored so. */
+static dk_status packed_as_strings(struct memory *memory)
+{
+    int128 values[NVALUES];
+    struct view view = make_values(values);
+    struct column *column = NULL;
+    dk_table *back = NULL;
+    dk_type type = decimal_type(DECIMAL_DIGITS_MAX, 2, false);
+    DK_TRY(column_copy(memory, &view, &column, NULL));
+    dk_status status = column_store_as(&column, DK_TEXT);
+    if (status == DK_OK && !(column->annotation = buffer_new(memory, sizeof(type))))
+        status = DK_ENOMEM;
+    if (status == DK_OK) {
+        memcpy(column->annotation->data, &type, sizeof(type));
+        status = send_column(column, &back);
+    }
+    if (status == DK_OK) {
+        assert_int_equal(column_logical_type(back->columns[0]), type);
+        assert_memory_equal(back->columns[0]->view.data, values, sizeof(values));
+    }
+    dk_table_unref(back);
+    column_unref(column);
+    return status;
+}
+
 static void test_conversions_with_each_allocation_failing(void **state)
 {
     (void)state;
     fail_each_allocation(sort_shuffled);
     fail_each_allocation(through_strings);
     fail_each_allocation(through_row_keys);
+    fail_each_allocation(packed_as_strings);
 }
 
 static void test_strings_of_other_lengths_are_refused(void **state)
