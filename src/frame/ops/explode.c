@@ -187,7 +187,12 @@ static dk_status emit_explode(struct regroup_job *job)
     return DK_OK;
 }
 
-static const struct row_operator explode_operator = {.name = "explode", .emit = emit_explode};
+static const struct row_operator explode_operator = {
+    .name = "explode",
+    .emit = emit_explode,
+    .passes_columns = true,
+    .lists_output_keys = true,
+};
 
 /* ---- building ---- */
 

@@ -40,6 +40,10 @@ struct row_operator {
     bool needs_all;
     /* Its tasks take the results of passes, by regroup_push_pass(), and save a task for each. */
     bool reads_passes;
+    /* Though a barrier, it does nothing with a column but take some of its rows. */
+    bool passes_columns;
+    /* Its `numbers` end with one for each column of the result: the key that it is, or -1. */
+    bool lists_output_keys;
     enum operator_kind kind;
     /* Whether the index of the result counts its rows from 0.   NULL: it never does. */
     bool (*numbers_rows)(const struct regroup *regroup);

@@ -96,7 +96,11 @@ static dk_status emit_sample(struct regroup_job *job)
     return DK_OK;
 }
 
-static const struct row_operator sample_operator = {.name = "sample", .emit = emit_sample};
+static const struct row_operator sample_operator = {
+    .name = "sample",
+    .emit = emit_sample,
+    .passes_columns = true,
+};
 
 static dk_frame sample(dk_frame frame, double from, double to, uint64_t seed)
 {

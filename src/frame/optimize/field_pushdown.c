@@ -36,12 +36,8 @@ struct field_edits {
 /* Whether the operator does nothing with a column but take some of its rows. */
 static bool passes_columns(const struct rowset *rows)
 {
-    static const char *const others[] = {"repartition", "partitions",    "loc",        "set_index",
-                                         "sample",      "gather-groups", "merge_asof", "explode"};
-    bool passes = operator_kind_of(rows) != OPERATOR_BARRIER;
-    for (size_t i = 0; rows->regroup && i < sizeof(others) / sizeof(*others); i++)
-        passes |= strcmp(rows->regroup->operator->name, others[i]) == 0;
-    return passes;
+    return operator_kind_of(rows) != OPERATOR_BARRIER ||
+           (rows->regroup && rows->regroup->operator->passes_columns);
 }
 
 /* What `col` takes its rows from, or the struct whose field it is; NULL: neither. */
@@ -210,11 +206,10 @@ static const struct dk_expression *input_with_fields(struct dag *dag, struct dag
                                          : NULL;
 }
 
-/* The `numbers` of these operators end with one for each output: the key that it is, or -1. */
+/* The added columns are no keys. */
 static void add_key_numbers(struct dag *dag, struct regroup *regroup, int32_t nadded)
 {
-    const char *name = regroup->operator->name;
-    if (strcmp(name, "distinct") != 0 && strcmp(name, "explode") != 0)
+    if (!regroup->operator->lists_output_keys)
         return;
     size_t count = regroup->nnumbers + (size_t)nadded;
     int64_t *numbers = dag_alloc(dag, count * sizeof(*numbers));

@@ -57,6 +57,7 @@ struct token distinct_token(const struct regroup *regroup)
 
 const struct row_operator distinct_operator = {
     .name = "distinct",
+    .lists_output_keys = true,
     .emit = emit_distinct,
     .needs_all = true,
     .kind = OPERATOR_SELECT,

@@ -105,6 +105,7 @@ static void explain_loc(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator loc_operator = {
     .name = "loc",
+    .passes_columns = true,
     .emit = emit_loc,
     .explain = explain_loc,
 };

@@ -176,6 +176,7 @@ static void explain_list(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator list_operator = {
     .name = "loc",
+    .passes_columns = true,
     .emit = emit_list,
     .explain = explain_list,
 };

@@ -76,6 +76,7 @@ static void explain_nearest(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator nearest_operator = {
     .name = "merge_asof",
+    .passes_columns = true,
     .emit = emit_nearest,
     .token = join_token,
     .explain = explain_nearest,
