@@ -266,6 +266,7 @@ static dk_status emit_return(struct regroup_job *job)
 
 static const struct row_operator gather_operator = {
     .name = "gather-groups",
+    .passes_columns = true,
     .emit = emit_gather,
     .needs_all = true,
 };
