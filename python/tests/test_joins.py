@@ -344,7 +344,7 @@ def test_sorted_sides_meet_by_their_divisions(kind):
             left, a = left[left.a > 0.2], a[a.a > 0.2]
         for how in ("inner", "left", "right"):
             joined = a.merge(b, left_index=True, right_index=True, how=how)
-            assert "partitions meet those with the same labels" in str(joined.explain())
+            assert "partitions are matched by index range" in str(joined.explain())
             same(joined.compute(), left.merge(right, left_index=True, right_index=True, how=how))
         for how in ("leftsemi", "left_anti"):
             joined, whole = (x.merge(y, left_index=True, right_index=True, how=how)

@@ -116,7 +116,7 @@ def test_far_times(tmp_path: Path) -> None:
     frame = pd.DataFrame({"t": pd.Series(["2020-01-01", "3000-01-01"]).astype("datetime64[us]"), "x": [1, 2]})
     frame.to_parquet(tmp_path / "a.parquet", write_statistics=False)
     df = dd.read_parquet(tmp_path / "a.parquet")
-    with pytest.raises(OverflowError, match="column 't'.*before 1677 or behind 2262"):
+    with pytest.raises(OverflowError, match="column 't'.*before 1677 or after 2262"):
         df.compute()
     assert df.x.sum().compute() == 3
 

@@ -30,7 +30,7 @@ def test_bytes_that_are_no_text(tmp_path: Path, compression: str) -> None:
     offsets, data = pa.py_buffer(b"".join(n.to_bytes(4, "little") for n in (0, 1, 2))), pa.py_buffer("é".encode())
     array = pa.Array.from_buffers(pa.string(), 2, [None, offsets, data])
     pq.write_table(pa.table({"a": array}), tmp_path / "a.parquet", compression=compression)
-    with pytest.raises(ValueError, match="column 'a'.*has bytes that are no text in UTF-8"):
+    with pytest.raises(ValueError, match="column 'a'.*has bytes that are not valid UTF-8"):
         dd.read_parquet(tmp_path / "a.parquet").compute()
 
 

@@ -286,7 +286,8 @@ static bool read_saturation(const char *text, double *out)
 
 static bool refuse(const char *name)
 {
-    fprintf(stderr, "cdask scheduler: --%s is not there: this scheduler runs no user code\n", name);
+    fprintf(stderr, "cdask scheduler: --%s is not supported: this scheduler runs no user code\n",
+            name);
     return false;
 }
 

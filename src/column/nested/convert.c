@@ -203,7 +203,7 @@ dk_status nested_to_flat(enum nested_kind kind, dk_type flat, const struct view 
     if (kind == NESTED_HALF)
         return widen_to_floats(kind, in, out, err);
     const char *remedy = type_is_temporal(type_plain(flat)) && !type_is_wide(flat)
-                             ? "is no time from 1677 to 2262 in its unit: set wide_times"
+                             ? "is not a timestamp from 1677 to 2262 in its unit: set wide_times"
                              : "has more digits than a column of its type holds";
     return rescale(in, nested_tick_ns(kind), tick_of_flat(flat), remedy, out, err);
 }

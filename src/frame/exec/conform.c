@@ -54,10 +54,11 @@ static dk_status conform_column(struct memory *memory, const char *what, const c
     dk_type promised = type_plain(wanted);
     bool has_rows = given->view.nrows > 0;
     if (type_is_wide(logical) && type_is_temporal(promised))
-        return error_set(err, DK_EOVERFLOW,
-                         "the function gave %s '%s' with a time outside 1677 to 2262, and meta has "
-                         "none: pass a meta with such a value",
-                         what, name ? name : "");
+        return error_set(
+            err, DK_EOVERFLOW,
+            "the function gave %s '%s' with a timestamp outside 1677 to 2262, and meta has "
+            "none: pass a meta with such a value",
+            what, name ? name : "");
     if (has_rows && type_is_logical(logical) && type_is_logical(wanted) &&
         (decimal_scale(logical) != decimal_scale(wanted) ||
          type_tick_ns(logical) != type_tick_ns(wanted)))

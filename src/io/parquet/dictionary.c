@@ -115,7 +115,7 @@ static dk_status find_words(struct parquet_reader *reader)
 
 static dk_status refuse_texts(dk_error *err)
 {
-    return error_set(err, DK_EPARSE, "has bytes that are no text in UTF-8");
+    return error_set(err, DK_EPARSE, "has bytes that are not valid UTF-8");
 }
 
 /* The words of an expanded page stay where they are. */

@@ -94,8 +94,7 @@ static dk_status cut_levels(struct parquet_reader *reader, struct parquet_bytes 
         return DK_OK;
     if (reader->has_levels && page->level_encoding != ENCODING_RUNS)
         return error_set(err, DK_ENOTSUP,
-                         "what is missing in it is marked in a way that is out of "
-                         "use: write the file again");
+                         "its definition levels use a deprecated encoding: write the file again");
     if (!open_levels(&reader->repetitions, reader->max_repetition, page, page->nbytes_others,
                      &in) ||
         !open_levels(&reader->levels, reader->max_definition, page,
@@ -364,7 +363,7 @@ static dk_status fill_texts(struct parquet_reader *reader, const struct part *pa
         DK_OK)
         return error_nomem(err);
     if (!is_coded && reader->type == DK_TEXT && !parquet_fill_is_text(out, part->nrows))
-        return error_set(err, DK_EPARSE, "has bytes that are no text in UTF-8");
+        return error_set(err, DK_EPARSE, "has bytes that are not valid UTF-8");
     return DK_OK;
 }
 
@@ -406,7 +405,7 @@ static dk_status number_words(struct parquet_reader *reader, const struct part *
     dk_status status = parquet_fill_words(&texts, part->nthere, NULL, reader->room->words, NULL);
     struct view view = vec_view(&texts);
     if (status == DK_OK && !parquet_fill_is_text(&texts, part->nthere))
-        status = error_set(err, DK_EPARSE, "has bytes that are no text in UTF-8");
+        status = error_set(err, DK_EPARSE, "has bytes that are not valid UTF-8");
     else if (status == DK_OK)
         status = parquet_categories_add(reader, &view, out);
     vec_deinit(&texts);

@@ -101,7 +101,7 @@ static dk_status write_page(struct writing *writing, bool is_dictionary, int64_t
     size_t begin = writing->out->bytes.count;
     struct writer head;
     if (body->count > INT32_MAX)
-        return error_set(err, DK_EOVERFLOW, "%lld texts are longer than 2 GiB together",
+        return error_set(err, DK_EOVERFLOW, "%lld strings are longer than 2 GiB together",
                          (long long)nvalues);
     writer_init(&head, writing->memory);
     dk_status status = DK_OK;

@@ -36,7 +36,7 @@ dk_status align_type(dk_type left, dk_type right, dk_type *out, dk_error *err)
         *out = DK_INT64;
     else
         return error_set(err, DK_EALIGN,
-                         "cannot align labels of type %s with labels of type %s: convert one "
+                         "cannot align an index of type %s with an index of type %s: convert one "
                          "index to the type of the other",
                          dk_type_name(left), dk_type_name(right));
     return DK_OK;
@@ -320,7 +320,7 @@ static dk_status align_errors(dk_status status, dk_error *err)
     if (status == DK_ENOMEM)
         return error_nomem(err);
     return error_set(err, status,
-                     "aligning gives too many rows: labels are repeated on both sides");
+                     "aligning gives too many rows: index values are repeated on both sides");
 }
 
 dk_status align_outer(struct memory *memory, struct column *left, struct column *right,

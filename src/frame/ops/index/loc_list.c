@@ -170,8 +170,9 @@ static dk_status emit_list(struct regroup_job *job)
 
 static void explain_list(const struct regroup *regroup, struct text *text)
 {
-    text_printf(text, " of %lld labels: %zu of %d partitions", (long long)regroup->table->nrows,
-                regroup->nnumbers, regroup->inputs[0]->rows->npartitions);
+    text_printf(text, " of %lld index values: %zu of %d partitions",
+                (long long)regroup->table->nrows, regroup->nnumbers,
+                regroup->inputs[0]->rows->npartitions);
 }
 
 static const struct row_operator list_operator = {

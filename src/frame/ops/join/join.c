@@ -315,8 +315,8 @@ static void explain_join(const struct regroup *regroup, struct text *text)
     };
     const char *word = words[regroup->join.how];
     if (regroup->nnumbers > 0)
-        text_printf(text, ": %.*s, partitions meet those with the same labels",
-                    (int)strcspn(word, ","), word);
+        text_printf(text, ": %.*s, partitions are matched by index range", (int)strcspn(word, ","),
+                    word);
     else if (!regroup->join.is_shuffled)
         text_printf(text, ": %s", word);
     else

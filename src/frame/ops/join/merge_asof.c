@@ -138,11 +138,10 @@ static dk_status add_search(struct merge *merge, const dk_merge_asof_options *op
     struct merge_key *key = &merge->keys[merge->nkeys - 1];
     key->is_shared = false; /* the values of both sides differ */
     if (!searched_type(key->values[0]->type, key->values[1]->type, type))
-        return error_set(
-            err, DK_EINVAL,
-            "Incompatible merge dtype, %s and %s, both sides must have numeric dtype, or "
-            "both times",
-            dk_type_name(key->values[0]->type), dk_type_name(key->values[1]->type));
+        return error_set(err, DK_EINVAL,
+                         "Incompatible merge dtype, %s and %s, both sides must have numeric dtype, "
+                         "or both timestamps",
+                         dk_type_name(key->values[0]->type), dk_type_name(key->values[1]->type));
     for (int side = 0; side < 2; side++)
         DK_TRY(cast_column(merge->dk, key->values[side], *type, &merge->front[side][merge->nfront],
                            err));
