@@ -3,6 +3,7 @@
  * same type. Every kernel takes a row or a table that was accepted. */
 #include <stdlib.h>
 
+#include "column/logical/annotation.h"
 #include "column/nested/convert.h"
 #include "column/nested/lists.h"
 #include "column/nested/row_encoding.h"
