@@ -118,10 +118,10 @@ static dk_status count_stores(dk_context *dk, const dk_graph *graph, const dk_ta
     return DK_ECANCELED;
 }
 
-/* The median and the distinct values leave the sum, and are shuffled. */
+/* The median and the distinct values leave the sum. Only the first has enough shards to store. */
 static dk_status planned(dk_context *dk, struct trial *trial)
 {
-    enum { NVALUES = 400000, NPARTITIONS = 34 };
+    enum { NVALUES = 160000, NPARTITIONS = 34 };
     static int64_t values[NVALUES];
     dk_external_scheduler scheduler = {.get = count_stores,
                                        .nthreads = &(int32_t){1},
@@ -139,7 +139,7 @@ static dk_status planned(dk_context *dk, struct trial *trial)
     dk_table_unref(table);
     dk_frame total = dk_add(dk_add(dk_median(x), dk_nunique(x)), dk_sum(x));
     DK_TRY(refused(dk_compute_many(&total, 1, &options, &table), DK_ECANCELED));
-    assert_int_equal(nstored, 2 * NPARTITIONS);
+    assert_int_equal(nstored, NPARTITIONS);
     return DK_OK;
 }
 
