@@ -121,6 +121,8 @@ def kind_of(title: str, thing: Any, name: str, df: Any) -> str:
         if name == "to_timestamp":
             fresh = df.set_index(df.t.dt.to_period("D"), sort=False)
         found = eval(f"found({given})", {"found": getattr(fresh, name), "rows": thing, "df": df, "pd": pd})
+    if title == "groupby()" and name == "rolling":  # a window has no plan until it is aggregated
+        found = found.sum()
     if isinstance(found, Delayed):
         return "pandas"
     plan = found.explain() if hasattr(found, "explain") and hasattr(found, "_frame") else ""
