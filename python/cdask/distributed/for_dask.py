@@ -18,6 +18,8 @@ def newest_default() -> Any:
 
 
 def twin_of(client: Any) -> Any:
+    import distributed  # noqa: F401 - its first import calls this function, which must not find .twin half imported
+
     from .twin import TwinClient
     if client not in twins or twins[client].status == "closed":
         twins[client] = TwinClient(client)
