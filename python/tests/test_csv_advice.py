@@ -152,7 +152,7 @@ def test_a_later_file_is_written_otherwise(tmp_path: Path, later: str, options: 
 def test_a_later_file_spells_names_otherwise(tmp_path: Path) -> None:
     """names=[...] goes by position, so it is not advised for another order."""
     right = [["x", "y"], [1, 2], [3, 4]]
-    assert "'Y ' differs only in blanks or capitals: pass names=[...] and header=0" in refusal(tmp_path, "x,Y \n3,4\n")
+    assert "'Y ' differs only in whitespace or case: pass names=[...] and header=0" in refusal(tmp_path, "x,Y \n3,4\n")
     assert table(dd.read_csv(tmp_path / "*.csv", names=["x", "y"], header=0)) == right
     assert "rename() the columns" in refusal(tmp_path, "Y ,x\n4,3\n")
     renamed = dd.read_csv(tmp_path / "2.csv").rename(columns={"Y ": "y"})

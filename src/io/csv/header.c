@@ -304,9 +304,12 @@ static int32_t find_field(const struct csv_names *names, const char *name, size_
     return -1;
 }
 
-static const char *path_of_first(const struct csv_source *source)
+/* For "the first file, %s,". A worker of a cluster knows only the files of its own partition. */
+static const char *path_of_first(const struct csv_rows *rows)
 {
-    return source->whole ? source->whole->files[0].path : source->files[0].path;
+    const struct csv_source *source = rows->source->whole ? rows->source->whole : rows->source;
+    const char *path = source->files[0].path;
+    return strcmp(path, rows->file->path) != 0 ? path : "whose header names the columns";
 }
 
 static bool is_column(const struct csv_source *source, const char *name, int32_t *at)
@@ -333,7 +336,7 @@ static void tell_left_out(const struct csv_rows *rows, const struct csv_names *n
         warnings_tell(source->warnings,
                       "%s: column '%s' is left out, as the first file, %s, does not have it: read "
                       "the files one by one, and put them together by concat()",
-                      rows->file->path, names->names[i], path_of_first(source));
+                      rows->file->path, names->names[i], path_of_first(rows));
 }
 
 void csv_names_list(const dk_names *names, char *out, size_t capacity)
@@ -376,7 +379,7 @@ static void advise_near(const struct csv_source *source, const struct csv_names 
         (void)snprintf(remedy, sizeof(remedy),
                        "pass names=[...] and header=%lld to call the columns of all files alike",
                        (long long)source->options.header_row);
-    (void)snprintf(out, CSV_LAYOUT_NBYTES, "'%.60s' differs only in blanks or capitals: %s", near,
+    (void)snprintf(out, CSV_LAYOUT_NBYTES, "'%.60s' differs only in whitespace or case: %s", near,
                    remedy);
 }
 
@@ -393,7 +396,7 @@ static dk_status fail_missing(const struct csv_rows *rows, const struct csv_name
     return error_set(err, DK_ECOLUMN,
                      "%s: the file has no column '%s', which the first file, %s, has; its header "
                      "is %s. %s",
-                     rows->file->path, missing, path_of_first(rows->source), list,
+                     rows->file->path, missing, path_of_first(rows), list,
                      advice[0] ? advice
                                : "Read the files one by one, and put them together by concat()");
 }
