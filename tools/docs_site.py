@@ -29,12 +29,26 @@ SETTINGS = {
     "extensions": ["myst_parser"], "myst_heading_anchors": 3, "default_role": "code", "highlight_language": "none",
     "add_module_names": False, "toc_object_entries_show_parents": "hide", "c_maximum_signature_line_length": 90,
     "smartquotes": False, "html_show_copyright": False, "html_copy_source": False, "html_static_path": ["_static"],
-    "html_css_files": ["manual.css"],
+    "html_css_files": ["manual.css"], "html_search_scorer": str(SOURCE / "scorer.js"),
 }
-STYLE = """@media (min-width: 67em) { .content { width: 58em; } }
+# Wider than the theme's 46em where the window has room beside the navigation, and from 82em on beside the page's contents.
+STYLE = """@media (min-width: 67em) { .content { width: min(58em, 100vw - 22em); } }
+@media (min-width: 82em) { .content { width: min(58em, 100vw - 37em); } }
 .content table.docutils :is(td, th) { text-align: left; vertical-align: top; }
 .content table.docutils .text-right { text-align: right; }
 .content table.docutils { width: 100%; font-size: 90%; }
+"""
+# Sphinx's own weights, but for a word the manual's headings come first, and C's parameters and the notes on the sources last.
+SCORER = """var Scorer = {
+  objNameMatch: 11, objPartialMatch: 6, objPrio: {0: 15, 1: 5, 2: -5}, objPrioDefault: 0,
+  title: 15, partialTitle: 7, term: 5, partialTerm: 2,
+  score: ([page, title, , description, score]) => {
+    if (/parameter/.test(description ?? "")) return score - 100;
+    if (page.startsWith("src/") || page.startsWith("python/")) return score - 10;
+    if (page === "docs/performance") return score - 4; // it has a heading for each topic
+    return page.startsWith("docs/") || page === "index" ? score + 4 + (title.includes(" > ") ? 0 : 1) : score;
+  },
+};
 """
 
 
@@ -90,6 +104,7 @@ def main() -> int:
     write_reference("api", "Python API reference", docs_python.pages())
     write_reference("c", "C API reference", {path.stem: docs_c.page(path) for path in sorted(ROOT.glob("include/cdask/*.h"))})
     write("_static/manual.css", STYLE)
+    write("scorer.js", SCORER)
     write("conf.py", "".join(f"{name} = {value!r}\n" for name, value in SETTINGS.items()))
     sphinx = Sphinx(SOURCE, SOURCE, SITE / "html", SITE / "doctrees", "html", status=None, warningiserror=True)
     sphinx.build()
