@@ -4,14 +4,14 @@ import { add, addLink, write } from "./dom.js";
 import { count, plural } from "./format.js";
 
 const ADDRESSES = [
-  ["info/main/logs.html", "what the scheduler has said"],
+  ["info/main/logs.html", "the scheduler's log"],
   ["info/main/exceptions.html", "the last tasks that have failed"],
-  ["metrics", "numbers for Prometheus"],
+  ["metrics", "Prometheus metrics"],
   ["health", "answers probes"],
   ["json/counts.json", "tasks and workers, counted"],
   ["json/identity.json", "the scheduler and its workers"],
   ["sitemap.json", "all addresses"],
-  ["individual-plots.json", "the panes that can be had alone"],
+  ["individual-plots.json", "the individual panes"],
 ];
 
 async function read(address) {
@@ -40,7 +40,7 @@ export class About {
         addLink(item, `/${address}`, address);
         item.append(` ${text}`);
       }
-      add(this.panes, "span", "", "Panes alone: ");
+      add(this.panes, "span", "", "Individual panes: ");
       for (const [name, address] of Object.entries(panes))
         addLink(this.panes, name.replace("Individual ", "").toLowerCase(), address.slice(1));
     } catch {
@@ -62,7 +62,7 @@ export class About {
     if (isLive && !this.hasLinks) this.#addLinks();
     const sum = (of) => prefixes.reduce((total, prefix) => total + of(prefix), 0);
     this.#set(about.isLocal ? "Process" : "Scheduler", about.isLocal ? String(about.process) : about.address);
-    this.#set(about.isLocal ? "Page open since" : "Started", new Date(about.started * 1000).toLocaleString());
+    this.#set(about.isLocal ? "Dashboard open since" : "Started", new Date(about.started * 1000).toLocaleString());
     this.#set("Version", `cdask ${about.version}`);
     if (about.isLocal) {
       if (workers[0]?.threads) this.#set("Last computation", `on ${plural(workers[0].threads, "worker")}`);

@@ -170,7 +170,7 @@ export class TaskDetails {
       if (needs) addTable(part, "Dependencies", needs, addRelative);
       if (users) addTable(part, "Dependents", users, addRelative);
     });
-    this.parts.show("story", task.story, (part, story) => addTable(part, "What was decided", [story.length, story],
+    this.parts.show("story", task.story, (part, story) => addTable(part, "Transitions", [story.length, story],
       (row, [at, text]) => {
         add(row, "td", "time", clock(at, 1e-3));
         add(row, "td", "text", `It ${text}.`);
@@ -224,9 +224,9 @@ export class WorkerDetails {
       ...Object.entries(worker.resources).filter(([name]) => !OWN.includes(name)).map(([name, [used, all]]) => [name, `${used} of ${all} in use`]),
     ]));
     this.parts.show("running", [worker.running[0], worker.running[1].map(([key]) => key)], (part) => {
-      addTable(part, "Runs, or has to run", worker.running, (row, [key]) => addKey(row, key));
+      addTable(part, "Assigned tasks", worker.running, (row, [key]) => addKey(row, key));
     });
-    this.parts.show("relatives", worker.results, (part) => addTable(part, "Holds the results of", worker.results, (row, [key, size]) => {
+    this.parts.show("relatives", worker.results, (part) => addTable(part, "Results held", worker.results, (row, [key, size]) => {
       addKey(row, key);
       add(row, "td", "number", bytes(size));
     }));

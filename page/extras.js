@@ -26,7 +26,7 @@ const NO_GPU = "No worker reports a GPU.";
 // As shares.js has them: rows of [name, value, colour, text].
 export const EXTRAS = {
   types: {
-    title: "Speed of transfers by type of result",
+    title: "Bandwidth by result type",
     rows: ({ types }) => types.map(([name, value]) => [name, value, colourOf(name), perSecond(value)]),
     empty: "No worker has measured a transfer by type yet. Dask's workers do; native ones measure it by worker.",
   },

@@ -8,7 +8,7 @@ export class Links {
   constructor(parent, model) {
     this.model = model;
     this.cells = new Map();
-    this.surface = new Surface(parent, "Speed of transfers between workers", (...where) => this.#draw(...where));
+    this.surface = new Surface(parent, "Bandwidth between workers", (...where) => this.#draw(...where));
     this.surface.canvas.addEventListener("pointermove", (event) => this.#point(event));
     this.surface.canvas.addEventListener("pointerleave", hideTip);
   }

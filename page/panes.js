@@ -85,7 +85,7 @@ function load(main, model) {
   const { head, body } = open(main, "load", "");
   head.querySelector("h2").remove();
   const tabs = add(head, "div", "tabs");
-  const bars = new Bars(body, "What workers are busy with", model, loads.Processing);
+  const bars = new Bars(body, "Tasks by worker", model, loads.Processing);
   const buttons = Object.entries(loads).map(([name, show]) => {
     const tab = button(tabs, name, name, () => {
       buttons.forEach((other) => other.setAttribute("aria-pressed", String(other === tab)));
@@ -155,7 +155,7 @@ function graph(main, model) {
 }
 
 function groups(main, model) {
-  const { head, body } = open(main, "graph", "Groups of tasks");
+  const { head, body } = open(main, "graph", "Task groups");
   const shown = new GroupGraph(body, model);
   addZoom(head, shown);
   return shown;
@@ -186,11 +186,11 @@ function extras({ title, ...what }) {
 }
 
 function exceptions(main, model) {
-  return followExtras(model, new Errors(open(main, "exceptions", "Tasks that have failed lately").body, model));
+  return followExtras(model, new Errors(open(main, "exceptions", "Recent exceptions").body, model));
 }
 
 function links(main, model) {
-  return followExtras(model, new Links(open(main, "links", "Speed of transfers between workers").body, model));
+  return followExtras(model, new Links(open(main, "links", "Bandwidth between workers").body, model));
 }
 
 function groupProgress(main, model) {
@@ -198,7 +198,7 @@ function groupProgress(main, model) {
 }
 
 function deeds(main, model) {
-  return new Deeds(open(main, "progress-pane", "Into what the time of tasks went").body, model);
+  return new Deeds(open(main, "progress-pane", "Task time by activity").body, model);
 }
 
 function log(main) {

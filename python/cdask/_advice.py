@@ -71,7 +71,7 @@ def _with_other_columns(refused: re.Match[str]) -> str:
     if "dtype 'decimal'" in refused[1]:
         return f"{refused[1]}: convert the column with astype(float) first"
     if "dtype 'wide " in refused[1]:
-        return f"{refused[1]}: filter out the times outside 1677 to 2262, and convert the others to nanoseconds with astype()"
+        return f"{refused[1]}: filter out timestamps outside 1677 to 2262, and convert the others to nanoseconds with astype()"
     said = f"{refused[1]}: it is not supported of non-numeric columns, which numeric_only=True leaves out of a dataframe"
     if "dtype 'str'" not in refused[1]:
         return said

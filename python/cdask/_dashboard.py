@@ -53,13 +53,13 @@ def dashboard(address: str | int = ":8787") -> Dashboard:
     Parameters
     ----------
     address : str or int
-        A port, ":PORT" or "HOST:PORT". Without a host only this machine can open the page. ":0" is any free port; if the
+        A port, ":PORT" or "HOST:PORT". Without a host only this machine can open the dashboard. ":0" is any free port; if the
         port is in use, another one is taken.
 
     Returns
     -------
     Dashboard
-        Its `link` is the page's address. `close()`, or the end of a ``with`` block, closes the page.
+        Its `link` is the address. `close()`, or the end of a ``with`` block, closes it.
     """
     call(_abi.dk_serve_dashboard, _context.current(), str(address).encode())
     return Dashboard()

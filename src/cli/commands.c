@@ -26,7 +26,7 @@ static const struct {
     {"convert", convert_command, "read files of one format and write another"},
     {"demo", demo_command, "compute on synthetic stock prices, and show time and memory"},
     {"demo-data", demo_data_command, "write synthetic stock prices as CSV files"},
-    {"info", info_command, "ask a scheduler who it is and which workers it has"},
+    {"info", info_command, "show a scheduler's address and workers"},
     {"scheduler", scheduler_command, "run the scheduler of a cluster"},
     {"top", top_command, "show in the terminal what a cluster does"},
     {"why", why_command, "ask a scheduler why a task waits, runs where it does, or is gone"},
@@ -42,7 +42,7 @@ static void print_usage(FILE *out)
     for (size_t i = 0; i < NCOMMANDS; i++) {
         fprintf(out, "  %-10s %s\n", commands[i].name, commands[i].summary);
     }
-    fprintf(out, "\n`cdask COMMAND --help` tells more about each. To begin: cdask demo-data && "
+    fprintf(out, "\n`cdask COMMAND --help` lists the options of each. To begin: cdask demo-data && "
                  "cdask demo\n");
 }
 

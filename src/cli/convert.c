@@ -499,7 +499,7 @@ int convert_command(dk_context *host, int argc, char **argv)
     struct command command = {.begin_ns = time_now_ns()};
     (void)host;
     if (!parse_command(argc, argv, &command)) {
-        fprintf(stderr, "`cdask convert --help` tells how it is used.\n");
+        fprintf(stderr, "`cdask convert --help` lists the options.\n");
         return 2;
     }
     if (command.help) {

@@ -104,7 +104,7 @@ static bool parse_list(struct convert_csv *csv, const struct csv_option *option,
     const char **first = csv->words + csv->nwords;
     for (char *rest = value, *word; (word = strsep(&rest, ","));) {
         if (csv->nwords == CONVERT_WORDS_MAX)
-            return complain(option, word, "is one word too many");
+            return complain(option, word, "is one value too many");
         csv->words[csv->nwords++] = word;
     }
     *out = (dk_names){first, (size_t)(csv->words + csv->nwords - first)};

@@ -8,7 +8,7 @@
 
 static const char usage[] =
     "Usage: cdask info [OPTION]... ADDRESS\n"
-    "Ask the scheduler at ADDRESS, Dask's or cdask's, who it is and which workers it has.\n"
+    "Show the identity and the workers of the scheduler at ADDRESS, Dask's or cdask's.\n"
     "ADDRESS is tcp://HOST:PORT, tls://HOST:PORT or HOST:PORT; schedulers listen on port 8786 by\n"
     "default. Workers answer, too.\n"
     "\n" ASK_USAGE;

@@ -235,7 +235,7 @@ static bool read_mark(const char *option, const char *text, double *out)
     if (setting_is_off(text))
         *out = MEMORY_MARK_NEVER;
     else if (end == text || *end || !(*out > 0 && *out <= 1))
-        return complain(option, text, "a part of the memory limit, such as 0.8, or no");
+        return complain(option, text, "a fraction of the memory limit, such as 0.8, or no");
     return true;
 }
 
@@ -262,7 +262,8 @@ static bool read_resources(const char *text, struct worker_options *out)
 
 static bool read_time(const char *option, const char *text, double *out)
 {
-    return quantity_parse_seconds(text, out) || complain(option, text, "a time such as 5 minutes");
+    return quantity_parse_seconds(text, out) ||
+           complain(option, text, "a duration such as 5 minutes");
 }
 
 static bool read_ports(const char *text, struct node_ports *out)
@@ -335,7 +336,7 @@ static bool check_protocol(const char *text, const struct node_address *schedule
 
 static bool refuse(const char *name)
 {
-    fprintf(stderr, "cdask worker: --%s is not there yet\n", name);
+    fprintf(stderr, "cdask worker: --%s is not supported\n", name);
     return false;
 }
 

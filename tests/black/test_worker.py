@@ -395,7 +395,7 @@ def test_command_line(tmp_path):
     """Proves that what cannot be preloaded, and options that are not there, are errors with names."""
     for words, status, text in [
         (["--preload", tmp_path / "none.so"], 1, "none.so"),
-        (["--worker-class", "x"], USAGE, "--worker-class is not there yet"),
+        (["--worker-class", "x"], USAGE, "--worker-class is not supported"),
         (["--memory-limit", "much"], USAGE, "--memory-limit: expected"),
         (["--memory-limit", "1MB"], 1, "a memory limit of 0.95 MiB is too low"),
         (["--nworkers", "0"], USAGE, "at least one worker"),

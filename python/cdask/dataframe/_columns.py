@@ -323,14 +323,14 @@ class Columns(Collection):
         return rows[key] if set(_labels.listed(key)) <= set(self._names()) else default
 
     def categorize(self, columns: Any = None, index: Any = None, split_every: Any = None) -> Any:
-        """Makes categories of texts.
+        """Makes categories of strings.
 
         Follows :meth:`dask.dataframe.DataFrame.categorize`.
 
         Parameters
         ----------
         columns : str or list of str, optional
-            Which columns. Default: all that have texts.
+            Which columns. Default: all that have strings.
         index : bool, optional
             Whether the labels become categories, too. Then `loc` does not look them up, and divisions are not known.
         split_every

@@ -26,7 +26,7 @@ FAR_DAY = pd.Series([pd.Timestamp("9999-01-01")], dtype="datetime64[us]")
 
 
 def to_datetime(arg: Any, **kwargs: Any) -> Series:
-    """Converts texts or numbers to timestamps, or columns called "year", "month", "day" and so on.
+    """Converts strings or numbers to timestamps, or columns called "year", "month", "day" and so on.
 
     Follows :func:`pandas.to_datetime`.
 
@@ -104,7 +104,7 @@ def to_datetime_like(column: pd.Series, first: str | None, **kwargs: Any) -> pd.
 
 
 def to_timedelta(arg: Series, **kwargs: Any) -> Series:
-    """Converts texts or numbers to durations.
+    """Converts strings or numbers to durations.
 
     Follows :func:`pandas.to_timedelta`.
 

@@ -207,10 +207,10 @@ def read_csv(urlpath: Any, blocksize: int | str | None = "default", sample: int 
     parse_dates : list of str or int, dict of str to such a list, or bool
         Columns to read as timestamps: their names, or their positions among the columns that are read. True: the column
         of `index_col`. A dict, as in pandas 2, makes each of its keys of the listed columns, joined by blanks.
-    na_values : word, list of words, or dict of column name to these
-        Further words or numbers that mean a missing value, in all columns or in those that a dict names.
+    na_values : str, list of str, or dict of column name to these
+        Further strings or numbers that mean a missing value, in all columns or in those that a dict names.
     keep_default_na : bool
-        Whether pandas' words for missing values (NA, null, nan, ...) and empty fields mean a missing value.
+        Whether pandas' markers of missing values (NA, null, nan, ...) and empty fields mean a missing value.
     na_filter : bool
         False: no word means a missing value, whatever `na_values` says.
     true_values, false_values : list of str

@@ -11,7 +11,7 @@ from ._native import made_of
 
 # Why pandas has these, and what to do instead.
 OBJECTS = {"a column has no such objects: compute() and go on with pandas": "to_pytimedelta",
-           "all times tell it: compute() and go on with pandas": "freq"}
+           "it depends on all timestamps: compute() and go on with pandas": "freq"}
 
 
 class Field:

@@ -11,7 +11,7 @@ from ._numbered import numbers_of
 
 
 def place_of(column: Any, value: Any) -> Any:
-    """The place of the first row with a value, as a Scalar."""
+    """The position of the first row with a value, as a Scalar."""
     return numbers_of(column)[column == value].min()
 
 
@@ -51,7 +51,7 @@ class Found(Collection):
         return rows.to_frame("0").reindex(index, method=method, fill_value=value, tolerance=tolerance)["0"].rename(rows.name)
 
 
-PLACE = """The place of the {what} value, from 0.
+PLACE = """The row position of the {what} value, from 0.
 
 Follows :meth:`pandas.Series.{name}`.
 

@@ -503,7 +503,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
 
     @property
     def str(self):
-        """Methods of texts, see :class:`Texts`, and of lists."""
+        """Methods of strings, see :class:`Texts`, and of lists."""
         if _carried.is_objects(self.dtype):
             return Parts(self) if hasattr(self, "_cut") else Accessor(self, "str")
         return Accessor(self, "str") if _logical.is_bytes(self.dtype) else Texts(self)
@@ -569,7 +569,7 @@ class Series(Labels, Found, Transformed, SeriesProperties, SeriesStatistics, Dis
         index : bool
             Whether the labels count.
         deep
-            Ignored: texts always count.
+            Ignored: strings always count.
 
         Returns
         -------
@@ -737,7 +737,7 @@ class DataFrame(Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelli
         index : bool
             Whether the labels are there, too, as "Index".
         deep
-            Ignored: texts always count.
+            Ignored: strings always count.
 
         Returns
         -------

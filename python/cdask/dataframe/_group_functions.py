@@ -33,7 +33,7 @@ DataFrame or Series
 OPTIONS = "**options\n    As in pandas, which computes the result if they have other than their default values."
 SO_FAR = f"*args, {OPTIONS}"
 LIMIT = "limit : int, optional\n    Of more missing values in a row only so many are filled."
-PERIODS = f"periods : int\n    How many rows before; behind, if it is negative.\n{OPTIONS}"
+PERIODS = f"periods : int\n    How many rows before; after, if it is negative.\n{OPTIONS}"
 BY_ROW = {"cumsum": ("Sums of the values so far", SO_FAR), "cumprod": ("Products of the values so far", SO_FAR),
           "cummin": ("The least value so far", SO_FAR), "cummax": ("The greatest value so far", SO_FAR),
           "ffill": ("The values, missing ones replaced by the last one,", LIMIT),

@@ -30,7 +30,7 @@ def from_arrow(data, npartitions=1, index=None):
     Raises
     ------
     TypeError
-        The library does not have the type of a column, which the text names.
+        The library does not have the type of a column, which the message names.
     KeyError
         There is no column `index`.
     """
@@ -72,7 +72,7 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     Parameters
     ----------
     data : pandas.DataFrame or Series
-        It is copied. Column names must be strings or whole numbers. Columns of lists, periods and other objects
+        It is copied. Column names must be strings or integers. Columns of lists, periods and other objects
         are carried along: pandas calculates with them, partition by partition.
     npartitions : int, optional
         Number of partitions. Default: 1.
@@ -89,7 +89,7 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     Raises
     ------
     TypeError
-        `data` is something else, or the library does not have the type of a column, which the text names.
+        `data` is something else, or the library does not have the type of a column, which the message names.
     ValueError
         Both `npartitions` and `chunksize` are given, or one is invalid.
     """

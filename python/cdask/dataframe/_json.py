@@ -147,7 +147,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
         How the files are compressed. "infer": as their first bytes say.
     dtype : dtype or dict of column name to dtype, optional
         The type of all columns, or types of some: bool, int64, uint64, float64, str, timestamps, or a ``pd.ArrowDtype`` of
-        decimals, times of day, binary or UUIDs. By default texts that are numbers are read as numbers if all of the sample are.
+        decimals, times of day, binary or UUIDs. By default strings that are numbers are read as numbers if all of the sample are.
     wide_times : bool
         Read all timestamps over the whole range of their unit. Without it, that is done for columns that `dtype` names and whose
         sample has a string outside 1677 to 2262.

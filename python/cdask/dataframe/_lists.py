@@ -249,7 +249,7 @@ class Cutting:
 
 
     def cat(self, others: Any = None, sep: str | None = None, na_rep: str | None = None, join: str = "left") -> Any:
-        """Joins the texts of each row with those of other columns, or all texts of the column to one.
+        """Joins the strings of each row with those of other columns, or all strings of the column to one.
 
         Follows :meth:`pandas.Series.str.cat`.
 
@@ -258,9 +258,9 @@ class Cutting:
         others : Series or list of Series, optional
             Columns with the same rows. Default: there are none, and all rows are joined.
         sep : str, optional
-            What stands between the texts.
+            What stands between the strings.
         na_rep : str, optional
-            What stands for missing texts.
+            What stands for missing strings.
         join : "left"
 
         Returns

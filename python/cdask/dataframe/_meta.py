@@ -1,4 +1,4 @@
-"""Finds the names and types that a user's function returns, by calling it with made-up values."""
+"""Finds the names and types that a user's function returns, by calling it with dummy values."""
 import contextlib
 import datetime
 from collections.abc import Hashable, ItemsView, Iterator, Mapping
@@ -20,7 +20,7 @@ WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"
 
 
 def example(dtype, index=None):
-    """Two made-up values of a type."""
+    """Two dummy values of a type."""
     if _logical.is_bytes(dtype):
         return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
     if _logical.is_wide(dtype):
@@ -82,16 +82,16 @@ def partition_info(divisions, number):
 
 
 def tell_guess(method, made):
-    """Warns that the types of `made` are those that a function of the user's gave for made-up rows."""
+    """Warns that the types of `made` are those that a function of the user's gave for dummy rows."""
     types = [str(of) for of in made._types()]
     meta = dict(zip(made._names(), types)) if hasattr(made, "columns") else (made.name, types[0])
-    advise(f"You did not provide metadata: the types of the result are those that the function gave for made-up rows. If they are "
+    advise(f"You did not provide metadata: the types of the result are those that the function gave for dummy rows. If they are "
            f"wrong, or to silence this message, pass them: .{method}(func, meta={meta})")
 
 
 def tell_guess_of_groups(method):
     """The same of a function that was called with groups."""
-    advise(f"`meta` is not specified, inferred from partial data: the function was called with made-up rows to find the types of "
+    advise(f"`meta` is not specified, inferred from partial data: the function was called with dummy rows to find the types of "
            f"its result. If they are wrong, or to silence this message, pass an example: .{method}(func, meta=...)")
 
 
@@ -106,7 +106,7 @@ def is_near(rows):
 
 
 def inferred_meta(lazies, func, args, kwargs, for_user):
-    """What `func` gives for two rows of made-up values, which are in the slots of its arguments. If it fails with these, it gets
+    """What `func` gives for two rows of dummy values, which are in the slots of its arguments. If it fails with these, it gets
     the first real ones, which are computed for it."""
     call = _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True)
     try:
@@ -123,13 +123,13 @@ def of_first_rows(call, lazies, func):
     except Exception as problem:
         raise ValueError(
             f"Metadata inference failed in `{_tasks.name_of(func)}`: {type(problem).__name__}: {problem}\nThe function was called "
-            "with made-up values and then with the first rows, to find the types of its result; pass an example of what it gives "
+            "with dummy values and then with the first rows, to find the types of its result; pass an example of what it gives "
             "as meta=...") from problem
 
 
 def types_behind_object(meta, lazies, call):
     """The types that tables do not have, of the columns that `meta` only calls `object`: these may be texts or any objects of
-    Python. The call tells it by what it makes of made-up rows, or if it fails with these, of the first real ones at hand."""
+    Python. The call tells it by what it makes of dummy rows, or if it fails with these, of the first real ones at hand."""
     columns = [(None, meta)] if isinstance(meta, pd.Series) else meta.items()
     unclear = [name for name, column in columns if column.dtype == object and column.isna().all()]
     examples = [lambda: [None if one is None else one._example() for one in lazies]]

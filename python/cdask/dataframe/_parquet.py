@@ -193,7 +193,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     metadata_task_size
         Makes no difference: this takes no tasks.
     split_row_groups : bool, int, "infer" or "adaptive"
-        True or a number: so many groups of rows make a partition. False: each file is one.
+        True or a number: so many row groups make a partition. False: each file is one.
     blocksize : int or str, optional
         Bytes per partition, before they were compressed. None: each file is a partition.
     aggregate_files : bool or str

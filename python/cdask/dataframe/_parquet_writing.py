@@ -136,7 +136,7 @@ class ParquetWriting(Collection):
         storage_options : dict, optional
             For URLs such as s3://bucket/folder: credentials, the endpoint and other options of the file system.
         custom_metadata : dict, optional
-            Texts that are written into each file, beside the columns.
+            Strings that are written into each file, beside the columns.
         write_metadata_file : bool, optional
             Whether a file _metadata holds the footers of all files, for readers such as Dask. Default: if there is one, which
             is written anew. False removes it.

@@ -195,7 +195,7 @@ class Partitioned(Collection):
         index : bool
             Whether the labels count.
         deep
-            Ignored: texts always count.
+            Ignored: strings always count.
 
         Returns
         -------

@@ -380,8 +380,8 @@ WORDS = {
     "nunique": ("How many different values there are", number_of_values),
     "any": ("Whether any value is true", verdict("any")),
     "all": ("Whether all values are true", verdict("all")),
-    "idxmin": ("The labels of the least values", place("idxmin")),
-    "idxmax": ("The labels of the greatest values", place("idxmax")),
+    "idxmin": ("The index values of the least values", place("idxmin")),
+    "idxmax": ("The index values of the greatest values", place("idxmax")),
     "skew": ("How far the values lean to one side", skewness),
     "kurtosis": ("How heavy the tails of the values are", kurtosis),
 }
@@ -394,7 +394,7 @@ def define_reductions(of: type, made: type, words: str) -> None:
             method = number_of_values_of_series
         returns = f"{made.__name__}, or of each row Series" if made.__name__ == "Row" else made.__name__
         made_method = documented(method, name, f"{what} of {words}.", f"{of.__name__}.{name}", returns,
-                                 {"TypeError": "A column, which the text names, has a type without this aggregate."})
+                                 {"TypeError": "A column, which the message names, has a type without this aggregate."})
         setattr(of, name, made_method if name in ("count", "any", "all") else or_of_objects(name, made_method))
     of.kurt = of.kurtosis  # type: ignore[attr-defined]
     of.product = of.prod  # type: ignore[attr-defined]

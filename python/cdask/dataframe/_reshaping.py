@@ -89,7 +89,7 @@ def get_dummies(data: Any, prefix: Any = None, prefix_sep: str = "_", dummy_na: 
     dummy_na : bool
         Whether missing values get a column, too.
     columns : list of str, optional
-        The columns that are replaced. Default: all texts and categories.
+        The columns that are replaced. Default: all strings and categories.
     sparse : False
     drop_first : bool
         Whether the first value gets no column.

@@ -39,7 +39,7 @@ DataFrame or Series
 Raises
 ------
 TypeError
-    A column, which the text names, has no numbers.
+    A column, which the message names, has no numbers.
 """
 
 

@@ -161,7 +161,7 @@ class Statistics(Collection):
         Returns
         -------
         DataFrame or Series
-            If a column has results of several types, such as counts and words, it is a Delayed, which is computed to the
+            If a column has results of several types, such as counts and strings, it is a Delayed, which is computed to the
             same pandas object, shows its columns and has a length.
         """
         options = {"include": include, "exclude": exclude} if hasattr(self, "columns") else {}

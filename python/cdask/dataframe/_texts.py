@@ -77,14 +77,14 @@ class Texts(Cutting):
         return self._series.map_partitions(Method("str", "extractall"), pat, flags, meta=found)
 
     def get_dummies(self, sep: str = "|") -> DataFrame:
-        """A column for each word, which says whether the text has it. The distinct texts are computed first.
+        """A column for each word, which says whether the string has it. The distinct strings are computed first.
 
         Follows :meth:`pandas.Series.str.get_dummies`.
 
         Parameters
         ----------
         sep : str
-            What is between the words of a text.
+            What is between the words of a string.
 
         Returns
         -------

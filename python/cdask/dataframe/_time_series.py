@@ -41,7 +41,7 @@ The same class
 Raises
 ------
 TypeError
-    A column, which the text names, has a type without them.
+    A column, which the message names, has a type without them.
 NotImplementedError
     Other values of the parameters.
 """
@@ -222,7 +222,7 @@ class TimeSeries(Collection):
         Raises
         ------
         TypeError
-            A column, which the text names, has values that cannot be subtracted.
+            A column, which the message names, has values that cannot be subtracted.
         """
         if is_of_rows(self, axis):
             return of_rows("diff", self, periods=periods)
@@ -256,7 +256,7 @@ class TimeSeries(Collection):
         Raises
         ------
         TypeError
-            A column, which the text names, has no numbers.
+            A column, which the message names, has no numbers.
         """
         if is_of_rows(self, axis):
             return of_rows("pct_change", self, periods=periods)

@@ -83,6 +83,6 @@ def nullable(column: pd.Series, wanted: Any) -> pd.Series:
         try:
             return column.astype(type_with_na(wanted))
         except TypeError:
-            raise TypeError(f"column {column.name!r} has fractions, and made-up values gave integers: pass meta='float64', or "
+            raise TypeError(f"column {column.name!r} has fractions, and dummy values gave integers: pass meta='float64', or "
                             "an example of the result") from None
     return column

@@ -42,7 +42,7 @@ def tell_of_older(paths: Sequence[str], there: Iterable[str], method: str, remed
     if older:
         which = (f"is a file {older[0]}, which stays" if len(older) == 1 else
                  f"are {len(older)} files such as {older[0]}, which stay")
-        advise(f"{method}: beside what is written there {which}: who reads all gets those rows, too. {remedy}")
+        advise(f"{method}: beside what is written there {which}: a read of the whole folder gets those rows, too. {remedy}")
 
 
 def check_parent(folder: str) -> None:

@@ -38,7 +38,7 @@ def compression_of(paths: Sequence[Any], compression: Any) -> Any:
         return compression
     found = {next((kind for ending, kind in ENDINGS.items() if os.fspath(path).lower().endswith(ending)), None) for path in paths}
     if len(found) > 1 and not found <= set(NATIVE_COMPRESSIONS):
-        raise ValueError("the files' endings ask for different compressions: write them one kind at a time")
+        raise ValueError("the files' extensions ask for different compressions: write them one kind at a time")
     return "infer" if len(found) > 1 else found.pop()
 
 

@@ -54,5 +54,5 @@ def registering(of: type, name: str, what: str) -> Callable[[str], Callable]:
 
 
 register_dataframe_accessor = registering(DataFrame, "dataframe", "lazy dataframes")
-register_series_accessor = registering(Series, "series", "lazy columns, and to their labels")
-register_index_accessor = registering(Index, "index", "the lazy labels of rows")
+register_series_accessor = registering(Series, "series", "lazy columns, and to their index")
+register_index_accessor = registering(Index, "index", "lazy indexes")

@@ -145,7 +145,7 @@ static void put_rows(struct text *text, const struct rowset *rows, int depth)
         text_puts(text, "reduce all rows");
         break;
     case ROWS_ALIGN:
-        text_puts(text, "align by label (outer join)");
+        text_puts(text, "align by index (outer join)");
         break;
     case ROWS_MAP:
         text_printf(text, "map_partitions: %s", rows->call->function->name);

@@ -195,11 +195,10 @@ static dk_status find_file(struct csv_input *input, struct file_entry *out, dk_e
         if (!is_file(&entry))
             continue;
         if (found)
-            return error_set(
-                err, DK_ENOTSUP,
-                "%s: the archive holds several files, '%s' and '%s' among them: unpack "
-                "it and read those you want",
-                input->file->path, out->name, entry.name);
+            return error_set(err, DK_ENOTSUP,
+                             "%s: the archive holds several files, '%s' and '%s' among them: "
+                             "extract it and read those you want",
+                             input->file->path, out->name, entry.name);
         *out = entry;
         found = true;
     }
@@ -214,12 +213,12 @@ dk_status csv_zip_find(struct csv_input *input, struct csv_zip_entry *out, dk_er
     char head[HEAD_NBYTES];
     DK_TRY(find_file(input, &file, err));
     if (file.is_encrypted)
-        return error_set(err, DK_ENOTSUP, "%s: '%s' is encrypted: unpack it", input->file->path,
+        return error_set(err, DK_ENOTSUP, "%s: '%s' is encrypted: extract it", input->file->path,
                          file.name);
     if (file.method != 0 && file.method != 8)
         return error_set(
             err, DK_ENOTSUP,
-            "%s: '%s' is compressed by method %d, and only 0 and 8 (deflate) are read: unpack it",
+            "%s: '%s' is compressed by method %d, and only 0 and 8 (deflate) are read: extract it",
             input->file->path, file.name, file.method);
     DK_TRY(read_at(input, file.offset, head, HEAD_NBYTES, err));
     uint64_t offset = file.offset + HEAD_NBYTES + get2(head + 26) + get2(head + 28);

@@ -104,7 +104,7 @@ static dk_status try_stat(void *self, dk_error *err)
         return http_refusal(call->request->url, response, "", err);
     if (http_file_nbytes(response) < 0)
         return error_set(err, DK_EIO,
-                         "%s: the server does not tell the size of the file: download it first",
+                         "%s: the server does not report the size of the file: download it first",
                          call->request->url);
     const dk_storage_entry entry = {.version = version_of(response, version),
                                     .nbytes = http_file_nbytes(response),

@@ -28,7 +28,7 @@ static dk_status make_message(dk_client *client, dk_value message, struct outgoi
         .dk = client->dk, .arena = &out->arena, .err = err, .payloads = &out->payloads};
     dk_status status = dk_value_find(message, "op").kind == DK_KIND_TEXT
                            ? plain_pack(&packer, message, &out->message)
-                           : error_set(err, DK_EINVAL, "a message is a map with the text 'op'");
+                           : error_set(err, DK_EINVAL, "a message is a map with the string 'op'");
     if (status != DK_OK)
         free_message(out);
     return status;

@@ -51,7 +51,7 @@ static dk_status refuse_overflow(enum agg agg, dk_error *err)
                          "a sum of decimals has more than 38 digits: round() them, or convert them "
                          "to float64 with astype()");
     return error_set(err, DK_EOVERFLOW,
-                     "a sum or standard deviation of times is outside the range of 64-bit "
+                     "a sum or standard deviation of durations is outside the range of 64-bit "
                      "nanoseconds (292 years): divide the durations first");
 }
 

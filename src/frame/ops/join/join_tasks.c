@@ -104,8 +104,8 @@ dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value
     dk_value_unref(built);
     if (!is_unique)
         return error_set(err, DK_EINVAL,
-                         "Merge keys are not unique in %s dataset, and each was to meet one row: "
-                         "remove rows whose key or label is there already",
+                         "Merge keys are not unique in %s dataset, but validate requires it: drop "
+                         "the rows with duplicate keys",
                          args[1].as.boolean ? "left" : "right");
     *result = dk_value_bool(true);
     return DK_OK;

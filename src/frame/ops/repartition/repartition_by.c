@@ -33,7 +33,7 @@ static dk_status check_ascending(const dk_table *divisions, dk_error *err)
         if (order > 0 || (order == 0 && i + 1 < count))
             return error_set(err, DK_EINVAL,
                              "repartition: the new divisions must be sorted and different, and "
-                             "number %" PRId64 " is not behind the one before",
+                             "number %" PRId64 " is not greater than the one before",
                              i);
     }
     return DK_OK;

@@ -72,9 +72,9 @@ static dk_status deal(dk_table *table, bool by_place, int64_t nparts, int64_t *s
         key_parts(table->memory, keys, (uint32_t)nparts, parts) != DK_OK)
         status = error_nomem(err);
     else if (status == DK_OK && by_place && !deal_places(keys, nparts, parts))
-        status = error_set(err, DK_EINVAL,
-                           "rows cannot be taken back: their labels are not those that "
-                           "gathered groups have");
+        status =
+            error_set(err, DK_EINVAL,
+                      "rows cannot be taken back: their index is not that of the gathered groups");
     if (status == DK_OK)
         status = arrange_table(table, parts, nparts, starts, out, err);
     memory_free(table->memory, parts, nbytes);
@@ -190,7 +190,7 @@ static dk_status put_back(dk_table *rows, int64_t partition, const dk_table *lik
                             !find_places(&places->view, partition, rows->nrows, sources)))
         status = error_set(err, DK_EINVAL,
                            "a function gave %lld rows of groups for %lld: it has to give each row "
-                           "once, with its label",
+                           "once, with its index value",
                            (long long)rows->nrows, (long long)like->nrows);
     if (status == DK_OK)
         status = table_take(rows, 0, sources, rows->nrows, true, &taken, err);
