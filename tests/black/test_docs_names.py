@@ -11,7 +11,7 @@ import cdask.distributed
 
 SOURCE_FOLDERS = ("baseline", "bench", "cmake", "examples", "fuzz", "include", "page", "python", "sim", "src", "tests", "tools")
 SOURCE_SUFFIXES = (".c", ".cmake", ".cpp", ".h", ".js", ".py", ".sh")
-# Names of Dask's and s3fs's that cdask does not have, and patterns for names.
+# Names in Dask and s3fs that cdask lacks, and patterns for the names of SQL tables.
 NOT_IN_SOURCES = {"forward_logging", "s3_additional_kwargs", "cdask_ID", "cdask_ID_new"}
 MAN_PAGE = ROOT / "docs/man/cdask.1"
 each_page = pytest.mark.parametrize("page", PAGES + NOTES, ids=lambda page: str(page.relative_to(ROOT)))
@@ -19,8 +19,7 @@ each_page = pytest.mark.parametrize("page", PAGES + NOTES, ids=lambda page: str(
 
 @functools.cache
 def source_files() -> list[pathlib.Path]:
-    found = [path for folder in SOURCE_FOLDERS for path in (ROOT / folder).rglob("*") if path.suffix in SOURCE_SUFFIXES]
-    return [path for path in found if path.name != pathlib.Path(__file__).name]
+    return [path for folder in SOURCE_FOLDERS for path in (ROOT / folder).rglob("*") if path.suffix in SOURCE_SUFFIXES]
 
 
 @functools.cache
