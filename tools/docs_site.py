@@ -46,7 +46,10 @@ SCORER = """var Scorer = {
     if (/parameter/.test(description ?? "")) return score - 100;
     if (page.startsWith("src/") || page.startsWith("python/")) return score - 10;
     if (page === "docs/performance") return score - 4; // it has a heading for each topic
-    return page.startsWith("docs/") || page === "index" ? score + 4 + (title.includes(" > ") ? 0 : 1) : score;
+    if (!page.startsWith("docs/") && page !== "index") return score;
+    const words = (text) => text.toLowerCase().split(/[^a-z0-9]+/);
+    const inTitle = words(new URLSearchParams(location.search).get("q") ?? "").filter((word) => words(title).includes(word));
+    return score + 4 + inTitle.length / 2 + (title.includes(" > ") ? 0 : 1);
   },
 };
 """
