@@ -22,7 +22,6 @@ def enter(build: str, verb: str, *arguments: Any) -> Any:
         raise RuntimeError(f"the client has cdask {build}, and this worker has cdask {BUILD} at {_abi.PATH}: pip install the "
                            "same build on the client and on every worker, and restart the workers")
     _tasks.begin()
-    _native_value.register_with_dask()
     try:
         with Told():
             return VERBS[verb](*arguments)

@@ -2,13 +2,12 @@
 from __future__ import annotations
 
 import ctypes
-import functools
 import pickle
-import sys
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _abi, _context, _errors, _exceptions, _tasks, _values
+from ._after_import import after_import
 
 CONTAINERS = (_abi.DK_KIND_TABLE, _abi.DK_KIND_LIST, _abi.DK_KIND_MAP)
 
@@ -122,12 +121,6 @@ def arguments_of(graph: Any, task: Any, kind: type[NativeValue] = NativeValue) -
 
 def register_with_dask() -> None:
     """Makes Dask's processes exchange these values in the form that cdask's own clients and workers use."""
-    if "distributed" in sys.modules:
-        _register()
-
-
-@functools.cache
-def _register() -> None:
     from distributed.protocol import dask_deserialize, dask_serialize, register_serialization_family
 
     def dumps(thing: Any) -> tuple[dict[str, str], Sequence[Any]]:
@@ -143,4 +136,5 @@ def _register() -> None:
     register_serialization_family("cdask", dumps, loads)
 
 
-register_with_dask()  # a worker that receives such a value imports this module first
+# A worker that receives such a value imports this module first, unless its program has done so before it imported Dask.
+after_import("distributed.protocol", register_with_dask)

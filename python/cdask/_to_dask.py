@@ -118,7 +118,6 @@ class DaskGraph:
     dependencies, since plans may compute a result in several ways."""
 
     def __init__(self, graph: Any, wanted: Any, nwanted: int, suffix: str, cluster: Cluster) -> None:
-        _native_value.register_with_dask()
         self.suffix = suffix
         self.tasks: dict[Any, Any] = {}
         self.annotations: dict[Any, dict[str, Any]] = {}

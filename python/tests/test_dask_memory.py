@@ -4,7 +4,10 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import numpy as np
 import pytest
+
+from cdask._dask_memory import BufferPool
 
 pytest.importorskip("distributed")
 
@@ -46,3 +49,38 @@ def test_freed_memory(limit, is_kept):
     assert done.returncode == 0, done.stderr
     at_once, when_idle = map(int, done.stdout.split())
     assert (at_once < 50 and when_idle > 200) if is_kept else (at_once > 200 and when_idle < 50)
+
+
+def address_of(buffer):
+    return np.frombuffer(buffer, np.uint8).ctypes.data
+
+
+def test_a_receive_buffer_is_reused_once_nothing_refers_to_it():
+    pool, allocated = BufferPool(1 << 20), []
+
+    def allocate(nbytes):
+        allocated.append(nbytes)
+        return np.empty(nbytes, np.uint8).data
+
+    first = pool.lease(100_000, allocate)
+    assert len(first) == 100_000 and not first.readonly
+    address, part = address_of(first), np.frombuffer(first[800:1600], np.int64)[1:]
+    del first
+    second = pool.lease(100_000, allocate)
+    assert address_of(second) != address
+    del part
+    assert address_of(pool.lease(90_000, allocate)) == address
+    assert [len(pool.lease(nbytes, allocate)) for nbytes in (0, 10, 2_000_000)] == [0, 10, 2_000_000]
+    assert allocated == [1 << 17, 1 << 17, 0, 10, 2_000_000]
+    many = [pool.lease(100_000, allocate) for _ in range(20)]
+    del many
+    assert sum(map(len, pool.free)) == 8
+    pool.close()
+    del second
+    assert not any(pool.free)
+
+
+def test_a_worker_that_imports_cdask_before_dask_can_receive_tables():
+    program = ("from cdask._native_value import NativeValue; from distributed.protocol import dask_deserialize;"
+               "dask_deserialize.dispatch(NativeValue)")
+    subprocess.run([sys.executable, "-c", program], timeout=300, check=True)
