@@ -1,4 +1,4 @@
-"""Registers _scheduler_plugin.py with Dask's scheduler, through a client of either package."""
+"""Registers _scheduler_plugin.py and _dispatch_plugin.py with Dask's scheduler, through a client of either package."""
 from __future__ import annotations
 
 import asyncio
@@ -15,6 +15,9 @@ from typing import Any
 
 from . import _forked
 
+PLUGINS = {"cdask-recovery": ("_scheduler_plugin.py", "RecoveryPlugin"),
+           "cdask-dispatch": ("_dispatch_plugin.py", "DispatchPlugin")}
+
 log = logging.getLogger("distributed.client")
 _registered: weakref.WeakKeyDictionary[Any, Any] = weakref.WeakKeyDictionary()  # the id of its scheduler, by Dask's client
 
@@ -22,19 +25,19 @@ _registered: weakref.WeakKeyDictionary[Any, Any] = weakref.WeakKeyDictionary()  
 class PluginSource:
     """Unpickles as the plugin."""
 
-    def __init__(self) -> None:
-        self.source = importlib.resources.files("cdask").joinpath("_scheduler_plugin.py").read_text()
+    def __init__(self, file: str, kind: str) -> None:
+        self.source, self.kind = importlib.resources.files("cdask").joinpath(file).read_text(), kind
 
     def __reduce__(self) -> Any:
-        return eval, ("exec(source, globals()) or RecoveryPlugin()", {"__name__": "cdask_recovery", "source": self.source})
+        return eval, (f"exec(source, globals()) or {self.kind}()", {"__name__": "cdask_plugin", "source": self.source})
 
 
 @functools.cache
-def request() -> dict[str, Any]:
+def request(name: str) -> dict[str, Any]:
     """Clients with different versions of the plugin may share a scheduler."""
-    plugin = PluginSource()
-    name = f"cdask-recovery-{hashlib.sha256(plugin.source.encode()).hexdigest()[:8]}"
-    return {"plugin": pickle.dumps(plugin), "name": name, "idempotent": True}
+    plugin = PluginSource(*PLUGINS[name])
+    version = hashlib.sha256(plugin.source.encode()).hexdigest()[:8]
+    return {"plugin": pickle.dumps(plugin), "name": f"{name}-{version}", "idempotent": True}
 
 
 def warn_of_refusal(problem: Exception) -> None:
@@ -46,7 +49,8 @@ def warn_of_refusal(problem: Exception) -> None:
 def register_by_own_client(client: Any) -> None:
     try:
         if "cdask" not in client._ask("identity", _limit=client._timeout):
-            client._ask("register_scheduler_plugin", _limit=client._timeout, **request())
+            for name in PLUGINS:
+                client._ask("register_scheduler_plugin", _limit=client._timeout, **request(name))
     except Exception as problem:
         if client.status == "running":
             warn_of_refusal(problem)
@@ -54,7 +58,8 @@ def register_by_own_client(client: Any) -> None:
 
 async def _register(client: Any) -> None:
     try:
-        await client.scheduler.register_scheduler_plugin(**request())
+        for name in PLUGINS:
+            await client.scheduler.register_scheduler_plugin(**request(name))
     except Exception as problem:
         if client.status == "running":
             warn_of_refusal(problem)

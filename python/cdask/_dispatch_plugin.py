@@ -1,0 +1,74 @@
+"""A plugin for Dask's scheduler, which keeps workers from waiting for cdask's tasks. Fused graphs have few tasks in many stages,
+so latency and a task on the wrong worker cost more than messages do.
+
+The scheduler gets the source of this file, which needs only Dask. A scheduler whose internals differ runs without its effect.
+"""
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+import toolz
+from distributed import SchedulerPlugin
+
+
+def is_cdasks(task: Any) -> bool:
+    spec = task.run_spec
+    return getattr(spec, "func", None) is toolz.apply and getattr(next(iter(spec.args), None), "func", None) is eval
+
+
+def is_movable_scan(task: Any) -> bool:
+    return task.run_spec.data_producer and not (task.worker_restrictions or task.host_restrictions or task.resource_restrictions)
+
+
+class DispatchPlugin(SchedulerPlugin):
+    def start(self, scheduler: Any) -> None:  # type: ignore[override]
+        self.scheduler = scheduler
+        self.scans: dict[Any, None] = {}  # the keys of those that workers have, oldest first
+        self.is_steal_due = False
+
+    def restart(self, scheduler: Any) -> None:
+        self.scans.clear()
+
+    def transition(self, key: Any, start: str, finish: str, *args: Any, **kwargs: Any) -> None:
+        if start == "processing":
+            self.scans.pop(key, None)
+        elif finish == "processing" and is_cdasks(task := self.scheduler.tasks[key]):
+            if len(task.processing_on.processing) <= task.processing_on.nthreads:
+                self.flush(task.processing_on)
+            if is_movable_scan(task):
+                self.scans[key] = None
+        else:
+            return
+        if self.scans and not self.is_steal_due:  # after the scheduler has handed out its queue
+            self.is_steal_due = True
+            asyncio.get_running_loop().call_soon(self.steal_scans)
+
+    def flush(self, worker: Any) -> None:
+        """Dask sends a worker one batch of messages in 5 ms. A free thread should not wait for the next."""
+        stream = self.scheduler.stream_comms.get(worker.address)
+        if getattr(stream, "next_deadline", None) is not None:
+            stream.next_deadline = None
+            stream.waker.set()
+
+    def steal_scans(self) -> None:
+        """Moves scans that wait on a busy worker to free threads. Dask looks for such tasks only once in a second."""
+        self.is_steal_due = False
+        stealing = self.scheduler.extensions.get("stealing")
+        if not hasattr(stealing, "in_flight_tasks") or self.scheduler.queued:
+            return
+
+        def surplus(worker: Any) -> int:
+            return int(len(worker.processing) + stealing.in_flight_tasks.get(worker, 0) - worker.nthreads)
+
+        thieves = [worker for worker in self.scheduler.idle.values() if surplus(worker) < 0]
+        for key in reversed(list(self.scans) if thieves else []):
+            task = self.scheduler.tasks[key]
+            if surplus(victim := task.processing_on) > 0:
+                del self.scans[key]  # the victim refuses if the task has started
+                stealing.move_task_request(task, victim, thieves[-1])
+                self.flush(victim)
+                if surplus(thieves[-1]) >= 0:
+                    thieves.pop()
+                if not thieves:
+                    return
