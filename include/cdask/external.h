@@ -53,6 +53,10 @@ DK_API const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task
 /* Returns what dk_graph_annotate() has said of `task`, or NULL.
  * Ownership: borrowed from the graph. */
 DK_API const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task);
+/* Returns the optimizer's estimate of how many rows `task` and the other tasks of its operator
+ * take or give in all, whichever is more. INFINITY: there is none, as for users' functions. A
+ * scheduler whose tasks are costly may run a small operator in one. Estimates can be far off. */
+DK_API double dk_graph_estimated_rows(const dk_graph *graph, dk_task_id task);
 
 /* ---- the worker ---- */
 

@@ -1,6 +1,7 @@
 /* What an external scheduler needs of a graph, and running one task for it. */
 #include "graph/external.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/memory_kept.h"
@@ -45,6 +46,12 @@ const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task, size_
 const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task)
 {
     return graph_annotations(graph, task.id);
+}
+
+double dk_graph_estimated_rows(const dk_graph *graph, dk_task_id task)
+{
+    const struct vector *all = &graph->estimates;
+    return task.id < all->count ? ((const double *)all->data)[task.id] : INFINITY;
 }
 
 void dk_keep_freed_memory(dk_context *dk, int64_t nbytes)

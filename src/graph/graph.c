@@ -22,6 +22,7 @@ dk_status dk_graph_new(dk_context *dk, dk_graph **out)
     vector_init(&graph->tasks, dk->memory, sizeof(struct task));
     vector_init(&graph->args, dk->memory, sizeof(dk_value));
     vector_init(&graph->annotations, dk->memory, sizeof(const dk_annotations *));
+    vector_init(&graph->estimates, dk->memory, sizeof(double));
     *out = graph;
     return DK_OK;
 }
@@ -41,6 +42,7 @@ void dk_graph_free(dk_graph *graph)
         dk_value_unref(args[i]);
     slots_deinit(&graph->task_slots, memory);
     slots_deinit(&graph->name_slots, memory);
+    vector_deinit(&graph->estimates);
     vector_deinit(&graph->annotations);
     vector_deinit(&graph->args);
     vector_deinit(&graph->tasks);

@@ -40,6 +40,7 @@ struct dk_graph {
     struct vector args;        /* of dk_value */
     struct vector annotations; /* of const dk_annotations *, by task: NULL for most, and the last
                                   ones may be missing */
+    struct vector estimates;   /* of double, by task: dk_graph_estimated_rows(); may be shorter */
     struct slots task_slots;
     struct slots name_slots;
     /* The last look-ups: graphs are built a layer at a time. */

@@ -6,8 +6,6 @@
 #include "frame/optimize/predicates.h"
 #include "frame/optimize/statistics.h"
 
-static double rows_after_runtime_filters(struct dag *dag, const struct rowset *rows);
-
 /* The part of the estimated rows of `rows` that runtime filters leave. */
 static double part_left(struct dag *dag, const struct rowset *rows)
 {
@@ -28,7 +26,7 @@ static double find_rows_left(struct dag *dag, const struct rowset *rows)
     return fmin(nrows, fmax(nrows, estimate_rows(dag, probe)) * part_left(dag, probe));
 }
 
-static double rows_after_runtime_filters(struct dag *dag, const struct rowset *rows)
+double rows_after_runtime_filters(struct dag *dag, const struct rowset *rows)
 {
     const double *known = node_map_get(&dag->map, rows, TAG_ROWS_LEFT);
     double *found = known ? NULL : dag_alloc(dag, sizeof(*found));

@@ -11,6 +11,8 @@
 #define OUTPUT_COST    16
 #define AGGREGATE_COST 256 /* into many groups */
 
+/* estimate_rows() with the effect of runtime filters. */
+double rows_after_runtime_filters(struct dag *dag, const struct rowset *rows);
 /* Of the whole analysed DAG, with the effect of its runtime filters. NAN: not known. */
 double cost_of_plan(struct dag *dag);
 /* Of the aggregations that `rows` come from directly, which a runtime filter would reduce. */

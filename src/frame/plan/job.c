@@ -6,7 +6,9 @@
 #include "frame/ops/operator.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/plan/prefetch.h"
+#include "frame/plan/task_estimates.h"
 #include "frame/write/guard.h"
+#include "graph/external.h"
 #include "io/remote/remote_file.h"
 
 #include "base/plain.h"
@@ -120,6 +122,8 @@ dk_status job_emit(struct job *job, dk_error *err)
     if (dk_graph_new(job->dk, &job->graph) != DK_OK)
         return error_nomem(err);
     DK_TRY(lower_emit(&job->lowering, job->graph, err));
+    if (job->lowering.target.get == dk_get_external)
+        DK_TRY(lower_estimate_tasks(&job->lowering, job->graph, err));
     return delayed_emit(&job->lowering, &job->calls, job->graph, err);
 }
 

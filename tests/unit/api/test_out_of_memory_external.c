@@ -24,6 +24,7 @@ static dk_status run_task(dk_context *dk, const dk_graph *graph, dk_task_id task
     assert_true(nargs <= MOST_ARGUMENTS);
     assert_non_null(dk_graph_key(graph, task).name);
     assert_null(dk_graph_annotations(graph, task));
+    assert_true(dk_graph_estimated_rows(graph, task) >= 0);
     for (size_t i = 0; i < nargs && status == DK_OK; i++) {
         dk_value argument = given[i].kind == DK_KIND_TASK ? results[given[i].as.task] : given[i];
         status = round_trip(dk, argument, &args[i], err);
