@@ -572,6 +572,7 @@ functions(
     dk_python_entry=(c_char_p,),
     dk_graph_key=(dk_key, graph_p, dk_task_id),
     dk_graph_arguments=(value_p, graph_p, dk_task_id, POINTER(c_size_t)),
+    dk_graph_estimated_rows=(c_double, graph_p, dk_task_id),
     dk_graph_annotations=(POINTER(dk_annotations), graph_p, dk_task_id),
     dk_packed_parts=(POINTER(dk_part), packed_p, POINTER(c_size_t)),
     dk_packed_free=(None, packed_p),
