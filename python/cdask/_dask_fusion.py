@@ -2,6 +2,7 @@
 
 The tasks of one partition form a *pipeline*, and neighbouring pipelines form a *bundle*. Dask moves a result only as a whole, so
 a bundle whose results have different consumers is followed by a *split* for each, which has no tasks and selects results.
+Connected pipelines of *small* operators form one bundle, since their tasks take less time than a round trip to the scheduler.
 Every dependency leads to a higher stage, and only pipelines of one stage are joined, so no cycle can arise.
 """
 from __future__ import annotations
@@ -20,6 +21,8 @@ COMBINE = "frame.combine"
 BROADCASTS = ("frame.hash_build", "frame.key_filter")
 PIPELINES_MAX = 16  # in a bundle: more would save little, and leave threads idle at the end of a layer
 BRANCHES_MAX = 4  # so many independent tasks may run one after the other to save Dask's tasks
+SMALL_NROWS = 250_000  # of an operator in all partitions: one thread takes about as long for them as a few round trips
+SMALL_READS_MAX = 2  # files may be remote, and then their number counts
 PARTITION_ROOM = 2e9  # a thread with so many bytes can hold one more partition
 
 
@@ -31,6 +34,7 @@ class Outline(NamedTuple):
     is_annotated: bool = False
     has_rows: bool = False  # among its constants
     is_pick: bool = False  # it only takes one table out of the result of a pass, which is its last input
+    nrows: float = math.inf  # estimated, of all tasks of its operator
 
     @property
     def can_fuse(self) -> bool:
@@ -55,6 +59,7 @@ class Bundle:
     results: list[int] = dataclasses.field(default_factory=list)  # the tasks whose values it returns
     npipelines: int = 1
     is_scan: bool = False  # one of many that need no partition, so any worker is as good as another
+    is_small: bool = False
 
 
 class Fusion:
@@ -79,6 +84,7 @@ class Fusion:
         self.fuse_pipelines()
         self.fuse_builds()
         self.fuse_into_consumers()
+        self.fuse_small_operators()
         for pipeline in self.by_stage():
             inputs = {one for id in pipeline.tasks for one in self.tasks[id].inputs}
             self.fan_in.update((pipeline, self.tasks[one].layer) for one in inputs)
@@ -177,6 +183,53 @@ class Fusion:
             return self.tasks[one].is_pick and all(self.tasks[user].function in BROADCASTS for user in self.dependents[one])
         return all(feeds_build(one) or self.tasks[one].function == MEASURE for one in self.dependents[id])
 
+    # ---- small operators ----
+
+    def fuse_small_operators(self) -> None:
+        """Stages are counted anew, without the steps from one small pipeline to another. So a path that leaves the small
+        pipelines of a stage does not come back to them."""
+        pipelines = self.by_stage()
+        small = self.small_pipelines(pipelines)
+        if not small:
+            return
+        regions = {pipeline: [pipeline] for pipeline in small}
+        for pipeline in pipelines:
+            inputs = dict.fromkeys(self.bundle_of[one] for id in pipeline.tasks for one in self.tasks[id].inputs)
+            inputs.pop(pipeline, None)
+            pipeline.stage = max((one.stage + (one not in small or pipeline not in small) for one in inputs), default=1)
+            for one in inputs:
+                if one.stage == pipeline.stage and regions[one] is not regions[pipeline]:
+                    shorter, longer = sorted((regions[one], regions[pipeline]), key=len)
+                    longer += shorter
+                    regions.update(dict.fromkeys(shorter, longer))
+        ordered = collections.defaultdict(list)
+        for pipeline in filter(small.__contains__, pipelines):
+            ordered[regions[pipeline][0]].append(pipeline)
+        for region in ordered.values():
+            self.merge(region).is_small = True
+
+    def small_pipelines(self, pipelines: Sequence[Bundle]) -> set[Bundle]:
+        """An estimate may be wrong. So a layer stays parallel if it could use many threads, or fill a thread's memory."""
+        layers = collections.defaultdict(list)
+        for pipeline in pipelines:
+            layers[self.tasks[pipeline.tasks[0]].layer].append(pipeline)
+        most = BRANCHES_MAX * min(self.cluster.thread_nbytes / PARTITION_ROOM, PIPELINES_MAX)
+        if not 0 < self.cluster.nthreads <= BRANCHES_MAX:
+            most = min(most, BRANCHES_MAX) if self.cluster.nthreads else 0
+        return {pipeline for layer in layers.values() if len(layer) <= most for pipeline in layer
+                if all(self.is_small(id, len(layer)) for id in pipeline.tasks)}
+
+    def is_small(self, id: int, npipelines: int) -> bool:
+        task = self.tasks[id]
+        if not task.can_fuse or (id in self.keyed and npipelines > 1):
+            return False
+        if task.function == PASS and npipelines > SMALL_READS_MAX and not self.private_inputs(id):
+            return False
+        if task.is_pick:  # it has no operator of its own
+            given = self.tasks[task.inputs[-1]].nrows
+            return min(given, max((self.tasks[one].nrows for one in self.dependents[id]), default=given)) <= SMALL_NROWS
+        return task.nrows <= SMALL_NROWS
+
     # ---- across partitions ----
 
     def fuse_layer(self, layer: list[Bundle]) -> None:
@@ -213,11 +266,12 @@ class Fusion:
 
     def results_by_consumer(self, bundle: Bundle) -> list[list[int]]:
         is_build = any(self.tasks[id].function in BROADCASTS for id in bundle.tasks) and bundle.npipelines == 1
+        is_small = bundle.is_small or all(consumer.is_small for id in bundle.results for consumer in self.consumers(id))
         parts: dict[Hashable, list[int]] = collections.defaultdict(list)
         for id in bundle.results:
             if id in self.keyed:
                 parts[id].append(id)
-            elif is_build and self.is_broadcast(id):  # these reach all workers anyway
+            elif is_small or (is_build and self.is_broadcast(id)):  # these are cheap to move, or reach all workers anyway
                 parts[BROADCASTS].append(id)
             else:
                 parts[self.consumers(id)].append(id)

@@ -36,10 +36,17 @@ def random_graph(rng):
     return tasks, {id for id in tasks if id not in needed or rng.random() < 0.02}
 
 
+def with_small_layers(tasks, rng):
+    small = {layer for layer in sorted({task.layer for task in tasks.values()}) if rng.random() < 0.7}
+    return {id: task._replace(nrows=1) if task.layer in small else task for id, task in tasks.items()}
+
+
+@pytest.mark.parametrize("has_estimates", [False, True])
 @pytest.mark.parametrize("cluster", CLUSTERS, ids=str)
-def test_every_task_runs_once_after_its_inputs(cluster):
+def test_every_task_runs_once_after_its_inputs(cluster, has_estimates):
     for seed in range(150):
-        tasks, wanted = random_graph(random.Random(seed))
+        tasks, wanted = random_graph(rng := random.Random(seed))
+        tasks = with_small_layers(tasks, rng) if has_estimates else tasks
         ran, holder = [], {}
         for bundle in Fusion(tasks, wanted, cluster).bundles():
             inside = set()
@@ -122,3 +129,48 @@ def test_small_workers_hold_one_input_that_few_tasks_share():
     tasks[24] = Outline("frame.bounds", "bounds", 0, range(8, 24))
     for bundle in Fusion(tasks, {24}, Cluster(1, 5e8)).bundles():
         assert len({one for id in bundle.tasks for one in tasks[id].inputs if one < 8}) <= 1
+
+
+def after_a_small_aggregation(rows):
+    means = rows.groupby("k").x.mean().reset_index().repartition(npartitions=3)
+    return means.merge(means[means.x > 0], on="k", how="outer").sort_values("x_x").x_y.cumsum().sum()
+
+
+def test_small_operators_are_one_task(rows, monkeypatch):
+    query = after_a_small_aggregation(rows)
+    graph = graph_for(query, Cluster(2), monkeypatch)
+    assert sizes_of_scans(graph) == [10] * 4 and len(graph.tasks) == 5
+    assert dask.compute(query, scheduler="sync") == (query.compute(scheduler="sync"),)
+
+
+@pytest.mark.parametrize(("cluster", "npartitions", "is_fused"), [
+    (Cluster(2), 40, True), (Cluster(2, 8e9), 16, True), (Cluster(2, 8e9), 17, False), (Cluster(2, 5e8), 2, False),
+    (Cluster(100), 4, True), (Cluster(100), 5, False), (Cluster(), 2, False)], ids=str)
+def test_a_wrong_estimate_costs_few_threads_and_little_memory(cluster, npartitions, is_fused):
+    tasks = {i: Outline("python", "rows", i, []) for i in range(npartitions)}
+    tasks |= {npartitions + i: Outline("frame.join", "join", i, [i], nrows=10) for i in range(npartitions)}
+    tasks[len(tasks)] = Outline("frame.concat", "all", 0, range(npartitions, len(tasks)), nrows=10)
+    *_, last = Fusion(tasks, {len(tasks) - 1}, cluster).bundles()
+    assert len(last.tasks) == (npartitions + 1 if is_fused else 1)
+
+
+def estimates_of(lazy, monkeypatch):
+    """The largest for each function."""
+    found = collections.defaultdict(float)
+
+    def fusion(tasks, *others):
+        for task in tasks.values():
+            found[task.function] = max(found[task.function], task.nrows)
+        return Fusion(tasks, *others)
+
+    monkeypatch.setattr(_to_dask, "Fusion", fusion)
+    graph_for(lazy, Cluster(2), monkeypatch)
+    return found
+
+
+def test_estimates(rows, monkeypatch):
+    assert estimates_of(rows.groupby("k").x.sum(), monkeypatch)["frame.pass"] == 8000
+    assert estimates_of(rows.groupby("k").x.sum(), monkeypatch)["frame.finish"] == 50 * NPARTITIONS
+    assert estimates_of(rows.groupby("k").x.median(), monkeypatch)["frame.finish"] == 8000
+    assert estimates_of(rows.merge(rows, on="k").x_y.sum(), monkeypatch)["frame.pass"] == 8000 * 8000 / 50
+    assert estimates_of(rows.map_partitions(lambda part: part).x.sum(), monkeypatch)["frame.pass"] == math.inf
