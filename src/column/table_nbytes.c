@@ -5,12 +5,12 @@
 /* Its children, or its dictionary. */
 static int32_t count_inner(const struct column *column)
 {
-    return column->dictionary ? 1 : view_nchildren(&column->view);
+    return column->children ? column->children->count : column->dictionary != NULL;
 }
 
 static const struct column *inner_column(const struct column *column, int32_t i)
 {
-    return column->dictionary ? column->dictionary : column->children->columns[i];
+    return column->children ? column->children->columns[i] : column->dictionary;
 }
 
 static bool holds(const struct column *column, const struct buffer *buffer)
