@@ -626,22 +626,27 @@ static dk_status work(dk_context *dk, struct trial *trial)
     return status == DK_EIO ? DK_ENOMEM : status;
 }
 
-/* The start comes first: it forks, which takes the longer the more memory the others have used. */
-static const struct scenario scenarios[] = {
-    {"start", start},         {"futures", futures},       {"failures", failures},
-    {"graphs", graphs},       {"frames", frames},         {"persisted", persisted},
-    {"watched", watched},     {"questions", questions},   {"work", work},
-    {"mapped", mapped},       {"asked", asked},           {"recorded", recorded},
-    {"published", published}, {"everywhere", everywhere}, {"retired", retired},
-    {"restart", restart},     {"in_parts", in_parts},
+static const struct scenario with_cluster[] = {
+    {"futures", futures},       {"failures", failures},   {"graphs", graphs},
+    {"frames", frames},         {"persisted", persisted}, {"watched", watched},
+    {"questions", questions},   {"work", work},           {"mapped", mapped},
+    {"asked", asked},           {"recorded", recorded},   {"published", published},
+    {"everywhere", everywhere}, {"retired", retired},     {"restart", restart},
+    {"in_parts", in_parts},
 };
+
+/* These run before the shared cluster has its thread. The address sanitizer does not release its
+ * allocator's locks in the child of a fork, which hangs if another thread held one. */
+static const struct scenario forking[] = {{"start", start}};
 
 int main(void)
 {
+    signal(SIGPIPE, SIG_IGN);
+    /* qemu may abort in their children. */
+    int failed = is_emulated() ? 0 : run_scenarios(forking, sizeof(forking) / sizeof(*forking));
     dk_context *dk = dk_open(NULL);
     dk_cluster *cluster = NULL;
     dk_cluster_options options = {.nworkers = 1, .nthreads = 2};
-    signal(SIGPIPE, SIG_IGN);
     if (!dk || dk_register(dk, "add", add, NULL, NULL) != DK_OK ||
         dk_register(dk, "refuse", refuse, NULL, NULL) != DK_OK ||
         dk_cluster_open(dk, &options, &cluster, NULL) != DK_OK)
@@ -649,9 +654,7 @@ int main(void)
     address = dk_cluster_address(cluster);
     if (!run_first_tasks(dk))
         return EXIT_FAILURE;
-    size_t first =
-        is_emulated(); /* qemu aborts in the children that "start" forks beside threads */
-    int failed = run_scenarios(scenarios + first, sizeof(scenarios) / sizeof(scenarios[0]) - first);
+    failed += run_scenarios(with_cluster, sizeof(with_cluster) / sizeof(*with_cluster));
     dk_cluster_close(cluster);
     dk_close(dk);
     return failed;
