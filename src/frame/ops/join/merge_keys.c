@@ -5,6 +5,7 @@
 #include "column/levels.h"
 #include "column/nested/type.h"
 #include "frame/expr/build.h"
+#include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
@@ -65,6 +66,8 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
     for (int32_t i = 0; i < merge->nkeys; i++) {
         struct merge_key *key = &merge->keys[i];
         dk_type types[2] = {key->values[0]->type, key->values[1]->type}, type = types[0];
+        if (types[0] == types[1]) /* no conversion of one side would help */
+            DK_TRY(foreign_check_key(type, "merge", key->name, err));
         /* The divisions of an index would not follow it to another scale or unit. */
         bool rescales_index = key->numbers[0] < 0 && key->numbers[1] < 0 && types[0] != types[1] &&
                               (type_is_logical(types[0]) || type_is_logical(types[1]));
