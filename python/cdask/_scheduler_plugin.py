@@ -56,6 +56,20 @@ def descendants_of(tasks: Iterable[Any]) -> list[Any]:
     return order
 
 
+def is_abandoned(task: Any) -> bool:
+    """Whether a released task has only served tasks that failed. Dask remembers it for as long as their futures are held."""
+    seen, stack = {task}, [task]
+    while stack:
+        task = stack.pop()
+        if task.state == "erred":
+            continue
+        if task.state != "released" or not task.dependents:
+            return False
+        stack += task.dependents - seen
+        seen |= task.dependents
+    return True
+
+
 def is_stale(task: Any) -> bool:
     """A final result in one piece, such as the commit of a write, cannot get mixed with rows of another run."""
     is_final = not task.dependents and len(task.group) == 1
@@ -82,7 +96,17 @@ class RecoveryPlugin(SchedulerPlugin):
             state.extra["cdask_stores_shards"] = True
 
     def live_shards(self, ids: list[str]) -> list[str]:
+        for key in {self.files.writers[id][0] for id in ids if id in self.files.writers}:
+            if is_abandoned(self.scheduler.tasks[key]):
+                self.files.forget_writer(key)
         return [*filter(self.files.writers.__contains__, ids), *self.ask_other_version(ids)]
+
+    def valid_workers_downscaling(self, scheduler: Any, workers: list[Any]) -> list[Any]:
+        """Dask does not see the files, so it would close their holders first, and each would restart the shuffle."""
+        if not any(worker.processing for worker in scheduler.workers.values()):
+            return workers
+        holders = {holder for _, holder in self.files.writers.values()}
+        return [worker for worker in workers if worker.address not in holders]
 
     def transition(self, key: Any, start: str, finish: str, *args: Any, stimulus_id: str = "", **kwargs: Any) -> None:
         if finish == "memory" and kwargs.get("metadata"):

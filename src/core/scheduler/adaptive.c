@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "core/scheduler/groups.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/shuffles.h"
 
 /* So many of the tasks that nobody runs stand for all of them. */
 #define SAMPLE 100
@@ -114,7 +115,7 @@ static dk_status list_closable(const struct sched *sched, struct vector *list)
 {
     for (size_t i = 0; i < sched->workers.count; i++) {
         struct sched_worker *worker = sched_worker_at(sched, (uint32_t)i);
-        if (worker && !worker->nlong_running)
+        if (worker && !worker->nlong_running && !sched_shuffles_need(sched, worker))
             DK_TRY(vector_append(list, &worker, 1));
     }
     if (list->count)

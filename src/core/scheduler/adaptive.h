@@ -21,8 +21,8 @@ struct sched_shrinking {
 };
 
 /* The workers that cost least to close, the best first: idle ones that hold little. Workers that
- * run a task that has seceded are never among them. `out` has room for all workers; `count` is how
- * many were put there.   Errors: DK_ENOMEM. */
+ * run a task that has seceded, or take part in a P2P shuffle, are never among them. `out` has room
+ * for all workers; `count` is how many were put there.   Errors: DK_ENOMEM. */
 dk_status sched_workers_to_close(const struct sched *sched, const struct sched_shrinking *shrinking,
                                  uint32_t *out, uint32_t *count) DK_NODISCARD;
 

@@ -227,6 +227,16 @@ static void run_again(struct sched *sched, struct sched_shuffle *shuffle)
     sched_drain(sched);
 }
 
+bool sched_shuffles_need(const struct sched *sched, const struct sched_worker *worker)
+{
+    for (struct list *at = sched->shuffles.next; at != &sched->shuffles; at = at->next) {
+        const struct sched_shuffle *shuffle = LIST_ENTRY(at, struct sched_shuffle, link);
+        if (shuffle->run_id && takes_part(shuffle, worker->id))
+            return true;
+    }
+    return false;
+}
+
 void sched_shuffles_lose(struct sched *sched, const struct sched_worker *worker)
 {
     LIST_EACH (at, &sched->shuffles) {

@@ -39,6 +39,8 @@ dk_status sched_shuffle_again(struct sched *sched, const struct sched_shuffling 
 /* The barrier is about to become `target`: that may be the end of a run. */
 void sched_shuffle_turns(struct sched *sched, struct sched_shuffle *shuffle,
                          enum sched_state target);
+/* Whether the loss of the worker would restart a shuffle. */
+bool sched_shuffles_need(const struct sched *sched, const struct sched_worker *worker);
 /* A worker goes, and has gone. */
 void sched_shuffles_lose(struct sched *sched, const struct sched_worker *worker);
 void sched_shuffles_repair(struct sched *sched);
