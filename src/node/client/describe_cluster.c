@@ -7,6 +7,8 @@
 #define TIMEOUT_S 10
 
 #define NTHREADS_MAX 4096
+/* The memory limit of a worker that has not started yet. python/cdask/_to_dask.py has the same. */
+#define EXPECTED_NBYTES ((int64_t)2 << 30)
 
 static void add_worker(struct cluster_shape *shape, const struct wire_value *worker)
 {
@@ -19,6 +21,14 @@ static void add_worker(struct cluster_shape *shape, const struct wire_value *wor
     shape->serves_shards &= wire_find(wire_find(worker, "resources"), RESOURCE_NATIVE) != NULL;
     /* python/cdask/_scheduler_plugin.py marks the workers. */
     shape->stores_shards &= wire_find(worker, "cdask_stores_shards") != NULL;
+}
+
+/* An adaptive cluster starts its first worker only when it has tasks, so the plan cannot wait for
+ * it; and the client's machine may be far larger. */
+static void add_expected_worker(struct cluster_shape *shape, int64_t budget)
+{
+    bool is_less = budget > 0 && budget < EXPECTED_NBYTES;
+    cluster_shape_add(shape, 1, is_less ? budget : EXPECTED_NBYTES);
 }
 
 void client_describe_cluster(dk_context *dk, const dk_get_options *options,
@@ -40,5 +50,7 @@ void client_describe_cluster(dk_context *dk, const dk_get_options *options,
     for (uint32_t i = 0; workers && workers->kind == WIRE_MAP && i < workers->count; i++)
         add_worker(out, &workers->as.entries[i].value);
     out->stores_shards &= out->nworkers > 0;
+    if (!out->nworkers)
+        add_expected_worker(out, memory_use(dk->memory).budget);
     message_deinit(&answer);
 }
