@@ -200,6 +200,11 @@ def workers_of(client: Any) -> list[dict[str, Any]]:
     return list(client.scheduler_info(n_workers=-1)["workers"].values())
 
 
+def expected_worker() -> dict[str, Any]:
+    """Stands for workers that have not started or cannot be asked for, as in src/node/client/describe_cluster.c."""
+    return {"nthreads": 1, "memory_limit": min(2 << 30, _context.memory().budget or math.inf)}
+
+
 def cluster_of(workers: Sequence[dict[str, Any]]) -> Cluster:
     limits = [worker["memory_limit"] / max(worker["nthreads"], 1) for worker in workers if worker.get("memory_limit")]
     return Cluster(sum(worker["nthreads"] for worker in workers), min(limits, default=math.inf))
@@ -211,12 +216,15 @@ class ExternalGet:
     def __init__(self, options: Any, run: Callable[[DaskGraph], Sequence[Any]], client: Any, suffix: str = SALT) -> None:
         self.problems: list[BaseException] = []
         problems, workers = self.problems, workers_of(client)
+        cluster = cluster_of(workers)
+        if client is not None and not workers:
+            workers = [expected_worker()]
 
         @_abi.dk_get
         def get(context: Any, graph: Any, keys: Any, nkeys: int, unused: Any, results: Any, error: Any) -> int:
             problems.clear()  # the library plans again if a message tells it the real size of a join
             try:
-                for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix, cluster_of(workers)))):
+                for i, result in enumerate(run(DaskGraph(graph, keys, nkeys, suffix, cluster))):
                     results[i] = _native_value.value_of(result)
                 return _abi.DK_OK
             except BaseException as problem:  # also Ctrl-C, which cannot pass through the library

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import cloudpickle
 import dask.dataframe
 import distributed
+import numpy as np
 import pandas as pd
 import pytest
 from cluster import DASK, Cluster
@@ -15,6 +16,7 @@ from test_dataframe_shuffles import assert_same
 from test_lineage import count_call
 from test_recovery import TIMEOUT, until
 from test_shard_store import NFILES, fail_late, rows, shard_files, small_cluster  # noqa: F401
+from test_stock_dask import CLIENTS, stock_cluster
 
 import cdask.dataframe as dd
 
@@ -104,3 +106,23 @@ def test_workers_of_a_p2p_shuffle_stay(tmp_path: pathlib.Path) -> None:
             until(lambda: not workers_to_close(client))
         assert sorted(kept.compute().k) == list(table.k)
         until(lambda: len(workers_to_close(client)) == 2)
+
+
+@pytest.mark.parametrize("package", CLIENTS)
+def test_plan_without_workers(package: str, tmp_path: pathlib.Path) -> None:
+    """A side of 16 million rows may fit the client's machine, but is too large to broadcast to workers of an unknown size."""
+    def shuffles(nfiles: int) -> bool:
+        side = dd.read_parquet([tmp_path / "rows.parquet"] * nfiles)
+        kept = side.merge(side, on="k").persist(scheduler=client)
+        futures = CLIENTS[package].futures_of(kept)
+        until(lambda: str(futures[0].key) in keys())
+        return "shuffle-join" in keys()
+
+    def keys() -> str:
+        return observer.run_on_scheduler(lambda dask_scheduler: str(list(dask_scheduler.tasks)))
+
+    pd.DataFrame({"k": np.arange(1_000_000) % 100, "x": 1}).to_parquet(tmp_path / "rows.parquet", index=False)
+    with (stock_cluster(tmp_path) as address, CLIENTS[package].Client(address) as client,
+          distributed.Client(address, set_as_default=False) as observer):
+        assert not shuffles(2)
+        assert shuffles(16)
