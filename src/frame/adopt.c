@@ -5,6 +5,7 @@
 #include "frame/expr/nested.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
+#include "column/logical/types.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 
@@ -122,6 +123,7 @@ static bool is_type(dk_value value)
     return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer <= INT32_MAX &&
            !type_is_nested((dk_type)value.as.integer) &&
            (type_is_valid((dk_type)value.as.integer) ||
+            type_is_logical((dk_type)value.as.integer) ||
             type_is_valid(type_plain((dk_type)value.as.integer)));
 }
 
