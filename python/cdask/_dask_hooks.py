@@ -14,7 +14,7 @@ from typing import Any
 
 from . import _compute, _dask_settings
 from ._after_import import after_import, extend
-from ._dask_protocol import DaskDelayed, is_dask_client
+from ._dask_protocol import DaskDelayed, is_dask_client, planned_together
 
 
 def kind_of(get: Any) -> str | None:
@@ -81,7 +81,15 @@ def unpack_collections(original: Any, expr: Any, *args: Any, **kwargs: Any) -> A
     return original(expr, *args, **kwargs)
 
 
+def collections_to_expr(original: Any, collections: Any, *args: Any, **kwargs: Any) -> Any:
+    """Dask asks each collection for its graph, and cdask's can share work only if they are planned together."""
+    with planned_together(collections if isinstance(collections, (tuple, list, set)) else ()):
+        return original(collections, *args, **kwargs)
+
+
 def extend_dask() -> None:
+    extend("dask.base", collections_to_expr)
+    extend("distributed.client", collections_to_expr)  # which has the original if it was imported before cdask
     extend("dask.utils", get_scheduler_lock)
     extend("dask.delayed", unpack_collections)
 

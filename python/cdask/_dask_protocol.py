@@ -1,14 +1,20 @@
 """Dask's collection protocol for cdask's lazy objects. Dask is imported only after the program has imported it."""
 from __future__ import annotations
 
+import contextlib
+import contextvars
+import ctypes
 import functools
 import itertools
 import operator
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from . import _abi, _context, _forked, _pickling, _values
+from ._lifetime import as_persisted
+
+joint_plan: contextvars.ContextVar[dict[Any, Any]] = contextvars.ContextVar("joint_plan")  # graphs by handle
 
 
 def is_dask_collection(thing: Any) -> bool:
@@ -75,6 +81,32 @@ def keep_order_of_results() -> None:
     sequence._tune_down = group_unless_reordered
 
 
+def expression_of(lazy: Any) -> int:
+    """Equal lazy objects have the same."""
+    return ctypes.addressof(lazy._frame.expression.contents)
+
+
+@contextlib.contextmanager
+def planned_together(collections: Iterable[Any]) -> Iterator[None]:
+    """In the block, cdask's collections among these give Dask the parts of one plan. The files of a write keep their own."""
+    ours = [one for one in collections
+            if getattr(type(one), "_dask_graph", None) is DaskCollection._dask_graph and one._whole is None]
+    frames = {expression_of(one): one._frame for one in ours}
+    if len(frames) < 2 or all(one._handle in joint_plan.get({}) for one in ours):
+        yield
+        return
+    from ._dask_joint_plan import joint_graphs
+    graphs = dict(zip(frames, joint_graphs(list(frames.values()), DaskCollection._planned_for(ours[0])), strict=True))
+    plan = {one._handle: graphs[expression_of(one)] for one in ours}
+    for handle, graph in plan.items():
+        handle.joint_keys = graph.keys, graph.npartitions
+    token = joint_plan.set(plan)
+    try:
+        yield
+    finally:
+        joint_plan.reset(token)
+
+
 class DaskCollection:
     """The keys of a dataframe are its partitions, or the pieces of large groups. Their results are tables of the library."""
 
@@ -85,6 +117,8 @@ class DaskCollection:
     def _dask_graph(self) -> Any:
         """Dask asks for the graph and its keys many times, and they must fit each other."""
         frame, handle = self._frame, self._handle
+        if (joint := joint_plan.get({}).get(handle)) is not None:
+            return joint
         if handle.dask_graph is None:
             from ._to_dask import partition_graph
             handle.dask_graph = partition_graph(frame, self._planned_for())
@@ -137,21 +171,30 @@ class DaskCollection:
         from ._to_dask import FutureRef
         if rename:
             raise TypeError(f"Dask cannot clone or bind a {type(self).__name__} of cdask: pass it to dask.delayed() first")
-        results = [graph.get(key) for key in self.__dask_keys__()]
-        if any(key not in graph or isinstance(graph[key], GraphNode) for key in self.__dask_keys__()):
+        keys, npartitions = self._keys_in(graph)
+        results = [graph.get(key) for key in keys]
+        if any(key not in graph or isinstance(graph[key], GraphNode) for key in keys):
             return self
         values = [one.future._kept_value() if isinstance(one, FutureRef) else value_of(one) for one in results]
         try:
-            return self._of_values_kept(values, results)
+            return self._of_values_kept(values, results, npartitions)
         finally:
             _values.drop(values)
 
-    def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
+    def _keys_in(self, graph: Mapping[Any, Any]) -> tuple[list[Any], int]:
+        """Its keys in the plan that `graph` comes from, and its number of partitions there."""
+        joint = getattr(getattr(self, "_handle", None), "joint_keys", None)
+        if joint and all(key in graph for key in joint[0]):
+            return joint  # type: ignore[no-any-return]
+        alone = self._dask_graph()
+        return alone.keys, alone.npartitions
+
+    def _of_values_kept(self, values: list[Any], results: list[Any], npartitions: int) -> Any:
         from ._schema import Schema
         schema = Schema(self)
-        if self._dask_graph().npartitions < len(values):
+        if npartitions < len(values):
             schema.description["is_in_pieces"] = True
-        return schema.of(values)
+        return as_persisted(schema.of(values))
 
     @property
     def __dask_scheduler__(self) -> Any:
@@ -172,7 +215,7 @@ class DaskDelayed(DaskCollection):
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
         return self._with_futures(operator.itemgetter(0)), ()
 
-    def _of_values_kept(self, values: list[Any], results: list[Any]) -> Any:
+    def _of_values_kept(self, values: list[Any], results: list[Any], npartitions: int) -> Any:
         from dask._task_spec import TaskRef
         function = b"cluster.result" if isinstance(results[0], TaskRef) else b"frame.value"
         return self._kept(_abi.dk_delayed(_context.current(), function, (_abi.dk_value * 1)(_abi.dk_value_ref(values[0])), 1))

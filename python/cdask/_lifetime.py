@@ -10,7 +10,7 @@ class Handle:
     Errors: raises the error that the frame carries, if it could not be built.
     """
 
-    __slots__ = ("frame", "names", "dask_graph", "is_persisted")
+    __slots__ = ("frame", "names", "dask_graph", "joint_keys", "is_persisted")
 
     def __init__(self, frame):
         try:
@@ -25,6 +25,7 @@ class Handle:
         self.frame = frame
         self.names = None  # of the columns, once somebody has asked for them
         self.dask_graph = None  # once Dask has asked for it
+        self.joint_keys = None  # in its last plan with other collections, and the number of partitions
         self.is_persisted = False  # itself, and not only what it is made of
 
     def __del__(self, is_open=_context.is_open, forget=_abi.dk_forget):
