@@ -1,5 +1,7 @@
 """Collections in pickles. Persisted ones are rebuilt from their futures by other clients of the same cluster; others take their
 values along."""
+import sys
+
 from .. import _abi, _arrow, _compute, _values
 from .._dask_protocol import is_dask_client
 from .._lifetime import as_persisted
@@ -24,8 +26,26 @@ def described(lazy):
     is_kept = bool(futures) and getattr(getattr(lazy, "_handle", None), "is_persisted", False)
     if isinstance(lazy, Delayed):
         return Delayed, None, None, futures if is_kept else [lazy.compute(scheduler=scheduler_while_pickling())]
+    if persisted := futures_of_dasks_client(lazy):
+        return type(lazy), *description_of(lazy), persisted
     results = futures if is_kept and len(futures) == lazy.npartitions else values_of(lazy, futures[0].client if futures else "threads")
     return type(lazy), *description_of(lazy), results
+
+
+def is_future_of_dask(thing):
+    """Also one that was unpickled, and has no client yet."""
+    return isinstance(thing, getattr(sys.modules.get("distributed"), "Future", ()))
+
+
+def futures_of_dasks_client(lazy):
+    """The partitions of a collection that Dask's client has persisted; else an empty list."""
+    if "distributed" not in sys.modules or not lazy._handle.is_persisted:
+        return []
+    from .._dask_joint_plan import culled
+    from .._to_dask import partition_graph
+    graph = partition_graph(lazy._frame, None)
+    futures = [task for key in graph.keys for task in culled(graph, [key], 1).tasks.values() if is_future_of_dask(task)]
+    return futures if len(futures) == lazy.npartitions else []
 
 
 def scheduler_while_pickling():
@@ -49,6 +69,8 @@ def value_of(result):
     """What stands for a partition among the values of the library: a future, or the table that a batch has."""
     if hasattr(result, "_kept_value"):
         return result._kept_value()
+    if is_future_of_dask(result):
+        return _values.value_of(result)
     has_index = b"cdask.index" in (result.schema.metadata or {})
     return _abi.dk_value_table(_arrow.import_batch(result, result.schema.names[-1] if has_index else None))
 
