@@ -37,7 +37,8 @@ def culled(graph: DaskGraph, keys: list[Any], npartitions: int) -> DaskGraph:
 
 
 def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
-    """A graph for each of the frames, which all differ. The graphs share tasks. `client` will probably run them."""
+    """For each of the distinct frames, the graph whose keys are its partitions, or the result of a delayed call. The graphs share
+    tasks. `client` will probably run them."""
     found: list[DaskGraph] = []
 
     def keep(graph: DaskGraph) -> Sequence[Any]:
@@ -55,6 +56,9 @@ def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
     try:
         graph, parts, start = found.pop(), [], 0
         sizes = [max(_abi.dk_frame_npartitions(one), 1) for one in kept]
+        if len(frames) == 1:
+            graph.npartitions = sizes[0]
+            return [graph]
         for npartitions, count in zip(sizes, sizes if sum(sizes) == len(graph.keys) else map(count_results, kept), strict=True):
             parts.append(culled(graph, graph.keys[start:start + count], npartitions))
             start += count

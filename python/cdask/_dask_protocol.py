@@ -120,8 +120,8 @@ class DaskCollection:
         if (joint := joint_plan.get({}).get(handle)) is not None:
             return joint
         if handle.dask_graph is None:
-            from ._to_dask import partition_graph
-            handle.dask_graph = partition_graph(frame, self._planned_for())
+            from ._dask_joint_plan import joint_graphs
+            [handle.dask_graph] = joint_graphs([frame], self._planned_for())
         return handle.dask_graph
 
     def _planned_for(self) -> Any:

@@ -41,9 +41,8 @@ def futures_of_dasks_client(lazy):
     """The partitions of a collection that Dask's client has persisted; else an empty list."""
     if "distributed" not in sys.modules or not lazy._handle.is_persisted:
         return []
-    from .._dask_joint_plan import culled
-    from .._to_dask import partition_graph
-    graph = partition_graph(lazy._frame, None)
+    from .._dask_joint_plan import culled, joint_graphs
+    [graph] = joint_graphs([lazy._frame], None)
     futures = [task for key in graph.keys for task in culled(graph, [key], 1).tasks.values() if is_future_of_dask(task)]
     return futures if len(futures) == lazy.npartitions else []
 
