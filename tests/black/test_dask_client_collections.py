@@ -1,0 +1,107 @@
+"""cdask's collections under Dask's own client: shared work, futures as arguments, published data and 16-byte types."""
+import decimal
+import pickle
+import sys
+import uuid
+
+import cloudpickle
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from cluster import DASK
+from test_stock_dask import stock_cluster
+
+import cdask.dataframe as dd
+
+dask = pytest.importorskip("dask")
+distributed = pytest.importorskip("distributed")
+
+cloudpickle.register_pickle_by_value(sys.modules[__name__])
+ROWS = pd.DataFrame({"a": np.arange(600), "k": np.arange(600) % 7})
+
+
+@pytest.fixture(scope="module")
+def address(tmp_path_factory):
+    with stock_cluster(tmp_path_factory.mktemp("workers"), [DASK]) as found:
+        yield found
+
+
+@pytest.fixture
+def client(address):
+    with distributed.Client(address) as opened:
+        yield opened
+
+
+def with_noise(rows):
+    return rows.assign(r=np.random.default_rng().random(len(rows)))
+
+
+def halves():
+    noisy = dd.from_pandas(ROWS, npartitions=6).map_partitions(with_noise)
+    return noisy[noisy.r < .5], noisy[noisy.r >= .5]
+
+
+TOGETHER = {
+    "dask.compute": lambda client, both: dask.compute(*both),
+    "threads": lambda client, both: dask.compute(*both, scheduler="threads"),
+    "dask.persist": lambda client, both: [one.compute() for one in dask.persist(*both)],
+    "client.compute": lambda client, both: client.gather(client.compute(both)),
+    "client.persist": lambda client, both: [one.compute() for one in client.persist(both)],
+}
+
+
+@pytest.mark.parametrize("how", TOGETHER)
+def test_collections_of_one_call_share_one_run_of_a_function(client, how):
+    low, high = halves()
+    first, second, again, count = TOGETHER[how](client, [low, high, low.copy(), high.a.count()])
+    assert sorted([*first.a, *second.a]) == list(ROWS.a)
+    assert again.equals(first) and count == len(second)
+
+
+def test_writes_of_one_call_share_it_too(client, tmp_path):
+    dask.compute(*(one.to_parquet(tmp_path / str(i), compute=False) for i, one in enumerate(halves())))
+    assert sorted(pd.concat(pd.read_parquet(tmp_path / name) for name in "01").a) == list(ROWS.a)
+
+
+def test_a_collection_is_planned_alone_again(client):
+    df = dd.from_pandas(ROWS, npartitions=6)
+    keys = df.__dask_keys__()
+    client.persist([df, df.a.sum()])
+    assert df.__dask_keys__() == keys
+    assert len(distributed.futures_of(kept := client.persist(df))) == 6
+    assert kept.a.sum().compute() == ROWS.a.sum()
+
+
+def test_groups_in_pieces_are_planned_with_others(tmp_path, monkeypatch):
+    pd.DataFrame({"k": np.arange(200_000) * 1.5, "a": 1}).to_parquet(tmp_path / "rows.parquet", row_group_size=20_000)
+    monkeypatch.setattr("cdask._to_dask.workers_of", lambda client: [{"nthreads": 1, "memory_limit": 4e6}] * 2)
+    df = dd.read_parquet(tmp_path / "rows.parquet", split_row_groups=True)
+    sums, calls = df.groupby("k").a.sum(), dd.from_pandas(ROWS, npartitions=2).to_delayed()[0]
+    first, groups, call, last = dask.persist(df.a.sum(), sums, calls, df.k.max(), scheduler="sync")
+    assert len(sums._handle.joint_keys[0]) > 1 == groups.npartitions
+    assert (first.compute(), len(groups), len(call.compute()), last.compute()) == (200_000, 200_000, 300, 299_998.5)
+
+
+@pytest.mark.parametrize("persist", [lambda client, df: df.persist(), lambda client, df: client.persist(df)])
+def test_persisted_data_is_published(address, persist):
+    with distributed.Client(address) as first:
+        first.publish_dataset(rows=persist(first, dd.from_pandas(ROWS, npartitions=3)))
+    with distributed.Client(address) as second:
+        df = second.get_dataset("rows")
+        second.unpublish_dataset("rows")
+        assert df.npartitions == 3 and df.known_divisions
+        assert df.compute().equals(ROWS)
+
+
+@pytest.mark.parametrize("backend", [{}, {"dtype_backend": "pyarrow"}])
+def test_wide_decimals_and_uuids(client, tmp_path, backend):
+    wide = pa.array([decimal.Decimal(10**25 + i) for i in range(4)], pa.decimal128(30, 2))
+    ids = pa.array([uuid.UUID(int=i).bytes for i in range(4)], pa.binary(16)).cast(pa.uuid())
+    pq.write_table(pa.table({"wide": wide, "id": ids, "a": range(4)}), tmp_path / "rows.parquet")
+    df = dd.read_parquet(tmp_path / "rows.parquet", **backend)
+    for lazy in df, df.groupby("wide").a.sum().to_frame(), df.groupby("id").a.sum().to_frame():
+        expected = lazy.compute(scheduler="sync")
+        for got in client.compute(lazy).result(), client.persist(lazy).compute(), pickle.loads(pickle.dumps(lazy)).compute():
+            pd.testing.assert_frame_equal(got, expected)
