@@ -11,7 +11,7 @@ import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
 from cluster import DASK
-from test_stock_dask import stock_cluster
+from test_stock_dask import CLIENTS, stock_cluster
 
 import cdask.dataframe as dd
 
@@ -82,6 +82,15 @@ def test_groups_in_pieces_are_planned_with_others(tmp_path, monkeypatch):
     first, groups, call, last = dask.persist(df.a.sum(), sums, calls, df.k.max(), scheduler="sync")
     assert len(sums._handle.joint_keys[0]) > 1 == groups.npartitions
     assert (first.compute(), len(groups), len(call.compute()), last.compute()) == (200_000, 200_000, 300, 299_998.5)
+
+
+@pytest.mark.parametrize("package", CLIENTS)
+def test_map_partitions_takes_futures(address, package):
+    with CLIENTS[package].Client(address) as opened:
+        table, number = opened.scatter(ROWS.head(7), broadcast=True), opened.submit(abs, -2)
+        df = dd.from_pandas(ROWS, npartitions=3)
+        made = df.map_partitions(lambda rows, table, more: rows.a + len(table) + more[0], table, more=[number])
+        assert list(made.compute()) == list(ROWS.a + 9)
 
 
 @pytest.mark.parametrize("persist", [lambda client, df: df.persist(), lambda client, df: client.persist(df)])

@@ -10,7 +10,7 @@ import pyarrow as pa
 from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _logical, _shown, _tasks, _values, _words
 from .._collections import compute
 from .._warnings import Told
-from ..delayed import collect
+from ..delayed import collect, delayed
 from . import _outputs
 from ._aggregate import Aggregating
 from ._aligned import Aligning
@@ -61,9 +61,10 @@ from ._writing import Writing
 
 
 def with_results(thing):
-    """`thing`, with the results of delayed objects in their place."""
+    """`thing`, with the results of delayed objects and futures in their place."""
     lazies = []
     collected = collect(thing, lazies)
+    lazies = [delayed(one) if hasattr(type(one), "add_done_callback") else one for one in lazies]
     if not any(map(is_delayed, lazies)):
         return thing
     results = iter(compute(*filter(is_delayed, lazies)))
