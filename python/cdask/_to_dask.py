@@ -18,7 +18,7 @@ import toolz
 from dask._task_spec import Task, TaskRef
 from dask.highlevelgraph import HighLevelGraph, MaterializedLayer
 
-from . import _abi, _context, _dask_bundle, _errors, _native_value, _tasks
+from . import _abi, _dask_bundle, _errors, _native_value, _tasks
 from ._dask_fusion import SLICE, Bundle, Cluster, Fusion, Outline
 from ._dask_protocol import is_dask_client
 from ._dask_recovery import register_by_dask_client
@@ -254,24 +254,3 @@ def on_client(options: Any, client: Any, wishes: dict[str, Any], persists: bool)
         graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
         return client.get(graph.layers, graph.keys, sync=not persists, **{name: wish for name, wish in wishes.items() if wish})
     return ExternalGet(options, run, client, SALT if persists else uuid.uuid4().hex)
-
-
-def partition_graph(frame: Any, client: Any) -> DaskGraph:
-    """The graph whose keys are the partitions of a frame, or the result of a delayed call. `client` will probably run it."""
-    found: list[DaskGraph] = []
-
-    def keep(graph: DaskGraph) -> Sequence[Any]:
-        found.append(graph)
-        return [None] * len(graph.keys)
-
-    _context.settle_memory()  # the plan depends on both
-    _context.settle_optimizer()
-    error, kept = _abi.dk_error(), (_abi.dk_frame * 1)()
-    options = _abi.dk_compute_options(error=ctypes.pointer(error))
-    get = ExternalGet(options, keep, client)
-    status = _abi.dk_persist((_abi.dk_frame * 1)(frame), 1, ctypes.byref(options), kept)
-    get.check()
-    _errors.check(status, error)
-    found[-1].npartitions = _abi.dk_frame_npartitions(kept[0])
-    _abi.dk_forget(kept[0])
-    return found.pop()
