@@ -147,6 +147,7 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
             raise ValueError(f"unknown aggregate '{func}': expected one of {', '.join(NATIVE)}, idxmin, idxmax")
         return method(*args, **named)
     if func is list and not args and not named and is_collected(groups):
+        groups = groups._with_positions()
         return groups._with_keys(collected(groups._plain()), [None] * len(columns_of(groups)))
     if callable(func):
         return reduced(groups, "agg", (func, *args), named)
@@ -156,6 +157,7 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         keys = [column for _, column, _ in parts if column is not None and column not in own]
         groups = groups[[*own, *dict.fromkeys(keys)]] if keys else groups  # pandas gets the keys only if they are named
         return reduced(groups, "agg", () if func is None else (func,), named)
+    groups = groups._with_positions()
     found = of_columns(groups._plain(), parts)
     made = side_by_side([found[one, column] for _, column, one in parts], [label for label, _, _ in parts])
     return groups._with_keys(made, [OF_NOTHING.get(one) for _, _, one in parts])
@@ -207,15 +209,16 @@ def define_aggregates(of: type) -> None:
             if numeric_only and not self._is_series:
                 return getattr(self._of_numbers(), name)(**others)
             others = {option: value for option, value in others.items() if value not in DEFAULTS.get(option, ())}
+            numbered = self._with_positions()
             if list(others) == ["min_count"] and name in ("sum", "prod") and are_numbers(self):
-                groups = self._plain()  # sums of few values are missing, such as those of gaps among resampled rows
-                return self._with_keys(getattr(groups, name)().where(groups.count() >= others["min_count"]))
+                groups = numbered._plain()  # sums of few values are missing, such as those of gaps among resampled rows
+                return numbered._with_keys(getattr(groups, name)().where(groups.count() >= others["min_count"]))
             if others:
                 return reduced(self, name, (), others)
             if function is None:  # sem
-                return self._with_keys(self._plain().std() / self._plain().count() ** 0.5)
+                return numbered._with_keys(numbered._plain().std() / numbered._plain().count() ** 0.5)
             try:
-                return self._made(function(self._frame), name)
+                return numbered._made(function(numbered._frame), name)
             except TypeError:
                 are_carried = any(_carried.is_carried(column.dtype) for column in columns_of(self))
                 if not are_carried and (name not in ("min", "max") or not any(map(is_ordered, columns_of(self)))):

@@ -30,6 +30,13 @@ def are_plain(groups: Any) -> bool:
     return are_sorted(groups) and not any(map(has_categories, groups._keys or ()))
 
 
+def are_ordered_by_position(groups: Any) -> bool:
+    """Whether only their order differs from that of plain groups. pandas adds unobserved groups, and makes a CategoricalIndex."""
+    if are_sorted(groups) or not groups._keys:
+        return False
+    return not any(map(has_categories, groups._keys)) or len(groups._keys) > 1 and groups._options.get("observed") is not False
+
+
 def with_keys_as_columns(made: Any) -> Any:
     """reset_index() of lazy or computed aggregates. A key is left out if an aggregate has its name, as in pandas."""
     names = list(made.index.names) if isinstance(made, pd.DataFrame) else [level.name for level in levels_of(made)]
@@ -131,6 +138,8 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     """`made`, the aggregates of the library, as pandas labels and orders them."""
     columns: Any = columns_of(made)
     names = made._names() if isinstance(made, DataFrame) else [made.name]
+    if "positions" in groups._options and columns:
+        return in_order_of_appearance(groups, made)
     rows = side_by_side(columns, map(str, range(len(columns))))
     others = [key.unique() for key in groups._keys if has_categories(key)]
     if others and len(groups._keys) == 1:
@@ -152,6 +161,16 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
         types = dict(zip(names, (column.dtype for column in columns)))
         result = result.astype(types if isinstance(result, DataFrame) else columns[0].dtype)
     return remember(result, groups._keys if groups._options.get("as_index", True) else [])
+
+
+def in_order_of_appearance(groups: Any, made: Any) -> Any:
+    """`made` sorted by the first row of each group. A cluster spreads this sort as it does that of value_counts()."""
+    columns = [*columns_of(made), first_places(groups)]
+    rows = side_by_side(columns, map(str, range(len(columns)))).sort_values(str(len(columns) - 1))
+    found: Any = columns_of(rows)[:-1]
+    ordered = found[0].rename(made.name) if isinstance(made, Series) else side_by_side(found, made._names())
+    ordered = remember(ordered, groups._keys)
+    return ordered if groups._options.get("as_index", True) else with_keys_as_columns(ordered)
 
 
 class WithCodes:
@@ -182,6 +201,8 @@ def in_order_of_categories(groups: Any, places: list[int], categories: list[Any]
 def first_places(groups: Any) -> Any:
     """Where the first row of each group is among all rows."""
     from ._groupby import grouped
-    places = (groups._keys[0].isna().astype("int64") * 0 + 1).cumsum()
+    places = groups._options.get("positions")
+    if places is None:
+        places = (groups._keys[0].isna().astype("int64") * 0 + 1).cumsum()
     options = {**groups._options, "as_index": True, "is_plain": True}
     return grouped(places, groups._keys, options).min()

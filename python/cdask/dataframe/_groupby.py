@@ -19,8 +19,9 @@ from ._group_aggregates import aggregated, define_aggregates, in_partitions
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_keys import is_column
-from ._group_labels import OF_NOTHING, are_plain, labelled, with_keys_as_columns
+from ._group_labels import OF_NOTHING, are_ordered_by_position, are_plain, labelled, with_keys_as_columns
 from ._grouped_rows import define_row_methods, reduced
+from ._numbered import numbers_of
 from ._quantiles import by_group, parts_of
 from ._rowwise import columns_of, side_by_side
 
@@ -131,7 +132,8 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
         -------
         Series, or if the keys are columns DataFrame
         """
-        return self._made(_abi.dk_size(self._frame), "size")
+        groups = self._with_positions()
+        return groups._made(_abi.dk_size(groups._frame), "size")
 
     def quantile(self, q: Any = 0.5, interpolation: str = "linear", numeric_only: bool = False) -> Any:
         """The values below which certain parts of each group lie. They are exact.
@@ -155,7 +157,8 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
         if numeric_only and not self._is_series:
             return self._of_numbers().quantile(q, interpolation)
         if np.ndim(q) == 0 and interpolation == "linear":
-            return self._made(_abi.dk_quantile(self._frame, q), "quantile")
+            groups = self._with_positions()
+            return groups._made(_abi.dk_quantile(groups._frame, q), "quantile")
         if interpolation != "linear" or not self._options.get("as_index", True) or not len(q) or not are_plain(self):
             return reduced(self, "quantile", (q,), {"interpolation": interpolation})
         own, parts = self._own(), parts_of(q)
@@ -195,6 +198,14 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
     def _plain(self) -> GroupBy:
         """The same groups, whose aggregates are only sorted by the words of their keys, for results that are made of them."""
         return self._with(as_index=True, is_plain=True)
+
+    def _with_positions(self) -> GroupBy:
+        """The same groups. With sort=False their rows are numbered, so that the aggregation finds their order, too."""
+        if self._options.get("is_plain") or "positions" in self._options or not are_ordered_by_position(self):
+            return self
+        columns = [*self._keys, *columns_of(self._rows)]
+        positions = numbers_of(side_by_side(columns, map(str, range(len(columns)))))
+        return grouped(self._rows, self._keys, {**self._options, "positions": positions}, self._options.get("all_rows"))
 
     def _of_numbers(self) -> GroupBy:
         """The same groups, of the columns of numbers and bools only."""
@@ -240,7 +251,10 @@ def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: An
     if all_rows is None and isinstance(rows, DataFrame):
         taken = {key.name for key in keys if is_column(key, rows)}
         own = rows[[name for name in rows._names() if name not in taken]] if taken else rows
-    frames = (_abi.dk_frame * len(keys))(*(key._frame for key in keys))
+    used = keys
+    if "positions" in options:  # the groups are those of the numbered rows if a key is
+        used = [side_by_side([keys[0], options["positions"]], "01")["0"].rename(keys[0].name), *keys[1:]]
+    frames = (_abi.dk_frame * len(keys))(*(key._frame for key in used))
     frame = _abi.dk_groupby_keys(own._frame, ctypes.cast(frames, ctypes.POINTER(_abi.dk_frame)), len(keys),
                                  not options.get("dropna", True))
     return GroupBy(frame, rows, keys, **{**options, **({} if all_rows is None else {"all_rows": all_rows})})
