@@ -8,24 +8,27 @@ from collections.abc import Iterator
 import numpy as np
 import pandas as pd
 import pytest
-from test_dataframe_shuffles import Tables, connected
+from test_dataframe_shuffles import Tables, assert_same, connected
 from test_recovery import until
 
 import cdask.dataframe as dd
-from cdask.distributed import Client
+from cdask.distributed import Client, get_task_stream
 
 NFILES = 10_000
 
 
-@pytest.fixture(scope="module")
-def tables(tmp_path_factory: pytest.TempPathFactory) -> Tables:
-    """Of 16 GB each, as links to one file."""
-    def link_files(folder: pathlib.Path) -> dd.DataFrame:
-        pd.DataFrame({"k": np.random.default_rng(0).permutation(100_000), "x": 1.0}).to_parquet(folder / "0.parquet")
-        for i in range(1, NFILES):
-            os.link(folder / "0.parquet", folder / f"{i}.parquet")
-        return dd.read_parquet(folder)
-    return link_files(tmp_path_factory.mktemp("a")), link_files(tmp_path_factory.mktemp("b"))
+def link_files(folder: pathlib.Path, keys: np.ndarray, count: int) -> dd.DataFrame:
+    folder.mkdir(exist_ok=True)
+    pd.DataFrame({"k": keys, "x": 1.0}).to_parquet(folder / "0.parquet")
+    for i in range(1, count):
+        os.link(folder / "0.parquet", folder / f"{i}.parquet")
+    return dd.read_parquet(folder)
+
+
+@pytest.fixture(scope="module", params=[100_000, 100], ids=["16 GB each", "fit in memory"])
+def tables(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Tables:
+    keys = np.random.default_rng(0).permutation(request.param)
+    return link_files(tmp_path_factory.mktemp("a"), keys, NFILES), link_files(tmp_path_factory.mktemp("b"), keys, NFILES)
 
 
 @pytest.fixture
@@ -40,10 +43,23 @@ def count_tasks(client: Client) -> float:
         return sum(map(float, re.findall(r"^dask_scheduler_tasks\{.*\} (\S+)", page.read().decode(), re.MULTILINE)))
 
 
-@pytest.mark.parametrize("how, is_reduced", [("inner", False), ("left", True), ("outer", True)])
+@pytest.mark.parametrize("how, is_reduced", [("inner", False), ("left", True), ("right", False), ("leftsemi", False),
+                                             ("outer", True), ("outer", False)])
 def test_join(client: Client, tables: Tables, how: str, is_reduced: bool) -> None:
     joined = tables[0].merge(tables[1], on="k", how=how)
     kept = client.persist(joined[["x_x", "x_y"]].sum() if is_reduced else joined, workers="nobody")
     until(lambda: count_tasks(client))
     assert 2 * NFILES < count_tasks(client) < 100_000
     del kept
+
+
+def test_hot_key_is_counted_in_batches(client: Client, tmp_path: pathlib.Path) -> None:
+    """The last batch has one partition, and the right side has no batches."""
+    left = link_files(tmp_path / "left", np.array([7] * 9 + [1]), 2049)
+    right = link_files(tmp_path / "right", np.array([7, 2]), 3)
+    joined = left.merge(right, on="k", how="outer", npartitions=4)
+    with get_task_stream(client) as stream:
+        kept = joined.persist(scheduler=client)
+        assert_same(kept.compute(scheduler=client), joined.compute(scheduler="threads"))
+    assert sum("reread-tally" in str(task["key"]) for task in stream.data) == 513 + 3
+    assert len(kept.partitions[1].compute(scheduler=client)) < 2049 * 9 * 3 / 2

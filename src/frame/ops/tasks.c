@@ -42,6 +42,7 @@ static const struct {
     {"frame.cells", cut_hot_keys},
     {"frame.split", split_partition},
     {"frame.reread", reread_partition},
+    {"frame.reread_batch", reread_batch},
     {"frame.bundle", bundle_splits},
     {"frame.resplit", split_again},
     {"frame.gather", gather_parts},

@@ -79,8 +79,8 @@ dk_status find_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_va
 /* frame.tally(keys, table) -> a table of how many of its rows have each */
 dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err) DK_NODISCARD;
-/* frame.cells(kind, side, nleft, parts, facts, ..., keys, tallies, ...) -> bounds for frame.split()
- */
+/* frame.cells(kind, side, nleft, parts, facts, ..., keys, tallies, ...) -> bounds for
+ * frame.split(). Consecutive tallies may come as a list. */
 dk_status cut_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
 /* frame.split(order, labels, partition, parts, width, bounds, table[, first]) -> its shares

@@ -20,10 +20,13 @@
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
 #include "frame/plan/build_sizes.h"
+#include "io/fs/fs.h"
 
 /* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
 #define PARALLEL_NBYTES 4e6
 #define TASKS_MAX       (BUCKETS_MAX / 2.0 / BUCKETS_PER_JOIN_TASK)
+
+#define MANY_PARTITIONS 2048
 
 #define STATE_NBYTES 24 /* of one aggregate of a group */
 #define PAIR_NBYTES  16 /* of one value of nunique or a quantile */
@@ -373,6 +376,24 @@ static bool is_worth_rereading(struct dag *dag, const struct regroup *regroup)
     return shape->worker_nbytes && nbytes > (double)shape->nworkers * (double)shape->worker_nbytes;
 }
 
+/* Thousands of small local partitions are read again sooner than the scheduler gets through the
+ * two tasks that would keep each. */
+static bool has_many_small_partitions(struct dag *dag, const struct regroup *regroup)
+{
+    int64_t npartitions = 0;
+    for (int32_t i = 0; i < regroup->ninputs; i++) {
+        const struct rowset *scan = rowset_source(regroup->inputs[i]->rows);
+        if (!can_be_reread(scan))
+            continue;
+        double nbytes = estimate_rows(dag, scan) * used_width(dag, regroup->inputs[i]);
+        if (fs_is_url(scan->source->type->path(scan->source)) ||
+            !(nbytes <= PARALLEL_NBYTES * scan->npartitions))
+            return false;
+        npartitions += scan->npartitions;
+    }
+    return npartitions >= MANY_PARTITIONS;
+}
+
 static const struct rowset *replace_by_rereading_join(struct dag *dag, struct dag_node *node)
 {
     struct regroup regroup = *node->rows->regroup;
@@ -404,7 +425,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         plan->npartitions = count_tasks(dag, nbytes, most);
         edit_replace(dag, node, replace_count, plan);
     }
-    if (is_worth_rereading(dag, regroup))
+    if (is_worth_rereading(dag, regroup) || has_many_small_partitions(dag, regroup))
         edit_replace(dag, node, replace_by_rereading_join, plan);
 }
 

@@ -110,6 +110,7 @@ static void test_tasks_check_their_arguments(void **state)
                                             "frame.hot",
                                             "frame.tally",
                                             "frame.reread",
+                                            "frame.reread_batch",
                                             "frame.store_shards",
                                             "frame.merge_directories",
                                             "shuffle.publish_directory",

@@ -27,16 +27,32 @@ static dk_status push_tasks(struct regroup_job *job, const dk_task_id *tasks, in
     return DK_OK;
 }
 
-/* A count of the hot keys for each partition. */
-static dk_status add_tallies(struct regroup_job *job, dk_task_id hot, dk_task_id *tallies)
+/* So many tasks count the hot keys of an input before any takes several partitions. */
+#define TALLY_TASKS_MIN 512
+
+/* Most joins have no hot key, so that a task that would reread its partition has nothing to do. */
+static int32_t size_of_batches(const struct regroup_job *job, int32_t input)
 {
-    int32_t count = 0;
-    for (int32_t input = 0; input < 2; input++) {
-        for (int32_t i = 0; i < job->inputs[input].ntasks; i++, count++) {
-            DK_TRY(regroup_push(job, dk_value_task(hot)));
-            DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
-            DK_TRY(add_partition_step(job, PARTITION_TALLY, input, i, count, &tallies[count]));
+    int32_t size = input_is_reread(job, input) ? job->inputs[input].ntasks / TALLY_TASKS_MIN : 1;
+    return size < 1 ? 1 : size < REREAD_BATCH_MAX ? size : REREAD_BATCH_MAX;
+}
+
+/* Appends tasks that count the hot keys in each partition of an input. */
+static dk_status add_tallies(struct regroup_job *job, int32_t input, dk_task_id hot,
+                             dk_task_id *tallies, int32_t *count)
+{
+    const dk_task_id *tables = job->inputs[input].tasks;
+    int32_t size = size_of_batches(job, input), ntables = job->inputs[input].ntasks;
+    for (int32_t i = 0; i < ntables; i += size, ++*count) {
+        if (size > 1) {
+            DK_TRY(add_step_of_batch(job, PARTITION_TALLY, hot, tables + i,
+                                     ntables - i < size ? ntables - i : size, *count,
+                                     &tallies[*count]));
+            continue;
         }
+        DK_TRY(regroup_push(job, dk_value_task(hot)));
+        DK_TRY(regroup_push(job, dk_value_task(tables[i])));
+        DK_TRY(add_partition_step(job, PARTITION_TALLY, input, i, *count, &tallies[*count]));
     }
     return DK_OK;
 }
@@ -54,11 +70,13 @@ dk_status hot_keys_choose(struct regroup_job *job, const char *order, enum join_
         arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*tallies));
     if (!tallies)
         return DK_ENOMEM;
-    DK_TRY(add_tallies(job, hot, tallies));
+    int32_t ntallies = 0;
+    for (int32_t input = 0; input < 2; input++)
+        DK_TRY(add_tallies(job, input, hot, tallies, &ntallies));
     DK_TRY(push_join(job, kind, ours));
     DK_TRY(push_tasks(job, facts, count));
     DK_TRY(regroup_push(job, dk_value_task(hot)));
-    DK_TRY(push_tasks(job, tallies, count));
+    DK_TRY(push_tasks(job, tallies, ntallies));
     return regroup_add(job, "cells", 0, "frame.cells", out);
 }
 
@@ -170,19 +188,43 @@ dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_v
 
 /* ---- frame.cells() ---- */
 
-/* Writes the counts of all partitions, one after another. */
-static bool read_tallies(const dk_value *tallies, int64_t count, int64_t nhot, int64_t *out)
+/* An argument is the tally of a partition, or lists those of a batch. */
+static const dk_value *tallies_in(const dk_value *arg, size_t *count)
 {
-    for (int64_t i = 0; i < count; i++) {
-        struct column *column = numbers_in(tallies[i]);
-        const int64_t *counts = column && column->view.nrows == nhot ? column->view.data : NULL;
-        if (!counts)
+    *count = 1;
+    return arg->kind == DK_KIND_LIST ? dk_value_items(*arg, count) : arg;
+}
+
+/* The facts of each partition and the hot keys come before as many tallies.   0: they do not. */
+static int64_t count_partitions(const dk_value *args, size_t nargs)
+{
+    size_t total = 0, count = 0;
+    for (; nargs > JOIN_NARGS + 1 + total; total += count)
+        (void)tallies_in(&args[--nargs], &count);
+    return nargs == JOIN_NARGS + 1 + total ? (int64_t)total : 0;
+}
+
+static bool read_tally(dk_value tally, int64_t most, int64_t nhot, int64_t *out)
+{
+    struct column *column = numbers_in(tally);
+    const int64_t *counts = column && column->view.nrows == nhot ? column->view.data : NULL;
+    for (int64_t key = 0; counts && key < nhot; key++) {
+        if (counts[key] < 0 || counts[key] > most)
             return false;
-        for (int64_t key = 0; key < nhot; key++) {
-            if (counts[key] < 0 || counts[key] > INT64_MAX / count)
+        out[key] = counts[key];
+    }
+    return counts;
+}
+
+/* Writes the counts of all partitions, one after another. */
+static bool read_tallies(const dk_value *args, int64_t count, int64_t nhot, int64_t *out)
+{
+    for (int64_t i = 0; i < count; args++) {
+        size_t ntallies = 0;
+        const dk_value *tallies = tallies_in(args, &ntallies);
+        for (size_t k = 0; k < ntallies; k++, i++)
+            if (!read_tally(tallies[k], INT64_MAX / count, nhot, out + i * nhot))
                 return false;
-            out[i * nhot + key] = counts[key];
-        }
     }
     return true;
 }
@@ -250,9 +292,8 @@ dk_status cut_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_val
     struct hot_join join;
     struct key_facts *facts = NULL;
     struct vec counts;
-    int64_t count = ((int64_t)nargs - JOIN_NARGS - 1) / 2;
-    if (count < 1 || nargs != (size_t)(JOIN_NARGS + 1 + 2 * count) ||
-        !read_join(args, count, &join) || !column_in(args[JOIN_NARGS + count]))
+    int64_t count = count_partitions(args, nargs);
+    if (count < 1 || !read_join(args, count, &join) || !column_in(args[JOIN_NARGS + count]))
         return task_wrong_arguments("frame.cells", err);
     const dk_value *hot = args + JOIN_NARGS + count;
     DK_TRY(read_facts(memory, args + JOIN_NARGS, count, &facts, err));

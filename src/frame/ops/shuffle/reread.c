@@ -8,6 +8,7 @@
 #include "frame/plan/emission.h"
 #include "graph/context.h"
 #include "graph/graph.h"
+#include "graph/value.h"
 
 static const struct {
     const char *name;
@@ -40,14 +41,21 @@ static bool rereads(const struct regroup *regroup)
            strcmp(regroup->text, JOIN_REREADS) == 0;
 }
 
-/* Replaces `table`, which is frame.concat(sink, pass), by the arguments of that pass. */
-static dk_status inline_pass(struct regroup_job *job, enum partition_step step, dk_task_id table)
+bool input_is_reread(const struct regroup_job *job, int32_t input)
+{
+    return rereads(job->regroup) && can_be_reread(job->regroup->inputs[input]->rows);
+}
+
+/* Replaces `table`, which is frame.concat(sink, pass), by the arguments of that pass. Those of the
+ * step begin at `start`. */
+static dk_status inline_pass(struct regroup_job *job, enum partition_step step, size_t start,
+                             dk_task_id table)
 {
     const dk_graph *graph = job->emission->graph;
     const dk_value *taken = graph_args(graph, graph_task(graph, table.id));
     const struct task *pass = graph_task(graph, taken[1].as.task);
-    dk_value *args = job->args.data;
-    int64_t nargs = (int64_t)job->args.count, position = 0;
+    dk_value *args = (dk_value *)job->args.data + start;
+    int64_t nargs = (int64_t)(job->args.count - start), position = 0;
     while (args[position].kind != DK_KIND_TASK || args[position].as.task != table.id)
         position++;
     args[position] = dk_value_null();
@@ -62,10 +70,25 @@ static dk_status inline_pass(struct regroup_job *job, enum partition_step step, 
 dk_status add_partition_step(struct regroup_job *job, enum partition_step step, int32_t input,
                              int32_t partition, int64_t number, dk_task_id *out)
 {
-    if (!rereads(job->regroup) || !can_be_reread(job->regroup->inputs[input]->rows))
+    if (!input_is_reread(job, input))
         return regroup_add(job, steps[step].name, number, steps[step].function, out);
-    DK_TRY(inline_pass(job, step, job->inputs[input].tasks[partition]));
+    DK_TRY(inline_pass(job, step, 0, job->inputs[input].tasks[partition]));
     return regroup_add(job, steps[step].rereading_name, number, "frame.reread", out);
+}
+
+dk_status add_step_of_batch(struct regroup_job *job, enum partition_step step, dk_task_id first,
+                            const dk_task_id *tables, int32_t count, int64_t number,
+                            dk_task_id *out)
+{
+    for (int32_t i = 0; i < count; i++) {
+        DK_TRY(regroup_push(job, dk_value_null()));
+        size_t start = job->args.count;
+        DK_TRY(regroup_push(job, dk_value_task(first)));
+        DK_TRY(regroup_push(job, dk_value_task(tables[i])));
+        DK_TRY(inline_pass(job, step, start, tables[i]));
+        ((dk_value *)job->args.data)[start - 1] = dk_value_int((int64_t)(job->args.count - start));
+    }
+    return regroup_add(job, steps[step].rereading_name, number, "frame.reread_batch", out);
 }
 
 /* ---- frame.reread() ---- */
@@ -97,5 +120,29 @@ dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk
     given[last[REREAD_POSITION].as.integer] = item_of_pass(taken);
     dk_status status = steps[step].call(&inner, given, count, result, err);
     dk_value_unref(taken[1]);
+    return status;
+}
+
+dk_status reread_batch(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                       dk_error *err)
+{
+    dk_value items[REREAD_BATCH_MAX];
+    size_t count = 0, at = 0;
+    dk_status status = DK_OK;
+    do {
+        if (count == REREAD_BATCH_MAX || !nargs || !is_number(args[at], (int64_t)(nargs - at))) {
+            status = task_wrong_arguments("frame.reread_batch", err);
+            break;
+        }
+        size_t length = (size_t)args[at].as.integer;
+        status = reread_partition(task, args + at + 1, length, &items[count], err);
+        count += status == DK_OK;
+        at += 1 + length;
+    } while (status == DK_OK && at < nargs);
+    if (status == DK_OK)
+        return value_list(task->context->memory, items, count, result) == DK_OK ? DK_OK
+                                                                                : error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        dk_value_unref(items[i]);
     return status;
 }
