@@ -69,7 +69,7 @@ static dk_status plan_graph(const dk_frame *frames, size_t nframes, struct wante
     return status;
 }
 
-static dk_status run_graph(dk_context *dk, const dk_graph *graph, dk_get get,
+static dk_status run_graph(dk_context *dk, dk_graph *graph, dk_get get,
                            const struct gathering *gathering, const dk_get_options *options,
                            dk_value *values, dk_error *err)
 {

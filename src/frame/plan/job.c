@@ -217,12 +217,13 @@ dk_status job_get(dk_context *dk, const dk_compute_options *options, dk_get *get
                             "scheduler 'distributed': no client of a cluster is open");
 }
 
-dk_status job_run_graph(dk_context *dk, const dk_graph *graph, dk_get get, const dk_task_id *keys,
+dk_status job_run_graph(dk_context *dk, dk_graph *graph, dk_get get, const dk_task_id *keys,
                         size_t nkeys, const dk_get_options *options, dk_value *values,
                         dk_error *err)
 {
     struct write_guard guard;
-    dk_status status = write_guard_begin(&guard, graph, err);
+    bool is_local = get == dk_get_sync || get == dk_get_threads || get == dk_get_processes;
+    dk_status status = write_guard_begin(&guard, graph, !is_local, err);
     if (status == DK_OK) {
         prefetch_scans(graph, get, keys, nkeys);
         status = get(dk, graph, keys, nkeys, options, values, err);

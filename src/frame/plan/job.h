@@ -56,7 +56,7 @@ dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *e
 /* The `get` that the options choose.   Errors: DK_EINVAL (a name that there is not; no client). */
 dk_status job_get(dk_context *dk, const dk_compute_options *options, dk_get *get) DK_NODISCARD;
 /* Calls `get` for the graph of a job, which may write files. Its error names the file of a task. */
-dk_status job_run_graph(dk_context *dk, const dk_graph *graph, dk_get get, const dk_task_id *keys,
+dk_status job_run_graph(dk_context *dk, dk_graph *graph, dk_get get, const dk_task_id *keys,
                         size_t nkeys, const dk_get_options *options, dk_value *values,
                         dk_error *err) DK_NODISCARD;
 

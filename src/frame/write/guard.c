@@ -15,7 +15,32 @@ struct guarded {
     dk_storage *storage;
 };
 
-static dk_status add_write(struct write_guard *guard, dk_value value)
+/* Gives the staging tasks of `plan`, which they have as `bytes`, a copy that names the owner's run.
+ */
+static dk_status announce_owner(dk_graph *graph, struct write_plan plan, const void *bytes,
+                                const char *run)
+{
+    dk_value *all_args = graph->args.data, announced;
+    plan.owned_run = run;
+    plan.owner_home = staging_home_id(run);
+    DK_TRY(write_plan_put(&plan, graph->context->memory, &announced));
+    for (uint32_t id = 0; id < graph->tasks.count; id++) {
+        const struct task *task = graph_task(graph, id);
+        if (task->nargs != STAGE_NARGS || !task->function ||
+            task->function->call != stage_partition)
+            continue;
+        dk_value *arg = &all_args[task->first_arg + STAGE_PLAN];
+        if (arg->kind == DK_KIND_BYTES && dk_value_data(*arg, NULL) == bytes) {
+            dk_value_unref(*arg);
+            *arg = dk_value_ref(announced);
+        }
+    }
+    dk_value_unref(announced);
+    return DK_OK;
+}
+
+static dk_status add_write(struct write_guard *guard, dk_graph *graph, bool is_cluster,
+                           dk_value value)
 {
     struct write_plan plan;
     struct staging staging;
@@ -29,10 +54,13 @@ static dk_status add_write(struct write_guard *guard, dk_value value)
         return DK_ENOMEM;
     bool owns = guard->stagings.count <= OWNERS_MAX && staging_own(&staging, NULL) == DK_OK;
     *guarded = (struct guarded){folder, run, owns ? staging.owner : -1, staging.storage};
-    return DK_OK;
+    return is_cluster && guarded->owner >= 0
+               ? announce_owner(graph, plan, dk_value_data(value, NULL), run)
+               : DK_OK;
 }
 
-dk_status write_guard_begin(struct write_guard *guard, const dk_graph *graph, dk_error *err)
+dk_status write_guard_begin(struct write_guard *guard, dk_graph *graph, bool is_cluster,
+                            dk_error *err)
 {
     dk_status status = DK_OK;
     vector_init(&guard->stagings, graph->context->memory, sizeof(struct guarded));
@@ -41,7 +69,7 @@ dk_status write_guard_begin(struct write_guard *guard, const dk_graph *graph, dk
         const struct task *task = graph_task(graph, id);
         if (task->nargs == COMMIT_NARGS && task->function &&
             task->function->call == commit_partitions)
-            status = add_write(guard, graph_args(graph, task)[COMMIT_PLAN]);
+            status = add_write(guard, graph, is_cluster, graph_args(graph, task)[COMMIT_PLAN]);
     }
     return status == DK_ENOMEM ? error_nomem(err) : DK_OK;
 }

@@ -1,7 +1,9 @@
 /* The process that computes a graph owns the staging of its writes. So a failure or Ctrl-C leaves
  * nothing, and after a crash the next write knows that the staged files are dead. It does what it
  * can: a client need not see the file system of its workers, whose tasks report any real problem.
- */
+ *
+ * A cluster may run a task once more when the computation has already ended, as after the loss of a
+ * worker. So its tasks are told of the owner, and leave no files once that is gone. */
 #ifndef FRAME_WRITE_GUARD_H
 #define FRAME_WRITE_GUARD_H
 
@@ -15,9 +17,9 @@ struct write_guard {
     struct vector stagings; /* of struct guarded */
 };
 
-/* To be followed by write_guard_end() also on failure.   Errors: DK_ENOMEM.
- */
-dk_status write_guard_begin(struct write_guard *guard, const dk_graph *graph,
+/* For a cluster it changes the arguments of the staging tasks. To be followed by write_guard_end()
+ * also on failure.   Errors: DK_ENOMEM. */
+dk_status write_guard_begin(struct write_guard *guard, dk_graph *graph, bool is_cluster,
                             dk_error *err) DK_NODISCARD;
 /* After the computation, however it has ended. */
 void write_guard_end(struct write_guard *guard);

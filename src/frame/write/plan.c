@@ -16,6 +16,7 @@
 #define PLAN_STRINGS(X) \
     X(target) \
     X(id) \
+    X(owned_run) \
     X(nullables) \
     X(types) \
     X(precisions) \
@@ -30,6 +31,7 @@
     X(kind, enum write_kind) \
     X(is_numbered, bool) \
     X(is_one_partition, bool) \
+    X(owner_home, uint64_t) \
     X(append, bool) \
     X(overwrite, bool) \
     X(summary, dk_summary) \

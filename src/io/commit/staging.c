@@ -20,7 +20,10 @@
 /* The last run of another process may remove the area between two of our steps. */
 #define ATTEMPTS 100
 /* Not for ever: `flock FOLDER job` holds the same lock as long as the job runs. */
-#define HOME_LOCK_MS 3000
+#define HOME_LOCK_MS    3000
+#define REMOVE_ATTEMPTS 4
+#define BOOT_ID_PATH    "/proc/sys/kernel/random/boot_id"
+#define BOOT_ID_NBYTES  36
 
 void staging_new_id(char out[STAGING_ID_SIZE])
 {
@@ -232,16 +235,41 @@ static int probe_owner(const char *run)
     return error;
 }
 
+bool staging_run_is_owned(const char *run)
+{
+    int error = probe_owner(run);
+    return error && error != ENOENT;
+}
+
 bool staging_is_owned(const struct staging *staging)
 {
-    int error = probe_owner(staging->run.text);
-    return error && error != ENOENT;
+    return staging_run_is_owned(staging->run.text);
+}
+
+uint64_t staging_home_id(const char *run)
+{
+    struct fs_path home;
+    char boot[BOOT_ID_NBYTES];
+    struct fs_info info = fs_stat(fs_parent(&home, fs_parent(&home, run)));
+    if (info.kind != FS_FOLDER || fs_read(BOOT_ID_PATH, 0, boot, sizeof(boot)) != 0)
+        return 0;
+    return hash_u64(hash_u64(hash_bytes(boot, sizeof(boot)) + info.device) + info.inode);
+}
+
+void staging_remove_empty(const struct staging *staging)
+{
+    struct fs_path area;
+    (void)fs_remove(staging->run.text);
+    (void)fs_remove(staging_in_area(staging, "", &area));
 }
 
 static void remove_run(const char *run)
 {
     struct fs_path owner;
-    if (fs_remove_tree(run) == 0)
+    int error = ENOTEMPTY; /* a late task of a cluster may add a file meanwhile */
+    for (int i = 0; i < REMOVE_ATTEMPTS && error == ENOTEMPTY; i++)
+        error = fs_remove_tree(run);
+    if (!error)
         (void)fs_remove(owner_of(run, &owner));
 }
 

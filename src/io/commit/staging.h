@@ -72,6 +72,13 @@ dk_status staging_recover_swap(const char *folder, dk_error *err) DK_NODISCARD;
  * without an owner counts as dead after a day.   Errors: DK_EIO, DK_ENOFILE. */
 dk_status staging_own(struct staging *staging, dk_error *err) DK_NODISCARD;
 bool staging_is_owned(const struct staging *staging);
+/* The same of the run with this path. */
+bool staging_run_is_owned(const char *run);
+/* Equal only for processes of one machine that see the same folder around the area of `run`.
+ * 0: not known. */
+uint64_t staging_home_id(const char *run);
+/* Removes the run and the area if they are empty. */
+void staging_remove_empty(const struct staging *staging);
 /* Removes the run, and the area with the last one. */
 void staging_remove(struct staging *staging);
 
