@@ -949,14 +949,17 @@ typedef struct dk_external_scheduler {
     const int32_t *nthreads;
     const int64_t *memory_limits;
     size_t nworkers;
-    uint64_t reserved[8];
+    uint64_t stores_shards;
+    uint64_t reserved[7];
 } dk_external_scheduler;
 dk_status dk_get_external(dk_context *dk, const dk_graph *graph, const dk_task_id *keys, size_t nkeys, const dk_get_options *options, dk_value *results, dk_error *err);
 dk_key dk_graph_key(const dk_graph *graph, dk_task_id task);
 const dk_value *dk_graph_arguments(const dk_graph *graph, dk_task_id task, size_t *count);
 const dk_annotations *dk_graph_annotations(const dk_graph *graph, dk_task_id task);
+double dk_graph_estimated_rows(const dk_graph *graph, dk_task_id task);
 dk_status dk_run_function(dk_context *dk, const char *function, const dk_value *args, size_t nargs, dk_value *result, dk_error *err);
 dk_status dk_run_packed_task(dk_context *dk, dk_part task, const dk_value *inputs, size_t ninputs, dk_value *result, dk_error *err);
+void dk_keep_freed_memory(dk_context *dk, int64_t nbytes);
 typedef struct dk_packed dk_packed;
 dk_status dk_value_pack(dk_context *dk, dk_value value, dk_packed **out, dk_error *err);
 const dk_part *dk_packed_parts(const dk_packed *packed, size_t *count);
