@@ -39,7 +39,8 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 DEFAULT_ROWS = ("spread,memory,filter,questions,nested,tpch,tpch_types,page_views,remote,tasks,processes,python,cluster,transfer,"
                 "small_workers,local_cluster,collections,simulated")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
-ROUNDS, ROUNDS_OF_SUITES, CONTENDER_SECONDS_MAX = 7, {"tpch": 3, "tpch_types": 1, "page_views": 1}, 8
+ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
+ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "small_workers": 1, "local_cluster": 1}
 
 
 def machine():
