@@ -198,11 +198,16 @@ def in_order_of_categories(groups: Any, places: list[int], categories: list[Any]
     return ordered[groups._names()].repartition(npartitions=npartitions)
 
 
+def positions_of(column: Any) -> Any:
+    """Numbers its rows from 1. The ones are computed, which is faster than a column of a constant."""
+    return (column.isna().astype("int64") * 0 + 1).cumsum()
+
+
 def first_places(groups: Any) -> Any:
     """Where the first row of each group is among all rows."""
     from ._groupby import grouped
     places = groups._options.get("positions")
     if places is None:
-        places = (groups._keys[0].isna().astype("int64") * 0 + 1).cumsum()
+        places = positions_of(groups._keys[0])
     options = {**groups._options, "as_index": True, "is_plain": True}
     return grouped(places, groups._keys, options).min()

@@ -19,9 +19,8 @@ from ._group_aggregates import aggregated, define_aggregates, in_partitions
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_keys import is_column
-from ._group_labels import OF_NOTHING, are_ordered_by_position, are_plain, labelled, with_keys_as_columns
+from ._group_labels import OF_NOTHING, are_ordered_by_position, are_plain, labelled, positions_of, with_keys_as_columns
 from ._grouped_rows import define_row_methods, reduced
-from ._numbered import numbers_of
 from ._quantiles import by_group, parts_of
 from ._rowwise import columns_of, side_by_side
 
@@ -204,7 +203,7 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
         if self._options.get("is_plain") or "positions" in self._options or not are_ordered_by_position(self):
             return self
         columns = [*self._keys, *columns_of(self._rows)]
-        positions = numbers_of(side_by_side(columns, map(str, range(len(columns)))))
+        positions = positions_of(side_by_side(columns, map(str, range(len(columns))))["0"])
         return grouped(self._rows, self._keys, {**self._options, "positions": positions}, self._options.get("all_rows"))
 
     def _of_numbers(self) -> GroupBy:
