@@ -51,6 +51,10 @@ REDUCTIONS: dict[str, Query] = {
     "quantiles": lambda rows: rows.x.quantile(0.9) - rows.x.quantile(0.1),
     "nunique": lambda rows: rows[["name", "id", "few", "c"]].nunique(),
     "mixed": lambda rows: rows.x.median() + rows.id.nunique() / rows.x.sum(),
+    "around a median": lambda rows: (rows.x - rows.x.median()).abs().median(),
+    "around a mean": lambda rows: ((rows.x - rows.x.mean()).abs() - rows.x.quantile(0.1)).quantile(0.9),
+    "nunique of a reduction": lambda rows: (rows.id % (rows.name.nunique() - rows.id.min() - 9)).nunique(),
+    "sum of a median": lambda rows: (rows.x - (rows.x - rows.x.median()).max()).median() + (rows.x > rows.x.median()).sum(),
     "of no values": lambda rows: rows.x.where(rows.x > 2).describe(),
 }
 

@@ -122,7 +122,7 @@ static bool needs_two_levels(struct dag *dag, const struct dag_node *node)
     if (!has_many || node->aggregates.count == 1)
         return has_many;
     return dag->target->is_cluster && node->rows->kind == ROWS_REDUCE &&
-           can_separate_aggregates(node) && count_tasks_for_values(dag, input, input->npartitions);
+           count_tasks_for_values(dag, input, input->npartitions);
 }
 
 void rule_distinct_aggregate(struct dag *dag)

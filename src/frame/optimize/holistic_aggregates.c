@@ -3,15 +3,6 @@
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
 
-bool can_separate_aggregates(const struct dag_node *node)
-{
-    for (int32_t i = 1; i < node->aggregates.count; i++) {
-        if (node->aggregates.items[i]->depth != node->aggregates.items[0]->depth)
-            return false;
-    }
-    return true;
-}
-
 static const struct col *as_column_of(struct dag *dag, const struct rowset *rows,
                                       const struct col *value)
 {
@@ -37,20 +28,35 @@ static const struct rowset *reduce_others(struct dag *dag, const struct dag_node
     return NULL;
 }
 
+/* The least depth above `depth` that an aggregate has; INT32_MAX: there is none. */
+static int32_t next_depth(const struct dag_node *node, int32_t depth)
+{
+    int32_t next = INT32_MAX;
+    for (int32_t i = 0; i < node->aggregates.count; i++) {
+        int32_t own = node->aggregates.items[i]->depth;
+        next = own > depth && own < next ? own : next;
+    }
+    return next;
+}
+
+/* The argument of an aggregate may use those of less depth. So these are rewritten first, and the
+ * node has its new rows before it is asked for them. */
 const struct rowset *separate_aggregates(struct dag *dag, struct dag_node *node,
                                          bool (*chosen)(struct dag *dag, const struct col *col),
                                          compute_apart compute)
 {
-    const struct rowset *rows = reduce_others(dag, node, chosen);
-    for (int32_t i = 0; i < node->aggregates.count; i++) {
-        const struct col *aggregate = node->aggregates.items[i];
-        if (!chosen(dag, aggregate))
-            continue;
-        const struct col *value = compute(dag, node, aggregate);
-        if (!value)
-            return NULL;
-        rows = rows ? rows : value->rows;
-        rewrite_output(dag, aggregate, as_column_of(dag, rows, value));
+    node->rewritten = reduce_others(dag, node, chosen);
+    for (int32_t depth = next_depth(node, -1); depth < INT32_MAX; depth = next_depth(node, depth)) {
+        for (int32_t i = 0; i < node->aggregates.count; i++) {
+            const struct col *aggregate = node->aggregates.items[i];
+            if (aggregate->depth != depth || !chosen(dag, aggregate))
+                continue;
+            const struct col *value = compute(dag, node, aggregate);
+            if (!value)
+                return NULL;
+            node->rewritten = node->rewritten ? node->rewritten : value->rows;
+            rewrite_output(dag, aggregate, as_column_of(dag, node->rewritten, value));
+        }
     }
-    return rows;
+    return node->rewritten;
 }

@@ -276,7 +276,7 @@ static void plan_reduction(struct dag *dag, struct dag_node *node, struct partit
     bool has_quantile = false;
     for (int32_t i = 0; i < node->aggregates.count; i++)
         has_quantile |= is_sortable_quantile(dag, node->aggregates.items[i]);
-    if (has_quantile && can_separate_aggregates(node))
+    if (has_quantile)
         plan->nbuckets =
             count_tasks_for_values(dag, node->rows->left, count_of_input(dag, node, 0));
     if (plan->nbuckets)

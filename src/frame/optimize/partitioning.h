@@ -44,8 +44,6 @@ bool rows_are_pieces(const struct rowset *rows);
 /* Gives the one-row result of `aggregate`, which belongs to `node`, as a column of new rows. */
 typedef const struct col *(*compute_apart)(struct dag *dag, struct dag_node *node,
                                            const struct col *aggregate);
-/* False if one aggregate of the node may depend on another. */
-bool can_separate_aggregates(const struct dag_node *node);
 /* Replaces a ROWS_REDUCE, whose aggregates that are `chosen` are computed apart from the others. */
 const struct rowset *separate_aggregates(struct dag *dag, struct dag_node *node,
                                          bool (*chosen)(struct dag *dag, const struct col *col),
