@@ -100,7 +100,7 @@ def measure_tpch_types(settings: Namespace) -> tuple[dict[str, Any], bool]:
         mean = geometric_mean(ratios)
         print_table("cdask on decimals and dates / on floats and timestamps", ["time", "time, worst query", "target", "met"],
                     [[f"{mean:.2f}", f"{max(ratios):.2f}", *at_most(mean, 1.2, "x")]])
-    return {"tpch_types": found["tpch"], "tpch_types / floats": ratios}, ok
+    return {"tpch_types": found["tpch"]}, ok
 
 
 def measure_page_views(settings: Namespace) -> tuple[dict[str, Any], bool]:
