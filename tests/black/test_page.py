@@ -435,7 +435,7 @@ def test_without_a_cluster(browser):
         for link in links:
             with urllib.request.urlopen(link) as answer:
                 assert answer.status == 200
-        assert f"Process{os.getpid()}Page" in browser.run("return document.querySelector('.about dl').textContent")
+        assert f"Process{os.getpid()}Dashboard" in browser.run("return document.querySelector('.about dl').textContent")
         assert str(time.localtime().tm_year) in browser.run("return document.querySelector('.about dl').textContent")
         with pytest.raises(json.JSONDecodeError):
             cdask.compute(cdask.delayed(json.loads)("no"))
