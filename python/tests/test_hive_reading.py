@@ -167,7 +167,7 @@ DAY = datetime.date(2020, 1, 31)
 @pytest.mark.parametrize("values, literal", [
     *((values, literal) for literal in (DAY, pd.Timestamp(DAY, tz="UTC"), np.datetime64(DAY), pd.Period(DAY, "D"))
       for values in (["01", "02"], ["001", "031"], ["0930", "1230"], ["Jan", "May"], ["01-31"], ["12:30"], ["12:30:00.2020"],
-                     ["today"], ["200131"], ["20-01-31"])),
+                     ["12:30 Jan 5"], ["Jan-20"], ["today"], ["201201"])),
     (["01", "02"], pd.Period(DAY, "M")), (["01", "02"], datetime.timedelta(1)), (["2020-01"], datetime.timedelta(1)),
     (["2020-01"], datetime.time(1)), (["20200131"], datetime.time(1)), (["2020_01"], 2020)], ids=str)
 def test_keys_are_not_completed_by_guessing(tmp_path, values, literal):
@@ -181,7 +181,11 @@ def test_keys_are_not_completed_by_guessing(tmp_path, values, literal):
 @pytest.mark.parametrize("values, literal", [
     *(([(DAY - datetime.timedelta(366)).strftime(form), DAY.strftime(form)], DAY) for form in (
         "%Y-%m-%d", "%Y%m%d", "%Y.%m.%d", "%Y/%m/%d", "%m-%d-%Y", "%d%b%Y", "%d-%b-%y", "%Y-%m-%d %H:%M:%S.%f", "%Y-%m-%dT%H",
-        "%Y-%m-%d-%H", "%Y%m%dT%H%M%S", "%Y%m%d%H%M", "%Y%m%d%H%M%S", "%c")),
+        "%Y-%m-%d-%H", "%Y%m%dT%H%M%S", "%Y%m%d%H%M", "%Y%m%d%H%M%S", "%c", "%m-%d-%y", "%m/%d/%y", "%m.%d.%y", "%m%d%y",
+        "%d-%m-%y", "%b-%d-%y", "%B %d, %y", "%m-%d-%y %H:%M", "%H:%M %m-%d-%y")),
+    (["01-02-20", "02-01-20"], datetime.date(2020, 2, 1)), (["12-31-19", "01-31-20"], pd.Period(DAY, "D")),
+    (["1776", "1850"], datetime.date(1850, 1, 1)), (["4Q19", "1Q20"], pd.Period(DAY, "Q")), (["1_000", "2_000"], 2000),
+    (["0", "1h"], datetime.timedelta(hours=1)), (["093000.5", "123000.5"], datetime.time(12, 30, 0, 500000)),
     (["0001-01-01", "2020-01-31"], DAY), (["2019-12", "2020-01"], DAY.replace(day=1)), (["2019", "2020"], DAY.replace(day=1)),
     (["2020-01-31T00:00Z", "2020-01-31T02:00+01:00"], pd.Timestamp("2020-01-31 01:00", tz="UTC")),
     (["201912", "202001"], pd.Period(DAY, "M")), (["2019Q4", "2020Q1"], pd.Period(DAY, "Q")),

@@ -9,6 +9,7 @@ import re
 from decimal import Decimal
 from typing import Any
 
+import dateutil.parser
 import numpy as np
 import pandas as pd
 
@@ -17,9 +18,8 @@ from ._nullable import is_nullable
 
 BOOLS = {"true": True, "false": False, "1": True, "0": False}
 NUMBERS = (int, float, Decimal)
-CLOCK = re.compile(r"^T\d+$|\d\d?:[\d:.,]+( ?[+-]\d+)?")
-# A year of four digits, also in 20200131; or one of two digits whose place is certain, as in 31-Jan-20 and 1Q20.
-YEAR = re.compile(r"(?<!\d)(\d{4}|\d{8}|\d{12}|\d{14})(?!\d)|\d(\W?[a-z]{3,}\W?|Q)\d\d\b", re.IGNORECASE)
+MONTH = re.compile(r"(19|20)\d\d(0[1-9]|1[0-2])")
+NO_YEAR = 4  # a leap year, so that any day is in it
 
 
 def normalized(value: Any) -> Any:
@@ -56,25 +56,35 @@ def parsed(string: str, like: Any) -> Any:
         return None
 
 
+def has_year(string: str) -> bool:
+    """Whether a string that pandas parses as a timestamp names its year."""
+    if string.isdigit():  # up to 1231, four digits may be a month and a day
+        return len(string) >= 6 or len(string) == 4 and string > "1231"
+    try:
+        found = dateutil.parser.parse(string, default=datetime.datetime(NO_YEAR, 1, 1), ignoretz=True)
+    except (ValueError, OverflowError):  # a form of pandas' own, such as 1Q20 or "today"
+        return any(map(str.isdigit, string))
+    return found.year != NO_YEAR or f"{NO_YEAR:04}" in string
+
+
 def is_spelled_as(string: str, like: Any) -> bool:
     """Whether a string has the form of a value such as `like`. The parsers guess what it lacks: "01" would be a day of the
     year 1 or a nanosecond, and "12:30" a time of today."""
     if isinstance(like, (pd.Timestamp, pd.Period)):
-        if string.isdigit() and len(string) < 8:  # 0930 is no year, and 200112 may be a month or a day
-            is_month = isinstance(like, pd.Period) and like.freqstr == "M"
-            return bool(re.fullmatch(r"(19|2[01])\d\d" + ("(0[1-9]|1[0-2])?" if is_month else ""), string))
-        return bool(YEAR.search(CLOCK.sub("", string)))
+        if MONTH.fullmatch(string):  # otherwise pandas takes 201201 for 20 December 2001
+            return isinstance(like, pd.Period) and like.freqstr == "M"
+        return has_year(string)
     if isinstance(like, pd.Timedelta):
-        return bool(re.search("[:a-zA-Z]", string))
+        return bool(re.search("[:a-zA-Z]|^0$", string))
     if isinstance(like, datetime.time):
-        return ":" in string or bool(re.fullmatch(r"T?(\d\d){1,3}", string))
-    return "_" not in string  # which Python allows in numbers
+        return ":" in string or bool(re.fullmatch(r"T?(\d\d){1,3}([.,]\d+)?(Z|\+\d+|-\d{4})?", string))
+    return "_" not in string or bool(re.fullmatch(r"[+-]?\d{1,3}(_\d{3})+(\.\d*)?", string))  # Python reads 2020_01 too
 
 
 def parsed_key(string: str, like: Any) -> Any:
     """As parsed(), for the value in a folder name, which was not written with this comparison in mind."""
     value = parsed(string, like)
-    return value if value is pd.NaT or is_spelled_as(string, like) else None
+    return value if value is None or value is pd.NaT or is_spelled_as(string, like) else None
 
 
 def comparable(values: list[Any], literals: list[Any], is_float32: bool) -> tuple[list[Any], list[Any]]:
