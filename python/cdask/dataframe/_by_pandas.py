@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from .. import _labels
+from .. import _abi, _labels
 from ._all_rows import LOOKED_UP, check_lists, instead, whole
 from ._categories import as_values
 from ._collections import Collection
@@ -66,12 +66,16 @@ class PartitionOrAll(NamedTuple):
 
 
 class AligningMethod(Method):
-    """A method whose arguments pandas aligns on the index. They come from rows_to_align()."""
+    """A method whose arguments pandas aligns on the index. They come from arguments_to_align()."""
 
     takes_partitions = True
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
+        from ._lookups import Lookup
+
         def chosen(given: Any) -> Any:
+            if isinstance(given, Lookup):
+                return given.aligned(thing.index)
             if not isinstance(given, PartitionOrAll):
                 return given
             return given.partition if given.partition.index.equals(thing.index) else given.all_rows
@@ -115,8 +119,8 @@ differently, and compares uint64 as int64.
 NOTES = {
     "apply": f"{OF_FUNCTIONS}\nWith ``by_row=False``, the function of a Series is called once with the lazy Series.\n",
     "map": f"""{OF_FUNCTIONS}
-Values are looked up in all rows of a lazy Series. Ordered categories keep their order with a dict or a pandas Series. A
-function gives plain values.
+Values are looked up in all rows of a lazy Series, by a join if its index has their type. Ordered categories keep their order
+with a dict or a pandas Series. A function gives plain values.
 """,
     "where": OF_CONDITIONS, "mask": OF_CONDITIONS, "clip": OF_NEW_VALUES, "fillna": OF_NEW_VALUES,
     "query": OF_EXPRESSIONS, "eval": OF_EXPRESSIONS,
@@ -163,8 +167,11 @@ def define_methods(of: type, names: str, follows: str, accessor: str | None = No
                 kwargs = {key: with_matching_positions(rows, one) for key, one in kwargs.items()}
             if accessor is None and name in ("where", "mask") and has_other_rows(rows, (*args, *kwargs.values())):
                 called = AligningMethod(None, name)  # pandas matches the labels, and says what missing ones mean
-                args = tuple(rows_to_align(rows, one) for one in args)
-                kwargs = {key: rows_to_align(rows, one) for key, one in kwargs.items()}
+                args, kwargs = arguments_to_align(name, rows, args, kwargs)
+            if accessor is None and name == "map" and rows.ndim == 1:
+                from ._lookups import MappedByLookup, map_lookup
+                if (found := map_lookup(rows, *args, **kwargs)) is not None:
+                    called, args, kwargs = MappedByLookup(), (found,), {}
             whole = integers_of(rows) if is_given else []
             called = WithIntegers(called, whole) if whole else copy.copy(called)
             called.runs_user_code = is_declared
@@ -202,13 +209,24 @@ def prepared(name: str, rows: Any, meta: Any, args: tuple, kwargs: dict[str, Any
     return rows, rows._example()
 
 
-def rows_to_align(rows: Any, given: Any) -> Any:
-    """What each partition of `rows` needs of an argument of an AligningMethod."""
+def arguments_to_align(name: str, rows: Any, args: tuple, kwargs: dict[str, Any]) -> tuple[tuple, dict[str, Any]]:
+    """What each partition of `rows` needs of the arguments of where() or mask()."""
+    from ._lookups import aligned_lookup
     from ._rowwise import have_other_rows, share_partitions
-    if not have_other_rows(rows, given) or share_partitions(rows, given):
-        return given
-    all_rows = whole(given, rows.npartitions)
-    return PartitionOrAll(given, all_rows) if given.npartitions == rows.npartitions > 1 else all_rows
+    is_by_index = kwargs.get("axis") in (None, 0, "index") and _abi.dk_frame_index_nlevels(rows._frame) == 1
+
+    def needed(given: Any, is_condition: bool) -> Any:
+        if not have_other_rows(rows, given) or share_partitions(rows, given):
+            return given
+        is_joinable = is_by_index and (not is_condition or all(of.kind == "b" for of in given._types()))
+        if is_joinable and (found := aligned_lookup(rows.index.to_series(), given)) is not None:
+            # Both methods replace the rows that the condition lacks.
+            return found._replace(values=found.values.fillna(name == "mask") if is_condition else found.values, found=None)
+        all_rows = whole(given, rows.npartitions)
+        return PartitionOrAll(given, all_rows) if given.npartitions == rows.npartitions > 1 else all_rows
+
+    return (tuple(needed(one, i == 0) for i, one in enumerate(args)),
+            {key: needed(one, key == "cond") for key, one in kwargs.items()})
 
 
 def with_matching_positions(rows: Any, given: Any) -> Any:

@@ -375,7 +375,7 @@ class DistinctRows(Collection):
         if dropna and not any(isinstance(of, pd.CategoricalDtype) for of in rows._types()):  # where these come first counts
             rows = rows.dropna()
         first, *others = (rows[name] for name in rows._names())
-        counts = made_of("row_key_with_missing", first, others).value_counts(sort=False)
+        counts = made_of("row_key_with_missing", first, others).value_counts(sort=False).reset_index(drop=True)
         return delayed(counted)(rows.drop_duplicates(split_out=1), counts, normalize, sort, ascending, dropna)
 
 

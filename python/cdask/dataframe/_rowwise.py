@@ -25,6 +25,11 @@ from ._scalars import Row, Scalar
 from ._typed import Typed
 from ._user_meta import Mapping, is_narrow, mapped
 
+REPEATED_INDEX = ("cannot reindex on an axis with duplicate labels: the column has other rows than the dataframe, and several of "
+                  "them with the same index value")
+UNALIGNABLE = ("Unalignable boolean Series provided as indexer (index of the boolean Series and of the indexed object do not "
+               "match)")
+
 
 def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> Any:
     """function(*args, **kwargs), called with each partition of the lazy arguments. Those have the same rows, or are single
@@ -149,6 +154,7 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     if hasattr(column, "columns"):
         return side_by_side([matched(rows, column[name]) for name in column._names()], column._names())
     from ._level_alignment import lookup_keys
+    from ._lookups import aligned_lookup
     meta = pd.Series(dtype=column.dtype, name=column.name)
     if is_matched_by_position(rows, column):
         return by_position(rows, column)
@@ -156,6 +162,8 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     labels, column = lookup_keys(rows, column)
     if is_shared or not isinstance(column, Rows):
         return rowwise(Matched(is_mask), labels, column, meta=meta)
+    if (found := aligned_lookup(labels, column)) is not None:
+        return rowwise(MatchedByLookup(is_mask), labels, found if is_mask else found._replace(found=None), meta=meta)
     own = [column] if column.npartitions == labels.npartitions > 1 else []
     return rowwise(Matched(is_mask), labels, whole(column, labels.npartitions), *own, meta=meta)
 
@@ -214,12 +222,20 @@ class Matched:
         if len(same) == len(labels) and same.index.equals(pd.Index(labels)) and not column.index.is_unique:
             return same.set_axis(labels.index)
         if not column.index.is_unique:
-            raise ValueError("cannot reindex on an axis with duplicate labels: the column has other rows than the dataframe, and "
-                             "several of them with the same index value")
+            raise ValueError(REPEATED_INDEX)
         if self.is_mask and not labels.isin(column.index).all():
-            raise ValueError("Unalignable boolean Series provided as indexer (index of the boolean Series and of the indexed "
-                             "object do not match)")
+            raise ValueError(UNALIGNABLE)
         return labels.map(column)
+
+
+class MatchedByLookup(Matched):
+    """The same after a join has looked them up."""
+
+    def __call__(self, labels: pd.Series, column: Any, own: None = None) -> pd.Series:
+        values = column.aligned(pd.Index(labels))
+        if self.is_mask and not column.found.all():
+            raise ValueError(UNALIGNABLE)
+        return values.set_axis(labels.index)
 
 
 def is_beside(rows: Any, other: Any) -> bool:

@@ -1,0 +1,77 @@
+"""Looks values up in the index of other lazy rows with a left join, so that no task needs all of those."""
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+import pandas as pd
+
+from .. import _abi
+from ._frames import Series
+from ._integers import numpy_dtype
+from ._level_alignment import named_like, numbered
+from ._numbered import size_of
+from ._rowwise import REPEATED_INDEX, columns_of, labelled
+
+KEY, FOUND = "\x7fkey", "\x7ffound"
+
+
+class Lookup(NamedTuple):
+    """An argument of rowwise(). Its members are lazy, and the function gets their partitions."""
+
+    values: Any  # of the other rows, one row for each key
+    is_unique: Any  # whether their index is
+    found: Any  # whether it has the key; None if nobody asks
+    repeated: Any = None  # the other rows themselves if their index is not unique, else none of them
+
+    def aligned(self, keys: pd.Index) -> Any:
+        """The values for the keys of a partition. As in pandas, an index may repeat if it equals them.   Errors: ValueError."""
+        if self.is_unique or keys.empty:
+            return self.values.set_axis(keys)
+        if self.repeated is None or not self.repeated.index.equals(keys):
+            raise ValueError(REPEATED_INDEX)
+        return self.repeated
+
+
+def can_join(keys: Any, other: Any) -> bool:
+    """Whether a join matches the same values as pandas' lookup, which also compares values of different types."""
+    if _abi.dk_frame_index_nlevels(other._frame) > 1 or not other._names():
+        return False
+    ours, theirs = numpy_dtype(keys.dtype), numpy_dtype(other.index.dtype)
+    return bool(ours.kind == theirs.kind == "i" or ours == theirs and (ours.kind in "ufmM" or isinstance(ours, pd.StringDtype)))
+
+
+def lookup(keys: Any, other: Any) -> Lookup:
+    """`other` for each row of the column `keys`, in the same partitions."""
+    table = numbered(other, "value")
+    unique = table._assigned({KEY: other.index.to_series(), FOUND: True}).drop_duplicates(KEY, split_out=1)
+    joined = labelled(columns_of(keys), [KEY]).merge(unique, how="left", on=KEY)
+    return Lookup(named_like(joined[table._names()], other), size_of(unique) == size_of(other), joined[FOUND].notna())
+
+
+def aligned_lookup(keys: Any, other: Any) -> Lookup | None:
+    """lookup() for aligning `other` on an index. None: a join cannot do that, or both are one partition anyway."""
+    if max(keys.npartitions, other.npartitions) == 1 or not can_join(keys, other):
+        return None
+    found = lookup(keys, other)
+    if keys.npartitions not in (1, other.npartitions):  # no partition of the keys can equal the index
+        return found
+    repeated = other[~numbered(other, "value")._assigned({KEY: found.is_unique})[KEY]]
+    return found._replace(repeated=repeated if keys.npartitions > 1 else repeated.repartition(npartitions=1))
+
+
+def map_lookup(keys: Any, func: Any = None, na_action: Any = None, **others: Any) -> Lookup | None:
+    """lookup() for the arguments of Series.map(); None: they are no lazy Series that a join can look up."""
+    if type(func) is not Series or others or na_action not in (None, "ignore") or not can_join(keys, func):
+        return None
+    return lookup(keys, func[func.index.to_series().notna()] if na_action else func)._replace(found=None)
+
+
+class MappedByLookup:
+    """Series.map() of a Lookup."""
+
+    __name__, takes_partitions, keeps_rows = "map", True, True
+
+    def __call__(self, keys: pd.Series, found: Lookup) -> Any:
+        if not found.is_unique:
+            raise pd.errors.InvalidIndexError("Reindexing only valid with uniquely valued Index objects")
+        return found.values.set_axis(keys.index).rename(keys.name)
