@@ -325,7 +325,8 @@ DK_API dk_frame dk_map_numbered_partitions(dk_frame frame, const char *function,
 /* The same for a function that works row by row: row i of what it returns is made of row i of the
  * partition, whose label it keeps. So the result goes with the frame, as a mask, a key, an operand
  * or a new column, and with what other such functions made of it. Fewer or more rows are an error
- * of that partition. */
+ * of that partition. Without lazy arguments, it may get a large partition in pieces on a cluster.
+ */
 DK_API dk_frame dk_map_rows(dk_frame frame, const char *function, const dk_value *args,
                             size_t nargs, dk_table *meta);
 /* dk_map_partitions() for a function that gives the same rows however its input is divided. A
@@ -458,10 +459,10 @@ DK_API dk_status dk_persist(const dk_frame *frames, size_t nframes,
  * Errors: DK_EINVAL (it has no partitions, as delayed calls and groups), DK_ENOMEM, and the error
  * that the frame carries. */
 DK_API dk_status dk_frame_description(dk_frame frame, dk_value *out, dk_error *err) DK_NODISCARD;
-/* Makes a persisted frame from its description. `results` are its partitions, which are results on
- * a cluster (see dk_future_kept()). `divisions` is what dk_frame_divisions() gave, or NULL.
- * Ownership: borrows everything.   Errors (carried): DK_EINVAL (`description` is invalid, or
- * describes another number of partitions). */
+/* Makes a persisted frame from its description. `results` are its partitions, or all their pieces,
+ * which are results on a cluster (see dk_future_kept()). `divisions` is what dk_frame_divisions()
+ * gave, or NULL. Ownership: borrows everything.   Errors (carried): DK_EINVAL (`description` is
+ * invalid, or describes another number of partitions). */
 DK_API dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
                          const dk_value *results, size_t nresults);
 

@@ -8,31 +8,23 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import _abi, _context, _errors
-from ._to_dask import KEPT, DaskGraph, ExternalGet
+from ._schema import frame_description
+from ._to_dask import DaskGraph, ExternalGet
 
 
-def count_results(kept: Any) -> int:
-    """The results of a persisted frame: its partitions, or the pieces of its only one."""
-    if (npartitions := _abi.dk_frame_npartitions(kept)) > 1:
-        return int(npartitions)
-    graph, key, count = _abi.graph_p(), (_abi.dk_task_id * 1)(), ctypes.c_size_t()
-    _errors.call(_abi.dk_frame_graph, (_abi.dk_frame * 1)(kept), 1, ctypes.byref(graph), key)
-    try:
-        order = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))()
-        _errors.call(_abi.dk_graph_order, graph, key, 1, order, ctypes.byref(count))
-        return sum(_abi.dk_graph_function(graph, task) == KEPT.encode() for task in order[:count.value])
-    finally:
-        _abi.dk_graph_free(graph)
+def first_pieces_of(kept: Any) -> list[int] | None:
+    """The first piece of each partition of a persisted frame, and then their number. None: it is not in pieces."""
+    return frame_description(kept)["first_pieces"] if _abi.dk_frame_npartitions(kept) > 0 else None
 
 
-def culled(graph: DaskGraph, keys: list[Any], npartitions: int) -> DaskGraph:
+def culled(graph: DaskGraph, keys: list[Any], first_pieces: list[int] | None = None) -> DaskGraph:
     tasks, waiting = {}, list(keys)
     while waiting:
         if (key := waiting.pop()) not in tasks:
             tasks[key] = graph.tasks[key]
             waiting += getattr(tasks[key], "dependencies", ())
     part = copy.copy(graph)
-    part.tasks, part.keys, part.npartitions = tasks, keys, npartitions
+    part.tasks, part.keys, part.first_pieces = tasks, keys, first_pieces
     return part
 
 
@@ -55,12 +47,13 @@ def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
     _errors.check(status, error)
     try:
         graph, parts, start = found.pop(), [], 0
-        sizes = [max(_abi.dk_frame_npartitions(one), 1) for one in kept]
         if len(frames) == 1:
-            graph.npartitions = sizes[0]
+            graph.first_pieces = first_pieces_of(kept[0])
             return [graph]
-        for npartitions, count in zip(sizes, sizes if sum(sizes) == len(graph.keys) else map(count_results, kept), strict=True):
-            parts.append(culled(graph, graph.keys[start:start + count], npartitions))
+        for one in kept:
+            first_pieces = first_pieces_of(one)
+            count = first_pieces[-1] if first_pieces else max(_abi.dk_frame_npartitions(one), 1)
+            parts.append(culled(graph, graph.keys[start:start + count], first_pieces))
             start += count
         return parts
     finally:

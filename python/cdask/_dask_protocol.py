@@ -116,7 +116,7 @@ def planned_together(collections: Iterable[Any]) -> Iterator[None]:
     graphs = dict(zip(frames, joint_graphs(list(frames.values()), likely_client()), strict=True))
     plan = {one._handle: graphs[expression_of(one)] for one in ours}
     for handle, graph in plan.items():
-        handle.joint_keys = graph.keys, graph.npartitions
+        handle.joint_keys = graph.keys, graph.first_pieces
     token = joint_plan.set(plan)
     try:
         yield
@@ -169,7 +169,7 @@ class DaskCollection:
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
         from ._schema import Schema
         from ._to_dask import finisher
-        return self._with_futures(finisher(_pickling.pickled(Schema(self)))), ()
+        return self._with_futures(finisher(_pickling.pickled(Schema(self, has_divisions=False)))), ()
 
     def _with_futures(self, function: Any) -> Any:
         from dask._task_spec import TaskRef
@@ -187,29 +187,28 @@ class DaskCollection:
         from ._to_dask import FutureRef
         if rename:
             raise TypeError(f"Dask cannot clone or bind a {type(self).__name__} of cdask: pass it to dask.delayed() first")
-        keys, npartitions = self._keys_in(graph)
+        keys, first_pieces = self._keys_in(graph)
         results = [graph.get(key) for key in keys]
         if any(key not in graph or isinstance(graph[key], GraphNode) for key in keys):
             return self
         values = [one.future._kept_value() if isinstance(one, FutureRef) else value_of(one) for one in results]
         try:
-            return self._of_values_kept(values, results, npartitions)
+            return self._of_values_kept(values, results, first_pieces)
         finally:
             _values.drop(values)
 
-    def _keys_in(self, graph: Mapping[Any, Any]) -> tuple[list[Any], int]:
-        """Its keys in the plan that `graph` comes from, and its number of partitions there."""
+    def _keys_in(self, graph: Mapping[Any, Any]) -> tuple[list[Any], list[int] | None]:
+        """Its keys in the plan that `graph` comes from, and the first piece of each partition there."""
         joint = getattr(getattr(self, "_handle", None), "joint_keys", None)
         if joint and all(key in graph for key in joint[0]):
             return joint  # type: ignore[no-any-return]
         alone = self._dask_graph()
-        return alone.keys, alone.npartitions
+        return alone.keys, alone.first_pieces
 
-    def _of_values_kept(self, values: list[Any], results: list[Any], npartitions: int) -> Any:
+    def _of_values_kept(self, values: list[Any], results: list[Any], first_pieces: list[int] | None) -> Any:
         from ._schema import Schema
         schema = Schema(self)
-        if npartitions < len(values):
-            schema.description["is_in_pieces"] = True
+        schema.description["first_pieces"] = first_pieces
         return as_persisted(schema.of(values))
 
     @property
@@ -238,7 +237,7 @@ class DaskDelayed(DaskCollection):
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
         return self._with_futures(operator.itemgetter(0)), ()
 
-    def _of_values_kept(self, values: list[Any], results: list[Any], npartitions: int) -> Any:
+    def _of_values_kept(self, values: list[Any], results: list[Any], first_pieces: list[int] | None) -> Any:
         from dask._task_spec import TaskRef
         function = b"cluster.result" if isinstance(results[0], TaskRef) else b"frame.value"
         return self._kept(_abi.dk_delayed(_context.current(), function, (_abi.dk_value * 1)(_abi.dk_value_ref(values[0])), 1))

@@ -26,7 +26,7 @@ class Handle:
         self.frame = frame
         self.names = None  # of the columns, once somebody has asked for them
         self.dask_graph = None  # once Dask has asked for it
-        self.joint_keys = None  # in its last plan with other collections, and the number of partitions
+        self.joint_keys = None  # in its last plan with other collections, and the first piece of each partition
         self.is_persisted = False  # itself, and not only what it is made of
 
     def __del__(self, is_open=_context.is_open, forget=_abi.dk_forget):

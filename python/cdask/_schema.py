@@ -10,11 +10,15 @@ from ._errors import call
 from ._lifetime import Handle, Lazy
 
 
+def frame_description(frame: Any) -> dict[str, Any]:
+    description = _abi.dk_value()
+    call(_abi.dk_frame_description, frame, ctypes.byref(description))
+    return dict(_values.taken([description])[0])
+
+
 def description_of(lazy: Any) -> tuple[dict[str, Any], Any]:
     """The library's description of a collection, and its divisions as a pandas.Series or None."""
-    description, divisions = _abi.dk_value(), _abi.table_p()
-    call(_abi.dk_frame_description, lazy._frame, ctypes.byref(description))
-    described = _values.taken([description])[0]
+    described, divisions = frame_description(lazy._frame), _abi.table_p()
     call(_abi.dk_frame_divisions, lazy._frame, ctypes.byref(divisions))
     try:
         return described, _arrow.pandas(divisions) if divisions else None
@@ -36,9 +40,10 @@ def frame_of(description: dict[str, Any], divisions: Any, partitions: Sequence[A
 class Schema:
     """Can be pickled. It includes what Python knows beyond the library, such as the name of the columns' axis."""
 
-    def __init__(self, lazy: Any, of_one_partition: bool = False) -> None:
+    def __init__(self, lazy: Any, has_divisions: bool = True) -> None:
         self.description, divisions = description_of(lazy)
-        self.divisions = None if of_one_partition else divisions
+        self.description["first_pieces"] = None  # those of other results
+        self.divisions = divisions if has_divisions else None
         self.kind = lazy.__class__
         names = {name for kind in self.kind.__mro__ for name in vars(kind).get("__slots__", ())} - {"_handle", "__weakref__"}
         self.attributes = {name: getattr(lazy, name) for name in names

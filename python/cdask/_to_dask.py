@@ -135,7 +135,7 @@ class DaskGraph:
             key = self.add_alone(steps[bundle.tasks[0]]) if is_alone else self.add_bundle(bundle, steps)
             self.locations.update((id, (key, i if len(bundle.results) > 1 else None)) for i, id in enumerate(bundle.results))
         self.keys = [self.locations[id][0] for id in ids]
-        self.npartitions = nwanted  # of what is persisted; fewer than the keys if these are pieces of one
+        self.first_pieces: list[int] | None = None  # of each partition that is persisted, if the keys are pieces
 
     def add_alone(self, step: Step) -> Any:
         constants, positions = _native_value.arguments_of(step.graph, step.task, Constants)

@@ -10,12 +10,10 @@
 #include "frame/expr/unset.h"
 
 /* What each entry of a description is, in its order. */
-enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, NENTRIES };
-static const char *const entries[NENTRIES] = {"is_frame",   "index_type", "index_name", "numbered",
-                                              "is_reduced", "names",      "types"};
-
-/* An optional flag that the adopter adds: the results are the pieces of one partition. */
-#define IN_PIECES "is_in_pieces"
+enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, PIECES, NENTRIES };
+static const char *const entries[NENTRIES] = {"is_frame", "index_type",  "index_name",
+                                              "numbered", "is_reduced",  "names",
+                                              "types",    "first_pieces"};
 
 /* ---- describing ---- */
 
@@ -57,6 +55,21 @@ static dk_status list_columns(dk_frame frame, bool names, dk_value *out)
     return status;
 }
 
+/* Null, or the first piece of each partition and their number (ops/repartition/pieces.h). */
+static dk_status list_pieces(dk_frame frame, dk_value *out)
+{
+    const struct rowset *rows = frame.expression->rows;
+    if (!pieces_of(rows))
+        return DK_OK;
+    size_t count = rows->regroup->nnumbers;
+    dk_value *items = memory_alloc(frame.dk->memory, count * sizeof(*items));
+    for (size_t i = 0; items && i < count; i++)
+        items[i] = dk_value_int(rows->regroup->numbers[i]);
+    dk_status status = items ? dk_value_list(frame.dk, items, count, out) : DK_ENOMEM;
+    memory_free(frame.dk->memory, items, count * sizeof(*items));
+    return status;
+}
+
 static dk_status describe(dk_frame frame, dk_value *values)
 {
     const struct dk_expression *expression = frame.expression;
@@ -66,6 +79,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     values[NUMBERED] = dk_value_bool(rows->numbered);
     values[REDUCED] = dk_value_bool(rows->is_reduced);
     DK_TRY(text_or_null(frame.dk, rows->index_name, &values[INDEX_NAME]));
+    DK_TRY(list_pieces(frame, &values[PIECES]));
     DK_TRY(list_columns(frame, true, &values[NAMES]));
     return list_columns(frame, false, &values[TYPES]);
 }
@@ -109,6 +123,8 @@ struct description {
     size_t ncolumns;
     const dk_value *names;
     const dk_value *types;
+    const dk_value *first_pieces; /* NULL: each result is a partition */
+    size_t npartitions;
 };
 
 static bool read_flag(dk_value map, enum entry entry, bool *out)
@@ -165,6 +181,24 @@ static bool read_description(dk_value map, struct description *out)
     return true;
 }
 
+/* The partitions of a frame that is in pieces may also come whole. */
+static bool read_pieces(dk_value map, size_t nresults, struct description *out)
+{
+    size_t count = 0;
+    const dk_value *firsts = dk_value_items(dk_value_find(map, entries[PIECES]), &count);
+    out->npartitions = nresults;
+    if (!firsts || count == nresults + 1)
+        return true;
+    for (size_t i = 0; i < count; i++) {
+        if (firsts[i].kind != DK_KIND_INT ||
+            (i ? firsts[i].as.integer <= firsts[i - 1].as.integer : firsts[i].as.integer != 0))
+            return false;
+    }
+    out->first_pieces = firsts;
+    out->npartitions = count - 1;
+    return count > 1 && (size_t)firsts[count - 1].as.integer == nresults;
+}
+
 static dk_frame adopt_columns(dk_context *dk, const struct description *description,
                               const struct rowset *rows)
 {
@@ -207,20 +241,34 @@ static dk_frame adopt(dk_context *dk, struct description *description, dk_table 
     return rows ? adopt_columns(dk, description, rows) : frame_nomem(dk);
 }
 
+static dk_frame adopt_pieces(dk_context *dk, struct description *description, dk_table *divisions,
+                             const dk_value *results, size_t nresults)
+{
+    size_t count = description->npartitions + 1;
+    int64_t *firsts = memory_alloc(dk->memory, count * sizeof(*firsts));
+    if (!firsts)
+        return frame_nomem(dk);
+    for (size_t i = 0; i < count; i++)
+        firsts[i] = description->first_pieces[i].as.integer;
+    dk_frame adopted =
+        pieces_as_partitions(adopt(dk, description, NULL, results, nresults), firsts,
+                             (int32_t)description->npartitions, dk_table_ref(divisions));
+    memory_free(dk->memory, firsts, count * sizeof(*firsts));
+    return adopted;
+}
+
 dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
                   const dk_value *results, size_t nresults)
 {
     NEED_CONTEXT(dk);
     struct description read;
     dk_error err = {0};
-    bool fits = !divisions || dk_table_nrows(divisions) == (int64_t)nresults + 1;
     building_begin(dk);
-    if (read_description(description, &read) && fits && nresults && nresults <= INT32_MAX) {
-        dk_value flag = dk_value_find(description, IN_PIECES);
-        bool is_in_pieces = flag.kind == DK_KIND_BOOL && flag.as.boolean;
-        dk_frame adopted = adopt(dk, &read, divisions, results, nresults);
-        return hand_out(is_in_pieces ? pieces_as_one(adopted, NULL) : adopted);
-    }
+    if (nresults && nresults <= INT32_MAX && read_description(description, &read) &&
+        read_pieces(description, nresults, &read) &&
+        (!divisions || dk_table_nrows(divisions) == (int64_t)read.npartitions + 1))
+        return hand_out(
+            (read.first_pieces ? adopt_pieces : adopt)(dk, &read, divisions, results, nresults));
     error_set(&err, DK_EINVAL, "this does not describe a persisted frame of %zu partitions",
               nresults);
     return hand_out(frame_error(dk, &err));

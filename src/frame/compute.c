@@ -3,6 +3,7 @@
 #include "column/logical/annotation.h"
 #include "column/nested/type.h"
 #include "frame/expr/logical.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/plan/gathering.h"
 #include "frame/ops/repartition/limit.h"
@@ -295,6 +296,22 @@ dk_status dk_compute_values(const dk_frame *frames, size_t nframes,
 
 /* ---- head ---- */
 
+/* `count` partitions from `first` on. */
+static dk_frame some_partitions(dk_frame frame, int32_t first, int32_t count)
+{
+    size_t nbytes = (size_t)count * sizeof(int32_t);
+    int32_t *numbers = memory_alloc(frame.dk->memory, nbytes);
+    building_begin(frame.dk);
+    if (!numbers)
+        return hand_out(frame_nomem(frame.dk));
+    for (int32_t i = 0; i < count; i++)
+        numbers[i] = first + i;
+    dk_frame some = dk_partitions(frame, numbers, (size_t)count);
+    building_end(frame.dk);
+    memory_free(frame.dk->memory, numbers, nbytes);
+    return some;
+}
+
 dk_status dk_head(dk_frame frame, int64_t n, const dk_compute_options *options, dk_table **out)
 {
     return dk_head_partitions(frame, n, 1, options, out);
@@ -312,32 +329,24 @@ dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
     DK_TRY(check_out(out, err));
     dk_table *table = NULL;
     npartitions = limit_npartitions(frame.expression->rows, npartitions);
-    struct wanted_rows wanted = {.nrows = n ? (int32_t)n : 1, .npartitions = npartitions};
-    DK_TRY(compute_tables(&frame, 1, wanted, options, &table));
+    /* Partitions that are named may be in pieces, and those that are counted may not. */
+    bool are_named = npartitions != INT32_MAX && keeps_pieces_apart(frame.expression->rows);
+    dk_frame first = are_named ? some_partitions(frame, 0, npartitions) : frame;
+    struct wanted_rows wanted = {.nrows = n ? (int32_t)n : 1,
+                                 .npartitions = are_named ? INT32_MAX : npartitions};
+    dk_status status = frames_check(&first, 1, err);
+    if (status == DK_OK)
+        status = compute_tables(&first, 1, wanted, options, &table);
+    if (are_named)
+        dk_forget(first);
+    DK_TRY(status);
     int64_t nrows = table->nrows < n ? table->nrows : n;
-    dk_status status = table_slice(table, 0, nrows, out);
+    status = table_slice(table, 0, nrows, out);
     dk_table_unref(table);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 /* ---- tail ---- */
-
-/* The last `count` partitions, and nothing that needs to be forgotten when these are all. */
-static dk_frame last_partitions(dk_frame frame, int32_t count)
-{
-    int32_t npartitions = dk_frame_npartitions(frame);
-    size_t nbytes = (size_t)count * sizeof(int32_t);
-    int32_t *numbers = memory_alloc(frame.dk->memory, nbytes);
-    building_begin(frame.dk);
-    if (!numbers)
-        return hand_out(frame_nomem(frame.dk));
-    for (int32_t i = 0; i < count; i++)
-        numbers[i] = npartitions - count + i;
-    dk_frame last = dk_partitions(frame, numbers, (size_t)count);
-    building_end(frame.dk);
-    memory_free(frame.dk->memory, numbers, nbytes);
-    return last;
-}
 
 static dk_status take_last_rows(dk_table *table, int64_t n, dk_table **out, dk_error *err)
 {
@@ -358,7 +367,9 @@ dk_status dk_tail(dk_frame frame, int64_t n, int32_t npartitions, const dk_compu
     DK_TRY(check_out(out, err));
     dk_table *table = NULL;
     bool is_whole = npartitions >= dk_frame_npartitions(frame);
-    dk_frame last = is_whole ? frame : last_partitions(frame, npartitions);
+    dk_frame last =
+        is_whole ? frame
+                 : some_partitions(frame, dk_frame_npartitions(frame) - npartitions, npartitions);
     dk_status status = dk_compute(last, options, &table);
     if (!is_whole)
         dk_forget(last);

@@ -1,9 +1,10 @@
 /* Computing frames and keeping what comes out, partition by partition. */
 #include <cdask/external.h>
 
+#include <string.h>
+
 #include "frame/delayed.h"
 #include "frame/ops/repartition/pieces.h"
-#include "frame/optimize/partitioning.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
 #include "frame/persisted.h"
@@ -17,6 +18,7 @@ struct wish {
     size_t count;
     int64_t nrows; /* see job_bound_rows() */
     bool is_in_pieces;
+    int64_t *first_pieces; /* see job_has_pieces() */
     dk_frame kept;
 };
 
@@ -27,6 +29,7 @@ struct persisting {
     const dk_compute_options *options;
     dk_error *err;
     struct wish *wishes;
+    struct arena arena;
     struct vector keys; /* dk_task_id */
     dk_value *results;  /* one a key */
     bool on_cluster;    /* they are */
@@ -63,9 +66,14 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
         return DK_OK;
     }
     wish->nrows = job_bound_rows(job, i);
-    wish->is_in_pieces =
-        rows_are_pieces(job_optimized_rows(job, i)) ||
-        (wish->count > 1 && pieces_of(rows_before_filters(wish->frame.expression->rows)));
+    const int64_t *firsts = NULL;
+    wish->is_in_pieces = job_has_pieces(job, i, &firsts);
+    if (firsts) {
+        size_t nbytes = ((size_t)wish->frame.expression->rows->npartitions + 1) * sizeof(*firsts);
+        if (!(wish->first_pieces = arena_alloc(&persisting->arena, nbytes)))
+            return error_nomem(persisting->err);
+        memcpy(wish->first_pieces, firsts, nbytes);
+    }
     return job_partitions(job, i, keys, persisting->err);
 }
 
@@ -149,7 +157,8 @@ static dk_frame keep_pieces(const struct persisting *persisting, const struct wi
     dk_table *divisions = NULL;
     if (dk_frame_divisions(wish->frame, &divisions, NULL) != DK_OK)
         return frame_nomem(persisting->dk);
-    return pieces_as_one(keep_rows(persisting, wish), divisions);
+    return pieces_as_partitions(keep_rows(persisting, wish), wish->first_pieces,
+                                wish->frame.expression->rows->npartitions, divisions);
 }
 
 static dk_frame keep(const struct persisting *persisting, const struct wish *wish)
@@ -226,10 +235,12 @@ dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_op
     persisting.wishes = memory_calloc(memory, nframes * sizeof(*persisting.wishes));
     if (!persisting.wishes)
         return error_nomem(err);
+    arena_init(&persisting.arena, memory);
     vector_init(&persisting.keys, memory, sizeof(dk_task_id));
     dk_status status = persist(&persisting, out);
     memory_free(memory, persisting.results, persisting.keys.count * sizeof(dk_value));
     memory_free(memory, persisting.wishes, nframes * sizeof(*persisting.wishes));
     vector_deinit(&persisting.keys);
+    arena_deinit(&persisting.arena);
     return status;
 }

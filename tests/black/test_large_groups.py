@@ -41,7 +41,8 @@ def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
 def no_result_above(client: Client, nbytes: float) -> Iterator[None]:
     with get_task_stream(client) as stream:
         yield
-    assert 0 < max(task["nbytes"] for task in stream.data) <= nbytes
+    largest = max(stream.data, key=lambda task: task["nbytes"])
+    assert 0 < largest["nbytes"] <= nbytes, largest["key"]
 
 
 def nbytes_of(table: pd.DataFrame) -> int:

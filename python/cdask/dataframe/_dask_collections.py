@@ -42,7 +42,7 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from .._to_dask import entered
     if len(rows.__dask_keys__()) != rows.npartitions:  # large groups have a key for each piece, but one block is declared
         rows = rows.partitions[0]
-    schema, convert = _pickling.pickled(Schema(rows, of_one_partition=True)), _pickling.pickled((function, args))
+    schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
     tasks = [entered((name, i, *tail), "convert", schema, convert, TaskRef(key)) for i, key in enumerate(rows.__dask_keys__())]
     graph = rows.__dask_graph__()

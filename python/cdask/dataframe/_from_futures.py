@@ -60,7 +60,7 @@ def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: s
     futures = [futures_in(one)[0] for one in started]
     values = [one._kept_value() if hasattr(one, "_kept_value") else _values.object_value(one) for one in futures]
     try:
-        data = Schema(from_pandas(pd.Series([0], dtype=np.uint8)), of_one_partition=True).of(values)
+        data = Schema(from_pandas(pd.Series([0], dtype=np.uint8)), has_divisions=False).of(values)
     finally:
         _values.drop(values)
     unpickled = Unpickled(label)

@@ -5,7 +5,7 @@ import sys
 from .. import _abi, _arrow, _compute, _values
 from .._dask_protocol import is_dask_client
 from .._lifetime import as_persisted
-from .._schema import description_of, frame_of
+from .._schema import description_of, frame_description, frame_of
 from ..delayed import Delayed, delayed
 from .futures import Future
 from .futures_of import futures_of
@@ -28,8 +28,14 @@ def described(lazy):
         return Delayed, None, None, futures if is_kept else [lazy.compute(scheduler=scheduler_while_pickling())]
     if persisted := futures_of_dasks_client(lazy):
         return type(lazy), *description_of(lazy), persisted
-    results = futures if is_kept and len(futures) == lazy.npartitions else values_of(lazy, futures[0].client if futures else "threads")
+    is_kept = is_kept and len(futures) == count_results(lazy)
+    results = futures if is_kept else values_of(lazy, futures[0].client if futures else "threads")
     return type(lazy), *description_of(lazy), results
+
+
+def count_results(lazy):
+    """Of a persisted collection: its partitions, or their pieces."""
+    return (frame_description(lazy._frame)["first_pieces"] or [lazy.npartitions])[-1]
 
 
 def is_future_of_dask(thing):
@@ -43,8 +49,8 @@ def futures_of_dasks_client(lazy):
         return []
     from .._dask_joint_plan import culled, joint_graphs
     [graph] = joint_graphs([lazy._frame], None)
-    futures = [task for key in graph.keys for task in culled(graph, [key], 1).tasks.values() if is_future_of_dask(task)]
-    return futures if len(futures) == lazy.npartitions else []
+    futures = [task for key in graph.keys for task in culled(graph, [key]).tasks.values() if is_future_of_dask(task)]
+    return futures if len(futures) == count_results(lazy) else []
 
 
 def scheduler_while_pickling():

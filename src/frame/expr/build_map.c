@@ -59,7 +59,7 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
         lazy[call.nlazy] = value_lazy(args[i]);
         kept[i] = dk_value_task((dk_task_id){(uint32_t)call.nlazy++});
     }
-    call.takes_batches = mapping == MAP_BATCHES && call.nlazy == 1;
+    call.takes_batches = (mapping == MAP_BATCHES || mapping == MAP_ROWS) && call.nlazy == 1;
     dk_type index_type = dk_table_logical_type(meta, -1);
     dk_type old_type = frame.expression->rows->index_type;
     bool is_string_form = type_is_fixed16(type_plain(old_type)) && index_type == DK_TEXT;

@@ -190,6 +190,7 @@ static dk_status emit_explode(struct regroup_job *job)
 
 static const struct row_operator explode_operator = {
     .name = "explode",
+    .follows_partitions = true,
     .emit = emit_explode,
     .passes_columns = true,
     .lists_output_keys = true,

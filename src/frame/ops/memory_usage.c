@@ -1,4 +1,6 @@
 /* How many bytes the columns of each partition take. */
+#include "frame/ops/memory_usage.h"
+
 #include <cdask/partitions.h>
 
 #include "column/table.h"
@@ -112,7 +114,7 @@ static dk_status make_meta(dk_frame frame, bool with_index, bool is_total, dk_ta
     return status;
 }
 
-static dk_frame measure_frame(dk_frame frame, bool with_index, bool is_total)
+static dk_frame measure_frame(dk_frame frame, bool with_index, bool is_total, bool takes_pieces)
 {
     NEED_FRAMES(frame);
     dk_table *meta = NULL;
@@ -123,10 +125,12 @@ static dk_frame measure_frame(dk_frame frame, bool with_index, bool is_total)
         return hand_out(frame_fail(frame.dk, DK_EINVAL, "memory_usage works on frames and series"));
     if (make_meta(frame, with_index, is_total, &meta) != DK_OK)
         return hand_out(frame_nomem(frame.dk));
-    const dk_value args[3] = {dk_value_bool(with_index),
-                              dk_value_bool(rowset_source(frame.expression->rows)->numbered),
-                              dk_value_bool(is_total)};
-    dk_frame measured = dk_map_numbered_partitions(frame, "frame.memory", args, 3, meta);
+    const dk_value args[] = {dk_value_int(0), dk_value_bool(with_index),
+                             dk_value_bool(rowset_source(frame.expression->rows)->numbered),
+                             dk_value_bool(is_total)};
+    dk_frame measured = takes_pieces
+                            ? dk_map_batches(frame, "frame.memory", args, 4, meta)
+                            : dk_map_numbered_partitions(frame, "frame.memory", args + 1, 3, meta);
     dk_table_unref(meta);
     building_end(frame.dk);
     return measured;
@@ -134,10 +138,15 @@ static dk_frame measure_frame(dk_frame frame, bool with_index, bool is_total)
 
 dk_frame dk_memory_usage(dk_frame frame, bool with_index)
 {
-    return measure_frame(frame, with_index, false);
+    return measure_frame(frame, with_index, false, false);
 }
 
 dk_frame dk_memory_usage_per_partition(dk_frame frame, bool with_index)
 {
-    return measure_frame(frame, with_index, true);
+    return measure_frame(frame, with_index, true, false);
+}
+
+dk_frame memory_usage_of_pieces(dk_frame frame)
+{
+    return measure_frame(frame, true, true, dk_frame_npartitions(frame) == 1);
 }

@@ -29,6 +29,13 @@ enum operator_kind {
     OPERATOR_SELECT      /* picks rows by their keys and order, into one partition */
 };
 
+/* Whether the `numbers` of an operator end with the partitions of its input that it reads. */
+enum partition_listing {
+    LISTS_NONE,
+    LISTS_EACH,  /* each gives a partition */
+    LISTS_MERGED /* together they give one */
+};
+
 struct row_operator {
     const char *name;      /* "repartition": of its tasks' keys and for dk_explain() */
     const char *task_name; /* in place of that in keys; NULL: none */
@@ -44,6 +51,10 @@ struct row_operator {
     bool passes_columns;
     /* Its `numbers` end with one for each column of the result: the key that it is, or -1. */
     bool lists_output_keys;
+    /* It has as many partitions as its last input, which the optimizer may cut at other rows. */
+    bool follows_partitions;
+    enum partition_listing listing;
+    size_t nhead; /* how many numbers come before the listed partitions */
     enum operator_kind kind;
     /* Whether the index of the result counts its rows from 0.   NULL: it never does. */
     bool (*numbers_rows)(const struct regroup *regroup);

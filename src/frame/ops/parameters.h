@@ -30,6 +30,7 @@ struct join_parameters {
     enum join_how how;
     enum join_labels labels;
     bool is_unique[2]; /* a duplicate key on the left or right side is an error */
+    bool is_lookup;    /* each left row gives one row, so the result is beside the left side */
     bool is_shuffled;  /* else the build side is broadcast */
     bool is_pipelined; /* it probes in the pass of its probe side, and has no tables of its own */
     /* Of a partitioned join: */

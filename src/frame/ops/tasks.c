@@ -6,6 +6,7 @@
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/explode.h"
+#include "frame/ops/index/label_pieces.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/sort/adaptive_partitions.h"
@@ -16,6 +17,7 @@
 #include "frame/ops/shuffle/shard_store.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "frame/ops/shuffle/staging.h"
+#include "frame/ops/window/group_carry.h"
 #include "frame/plan/build_sizes.h"
 #include "frame/ops/tables/spread.h"
 #include "graph/shards.h"
@@ -37,6 +39,7 @@ static const struct {
     {"frame.label", label_rows},
     {"frame.facts", learn_facts},
     {"frame.bounds", choose_bounds},
+    {"frame.piece_bounds", choose_piece_bounds},
     {"frame.nbytes", measure_value},
     {"frame.count_parts", count_partitions_by_size},
     {"frame.hot", find_hot_keys},
@@ -81,6 +84,9 @@ static const struct {
     {"frame.spread", spread_rows},
     {"frame.marks", mark_duplicates},
     {"frame.by_group", compute_groups},
+    {"frame.carried_groups", compute_carried_groups},
+    {"frame.group_carry", next_group_carry},
+    {"frame.index_by_position", index_by_position},
     {"frame.tops", mark_tops},
     {"frame.deal", deal_rows},
     {"frame.collect", collect_part},

@@ -32,7 +32,7 @@ struct dag_node {
     /* ---- from the analysis ---- */
     unsigned required; /* by all consumers together */
     int32_t nconsumers;
-    struct col_list outputs;    /* its COL_SOURCE and COL_INDEX expressions that are used */
+    struct col_list outputs;    /* its COL_SOURCE, COL_ALIGNED and COL_INDEX that are used */
     struct col_list aggregates; /* the same of COL_AGGREGATE */
     int32_t nexact_counts;      /* uses of its `nunique` aggregates that can tell 2 from more */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
@@ -41,7 +41,6 @@ struct dag_node {
     /* Dictionaries are results, too, and depend on all rows and their partitions. */
     bool has_categories;
     bool has_own_dictionaries; /* not all of them ignore partitions (dictionaries.h) */
-    bool has_carried; /* a column that is carried to or from the rows fixes their partitions */
 
     /* ---- edits of a rule ---- */
     struct col_list *input_filters; /* for each input, predicates that it has to pass; or NULL */

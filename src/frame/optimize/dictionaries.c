@@ -46,7 +46,9 @@ static const struct col *lender_of(const struct col *col)
     if (!is_output(col))
         return NULL;
     enum operator_kind kind = operator_kind_of(col->rows);
-    bool moves_rows = kind == OPERATOR_JOIN || kind == OPERATOR_SORT || keeps_all_rows(col->rows);
+    bool moves_rows =
+        kind == OPERATOR_JOIN || kind == OPERATOR_SORT || keeps_all_rows(col->rows) ||
+        col->rows->regroup->operator->follows_partitions || col->rows->regroup->operator->listing;
     return moves_rows ? only_input_of(col) : NULL;
 }
 
@@ -70,10 +72,11 @@ static bool is_from_one_table(const struct col *col)
     return false;
 }
 
-/* Pieces keep their dictionaries, whose union is that of their one partition. */
+/* Pieces keep their dictionaries, whose union is that of their one partition. So is that of the
+ * pieces of set_index(), though its order may differ if the input's dictionaries do. */
 static bool is_from_pieces(const struct col *col)
 {
-    while (col && !(is_output(col) && pieces_of(col->rows)))
+    while (col && !(is_output(col) && (pieces_of(col->rows) || set_index_estimates(col->rows))))
         col = lender_of(col);
     return col != NULL;
 }

@@ -3,8 +3,8 @@
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/repartition/pieces.h"
 #include "frame/ops/repartition/repartition.h"
-#include "frame/ops/sort/group_quantiles.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 
@@ -17,9 +17,10 @@ enum reliance {
 
 bool is_split_out(const struct rowset *rows)
 {
-    return rows->regroup && rows->regroup->operator== &
-                                repartition_into_operator && !rows->table && rowset_input(rows, 0)
-                                    ->npartitions == 1;
+    const struct row_operator *operator= rows->regroup ? rows->regroup->operator: NULL;
+    bool cuts_one = rows->npartitions > 1 && rowset_ninputs(rows) == 1 &&
+                    rowset_input(rows, 0)->npartitions == 1;
+    return cuts_one && !rows->table && operator== & repartition_into_operator;
 }
 
 /* Sums are exact. These aggregates are not, so they depend on where partitions end. */
@@ -42,6 +43,19 @@ static enum reliance reliance_of_join(const struct regroup *regroup, int32_t inp
                                                                                : RELIES_NEVER;
 }
 
+static enum reliance reliance_of_barrier(const struct rowset *rows, int32_t input)
+{
+    enum partition_listing listing = rows->regroup->operator->listing;
+    if (followed_input(rows) >= 0)
+        return input == followed_input(rows) ? RELIES_IF_FIXED : RELIES_NEVER;
+    if (listing && keeps_pieces_apart(rowset_input(rows, 0)))
+        return listing == LISTS_EACH ? RELIES_IF_FIXED : RELIES_NEVER;
+    if (set_index_estimates(rows))
+        return rows->npartitions == 1 ? RELIES_IF_FIXED : RELIES_NEVER;
+    return is_split_out(rows) || (pieces_of(rows) && rows->npartitions == 1) ? RELIES_NEVER
+                                                                             : RELIES_ALWAYS;
+}
+
 static enum reliance reliance_of_operator(const struct rowset *rows, int32_t input)
 {
     switch (operator_kind_of(rows)) {
@@ -56,11 +70,12 @@ static enum reliance reliance_of_operator(const struct rowset *rows, int32_t inp
     case OPERATOR_KEY_FILTER:
         return RELIES_NEVER;
     case OPERATOR_LIMIT:
-        return rows->regroup->limit.npartitions == INT32_MAX ? RELIES_NEVER : RELIES_ALWAYS;
+        return rows->regroup->limit.npartitions == INT32_MAX ||
+                       keeps_pieces_apart(rowset_input(rows, 0))
+                   ? RELIES_NEVER
+                   : RELIES_ALWAYS;
     default:
-        if (only_sets_index(rows->regroup) || rows->regroup->operator== & group_quantiles_operator)
-            return RELIES_IF_FIXED;
-        return is_split_out(rows) ? RELIES_NEVER : RELIES_ALWAYS;
+        return reliance_of_barrier(rows, input);
     }
 }
 
@@ -113,21 +128,22 @@ static bool is_distinct_for_split_out(const struct dag *dag, const struct dag_no
 }
 
 /* Dictionaries depend on partitions, and so does an index that counts the rows of each. A reduction
- * is also used as a scalar, and stays one row. */
+ * is also used as a scalar, and stays one row. Rows that are beside each other need no care: each
+ * step between them follows or fixes the partitions of its input. */
 static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
 {
-    return node->has_carried ||
-           (node->has_own_dictionaries && !is_distinct_for_split_out(dag, node)) ||
+    return (node->has_own_dictionaries && !is_distinct_for_split_out(dag, node)) ||
            node->rows->is_reduced || (node->rows->numbered && node->required & REQUIRES_INDEX);
 }
 
-static void require_partitions(struct dag *dag, const struct rowset *rows)
+static void require_partitions(struct dag *dag, struct plan_root *root)
 {
     const struct plan_target *target = dag->target;
-    const struct rowset *groups = rows_before_filters(rows);
+    const struct rowset *rows = root->frame->rows, *groups = rows_before_filters(rows);
     if (target->may_split_groups && groups_exceed_workers(dag, rows))
         return;
-    if (target->may_split_groups && can_be_made_in_pieces(groups))
+    root->may_have_pieces = target->may_split_groups && can_be_made_in_pieces(groups);
+    if (root->may_have_pieces)
         plan_of(dag, groups)->is_kept = true;
     else
         fix(dag, rows);
@@ -137,15 +153,18 @@ void find_fixed_partitions(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nroots; i++) {
         if (dag->roots[i].required & REQUIRES_PARTITIONS)
-            require_partitions(dag, dag->roots[i].frame->rows);
+            require_partitions(dag, &dag->roots[i]);
     }
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct dag_node *node = dag_node_at(dag, i);
         ((struct partition_plan *)node->detail)->required = node->required;
         if (fixes_itself(dag, node))
             fix(dag, node->rows);
-        if (writes_groups(node))
-            plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)))->is_kept = true;
+        if (writes_groups(node)) {
+            struct partition_plan *plan =
+                plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)));
+            plan->is_kept = plan->is_written = true;
+        }
         for (int32_t k = 0; k < rowset_ninputs(node->rows); k++)
             if (reliance_of(node, k) == RELIES_ALWAYS)
                 fix(dag, rowset_input(node->rows, k));

@@ -89,8 +89,9 @@ enum strategy { BROADCAST, BROADCAST_IF_SMALL, SHUFFLE };
 static bool is_one_partition(const struct rowset *rows)
 {
     const struct rowset *source = rowset_source(rows);
-    return source->npartitions == 1 &&
-           (source->kind == ROWS_SOURCE || (source->kind == ROWS_MAP && !maps_batches(source)));
+    while (maps_batches(source))
+        source = rowset_source(source->left);
+    return source->npartitions == 1 && (source->kind == ROWS_SOURCE || source->kind == ROWS_MAP);
 }
 
 /* The size of persisted rows is a bound with a margin, if it is known. Measuring them is cheap. */

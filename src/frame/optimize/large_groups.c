@@ -47,6 +47,16 @@ static bool needs_all_values(struct dag *dag, const struct col *aggregate)
            !(estimate_column(dag, values).ndistinct < DISTINCT_VALUES_MIN);
 }
 
+bool group_may_exceed_worker(struct dag *dag, const struct rowset *input, int32_t npartitions,
+                             double width)
+{
+    double nbytes = width * bound_rows(dag, input);
+    if (isnan(nbytes))
+        return npartitions >= SHUFFLED_TASKS_MIN;
+    return nbytes > TARGET_SMALL_NBYTES &&
+           nbytes > VALUES_WORKER_PART * target_worker_nbytes(dag->target);
+}
+
 static bool may_have_large_groups(struct dag *dag, const struct dag_node *node)
 {
     const struct rowset *input = node->rows->left;
@@ -59,11 +69,7 @@ static bool may_have_large_groups(struct dag *dag, const struct dag_node *node)
     bool is_one_table = input->npartitions == 1 && rowset_source(input)->kind == ROWS_SOURCE;
     if (width == 0 || is_one_table || !groups_can_be_shuffled(dag, node))
         return false;
-    double nbytes = width * bound_rows(dag, input);
-    if (isnan(nbytes))
-        return input->npartitions >= SHUFFLED_TASKS_MIN;
-    return nbytes > TARGET_SMALL_NBYTES &&
-           nbytes > VALUES_WORKER_PART * target_worker_nbytes(dag->target);
+    return group_may_exceed_worker(dag, input, input->npartitions, width);
 }
 
 /* ---- the branches ---- */

@@ -13,36 +13,39 @@
 static const struct {
     const char *name; /* NULL: cannot be disabled */
     void (*apply)(struct dag *dag);
+    bool repeats; /* it edits one node at a time */
 } rules[] = {
-    {"field_pushdown", rule_field_pushdown},
-    {"unused_repartition", rule_unused_repartition},
-    {"unused_sort", rule_unused_sort},
-    {"unused_index", rule_unused_index},
-    {"unordered_distinct", rule_unordered_distinct},
-    {"split_shared", rule_split_shared},
-    {"filter_pushdown", rule_filter_pushdown},
-    {"join_order", rule_join_order},
-    {"join_elimination", rule_join_elimination},
-    {"runtime_filters", rule_runtime_filters},
-    {NULL, rule_unite_copies},
-    {"top_k", rule_top_k},
-    {"late_materialization", rule_late_materialization},
-    {"limit_pushdown", rule_limit_pushdown},
-    {"aggregate_pushdown", rule_aggregate_pushdown},
-    {"split_scans", rule_split_scans},
-    {NULL, rule_join_strategy},
-    {"encode_group_keys", rule_encode_group_keys},
-    {"nunique_to_min_max", rule_nunique_to_min_max},
-    {"distinct_aggregate", rule_distinct_aggregate},
-    {NULL, rule_dependent_groups},
-    {NULL, rule_large_groups},
-    {"hash_aggregate", rule_hash_aggregate},
-    {NULL, rule_partitioning},
-    {"partition_pruning", rule_partition_pruning},
-    {"map_pushdown", rule_map_pushdown},
-    {"join_pipeline", rule_join_pipeline},
+    {"field_pushdown", rule_field_pushdown, false},
+    {"unused_repartition", rule_unused_repartition, false},
+    {"unused_sort", rule_unused_sort, false},
+    {"unused_index", rule_unused_index, false},
+    {"unordered_distinct", rule_unordered_distinct, false},
+    {"split_shared", rule_split_shared, false},
+    {"filter_pushdown", rule_filter_pushdown, false},
+    {"join_order", rule_join_order, false},
+    {"join_elimination", rule_join_elimination, false},
+    {"runtime_filters", rule_runtime_filters, false},
+    {NULL, rule_unite_copies, false},
+    {"top_k", rule_top_k, false},
+    {"late_materialization", rule_late_materialization, false},
+    {"limit_pushdown", rule_limit_pushdown, false},
+    {"aggregate_pushdown", rule_aggregate_pushdown, false},
+    {"split_scans", rule_split_scans, false},
+    {NULL, rule_aligned_groups, false},
+    {NULL, rule_join_strategy, false},
+    {"encode_group_keys", rule_encode_group_keys, false},
+    {"nunique_to_min_max", rule_nunique_to_min_max, false},
+    {"distinct_aggregate", rule_distinct_aggregate, false},
+    {NULL, rule_dependent_groups, true},
+    {NULL, rule_large_groups, false},
+    {"hash_aggregate", rule_hash_aggregate, false},
+    {NULL, rule_partitioning, false},
+    {"partition_pruning", rule_partition_pruning, false},
+    {"map_pushdown", rule_map_pushdown, false},
+    {"join_pipeline", rule_join_pipeline, false},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
+_Static_assert(NRULES <= 32, "a rule is a bit of an unsigned");
 
 static size_t position_of(void (*apply)(struct dag *dag))
 {
@@ -77,8 +80,8 @@ static unsigned run_rules(struct dag *dag, size_t first, size_t end, unsigned di
         if (dag->status == DK_ENOMEM)
             break;
         applied |= 1U << i;
-        if (rules[i].apply == rule_dependent_groups && dag->status == DK_OK)
-            i--; /* it edits one node at a time */
+        if (rules[i].repeats && dag->status == DK_OK)
+            i--;
         dag_deinit(dag);
         begin_round(dag, dag->target, dag->roots, dag->nroots);
     }

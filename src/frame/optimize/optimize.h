@@ -20,6 +20,7 @@ struct plan_root {
     unsigned required;
     int64_t limit; /* only so many first rows are observed; 0: all */
     int64_t nrows; /* set by optimize() for a cluster: probably no more come out; 0: not known */
+    bool may_have_pieces; /* set likewise: more partitions than it was built with are its pieces */
 };
 
 /* Replaces the frames of `roots` by optimized ones, with the same names and shapes. The caller is

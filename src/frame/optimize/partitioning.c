@@ -11,11 +11,12 @@
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/ops/shuffle/buckets.h"
+#include "frame/ops/shuffle/deal.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/sort/adaptive_partitions.h"
-#include "frame/ops/sort/group_quantiles.h"
 #include "frame/ops/sort/sort.h"
 #include "frame/ops/sort/sorted_quantile.h"
+#include "frame/ops/window/by_group.h"
 #include "frame/optimize/dictionaries.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
@@ -35,7 +36,7 @@
 
 static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows);
 
-static int32_t count_of_input(struct dag *dag, const struct dag_node *node, int32_t input)
+int32_t count_planned_partitions(struct dag *dag, const struct dag_node *node, int32_t input)
 {
     return plan_of(dag, rowset_input(node->rows, input))->npartitions;
 }
@@ -71,8 +72,8 @@ static bool is_ordered(const struct dag_node *node)
     return required & REQUIRES_ORDER || (numbers_rows && required & REQUIRES_INDEX);
 }
 
-/* The operator of `node` with other parameters and partitions. */
-static const struct rowset *rebuild(struct dag *dag, struct dag_node *node, struct regroup regroup)
+const struct rowset *rebuild_operator(struct dag *dag, struct dag_node *node,
+                                      struct regroup regroup)
 {
     const struct dk_expression **inputs = dag_alloc(dag, (size_t)regroup.ninputs * sizeof(*inputs));
     struct rowset rows = *node->rows;
@@ -87,7 +88,7 @@ static const struct rowset *rebuild(struct dag *dag, struct dag_node *node, stru
 
 static const struct rowset *replace_count(struct dag *dag, struct dag_node *node)
 {
-    return rebuild(dag, node, *node->rows->regroup);
+    return rebuild_operator(dag, node, *node->rows->regroup);
 }
 
 /* ---- groups ---- */
@@ -148,7 +149,7 @@ static const struct rowset *replace_groups(struct dag *dag, struct dag_node *nod
     return groups && sorts_groups(node) ? sort_groups_by_key(dag, node, groups) : groups;
 }
 
-static bool needs_pieces(struct dag *dag, int32_t ntasks)
+bool needs_pieces(struct dag *dag, int32_t ntasks)
 {
     return ntasks >= SHUFFLED_TASKS_MIN && target_shape(dag->target)->worker_nbytes;
 }
@@ -165,7 +166,7 @@ static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node,
 
 static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    int32_t ninputs = count_of_input(dag, node, 0);
+    int32_t ninputs = count_planned_partitions(dag, node, 0);
     if (!groups_can_be_shuffled(dag, node))
         return;
     double nbytes = nbytes_of_partials(dag, node, ninputs);
@@ -263,7 +264,7 @@ static void plan_reduction(struct dag *dag, struct dag_node *node, struct partit
         has_quantile |= is_sortable_quantile(dag, node->aggregates.items[i]);
     if (has_quantile)
         plan->nbuckets =
-            count_tasks_for_values(dag, node->rows->left, count_of_input(dag, node, 0));
+            count_tasks_for_values(dag, node->rows->left, count_planned_partitions(dag, node, 0));
     if (plan->nbuckets)
         edit_replace(dag, node, replace_quantiles, plan);
 }
@@ -277,7 +278,7 @@ static const struct rowset *replace_distinct(struct dag *dag, struct dag_node *n
     regroup.operator= & partitioned_distinct_operator;
     regroup.distinct.nbuckets = plan->nbuckets;
     regroup.distinct.keeps_order = is_ordered(node) || plan->is_fixed;
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 /* How many tasks find the distinct keys of an operator; 0: one is enough. */
@@ -285,7 +286,7 @@ static int32_t count_distinct_buckets(struct dag *dag, const struct dag_node *no
 {
     const struct regroup *regroup = node->rows->regroup;
     const struct dk_expression *input = regroup->inputs[0];
-    int32_t ninputs = count_of_input(dag, node, 0);
+    int32_t ninputs = count_planned_partitions(dag, node, 0);
     double ndistinct = ninputs;
     for (int32_t i = 0; i < regroup->nkeys; i++)
         ndistinct *= estimate_column(dag, input->columns[i]).ndistinct;
@@ -304,7 +305,8 @@ static void plan_distinct(struct dag *dag, struct dag_node *node, struct partiti
     if (!plan->nbuckets)
         return;
     if (!plan->is_fixed)
-        plan->npartitions = is_ordered(node) ? count_of_input(dag, node, 0) : plan->nbuckets;
+        plan->npartitions =
+            is_ordered(node) ? count_planned_partitions(dag, node, 0) : plan->nbuckets;
     edit_replace(dag, node, replace_distinct, plan);
 }
 
@@ -314,7 +316,7 @@ static const struct rowset *replace_duplicated(struct dag *dag, struct dag_node 
     regroup.operator= & partitioned_duplicated_operator;
     regroup.distinct.keep = (dk_keep)regroup.numbers[0];
     regroup.distinct.nbuckets = ((const struct partition_plan *)node->detail)->nbuckets;
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 static void plan_duplicated(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -332,7 +334,7 @@ static const struct rowset *replace_join(struct dag *dag, struct dag_node *node)
     regroup.join.ntasks = ((const struct partition_plan *)node->detail)->nbuckets;
     for (int32_t side = 0; side < 2; side++)
         regroup.join.widths[side] = (int32_t)used_width(dag, regroup.inputs[side]);
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 static double nbytes_of_input(struct dag *dag, const struct regroup *regroup, int32_t input)
@@ -374,14 +376,15 @@ static const struct rowset *replace_by_rereading_join(struct dag *dag, struct da
 {
     struct regroup regroup = *node->rows->regroup;
     regroup.text = JOIN_REREADS;
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 static void plan_join(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
     struct join join = join_of(regroup);
-    int32_t counts[] = {count_of_input(dag, node, 0), count_of_input(dag, node, 1)};
+    int32_t counts[] = {count_planned_partitions(dag, node, 0),
+                        count_planned_partitions(dag, node, 1)};
     int32_t most = counts[0] > counts[1] ? counts[0] : counts[1];
     if (!join.is_shuffled) {
         plan->npartitions = counts[join.probe];
@@ -414,13 +417,13 @@ static const struct rowset *replace_sort_mode(struct dag *dag, struct dag_node *
     struct regroup regroup = *node->rows->regroup;
     regroup.numbers = &mode;
     regroup.nnumbers = 1;
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
-    int32_t ninputs = count_of_input(dag, node, 0), count = 0;
+    int32_t ninputs = count_planned_partitions(dag, node, 0), count = 0;
     if (!plan->is_fixed && ninputs > plan->npartitions)
         count = count_tasks(dag, nbytes_of_input(dag, regroup, 0), ninputs);
     if (count > plan->npartitions && (!plan->is_kept || needs_pieces(dag, count))) {
@@ -435,12 +438,12 @@ static const struct rowset *replace_split_out(struct dag *dag, struct dag_node *
 {
     struct regroup regroup = *node->rows->regroup;
     regroup.operator= & even_partitions_operator;
-    return rebuild(dag, node, regroup);
+    return rebuild_operator(dag, node, regroup);
 }
 
 static void plan_split_out(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    int32_t ninputs = count_of_input(dag, node, 0);
+    int32_t ninputs = count_planned_partitions(dag, node, 0);
     if (ninputs == 1)
         return;
     if (!plan->is_fixed)
@@ -448,11 +451,12 @@ static void plan_split_out(struct dag *dag, struct dag_node *node, struct partit
     edit_replace(dag, node, plan->is_fixed ? replace_split_out : bypass_operator, plan);
 }
 
-/* The number of pieces comes from an estimate. Persisted ones have the size that they need. */
+/* The number of pieces comes from an estimate. Those of set_index(), and persisted ones, have the
+ * size that they need. */
 static void plan_refill(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     bool is_persisted = pieces_of(node->rows) && rowset_input(node->rows, 0)->kind == ROWS_SOURCE;
-    if (!plan->is_kept || plan->npartitions == 1 || is_persisted)
+    if (!plan->is_kept || plan->npartitions == 1 || is_persisted || set_index_estimates(node->rows))
         return;
     plan->make_pieces = node->replace ? node->replace : replace_count;
     edit_replace(dag, node, refill_pieces, plan);
@@ -460,9 +464,21 @@ static void plan_refill(struct dag *dag, struct dag_node *node, struct partition
 
 static void plan_batches(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    plan->npartitions = count_of_input(dag, node, 0);
+    plan->npartitions = count_planned_partitions(dag, node, 0);
     if (plan->npartitions != node->rows->npartitions)
         edit_replace(dag, node, map_each_piece, plan);
+}
+
+static void plan_follower(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct row_operator *operator= node->rows->regroup->operator;
+    plan->npartitions = count_planned_partitions(dag, node, followed_input(node->rows));
+    if (plan->npartitions != node->rows->npartitions)
+        edit_replace(dag, node, replace_count, plan);
+    if (operator== & duplicated_operator)
+        plan_duplicated(dag, node, plan);
+    else if (operator== & gather_windows_operator || operator== & by_group_operator)
+        plan_group_windows(dag, node);
 }
 
 static void plan_operator(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -476,20 +492,23 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
     } else if (kind == OPERATOR_CONCAT || kind == OPERATOR_RESET_INDEX) {
         plan->npartitions = 0;
         for (int32_t i = 0; i < regroup->ninputs; i++)
-            plan->npartitions += count_of_input(dag, node, i);
+            plan->npartitions += count_planned_partitions(dag, node, i);
     } else if (regroup->operator== & distinct_operator) {
         plan_distinct(dag, node, plan);
-    } else if (regroup->operator== & duplicated_operator) {
-        plan_duplicated(dag, node, plan);
     } else if (pieces_of(node->rows) && !plan->is_fixed) {
-        plan->npartitions = count_of_input(dag, node, 0);
+        plan->npartitions = count_planned_partitions(dag, node, 0);
+        plan->first_pieces = regroup->numbers;
         edit_replace(dag, node, bypass_operator, plan);
     } else if (is_split_out(node->rows)) {
         plan_split_out(dag, node, plan);
-    } else if ((only_sets_index(regroup) || regroup->operator== & group_quantiles_operator) &&
-               count_of_input(dag, node, 0) != plan->npartitions) {
-        plan->npartitions = count_of_input(dag, node, 0);
-        edit_replace(dag, node, replace_count, plan);
+    } else if (set_index_estimates(node->rows)) {
+        plan_set_index(dag, node, plan);
+    } else if (regroup->operator->listing) {
+        plan_listed_partitions(dag, node, plan);
+    } else if (kind == OPERATOR_LIMIT) {
+        plan_limit(dag, node);
+    } else if (followed_input(node->rows) >= 0) {
+        plan_follower(dag, node, plan);
     }
     if (kind != OPERATOR_SORT)
         plan_refill(dag, node, plan);
@@ -504,7 +523,7 @@ static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows
         return plan;
     plan->npartitions = rows->npartitions;
     if (rows->kind == ROWS_FILTER)
-        plan->npartitions = count_of_input(dag, node, 0);
+        plan->npartitions = count_planned_partitions(dag, node, 0);
     else if (rows->kind == ROWS_GROUP)
         plan_groups(dag, node, plan);
     else if (rows->kind == ROWS_REDUCE)
@@ -513,7 +532,7 @@ static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows
         plan_operator(dag, node, plan);
     else if (maps_batches(rows))
         plan_batches(dag, node, plan);
-    else if (writes_groups(node) && count_of_input(dag, node, 0) != rows->npartitions)
+    else if (writes_groups(node) && count_planned_partitions(dag, node, 0) != rows->npartitions)
         edit_replace(dag, node, replace_write, plan);
     return plan;
 }

@@ -20,10 +20,23 @@ struct partition_plan {
     bool is_fixed;           /* a consumer depends on the partitions that it was built with */
     unsigned required;       /* by the consumers that stay in the plan */
     bool is_kept;            /* groups that are written or persisted, in pieces if they are large */
+    bool is_written;         /* the first of these */
     int32_t npartitions;     /* 0: not planned yet */
     int32_t nbuckets;        /* of its shuffle by hash; 0: it has none */
     dag_replace make_pieces; /* for refill_pieces() */
+    const struct regroup *regroup; /* takes the place of its operator; NULL: none */
+    /* Of each partition that it was built with, and then their number; NULL: there are no pieces,
+     * or there was one partition. */
+    const int64_t *first_pieces;
 };
+
+/* How many partitions an input of the node gets. It is planned, unless that has been done. */
+int32_t count_planned_partitions(struct dag *dag, const struct dag_node *node, int32_t input);
+/* The operator of `node` with other parameters, and the partitions of its plan. */
+const struct rowset *rebuild_operator(struct dag *dag, struct dag_node *node,
+                                      struct regroup regroup);
+/* Whether one partition whose rows need so many tasks is made in pieces. */
+bool needs_pieces(struct dag *dag, int32_t ntasks);
 
 /* Fills `is_fixed` and `required` of all nodes. (fixed_partitions.c) */
 void find_fixed_partitions(struct dag *dag);
@@ -32,12 +45,15 @@ bool is_split_out(const struct rowset *rows);
 
 /* ---- results that are kept in pieces (split_groups.c) ---- */
 
-/* Whether the rows are those of dk_map_batches(). */
+/* Whether the rows are those of a function that does not depend on where partitions end. */
 bool maps_batches(const struct rowset *rows);
-/* What the rows are made of by filters, changes of the index and dk_map_batches(). */
+/* The input whose partitions the rows have, wherever these end, as with filters, such functions and
+ * running sums; -1: none. */
+int32_t followed_input(const struct rowset *rows);
+/* The first rows down that way which follow no input. */
 const struct rowset *rows_before_filters(const struct rowset *rows);
-/* Whether the rows are one partition of groups, counts of values or pieces, a join of those, or a
- * sort of one partition into one. */
+/* Whether the rows are one partition of groups, counts of values, a join of those, or a
+ * sort of one partition into one; or pieces, or the result of a set_index() that sorts. */
 bool can_be_made_in_pieces(const struct rowset *rows);
 /* Whether the node writes a Parquet dataset of groups, whose files nobody has named. */
 bool writes_groups(const struct dag_node *node);
@@ -51,8 +67,20 @@ const struct rowset *sort_by_first_column(struct dag *dag, const struct dk_expre
 const struct rowset *refill_pieces(struct dag *dag, struct dag_node *node);
 /* Lets a node that writes groups write each partition that its input has now. */
 const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
-/* Whether optimized rows are such pieces, of which all but the first may be empty. */
-bool rows_are_pieces(const struct rowset *rows);
+/* The `first_pieces` of several partitions that the optimizer has kept in pieces. */
+const int64_t *first_pieces_of(const struct rowset *built, const struct rowset *optimized);
+
+/* ---- operators that make or read pieces (follow_pieces.c) ---- */
+
+/* The rows have set_index_estimates(). */
+void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
+/* Whether each partition of the rows is still some partitions after this rule. */
+bool keeps_pieces_apart(const struct rowset *rows);
+/* These two name the pieces in place of the partitions of such an input. */
+void plan_listed_partitions(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
+void plan_limit(struct dag *dag, struct dag_node *node);
+/* Lets the shuffle and the functions of ops/window/by_group.h split groups that may be large. */
+void plan_group_windows(struct dag *dag, struct dag_node *node);
 
 /* ---- aggregates that need all values of a column (holistic_aggregates.c) ---- */
 
@@ -74,6 +102,10 @@ const struct rowset *bypass_operator(struct dag *dag, struct dag_node *node);
 bool groups_can_be_shuffled(struct dag *dag, const struct dag_node *node);
 /* Whether the values of an aggregate of a ROWS_GROUP need another one. (dependent_groups.c) */
 bool aggregates_depend_on_groups(struct dag *dag, const struct dag_node *node);
+/* Whether a worker could not hold `width` bytes of each row, were all in one group.
+ * (large_groups.c) */
+bool group_may_exceed_worker(struct dag *dag, const struct rowset *input, int32_t npartitions,
+                             double width);
 /* The estimated bytes of a row of those columns of `frame` that are used. (join_strategy.c) */
 double used_width(const struct dag *dag, const struct dk_expression *frame);
 /* How many rows there can be, or probably are at most; NAN: there is no telling. */

@@ -4,7 +4,6 @@
 
 #include "column/estimates.h"
 #include "column/nullable.h"
-#include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/sort/group_quantiles.h"
 #include "frame/optimize/dictionaries.h"
@@ -198,25 +197,11 @@ static bool tests_for_several(const struct col *call)
     return excludes_bound ? bound <= 2 : bound < 2;
 }
 
-static bool is_reindexed(const struct rowset *rows)
-{
-    return rows->regroup && only_sets_index(rows->regroup);
-}
-
-/* Such as two aggregates by one key that keeps its missing values. */
-static bool have_partitions_of_one_input(const struct rowset *a, const struct rowset *b)
-{
-    return is_reindexed(a) && is_reindexed(b) && rowset_input(a, 0) == rowset_input(b, 0);
-}
-
 static void note_carried(struct dag *dag, struct dag_node *node, const struct col *col)
 {
     dag->has_carried = node->is_pinned = true;
     require(dag, col->rows, REQUIRES_LAYOUT);
     add_consumer(dag, col->a->rows, REQUIRES_ALL);
-    struct dag_node *origin = dag_node_of(dag, col->a->rows);
-    if (origin && !have_partitions_of_one_input(col->rows, origin->rows))
-        node->has_carried = origin->has_carried = true;
 }
 
 /* Notes what `col` means for its own rows and for those that it takes values from. */
@@ -228,6 +213,9 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
     case COL_SOURCE:
     case COL_INDEX:
         use_output(dag, node, col);
+        break;
+    case COL_ALIGNED:
+        dag_append(dag, &node->outputs, col);
         break;
     case COL_CALL:
         node->may_fail |= call_mobility(col) == CALL_MAY_FAIL;

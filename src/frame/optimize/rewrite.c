@@ -210,6 +210,8 @@ const struct rowset *rewrite_operator(struct dag *dag, const struct dag_node *no
     copy.is_beside = false;
     copy.left = NULL;
     copy.npartitions = count_partitions(node->rows, &regroup);
+    if (copy.table && copy.table->nrows != copy.npartitions + 1)
+        copy.table = NULL; /* the divisions of other partitions */
     drop_unused_index(node, &copy, &regroup);
     return dag_rows(dag, &copy);
 }

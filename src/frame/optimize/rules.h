@@ -33,6 +33,8 @@ void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */
 
 /* For clusters, and it cannot be disabled. (large_groups.c) */
 void rule_large_groups(struct dag *dag);
+/* The same. (aligned_groups.c) */
+void rule_aligned_groups(struct dag *dag);
 /* The same. It edits one node at a time. (dependent_groups.c) */
 void rule_dependent_groups(struct dag *dag);
 

@@ -18,23 +18,37 @@ bool maps_batches(const struct rowset *rows)
     return rows->call && rows->call->takes_batches;
 }
 
+int32_t followed_input(const struct rowset *rows)
+{
+    const struct regroup *regroup = rows->regroup;
+    if (!regroup)
+        return rows->kind == ROWS_FILTER || maps_batches(rows) ? 0 : -1;
+    if (regroup->operator->follows_partitions)
+        return regroup->ninputs - 1;
+    if (regroup->operator->listing == LISTS_EACH)
+        return rows->npartitions == 1 && rowset_input(rows, 0)->npartitions == 1 ? 0 : -1;
+    enum operator_kind kind = regroup->operator->kind;
+    bool is_lookup = kind == OPERATOR_JOIN && regroup->join.is_lookup;
+    return is_lookup || kind == OPERATOR_RESET_INDEX || only_sets_index(regroup) ? 0 : -1;
+}
+
 const struct rowset *rows_before_filters(const struct rowset *rows)
 {
-    while (rows->kind == ROWS_FILTER || maps_batches(rows) ||
-           operator_kind_of(rows) == OPERATOR_RESET_INDEX ||
-           (rows->regroup && only_sets_index(rows->regroup)))
-        rows = rowset_input(rows, 0);
+    while (followed_input(rows) >= 0)
+        rows = rowset_input(rows, followed_input(rows));
     return rows;
 }
 
 static bool is_made_like_groups(const struct rowset *rows)
 {
     const struct regroup *regroup = rows->regroup;
+    if (pieces_of(rows) || set_index_estimates(rows))
+        return true;
     if (rows->npartitions > 1 || !regroup)
         return rows->npartitions == 1 && rows->kind == ROWS_GROUP;
     if (regroup->operator== & sort_operator)
         return rowset_input(rows, 0)->npartitions == 1;
-    return pieces_of(rows) || counts_values(regroup);
+    return counts_values(regroup);
 }
 
 /* Only the probe side is followed, since both sides of a self-join lead to the same joins. */
@@ -49,10 +63,11 @@ bool can_be_made_in_pieces(const struct rowset *rows)
     return is_made_like_groups(rows);
 }
 
-bool rows_are_pieces(const struct rowset *rows)
+const int64_t *first_pieces_of(const struct rowset *built, const struct rowset *optimized)
 {
-    const struct regroup *regroup = rows_before_filters(rows)->regroup;
-    return regroup && regroup->operator== & sort_operator && sort_has_mode(regroup, SORT_FILLS);
+    built = rows_before_filters(built);
+    return pieces_of(built) ? built->regroup->numbers
+                            : set_index_first_pieces(rows_before_filters(optimized));
 }
 
 bool writes_groups(const struct dag_node *node)

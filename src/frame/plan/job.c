@@ -1,5 +1,6 @@
 #include "frame/plan/job.h"
 
+#include "frame/optimize/partitioning.h"
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
@@ -180,9 +181,15 @@ int64_t job_bound_rows(const struct job *job, size_t i)
     return root_of(job, i)->nrows;
 }
 
-const struct rowset *job_optimized_rows(const struct job *job, size_t i)
+bool job_has_pieces(const struct job *job, size_t i, const int64_t **firsts)
 {
-    return root_of(job, i)->frame->rows;
+    const struct rowset *built = job->frames[i].expression->rows;
+    *firsts = NULL;
+    if (!root_of(job, i)->may_have_pieces || job_npartitions(job, i) == built->npartitions)
+        return false;
+    if (built->npartitions > 1)
+        *firsts = first_pieces_of(built, root_of(job, i)->frame->rows);
+    return built->npartitions == 1 || *firsts;
 }
 
 int32_t job_npartitions(const struct job *job, size_t i)

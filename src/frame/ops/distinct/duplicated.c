@@ -139,6 +139,7 @@ static dk_status emit_duplicated(struct regroup_job *job)
 
 const struct row_operator duplicated_operator = {
     .name = "duplicated",
+    .follows_partitions = true,
     .emit = emit_duplicated,
     .needs_all = true,
 };

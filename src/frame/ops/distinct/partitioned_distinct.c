@@ -245,6 +245,7 @@ static dk_status emit_partitioned_duplicated(struct regroup_job *job)
 
 const struct row_operator partitioned_duplicated_operator = {
     .name = "partitioned-duplicated",
+    .follows_partitions = true,
     .task_name = "duplicated",
     .emit = emit_partitioned_duplicated,
     .explain = explain_partitioned_distinct,

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "frame/ops/index/label_pieces.h"
+
 /* ---- the facts of partitions with rows ---- */
 
 struct planner {
@@ -242,7 +244,7 @@ static bool can_stay(const struct planner *planner, int32_t npartitions)
            key_facts_ascend(&label_ordering, planner->facts, planner->count, true);
 }
 
-static dk_status plan(struct planner *planner, int32_t nsources)
+static dk_status plan(struct planner *planner, int32_t nsources, bool has_pieces)
 {
     const dk_set_index_options *options = planner->options;
     if (options->is_sorted)
@@ -259,12 +261,24 @@ static dk_status plan(struct planner *planner, int32_t nsources)
         planner->plan->npartitions = nsources;
         return DK_OK;
     }
-    int32_t npartitions = options->npartitions ? options->npartitions : planner->count;
-    return can_stay(planner, npartitions) ? plan_in_place(planner)
-                                          : plan_exchange(planner, npartitions);
+    int32_t npartitions = options->npartitions ? options->npartitions
+                          : has_pieces         ? 1
+                                               : planner->count;
+    return !has_pieces && can_stay(planner, npartitions) ? plan_in_place(planner)
+                                                         : plan_exchange(planner, npartitions);
 }
 
-dk_status label_plan(const struct frame_facts *facts, const char *name,
+static dk_status estimate_rows(const struct planner *planner)
+{
+    struct label_plan *plan = planner->plan;
+    plan->nrows = memory_alloc(planner->memory, (size_t)plan->npartitions * sizeof(*plan->nrows));
+    if (!plan->nrows)
+        return error_nomem(planner->err);
+    estimate_partition_rows(planner->facts, planner->count, plan->divisions, plan->nrows);
+    return DK_OK;
+}
+
+dk_status label_plan(const struct frame_facts *facts, int32_t nsources, const char *name,
                      const dk_set_index_options *options, struct label_plan *out, dk_error *err)
 {
     struct planner planner = {.memory = facts->memory,
@@ -280,14 +294,23 @@ dk_status label_plan(const struct frame_facts *facts, const char *name,
     for (int32_t i = 0; i < facts->count; i++) {
         if (!facts->list[i].nrows)
             continue;
-        out->kept[planner.count] = i;
+        if (planner.count < nsources)
+            out->kept[planner.count] = i;
         planner.facts[planner.count++] = facts->list[i];
     }
     dk_status status = key_facts_unite(facts->memory, planner.facts, planner.count, err);
     if (status == DK_OK) {
-        status = plan(&planner, facts->count);
+        status = plan(&planner, nsources, facts->count != nsources);
+        if (status == DK_OK && out->divisions)
+            status = estimate_rows(&planner);
         key_facts_drop(planner.facts, planner.count);
     }
     memory_free(facts->memory, planner.facts, nbytes);
     return status;
+}
+
+void label_plan_deinit(struct label_plan *plan, struct memory *memory)
+{
+    memory_free(memory, plan->nrows, (size_t)plan->npartitions * sizeof(*plan->nrows));
+    dk_table_unref(plan->divisions);
 }

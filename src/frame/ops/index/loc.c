@@ -106,6 +106,8 @@ static void explain_loc(const struct regroup *regroup, struct text *text)
 static const struct row_operator loc_operator = {
     .name = "loc",
     .passes_columns = true,
+    .listing = LISTS_EACH,
+    .nhead = NHEAD,
     .emit = emit_loc,
     .explain = explain_loc,
 };

@@ -178,6 +178,7 @@ static void explain_list(const struct regroup *regroup, struct text *text)
 static const struct row_operator list_operator = {
     .name = "loc",
     .passes_columns = true,
+    .listing = LISTS_MERGED,
     .emit = emit_list,
     .explain = explain_list,
 };

@@ -10,6 +10,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/index/label_pieces.h"
 #include "frame/ops/index/label_plan.h"
 #include "frame/ops/tasks.h"
 #include "frame/expr/unset.h"
@@ -38,11 +39,16 @@ static dk_status inner_divisions(const struct regroup_job *job, dk_value *out)
     return DK_OK;
 }
 
-/* The numbers are the mode, and the partitions that stay. */
+/* The numbers are those of number_plan(), or of LABEL_PIECES. */
 static dk_status emit_set_index(struct regroup_job *job)
 {
     const int64_t *numbers = job->regroup->numbers;
     struct order_text order = order_text_of(&label_ordering);
+    if (numbers[0] == LABEL_PIECES) {
+        dk_task_id bounds = {0};
+        DK_TRY(piece_bounds_add(job, job->regroup->table, numbers + 1, &bounds));
+        return exchange_emit(job, 0, order.text, SORTED_KEY, dk_value_task(bounds), job->out);
+    }
     if (numbers[0] == LABEL_EXCHANGE) {
         dk_value bounds = dk_value_null();
         DK_TRY(inner_divisions(job, &bounds));
@@ -66,6 +72,7 @@ static void explain_set_index(const struct regroup *regroup, struct text *text)
         [LABEL_ONLY] = ": no row is moved",
         [LABEL_IN_PLACE] = ": the partitions are in order",
         [LABEL_EXCHANGE] = ": rows change their partition",
+        [LABEL_PIECES] = ": rows change their partition, and large ones are made in pieces",
     };
     text_puts(text, modes[regroup->numbers[0]]);
 }
@@ -82,27 +89,55 @@ bool only_sets_index(const struct regroup *regroup)
     return regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_ONLY;
 }
 
+const int64_t *set_index_estimates(const struct rowset *rows)
+{
+    const struct regroup *regroup = rows->regroup;
+    if (!regroup || regroup->operator!= & set_index_operator || !rows->table)
+        return NULL;
+    bool sorts_all =
+        regroup->numbers[0] == LABEL_EXCHANGE ||
+        (regroup->numbers[0] == LABEL_IN_PLACE && regroup->inputs[0]->rows->npartitions == 1);
+    return sorts_all ? regroup->numbers + regroup->nnumbers - rows->npartitions : NULL;
+}
+
+const int64_t *set_index_first_pieces(const struct rowset *rows)
+{
+    const struct regroup *regroup = rows->regroup;
+    bool has_pieces =
+        regroup && regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_PIECES;
+    return has_pieces ? regroup->numbers + 1 : NULL;
+}
+
 /* ---- building ---- */
 
+static dk_status hash_divisions(const dk_table *divisions, int64_t *out)
+{
+    struct writer bytes;
+    writer_init(&bytes, divisions->memory);
+    dk_status status = table_put_whole(&bytes, divisions);
+    struct token token = token_of(bytes.bytes.data, bytes.bytes.count);
+    out[0] = (int64_t)token.hi;
+    out[1] = (int64_t)token.lo;
+    writer_deinit(&bytes);
+    return status;
+}
+
 /* Tells the operator's uses apart: the mode, then the partitions that stay, or a hash of the
- * divisions, which those that were given need. `numbers` has room for one a partition and three
- * more. */
+ * divisions, which those that were given need, and then the estimated rows of each partition.
+ * `numbers` has room for two a partition and three more. */
 static dk_status number_plan(const struct label_plan *plan, int64_t *numbers, size_t *count)
 {
     *count = 0;
     numbers[(*count)++] = plan->mode;
     for (int32_t i = 0; plan->mode == LABEL_IN_PLACE && i < plan->npartitions; i++)
         numbers[(*count)++] = plan->kept[i];
-    if (plan->mode != LABEL_EXCHANGE)
-        return DK_OK;
-    struct writer bytes;
-    writer_init(&bytes, plan->divisions->memory);
-    dk_status status = table_put_whole(&bytes, plan->divisions);
-    struct token token = token_of(bytes.bytes.data, bytes.bytes.count);
-    numbers[(*count)++] = (int64_t)token.hi;
-    numbers[(*count)++] = (int64_t)token.lo;
-    writer_deinit(&bytes);
-    return status;
+    if (plan->mode == LABEL_EXCHANGE) {
+        DK_TRY(hash_divisions(plan->divisions, numbers + *count));
+        *count += 2;
+    }
+    for (int32_t i = 0; plan->nrows && i < plan->npartitions; i++)
+        numbers[(*count)++] = plan->nrows[i];
+    return DK_OK;
 }
 
 /* `left`: the rows that the result is beside, or NULL. */
@@ -160,7 +195,8 @@ static dk_status make_plan(dk_frame labels, const dk_set_index_options *options,
     struct frame_facts facts;
     dk_status status = facts_learn(labels, options->compute, &facts, err);
     if (status == DK_OK)
-        status = label_plan(&facts, labels.expression->names[0], options, plan, err);
+        status = label_plan(&facts, labels.expression->rows->npartitions,
+                            labels.expression->names[0], options, plan, err);
     facts_deinit(&facts);
     return status;
 }
@@ -171,17 +207,18 @@ static dk_frame set_index(dk_frame frame, dk_frame labels, const dk_set_index_op
     struct memory *memory = frame.dk->memory;
     size_t n = (size_t)frame.expression->rows->npartitions;
     struct label_plan plan = {.kept = memory_alloc(memory, n * sizeof(int32_t))};
-    int64_t *numbers = memory_alloc(memory, (n + 3) * sizeof(*numbers));
     dk_error err = {0};
-    dk_status status = plan.kept && numbers ? DK_OK : error_nomem(&err);
-    if (status == DK_OK)
-        status = make_plan(labels, options, &plan, &err);
+    dk_status status = plan.kept ? make_plan(labels, options, &plan, &err) : error_nomem(&err);
+    size_t nbytes = (2 * (size_t)plan.npartitions + 3) * sizeof(int64_t);
+    int64_t *numbers = status == DK_OK ? memory_alloc(memory, nbytes) : NULL;
+    if (status == DK_OK && !numbers)
+        status = error_nomem(&err);
     const struct dk_expression *series = labels.expression;
     dk_frame made = status == DK_OK ? labelled(frame, series->columns[0], series->names[0], &plan,
                                                NULL, numbers)
                                     : frame_error(frame.dk, &err);
-    dk_table_unref(plan.divisions);
-    memory_free(memory, numbers, (n + 3) * sizeof(*numbers));
+    label_plan_deinit(&plan, memory);
+    memory_free(memory, numbers, nbytes);
     memory_free(memory, plan.kept, n * sizeof(int32_t));
     return made;
 }

@@ -4,7 +4,22 @@
 
 #include "frame/ops/operator.h"
 
+/* The first number of the operator. */
+enum label_mode {
+    LABEL_ONLY,     /* each partition is labelled as it is */
+    LABEL_IN_PLACE, /* partitions follow one another: each is sorted by itself, if need be */
+    LABEL_EXCHANGE, /* rows change their partition */
+    /* The same with large partitions in pieces (label_pieces.h). The operator's `table` has the
+     * divisions, and its other numbers the first piece of each partition, and their count. */
+    LABEL_PIECES
+};
+
 /* Whether the operator is a set_index() that moves no row. */
 bool only_sets_index(const struct regroup *regroup);
+/* About how many rows each partition has, if `rows` are those of a set_index() that does not depend
+ * on the partitions of its input; else NULL. */
+const int64_t *set_index_estimates(const struct rowset *rows);
+/* Those numbers of LABEL_PIECES; NULL: the rows are something else. */
+const int64_t *set_index_first_pieces(const struct rowset *rows);
 
 #endif

@@ -29,6 +29,7 @@ static void explain_partitions(const struct regroup *regroup, struct text *text)
 static const struct row_operator partitions_operator = {
     .name = "partitions",
     .passes_columns = true,
+    .listing = LISTS_EACH,
     .emit = take_partitions,
     .explain = explain_partitions,
 };

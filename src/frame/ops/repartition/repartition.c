@@ -3,6 +3,7 @@
 #include "frame/expr/build.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/ops/tasks.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/expr/unset.h"
 
 dk_status slice_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
@@ -112,6 +113,23 @@ static dk_frame divide(dk_frame frame, int32_t npartitions, bool *is_done)
     return frame;
 }
 
+/* Whoever asks for one partition gets no pieces. */
+static dk_frame keep_whole(dk_frame frame)
+{
+    const struct dk_expression *expression = frame.expression;
+    const struct regroup regroup = {
+        .operator= & repartition_into_operator, .inputs = &expression, .ninputs = 1};
+    const struct rowset wanted = {
+        .npartitions = 1,
+        .index_type = expression->rows->index_type,
+        .index_name = expression->rows->index_name,
+        .is_beside = true,
+        .left = expression->rows,
+        .regroup = &regroup,
+    };
+    return regroup_frame(frame.dk, &wanted, expression);
+}
+
 dk_frame repartition_into(dk_frame frame, int32_t npartitions)
 {
     const struct dk_expression *expression = frame.expression;
@@ -123,7 +141,9 @@ dk_frame repartition_into(dk_frame frame, int32_t npartitions)
         return frame_fail(frame.dk, DK_EINVAL, "repartition: %d partitions are not possible",
                           npartitions);
     if (npartitions == expression->rows->npartitions)
-        return frame;
+        return npartitions == 1 && can_be_made_in_pieces(rows_before_filters(expression->rows))
+                   ? keep_whole(frame)
+                   : frame;
     if (npartitions > expression->rows->npartitions) {
         bool is_done = false;
         dk_frame divided = divide(frame, npartitions, &is_done);

@@ -9,6 +9,7 @@
 #include "frame/expr/build.h"
 #include "frame/ops/shuffle/facts.h"
 #include "frame/ops/index/loc.h"
+#include "frame/ops/memory_usage.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/expr/unset.h"
 
@@ -138,7 +139,7 @@ static dk_frame use_size(dk_frame frame, const dk_repartition_options *options)
                           "repartition: the partition size '%s' is none: expected for example "
                           "100MB or 64MiB",
                           options->partition_size);
-    dk_frame usage = dk_memory_usage_per_partition(frame, true);
+    dk_frame usage = memory_usage_of_pieces(frame);
     dk_status status = dk_compute(usage, &compute, &sizes);
     dk_forget(usage);
     if (status != DK_OK)

@@ -57,11 +57,14 @@ static const struct row_operator size_operator = {
 };
 
 /* Cuts what is too large, and joins as long as there is room, as Dask does. */
-static dk_status plan_pieces(const dk_table *sizes, int64_t nbytes, struct vector *pieces)
+static dk_status plan_pieces(const dk_table *sizes, int32_t ninputs, int64_t nbytes,
+                             struct vector *pieces)
 {
     int64_t partition = -1, room = 0;
-    for (int64_t i = 0; i < sizes->nrows; i++) {
+    for (int64_t i = 0; i < ninputs; i++) {
         int64_t size = dk_table_int(sizes, 0, i);
+        for (int64_t piece = 1; ninputs == 1 && piece < sizes->nrows; piece++)
+            size += dk_table_int(sizes, 0, piece);
         int64_t nparts = 1 + (size > nbytes ? size / nbytes : 0);
         for (int64_t part = 0; part < nparts; part++) {
             if (partition < 0 || size / nparts > room) {
@@ -118,6 +121,12 @@ static dk_frame use_pieces(dk_frame frame, const struct vector *pieces)
         .index_name = expression->rows->index_name,
         .regroup = &regroup,
     };
+    if (expression->rows->npartitions == 1 && (size_t)wanted.npartitions == pieces->count &&
+        pieces->count > 1)
+        regroup = (struct regroup){/* equal parts, which the optimizer can cut from pieces */
+                                   .operator= & repartition_into_operator,
+                                   .inputs = &expression,
+                                   .ninputs = 1};
     if (keep_divisions(frame, pieces, wanted.npartitions, &wanted.table) != DK_OK)
         return frame_nomem(frame.dk);
     return regroup_frame(frame.dk, &wanted, expression);
@@ -127,8 +136,10 @@ dk_frame repartition_by_size(dk_frame frame, const dk_table *sizes, int64_t nbyt
 {
     struct vector pieces;
     vector_init(&pieces, frame.dk->memory, sizeof(struct piece));
-    dk_frame moved = plan_pieces(sizes, nbytes, &pieces) == DK_OK ? use_pieces(frame, &pieces)
-                                                                  : frame_nomem(frame.dk);
+    dk_frame moved =
+        plan_pieces(sizes, frame.expression->rows->npartitions, nbytes, &pieces) == DK_OK
+            ? use_pieces(frame, &pieces)
+            : frame_nomem(frame.dk);
     vector_deinit(&pieces);
     return moved;
 }

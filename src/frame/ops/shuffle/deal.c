@@ -81,11 +81,11 @@ static dk_status deal(dk_table *table, bool by_place, int64_t nparts, int64_t *s
     return status;
 }
 
-/* The table with where each row is as its labels. */
-static dk_status label_places(dk_table *table, int64_t partition, dk_table **out)
+/* The columns from `first` on, with where each row is as their labels. */
+static dk_status label_places(dk_table *table, int32_t first, int64_t partition, dk_table **out)
 {
     struct column *places = column_range(table->memory, ORDINAL(partition, 0), table->nrows);
-    dk_status status = places ? table_relabel(table, 0, NULL, places, out) : DK_ENOMEM;
+    dk_status status = places ? table_relabel(table, first, NULL, places, out) : DK_ENOMEM;
     column_unref(places);
     return status;
 }
@@ -139,13 +139,27 @@ dk_status deal_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value 
         return task_wrong_arguments("frame.deal", err);
     if (by_place)
         labelled = dk_table_ref(table);
-    else if (label_places(table, partition, &labelled) != DK_OK)
+    else if (label_places(table, 0, partition, &labelled) != DK_OK)
         return error_nomem(err);
     dk_status status =
         deal_into(labelled, by_place, args[DEAL_PARTS].as.integer, args[DEAL_WIDTH].as.integer,
                   partition == 0 || partition == -1, result, err);
     dk_table_unref(labelled);
     return status;
+}
+
+dk_status index_by_position(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    dk_table *labelled = NULL;
+    (void)task;
+    if (nargs != 3 || !is_count(args[0], 0) || args[1].kind != DK_KIND_BOOL ||
+        args[2].kind != DK_KIND_TABLE || !args[2].as.table->ncolumns)
+        return task_wrong_arguments("frame.index_by_position", err);
+    if (label_places(args[2].as.table, !args[1].as.boolean, args[0].as.integer, &labelled) != DK_OK)
+        return error_nomem(err);
+    *result = dk_value_table(labelled);
+    return DK_OK;
 }
 
 /* ---- frame.collect() ---- */
@@ -250,6 +264,44 @@ static dk_status emit_gather(struct regroup_job *job)
     return add_deals(job, false, &end);
 }
 
+static dk_status add_positions(struct regroup_job *job, bool keeps_key, dk_task_id *out)
+{
+    for (int32_t i = 0; i < job->inputs[0].ntasks; i++) {
+        DK_TRY(regroup_push(job, dk_value_int(i)));
+        DK_TRY(regroup_push(job, dk_value_bool(keeps_key)));
+        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
+        DK_TRY(regroup_add(job, "positions", i, "frame.index_by_position", &out[i]));
+    }
+    return DK_OK;
+}
+
+static dk_status sort_by_key(struct regroup_job *job)
+{
+    const struct order_text order = order_text_of(&(struct ordering){.nkeys = 1});
+    dk_task_id bounds = {0};
+    DK_TRY(exchange_choose(job, order.text, dk_value_int(job->rows->npartitions), false, &bounds));
+    return exchange_emit(job, 0, order.text, SORTED_LABELS, dk_value_task(bounds), job->out);
+}
+
+static dk_status emit_gather_windows(struct regroup_job *job)
+{
+    const struct regroup_input *input = job->inputs;
+    if (input->ntasks == 1)
+        return add_positions(job, false, job->out);
+    if (!job->regroup->numbers[0])
+        return emit_gather(job);
+    dk_task_id *tasks =
+        arena_alloc(&job->emission->lowering->arena, (size_t)input->ntasks * sizeof(*tasks));
+    if (!tasks)
+        return DK_ENOMEM;
+    DK_TRY(add_positions(job, true, tasks));
+    const struct regroup_input positioned = {.tasks = tasks, .ntasks = input->ntasks};
+    job->inputs = &positioned;
+    dk_status status = sort_by_key(job);
+    job->inputs = input;
+    return status;
+}
+
 /* Which partition it is, and that partition as it was. */
 static dk_status push_place(struct regroup_job *job, const void *self, int32_t part)
 {
@@ -271,8 +323,18 @@ static const struct row_operator gather_operator = {
     .needs_all = true,
 };
 
+const struct row_operator gather_windows_operator = {
+    .name = "gather-windows",
+    .task_name = "gather-groups",
+    .passes_columns = true,
+    .follows_partitions = true,
+    .emit = emit_gather_windows,
+    .needs_all = true,
+};
+
 static const struct row_operator return_operator = {
     .name = "return-rows",
+    .follows_partitions = true,
     .emit = emit_return,
     .needs_all = true,
 };
@@ -280,7 +342,7 @@ static const struct row_operator return_operator = {
 /* ---- frames ---- */
 
 /* Words are told apart by their text, as each partition has a dictionary of its own. */
-dk_frame gather_groups(dk_frame frame, const struct col *key)
+static dk_frame gather_groups(dk_frame frame, const struct col *key, struct regroup regroup)
 {
     dk_error err = {0};
     if (compared_column(frame.dk, key, &key, &err) != DK_OK)
@@ -288,14 +350,22 @@ dk_frame gather_groups(dk_frame frame, const struct col *key)
     dk_frame input = regroup_input(frame, &key, 1);
     if (input.expression->error)
         return input;
-    struct regroup regroup = {
-        .operator= & gather_operator, .inputs = &input.expression, .ninputs = 1, .nkeys = 1};
+    regroup.inputs = &input.expression;
+    regroup.ninputs = regroup.nkeys = 1;
     struct rowset wanted = {
         .npartitions = frame.expression->rows->npartitions,
         .index_type = DK_INT64,
         .regroup = &regroup,
     };
     return regroup_frame(frame.dk, &wanted, frame.expression);
+}
+
+dk_frame gather_for_windows(dk_frame frame, const struct col *key)
+{
+    const int64_t sorts = false;
+    const struct regroup regroup = {
+        .operator= & gather_windows_operator, .numbers = &sorts, .nnumbers = 1};
+    return gather_groups(frame, key, regroup);
 }
 
 /* The labels of the second input come as its key, too, as each input has one. */
@@ -332,8 +402,9 @@ dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted)
     frame = beside_frame(frame, groups.expression->rows);
     if (frame.expression->error)
         return hand_out(frame);
+    const struct regroup regroup = {.operator= & gather_operator };
     return hand_out(sorted ? sort_groups(frame, groups.expression->key)
-                           : gather_groups(frame, groups.expression->key));
+                           : gather_groups(frame, groups.expression->key, regroup));
 }
 
 dk_frame dk_return_rows(dk_frame made, dk_frame frame)

@@ -4,8 +4,12 @@
 
 #include "frame/ops/operator.h"
 
-/* dk_gather_groups() without sorting: `key` is a column of the frame's rows. */
-dk_frame gather_groups(dk_frame frame, const struct col *key);
+/* Its only number says whether it sorts the rows by key into even partitions, in place of keeping
+ * each group in one. */
+extern const struct row_operator gather_windows_operator;
+
+/* dk_gather_groups() without sorting, by that operator: `key` is a column of the frame's rows. */
+dk_frame gather_for_windows(dk_frame frame, const struct col *key);
 /* `made`, whose labels tell where each row was, beside `rows`. */
 dk_frame return_rows(dk_frame made, const struct rowset *rows);
 

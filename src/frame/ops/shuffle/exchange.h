@@ -75,5 +75,9 @@ dk_status exchange_join(dk_task *task, const dk_value *splits, size_t count, int
  * else). */
 dk_status exchange_facts(dk_value value, int32_t nkeys, struct key_facts *out,
                          dk_error *err) DK_NODISCARD;
+/* What frame.bounds() gives for `count` such values.   Ownership: the caller's. */
+dk_status exchange_bounds(dk_task *task, const struct ordering *ordering, const dk_value *values,
+                          size_t count, int64_t nparts, bool distinct, dk_table **out,
+                          dk_error *err) DK_NODISCARD;
 
 #endif

@@ -53,34 +53,40 @@ static dk_status drop_ordinals(dk_table **bounds, dk_error *err)
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
+dk_status exchange_bounds(dk_task *task, const struct ordering *ordering, const dk_value *values,
+                          size_t count, int64_t nparts, bool distinct, dk_table **out,
+                          dk_error *err)
+{
+    struct memory *memory = task->context->memory;
+    struct key_facts *facts = memory_alloc(memory, count * sizeof(*facts));
+    dk_status status = facts ? DK_OK : error_nomem(err);
+    for (size_t i = 0; i < count && status == DK_OK; i++)
+        status = exchange_facts(values[i], ordering->nkeys, &facts[i], err);
+    if (status == DK_OK)
+        status = key_facts_unite(memory, facts, (int64_t)count, err);
+    if (status == DK_OK) {
+        status =
+            key_facts_bounds(memory, ordering, facts, (int64_t)count, nparts, distinct, out, err);
+        key_facts_drop(facts, (int64_t)count);
+    }
+    if (status == DK_OK && distinct)
+        status = drop_ordinals(out, err);
+    memory_free(memory, facts, count * sizeof(*facts));
+    return status;
+}
+
 dk_status choose_bounds(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err)
 {
     struct ordering ordering;
-    struct memory *memory = task->context->memory;
+    dk_table *bounds = NULL;
     if (nargs < 4 || !read_order(args[0], &ordering) || !is_number(args[1], INT32_MAX) ||
         !args[1].as.integer || args[2].kind != DK_KIND_BOOL)
         return task_wrong_arguments("frame.bounds", err);
-    size_t count = nargs - 3;
-    bool distinct = args[2].as.boolean;
-    struct key_facts *facts = memory_alloc(memory, count * sizeof(*facts));
-    dk_table *bounds = NULL;
-    dk_status status = facts ? DK_OK : error_nomem(err);
-    for (size_t i = 0; i < count && status == DK_OK; i++)
-        status = exchange_facts(args[i + 3], ordering.nkeys, &facts[i], err);
-    if (status == DK_OK)
-        status = key_facts_unite(memory, facts, (int64_t)count, err);
-    if (status == DK_OK) {
-        status = key_facts_bounds(memory, &ordering, facts, (int64_t)count, args[1].as.integer,
-                                  distinct, &bounds, err);
-        key_facts_drop(facts, (int64_t)count);
-    }
-    if (status == DK_OK && distinct)
-        status = drop_ordinals(&bounds, err);
-    memory_free(memory, facts, count * sizeof(*facts));
-    if (status == DK_OK)
-        *result = dk_value_table(bounds);
-    return status;
+    DK_TRY(exchange_bounds(task, &ordering, args + 3, nargs - 3, args[1].as.integer,
+                           args[2].as.boolean, &bounds, err));
+    *result = dk_value_table(bounds);
+    return DK_OK;
 }
 
 /* ---- frame.sort() ---- */

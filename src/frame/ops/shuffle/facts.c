@@ -43,7 +43,8 @@ static dk_status add_facts(struct job *job, const dk_task_id *partitions, int32_
 {
     char hex[33], name[64];
     struct order_text order = order_text_of(&label_ordering);
-    token_text(job->frames[0].expression->node.token, hex);
+    token_text(token_mix(job->frames[0].expression->node.token, token_of(&count, sizeof(count))),
+               hex);
     snprintf(name, sizeof(name), "facts-%.12s", hex);
     for (int32_t i = 0; i < count; i++) {
         dk_value args[3] = {dk_value_null(), dk_value_int(i), dk_value_task(partitions[i])};
@@ -73,11 +74,13 @@ static dk_status compute_facts(dk_frame key, const dk_compute_options *options, 
     dk_get get = NULL;
     chosen.error = err;
     DK_TRY(job_get(key.dk, &chosen, &get));
-    size_t count = (size_t)key.expression->rows->npartitions;
+    struct wanted_rows wanted = {.by_partition = true,
+                                 .may_split_groups = key.expression->rows->npartitions == 1,
+                                 .run = &chosen.run};
+    dk_status status = job_init(&job, &key, 1, wanted, get, err);
+    size_t count = status == DK_OK ? (size_t)job_npartitions(&job, 0) : 0;
     dk_task_id *tasks = memory_calloc(memory, count * sizeof(*tasks));
     dk_value *results = memory_calloc(memory, count * sizeof(*results));
-    dk_status status = job_init(
-        &job, &key, 1, (struct wanted_rows){.by_partition = true, .run = &chosen.run}, get, err);
     if (status == DK_OK && (!tasks || !results))
         status = error_nomem(err);
     if (status == DK_OK)

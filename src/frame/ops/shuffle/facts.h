@@ -12,7 +12,7 @@ struct frame_facts {
     struct memory *memory;
     dk_value value; /* holds the tables */
     struct key_facts *list;
-    int32_t count; /* one a partition */
+    int32_t count; /* one a partition, or one a piece of the only partition */
 };
 
 /* Learns those of the series `key`. The context keeps them, so asking again costs nothing. To be

@@ -321,6 +321,7 @@ static dk_status emit_group_quantiles(struct regroup_job *job)
 
 const struct row_operator group_quantiles_operator = {
     .name = "group-quantiles",
+    .follows_partitions = true,
     .emit = emit_group_quantiles,
     .needs_all = true,
 };

@@ -134,6 +134,7 @@ static dk_status emit_tops(struct regroup_job *job)
 
 static const struct row_operator tops_operator = {
     .name = "tops",
+    .follows_partitions = true,
     .emit = emit_tops,
 };
 

@@ -43,9 +43,7 @@ static dk_frame shared_rank(dk_frame last, dk_frame width, enum method method)
 static dk_frame rank_values(dk_frame values, const struct ranking *how, dk_frame *nranks)
 {
     dk_frame groups = group_rows_by(values, values);
-    /* The running sum keeps its partitions, and the distinct values may be as many as the rows. */
-    dk_frame sizes = unheld(dk_repartition(unheld(dk_size(groups)), dk_frame_npartitions(values)));
-    dk_frame widths = width_of(sizes, how->method);
+    dk_frame widths = width_of(unheld(dk_size(groups)), how->method);
     dk_frame last = unheld(dk_cumsum(widths));
     *nranks = unheld(dk_sum(widths));
     if (how->descending)

@@ -1,5 +1,6 @@
 /* Values for each row that depend on its group: where all rows of a group are in one partition,
- * each partition is computed on its own. */
+ * each partition is computed on its own. Groups that span partitions have a carry (group_carry.h).
+ */
 #include "frame/ops/window/by_group.h"
 
 #include <cdask/groups.h>
@@ -16,6 +17,7 @@
 #include "frame/ops/make_table.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/ops/tasks.h"
+#include "frame/optimize/partitioning.h"
 #include "frame/expr/unset.h"
 
 /* ---- frame.by_group() ---- */
@@ -71,26 +73,31 @@ dk_status compute_groups(dk_task *task, const dk_value *args, size_t nargs, dk_v
 
 /* ---- the operator ---- */
 
+enum { KIND, AMOUNT, SPLITS_GROUPS, NNUMBERS };
+
 static dk_status emit_by_group(struct regroup_job *job)
 {
+    if (job->regroup->numbers[SPLITS_GROUPS])
+        return emit_with_carries(job, "frame.carried_groups", "frame.group_carry");
     for (int32_t i = 0; i < job->rows->npartitions; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[0])));
-        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[1])));
+        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[KIND])));
+        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[AMOUNT])));
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
         DK_TRY(regroup_add(job, "rows", i, "frame.by_group", &job->out[i]));
     }
     return DK_OK;
 }
 
-static const struct row_operator by_group_operator = {
+const struct row_operator by_group_operator = {
     .name = "by-group",
+    .follows_partitions = true,
     .emit = emit_by_group,
 };
 
 /* Each partition has all rows of its groups. */
 static dk_frame compute_partitions(dk_frame x, const struct col *key, int64_t kind, int64_t amount)
 {
-    const int64_t numbers[] = {kind, amount};
+    const int64_t numbers[NNUMBERS] = {kind, amount};
     const struct rowset *rows = x.expression->rows;
     dk_frame input = regroup_input(x, &key, 1);
     if (input.expression->error)
@@ -101,7 +108,7 @@ static dk_frame compute_partitions(dk_frame x, const struct col *key, int64_t ki
         .ninputs = 1,
         .nkeys = 1,
         .numbers = numbers,
-        .nnumbers = 2,
+        .nnumbers = NNUMBERS,
     };
     struct rowset wanted = {
         .npartitions = rows->npartitions,
@@ -139,12 +146,13 @@ static dk_frame add_key(dk_frame x, const struct col *key)
 dk_frame carry_in_groups(dk_frame x, const struct col *key, int64_t kind, int64_t amount)
 {
     const struct dk_expression *expression = x.expression;
-    if (expression->rows->npartitions == 1)
+    if (expression->rows->npartitions == 1 &&
+        !can_be_made_in_pieces(rows_before_filters(expression->rows)))
         return compute_partitions(x, key, kind, amount);
     dk_frame both = add_key(x, key);
     if (both.expression->error)
         return both;
-    dk_frame gathered = gather_groups(both, key);
+    dk_frame gathered = gather_for_windows(both, key);
     if (gathered.expression->error)
         return gathered;
     const struct dk_expression *there = gathered.expression;
@@ -185,8 +193,9 @@ dk_frame dk_cumcount(dk_frame groups, bool from_end)
 static dk_frame look_up(dk_frame aggregates, const struct col *label, const struct rowset *rows,
                         const struct col *key)
 {
-    const struct regroup join = {.operator= & join_operator,
-                                 .join = {.how = HOW_LEFT, .labels = LABELS_LEFT}};
+    const struct regroup join = {
+        .operator= & join_operator,
+        .join = {.how = HOW_LEFT, .labels = LABELS_LEFT, .is_lookup = true}};
     dk_frame none = frame_new(aggregates.dk, SHAPE_FRAME, rows, 0, NULL, NULL);
     if (none.expression->error)
         return none;

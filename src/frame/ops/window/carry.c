@@ -25,7 +25,7 @@ static dk_status add_task(struct regroup_job *job, const char *part, int32_t i,
     return regroup_add(job, part, i, function, out);
 }
 
-static dk_status emit_carried(struct regroup_job *job)
+dk_status emit_with_carries(struct regroup_job *job, const char *compute, const char *hand_on)
 {
     int32_t n = job->rows->npartitions;
     bool is_backward = job->regroup->numbers[1] < 0;
@@ -33,11 +33,16 @@ static dk_status emit_carried(struct regroup_job *job)
     for (int32_t k = 0; k < n; k++, carry = next) {
         int32_t i = is_backward ? n - 1 - k : k;
         const dk_task_id *given = k ? &carry : NULL;
-        DK_TRY(add_task(job, "rows", i, "frame.carried", given, &job->out[i]));
+        DK_TRY(add_task(job, "rows", i, compute, given, &job->out[i]));
         if (k + 1 < n)
-            DK_TRY(add_task(job, "carry", i, "frame.carry", given, &next));
+            DK_TRY(add_task(job, "carry", i, hand_on, given, &next));
     }
     return DK_OK;
+}
+
+static dk_status emit_carried(struct regroup_job *job)
+{
+    return emit_with_carries(job, "frame.carried", "frame.carry");
 }
 
 static void explain_carried(const struct regroup *regroup, struct text *text)
@@ -53,6 +58,7 @@ static void explain_carried(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator carry_operator = {
     .name = "carry",
+    .follows_partitions = true,
     .emit = emit_carried,
     .explain = explain_carried,
 };

@@ -13,4 +13,11 @@ enum carrying { CARRY_FILL = CUM_COUNT_OF, CARRY_SHIFT, CARRY_SINCE, CARRY_WINDO
 /* Of groups alone: how many rows are before, or with a negative amount behind. */
 #define CARRY_COUNT (CARRY_WINDOW + 1)
 
+struct regroup_job;
+
+/* Adds the tasks of an operator whose first numbers are a kind and an amount. Both task functions
+ * take these, a partition and, but for the first, a carry. */
+dk_status emit_with_carries(struct regroup_job *job, const char *compute,
+                            const char *hand_on) DK_NODISCARD;
+
 #endif

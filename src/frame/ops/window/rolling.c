@@ -76,6 +76,7 @@ static void explain_rolling(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator rolling_operator = {
     .name = "rolling",
+    .follows_partitions = true,
     .emit = emit_rolling,
     .explain = explain_rolling,
 };

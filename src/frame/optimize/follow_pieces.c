@@ -1,0 +1,165 @@
+/* Operators that make a large partition or group in pieces, and those that name partitions, which
+ * may be in pieces now. */
+#include <math.h>
+#include <string.h>
+
+#include "frame/ops/index/set_index.h"
+#include "frame/ops/repartition/pieces.h"
+#include "frame/ops/shuffle/deal.h"
+#include "frame/ops/sort/adaptive_partitions.h"
+#include "frame/ops/window/by_group.h"
+#include "frame/optimize/partitioning.h"
+#include "frame/optimize/rewrite.h"
+
+/* Of a worker's memory. Files in pieces give no divisions when they are read, so a partition that
+ * is smaller is written whole. */
+#define WRITTEN_WORKER_PART 0.5
+
+static const struct rowset *replace_by_plan(struct dag *dag, struct dag_node *node)
+{
+    return rebuild_operator(dag, node, *((const struct partition_plan *)node->detail)->regroup);
+}
+
+/* A copy of the node's operator for the caller to change, which takes its place. It has room for
+ * `count` numbers, and keeps the first `nkept`. */
+static struct regroup *change_operator(struct dag *dag, struct dag_node *node, size_t nkept,
+                                       size_t count, int64_t **numbers)
+{
+    struct partition_plan *plan = node->detail;
+    struct regroup *regroup = dag_alloc(dag, sizeof(*regroup));
+    *numbers = dag_alloc(dag, count * sizeof(**numbers));
+    if (!regroup || !*numbers)
+        return NULL;
+    *regroup = *node->rows->regroup;
+    if (nkept)
+        memcpy(*numbers, regroup->numbers, nkept * sizeof(**numbers));
+    regroup->numbers = *numbers;
+    regroup->nnumbers = count;
+    plan->regroup = regroup;
+    edit_replace(dag, node, replace_by_plan, plan);
+    return regroup;
+}
+
+/* ---- set_index ---- */
+
+/* A piece is no smaller than a partition of the input, each of which has fitted a task. */
+static int32_t count_pieces(struct dag *dag, const struct dag_node *node, double nrows,
+                            double all_rows)
+{
+    const struct partition_plan *plan = node->detail;
+    double nbytes = nrows * used_width(dag, node->rows->regroup->inputs[0]);
+    double count = fmin(count_tasks(dag, nbytes, 1),
+                        round(nrows / all_rows * count_planned_partitions(dag, node, 0)));
+    if (plan->is_fixed || !needs_pieces(dag, (int32_t)count))
+        return 1;
+    bool keeps_divisions = plan->is_written && node->rows->npartitions > 1 &&
+                           nbytes <= WRITTEN_WORKER_PART * target_worker_nbytes(dag->target);
+    return keeps_divisions ? 1 : (int32_t)count;
+}
+
+void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct rowset *rows = node->rows;
+    const int64_t *nrows = set_index_estimates(rows);
+    int64_t *firsts = dag_alloc(dag, ((size_t)rows->npartitions + 1) * sizeof(*firsts)), *numbers;
+    double all_rows = 1;
+    for (int32_t i = 0; i < rows->npartitions; i++)
+        all_rows += (double)nrows[i];
+    for (int32_t i = 0; firsts && i < rows->npartitions; i++)
+        firsts[i + 1] = firsts[i] + count_pieces(dag, node, (double)nrows[i], all_rows);
+    if (!firsts)
+        return;
+    plan->npartitions = (int32_t)firsts[rows->npartitions];
+    if (plan->npartitions == rows->npartitions) {
+        bool was_one = rowset_input(rows, 0)->npartitions == 1 && rows->npartitions == 1;
+        if (was_one && count_planned_partitions(dag, node, 0) > 1 &&
+            change_operator(dag, node, rows->regroup->nnumbers, rows->regroup->nnumbers, &numbers))
+            numbers[0] = LABEL_EXCHANGE;
+        return;
+    }
+    struct regroup *regroup =
+        change_operator(dag, node, 0, (size_t)rows->npartitions + 2, &numbers);
+    if (!regroup)
+        return;
+    numbers[0] = LABEL_PIECES;
+    memcpy(numbers + 1, firsts, ((size_t)rows->npartitions + 1) * sizeof(*firsts));
+    regroup->table = rows->table;
+    plan->first_pieces = firsts;
+}
+
+/* ---- operators that name partitions ---- */
+
+bool keeps_pieces_apart(const struct rowset *rows)
+{
+    const struct rowset *origin = rows_before_filters(rows);
+    return rows->npartitions == 1 || pieces_of(origin) || set_index_estimates(origin);
+}
+
+/* The first piece of a partition of the node's input, or the end of all. */
+static int64_t first_piece(struct dag *dag, const struct dag_node *node, int64_t partition)
+{
+    const struct rowset *input = rowset_input(node->rows, 0);
+    if (input->npartitions == 1)
+        return partition * count_planned_partitions(dag, node, 0);
+    const struct partition_plan *origin = dag_node_of(dag, rows_before_filters(input))->detail;
+    return origin->first_pieces[partition];
+}
+
+static bool is_input_in_pieces(struct dag *dag, const struct dag_node *node)
+{
+    return count_planned_partitions(dag, node, 0) != rowset_input(node->rows, 0)->npartitions;
+}
+
+void plan_listed_partitions(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    size_t nhead = regroup->operator->nhead, count = nhead;
+    int64_t *numbers;
+    if (!is_input_in_pieces(dag, node))
+        return;
+    for (size_t i = nhead; i < regroup->nnumbers; i++)
+        count += (size_t)(first_piece(dag, node, regroup->numbers[i] + 1) -
+                          first_piece(dag, node, regroup->numbers[i]));
+    if (!change_operator(dag, node, nhead, count, &numbers))
+        return;
+    for (size_t i = nhead, at = nhead; i < regroup->nnumbers; i++) {
+        int64_t end = first_piece(dag, node, regroup->numbers[i] + 1);
+        for (int64_t piece = first_piece(dag, node, regroup->numbers[i]); piece < end; piece++)
+            numbers[at++] = piece;
+    }
+    if (regroup->operator->listing == LISTS_EACH)
+        plan->npartitions = (int32_t)(count - nhead);
+}
+
+void plan_limit(struct dag *dag, struct dag_node *node)
+{
+    int32_t npartitions = node->rows->regroup->limit.npartitions;
+    int64_t *numbers;
+    if (npartitions == INT32_MAX || !is_input_in_pieces(dag, node))
+        return;
+    struct regroup *regroup = change_operator(dag, node, 0, 0, &numbers);
+    if (regroup)
+        regroup->limit.npartitions = (int32_t)first_piece(dag, node, npartitions);
+}
+
+/* ---- window functions of groups ---- */
+
+static bool splits_groups(struct dag *dag, const struct rowset *gathered)
+{
+    const struct dk_expression *input = gathered->regroup->inputs[0];
+    int32_t count = count_planned_partitions(dag, dag_node_of(dag, gathered), 0);
+    return count > 1 && group_may_exceed_worker(dag, input->rows, count,
+                                                sizeof(int64_t) + used_width(dag, input));
+}
+
+void plan_group_windows(struct dag *dag, struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    const struct rowset *gathered =
+        regroup->operator== & by_group_operator ? rowset_input(node->rows, 0) : node->rows;
+    int64_t *numbers;
+    if (gathered->regroup &&
+        gathered->regroup->operator== & gather_windows_operator && splits_groups(dag, gathered) &&
+        change_operator(dag, node, regroup->nnumbers, regroup->nnumbers, &numbers))
+        numbers[regroup->nnumbers - 1] = true;
+}

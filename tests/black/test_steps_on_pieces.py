@@ -1,0 +1,153 @@
+"""Steps after a large groupby result, window functions of a hot group, and set_index() of a hot key need no task with all rows."""
+# ruff: noqa: F811
+import pathlib
+import random
+from collections.abc import Callable
+from typing import Any
+
+import dask
+import numpy as np
+import pandas as pd
+import pytest
+from test_dataframe_shuffles import assert_same
+from test_large_groups import client, groups_of, nbytes_of, no_result_above, rows  # noqa: F401
+
+import cdask.dataframe as dd
+from cdask.distributed import Client, futures_of, wait
+
+AFTER_GROUPS: dict[str, Callable[[Any, Any], Any]] = {
+    "running": lambda g, rows: g.assign(c=g.x.cumsum(), s=g.time.shift(2), b=g.x.where(g.x > 0.9).bfill()),
+    "rolling": lambda g, rows: g.assign(m=g.x.rolling(5, center=True).mean()),
+    "duplicated": lambda g, rows: g[(g.id // 2).duplicated() | (g.x > 0.1)],
+    "rank": lambda g, rows: g.assign(r=g.x.rank(), first=(g.id // 3).rank(method="first")),
+    "set_index": lambda g, rows: g.reset_index().set_index("x"),
+    "sorted index": lambda g, rows: g.reset_index().set_index("name", sorted=True),
+    "loc": lambda g, rows: g.loc["name 1":"name 9"],
+    "first partition": lambda g, rows: g.partitions[0],
+    "groups of groups": lambda g, rows: g.assign(c=g.groupby(g.id % 50 > 0).x.cumsum(), t=g.groupby(g.id % 3).x.transform("max")),
+    "other groups": lambda g, rows: g.x / rows[rows.x > 0.2].groupby("name").id.sum() - rows[rows.x < 0.9].groupby("name").size(),
+}
+
+
+def check_in_pieces(client: Client, query: Any, nbytes: float) -> Any:
+    wanted = query.compute(scheduler="threads")
+    with no_result_above(client, nbytes):
+        kept = query.persist(scheduler=client)
+        wait(kept)
+        assert_same(kept.compute(scheduler=client), wanted)
+        assert_same(query.compute(scheduler=client), wanted)
+    assert (kept.npartitions, kept.divisions) == (query.npartitions, query.divisions)
+    return kept
+
+
+@pytest.mark.parametrize("name", AFTER_GROUPS)
+def test_after_groups(client: Client, rows: dd.DataFrame, name: str) -> None:
+    assert check_in_pieces(client, AFTER_GROUPS[name](groups_of(rows), rows), 2.5e6).npartitions == 1
+
+
+def test_calls_that_look_at_the_groups_first(client: Client, rows: dd.DataFrame) -> None:
+    groups = groups_of(rows[rows.id != 7]).reset_index()
+    wanted = groups.compute(scheduler="threads")
+    with no_result_above(client, nbytes_of(wanted) / 3):
+        one, five = groups.set_index("name", scheduler=client), groups.set_index("id", npartitions=5, scheduler=client)
+        assert one.divisions == (wanted.name.min(), wanted.name.max()) and five.npartitions == 5
+        assert_same(one.loc[["name 5", "name 12"]].compute(scheduler=client), wanted.set_index("name").loc[["name 5", "name 12"]])
+        assert_same(five.compute(scheduler=client), wanted.set_index("id").sort_index())
+        parts = groups.repartition(partition_size="1MB", scheduler=client)
+        assert 5 <= parts.npartitions <= 9
+        assert_same(parts.compute(scheduler=client), wanted)
+
+
+def test_one_partition_that_is_asked_for_is_whole(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
+    groups = groups_of(rows)
+    whole = groups.repartition(npartitions=1)
+    whole.assign(again=groups.x).to_parquet(tmp_path, compute_kwargs={"scheduler": client})
+    assert [path.name for path in tmp_path.iterdir()] == ["part.0.parquet"]
+    assert pd.read_parquet(tmp_path).again.tolist() == groups.x.compute(scheduler="threads").tolist()
+
+
+KEYS: dict[str, Callable[[Any], Any]] = {
+    "hot": lambda rows: rows.id.where(rows.id % 10 == 0, 7), "one": lambda rows: rows.id * 0,
+    "strings": lambda rows: rows.name.where(rows.id % 10 == 0, "name 55"), "categories": lambda rows: rows.c,
+    "mostly missing": lambda rows: (rows.id % 3).where(rows.id % 5 < 2), "zeros": lambda rows: (rows.x - 0.5) * 0}
+WINDOWS: dict[str, Callable[[Any], Any]] = {
+    "cumsum": lambda groups: groups[["x", "id"]].cumsum(), "cummax": lambda groups: groups[["rare", "time"]].cummax(),
+    "cumcount": lambda groups: groups.cumcount(), "cumcount from the end": lambda groups: groups.cumcount(ascending=False),
+    "shift": lambda groups: groups[["few", "id"]].shift(3), "far shift": lambda groups: groups[["id", "x"]].shift(-20_000),
+    "ffill": lambda groups: groups[["rare", "x"]].ffill(), "bfill": lambda groups: groups[["rare", "x"]].bfill(limit=20_000)}
+
+
+@pytest.mark.parametrize("key", KEYS)
+@pytest.mark.parametrize("window", WINDOWS)
+def test_windows_of_hot_groups(client: Client, rows: dd.DataFrame, key: str, window: str) -> None:
+    def query(table: Any) -> Any:
+        table = table.assign(rare=table.x.where(table.id % 30_000 == 7), key=KEYS[key](table))
+        return WINDOWS[window](table.groupby("key"))
+
+    with no_result_above(client, 1.2e6):
+        got = query(rows).compute(scheduler=client)
+    assert_same(got, query(rows).compute(scheduler="threads"))
+    wanted = query(rows.compute(scheduler="threads").reset_index(drop=True))
+    pd.testing.assert_frame_equal(pd.DataFrame(got).reset_index(drop=True), pd.DataFrame(wanted), check_dtype=False)
+
+
+@pytest.mark.parametrize("key", ["hot", "strings", "mostly missing"])
+def test_set_index_of_a_hot_key(client: Client, rows: dd.DataFrame, key: str) -> None:
+    known = pd.CategoricalDtype([f"c{i}" for i in range(305, 0, -1)])
+    indexed = rows.assign(key=KEYS[key](rows), c=rows.c.astype(known)).set_index("key", scheduler="threads")
+    kept = check_in_pieces(client, indexed, 2.5e6)
+    assert len(futures_of(kept)) > kept.npartitions == indexed.npartitions
+    for i in range(kept.npartitions):
+        assert_same(kept.partitions[i].compute(scheduler=client), indexed.partitions[i].compute(scheduler="threads"))
+    label = {"hot": 7, "strings": "name 55", "mostly missing": 1}[key]
+    with no_result_above(client, 2.5e6):
+        for frame in (kept, indexed):
+            assert_same(frame.loc[label].compute(scheduler=client), indexed.loc[label].compute(scheduler="threads"))
+            assert_same(frame.head(3, npartitions=2, scheduler=client), indexed.head(3, npartitions=2, scheduler="threads"))
+            assert_same(frame.head(3, 2, compute=False).compute(scheduler=client), indexed.head(3, 2, scheduler="threads"))
+        client.publish_dataset(again=kept[kept.x > 0.5].persist(scheduler=client))
+        again = client.get_dataset("again")
+        client.unpublish_dataset("again")
+        assert again.divisions == indexed.divisions
+        assert_same(again.compute(scheduler=client), indexed[indexed.x > 0.5].compute(scheduler="threads"))
+
+
+@pytest.fixture
+def tiny_workers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Dask's local schedulers then run the plan for such a cluster."""
+    monkeypatch.setattr("cdask._to_dask.workers_of", lambda client: [{"nthreads": 1, "memory_limit": 4e6}] * 2)
+
+
+@pytest.mark.parametrize("width", [0, 100])
+def test_a_hot_partition_is_one_file_unless_it_is_too_large(rows: dd.DataFrame, tmp_path: pathlib.Path, client: Client, width: int) -> None:
+    indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **{f"x{i}": rows.x + i for i in range(width // 5)}).set_index("key")
+    indexed.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
+    assert (len(list(tmp_path.iterdir())) > indexed.npartitions) == bool(width)
+    assert_same(dd.read_parquet(tmp_path).compute(scheduler="threads"), indexed.compute(scheduler="threads"))
+
+
+STEPS: list[Callable[[Any], Any]] = [
+    lambda d: d.assign(x=d.x.cumsum()), lambda d: d.assign(x=d.x.shift(-7).ffill()), lambda d: d[d.id % 5 > 0],
+    lambda d: d.assign(x=d.x.rolling(3, min_periods=1).max()), lambda d: d.assign(x=d.x.map(np.cbrt, meta=("x", "f8"))),
+    lambda d: d.assign(x=d.x + d.groupby(d.id % 7 > 0).cumcount()), lambda d: d.assign(x=d.groupby(d.id % 9).x.transform("min") + d.x),
+    lambda d: d[~(d.id // 2).duplicated(keep="last")], lambda d: d.set_index(d.id.where(d.id % 9 == 0, 4).rename("k")),
+    lambda d: d.assign(x=d.x.rank()), lambda d: d.reset_index(drop=True), lambda d: d.sort_values("x"),
+    lambda d: d.assign(x=d.x.map_partitions(lambda part: part.cummin(), meta=("x", "f8"))) if d.npartitions == 1 else d,
+    lambda d: d.repartition(npartitions=1), lambda d: d.assign(x=d.x - d.x.max()), lambda d: d.partitions[-1] if d.npartitions == 1 else d,
+    lambda d: d.groupby("id")[["x"]].sum().reset_index(), lambda d: d.merge(d[["id"]][d.x > d.x.min()], on="id"),
+    lambda d: dask.persist(d, scheduler="sync")[0]]
+
+
+@pytest.mark.usefixtures("tiny_workers")
+@pytest.mark.parametrize("seed", range(40))
+def test_random_steps(rows: dd.DataFrame, seed: int) -> None:
+    chance = random.Random(seed)
+    query = groups_of(rows)[["x", "id"]] if seed % 4 else rows[["x", "id"]]
+    for step in chance.sample(STEPS, 4):
+        query = step(query)
+    wanted = query.compute(scheduler="threads")
+    [kept] = dask.persist(query, scheduler="sync")
+    assert_same(kept.compute(scheduler="threads"), wanted)
+    assert_same(dask.compute(query, scheduler="sync")[0], wanted)
+    if kept.known_divisions:
+        assert_same(kept.enforce_runtime_divisions().compute(scheduler="threads"), wanted)

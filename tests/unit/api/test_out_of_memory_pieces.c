@@ -1,0 +1,231 @@
+/* Every allocation fails once while hot groups and hot index values are planned in pieces, and
+ * while the tasks of such plans run. */
+#include "out_of_memory.h"
+
+#include "frame/ops/window/carry.h"
+
+enum { NROWS = 24000, NPARTITIONS = 4 };
+
+static const char *wanted_function;
+static int nwanted;
+
+static void count_tasks(const dk_graph *graph)
+{
+    nwanted = 0;
+    for (uint32_t id = 0; id < dk_graph_ntasks(graph); id++)
+        nwanted += strcmp(dk_graph_function(graph, (dk_task_id){id}), wanted_function) == 0;
+}
+
+static dk_status only_count(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                            size_t nkeys, const dk_get_options *options, dk_value *out,
+                            dk_error *err)
+{
+    (void)dk, (void)keys, (void)nkeys, (void)options, (void)out, (void)err;
+    count_tasks(graph);
+    return DK_ECANCELED;
+}
+
+/* Gives results that stand for those of a cluster. */
+static dk_status pretend(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
+                         size_t nkeys, const dk_get_options *options, dk_value *out, dk_error *err)
+{
+    (void)dk, (void)keys, (void)options, (void)err;
+    count_tasks(graph);
+    for (size_t i = 0; i < nkeys; i++)
+        out[i] = dk_value_null();
+    return DK_OK;
+}
+
+static dk_external_scheduler small_cluster(dk_get get)
+{
+    static const int32_t nthreads = 1;
+    static const int64_t limit = 2500000;
+    return (dk_external_scheduler){
+        .get = get, .nthreads = &nthreads, .memory_limits = &limit, .nworkers = 1};
+}
+
+/* `k` is 7 in nine rows of ten, and `id` is unique. */
+static dk_status make_rows(dk_context *dk, dk_frame *out)
+{
+    static int64_t keys[NROWS];
+    static double ids[NROWS];
+    const dk_array columns[] = {{"k", DK_INT64, keys, NULL},
+                                {"id", DK_FLOAT64, ids, NULL},
+                                {"x", DK_FLOAT64, ids, NULL},
+                                {"y", DK_FLOAT64, ids, NULL}};
+    dk_table *table = NULL;
+    for (int64_t i = 0; i < NROWS && !keys[NROWS - 1]; i++) {
+        keys[i] = i % 10 ? 7 : i;
+        ids[i] = (double)(i * 7919 % NROWS);
+    }
+    DK_TRY(dk_table_from_arrays(dk, columns, 4, NROWS, &table, NULL));
+    *out = dk_from_table(dk, table, NPARTITIONS);
+    dk_table_unref(table);
+    return DK_OK;
+}
+
+static dk_status plan_has(dk_frame frame, const char *function)
+{
+    dk_external_scheduler scheduler = small_cluster(only_count);
+    dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
+    dk_table *table = NULL;
+    wanted_function = function;
+    DK_TRY(refused(dk_compute_many(&frame, 1, &options, &table), DK_ECANCELED));
+    assert_true(nwanted > 0);
+    return DK_OK;
+}
+
+static dk_status persist_on_cluster(dk_frame frame, const char *function, dk_frame *out)
+{
+    dk_external_scheduler scheduler = small_cluster(pretend);
+    dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
+    wanted_function = function;
+    DK_TRY(dk_persist(&frame, 1, &options, out));
+    assert_true(nwanted > 0);
+    assert_int_equal(dk_frame_npartitions(*out), dk_frame_npartitions(frame));
+    return DK_OK;
+}
+
+static dk_status planned_windows(dk_context *dk, struct trial *trial)
+{
+    dk_frame rows;
+    (void)trial;
+    DK_TRY(make_rows(dk, &rows));
+    return plan_has(dk_cumsum(dk_col(dk_groupby_column(rows, "k"), "x")), "frame.group_carry");
+}
+
+static dk_frame sums_by_id(dk_frame rows)
+{
+    return dk_sum(dk_col(dk_groupby_column(rows, "id"), "x"));
+}
+
+/* The outer join is refilled into pieces. */
+static dk_status planned_alignment(dk_context *dk, struct trial *trial)
+{
+    dk_frame rows, kept;
+    (void)trial;
+    DK_TRY(make_rows(dk, &rows));
+    dk_frame others = dk_max(dk_col(dk_groupby_column(rows, "y"), "k"));
+    return persist_on_cluster(dk_cumsum(dk_add(sums_by_id(rows), others)), "frame.count_parts",
+                              &kept);
+}
+
+static dk_status adopt_again(dk_frame kept)
+{
+    dk_value description = dk_value_null(), results[4 * NPARTITIONS] = {{DK_KIND_NULL, {0}}};
+    size_t count = 0;
+    DK_TRY(dk_frame_description(kept, &description, NULL));
+    const dk_value *firsts = dk_value_items(dk_value_find(description, "first_pieces"), &count);
+    size_t npieces = (size_t)firsts[count - 1].as.integer;
+    assert_in_range(npieces, count, 4 * NPARTITIONS);
+    dk_frame adopted = dk_adopt(kept.dk, description, NULL, results, npieces);
+    dk_value_unref(description);
+    if (dk_frame_error(adopted))
+        return dk_frame_error(adopted)->status;
+    assert_int_equal(dk_frame_npartitions(adopted), dk_frame_npartitions(kept));
+    return DK_OK;
+}
+
+static dk_status planned_index(dk_context *dk, struct trial *trial)
+{
+    const dk_compute_options sync = {.get = dk_get_sync};
+    dk_frame rows, kept;
+    (void)trial;
+    DK_TRY(make_rows(dk, &rows));
+    dk_frame indexed = dk_set_index_column(rows, "k", &(dk_set_index_options){.compute = &sync});
+    DK_TRY(plan_has(dk_loc(indexed, dk_int(dk, 7)), "frame.piece_bounds"));
+    DK_TRY(persist_on_cluster(indexed, "frame.piece_bounds", &kept));
+    return adopt_again(kept);
+}
+
+/* ---- tasks ---- */
+
+/* Takes the arguments. */
+static dk_status run(dk_context *dk, const char *function, dk_value *args, size_t nargs,
+                     dk_value *out)
+{
+    dk_status status = dk_run_function(dk, function, args, nargs, out, NULL);
+    for (size_t i = 0; i < nargs; i++)
+        dk_value_unref(args[i]);
+    return status;
+}
+
+static dk_status make_table(dk_context *dk, const int64_t *keys, int64_t nrows, dk_value *out)
+{
+    const dk_array columns[] = {{"k", DK_INT64, keys, NULL}, {"x", DK_INT64, keys, NULL}};
+    dk_table *table = NULL;
+    DK_TRY(dk_table_from_arrays(dk, columns, 2, nrows, &table, NULL));
+    *out = dk_value_table(table);
+    return DK_OK;
+}
+
+/* Group 3 has two rows in the first partition, and goes on in the second. */
+static dk_status carry_on(dk_context *dk, int64_t kind, int64_t first, int64_t last)
+{
+    dk_value table, carry, rows;
+    DK_TRY(make_table(dk, (const int64_t[]){1, 3, 3}, 3, &table));
+    DK_TRY(run(dk, "frame.group_carry", (dk_value[]){dk_value_int(kind), dk_value_int(1), table}, 3,
+               &carry));
+    dk_status status = make_table(dk, (const int64_t[]){3, 4, 4}, 3, &table);
+    if (status != DK_OK) {
+        dk_value_unref(carry);
+        return status;
+    }
+    DK_TRY(run(dk, "frame.carried_groups",
+               (dk_value[]){dk_value_int(kind), dk_value_int(1), table, carry}, 4, &rows));
+    assert_int_equal(dk_table_int(rows.as.table, 0, 0), first);
+    assert_int_equal(dk_table_int(rows.as.table, 0, 2), last);
+    dk_value_unref(rows);
+    return DK_OK;
+}
+
+static dk_status carried(dk_context *dk, struct trial *trial)
+{
+    dk_value table, rows;
+    (void)trial;
+    DK_TRY(carry_on(dk, CUM_SUM, 9, 8));
+    DK_TRY(carry_on(dk, CARRY_COUNT, 2, 1));
+    DK_TRY(make_table(dk, (const int64_t[]){1}, 1, &table));
+    DK_TRY(run(dk, "frame.index_by_position",
+               (dk_value[]){dk_value_int(2), dk_value_bool(false), table}, 3, &rows));
+    assert_int_equal(dk_table_ncolumns(rows.as.table), 1);
+    dk_value_unref(rows);
+    return DK_OK;
+}
+
+/* The second partition, of the value 7, is cut in two. */
+static dk_status bounded(dk_context *dk, struct trial *trial)
+{
+    dk_value table, order = dk_value_null(), facts, divisions, bounds;
+    (void)trial;
+    DK_TRY(make_table(dk, (const int64_t[]){1, 7, 7, 7, 7, 7, 7}, 7, &table));
+    dk_status status = dk_value_text(dk, "l+", 2, &order);
+    if (status != DK_OK) {
+        dk_value_unref(table);
+        return status;
+    }
+    DK_TRY(run(dk, "frame.facts", (dk_value[]){order, dk_value_int(0), table}, 3, &facts));
+    if ((status = make_table(dk, (const int64_t[]){1, 7, 7}, 3, &divisions)) != DK_OK) {
+        dk_value_unref(facts);
+        return status;
+    }
+    dk_value args[] = {divisions, dk_value_int(0), dk_value_int(1), dk_value_int(3), facts};
+    DK_TRY(run(dk, "frame.piece_bounds", args, 5, &bounds));
+    assert_int_equal(dk_table_nrows(bounds.as.table), 2);
+    assert_int_equal(dk_table_int(bounds.as.table, 0, 1), 7);
+    assert_int_equal(dk_table_int(bounds.as.table, 1, 0), 0);
+    assert_in_range(dk_table_int(bounds.as.table, 1, 1), 3, 4); /* of the rows 1 to 6 */
+    dk_value_unref(bounds);
+    return DK_OK;
+}
+
+static const struct scenario scenarios[] = {{"planned_windows", planned_windows},
+                                            {"planned_alignment", planned_alignment},
+                                            {"planned_index", planned_index},
+                                            {"carried", carried},
+                                            {"bounded", bounded}};
+
+int main(void)
+{
+    return run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
+}
