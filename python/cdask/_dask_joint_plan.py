@@ -14,7 +14,11 @@ from ._to_dask import DaskGraph, ExternalGet
 
 def first_pieces_of(kept: Any) -> list[int] | None:
     """The first piece of each partition of a persisted frame, and then their number. None: it is not in pieces."""
-    return frame_description(kept)["first_pieces"] if _abi.dk_frame_npartitions(kept) > 0 else None
+    try:
+        first_pieces: list[int] | None = frame_description(kept)["first_pieces"]
+    except ValueError:  # a delayed call has no partitions
+        return None
+    return first_pieces
 
 
 def culled(graph: DaskGraph, keys: list[Any], first_pieces: list[int] | None = None) -> DaskGraph:
@@ -52,7 +56,7 @@ def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
             return [graph]
         for one in kept:
             first_pieces = first_pieces_of(one)
-            count = first_pieces[-1] if first_pieces else max(_abi.dk_frame_npartitions(one), 1)
+            count = first_pieces[-1] if first_pieces else _abi.dk_frame_npartitions(one)
             parts.append(culled(graph, graph.keys[start:start + count], first_pieces))
             start += count
         return parts

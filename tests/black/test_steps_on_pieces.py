@@ -91,10 +91,17 @@ def test_windows_of_hot_groups(client: Client, rows: dd.DataFrame, key: str, win
     pd.testing.assert_frame_equal(pd.DataFrame(got).reset_index(drop=True), pd.DataFrame(wanted), check_dtype=False)
 
 
+@pytest.fixture(scope="module")
+def with_categories(rows: dd.DataFrame, tmp_path_factory: pytest.TempPathFactory) -> dd.DataFrame:
+    """All partitions have the same ones."""
+    folder = tmp_path_factory.mktemp("categories")
+    rows.categorize(["c"]).to_parquet(folder, write_index=False)
+    return dd.read_parquet(folder)
+
+
 @pytest.mark.parametrize("key", ["hot", "strings", "mostly missing"])
-def test_set_index_of_a_hot_key(client: Client, rows: dd.DataFrame, key: str) -> None:
-    known = pd.CategoricalDtype([f"c{i}" for i in range(305, 0, -1)])
-    indexed = rows.assign(key=KEYS[key](rows), c=rows.c.astype(known)).set_index("key", scheduler="threads")
+def test_set_index_of_a_hot_key(client: Client, with_categories: dd.DataFrame, key: str) -> None:
+    indexed = with_categories.assign(key=KEYS[key](with_categories)).set_index("key", scheduler="threads")
     kept = check_in_pieces(client, indexed, 2.5e6)
     assert len(futures_of(kept)) > kept.npartitions == indexed.npartitions
     for i in range(kept.npartitions):
@@ -118,11 +125,11 @@ def tiny_workers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cdask._to_dask.workers_of", lambda client: [{"nthreads": 1, "memory_limit": 4e6}] * 2)
 
 
-@pytest.mark.parametrize("width", [0, 100])
-def test_a_hot_partition_is_one_file_unless_it_is_too_large(rows: dd.DataFrame, tmp_path: pathlib.Path, client: Client, width: int) -> None:
-    indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **{f"x{i}": rows.x + i for i in range(width // 5)}).set_index("key")
+@pytest.mark.parametrize("ncolumns", [0, 20])
+def test_a_hot_partition_is_one_file_if_it_fits(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path, ncolumns: int) -> None:
+    indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **{f"x{i}": rows.x + i for i in range(ncolumns)}).set_index("key")
     indexed.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
-    assert (len(list(tmp_path.iterdir())) > indexed.npartitions) == bool(width)
+    assert (len(list(tmp_path.iterdir())) > indexed.npartitions) == bool(ncolumns)
     assert_same(dd.read_parquet(tmp_path).compute(scheduler="threads"), indexed.compute(scheduler="threads"))
 
 

@@ -136,6 +136,15 @@ static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
            node->rows->is_reduced || (node->rows->numbered && node->required & REQUIRES_INDEX);
 }
 
+/* Whoever asks for partitions before such a step wants its work, or the rows that come of it,
+ * spread evenly. */
+static bool works_on_split_out(const struct rowset *rows)
+{
+    bool works =
+        maps_batches(rows) || (rows->regroup && rows->regroup->operator->follows_partitions);
+    return works && is_split_out(rows_before_filters(rows));
+}
+
 static void require_partitions(struct dag *dag, struct plan_root *root)
 {
     const struct plan_target *target = dag->target;
@@ -160,6 +169,8 @@ void find_fixed_partitions(struct dag *dag)
         ((struct partition_plan *)node->detail)->required = node->required;
         if (fixes_itself(dag, node))
             fix(dag, node->rows);
+        if (works_on_split_out(node->rows))
+            fix(dag, rows_before_filters(node->rows));
         if (writes_groups(node)) {
             struct partition_plan *plan =
                 plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)));
