@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 import pytest
 from test_dataframe_shuffles import assert_same
-from test_large_groups import client, groups_of, nbytes_of, no_result_above, rows  # noqa: F401
+from test_large_groups import NFILES, NROWS, client, groups_of, nbytes_of, no_result_above, rows  # noqa: F401
 
 import cdask.dataframe as dd
 from cdask.distributed import Client, futures_of, wait
@@ -95,7 +95,9 @@ def test_windows_of_hot_groups(client: Client, rows: dd.DataFrame, key: str, win
 def with_categories(rows: dd.DataFrame, tmp_path_factory: pytest.TempPathFactory) -> dd.DataFrame:
     """All partitions have the same ones."""
     folder = tmp_path_factory.mktemp("categories")
-    rows.categorize(["c"]).to_parquet(folder, write_index=False)
+    table = rows.compute(scheduler="threads")
+    for i in range(NFILES):
+        table[i * NROWS:(i + 1) * NROWS].to_parquet(folder / f"{i}.parquet", index=False)
     return dd.read_parquet(folder)
 
 

@@ -93,7 +93,9 @@ def rows_of(rows: Any, key: Any) -> Any:
     label = label_of(rows, key, KeyError)
     made = rows._like(_abi.dk_loc(rows._frame, label._frame))
     is_division = made.npartitions == 2 and len(set(made.divisions)) == 1 and made.known_divisions
-    return made._like(_abi.dk_coalesce(made._frame)) if is_division else made  # the first would be empty, and head() with it
+    if not is_division:
+        return made
+    return divided(made._like(_abi.dk_coalesce(made._frame)), made.divisions[1:])  # the first would be empty, and head() with it
 
 
 def of_periods(rows: Any, key: Any) -> Any:
