@@ -1,4 +1,4 @@
-"""Steps after a large groupby result, window functions of a hot group, and set_index() of a hot key need no task with all rows."""
+"""Steps after a large groupby, windows of a hot group, and set_index() of a hot key need no task with all rows."""
 # ruff: noqa: F811
 import pathlib
 import random
@@ -129,21 +129,32 @@ def tiny_workers(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("ncolumns", [0, 20])
 def test_a_hot_partition_is_one_file_if_it_fits(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path, ncolumns: int) -> None:
-    indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **{f"x{i}": rows.x + i for i in range(ncolumns)}).set_index("key")
+    more = {f"x{i}": rows.x + i for i in range(ncolumns)}
+    indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **more).set_index("key")
     indexed.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
     assert (len(list(tmp_path.iterdir())) > indexed.npartitions) == bool(ncolumns)
     assert_same(dd.read_parquet(tmp_path).compute(scheduler="threads"), indexed.compute(scheduler="threads"))
 
 
 STEPS: list[Callable[[Any], Any]] = [
-    lambda d: d.assign(x=d.x.cumsum()), lambda d: d.assign(x=d.x.shift(-7).ffill()), lambda d: d[d.id % 5 > 0],
-    lambda d: d.assign(x=d.x.rolling(3, min_periods=1).max()), lambda d: d.assign(x=d.x.map(np.cbrt, meta=("x", "f8"))),
-    lambda d: d.assign(x=d.x + d.groupby(d.id % 7 > 0).cumcount()), lambda d: d.assign(x=d.groupby(d.id % 9).x.transform("min") + d.x),
-    lambda d: d[~(d.id // 2).duplicated(keep="last")], lambda d: d.set_index(d.id.where(d.id % 9 == 0, 4).rename("k")),
-    lambda d: d.assign(x=d.x.rank()), lambda d: d.reset_index(drop=True), lambda d: d.sort_values("x"),
-    lambda d: d.assign(x=d.x.map_partitions(lambda part: part.cummin(), meta=("x", "f8"))) if d.npartitions == 1 else d,
-    lambda d: d.repartition(npartitions=1), lambda d: d.assign(x=d.x - d.x.max()), lambda d: d.partitions[-1] if d.npartitions == 1 else d,
-    lambda d: d.groupby("id")[["x"]].sum().reset_index(), lambda d: d.merge(d[["id"]][d.x > d.x.min()], on="id"),
+    lambda d: d.assign(x=d.x.cumsum()),
+    lambda d: d.assign(x=d.x.shift(-7).ffill()),
+    lambda d: d[d.id % 5 > 0],
+    lambda d: d.assign(x=d.x.rolling(3, min_periods=1).max()),
+    lambda d: d.assign(x=d.x.map(np.cbrt, meta=("x", "f8"))),
+    lambda d: d.assign(x=d.x + d.groupby(d.id % 7 > 0).cumcount()),
+    lambda d: d.assign(x=d.groupby(d.id % 9).x.transform("min") + d.x),
+    lambda d: d[~(d.id // 2).duplicated(keep="last")],
+    lambda d: d.set_index(d.id.where(d.id % 9 == 0, 4).rename("k")),
+    lambda d: d.assign(x=d.x.rank()),
+    lambda d: d.reset_index(drop=True),
+    lambda d: d.sort_values("x"),
+    lambda d: d.assign(x=d.x.map_partitions(pd.Series.cummin, meta=("x", "f8"))) if d.npartitions == 1 else d,
+    lambda d: d.repartition(npartitions=1),
+    lambda d: d.assign(x=d.x - d.x.max()),
+    lambda d: d.partitions[-1] if d.npartitions == 1 else d,
+    lambda d: d.groupby("id")[["x"]].sum().reset_index(),
+    lambda d: d.merge(d[["id"]][d.x > d.x.min()], on="id"),
     lambda d: dask.persist(d, scheduler="sync")[0]]
 
 
