@@ -79,3 +79,12 @@ def test_accessors(column: str, accessor: str, name: str) -> None:
             pd.testing.assert_series_equal(got, want)
         else:
             assert got == want
+
+
+def test_matches_that_dummy_strings_lack_and_of_a_multiindex():
+    table = pd.DataFrame({"a": [1, 2, 3], "b": list("xyz"), "s": ["a1 2", "b", "c3"]})
+    rows = dd.from_pandas(table, npartitions=2)
+    got, wanted = (one.s.str.findall(r"\d").explode() for one in (rows, table))
+    pd.testing.assert_series_equal(got.compute(), wanted.astype("str"))
+    got, wanted = (one.set_index(["a", "b"]).s.str.extractall(r"(\d)") for one in (rows, table))
+    pd.testing.assert_frame_equal(got.compute(), wanted, check_column_type=False)

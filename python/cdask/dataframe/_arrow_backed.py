@@ -151,6 +151,7 @@ class WithArrowTimes:
     def __init__(self, function: Any, positions: list[int]) -> None:
         self.function, self.positions, self.__name__ = function, positions, function.__name__
         self.needs_all, self.keeps_rows = function.needs_all, function.keeps_rows
+        self.takes_batches = function.takes_batches
 
     def __call__(self, part: pd.DataFrame, *args: Any, **kwargs: Any) -> Any:
         backed = part.copy(deep=False)

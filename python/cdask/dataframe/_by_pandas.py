@@ -23,7 +23,7 @@ from ._meta import as_described, tell_guess
 ROWS = ("apply at_time between_time clip combine combine_first droplevel dropna fillna isin map mask reorder_levels replace "
         "round swaplevel where")
 DATAFRAME = f"{ROWS} eval query stack"
-OTHER_ROWS = ("at_time between_time combine combine_first droplevel dropna query reorder_levels stack "
+OTHER_ROWS = ("at_time between_time combine combine_first droplevel dropna explode extractall query reorder_levels stack "
               "swaplevel")  # what these give has not always the rows of the partition, or their labels
 TEXTS = ("capitalize casefold center contains count endswith extract find fullmatch get index isalnum isalpha isascii "
          "isdecimal "
@@ -41,6 +41,7 @@ class Method:
         self.accessor, self.__name__ = accessor, name
         self.needs_all = needs_all or accessor is None and name in LOOKED_UP.split()  # rows of its lazy arguments
         self.keeps_rows = name not in OTHER_ROWS.split()
+        self.takes_batches = not self.keeps_rows and not self.needs_all
 
     def native(self, rows: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
         """What the library itself makes of such a call; None: it cannot."""

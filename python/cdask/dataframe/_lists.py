@@ -50,7 +50,7 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
     lists of texts."""
     if hasattr(column, "_cut"):
         texts, method, args, kwargs = column._cut
-        found = method(texts._example(), *args, **kwargs).tolist()[0]
+        found = method(texts._example(), *args, **kwargs).tolist()[0] or ["a", "b"]  # findall() may find nothing
     else:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # that there is none
@@ -67,6 +67,7 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
 def exploded(column: Any) -> Any:
     """explode() of a column: values that are no lists stay."""
     from ._nested_columns import exploded_rows, is_exploded_natively
+    from ._rowwise import rowwise
     if not _carried.is_objects(column.dtype):
         return column
     if is_exploded_natively(column):
@@ -74,12 +75,14 @@ def exploded(column: Any) -> Any:
     found = column._example().explode().infer_objects().rename(column.name)
     if hasattr(column, "_cut"):  # the lists are not needed themselves
         texts, method, args, kwargs = column._cut
-        return texts.map_partitions(Pieces(method, args, kwargs), meta=found)
-    return column.map_partitions(pd.Series.explode, meta=found)
+        return rowwise(Pieces(method, args, kwargs), texts, meta=found)
+    return rowwise(Method(None, "explode"), column, meta=found)
 
 
 class Pieces:
     """Cuts texts, and gives a row for each piece. Arrow does it where the texts are cut at blanks, or at a text."""
+
+    keeps_rows, takes_batches = False, True
 
     def __init__(self, method: Method, args: tuple, kwargs: dict[str, Any]) -> None:
         self.method, self.args, self.kwargs, self.__name__ = method, args, kwargs, f"{method.__name__}_and_explode"

@@ -276,10 +276,12 @@ class Reshaping(Collection):
         names = _labels.listed(column)
         if not any(_carried.is_objects(rows[name].dtype) for name in names):
             return self
+        from ._by_pandas import Method
         from ._nested_columns import exploded_rows, is_exploded_natively
+        from ._rowwise import rowwise
         if len(set(names)) == len(names) and all(is_exploded_natively(rows[name]) for name in names):
             return exploded_rows(rows, names)
         example = rows._example().explode(names)
         meta = example.assign(**{name: example[name].infer_objects() for name in names})
-        return rows.map_partitions(pd.DataFrame.explode, names, meta=meta)
+        return rowwise(Method(None, "explode"), rows, names, meta=meta)
 

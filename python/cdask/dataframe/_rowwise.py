@@ -71,8 +71,10 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         return mapped(mapping, meta, is_narrow(meta), finish=first._of_values)
     example = as_for_user(rows._example(), rows) if for_user else rows._example()
     behind_object = {} if meta is None else types_behind_object(meta, [rows, *given], call)
-    meta = (made_of_examples(call, example, [rows, *given]) if meta is None
-            else meta.iloc[:len(example)].set_axis(example.index[:len(meta)]))
+    if meta is None:
+        meta = made_of_examples(call, example, [rows, *given])
+    elif getattr(function, "keeps_rows", True) or meta.index.nlevels <= example.index.nlevels:  # else it adds levels
+        meta = meta.iloc[:len(example)].set_axis(example.index[:len(meta)])
     call.received = received
     call = _tasks.Call(Typed(call, meta), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made = rows._mapped(call, _tasks.register(function), meta, build, given, getattr(function, "made_types", None), behind_object)

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
+from .. import _labels
 from .._absent import missing
 from .._arrow import STRING_CATEGORY
 from ._arrow_backed import kinds_of
@@ -71,10 +72,11 @@ class Texts(Cutting):
         DataFrame
             Its index has the index value of the string, and the number of the match.
         """
+        from ._rowwise import rowwise
         example = self._series._example()
-        places = pd.MultiIndex.from_arrays([example.index, [0, 1]], names=[example.index.name, "match"])
+        places = pd.MultiIndex.from_arrays([*_labels.level_values(example.index), [0, 1]], names=[*example.index.names, "match"])
         found = pd.DataFrame({name: example.array for name in example.str.extractall(pat, flags).columns}, places)
-        return self._series.map_partitions(Method("str", "extractall"), pat, flags, meta=found)
+        return rowwise(Method("str", "extractall"), self._series, pat, flags, meta=found)
 
     def get_dummies(self, sep: str = "|") -> DataFrame:
         """A column for each word, which says whether the string has it. The distinct strings are computed first.
