@@ -121,3 +121,23 @@ def test_labels_of_a_reduction_do_not_hide_methods():
     assert (greatest.max().compute(), greatest.other.compute(), greatest["size"].compute()) == (5, 4, 3)
     with pytest.raises(AttributeError, match="compute"):
         greatest.size  # noqa: B018
+
+
+@pytest.mark.parametrize("join", ["outer", "inner"])
+def test_concat_of_mapped_results(df, join):
+    check(df, f"lib.concat([doubled(df), doubled(df).rename('y') + 1, df], axis=1, join={join!r})")
+    check(df, f"lib.concat([doubled(df), doubled(df)], axis=1, join={join!r})")
+
+
+@pytest.mark.parametrize("npartitions", [1, 3])
+@pytest.mark.parametrize("index", [list("bbacca"), list("bacbac"), list("abcdef"), list("aabbcc"), [1.0, None, 2, None, 1, 0]])
+def test_concat_of_mapped_results_with_any_index(index, npartitions):
+    table, calls = pd.DataFrame({"x": range(6)}, pd.Index(index, name="i")), []
+    df = dd.from_pandas(table, npartitions=npartitions, sort=False)
+    same = df.map_partitions(lambda part: calls.append(1) or part, meta=table[:0])
+    made = dd.concat([same, doubled(df)], axis=1)
+    pd.testing.assert_frame_equal(made.compute(), pd.concat([table, doubled(table)], axis=1))
+    assert made.npartitions == len(calls) == npartitions
+    if not table.index.is_unique:
+        with pytest.raises(ValueError, match="not unique"):
+            dd.concat([same, doubled(df[df.x != 2])], axis=1).compute()

@@ -21,7 +21,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     """Puts dataframes or columns under one another, or side by side.
 
     Under one another, the partitions of each stay as they are. Side by side, rows with the same label are one: if the
-    dataframes were not made of the same rows, labels have to be unique, and the result is sorted by them.
+    dataframes were not made of the same rows, labels have to be unique, and the result is sorted by them. Results of
+    ``map_partitions`` may also all have the same index with duplicates, and then keep their order.
 
     Side by side, an index of unordered categories becomes one of strings. Under one another, columns whose categories differ
     give their plain values, as in pandas. If they are unordered and the first partition of one side is empty, they give the
@@ -82,13 +83,60 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         if (joined := concat_by_partition(lazy)) is not None:
             return joined
     lazy = lazy if ignore_index else with_exact_indexes(lazy)
-    frames = (_abi.dk_frame * len(lazy))(*(one._frame for one in lazy))
-    made = _abi.dk_concat(frames, len(lazy), ctypes.byref(_abi.dk_concat_options(side_by_side, join == "inner", ignore_index)))
+    if side_by_side and may_share_repeated_index(lazy):
+        return joined_unless_index_repeats(lazy, join)
+    made = native_concat(lazy, side_by_side, join == "inner", ignore_index)
     are_columns = not side_by_side and all(isinstance(one, Series) for one in lazy)
     if side_by_side and join == "outer":
         from ._level_alignment import with_categories_of
         return with_categories_of(DataFrame(made), lazy)
     return Series(made) if are_columns else DataFrame(made)
+
+
+def native_concat(frames: list[Any], side_by_side: bool = False, is_inner: bool = False, ignore_index: bool = False) -> Any:
+    handles = (_abi.dk_frame * len(frames))(*(one._frame for one in frames))
+    return _abi.dk_concat(handles, len(frames), ctypes.byref(_abi.dk_concat_options(side_by_side, is_inner, ignore_index)))
+
+
+def may_share_repeated_index(frames: list[Any]) -> bool:
+    """Whether they may be results of map_partitions() of one dataframe. One partition of groups is left to the join, for which a
+    cluster makes it in pieces."""
+    from ._level_alignment import is_plain_index
+    from ._lookups import can_join
+    from ._rowwise import have_other_rows
+    first = frames[0]
+    if not any(have_other_rows(first, one) for one in frames) or not all(
+            one.npartitions == first.npartitions and is_plain_index(one) and one.index.dtype == first.index.dtype
+            and can_join(first.index, one) for one in frames):
+        return False
+    plans = "".join(one.explain() for one in frames if not one.known_divisions)
+    return "map_partitions:" in plans and (first.npartitions > 1 or "groupby:" not in plans)
+
+
+def have_equal_indexes(first: pd.Series, *others: pd.Series) -> pd.Series:
+    return pd.Series([all(first.index.equals(one.index) for one in others)])
+
+
+def joined_unless_index_repeats(frames: list[Any], join: str) -> Any:
+    """A join refuses index values that repeat. As in pandas, rows go together by position if the indexes are equal. Only the
+    computation tells which case it is, so both are planned, and one of them gets no rows."""
+    from ._frames import DataFrame
+    from ._lookups import rows_if
+    from ._mapped import divided
+    from ._rowwise import by_position, columns_of, labelled
+    labels, *others = (one.index.to_series() for one in frames)
+    are_equal = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
+    is_sorted = labels.is_monotonic_increasing  # then a join would give the same rows
+    unsorted = rows_if(are_equal & ~is_sorted, labels)
+    is_by_position = are_equal & (is_sorted | (unsorted.nunique(dropna=False) < unsorted.size))
+    joined = DataFrame(native_concat([rows_if(~is_by_position, one) for one in frames], True, join == "inner"))
+    first, *rest = (rows_if(is_by_position, one) for one in frames)
+    columns = [*columns_of(first), *(column for one in rest for column in columns_of(by_position(first, one)))]
+    placed = labelled(columns, joined._names()).rename_axis(joined.index.name).repartition(npartitions=joined.npartitions)
+    count = joined.npartitions
+    in_turn = [i + start for i in range(count) for start in (0, count)]
+    made = DataFrame(native_concat([joined, placed])).partitions[in_turn].repartition(npartitions=count)
+    return divided(made, joined.divisions) if joined.known_divisions else made
 
 
 def have_other_levels(frames: list[Any]) -> bool:

@@ -48,6 +48,11 @@ def lookup(keys: Any, other: Any) -> Lookup:
     return Lookup(named_like(joined[table._names()], other), size_of(unique) == size_of(other), joined[FOUND].notna())
 
 
+def rows_if(condition: Any, rows: Any) -> Any:
+    """All rows if the Scalar `condition` is true, else none."""
+    return rows[numbered(rows, "value")._assigned({KEY: condition})[KEY]]
+
+
 def aligned_lookup(keys: Any, other: Any) -> Lookup | None:
     """lookup() for aligning `other` on an index. None: a join cannot do that, or both are one partition anyway."""
     if max(keys.npartitions, other.npartitions) == 1 or not can_join(keys, other):
@@ -55,7 +60,7 @@ def aligned_lookup(keys: Any, other: Any) -> Lookup | None:
     found = lookup(keys, other)
     if keys.npartitions not in (1, other.npartitions):  # no partition of the keys can equal the index
         return found
-    repeated = other[~numbered(other, "value")._assigned({KEY: found.is_unique})[KEY]]
+    repeated = rows_if(~found.is_unique, other)
     return found._replace(repeated=repeated if keys.npartitions > 1 else repeated.repartition(npartitions=1))
 
 
