@@ -324,3 +324,19 @@ def test_sums_of_gaps(rule):
         pd.testing.assert_frame_equal(got.compute(), want, check_freq=False)
         got, want = (rows.groupby("n")[["x"]].sum(min_count=count) for rows in (lazy, data))
         pd.testing.assert_frame_equal(got.compute(), want)
+
+
+@pytest.mark.parametrize("columns", ["x", ["x"]])
+def test_persist_keeps_the_frequency_of_the_index(columns):
+    table = pd.DataFrame({"x": [1, 2, 4]}, pd.to_datetime(["2020-01-01", "2020-01-02", "2020-01-05"]))
+    got = dd.from_pandas(table, npartitions=2).resample("D")[columns].sum().persist().compute()
+    assert got.index.freq == "D" and got.equals(table.resample("D")[columns].sum())
+
+
+@pytest.mark.parametrize("rule", ["D", "7h", "W", "MS"])
+def test_timestamps_beyond_nanoseconds(rule):
+    times = pd.Index(np.array(["3000-01-01T03", "3000-01-03", "3000-03-03"], "M8[s]"), name="t")
+    table = pd.DataFrame({"x": [1, 2, 4]}, times)
+    for call in (lambda rows: rows.resample(rule).sum(), lambda rows: rows.reset_index().resample(rule, on="t").mean(),
+                 lambda rows: rows.groupby(pd.Grouper(freq=rule)).count()):
+        pd.testing.assert_frame_equal(call(dd.from_pandas(table, npartitions=2)).compute(), call(table))

@@ -13,7 +13,7 @@ import pandas as pd
 from pandas.tseries import offsets
 from pandas.tseries.frequencies import to_offset
 
-from .. import _abi
+from .. import _abi, _logical
 from ._bins import Bins, Constants, OfNoRows, bin_labels, with_all_bins
 from ._frames import Series
 from ._groupby import GroupBy
@@ -297,7 +297,7 @@ def resampled(rows: Any, rule: Any, closed: str | None, label: str | None, on: s
     times = rows.index.to_series() if on is None else rows[on]
     own = rows if on is None else rows[[name for name in rows._names() if name != on]]
     kept = {"bins": Bins(rule, **options), "times": times, "has_column": on is not None, "whole": rows}
-    if times.dtype.kind != "m" and is_native(rule, closed):
+    if times.dtype.kind != "m" and is_native(rule, closed) and not _logical.is_wide(times._types()[0]):
         origin = origin if isinstance(origin, str) else pd.Timestamp(origin)
         words = {name: None if value is None else str(value).encode()
                  for name, value in {"closed": closed, "label": label, "on": on, "origin": origin}.items()}
