@@ -172,3 +172,22 @@ def test_earlier_functions_are_called_once(tmp_path, step, meta):
         finish(step(rows).map_partitions(relabelled, meta={"k": str, "x": int}))
         assert sorted(seen) == list(TABLE.x)
         seen.clear()
+
+
+@pytest.mark.parametrize("index", [None, *INDEXES])
+@pytest.mark.parametrize("given", [{"a": "i8", "b": "M8[s]"}, [("a", float), (2, "bool")], ("a", "f4"), (None, int)])
+def test_make_meta_as_in_dask(given, index):
+    wanted = pytest.importorskip("dask.dataframe.utils").make_meta(given, index)
+    (assert_series_equal if wanted.ndim == 1 else assert_frame_equal)(dd.utils.make_meta(given, index), wanted)
+
+
+def test_make_meta_of_other_things():
+    rows = dd.from_pandas(TABLE, npartitions=2)
+    assert_series_equal(dd.utils.make_meta(TABLE.x, INDEXES[0]), TABLE.x[:0].set_axis(INDEXES[0][:0]))
+    assert_frame_equal(dd.utils.make_meta(rows), TABLE[:0], check_index_type=False)
+    assert_frame_equal(rows.map_partitions(lambda part: part, meta=dd.utils.make_meta(TABLE)).compute(), TABLE)
+    assert dd.utils.make_meta(INDEXES[0]).identical(INDEXES[0][:0]) and isinstance(dd.utils.make_meta(rows.index), pd.Index)
+    assert [dd.utils.make_meta(one).dtype for one in ("f4", 1, True, rows.x.mean())] == ["f4", "i8", "bool", "f8"]
+    for wrong in (None, [1, 2, 3], object()):
+        with pytest.raises(TypeError, match="make_meta"):
+            dd.utils.make_meta(wrong)

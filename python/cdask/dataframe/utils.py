@@ -1,14 +1,61 @@
-"""Helpers for tests of programs.   Source: dask.dataframe.utils."""
+"""Helpers for tests of programs, and for `meta`.   Source: dask.dataframe.utils."""
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-__all__ = ["assert_eq"]
+from ._meta import as_described, dtype_named, example, has_index, is_pair
+from ._scalars import Scalar
+
+__all__ = ["assert_eq", "make_meta"]
 
 ROWS = (pd.DataFrame, pd.Series, pd.Index)
+
+
+def make_meta(x: Any, index: pd.Index | None = None, parent_meta: Any = None) -> Any:
+    """Makes a pandas object without rows that has the names and dtypes of an example or a description.
+
+    Follows :func:`dask.dataframe.utils.make_meta`.
+
+    Parameters
+    ----------
+    x : DataFrame, Series, Index, dict, list of tuples, tuple, dtype or scalar
+        An example, lazy or of pandas; ``{name: dtype}`` or a list of ``(name, dtype)`` for a dataframe; one such pair for a
+        series; or a dtype or a value for a scalar.
+    index : pandas.Index, optional
+        An example of the index. Default: that of `x`, or a RangeIndex.
+    parent_meta
+        Ignored.
+
+    Returns
+    -------
+    pandas.DataFrame, pandas.Series or pandas.Index
+        For a scalar, a made-up value of its type.
+
+    Raises
+    ------
+    TypeError
+        `x` is none of these.
+    """
+    if isinstance(x, Scalar):
+        x = x.dtype
+    elif hasattr(type(x), "_meta"):
+        x = x._meta
+    if isinstance(x, pd.Index):
+        return x[:0]
+    if dtype_named(x) is not None or pd.api.types.is_scalar(x) and x is not None:
+        return example(as_described(x).dtype).iloc[0]
+    if not isinstance(x, (*ROWS, Mapping, list, tuple)) or not has_index(x) and not describes_columns(x):
+        raise TypeError(f"make_meta(): expected an example, {{name: dtype}}, (name, dtype) or a dtype, not {x!r}")
+    made = as_described(x).iloc[:0].copy()
+    return made if index is None else made.set_axis(index[:0])
+
+
+def describes_columns(x: Any) -> bool:
+    return isinstance(x, Mapping) or is_pair(x) or all(map(is_pair, x))
 
 
 def sorted_rows(rows: Any, with_labels: bool) -> Any:
