@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _carried, _labels
-from ._group_keys import levels_of
+from ._group_keys import is_column, levels_of
 from ._group_labels import (
     Grid,
     are_sorted,
@@ -43,7 +43,7 @@ def of_series(groups: Any, normalize: Any = False, sort: Any = True, ascending: 
         raise NotImplementedError("value_counts(bins=...) of groups is not supported: count the intervals of "
                                   "dd.cut(column, bins) by the same keys")
     own = groups._own()
-    made = counted(groups, [own], normalize, sort, ascending, dropna)
+    made = counted(groups, [] if own.name in key_columns(groups) else [own], normalize, sort, ascending, dropna)
     if made is None:
         return None
     example = pd.Series(dtype=own.dtype if own.dtype != "category" else "int64")
@@ -55,7 +55,7 @@ def of_dataframe(groups: Any, subset: Any = None, normalize: Any = False, sort: 
                  dropna: Any = True) -> Any:
     """Errors: ValueError."""
     own = groups._own()
-    names = own._names()
+    names = [name for name in own._names() if name not in key_columns(groups)]
     if subset is not None and (unknown := set(subset) - set(map(_labels.plain, names))):
         is_key = unknown <= {key.name for key in groups._keys}
         raise ValueError(f"Keys {unknown} in subset "
@@ -63,6 +63,11 @@ def of_dataframe(groups: Any, subset: Any = None, normalize: Any = False, sort: 
     columns = [own[name].rename(_labels.plain(name)) for name in names if subset is None or _labels.plain(name) in set(subset)]
     made = counted(groups, columns, normalize, sort, ascending, dropna)
     return None if made is None else as_wanted(groups, made)
+
+
+def key_columns(groups: Any) -> list[Any]:
+    """The names of the columns that are keys. They are not counted, even if they were chosen."""
+    return [key.name for key in groups._keys if is_column(key, groups._options.get("all_rows", groups._rows))]
 
 
 def as_wanted(groups: Any, counts: Any) -> Any:
