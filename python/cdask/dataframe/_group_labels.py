@@ -161,7 +161,7 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
         others.append(strings_of(others[0]))
     plain = [key for key in groups._keys if not has_categories(key)]
     if others and plain and groups._options.get("observed") is False:  # also those whose category is always missing
-        others.append(combinations_of(groups, plain))
+        others.append(combinations_of(plain, [groups._options.get("dropna") is False] * len(plain)))
     if not are_sorted(groups):
         others.append(first_places(groups))
     function = Labelled(groups, names, isinstance(made, Series), of_nothing)
@@ -226,10 +226,11 @@ def in_order_of_categories(groups: Any, made: Any, categories: dict[int, Any]) -
     return side_by_side(columns_of(rows[shown + names]), labels).reset_index(drop=True)
 
 
-def combinations_of(groups: Any, keys: list[Any]) -> Any:
-    """The distinct rows of some keys, in one partition."""
-    rows = side_by_side(keys, map(str, range(len(keys))))
-    return (rows if groups._options.get("dropna") is False else rows.dropna()).drop_duplicates(split_out=1)
+def combinations_of(keys: list[Any], keeps_missing: list[bool]) -> Any:
+    """The distinct rows of some keys, in one partition, with categories as their strings."""
+    rows = side_by_side([strings_of(key) if has_categories(key) else key for key in keys], map(str, range(len(keys))))
+    complete = [str(i) for i, keeps in enumerate(keeps_missing) if not keeps]
+    return (rows.dropna(subset=complete) if complete else rows).drop_duplicates(split_out=1)
 
 
 class AllCategories:
@@ -254,18 +255,13 @@ class Grid:
         self.keys, self.keeps_missing = keys, keeps_missing
         self.categories = {i: rowwise(AllCategories(keeps_missing[i]), keys[i].unique(split_out=1)) for i in unobserved}
 
-    def combinations(self, observed: list[int]) -> Any:
-        keys = [strings_of(self.keys[i]) if has_categories(self.keys[i]) else self.keys[i] for i in observed]
-        rows = side_by_side(keys, map(str, range(len(keys))))
-        complete = [str(at) for at, i in enumerate(observed) if not self.keeps_missing[i]]
-        return (rows.dropna(subset=complete) if complete else rows).drop_duplicates(split_out=1)
-
     def columns(self) -> list[Any]:
         """The keys, with categories as their strings. No estimate tells how many the groups are, so they get as many
         partitions as the rows have."""
         observed = [i for i in range(len(self.keys)) if i not in self.categories]
         places = [*observed, *self.categories]
-        grid = self.combinations(observed) if observed else strings_of(self.categories[0]).to_frame("0")
+        grid = (combinations_of([self.keys[i] for i in observed], [self.keeps_missing[i] for i in observed]) if observed
+                else strings_of(self.categories[0]).to_frame("0"))
         grid = grid.repartition(npartitions=self.keys[0].npartitions)
         grid = grid.assign(zero=positions_of(grid["0"]) * 0)  # numbered rows also keep their partitions in every plan
         for at in range(len(observed) or 1, len(places)):
