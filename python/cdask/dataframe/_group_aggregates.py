@@ -136,6 +136,7 @@ def of_columns(groups: Any, parts: list[tuple[Any, Any, Any]]) -> dict[tuple[str
 def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> Any:
     """What agg() returns."""
     from ._group_labels import OF_NOTHING
+    from ._group_recipes import composed
     from ._grouped_rows import reduced
     from ._nested_columns import collected
     from ._rowwise import side_by_side
@@ -152,6 +153,8 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         return reduced(groups, "agg", (func, *args), named)
     parts = parts_of(groups, func, named)
     if not all(is_plain(one) and is_native(groups, column, one) for _, column, one in parts) or not parts:
+        if together := composed(groups, [(column, one, {}) for _, column, one in parts]):
+            return together.labelled([label for label, _, _ in parts])
         own = groups._own()._names()
         keys = [column for _, column, _ in parts if column is not None and column not in own]
         groups = groups[[*own, *dict.fromkeys(keys)]] if keys else groups  # pandas gets the keys only if they are named
@@ -160,6 +163,14 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
     found = of_columns(groups._plain(), parts)
     made = side_by_side([found[one, column] for _, column, one in parts], [label for label, _, _ in parts])
     return groups._with_keys(made, [OF_NOTHING.get(one) for _, _, one in parts])
+
+
+def composed_or_reduced(groups: Any, name: str, options: dict[str, Any]) -> Any:
+    """An aggregate that the library has no kernel for."""
+    from ._group_recipes import aggregate
+    from ._grouped_rows import reduced
+    made = aggregate(groups, name=name, **options)
+    return reduced(groups, name, (), options) if made is None else made
 
 
 AGGREGATES = {"sum": "Sums", "min": "Least values", "max": "Greatest values", "mean": "Means",
@@ -176,8 +187,8 @@ Parameters
 {first}numeric_only : bool
     Whether only columns of numbers and bools are aggregated.
 **others
-    As in pandas, which computes the result if they have other than their default values. `split_out` says how many partitions
-    the result has, by default one; `split_every` and `shuffle_method` are ignored.
+    As in pandas. `split_out` says how many partitions the result has, by default one; `split_every` and `shuffle_method` are
+    ignored.
 
 Returns
 -------
@@ -204,16 +215,15 @@ def define_aggregates(of: type) -> None:
         function = getattr(_abi, f"dk_{name}", None)
 
         def method(self: Any, numeric_only: bool = False, **others: Any) -> Any:
-            from ._grouped_rows import reduced
             if numeric_only and not self._is_series:
                 return getattr(self._of_numbers(), name)(**others)
             others = {option: value for option, value in others.items() if value not in DEFAULTS.get(option, ())}
             numbered = self._with_positions()
-            if list(others) == ["min_count"] and name in ("sum", "prod") and are_numbers(self):
+            if list(others) == ["min_count"] and name in ("sum", "prod") and not self._keys and are_numbers(self):
                 groups = numbered._plain()  # sums of few values are missing, such as those of gaps among resampled rows
                 return numbered._with_keys(getattr(groups, name)().where(groups.count() >= others["min_count"]))
             if others:
-                return reduced(self, name, (), others)
+                return composed_or_reduced(self, name, others)
             if function is None:  # sem
                 return numbered._with_keys(numbered._plain().std() / numbered._plain().count() ** 0.5)
             try:
@@ -222,7 +232,7 @@ def define_aggregates(of: type) -> None:
                 are_carried = any(_carried.is_carried(column.dtype) for column in columns_of(self))
                 if not are_carried and (name not in ("min", "max") or not any(map(is_ordered, columns_of(self)))):
                     raise
-                return reduced(self, name, (), others)
+                return composed_or_reduced(self, name, others)
 
         def of_spread(self: Any, ddof: int = 1, *, numeric_only: bool = False, **others: Any) -> Any:
             return method(self, numeric_only, ddof=ddof, **others)

@@ -1,7 +1,6 @@
 """Methods of groups with a value for each row, and those that choose rows. pandas computes what the library lacks."""
 from __future__ import annotations
 
-import math
 from collections.abc import Callable
 from typing import Any
 
@@ -9,8 +8,6 @@ import pandas as pd
 
 from .. import _abi
 from .._labels import text_of
-from .._lifetime import Lazy
-from ._arguments import literal
 from ._categories import is_ordered
 from ._frames import DataFrame, Series
 from ._group_aggregates import NATIVE, columns_of, plain
@@ -20,13 +17,12 @@ from ._group_labels import (
     are_sorted,
     first_positions,
     has_categories,
-    named_like,
-    positions_of,
     row_key_of,
 )
-from ._grouped_rows import ONE_A_ROW, changed, chosen, levels_of, reduced, without_dasks
+from ._group_recipes import RECIPES, aggregate, of_each_column, of_extremes
+from ._group_row_options import accumulated, is_nth, ranked, shifted
+from ._grouped_rows import ONE_A_ROW, Called, changed, chosen, levels_of, reduced, without_dasks
 from ._meta import tell_guess_of_groups
-from ._native import made_of
 from ._rowwise import columns_of as split_columns
 from ._rowwise import side_by_side
 
@@ -43,7 +39,7 @@ Returns
 DataFrame or Series
     It has the same rows. Those without a key have missing values.
 """
-OPTIONS = "**options\n    As in pandas, which computes the result if they have other than their default values."
+OPTIONS = "**options\n    As in pandas."
 SO_FAR = f"*args, {OPTIONS}"
 LIMIT = "limit : int, optional\n    Of more missing values in a row only so many are filled."
 PERIODS = f"periods : int\n    How many rows before; after, if it is negative.\n{OPTIONS}"
@@ -76,35 +72,28 @@ def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> 
     return made
 
 
-def ranks_of_keys(groups: Any) -> Any:
-    """For each row the number of its group among the sorted ones, from 1. No task numbers all groups."""
+def ranks_of_groups(groups: Any) -> Any:
+    """For each row the number of its group, from 1. No task numbers all groups."""
     from ._groupby import grouped
-    if groups._keys and groups._options.get("dropna") is False:
-        key = row_key_of(groups._keys)
-        groups = grouped(key, [key], {})
-    sizes = groups._plain().size()
-    if groups._keys:
-        sizes = sizes.repartition(npartitions=groups._rows.npartitions)
-    numbers = (sizes * 0 + 1).cumsum()
-    return Series(_abi.dk_transform(groups._frame, numbers._frame))
-
-
-def ranks_of_first_rows(groups: Any) -> Any:
-    """The same among the groups in the order of their first rows."""
-    from ._groupby import grouped
-    keys = [row_key_of(groups._keys)] if groups._options.get("dropna") is False else groups._keys
-    so_far = (first_positions(keys, False) == positions_of(keys[0])).fillna(False).astype("int64").cumsum()
-    return grouped(so_far, keys, {}).transform("min")
+    keeps_missing, keys = groups._options.get("dropna") is False, groups._keys
+    if not are_sorted(groups):
+        keys = [first_positions(keys, keeps_missing)]
+    elif keeps_missing:
+        keys = [row_key_of(keys)]
+    ordered = grouped(keys[0], keys, {})
+    numbers = (ordered.size().repartition(npartitions=groups._rows.npartitions) * 0 + 1).cumsum()
+    return Series(_abi.dk_transform(ordered._frame, numbers._frame))
 
 
 def numbered(groups: Any, ascending: bool) -> Series:
-    """ngroup() with categorical keys: each row looks its keys up in the list of all groups. As in pandas, those without rows get
-    no number, but count towards the highest."""
+    """ngroup() where there are groups without rows: each row looks its keys up in the list of all groups. As in pandas, empty
+    bins of time have a number. Categories without rows have none, but count towards the highest."""
     sizes = groups._with(as_index=True).size().repartition(npartitions=groups._rows.npartitions)
-    numbers = (sizes > 0).astype("int64").cumsum()
+    numbers = (sizes >= (0 if "bins" in groups._options else 1)).astype("int64").cumsum()
     numbers = numbers - 1 if ascending else sizes.count() - numbers
     listed = side_by_side([numbers, row_key_of(levels_of(sizes))], ["number", "key"])
-    rows = row_key_of(groups._keys).to_frame("key").join(listed.set_index("key", sort=False), on="key")
+    keys = groups._by_key()._keys if "bins" in groups._options else groups._keys
+    rows = row_key_of(keys).to_frame("key").join(listed.set_index("key", sort=False), on="key")
     return rows["number"].rename(None)  # type: ignore[no-any-return]
 
 
@@ -148,9 +137,9 @@ class GroupFunctions:
         -------
         Series
         """
-        if any(map(has_categories, self._keys or ())):
+        if "bins" in self._options or any(map(has_categories, self._keys)):
             return numbered(self, ascending)
-        numbers = ranks_of_keys(self) if are_sorted(self) else ranks_of_first_rows(self)
+        numbers = ranks_of_groups(self)
         return (numbers - 1 if ascending else numbers.max() - numbers).rename(None)
 
     def transform(self: Any, func: Any, *args: Any, **options: Any) -> Any:
@@ -172,9 +161,17 @@ class GroupFunctions:
         """
         func = plain(func)
         options, meta = without_dasks(options)
-        if func in NATIVE and func != "size" and not (func in ("min", "max") and any(map(is_ordered, columns_of(self)))):
-            aggregates = getattr(self._plain(), func)(*args, **options)
+        if func == "size" and not args and not options and not self._is_series:
+            sizes = self._plain().size()
+            return Series(_abi.dk_transform(self._frame, sizes._frame)).rename(None)
+        is_simple = func in NATIVE and func != "size" and not args and not set(options) - {"numeric_only"}
+        if is_simple and not (func in ("min", "max") and any(map(is_ordered, columns_of(self)))):
+            aggregates = getattr(self._plain(), func)(**options)
             return self._beside(_abi.dk_transform(self._frame, aggregates._frame))
+        if isinstance(func, str) and func in RECIPES:
+            made, own = of_each_column(self._plain(), func, args, options)
+            if made:
+                return made.in_rows(own)
         if isinstance(func, str) and func in ONE_A_ROW:
             return getattr(self, func)(*args, **options)
         if callable(func) and meta is None:
@@ -182,7 +179,7 @@ class GroupFunctions:
         return changed(self, "transform", (func, *args), {**options, "meta": meta})
 
     def rank(self: Any, *args: Any, **options: Any) -> Any:
-        """The rank of each value in its group, which pandas finds.
+        """The rank of each value in its group.
 
         Follows :meth:`pandas.DataFrame.groupby.rank`.
 
@@ -196,7 +193,8 @@ class GroupFunctions:
         DataFrame or Series
             It has the same rows.
         """
-        return changed(self, "rank", args, options)
+        made = ranked(self, args, without_dasks(options)[0])
+        return changed(self, "rank", args, options) if made is None else made
 
     def head(self: Any, n: int = 5) -> Any:
         """The first rows of each group, in their order.
@@ -246,9 +244,8 @@ class GroupFunctions:
         -------
         DataFrame or Series
         """
-        if isinstance(n, int) and dropna is None:
-            return self._rows[self.cumcount() == n if n >= 0 else self.cumcount(ascending=False) == -n - 1]
-        return chosen(self, "nth", (n, *([] if dropna is None else [dropna])), {})
+        mask = is_nth(self, n, dropna)
+        return chosen(self, "nth", (n, *([] if dropna is None else [dropna])), {}) if mask is None else self._rows[mask]
 
     def filter(self: Any, func: Callable, dropna: bool = True, *args: Any, **options: Any) -> Any:
         """The rows of the groups for which a function is true, in their order.
@@ -316,23 +313,23 @@ class GroupFunctions:
         TypeError
             There are no numbers.
         """
-        numbers = [column for column in columns_of(self) if column.dtype.kind in "iuf"]
+        numbers = [(name, column) for name, column in zip(self._own()._names(), columns_of(self)) if column.dtype.kind in "iuf"]
         if not numbers:
             raise TypeError("describe() of groups needs columns of numbers: use agg(['count', 'nunique'])")
         known = pd.Series([0.0, 1.0]).describe(percentiles)  # in which each quantile is its part
         numbered = self._with_positions()
-        labelled, found, of_nothing = numbered._plain(), {}, {}
-        for column in numbers:
-            groups = labelled if self._is_series else labelled[column.name]
+        labelled, found, names = numbered._plain(), [], []
+        for name, column in numbers:
+            groups = labelled if self._is_series else labelled[name]
             for label, part in known.items():
                 made = groups.quantile(part) if label.endswith("%") else getattr(groups, label)()
-                name = label if self._is_series else text_of((column.name, label))
-                found[name] = made.astype("float64") if made.dtype.kind in "iu" else made
-                of_nothing[name] = 0 if label == "count" else None
-        return numbered._with_keys(side_by_side(list(found.values()), list(found)), list(of_nothing.values()))
+                found.append(made.astype("float64") if made.dtype.kind in "iu" else made)
+                names.append(label if self._is_series else text_of((column.name, label)))
+        of_nothing = [0 if label == "count" else None for label in known.index] * len(numbers)
+        return numbered._with_keys(side_by_side(found, names), of_nothing)
 
     def rolling(self: Any, window: Any, *args: Any, **options: Any) -> GroupWindows:
-        """Moving windows over the rows of each group, whose aggregates pandas computes.
+        """Moving windows over the rows of each group.
 
         Follows :meth:`pandas.DataFrame.groupby.rolling`.
 
@@ -350,7 +347,7 @@ class GroupFunctions:
         return GroupWindows(self, "rolling", (window, *args), options)
 
     def expanding(self: Any, *args: Any, **options: Any) -> GroupWindows:
-        """Windows from the first row of each group to each row, whose aggregates pandas computes.
+        """Windows from the first row of each group to each row.
 
         Follows :meth:`pandas.DataFrame.groupby.expanding`.
 
@@ -384,7 +381,7 @@ class GroupFunctions:
         return GroupWindows(self, "ewm", args, options)
 
     def resample(self: Any, rule: Any, *args: Any, **options: Any) -> GroupWindows:
-        """Lengths of time within each group, whose aggregates pandas computes.
+        """Lengths of time within each group.
 
         Follows :meth:`pandas.DataFrame.groupby.resample`.
 
@@ -451,22 +448,14 @@ def place(groups: Any, name: str, skipna: bool, numeric_only: bool) -> Any:
     if numeric_only and not groups._is_series:
         groups = groups._of_numbers()
     labels, columns = levels_of(groups._rows), columns_of(groups)
-    if len(labels) > 1 or not skipna or any(map(is_ordered, columns)):
-        return reduced(groups, name, (skipna,), {})
+    if len(labels) > 1 or has_categories(labels[0]) or not skipna or any(map(is_ordered, columns)):
+        made = aggregate(groups, skipna, name=name)
+        return reduced(of_extremes(groups, name), name, (skipna,), {}) if made is None else made
     found = getattr(_abi, f"dk_{name}")(groups._frame)  # which also checks the types
     if are_ordered_by_position(groups) and columns:
-        return first_extremes(groups, name.removeprefix("idx"), labels[0])
+        made = aggregate(groups, name=name)  # whose last aggregation also finds the order of the groups
+        return reduced(groups, name, (), {}) if made is None else made
     return groups._made(found, "first")
-
-
-def first_extremes(groups: Any, aggregate: str, index: Series) -> Any:
-    """As the library's idxmin and idxmax, but the last aggregation also finds the order of groups with sort=False."""
-    from ._groupby import grouped
-    extremes = split_columns(groups._plain().transform(aggregate))
-    candidates = [made_of("where", index, [made_of("eq", column, [extreme]), Lazy(literal(math.nan))])
-                  for column, extreme in zip(columns_of(groups), extremes, strict=True)]
-    rows = named_like(groups._own(), candidates)
-    return grouped(rows, groups._keys, groups._options, all_rows=rows).first()
 
 
 WINDOWS = """The {name} of each window.
@@ -506,18 +495,23 @@ class GroupWindows:
 
 def define_windows() -> None:
     """Gives GroupWindows the aggregates."""
-    def aggregate(name: str) -> Callable:
+    def method_of(name: str) -> Callable:
         def method(self: Any, *args: Any, **options: Any) -> Any:
             chosen: list[Any] = [] if self._key is None else [("__getitem__", (self._key,), {})]
             groups = self._groups._with(observed=True)  # a group without rows has no windows, and pandas mislabels the others
-            return reduced(groups, self._kind, self._args, self._options, *chosen, (name, args, options))
+            from ._group_bins import binned
+            from ._group_windows import windows
+            calls = [*chosen, (name, args, options)]
+            function = Called((self._kind, self._args, self._options), *calls)
+            made = binned(groups, function) if self._kind == "resample" else windows(groups, function)
+            return reduced(groups, self._kind, self._args, self._options, *calls) if made is None else made
         method.__name__ = name
         method.__doc__ = WINDOWS.format(name=name)
         return method
     for name in ("sum", "mean", "min", "max", "count", "std", "var", "median", "quantile", "apply", "agg", "skew", "kurt",
                  "first", "last", "size", "nunique", "ffill", "bfill", "sem", "prod", "ohlc", "cov", "corr", "rank", "asfreq",
                  "nearest", "interpolate"):
-        setattr(GroupWindows, name, aggregate(name))
+        setattr(GroupWindows, name, method_of(name))
 
 
 def define_functions(of: type) -> None:
@@ -528,7 +522,8 @@ def define_functions(of: type) -> None:
         def values_so_far(self: Any, *args: Any, **options: Any) -> Any:
             check_keys(self)
             options = {key: value for key, value in options.items() if (key, value) != ("numeric_only", False)}
-            return changed(self, name, args, options) if args or options else self._beside(function(self._frame))
+            made = accumulated(self, name, args, options) if args or options else self._beside(function(self._frame))
+            return changed(self, name, args, options) if made is None else made
 
         def filled(self: Any, limit: int | None = None) -> Any:
             check_keys(self)
@@ -543,9 +538,11 @@ def define_functions(of: type) -> None:
                 return with_shifted_index(self, periods, **without_dasks(options)[0])
             if "freq" in options:
                 raise NotImplementedError(f"{name}(freq=...) of groups shifts only the index: df.{name}(periods, freq=...) does")
-            if options or not isinstance(periods, int):
-                return changed(self, name, (periods,), options)
-            return self._beside(function(self._frame, periods))
+            given = without_dasks(options)[0]
+            if not given and pd.api.types.is_integer(periods):
+                return self._beside(function(self._frame, int(periods)))
+            made = shifted(self, periods, **given) if name == "shift" else None
+            return changed(self, name, (periods,), options) if made is None else made
         what, parameter = BY_ROW[name]
         method: Any = {SO_FAR: values_so_far, LIMIT: filled, PERIODS: of_other_rows}[parameter]
         method.__name__ = name

@@ -20,6 +20,7 @@ from ._group_labels import (
     named_like,
     positions_of,
     ranks_of,
+    row_key_of,
     strings_of,
 )
 from ._rowwise import columns_of, rowwise, side_by_side
@@ -88,22 +89,22 @@ class NumberedGroups:
         return made.set_axis(pd.MultiIndex.from_arrays([*keys, *others], names=[*self.names, *made.index.names[1:]]))
 
 
-def with_places(groups: Any, rows: Any, nlevels: int) -> Any:
-    """With columns that say where each row is, and where pandas puts it back: it puts rows with equal index values together."""
-    labels = rows._names()[len(groups._keys):][:nlevels]
+def with_positions(groups: Any, rows: Any) -> Any:
+    """The rows that have a group, with a column that says where each is."""
     rows = rows.dropna(subset=rows._names()[:len(groups._keys)]) if groups._options.get("dropna") is not False else rows
-    return rows.assign(**{POSITION: positions_of(rows["0"]), PLACE: first_positions([rows[name] for name in labels], True)})
+    return rows.assign(**{POSITION: positions_of(rows["0"])})
 
 
 def in_order_of_rows(groups: Any, made: Any, rows: Any) -> Any:
     """Results of apply() without group_keys, in the order of the rows if they have the index of these. `rows` are the shuffled
-    ones, with their places. pandas leaves Series that it has made of dataframes in the order of their groups."""
+    ones, with their positions. pandas leaves Series that it has made of dataframes in the order of their groups."""
     names = [level.name for level in levels_of(groups._rows)]
     if made.ndim < groups._own().ndim or not made._names() or [level.name for level in levels_of(made)] != names:
         return made
     labels = rows._names()[len(groups._keys):][:len(names)]
     rows = rows[rows[IS_REAL]] if IS_REAL in rows else rows
-    columns = columns_of(made)
+    key, columns = row_key_of([rows[name] for name in labels]), columns_of(made)
+    rows = rows.assign(**{PLACE: rows[POSITION].groupby(key).transform("min")})  # pandas puts equal index values together
     places = rowwise(Places(), columns[0], rows[[*labels, PLACE]], meta=pd.Series(dtype="float64"))
     have_moved = (rows[POSITION] != positions_of(rows[POSITION])).any()
     go_back = have_moved & places.notna().all() & (places.count() == rows[PLACE].count())

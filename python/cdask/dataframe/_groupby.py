@@ -1,7 +1,6 @@
 """GroupBy: what `groupby()` returns."""
 from __future__ import annotations
 
-import dataclasses
 from typing import Any
 
 import numpy as np
@@ -14,7 +13,7 @@ from ._arguments import label_list
 from ._collections import Collection
 from ._columns import Common
 from ._frames import DataFrame, Series
-from ._group_aggregates import aggregated, define_aggregates, in_partitions
+from ._group_aggregates import aggregated, composed_or_reduced, define_aggregates, in_partitions
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_keys import is_column
@@ -22,9 +21,8 @@ from ._group_labels import (OF_NOTHING, are_ordered_by_position, are_plain, has_
                             with_keys_as_columns)
 from ._grouped_rows import define_row_methods, reduced
 from ._level_words import in_order_like
-from ._quantiles import by_group, parts_of
+from ._quantiles import parts_of
 from ._rowwise import columns_of, side_by_side
-from ._user_meta import mapping_of
 
 # What groupby() was given. These are no properties, because a column of the same name comes first.
 SETTINGS: dict[str, Any] = {
@@ -155,25 +153,16 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
         DataFrame or Series
             One row per group and part, sorted by key.
         """
+        from ._group_matrices import quantiles
         if numeric_only and not self._is_series:
             return self._of_numbers().quantile(q, interpolation)
         if np.ndim(q) == 0 and interpolation == "linear":
             groups = self._with_positions()
             return groups._made(_abi.dk_quantile(groups._frame, q), "quantile")
-        if interpolation != "linear" or not self._options.get("as_index", True) or not len(q) or not are_plain(self):
-            return reduced(self, "quantile", (q,), {"interpolation": interpolation})
-        own, parts = self._own(), parts_of(q)
-        names = own._names()
-        columns = [self] if self._is_series else [self[name] for name in names]
-        found = [Series(_abi.dk_quantile(column._frame, part)) for column in columns for part in parts]
-        made = side_by_side(found, map(str, range(len(found))))
-        example = made._example()
-        if len(self._keys or ()) > 1:
-            example.index = pd.MultiIndex.from_arrays([key._example() for key in self._keys or ()])
-            example.index.names = [key.name for key in self._keys or ()]
-        meta = by_group(example, parts, names, self._is_series)
-        mapping = mapping_of(made, by_group, parts, names, self._is_series)
-        return dataclasses.replace(mapping, build=_abi.dk_map_batches).typed(meta)
+        if np.ndim(q) == 0:
+            return composed_or_reduced(self, "quantile", {"q": q, "interpolation": interpolation})
+        made = quantiles(self, parts_of(q), interpolation) if len(q) else None
+        return reduced(self, "quantile", (q,), {"interpolation": interpolation}) if made is None else made
 
     def _made(self, frame: Any, name: str) -> Any:
         made = Series(frame) if self._is_series or name == "size" else DataFrame(frame)
@@ -200,6 +189,18 @@ class GroupBy(GroupFunctions, GroupFacts, _lifetime.Lazy):
     def _plain(self) -> GroupBy:
         """The same groups, whose aggregates are only sorted by the words of their keys, for results that are made of them."""
         return self._with(as_index=True, is_plain=True)
+
+    def _of(self, rows: Any, keys: list[Series] | None = None) -> GroupBy:
+        """The same groups of other columns, which have the same rows. With `keys`, only the options are the same."""
+        options = self._options if keys is None else {name: one for name, one in self._options.items() if name != "positions"}
+        return grouped(rows, self._keys if keys is None else keys, options, rows, type(self))  # type: ignore[arg-type]
+
+    def _only(self, mask: Series) -> GroupBy:
+        """The same groups of some rows."""
+        own, nkeys = self._own(), len(self._keys or ())
+        columns = [*(self._keys or ()), *columns_of(own)]
+        found: list[Any] = columns_of(side_by_side(columns, map(str, range(len(columns))))[mask])
+        return self._of(named_like(own, found[nkeys:]), [one.rename(key.name) for one, key in zip(found, self._keys or ())])
 
     def _with_positions(self) -> GroupBy:
         """The same groups. With sort=False their rows are numbered, so that the aggregation finds their order, too."""
@@ -249,7 +250,7 @@ def with_order(made: Any, own: Any) -> Any:
     return named_like(made, [in_order_like(aggregate, column) for aggregate, column in pairs])
 
 
-def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: Any = None) -> GroupBy:
+def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: Any = None, of: type = GroupBy) -> GroupBy:
     """The groups of `rows`. Keys that are columns of `rows` are not aggregated, unless they were chosen of `all_rows`."""
     own = rows
     if all_rows is None and isinstance(rows, DataFrame):
@@ -260,7 +261,7 @@ def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: An
         used = [side_by_side([keys[0], options["positions"]], "01")["0"].rename(keys[0].name), *keys[1:]]
     frames = (_abi.dk_frame * len(keys))(*(key._frame for key in used))
     frame = _abi.dk_groupby_keys(own._frame, frames, len(keys), not options.get("dropna", True))
-    return GroupBy(frame, rows, keys, **{**options, **({} if all_rows is None else {"all_rows": all_rows})})
+    return of(frame, rows, keys, **{**options, **({} if all_rows is None else {"all_rows": all_rows})})
 
 
 define_aggregates(GroupBy)

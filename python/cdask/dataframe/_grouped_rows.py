@@ -11,7 +11,7 @@ from .. import _abi, _labels
 from ._categories import with_real_categories
 from ._frames import DataFrame, Series
 from ._group_labels import are_plain, are_sorted, row_key_of
-from ._group_order import IS_REAL, NumberedGroups, in_order_of_rows, with_places, with_sort_keys
+from ._group_order import IS_REAL, POSITION, NumberedGroups, in_order_of_rows, with_positions, with_sort_keys
 from ._group_partials import COUNT, PartialResults, widened
 from ._level_words import remember
 from ._logical_methods import with_any_precision
@@ -19,7 +19,7 @@ from ._meta import as_described, example_of_schema, first_rows, tell_guess_of_gr
 from ._nullable import as_for_user, wide_types_of
 from ._rowwise import columns_of, or_of_real_rows, side_by_side
 from ._typed import nullable, typed, types_of, with_columns
-from ._user_meta import mapped, mapping_of
+from ._user_meta import like_meta, mapped, mapping_of, placeholders
 
 ONE_A_GROUP = {
     "value_counts": "How often each value occurs", "any": "Whether any value is true",
@@ -47,7 +47,7 @@ METHOD = """{what} of each group.
 
 Follows :meth:`pandas.DataFrame.groupby.{name}`.
 
-Where the library has no kernel for it, pandas computes it with the rows of each group in one partition.
+A function of your own, and what the library cannot compute, gets the rows of each group in one partition.
 
 Parameters
 ----------
@@ -72,6 +72,18 @@ class Called:
         for name, args, options in self.calls:
             thing = getattr(thing, name)(*args, **options)
         return thing
+
+
+class WithComparableName:
+    """A function of groups that are Series. pandas names these by their keys, and fails to compare <NA> with the next name."""
+
+    def __init__(self, func: Callable) -> None:
+        self.func = func
+
+    def __call__(self, group: pd.Series, *args: Any, **options: Any) -> Any:
+        key, made = group.name, self.func(group, *args, **options)
+        is_missing = any(part is pd.NA for part in (key if isinstance(key, tuple) else (key,)))
+        return made.rename(None) if is_missing and isinstance(made, pd.Series) and made.name is key else made
 
 
 class ByGroup:
@@ -237,12 +249,29 @@ def is_same_label(name: Any, key: Any) -> bool:
     return name is not None and pd.api.types.is_scalar(key) and not pd.isna(key) and str(name) == str(key)
 
 
+def unchanged(group: Any) -> Any:
+    return group
+
+
+def with_some_rows(made: Any, grouped: Any) -> Any:
+    """The example of a function that has dropped all dummy rows. Only rows tell that objects are dates, for instance."""
+    like = grouped.apply(unchanged)
+    if made.index.names != like.index.names or not any(of == "object" for of in like.reset_index(allow_duplicates=True).dtypes):
+        return made
+    given = dict(like.items()) if like.ndim == 2 else {like.name: like}
+    columns = [given[name] if column.dtype == object and name in given else placeholders(column.dtype, like.index)
+               for name, column in (made.items() if made.ndim == 2 else [(made.name, made)])]
+    return like_meta(columns, made) if columns else made
+
+
 def example_of(call: ByGroup, example: pd.DataFrame, groups: Any) -> Any:
     """What `call` gives for made-up rows, or for the first real ones if its function cannot work with those."""
     try:
         made = call(example)
         if call.method == "apply" and is_nothing(made):
             return call(*first_rows([together(groups)[0]], 100))
+        if call.method == "apply" and not len(made):
+            made = with_some_rows(made, call.groups_of(example))
         labels = list(example[str(len(groups._keys))])
         if call.method == "apply" and isinstance(made, pd.DataFrame) and list(made.columns) == labels:
             made = call(of_two_groups(example))  # it gives a value for each row
@@ -285,8 +314,8 @@ def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any, finish: 
         return by_ordered_group(groups, function, meta, finish)
     if groups._keys and not is_whole and may_go_back(groups, function):
         (rows, nlevels), nkeys = together(groups), len(groups._keys)
-        rows = with_places(groups, rows, nlevels)
-        rows = shuffled(rows, columns_of(rows)[:nkeys], True, drops_missing=False)
+        rows = with_positions(groups, rows)
+        rows = shuffled(rows, columns_of(rows)[:nkeys], True, groups._options.get("dropna") is not False)
         return called_with(groups, function, rows, nlevels, meta, lambda made: finish(in_order_of_rows(groups, made, rows)))
     return called_with(groups, function, *gathered(groups, is_sorted, is_whole), meta, finish)
 
@@ -299,7 +328,7 @@ def may_go_back(groups: Any, function: Called) -> bool:
 def by_ordered_group(groups: Any, function: Called, meta: Any, finish: Callable[[Any], Any]) -> Any:
     """The same for groups that are not plain."""
     (rows, nlevels), goes_back = together(groups), may_go_back(groups, function)
-    rows, order = with_sort_keys(groups, with_places(groups, rows, nlevels) if goes_back else rows)
+    rows, order = with_sort_keys(groups, with_positions(groups, rows) if goes_back else rows)
     rows = shuffled(rows, order, True, drops_missing=not are_sorted(groups))
 
     def as_one_partition(made: Any) -> Any:
@@ -311,6 +340,7 @@ def by_ordered_group(groups: Any, function: Called, meta: Any, finish: Callable[
 def called_with(groups: Any, function: Called, rows: DataFrame, nlevels: int, meta: Any, finish: Callable[[Any], Any],
                 partials: Any = None) -> Any:
     """The same for `rows` that are gathered, or that `partials` reduces."""
+    rows = rows.drop(columns=POSITION, errors="ignore")
     call, all_rows = ByGroup(groups, function, nlevels), rows
     rows = rows.drop(columns=IS_REAL) if IS_REAL in rows else rows
 
@@ -362,17 +392,25 @@ def chosen(groups: Any, method: str, args: tuple, options: dict[str, Any]) -> An
 def define_row_methods(of: type) -> None:
     """Gives the class `of`, a groupby, the methods that pandas computes, unless the library can do it."""
     from ._group_counts import value_counts
-    from ._group_tops import correlations, tops
-    natively: dict[str, Callable] = {"corr": correlations, "nlargest": functools.partial(tops, is_least=False),
-                "nsmallest": functools.partial(tops, is_least=True),
-                "value_counts": value_counts}
+    from ._group_matrices import correlations, covariances
+    from ._group_recipes import aggregate, of_distinct_values
+    from ._group_tops import tops
+    natively: dict[str, Callable] = {
+        "corr": correlations, "cov": covariances, "value_counts": value_counts,
+        "nlargest": functools.partial(tops, is_least=False), "nsmallest": functools.partial(tops, is_least=True),
+        **{name: functools.partial(aggregate, name=name) for name in ("any", "all", "skew")}}
 
     def method_called(name: str) -> Callable:
         def method(self: Any, *args: Any, **options: Any) -> Any:
             if name == "apply" and options.get("meta") is None:
                 tell_guess_of_groups(name)
+            if name == "apply" and self._is_series and self._options.get("dropna") is False:
+                args = (WithComparableName(args[0]), *args[1:]) if args and callable(args[0]) else args
+                options |= {"func": WithComparableName(options["func"])} if callable(options.get("func")) else {}
             made = natively[name](self, *args, **without_dasks(options)[0]) if name in natively else None
-            return reduced(self, name, args, options) if made is None else made
+            if made is not None:
+                return made
+            return reduced(of_distinct_values(self) if name in ("unique", "any", "all") else self, name, args, options)
         method.__name__, method.__doc__ = name, METHOD.format(what=ONE_A_GROUP[name], name=name)
         method.__doc__ = COUNTS if name == "value_counts" else method.__doc__
         return method
