@@ -1,8 +1,6 @@
 /* Computing frames and keeping what comes out, partition by partition. */
 #include <cdask/external.h>
 
-#include <string.h>
-
 #include "frame/delayed.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/plan/job.h"
@@ -66,14 +64,10 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
         return DK_OK;
     }
     wish->nrows = job_bound_rows(job, i);
-    const int64_t *firsts = NULL;
-    wish->is_in_pieces = job_has_pieces(job, i, &firsts);
-    if (firsts) {
-        size_t nbytes = ((size_t)wish->frame.expression->rows->npartitions + 1) * sizeof(*firsts);
-        if (!(wish->first_pieces = arena_alloc(&persisting->arena, nbytes)))
-            return error_nomem(persisting->err);
-        memcpy(wish->first_pieces, firsts, nbytes);
-    }
+    size_t nbytes = ((size_t)wish->frame.expression->rows->npartitions + 1) * sizeof(int64_t);
+    if (!(wish->first_pieces = arena_alloc(&persisting->arena, nbytes)))
+        return error_nomem(persisting->err);
+    wish->is_in_pieces = job_has_pieces(job, i, wish->first_pieces);
     return job_partitions(job, i, keys, persisting->err);
 }
 

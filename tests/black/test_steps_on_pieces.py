@@ -15,6 +15,13 @@ from test_large_groups import NFILES, NROWS, client, groups_of, nbytes_of, no_re
 import cdask.dataframe as dd
 from cdask.distributed import Client, futures_of, wait
 
+
+def by_period(rows: Any) -> Any:
+    """Many periods have no rows, also at the ends of pieces."""
+    rows = rows[rows.id % 20_000 < 15_000].assign(time=lambda some: dd.to_datetime(some.id, unit="s"))
+    return rows.groupby(pd.Grouper(key="time", freq="1s")).agg({"x": "max", "id": "sum", "few": "count"})
+
+
 AFTER_GROUPS: dict[str, Callable[[Any, Any], Any]] = {
     "running": lambda g, rows: g.assign(c=g.x.cumsum(), s=g.time.shift(2), b=g.x.where(g.x > 0.9).bfill()),
     "rolling": lambda g, rows: g.assign(m=g.x.rolling(5, center=True).mean()),
@@ -25,6 +32,8 @@ AFTER_GROUPS: dict[str, Callable[[Any, Any], Any]] = {
     "loc": lambda g, rows: g.loc["name 1":"name 9"],
     "first partition": lambda g, rows: g.partitions[0],
     "groups of groups": lambda g, rows: g.assign(c=g.groupby(g.id % 50 > 0).x.cumsum(), t=g.groupby(g.id % 3).x.transform("max")),
+    "melt": lambda g, rows: g[["x", "id"]].melt(),
+    "periods": lambda g, rows: by_period(rows),
     "other groups": lambda g, rows: g.x / rows[rows.x > 0.2].groupby("name").id.sum() - rows[rows.x < 0.9].groupby("name").size(),
 }
 
@@ -43,6 +52,17 @@ def check_in_pieces(client: Client, query: Any, nbytes: float) -> Any:
 @pytest.mark.parametrize("name", AFTER_GROUPS)
 def test_after_groups(client: Client, rows: dd.DataFrame, name: str) -> None:
     assert check_in_pieces(client, AFTER_GROUPS[name](groups_of(rows), rows), 2.5e6).npartitions == 1
+
+
+def test_concat_of_groups(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
+    groups = groups_of(rows).reset_index()
+    both = dd.concat([groups, rows[list(groups.columns)], groups[groups.x > 0.5]])
+    kept = check_in_pieces(client, both, 2.5e6)
+    for i in (0, 1, NFILES + 1):
+        assert_same(kept.partitions[i].compute(scheduler=client), both.partitions[i].compute(scheduler="threads"))
+    with no_result_above(client, 2.5e6):
+        both.to_parquet(tmp_path, write_index=False, compute_kwargs={"scheduler": client})
+    assert dd.read_parquet(tmp_path).id.compute(scheduler="threads").tolist() == both.id.compute(scheduler="threads").tolist()
 
 
 def test_calls_that_look_at_the_groups_first(client: Client, rows: dd.DataFrame) -> None:
@@ -143,7 +163,7 @@ STEPS: list[Callable[[Any], Any]] = [
     lambda d: d.assign(x=d.x.rolling(3, min_periods=1).max()),
     lambda d: d.assign(x=d.x.map(np.cbrt, meta=("x", "f8"))),
     lambda d: d.assign(x=d.x + d.groupby(d.id % 7 > 0).cumcount()),
-    lambda d: d.assign(x=d.groupby(d.id % 9).x.transform("min") + d.x),
+    lambda d: d.assign(x=d.groupby(d.id // 2).x.transform("min") + d.x),
     lambda d: d[~(d.id // 2).duplicated(keep="last")],
     lambda d: d.set_index(d.id.where(d.id % 9 == 0, 4).rename("k")),
     lambda d: d.assign(x=d.x.rank()),
@@ -155,6 +175,7 @@ STEPS: list[Callable[[Any], Any]] = [
     lambda d: d.partitions[-1] if d.npartitions == 1 else d,
     lambda d: d.groupby("id")[["x"]].sum().reset_index(),
     lambda d: d.merge(d[["id"]][d.x > d.x.min()], on="id"),
+    lambda d: dd.concat([d[d.id % 2 == 0], d[d.id % 2 == 1]]),
     lambda d: dask.persist(d, scheduler="sync")[0]]
 
 

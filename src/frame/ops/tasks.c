@@ -8,6 +8,7 @@
 #include "frame/ops/explode.h"
 #include "frame/ops/index/label_pieces.h"
 #include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffled_asof.h"
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/sort/group_quantiles.h"
@@ -60,6 +61,7 @@ static const struct {
     {"frame.carry", next_carry},
     {"frame.rolling", compute_rolling},
     {"frame.bins", complete_range},
+    {"frame.last_bin", find_last_bin},
     {"frame.between", rows_between},
     {"frame.sample", sample_rows},
     {"frame.explode", explode_rows},
@@ -76,6 +78,9 @@ static const struct {
     {"frame.all_once", check_all_once},
     {"frame.ascending", check_ascending},
     {"frame.asof", join_nearest},
+    {"frame.ascending_ends", check_ascending_ends},
+    {"frame.asof_edges", take_asof_edges},
+    {"frame.asof_part", join_asof_part},
     {"frame.join", join_rows},
     {"frame.join_sorted", join_sorted_rows},
     {"frame.distinct", keep_distinct},

@@ -146,6 +146,9 @@ dk_status compute_rolling(dk_task *task, const dk_value *args, size_t nargs, dk_
  * bin, also for those that have no group. The numbers are a struct bins. */
 dk_status complete_range(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                          dk_error *err) DK_NODISCARD;
+/* frame.last_bin(the same) -> the last key of the table, or else the one before it */
+dk_status find_last_bin(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err) DK_NODISCARD;
 
 /* Of a join (join_tasks.c). The first columns of each table are its keys, and an index is what
  * frame.hash_build() gives (exec/join_build.h).

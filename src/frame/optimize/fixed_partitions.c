@@ -3,12 +3,13 @@
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/shuffled_asof.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
 
-/* What the partitions of an input mean to its consumer. */
+/* What the partitions of an input mean to its consumer, unless that follows them. */
 enum reliance {
     RELIES_NEVER,
     RELIES_IF_FIXED, /* its own partitions follow from them */
@@ -43,11 +44,11 @@ static enum reliance reliance_of_join(const struct regroup *regroup, int32_t inp
                                                                                : RELIES_NEVER;
 }
 
-static enum reliance reliance_of_barrier(const struct rowset *rows, int32_t input)
+static enum reliance reliance_of_barrier(const struct rowset *rows)
 {
     enum partition_listing listing = rows->regroup->operator->listing;
-    if (followed_input(rows) >= 0)
-        return input == followed_input(rows) ? RELIES_IF_FIXED : RELIES_NEVER;
+    if (followed_rows(rows) || rows->regroup->operator== & shuffled_asof_operator)
+        return RELIES_NEVER;
     if (listing && keeps_pieces_apart(rowset_input(rows, 0)))
         return listing == LISTS_EACH ? RELIES_IF_FIXED : RELIES_NEVER;
     if (set_index_estimates(rows))
@@ -75,7 +76,7 @@ static enum reliance reliance_of_operator(const struct rowset *rows, int32_t inp
                    ? RELIES_NEVER
                    : RELIES_ALWAYS;
     default:
-        return reliance_of_barrier(rows, input);
+        return reliance_of_barrier(rows);
     }
 }
 
@@ -83,16 +84,14 @@ static enum reliance reliance_of(const struct dag_node *node, int32_t input)
 {
     switch (node->rows->kind) {
     case ROWS_FILTER:
-        return RELIES_IF_FIXED;
+        return RELIES_NEVER;
     case ROWS_GROUP:
     case ROWS_REDUCE:
         return has_inexact_aggregates(node) ? RELIES_ALWAYS : RELIES_NEVER;
     case ROWS_REGROUPED:
         return reliance_of_operator(node->rows, input);
     case ROWS_MAP:
-        if (maps_batches(node->rows))
-            return RELIES_IF_FIXED;
-        return writes_groups(node) ? RELIES_NEVER : RELIES_ALWAYS;
+        return maps_batches(node->rows) || writes_groups(node) ? RELIES_NEVER : RELIES_ALWAYS;
     default:
         return RELIES_ALWAYS;
     }
@@ -108,6 +107,8 @@ static void fix(struct dag *dag, const struct rowset *rows)
     if (plan_of(dag, rows)->is_fixed)
         return;
     plan_of(dag, rows)->is_fixed = true;
+    if (followed_rows(rows))
+        fix(dag, followed_rows(rows));
     for (int32_t i = 0; i < rowset_ninputs(rows); i++)
         if (reliance_of(dag_node_of(dag, rows), i) == RELIES_IF_FIXED)
             fix(dag, rowset_input(rows, i));
@@ -145,6 +146,23 @@ static bool works_on_split_out(const struct rowset *rows)
     return works && is_split_out(rows_before_filters(rows));
 }
 
+/* can_be_made_in_pieces() holds for `origin`. */
+static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is_written)
+{
+    if (operator_kind_of(origin) != OPERATOR_CONCAT) {
+        plan_of(dag, origin)->is_kept = true;
+        plan_of(dag, origin)->is_written |= is_written;
+        return;
+    }
+    for (int32_t i = 0; i < rowset_ninputs(origin); i++) {
+        const struct rowset *input = rowset_input(origin, i);
+        if (is_one_in_pieces(input))
+            keep_in_pieces(dag, rows_before_filters(input), is_written);
+        else
+            fix(dag, input);
+    }
+}
+
 static void require_partitions(struct dag *dag, struct plan_root *root)
 {
     const struct plan_target *target = dag->target;
@@ -153,7 +171,7 @@ static void require_partitions(struct dag *dag, struct plan_root *root)
         return;
     root->may_have_pieces = target->may_split_groups && can_be_made_in_pieces(groups);
     if (root->may_have_pieces)
-        plan_of(dag, groups)->is_kept = true;
+        keep_in_pieces(dag, groups, false);
     else
         fix(dag, rows);
 }
@@ -171,11 +189,8 @@ void find_fixed_partitions(struct dag *dag)
             fix(dag, node->rows);
         if (works_on_split_out(node->rows))
             fix(dag, rows_before_filters(node->rows));
-        if (writes_groups(node)) {
-            struct partition_plan *plan =
-                plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)));
-            plan->is_kept = plan->is_written = true;
-        }
+        if (writes_groups(node))
+            keep_in_pieces(dag, rows_before_filters(rowset_input(node->rows, 0)), true);
         for (int32_t k = 0; k < rowset_ninputs(node->rows); k++)
             if (reliance_of(node, k) == RELIES_ALWAYS)
                 fix(dag, rowset_input(node->rows, k));

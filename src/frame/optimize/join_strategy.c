@@ -4,7 +4,9 @@
 #include <math.h>
 
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/merge_asof.h"
 #include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffled_asof.h"
 #include "frame/optimize/dictionaries.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
@@ -179,6 +181,7 @@ static const struct rowset *replace_by_partitioned_join(struct dag *dag, struct 
     regroup.operator= & partitioned_join_operator;
     regroup.join.is_shuffled = true;
     regroup.join.keeps_order = observes_probe_order(node);
+    regroup.join.is_lookup &= regroup.join.keeps_order;
     regroup.join.ntasks = count_least_tasks(dag, node->rows->regroup);
     return rewrite_operator(dag, node, regroup);
 }
@@ -210,15 +213,29 @@ static const struct dk_expression *add_positions(struct dag *dag, const struct d
     return dag_frame(dag, rows, columns.items, columns.count);
 }
 
-/* The shuffle takes one key away, so there have to be two. */
-static const struct dk_expression *repeat_key(struct dag *dag, const struct dk_expression *frame)
+/* The shuffle takes the keys away, so they have to be there twice. */
+static const struct dk_expression *repeat_keys(struct dag *dag, const struct dk_expression *frame,
+                                               int32_t nkeys)
 {
     struct col_list columns = {0};
     if (!frame)
         return NULL;
-    for (int32_t i = -1; i < frame->ncolumns; i++)
-        dag_append(dag, &columns, frame->columns[i < 0 ? 0 : i]);
+    for (int32_t i = -nkeys; i < frame->ncolumns; i++)
+        dag_append(dag, &columns, frame->columns[i < 0 ? i + nkeys : i]);
     return dag_frame(dag, frame->rows, columns.items, columns.count);
+}
+
+/* Partitioning resizes the shuffles of other joins. */
+static int32_t count_asof_parts(struct dag *dag, const struct regroup *regroup)
+{
+    double nbytes = 0;
+    int32_t ninputs = 0;
+    for (int32_t side = 0; side < 2; side++) {
+        const struct dk_expression *input = regroup->inputs[side];
+        nbytes += used_width(dag, input) * estimate_rows(dag, input->rows);
+        ninputs += input->rows->npartitions;
+    }
+    return count_tasks(dag, nbytes, ninputs);
 }
 
 /* The join of `node` by a shuffle. With `has_positions`, those of the probe side are one more
@@ -226,6 +243,7 @@ static const struct dk_expression *repeat_key(struct dag *dag, const struct dk_e
 static const struct rowset *shuffle_join(struct dag *dag, struct dag_node *node, bool has_positions)
 {
     struct regroup regroup = *node->rows->regroup;
+    bool is_asof = regroup.operator== & nearest_operator;
     int32_t probe = join_of(&regroup).probe;
     const struct dk_expression *inputs[2] = {rewrite_input(dag, node, 0),
                                              rewrite_input(dag, node, 1)};
@@ -233,23 +251,25 @@ static const struct rowset *shuffle_join(struct dag *dag, struct dag_node *node,
     if (!places || !inputs[0] || !inputs[1])
         return NULL;
     int32_t left = inputs[0]->rows->npartitions, right = inputs[1]->rows->npartitions;
+    int32_t nparts = is_asof ? count_asof_parts(dag, &regroup) : left > right ? left : right;
     for (int32_t i = 0; i < regroup.nplaces; i++)
         places[i] = regroup.places[i];
     if (has_positions) {
-        places[regroup.nplaces + probe] = inputs[probe]->ncolumns - 1;
+        places[regroup.nplaces + probe] = inputs[probe]->ncolumns - regroup.nkeys;
         places[regroup.nplaces + 1 - probe] = NOT_OF_INPUT;
         regroup.nplaces += 2;
         inputs[probe] = add_positions(dag, inputs[probe]);
     }
     for (int32_t side = 0; side < 2; side++)
-        inputs[side] = repeat_key(dag, inputs[side]);
-    regroup.operator= & exchange_join_operator;
+        inputs[side] = repeat_keys(dag, inputs[side], regroup.nkeys);
+    regroup.operator= is_asof ? &shuffled_asof_operator : & exchange_join_operator;
     regroup.inputs = inputs;
-    regroup.nkeys = 2;
+    regroup.nkeys *= 2;
     regroup.places = places;
     regroup.join.is_shuffled = true;
-    bool has_index = !node->rows->numbered && !operator_numbers_rows(node->rows);
-    return dag_operator(dag, &regroup, left > right ? left : right, has_index ? node->rows : NULL);
+    regroup.join.is_lookup = false;
+    bool has_index = !node->rows->numbered && regroup.join.labels != LABELS_NUMBERS;
+    return dag_operator(dag, &regroup, nparts, has_index ? node->rows : NULL);
 }
 
 /* Sorts the rows of `joined` back by their last output. */
@@ -316,6 +336,15 @@ static dag_replace choose_replacement(struct dag *dag, const struct dag_node *no
     return strategy == BROADCAST_IF_SMALL ? replace_by_checked_join : NULL;
 }
 
+/* No task measures its right side, so only one that is known to fit is broadcast. */
+static dag_replace choose_for_asof(struct dag *dag, const struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    if (!regroup || regroup->operator!= & nearest_operator || !dag->target->is_cluster)
+        return NULL;
+    return strategy_for_workers(dag, regroup->inputs[1]) == BROADCAST ? NULL : replace_by_shuffle;
+}
+
 void rule_join_strategy(struct dag *dag)
 {
     double *most = dag_alloc(dag, dag->nodes.count * sizeof(*most));
@@ -323,8 +352,9 @@ void rule_join_strategy(struct dag *dag)
         dag_node_at(dag, i)->detail = &most[i];
     for (size_t i = 0; most && i < dag->nodes.count; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        dag_replace replace =
-            operator_kind_of(node->rows) == OPERATOR_JOIN ? choose_replacement(dag, node) : NULL;
+        dag_replace replace = operator_kind_of(node->rows) == OPERATOR_JOIN
+                                  ? choose_replacement(dag, node)
+                                  : choose_for_asof(dag, node);
         if (replace)
             edit_replace(dag, node, replace, node->detail);
     }

@@ -472,7 +472,7 @@ static void plan_batches(struct dag *dag, struct dag_node *node, struct partitio
 static void plan_follower(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct row_operator *operator= node->rows->regroup->operator;
-    plan->npartitions = count_planned_partitions(dag, node, followed_input(node->rows));
+    plan->npartitions = plan_of(dag, followed_rows(node->rows))->npartitions;
     if (plan->npartitions != node->rows->npartitions)
         edit_replace(dag, node, replace_count, plan);
     if (operator== & duplicated_operator)
@@ -507,7 +507,7 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
         plan_listed_partitions(dag, node, plan);
     } else if (kind == OPERATOR_LIMIT) {
         plan_limit(dag, node);
-    } else if (followed_input(node->rows) >= 0) {
+    } else if (followed_rows(node->rows)) {
         plan_follower(dag, node, plan);
     }
     if (kind != OPERATOR_SORT)

@@ -47,14 +47,16 @@ bool is_split_out(const struct rowset *rows);
 
 /* Whether the rows are those of a function that does not depend on where partitions end. */
 bool maps_batches(const struct rowset *rows);
-/* The input whose partitions the rows have, wherever these end, as with filters, such functions and
- * running sums; -1: none. */
-int32_t followed_input(const struct rowset *rows);
-/* The first rows down that way which follow no input. */
+/* The rows whose partitions these have, wherever those end, as the input of a filter, of such a
+ * function or of a running sum; NULL: none. */
+const struct rowset *followed_rows(const struct rowset *rows);
+/* The first rows down that way which follow no others. */
 const struct rowset *rows_before_filters(const struct rowset *rows);
-/* Whether the rows are one partition of groups, counts of values, a join of those, or a
- * sort of one partition into one; or pieces, or the result of a set_index() that sorts. */
+/* Whether the rows are one partition of groups, counts of values, a join of those, or a sort of one
+ * partition into one; or pieces, the result of a set_index() that sorts, or a concatenation. */
 bool can_be_made_in_pieces(const struct rowset *rows);
+/* Whether the rows are one partition that follows such rows. */
+bool is_one_in_pieces(const struct rowset *rows);
 /* Whether the node writes a Parquet dataset of groups, whose files nobody has named. */
 bool writes_groups(const struct dag_node *node);
 /* Calls the function of a ROWS_MAP with each partition that its input has now. */
@@ -67,8 +69,9 @@ const struct rowset *sort_by_first_column(struct dag *dag, const struct dk_expre
 const struct rowset *refill_pieces(struct dag *dag, struct dag_node *node);
 /* Lets a node that writes groups write each partition that its input has now. */
 const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
-/* The `first_pieces` of several partitions that the optimizer has kept in pieces. */
-const int64_t *first_pieces_of(const struct rowset *built, const struct rowset *optimized);
+/* Writes the first piece of each partition of rows that the optimizer has kept in pieces, and then
+ * their number. False: it cannot tell. */
+bool find_first_pieces(const struct rowset *built, const struct rowset *optimized, int64_t *out);
 
 /* ---- operators that make or read pieces (follow_pieces.c) ---- */
 

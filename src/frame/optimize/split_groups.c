@@ -3,6 +3,8 @@
  * gives each a file, and a persisted frame keeps them behind its one partition
  * (ops/repartition/pieces.h). The same holds for counts of values, joins of groups and the result
  * of dk_coalesce(). */
+#include <string.h>
+
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
@@ -18,24 +20,28 @@ bool maps_batches(const struct rowset *rows)
     return rows->call && rows->call->takes_batches;
 }
 
-int32_t followed_input(const struct rowset *rows)
+const struct rowset *followed_rows(const struct rowset *rows)
 {
     const struct regroup *regroup = rows->regroup;
     if (!regroup)
-        return rows->kind == ROWS_FILTER || maps_batches(rows) ? 0 : -1;
+        return rows->kind == ROWS_FILTER || maps_batches(rows) ? rowset_input(rows, 0) : NULL;
+    const struct rowset *first = rowset_input(rows, 0);
     if (regroup->operator->follows_partitions)
-        return regroup->ninputs - 1;
+        return rowset_input(rows, regroup->ninputs - 1);
     if (regroup->operator->listing == LISTS_EACH)
-        return rows->npartitions == 1 && rowset_input(rows, 0)->npartitions == 1 ? 0 : -1;
+        return rows->npartitions == 1 && first->npartitions == 1 ? first : NULL;
+    if (regroup->operator== & restore_order_operator)
+        return rowset_ninputs(first) == 2 ? rowset_input(first, join_of(first->regroup).probe)
+                                          : NULL;
     enum operator_kind kind = regroup->operator->kind;
     bool is_lookup = kind == OPERATOR_JOIN && regroup->join.is_lookup;
-    return is_lookup || kind == OPERATOR_RESET_INDEX || only_sets_index(regroup) ? 0 : -1;
+    return is_lookup || kind == OPERATOR_RESET_INDEX || only_sets_index(regroup) ? first : NULL;
 }
 
 const struct rowset *rows_before_filters(const struct rowset *rows)
 {
-    while (followed_input(rows) >= 0)
-        rows = rowset_input(rows, followed_input(rows));
+    while (followed_rows(rows))
+        rows = followed_rows(rows);
     return rows;
 }
 
@@ -51,9 +57,17 @@ static bool is_made_like_groups(const struct rowset *rows)
     return counts_values(regroup);
 }
 
+bool is_one_in_pieces(const struct rowset *rows)
+{
+    return rows->npartitions == 1 && can_be_made_in_pieces(rows_before_filters(rows));
+}
+
 /* Only the probe side is followed, since both sides of a self-join lead to the same joins. */
 bool can_be_made_in_pieces(const struct rowset *rows)
 {
+    for (int32_t i = 0; operator_kind_of(rows) == OPERATOR_CONCAT && i < rowset_ninputs(rows); i++)
+        if (is_one_in_pieces(rowset_input(rows, i)))
+            return true;
     while (rows->npartitions == 1 && operator_kind_of(rows) == OPERATOR_JOIN) {
         int32_t probe = join_of(rows->regroup).probe;
         if (is_made_like_groups(rows_before_filters(rowset_input(rows, 1 - probe))))
@@ -63,11 +77,38 @@ bool can_be_made_in_pieces(const struct rowset *rows)
     return is_made_like_groups(rows);
 }
 
-const int64_t *first_pieces_of(const struct rowset *built, const struct rowset *optimized)
+/* Only an input of one partition may have another number now. */
+static bool find_pieces_of_concat(const struct rowset *built, const struct rowset *optimized,
+                                  int64_t *out)
 {
+    if (operator_kind_of(optimized) != OPERATOR_CONCAT ||
+        rowset_ninputs(optimized) != rowset_ninputs(built))
+        return false;
+    *out = 0;
+    for (int32_t i = 0; i < rowset_ninputs(built); i++) {
+        int32_t count = rowset_input(built, i)->npartitions;
+        for (int32_t k = 0; k < count; k++, out++)
+            out[1] = out[0] + (count == 1 ? rowset_input(optimized, i)->npartitions : 1);
+    }
+    return *out == optimized->npartitions;
+}
+
+bool find_first_pieces(const struct rowset *built, const struct rowset *optimized, int64_t *out)
+{
+    if (built->npartitions == 1) {
+        out[0] = 0;
+        out[1] = optimized->npartitions;
+        return true;
+    }
     built = rows_before_filters(built);
-    return pieces_of(built) ? built->regroup->numbers
-                            : set_index_first_pieces(rows_before_filters(optimized));
+    optimized = rows_before_filters(optimized);
+    if (operator_kind_of(built) == OPERATOR_CONCAT)
+        return find_pieces_of_concat(built, optimized, out);
+    const int64_t *firsts =
+        pieces_of(built) ? built->regroup->numbers : set_index_first_pieces(optimized);
+    if (firsts)
+        memcpy(out, firsts, ((size_t)built->npartitions + 1) * sizeof(*out));
+    return firsts != NULL;
 }
 
 bool writes_groups(const struct dag_node *node)

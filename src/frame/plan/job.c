@@ -181,15 +181,12 @@ int64_t job_bound_rows(const struct job *job, size_t i)
     return root_of(job, i)->nrows;
 }
 
-bool job_has_pieces(const struct job *job, size_t i, const int64_t **firsts)
+bool job_has_pieces(const struct job *job, size_t i, int64_t *firsts)
 {
     const struct rowset *built = job->frames[i].expression->rows;
-    *firsts = NULL;
-    if (!root_of(job, i)->may_have_pieces || job_npartitions(job, i) == built->npartitions)
-        return false;
-    if (built->npartitions > 1)
-        *firsts = first_pieces_of(built, root_of(job, i)->frame->rows);
-    return built->npartitions == 1 || *firsts;
+    const struct plan_root *root = root_of(job, i);
+    return root->may_have_pieces && job_npartitions(job, i) != built->npartitions &&
+           find_first_pieces(built, root->frame->rows, firsts);
 }
 
 int32_t job_npartitions(const struct job *job, size_t i)

@@ -45,9 +45,9 @@ void job_deinit(struct job *job);
 dk_task_id job_result(const struct job *job, size_t i);
 /* How many rows a frame that is not delayed probably has at most on a cluster; 0: not known. */
 int64_t job_bound_rows(const struct job *job, size_t i);
-/* Whether the plan makes the partitions of such a frame in pieces (ops/repartition/pieces.h). Of
- * several partitions, `*firsts` gets the first piece of each and their number; else NULL. */
-bool job_has_pieces(const struct job *job, size_t i, const int64_t **firsts);
+/* Whether the plan makes the partitions of such a frame in pieces (ops/repartition/pieces.h). Then
+ * `firsts` gets the first piece of each, and their number. */
+bool job_has_pieces(const struct job *job, size_t i, int64_t *firsts);
 /* How many partitions the plan gives a frame that is not delayed. */
 int32_t job_npartitions(const struct job *job, size_t i);
 /* Adds a task for each partition of frame `i`, which is not delayed: its rows there.

@@ -14,7 +14,7 @@ static void check_range(struct memory *memory, struct bins bins, dk_type type, c
     int64_t *rows = NULL;
     bins.type = DK_TIMESTAMP;
     char text[400] = "", one[40];
-    assert_int_equal(bins_complete(memory, &bins, &column->view, &made, &rows, NULL), DK_OK);
+    assert_int_equal(bins_complete(memory, &bins, &column->view, NULL, &made, &rows, NULL), DK_OK);
     for (int64_t i = 0; i < made->view.nrows; i++) {
         timestamp_format(((const int64_t *)made->view.data)[i], true, 0, one);
         strcat(strcat(text, i ? " " : ""), one);
@@ -64,7 +64,7 @@ static void test_too_many(void **state)
     struct column *column = make_column(memory, DK_TIMESTAMP, keys, NULL, 2), *labels = NULL;
     struct bins bins = {.step = 1};
     int64_t *rows = NULL;
-    assert_int_equal(bins_complete(memory, &bins, &column->view, &labels, &rows, NULL),
+    assert_int_equal(bins_complete(memory, &bins, &column->view, NULL, &labels, &rows, NULL),
                      DK_EOVERFLOW);
     column_unref(column);
     assert_int_equal(memory_use(memory).current, 0);

@@ -242,3 +242,17 @@ dk_status ordering_sort(struct memory *memory, const struct ordering *ordering,
     memory_free(memory, sorted, nbytes);
     return DK_OK;
 }
+
+int64_t ordering_edge_run(const struct ordering *ordering, struct column *const *keys,
+                          int64_t nrows, bool is_last)
+{
+    int64_t edge = is_last ? nrows - 1 : 0, least = nrows > 0, most = nrows;
+    while (least < most) {
+        int64_t count = most - (most - least) / 2;
+        if (ordering_compare(ordering, keys, edge, keys, is_last ? nrows - count : count - 1) == 0)
+            least = count;
+        else
+            most = count - 1;
+    }
+    return least;
+}

@@ -20,6 +20,10 @@ struct ordering {
 int ordering_compare(const struct ordering *ordering, struct column *const *a, int64_t i,
                      struct column *const *b, int64_t j);
 
+/* How many of the sorted rows are equal to the first one, or to the last one. */
+int64_t ordering_edge_run(const struct ordering *ordering, struct column *const *keys,
+                          int64_t nrows, bool is_last);
+
 /* True when no row is before the one above it. */
 bool ordering_is_kept(const struct ordering *ordering, struct column *const *keys, int64_t nrows);
 

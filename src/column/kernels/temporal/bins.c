@@ -35,10 +35,10 @@ bool bins_label(const struct bins *bins, int64_t key, int64_t *out)
     return !bins->is_day_before || !__builtin_sub_overflow(at, NS_PER_DAY, out);
 }
 
-static dk_status fill_range(const struct bins *bins, const struct view *keys, int64_t nbins,
-                            int64_t *labels, int64_t *rows, dk_error *err)
+static dk_status fill_range(const struct bins *bins, const struct view *keys, int64_t first,
+                            int64_t nbins, int64_t *labels, int64_t *rows, dk_error *err)
 {
-    int64_t first = bins_key_at(keys, 0), row = 0;
+    int64_t row = 0;
     for (int64_t i = 0; i < nbins; i++) {
         int64_t key = first + i * bins->step;
         bool is_there = bins_key_at(keys, row) == key;
@@ -65,11 +65,13 @@ static dk_status find_times(const struct bins *bins, int64_t nbins, int64_t *lab
 }
 
 dk_status bins_complete(struct memory *memory, const struct bins *bins, const struct view *keys,
-                        struct column **labels, int64_t **rows, dk_error *err)
+                        const int64_t *before, struct column **labels, int64_t **rows,
+                        dk_error *err)
 {
-    int64_t nbins = 0, span = 0;
-    if (keys->nrows &&
-        __builtin_sub_overflow(bins_key_at(keys, keys->nrows - 1), bins_key_at(keys, 0), &span))
+    int64_t nbins = 0, span = 0, first = keys->nrows ? bins_key_at(keys, 0) : 0;
+    if (before && *before < first && __builtin_add_overflow(*before, bins->step, &first))
+        first = INT64_MAX;
+    if (keys->nrows && __builtin_sub_overflow(bins_key_at(keys, keys->nrows - 1), first, &span))
         span = INT64_MAX;
     if (keys->nrows)
         nbins = span / bins->step + 1;
@@ -83,7 +85,7 @@ dk_status bins_complete(struct memory *memory, const struct bins *bins, const st
     *rows = memory_alloc(memory, nbytes);
     dk_status status = *rows && vec_reset(&vec, nbins) == DK_OK ? DK_OK : error_nomem(err);
     if (status == DK_OK && nbins)
-        status = fill_range(bins, keys, nbins, vec.data, *rows, err);
+        status = fill_range(bins, keys, first, nbins, vec.data, *rows, err);
     if (status == DK_OK && nbins)
         status = find_times(bins, nbins, vec.data, err);
     if (status == DK_OK && vec_freeze(&vec, labels) != DK_OK)

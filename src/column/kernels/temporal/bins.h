@@ -32,11 +32,12 @@ bool bins_label(const struct bins *bins, int64_t key, int64_t *out);
 int64_t bins_key_at(const struct view *keys, int64_t row);
 
 /* The labels of all bins from the first to the last of the sorted `keys`, and for each the row of
- * `keys` that has it, or -1.
- * Ownership: `*labels` and the `(*labels)->view.nrows` numbers at `*rows` are the caller's.
+ * `keys` that has it, or -1. With the key `before` them, or else NULL, they begin right behind
+ * that. Ownership: `*labels` and the `(*labels)->view.nrows` numbers at `*rows` are the caller's.
  * Errors: DK_ENOMEM, DK_EOVERFLOW (there are too many bins, or a label is no timestamp). */
 dk_status bins_complete(struct memory *memory, const struct bins *bins, const struct view *keys,
-                        struct column **labels, int64_t **rows, dk_error *err) DK_NODISCARD;
+                        const int64_t *before, struct column **labels, int64_t **rows,
+                        dk_error *err) DK_NODISCARD;
 
 /* What a bin without rows has: sums and counts are 0 there, and products 1. */
 enum bins_gap { GAP_MISSING, GAP_ZERO, GAP_ONE };

@@ -6,6 +6,7 @@
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/joined_table.h"
+#include "frame/ops/join/merge_asof.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
@@ -259,16 +260,15 @@ static bool read_search(const dk_value *args, struct asof_search *out)
     return true;
 }
 
-dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                       dk_error *err)
+static dk_status find_nearest(const dk_value *args, bool checks_order, dk_value *result,
+                              dk_error *err)
 {
     struct build_side side;
     struct view groups[JOIN_KEYS_MAX];
     struct asof_search search;
     struct joined joined;
     struct plan plan;
-    (void)task;
-    if (nargs != 6 || !read_search(args + 1, &search) || !are_tables(args + 4, 1))
+    if (!read_search(args + 1, &search) || !are_tables(args + 4, 1))
         return task_wrong_arguments("frame.asof", err);
     bool has_groups = args[5].kind == DK_KIND_LIST;
     dk_table *ours = args[4].as.table,
@@ -278,10 +278,24 @@ dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_val
         theirs = side.rows;
     if (!theirs || !plan_read(args[0], 1 + has_groups, ours, theirs, &plan))
         return task_wrong_arguments("frame.asof", err);
-    DK_TRY(asof_check(&ours->columns[has_groups]->view, "left", err));
+    if (checks_order)
+        DK_TRY(asof_check(&ours->columns[has_groups]->view, "left", err));
     DK_TRY(join_asof(&search, &ours->columns[has_groups]->view, &theirs->columns[has_groups]->view,
                      has_groups ? &side.table : NULL, groups, ours->memory, &joined, err));
     dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
     joined_deinit(&joined);
     return status;
+}
+
+dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                       dk_error *err)
+{
+    (void)task;
+    return nargs == 6 ? find_nearest(args, true, result, err)
+                      : task_wrong_arguments("frame.asof", err);
+}
+
+dk_status join_nearest_unsorted(const dk_value *args, dk_value *result, dk_error *err)
+{
+    return find_nearest(args, false, result, err);
 }

@@ -1,4 +1,6 @@
 /* Each row with the nearest one of another frame. */
+#include "frame/ops/join/merge_asof.h"
+
 #include <string.h>
 
 #include "column/kernels/temporal/datetime.h"
@@ -40,18 +42,23 @@ static dk_status add_right_side(struct regroup_job *job, dk_task_id *out)
     return regroup_add(job, "build", 0, JOIN_BUILD_TASK, out);
 }
 
-static dk_status add_nearest(struct regroup_job *job, dk_value plan)
+dk_status asof_push_search(struct regroup_job *job, dk_value plan)
 {
     const int64_t *numbers = job->regroup->numbers;
+    DK_TRY(regroup_push(job, dk_value_ref(plan)));
+    DK_TRY(regroup_push(job, dk_value_int(numbers[NEAREST_DIRECTION])));
+    DK_TRY(regroup_push(job, dk_value_bool(numbers[NEAREST_NO_EXACT])));
+    return regroup_push(job, numbers[NEAREST_HAS_TOLERANCE]
+                                 ? dk_value_int(numbers[NEAREST_TOLERANCE])
+                                 : dk_value_null());
+}
+
+static dk_status add_nearest(struct regroup_job *job, dk_value plan)
+{
     dk_task_id right = {0};
     DK_TRY(add_right_side(job, &right));
     for (int32_t i = 0; i < job->rows->npartitions; i++) {
-        DK_TRY(regroup_push(job, dk_value_ref(plan)));
-        DK_TRY(regroup_push(job, dk_value_int(numbers[NEAREST_DIRECTION])));
-        DK_TRY(regroup_push(job, dk_value_bool(numbers[NEAREST_NO_EXACT])));
-        DK_TRY(regroup_push(job, numbers[NEAREST_HAS_TOLERANCE]
-                                     ? dk_value_int(numbers[NEAREST_TOLERANCE])
-                                     : dk_value_null()));
+        DK_TRY(asof_push_search(job, plan));
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
         DK_TRY(regroup_push(job, dk_value_task(right)));
         DK_TRY(regroup_add(job, "asof", i, "frame.asof", &job->out[i]));
@@ -74,7 +81,7 @@ static void explain_nearest(const struct regroup *regroup, struct text *text)
     text_puts(text, ": the right side goes to all partitions of the left one");
 }
 
-static const struct row_operator nearest_operator = {
+const struct row_operator nearest_operator = {
     .name = "merge_asof",
     .passes_columns = true,
     .emit = emit_nearest,

@@ -77,7 +77,8 @@ static dk_status emit_places(struct regroup_job *job)
     return DK_OK;
 }
 
-const struct row_operator row_positions_operator = {.name = "places", .emit = emit_places};
+const struct row_operator row_positions_operator = {
+    .name = "places", .emit = emit_places, .follows_partitions = true};
 
 /* ---- back to where they were ---- */
 

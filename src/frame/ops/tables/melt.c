@@ -52,7 +52,8 @@ static dk_frame melt(dk_frame frame, const dk_melt_options *options)
         return frame_fail(frame.dk, DK_EINVAL,
                           "melt: id_vars, var_name ('%s') and value_name ('%s') must all differ",
                           melting.var_name, melting.value_name);
-    return unheld(dk_repartition(made, frame.expression->rows->npartitions));
+    int32_t npartitions = frame.expression->rows->npartitions;
+    return unheld(npartitions == 1 ? dk_coalesce(made) : dk_repartition(made, npartitions));
 }
 
 dk_frame dk_melt(dk_frame frame, const dk_melt_options *options)

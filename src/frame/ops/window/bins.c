@@ -21,14 +21,14 @@ enum {
     ARG_IS_DAY_BEFORE,
     ARG_IS_CLOCK,
     ARG_TYPE,
-    NARGS
+    NARGS /* and then, but for the first piece, the last key before it or null */
 };
 
 static bool read_bins(const dk_value *args, size_t nargs, struct bins *out)
 {
-    if (nargs != NARGS || args[ARG_TABLE].kind != DK_KIND_TABLE)
+    if (nargs < NARGS || nargs > NARGS + 1 || args[ARG_TABLE].kind != DK_KIND_TABLE)
         return false;
-    for (size_t i = ARG_GAP; i < nargs; i++) {
+    for (size_t i = ARG_GAP; i < NARGS; i++) {
         if (args[i].kind != DK_KIND_INT)
             return false;
     }
@@ -78,7 +78,9 @@ dk_status complete_range(dk_task *task, const dk_value *args, size_t nargs, dk_v
     int64_t *rows = NULL;
     if (!keys)
         return error_nomem(err);
-    dk_status status = bins_complete(memory, &bins, &keys->view, &labels, &rows, err);
+    bool follows = nargs > NARGS && args[NARGS].kind == DK_KIND_INT;
+    dk_status status = bins_complete(memory, &bins, &keys->view,
+                                     follows ? &args[NARGS].as.integer : NULL, &labels, &rows, err);
     column_unref(keys);
     DK_TRY(status);
     struct completed of = {groups, rows, labels->view.nrows,
@@ -91,19 +93,51 @@ dk_status complete_range(dk_task *task, const dk_value *args, size_t nargs, dk_v
     return status;
 }
 
+dk_status find_last_bin(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err)
+{
+    struct bins bins = {0};
+    (void)task;
+    if (!read_bins(args, nargs, &bins))
+        return task_wrong_arguments("frame.last_bin", err);
+    struct column *keys = table_index_column(args[ARG_TABLE].as.table);
+    if (!keys)
+        return error_nomem(err);
+    *result = keys->view.nrows ? dk_value_int(bins_key_at(&keys->view, keys->view.nrows - 1))
+              : nargs > NARGS  ? dk_value_ref(args[NARGS])
+                               : dk_value_null();
+    column_unref(keys);
+    return DK_OK;
+}
+
 /* ---- the operator ---- */
+
+static dk_status push_piece(struct regroup_job *job, int32_t piece, dk_task_id before)
+{
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[piece])));
+    for (size_t i = 0; i < job->regroup->nnumbers; i++)
+        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[i])));
+    return piece ? regroup_push(job, dk_value_task(before)) : DK_OK;
+}
 
 static dk_status emit_bins(struct regroup_job *job)
 {
-    DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[0])));
-    for (size_t i = 0; i < job->regroup->nnumbers; i++)
-        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[i])));
-    return regroup_add(job, "range", 0, "frame.bins", &job->out[0]);
+    dk_task_id before = {0};
+    for (int32_t i = 0; i < job->rows->npartitions; i++) {
+        DK_TRY(push_piece(job, i, before));
+        DK_TRY(regroup_add(job, "range", i, "frame.bins", &job->out[i]));
+        if (i + 1 == job->rows->npartitions)
+            break;
+        DK_TRY(push_piece(job, i, before));
+        DK_TRY(regroup_add(job, "last", i, "frame.last_bin", &before));
+    }
+    return DK_OK;
 }
 
 static const struct row_operator bins_operator = {
     .name = "resample",
     .emit = emit_bins,
+    .follows_partitions = true,
 };
 
 /* Rows made of the columns of `groups`; `all` are the rows that they are beside, NULL: none. */

@@ -30,15 +30,8 @@ struct row_range {
 /* The rows of the first or last group. The table has rows. */
 static struct row_range edge_group(const dk_table *table, bool is_last)
 {
-    int64_t edge = is_last ? table->nrows - 1 : 0, least = 1, most = table->nrows;
-    while (least < most) {
-        int64_t count = most - (most - least) / 2, row = is_last ? table->nrows - count : count - 1;
-        if (ordering_compare(&by_key, table->columns, edge, table->columns, row) == 0)
-            least = count;
-        else
-            most = count - 1;
-    }
-    return (struct row_range){is_last ? table->nrows - least : 0, least};
+    int64_t count = ordering_edge_run(&by_key, table->columns, table->nrows, is_last);
+    return (struct row_range){is_last ? table->nrows - count : 0, count};
 }
 
 /* Concatenation brings the keys under one dictionary. */
