@@ -18,7 +18,7 @@ from cdask.distributed import Client, futures_of, wait
 
 def by_period(rows: Any) -> Any:
     """Many periods have no rows, also at the ends of pieces."""
-    rows = rows[rows.id % 20_000 < 15_000].assign(time=lambda some: dd.to_datetime(some.id, unit="s"))
+    rows = rows[rows.id % 20_000 < 15_000].assign(time=lambda some: some.id * pd.Timedelta(seconds=1) + pd.Timestamp("2020"))
     return rows.groupby(pd.Grouper(key="time", freq="1s")).agg({"x": "max", "id": "sum", "few": "count"})
 
 
@@ -148,7 +148,7 @@ def tiny_workers(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("ncolumns", [0, 20])
-def test_a_hot_partition_is_one_file_if_it_fits(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path, ncolumns: int) -> None:
+def test_a_hot_partition_is_one_file_or_more(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path, ncolumns: int) -> None:
     more = {f"x{i}": rows.x + i for i in range(ncolumns)}
     indexed = rows[["x", "name"]].assign(key=KEYS["hot"](rows), **more).set_index("key")
     indexed.to_parquet(tmp_path, compute_kwargs={"scheduler": client})
@@ -192,3 +192,12 @@ def test_random_steps(rows: dd.DataFrame, seed: int) -> None:
     assert_same(dask.compute(query, scheduler="sync")[0], wanted)
     if kept.known_divisions:
         assert_same(kept.enforce_runtime_divisions().compute(scheduler="threads"), wanted)
+
+
+@pytest.mark.usefixtures("tiny_workers")
+def test_a_dropped_index_stays_dropped(rows: dd.DataFrame) -> None:
+    """The join does not use the strings that index the groups. The numbering of rows for its shuffle takes any index."""
+    groups = groups_of(rows)
+    both = dd.concat([groups[groups.id % 2 == 0], groups[groups.id % 2 == 1]])
+    query = both.merge(both[["id"]][both.x > both.x.min()], on="id")
+    assert_same(dask.compute(query, scheduler="sync")[0], query.compute(scheduler="threads"))

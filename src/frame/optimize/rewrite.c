@@ -183,12 +183,13 @@ static int32_t count_partitions(const struct rowset *rows, const struct regroup 
 }
 
 /* An input whose index is not required may have one of another type now, so the operator must not
- * get it. */
+ * get it. That stays so if a later rule adds a consumer that takes any index. */
 static void drop_unused_index(const struct dag_node *node, struct rowset *rows,
                               struct regroup *regroup)
 {
+    bool has_dropped = regroup->drops_index;
     regroup->drops_index = true;
-    for (int32_t i = 0; i < regroup->ninputs; i++)
+    for (int32_t i = 0; i < regroup->ninputs && !has_dropped; i++)
         regroup->drops_index &=
             !(required_of_input(node->rows, node->required, i) & REQUIRES_INDEX);
     if (!regroup->drops_index || node->required & REQUIRES_INDEX)
