@@ -191,3 +191,12 @@ def test_make_meta_of_other_things():
     for wrong in (None, [1, 2, 3], object()):
         with pytest.raises(TypeError, match="make_meta"):
             dd.utils.make_meta(wrong)
+
+
+@pytest.mark.parametrize("index", [pd.Index(list("abcd"), name="k"), pd.date_range("2020", periods=4, name="t")])
+def test_a_function_of_pandas_keeps_its_index_without_one_in_meta(index):
+    table = pd.DataFrame({"x": [-1.0, 2, -3, 4]}, index=index)
+    df = dd.from_pandas(table, npartitions=2)
+    assert_series_equal(df.x.map_partitions(pd.Series.abs, meta=("x", "f8")).compute(), table.x.abs(), check_freq=False)
+    assert_frame_equal(df.map_partitions(pd.DataFrame.abs, meta={"x": "f8"}).compute(), table.abs(), check_freq=False)
+    assert df.map_partitions(pd.DataFrame.reset_index, drop=True, meta={"x": "f8"}).index.compute().tolist() == [0, 1, 0, 1]

@@ -35,7 +35,7 @@ from ._logical_columns import (WideDatetimes, carried_type, cast_natively, cast_
                                parsed_as_wide, uuid_types_made, wide_types_made)
 from ._meta import (
     as_described, as_meta, example, example_index, example_of_schema, has_index, inferred_meta, partition_info,
-    types_behind_object, without_words)
+    types_behind_object, without_words, with_index_of_result)
 from ._numbered import is_for_rows, is_mask, placed
 from ._nullable import Plain, Restored, arrow_of, is_arrow_date, is_nullable, plain, receiving, restoring, types_of, with_types
 from ._outputs import define_outputs
@@ -356,7 +356,10 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         build = _abi.dk_map_numbered_partitions if is_told else _abi.dk_map_partitions
         if is_given and is_users(func):
             return mapped_partitions(Mapping(lazies[0], call, _tasks.register(func), build, given), meta)
+        is_indexed = not is_given or has_index(meta)
         meta = as_described(meta) if is_given else as_meta(meta)
+        if not is_indexed and str(getattr(func, "__module__", "")).startswith("pandas"):
+            meta = with_index_of_result(meta, lazies, call)
         call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
         return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found,
                                  marks_times=is_given or not for_user, wide_types=wide_types_known_to(func))

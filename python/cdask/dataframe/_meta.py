@@ -116,6 +116,14 @@ def inferred_meta(lazies, func, args, kwargs, for_user):
         return of_first_rows(call, lazies, func)
 
 
+def with_index_of_result(meta, lazies, call):
+    """`meta`, which has only names and dtypes, with the kind of index that the call gives for dummy rows, if it can use them."""
+    try:
+        return meta.iloc[:0].set_axis(call.run([None if one is None else one._example() for one in lazies]).index[:0])
+    except Exception:
+        return meta
+
+
 def of_first_rows(call, lazies, func):
     """What a call gives for the first real rows.   Errors: ValueError."""
     try:
