@@ -1,5 +1,5 @@
-/* Every allocation fails once while hot groups and hot index values are planned in pieces, and
- * while the tasks of such plans run. */
+/* Every allocation fails once while hot groups, hot index values and merge_asof() are planned in
+ * pieces, and while the tasks of such plans run. */
 #include "out_of_memory.h"
 
 #include "frame/ops/window/carry.h"
@@ -138,6 +138,15 @@ static dk_status planned_index(dk_context *dk, struct trial *trial)
     return adopt_again(kept);
 }
 
+static dk_status planned_asof(dk_context *dk, struct trial *trial)
+{
+    dk_frame rows;
+    (void)trial;
+    DK_TRY(make_rows(dk, &rows));
+    const dk_merge_asof_options options = {.on = "id", .by = {(const char *[]){"k"}, 1}};
+    return plan_has(dk_merge_asof(rows, rows, &options), "frame.asof_part");
+}
+
 /* ---- tasks ---- */
 
 /* Takes the arguments. */
@@ -219,11 +228,58 @@ static dk_status bounded(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+/* The left row of the second part finds the last right row of the first. */
+static dk_status find_in_edges(dk_context *dk, dk_value right, dk_value edges)
+{
+    dk_value plan = dk_value_null(), left = dk_value_null(), list = dk_value_null(), rows;
+    dk_status status = dk_value_text(dk, "k-ot", 4, &plan);
+    if (status == DK_OK)
+        status = make_table(dk, (const int64_t[]){6}, 1, &left);
+    if (status == DK_OK)
+        status =
+            dk_value_list(dk, (dk_value[]){dk_value_ref(edges), dk_value_ref(edges)}, 2, &list);
+    const dk_value args[] = {plan,  dk_value_int(0), dk_value_bool(false), dk_value_null(), left,
+                             right, dk_value_int(1), dk_value_int(1),      dk_value_int(2), list};
+    if (status == DK_OK)
+        status = dk_run_function(dk, "frame.asof_part", args, 10, &rows, NULL);
+    dk_value_unref(plan);
+    dk_value_unref(left);
+    dk_value_unref(list);
+    DK_TRY(status);
+    assert_int_equal(dk_table_int(rows.as.table, 1, 0), 5);
+    dk_value_unref(rows);
+    return DK_OK;
+}
+
+static dk_status nearest(dk_context *dk, struct trial *trial)
+{
+    const int64_t keys[] = {1, 1, 1, 2, 3, 4, 5, 5, 5};
+    dk_value table, ends, edges;
+    (void)trial;
+    DK_TRY(make_table(dk, keys, 9, &table));
+    DK_TRY(run(dk, "frame.ascending_ends",
+               (dk_value[]){dk_value_int(0), dk_value_bool(false), table}, 3, &ends));
+    assert_int_equal(dk_table_int(ends.as.table, 0, 1), 5);
+    dk_value_unref(ends);
+    DK_TRY(make_table(dk, keys, 9, &table));
+    DK_TRY(run(dk, "frame.asof_edges", (dk_value[]){dk_value_int(1), table}, 2, &edges));
+    assert_int_equal(dk_table_nrows(edges.as.table), 6);
+    dk_status status = make_table(dk, (const int64_t[]){7}, 1, &table);
+    if (status == DK_OK) {
+        status = find_in_edges(dk, table, edges);
+        dk_value_unref(table);
+    }
+    dk_value_unref(edges);
+    return status;
+}
+
 static const struct scenario scenarios[] = {{"planned_windows", planned_windows},
                                             {"planned_alignment", planned_alignment},
                                             {"planned_index", planned_index},
                                             {"carried", carried},
-                                            {"bounded", bounded}};
+                                            {"bounded", bounded},
+                                            {"planned_asof", planned_asof},
+                                            {"nearest", nearest}};
 
 int main(void)
 {
