@@ -15,8 +15,8 @@ from ._group_labels import (
     are_ordered_by_position,
     are_plain,
     are_sorted,
-    first_positions,
     has_categories,
+    positions_of,
     row_key_of,
 )
 from ._group_recipes import RECIPES, aggregate, of_each_column, of_extremes
@@ -75,14 +75,11 @@ def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> 
 def ranks_of_groups(groups: Any) -> Any:
     """For each row the number of its group, from 1. No task numbers all groups."""
     from ._groupby import grouped
-    keeps_missing, keys = groups._options.get("dropna") is False, groups._keys
-    if not are_sorted(groups):
-        keys = [first_positions(keys, keeps_missing)]
-    elif keeps_missing:
-        keys = [row_key_of(keys)]
-    ordered = grouped(keys[0], keys, {})
-    numbers = (ordered.size().repartition(npartitions=groups._rows.npartitions) * 0 + 1).cumsum()
-    return Series(_abi.dk_transform(ordered._frame, numbers._frame))
+    keys = [row_key_of(groups._keys)] if groups._options.get("dropna") is False else groups._keys
+    keyed = grouped(keys[0] if are_sorted(groups) else positions_of(keys[0]), keys, {})
+    found = (keyed.size() if are_sorted(groups) else keyed.min()).repartition(npartitions=groups._rows.npartitions)
+    numbers = (found * 0 + 1).cumsum() if are_sorted(groups) else found.rank().astype("int64")
+    return Series(_abi.dk_transform(keyed._frame, numbers._frame))
 
 
 def numbered(groups: Any, ascending: bool) -> Series:
