@@ -82,7 +82,8 @@ typedef struct dk_merge_asof_options {
 
 /* Joins each row of the left frame with one of the right frame, the nearest by time or number. Both
  * are sorted by it. Rows and partitions are those of the left frame, which keep its labels if
- * labels are compared and are numbered from 0 otherwise. The right frame is in memory as a whole.
+ * labels are compared and are numbered from 0 otherwise. The right frame is in memory as a whole,
+ * unless it is too large for the workers of a cluster, where both are shuffled.
  *
  * Errors (carried): DK_ECOLUMN, DK_EINVAL (keys that cannot be compared, options that exclude each
  * other). Computing fails with DK_EINVAL if keys are missing or not sorted.

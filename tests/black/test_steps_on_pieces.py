@@ -141,6 +141,16 @@ def test_set_index_of_a_hot_key(client: Client, with_categories: dd.DataFrame, k
         assert_same(again.compute(scheduler=client), indexed[indexed.x > 0.5].compute(scheduler="threads"))
 
 
+@pytest.mark.parametrize("how", ["inner", "left"])
+def test_joins_on_a_hot_index(client: Client, rows: dd.DataFrame, how: str) -> None:
+    hot = rows[["x", "name"]].assign(key=KEYS["hot"](rows)).set_index("key")
+    for other in (rows[["id", "few"]].set_index("id"), groups_of(rows)[["id", "time"]].set_index("id")):
+        joined = hot.join(other, how=how)
+        with no_result_above(client, 2.5e6):
+            got = joined.compute(scheduler=client)
+        assert_same(got, joined.compute(scheduler="threads"))
+
+
 @pytest.fixture
 def tiny_workers(monkeypatch: pytest.MonkeyPatch) -> None:
     """Dask's local schedulers then run the plan for such a cluster."""

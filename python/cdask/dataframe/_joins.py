@@ -321,7 +321,7 @@ def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None
     Parameters
     ----------
     left, right : DataFrame or Series
-        Lazy or of pandas. `right` is put into memory as a whole.
+        Lazy or of pandas. `right` is put into memory as a whole, unless it is too large for the workers of a cluster.
     on : str, optional
         The column that is compared.
     left_on, right_on : str, optional

@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "frame/ops/index/set_index.h"
+#include "frame/ops/join/join.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/ops/shuffle/deal.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/window/by_group.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
+#include "frame/optimize/rules.h"
 
 /* Of a worker's memory. Files in pieces give no divisions when they are read, so a partition that
  * is smaller is written whole. */
@@ -42,19 +44,28 @@ static struct regroup *change_operator(struct dag *dag, struct dag_node *node, s
 
 /* ---- set_index ---- */
 
-/* A piece is no smaller than a partition of the input, each of which has fitted a task. */
-static int32_t count_pieces(struct dag *dag, const struct dag_node *node, double nrows,
-                            double all_rows)
+static double sum_estimates(const struct rowset *rows)
+{
+    double nrows = 1;
+    for (int32_t i = 0; i < rows->npartitions; i++)
+        nrows += (double)set_index_estimates(rows)[i];
+    return nrows;
+}
+
+/* Of a partition with a `share` of all rows. A piece is no smaller than one of the `ninputs`, each
+ * of which has fitted a task. */
+static int32_t count_pieces(struct dag *dag, double nbytes, double share, double ninputs)
+{
+    int32_t count = (int32_t)fmin(count_tasks(dag, nbytes, 1), round(share * ninputs));
+    return needs_pieces(dag, count) ? count : 1;
+}
+
+static bool may_have_pieces(struct dag *dag, const struct dag_node *node, double nbytes)
 {
     const struct partition_plan *plan = node->detail;
-    double nbytes = nrows * used_width(dag, node->rows->regroup->inputs[0]);
-    double count = fmin(count_tasks(dag, nbytes, 1),
-                        round(nrows / all_rows * count_planned_partitions(dag, node, 0)));
-    if (plan->is_fixed || !needs_pieces(dag, (int32_t)count))
-        return 1;
     bool keeps_divisions = plan->is_written && node->rows->npartitions > 1 &&
                            nbytes <= WRITTEN_WORKER_PART * target_worker_nbytes(dag->target);
-    return keeps_divisions ? 1 : (int32_t)count;
+    return !plan->is_fixed && !keeps_divisions;
 }
 
 void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -62,11 +73,15 @@ void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_pla
     const struct rowset *rows = node->rows;
     const int64_t *nrows = set_index_estimates(rows);
     int64_t *firsts = dag_alloc(dag, ((size_t)rows->npartitions + 1) * sizeof(*firsts)), *numbers;
-    double all_rows = 1;
-    for (int32_t i = 0; i < rows->npartitions; i++)
-        all_rows += (double)nrows[i];
-    for (int32_t i = 0; firsts && i < rows->npartitions; i++)
-        firsts[i + 1] = firsts[i] + count_pieces(dag, node, (double)nrows[i], all_rows);
+    double all_rows = sum_estimates(rows), width = used_width(dag, rows->regroup->inputs[0]);
+    int32_t ninputs = count_planned_partitions(dag, node, 0);
+    for (int32_t i = 0; firsts && i < rows->npartitions; i++) {
+        double nbytes = width * (double)nrows[i];
+        firsts[i + 1] =
+            firsts[i] + (may_have_pieces(dag, node, nbytes)
+                             ? count_pieces(dag, nbytes, (double)nrows[i] / all_rows, ninputs)
+                             : 1);
+    }
     if (!firsts)
         return;
     plan->npartitions = (int32_t)firsts[rows->npartitions];
@@ -85,6 +100,44 @@ void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_pla
     memcpy(numbers + 1, firsts, ((size_t)rows->npartitions + 1) * sizeof(*firsts));
     regroup->table = rows->table;
     plan->first_pieces = firsts;
+}
+
+/* ---- joins by divisions ---- */
+
+static bool has_large_partition(struct dag *dag, const struct rowset *rows)
+{
+    rows = rows_before_filters(rows);
+    const int64_t *nrows = set_index_estimates(rows);
+    if (!nrows)
+        return pieces_of(rows) && rowset_input(rows, 0)->kind == ROWS_SOURCE;
+    const struct dk_expression *input = rows->regroup->inputs[0];
+    double most = 0, ninputs = is_one_in_pieces(input->rows) ? INT32_MAX : input->rows->npartitions;
+    for (int32_t i = 0; i < rows->npartitions; i++)
+        most = fmax(most, (double)nrows[i]);
+    return count_pieces(dag, most * used_width(dag, input), most / sum_estimates(rows), ninputs) >
+           1;
+}
+
+static const struct rowset *forget_ranges(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    const struct dk_expression *inputs[] = {rewrite_input(dag, node, 0),
+                                            rewrite_input(dag, node, 1)};
+    regroup.inputs = inputs;
+    regroup.nnumbers = 0;
+    return rewrite_operator(dag, node, regroup);
+}
+
+void rule_join_pieces(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count && dag->target->is_cluster; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        const struct rowset *rows = node->rows;
+        if (operator_kind_of(rows) == OPERATOR_JOIN && join_of(rows->regroup).has_ranges &&
+            (has_large_partition(dag, rowset_input(rows, 0)) ||
+             has_large_partition(dag, rowset_input(rows, 1))))
+            edit_replace(dag, node, forget_ranges, NULL);
+    }
 }
 
 /* ---- operators that name partitions ---- */

@@ -35,6 +35,9 @@ void rule_unordered_distinct(struct dag *dag); /* distinct_aggregate.c */
 void rule_large_groups(struct dag *dag);
 /* The same. (aligned_groups.c) */
 void rule_aligned_groups(struct dag *dag);
+/* The same. Sides with a partition in pieces are not paired by their divisions. (follow_pieces.c)
+ */
+void rule_join_pieces(struct dag *dag);
 /* The same. It edits one node at a time. (dependent_groups.c) */
 void rule_dependent_groups(struct dag *dag);
 
