@@ -16,10 +16,10 @@ import cdask.dataframe as dd
 from cdask.distributed import Client, futures_of, wait
 
 
-def by_period(rows: Any) -> Any:
+def by_period(rows: Any, **aggregates: str) -> Any:
     """Many periods have no rows, also at the ends of pieces."""
     rows = rows[rows.id % 20_000 < 15_000].assign(time=lambda some: some.id * pd.Timedelta(seconds=1) + pd.Timestamp("2020"))
-    return rows.groupby(pd.Grouper(key="time", freq="1s")).agg({"x": "max", "id": "sum", "few": "count"})
+    return rows.groupby(pd.Grouper(key="time", freq="1s")).agg(aggregates)
 
 
 AFTER_GROUPS: dict[str, Callable[[Any, Any], Any]] = {
@@ -33,7 +33,7 @@ AFTER_GROUPS: dict[str, Callable[[Any, Any], Any]] = {
     "first partition": lambda g, rows: g.partitions[0],
     "groups of groups": lambda g, rows: g.assign(c=g.groupby(g.id % 50 > 0).x.cumsum(), t=g.groupby(g.id % 3).x.transform("max")),
     "melt": lambda g, rows: g[["x", "id"]].melt(),
-    "periods": lambda g, rows: by_period(rows),
+    "periods": lambda g, rows: by_period(rows, x="max", id="sum", few="count"),
     "other groups": lambda g, rows: g.x / rows[rows.x > 0.2].groupby("name").id.sum() - rows[rows.x < 0.9].groupby("name").size(),
 }
 
@@ -63,6 +63,13 @@ def test_concat_of_groups(client: Client, rows: dd.DataFrame, tmp_path: pathlib.
     with no_result_above(client, 2.5e6):
         both.to_parquet(tmp_path, write_index=False, compute_kwargs={"scheduler": client})
     assert dd.read_parquet(tmp_path).id.compute(scheduler="threads").tolist() == both.id.compute(scheduler="threads").tolist()
+
+
+def test_periods_of_two_groupings(client: Client, rows: dd.DataFrame) -> None:
+    """first() groups the rows after sorting them by time, so its pieces would end elsewhere than those of the sums."""
+    query = by_period(rows, x="first", id="sum")
+    assert_same(query.compute(scheduler=client), query.compute(scheduler="threads"))
+    assert_same(query.persist(scheduler=client).compute(scheduler=client), query.compute(scheduler="threads"))
 
 
 def test_calls_that_look_at_the_groups_first(client: Client, rows: dd.DataFrame) -> None:

@@ -57,17 +57,6 @@ def quantiles(rows: Any, parts: list[float]) -> Any:
     return rows_of(row).map_partitions(under_each_other, parts, names, is_series)
 
 
-def by_group(table: pd.DataFrame, parts: list[float], names: list[Any], is_series: bool) -> Any:
-    """The same for a row for each group: the parts are the last level of the index."""
-    count = len(parts)
-    index = table.index.repeat(count)
-    levels = _labels.level_values(index)
-    labels = pd.MultiIndex.from_arrays([*levels, np.tile(np.asarray(parts, float), len(table))], names=[*index.names, None])
-    columns = {name: pd.Series(table.iloc[:, i * count:(i + 1) * count].to_numpy().ravel(), labels)
-               for i, name in enumerate(names)}
-    return columns[names[0]].rename(names[0]) if is_series else pd.DataFrame(columns, labels)
-
-
 # ---- summaries ----
 
 

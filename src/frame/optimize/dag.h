@@ -34,6 +34,7 @@ struct dag_node {
     int32_t nconsumers;
     struct col_list outputs;    /* its COL_SOURCE, COL_ALIGNED and COL_INDEX that are used */
     struct col_list aggregates; /* the same of COL_AGGREGATE */
+    struct col_list carried;    /* and of COL_CARRIED */
     int32_t nexact_counts;      /* uses of its `nunique` aggregates that can tell 2 from more */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
     bool is_pinned;

@@ -129,12 +129,23 @@ static bool is_distinct_for_split_out(const struct dag *dag, const struct dag_no
 }
 
 /* Dictionaries depend on partitions, and so does an index that counts the rows of each. A reduction
- * is also used as a scalar, and stays one row. Rows that are beside each other need no care: each
- * step between them follows or fixes the partitions of its input. */
+ * is also used as a scalar, and stays one row. */
 static bool fixes_itself(const struct dag *dag, const struct dag_node *node)
 {
     return (node->has_own_dictionaries && !is_distinct_for_split_out(dag, node)) ||
            node->rows->is_reduced || (node->rows->numbered && node->required & REQUIRES_INDEX);
+}
+
+/* A column is carried partition by partition. Rows that follow the same ones stay alike. */
+static void fix_carried(struct dag *dag, const struct dag_node *node)
+{
+    for (int32_t i = 0; i < node->carried.count; i++) {
+        const struct rowset *from = node->carried.items[i]->a->rows;
+        if (rows_before_filters(from) == rows_before_filters(node->rows))
+            continue;
+        fix(dag, from);
+        fix(dag, node->rows);
+    }
 }
 
 /* Whoever asks for partitions before such a step wants its work, or the rows that come of it,
@@ -187,6 +198,7 @@ void find_fixed_partitions(struct dag *dag)
         ((struct partition_plan *)node->detail)->required = node->required;
         if (fixes_itself(dag, node))
             fix(dag, node->rows);
+        fix_carried(dag, node);
         if (works_on_split_out(node->rows))
             fix(dag, rows_before_filters(node->rows));
         if (writes_groups(node))

@@ -200,6 +200,7 @@ static bool tests_for_several(const struct col *call)
 static void note_carried(struct dag *dag, struct dag_node *node, const struct col *col)
 {
     dag->has_carried = node->is_pinned = true;
+    dag_append(dag, &node->carried, col);
     require(dag, col->rows, REQUIRES_LAYOUT);
     add_consumer(dag, col->a->rows, REQUIRES_ALL);
 }

@@ -334,6 +334,13 @@ const struct row_operator gather_windows_operator = {
 
 static const struct row_operator return_operator = {
     .name = "return-rows",
+    .emit = emit_return,
+    .needs_all = true,
+};
+
+static const struct row_operator return_windows_operator = {
+    .name = "return-windows",
+    .task_name = "return-rows",
     .follows_partitions = true,
     .emit = emit_return,
     .needs_all = true,
@@ -369,7 +376,7 @@ dk_frame gather_for_windows(dk_frame frame, const struct col *key)
 }
 
 /* The labels of the second input come as its key, too, as each input has one. */
-dk_frame return_rows(dk_frame made, const struct rowset *rows)
+static dk_frame return_rows(dk_frame made, const struct rowset *rows, struct regroup regroup)
 {
     dk_context *dk = made.dk;
     const struct col *places = index_column(dk->expressions, made.expression->rows);
@@ -378,7 +385,13 @@ dk_frame return_rows(dk_frame made, const struct rowset *rows)
     if (!places || !labels || none.expression->error)
         return frame_nomem(dk);
     const dk_frame sides[] = {regroup_input(made, &places, 1), regroup_input(none, &labels, 1)};
-    return regroup_beside(rows, (struct regroup){.operator= &return_operator}, sides, 0, made.expression);
+    return regroup_beside(rows, regroup, sides, 0, made.expression);
+}
+
+dk_frame return_windows(dk_frame made, const struct rowset *rows)
+{
+    const struct regroup regroup = {.operator= & return_windows_operator };
+    return return_rows(made, rows, regroup);
 }
 
 static dk_frame check_rows(dk_frame frame, const char *what)
@@ -421,5 +434,6 @@ dk_frame dk_return_rows(dk_frame made, dk_frame frame)
         return hand_out(frame_fail(made.dk, DK_EINVAL,
                                    "return_rows: the rows are not labelled as those of "
                                    "gather_groups"));
-    return hand_out(return_rows(made, frame.expression->rows));
+    const struct regroup regroup = {.operator= & return_operator };
+    return hand_out(return_rows(made, frame.expression->rows, regroup));
 }

@@ -160,7 +160,7 @@ dk_frame carry_in_groups(dk_frame x, const struct col *key, int64_t kind, int64_
                   there->columns);
     if (!x.expression->error)
         x = compute_partitions(x, key, kind, amount);
-    return x.expression->error ? x : return_rows(x, expression->rows);
+    return x.expression->error ? x : return_windows(x, expression->rows);
 }
 
 static dk_frame check_groups(dk_frame groups, const char *what)
