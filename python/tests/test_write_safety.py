@@ -1,11 +1,14 @@
 """What a write must not lose or touch: old rows, other files, links, access rights; and what it computes only once."""
+import contextlib
 import datetime
 import decimal
+import fcntl
 import os
 import stat
 import subprocess
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import duckdb
@@ -457,3 +460,53 @@ def test_inputs_under_other_names(tmp_path):
     rows_of([1], m=["01"]).to_parquet(tmp_path / "p", partition_on="m")
     with pytest.raises(ValueError, match="there twice"):
         dd.read_parquet(tmp_path / "p").assign(m=1).to_parquet(tmp_path / "p", partition_on="m")
+
+
+def test_an_append_takes_the_lock_of_a_folder_that_appears(tmp_path):
+    """The first append waits for the lock above a missing folder. Once that is made, other writers lock another area."""
+    target, held, has_begun = tmp_path / "new" / "data", [], threading.Event()
+
+    def hold(area):
+        held.append((area / "lock").open("a"))
+        fcntl.flock(held[-1], fcntl.LOCK_EX)
+
+    def hold_first_lock(rows):
+        hold(next(tmp_path.glob(".cdask-*")))
+        has_begun.set()
+        return rows
+
+    def append(function):
+        rows = dd.from_pandas(pd.DataFrame({"t": [1]}), npartitions=1).map_partitions(function, meta={"t": "int64"})
+        rows.to_parquet(target, append=True, write_index=False, compute_kwargs={"scheduler": "sync"})
+
+    def waits_for(file):
+        paths = []
+        for number in os.listdir("/proc/self/fd"):
+            with contextlib.suppress(FileNotFoundError):
+                paths.append(os.readlink(f"/proc/self/fd/{number}"))
+        return paths.count(os.path.realpath(file.name)) > 1
+
+    def wait_until_it_waits_for(file):
+        while not waits_for(file):
+            assert not first.done()
+            time.sleep(0.01)
+
+    def hold_second_lock(rows):
+        hold(next(target.parent.glob(".cdask-*")))
+        held[0].close()
+        try:
+            wait_until_it_waits_for(held[1])
+            rows.to_parquet(target / "part.0.parquet", index=False)  # as the holder's commit would
+        finally:
+            held[1].close()
+        return rows
+
+    with ThreadPoolExecutor(1) as pool:
+        first = pool.submit(append, hold_first_lock)
+        assert has_begun.wait(60)
+        wait_until_it_waits_for(held[0])
+        target.mkdir(parents=True)
+        append(hold_second_lock)
+        first.result()
+    assert len(pd.read_parquet(target)) == 3
+    assert not list(tmp_path.rglob(".cdask-*"))

@@ -88,6 +88,23 @@ static void remove_unowned(struct committing *committing)
     }
 }
 
+/* The area moves if a folder above the target is made while the lock is waited for. Later writers
+ * take the lock of the new area. */
+static dk_status lock_current_area(struct committing *committing, dk_error *err)
+{
+    struct staging *staging = &committing->staging, now;
+    for (;;) {
+        DK_TRY(staging_lock(staging, err));
+        if (staging->storage || write_job_staging(&committing->job, &now, NULL) != DK_OK ||
+            strcmp(now.run.text, staging->run.text) == 0)
+            return DK_OK;
+        staging_unlock(staging);
+        if (!staging_is_owned(staging))
+            staging_remove_empty(staging);
+        *staging = now;
+    }
+}
+
 static dk_status commit_locked(struct committing *committing, dk_error *err)
 {
     struct staging *staging = &committing->staging;
@@ -95,7 +112,8 @@ static dk_status commit_locked(struct committing *committing, dk_error *err)
     if (staging->kind == FS_STREAM)
         return plan_files(committing, err);
     /* The owner ends the write under the same lock, so it cannot do so during the commit. */
-    dk_status status = write_job_has_ended(&committing->job) ? DK_OK : staging_lock(staging, err);
+    dk_status status =
+        write_job_has_ended(&committing->job) ? DK_OK : lock_current_area(committing, err);
     if (write_job_has_ended(&committing->job))
         status = write_job_ended_error(&committing->job, err);
     if (status == DK_OK)
