@@ -218,3 +218,27 @@ def test_a_dropped_index_stays_dropped(rows: dd.DataFrame) -> None:
     both = dd.concat([groups[groups.id % 2 == 0], groups[groups.id % 2 == 1]])
     query = both.merge(both[["id"]][both.x > both.x.min()], on="id")
     assert_same(dask.compute(query, scheduler="sync")[0], query.compute(scheduler="threads"))
+
+
+IN_PIECES: dict[str, Callable[[Any], Any]] = {
+    "groups": lambda rows: groups_of(rows).x,
+    "dense groups": lambda rows: rows.groupby("id").x.sum(),
+    "aligned groups": lambda rows: groups_of(rows).x + rows[rows.x < 2].groupby("name").x.max(),
+    "asof": lambda rows: dd.merge_asof(rows.groupby("x").id.sum().reset_index(), rows[["x", "time"]].sort_values("x"), on="x").x,
+    "hot index": lambda rows: rows[["x", "name"]].assign(key=KEYS["hot"](rows)).set_index("key").x,
+    "concat": lambda rows: dd.concat([groups_of(rows).x] * 2),
+    "two levels": lambda rows: groups_of(rows, ["few", "name"]).x}
+
+
+@pytest.mark.usefixtures("tiny_workers")
+@pytest.mark.parametrize("name", IN_PIECES)
+def test_steps_that_need_whole_partitions_or_groups(rows: dd.DataFrame, name: str) -> None:
+    x = IN_PIECES[name](rows)
+    wanted = x.compute(scheduler="threads")
+    assert x.to_dask_array().compute(scheduler="sync").tolist() == wanted.tolist()
+    assert x.to_bag().count().compute(scheduler="sync") == len(wanted)
+    counts, sums, lengths = dask.compute(x.groupby(x > 0.5).cumcount(), x.rolling(2).max(),
+                                         x.repartition(npartitions=1).map_partitions(len, meta=1), scheduler="sync")
+    assert counts.tolist() == wanted.groupby(wanted.to_numpy() > 0.5).cumcount().tolist()
+    assert sums.tolist()[1:] == wanted.rolling(2).max().tolist()[1:]
+    assert lengths.tolist() == [len(wanted)]

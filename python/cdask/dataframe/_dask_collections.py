@@ -40,11 +40,13 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from dask.highlevelgraph import HighLevelGraph
 
     from .._to_dask import entered
-    if len(rows.__dask_keys__()) != rows.npartitions:  # large groups have a key for each piece, but one block is declared
-        rows = rows.partitions[0]
+    count = rows.npartitions
+    if len(rows.__dask_keys__()) != count:  # a large partition has a key for each piece, but one block is declared
+        rows = rows.repartition(npartitions=1) if count == 1 else rows.partitions[list(range(count))]
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
-    tasks = [entered((name, i, *tail), "convert", schema, convert, TaskRef(key)) for i, key in enumerate(rows.__dask_keys__())]
+    tasks = [entered((name, i, *tail), "convert", schema, convert, TaskRef(key))
+             for i, key in zip(range(count), rows.__dask_keys__(), strict=True)]
     graph = rows.__dask_graph__()
     layers = {**graph.layers, name: {task.key: task for task in tasks}}
     return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name

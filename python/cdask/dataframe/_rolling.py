@@ -116,8 +116,8 @@ class Rolling:
         if isinstance(window, float):
             raise ValueError(f"window must be an integer 0 or greater, or a duration, not {window}")
         is_count = hasattr(window, "__index__")
-        times = rows.index.to_series() if on is None else rows[on]
-        if not is_count and times.dtype.kind == "m":
+        times = None if is_count else rows.index.to_series() if on is None else rows[on]
+        if times is not None and times.dtype.kind == "m":
             self._times = times + pd.Timestamp(0)
         self._step = step_of(step, is_count)
         self._options = {"window": operator.index(window) if is_count else window, "min_periods": min_periods,

@@ -57,6 +57,9 @@ const struct rowset *rows_before_filters(const struct rowset *rows);
 bool can_be_made_in_pieces(const struct rowset *rows);
 /* Whether the rows are one partition that follows such rows. */
 bool is_one_in_pieces(const struct rowset *rows);
+/* For builders, which cannot know what rules will do: whether the rows are one table in any plan.
+ */
+bool is_surely_whole(const struct rowset *rows);
 /* Whether the node writes a Parquet dataset of groups, whose files nobody has named. */
 bool writes_groups(const struct dag_node *node);
 /* Calls the function of a ROWS_MAP with each partition that its input has now. */

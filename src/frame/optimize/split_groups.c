@@ -62,6 +62,16 @@ bool is_one_in_pieces(const struct rowset *rows)
     return rows->npartitions == 1 && can_be_made_in_pieces(rows_before_filters(rows));
 }
 
+bool is_surely_whole(const struct rowset *rows)
+{
+    if (rows->npartitions > 1)
+        return false;
+    rows = rows_before_filters(rows);
+    if (!rows->regroup)
+        return rows->kind != ROWS_GROUP && rows->kind != ROWS_ALIGN;
+    return rows->regroup->operator== & repartition_into_operator;
+}
+
 /* Only the probe side is followed, since both sides of a self-join lead to the same joins. */
 bool can_be_made_in_pieces(const struct rowset *rows)
 {

@@ -141,7 +141,7 @@ dk_frame repartition_into(dk_frame frame, int32_t npartitions)
         return frame_fail(frame.dk, DK_EINVAL, "repartition: %d partitions are not possible",
                           npartitions);
     if (npartitions == expression->rows->npartitions)
-        return is_one_in_pieces(expression->rows) ? keep_whole(frame) : frame;
+        return npartitions > 1 || is_surely_whole(expression->rows) ? frame : keep_whole(frame);
     if (npartitions > expression->rows->npartitions) {
         bool is_done = false;
         dk_frame divided = divide(frame, npartitions, &is_done);

@@ -146,7 +146,7 @@ static dk_frame add_key(dk_frame x, const struct col *key)
 dk_frame carry_in_groups(dk_frame x, const struct col *key, int64_t kind, int64_t amount)
 {
     const struct dk_expression *expression = x.expression;
-    if (expression->rows->npartitions == 1 && !is_one_in_pieces(expression->rows))
+    if (is_surely_whole(expression->rows))
         return compute_partitions(x, key, kind, amount);
     dk_frame both = add_key(x, key);
     if (both.expression->error)
