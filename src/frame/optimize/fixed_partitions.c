@@ -158,17 +158,16 @@ static bool works_on_split_out(const struct rowset *rows)
 }
 
 /* can_be_made_in_pieces() holds for `origin`. */
-static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is_written)
+static void keep_in_pieces(struct dag *dag, const struct rowset *origin)
 {
     if (operator_kind_of(origin) != OPERATOR_CONCAT) {
         plan_of(dag, origin)->is_kept = true;
-        plan_of(dag, origin)->is_written |= is_written;
         return;
     }
     for (int32_t i = 0; i < rowset_ninputs(origin); i++) {
         const struct rowset *input = rowset_input(origin, i);
         if (is_one_in_pieces(input))
-            keep_in_pieces(dag, rows_before_filters(input), is_written);
+            keep_in_pieces(dag, rows_before_filters(input));
         else
             fix(dag, input);
     }
@@ -182,7 +181,7 @@ static void require_partitions(struct dag *dag, struct plan_root *root)
         return;
     root->may_have_pieces = target->may_split_groups && can_be_made_in_pieces(groups);
     if (root->may_have_pieces)
-        keep_in_pieces(dag, groups, false);
+        keep_in_pieces(dag, groups);
     else
         fix(dag, rows);
 }
@@ -201,8 +200,11 @@ void find_fixed_partitions(struct dag *dag)
         fix_carried(dag, node);
         if (works_on_split_out(node->rows))
             fix(dag, rows_before_filters(node->rows));
-        if (writes_groups(node))
-            keep_in_pieces(dag, rows_before_filters(rowset_input(node->rows, 0)), true);
+        if (writes_groups(node)) {
+            struct partition_plan *plan =
+                plan_of(dag, rows_before_filters(rowset_input(node->rows, 0)));
+            plan->is_kept = plan->is_written = true;
+        }
         for (int32_t k = 0; k < rowset_ninputs(node->rows); k++)
             if (reliance_of(node, k) == RELIES_ALWAYS)
                 fix(dag, rowset_input(node->rows, k));

@@ -128,7 +128,9 @@ bool writes_groups(const struct dag_node *node)
         call->nargs != STAGE_NARGS - STAGE_PLAN ||
         string_at(call->args[STAGE_NAMES - STAGE_PLAN], 0))
         return false;
-    return can_be_made_in_pieces(rows_before_filters(call->lazy[0]->rows));
+    /* Among several partitions, pieces that stay empty would become files. */
+    const struct rowset *origin = rows_before_filters(call->lazy[0]->rows);
+    return operator_kind_of(origin) != OPERATOR_CONCAT && can_be_made_in_pieces(origin);
 }
 
 const struct rowset *map_each_piece(struct dag *dag, struct dag_node *node)
