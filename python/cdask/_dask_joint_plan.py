@@ -15,7 +15,7 @@ from ._to_dask import DaskGraph, ExternalGet
 def first_pieces_of(kept: Any) -> list[int] | None:
     """The first piece of each partition of a persisted frame, and then their number. None: it is not in pieces."""
     try:
-        first_pieces: list[int] | None = frame_description(kept)["first_pieces"]
+        first_pieces: list[int] | None = frame_description(kept).get("first_pieces")
     except ValueError:  # a delayed call has no partitions
         return None
     return first_pieces

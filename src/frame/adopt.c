@@ -9,7 +9,7 @@
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 
-/* What each entry of a description is, in its order. */
+/* What each entry of a description is, in its order. Only a frame in pieces has the last. */
 enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, PIECES, NENTRIES };
 static const char *const entries[NENTRIES] = {"is_frame", "index_type",  "index_name",
                                               "numbered", "is_reduced",  "names",
@@ -87,14 +87,15 @@ static dk_status describe(dk_frame frame, dk_value *values)
 static dk_status make_map(dk_context *dk, const dk_value *values, dk_value *out)
 {
     dk_value items[2 * NENTRIES] = {{DK_KIND_NULL, {0}}};
+    size_t count = values[PIECES].kind == DK_KIND_NULL ? PIECES : NENTRIES;
     dk_status status = DK_OK;
-    for (size_t i = 0; i < NENTRIES; i++)
+    for (size_t i = 0; i < count; i++)
         items[2 * i + 1] = values[i];
-    for (size_t i = 0; i < NENTRIES && status == DK_OK; i++)
+    for (size_t i = 0; i < count && status == DK_OK; i++)
         status = text_or_null(dk, entries[i], &items[2 * i]);
     if (status == DK_OK)
-        return dk_value_map(dk, items, 2 * NENTRIES, out);
-    for (size_t i = 0; i < 2 * NENTRIES; i++)
+        return dk_value_map(dk, items, 2 * count, out);
+    for (size_t i = 0; i < 2 * count; i++)
         dk_value_unref(items[i]);
     return status;
 }
@@ -185,9 +186,12 @@ static bool read_description(dk_value map, struct description *out)
 static bool read_pieces(dk_value map, size_t nresults, struct description *out)
 {
     size_t count = 0;
-    const dk_value *firsts = dk_value_items(dk_value_find(map, entries[PIECES]), &count);
+    dk_value list = dk_value_find(map, entries[PIECES]);
+    const dk_value *firsts = dk_value_items(list, &count);
     out->npartitions = nresults;
-    if (!firsts || count == nresults + 1)
+    if (!firsts)
+        return list.kind == DK_KIND_NULL;
+    if (count == nresults + 1)
         return true;
     for (size_t i = 0; i < count; i++) {
         if (firsts[i].kind != DK_KIND_INT ||

@@ -34,8 +34,8 @@ from . import _earlier_calls, _for_dask, demo, extensions, io
 from .utils import assert_eq
 
 # Methods import these when they are first called. A child that is forked during an import would wait forever for its lock.
-from . import (_bins, _categorical, _dates, _evaluation, _expressions, _level_alignment, _lookups, _melt, _patterns,  # noqa: F401
-               _pivot_any, _replacements, _resample, _rolling)
+from . import (_bins, _categorical, _dates, _evaluation, _expressions, _group_bins, _group_windows,  # noqa: F401
+               _level_alignment, _lookups, _melt, _patterns, _pivot_any, _replacements, _resample, _rolling)
 
 _earlier_calls.accept_earlier_calls()
 _for_dask.accept_as_operands()

@@ -35,7 +35,7 @@ def described(lazy):
 
 def count_results(lazy):
     """Of a persisted collection: its partitions, or their pieces."""
-    return (frame_description(lazy._frame)["first_pieces"] or [lazy.npartitions])[-1]
+    return (frame_description(lazy._frame).get("first_pieces") or [lazy.npartitions])[-1]
 
 
 def is_future_of_dask(thing):

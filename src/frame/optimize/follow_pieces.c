@@ -160,7 +160,8 @@ static int64_t first_piece(struct dag *dag, const struct dag_node *node, int64_t
 
 static bool is_input_in_pieces(struct dag *dag, const struct dag_node *node)
 {
-    return count_planned_partitions(dag, node, 0) != rowset_input(node->rows, 0)->npartitions;
+    int32_t count = count_planned_partitions(dag, node, 0);
+    return dag->status == DK_OK && count != rowset_input(node->rows, 0)->npartitions;
 }
 
 void plan_listed_partitions(struct dag *dag, struct dag_node *node, struct partition_plan *plan)

@@ -298,7 +298,9 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
     case ROWS_MAP: /* a function may well read the rows that it gives */
         return rows->is_beside ? estimate_rows(dag, rows->left) : NAN;
     default:
-        if (rows->regroup && rows->regroup->operator->follows_partitions)
+        if (!rows->regroup)
+            return rows_of_inputs(dag, rows);
+        if (rows->regroup->operator->follows_partitions)
             return estimate_rows(dag, rowset_input(rows, rows->regroup->ninputs - 1));
         if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS)
             return estimate_rows(dag, rowset_input(rows, 0));
