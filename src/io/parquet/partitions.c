@@ -162,14 +162,16 @@ dk_status parquet_exclude_partitions(struct parquet_source *source, const bool *
     return status;
 }
 
-/* A block counts uncompressed bytes, which are taken to be twice as many. */
+/* A block counts uncompressed bytes, which are taken to be twice as many. The count is rounded to
+ * the nearest, as for a row group: a cut inside one costs its dictionaries and a page twice. */
 static dk_status cut_files_evenly(struct parquet_source *source, struct cutting *cutting)
 {
     int64_t most = cutting->blocksize / 2 + 1;
     for (int32_t i = 0; i < source->nfiles; i++) {
         struct parquet_file *file = &source->files[i];
         file->first_partition = (int32_t)cutting->partitions.count;
-        DK_TRY(file->nrows ? cut_evenly(cutting, i, 0, file->nrows, file->nbytes / most + 1)
+        int64_t nparts = file->nbytes / most + (file->nbytes % most > most / 2);
+        DK_TRY(file->nrows ? cut_evenly(cutting, i, 0, file->nrows, nparts)
                            : add_partition(cutting, i, 0, 0));
         file->npartitions = (int32_t)cutting->partitions.count - file->first_partition;
     }

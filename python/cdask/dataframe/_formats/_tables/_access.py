@@ -72,7 +72,10 @@ def local_path(location: str) -> str:
 def placed(call: str, location: str, paths: Sequence[str], options: Mapping[str, Any]) -> tuple[str, list[str], Storage | None]:
     """A table's folder and its files as the library takes them, and their storage."""
     prefix = location.rstrip("/") + "/"
-    outside = list(dict.fromkeys(path for path in paths if not path.startswith(prefix)))
-    (folder, *others), storage = place_of(call, [local_path(one) for one in (prefix[:-1] or "/", *outside)], None, options)
-    moved = dict(zip(outside, others))
-    return folder, [moved.get(path) or f"{folder}/{path[len(prefix):]}" for path in paths], storage
+    starts = [prefix if path.startswith(prefix) else path[:path.rfind("/") + 1] for path in paths]
+    # Each other folder is placed once, by a name in it, which keeps its slashes as they are.
+    outside = [start for start in dict.fromkeys(starts) if start != prefix]
+    (folder, *others), storage = place_of(call, [local_path(prefix[:-1] or "/"), *(local_path(one + "_") for one in outside)],
+                                          None, options)
+    moved = {prefix: f"{folder}/"} | {start: other[:-1] for start, other in zip(outside, others)}
+    return folder, [moved[start] + path[len(start):] for start, path in zip(starts, paths)], storage

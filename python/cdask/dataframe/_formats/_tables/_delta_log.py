@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 from urllib.parse import unquote
 
 import pyarrow as pa
-import pyarrow.compute as pc
 
 from .... import _redact
 from .._storage import is_url
@@ -92,7 +91,8 @@ class Address:
     def data_path(self, logged: str) -> str:
         """The log has escaped URIs, which are mostly relative."""
         path = unquote(logged) if "%" in logged else logged
-        return path if logged.startswith(("/", "file:")) or is_url(logged) else f"{self.uri}/{path}"
+        is_absolute = logged[:1] == "/" or ":" in logged and (logged.startswith("file:") or is_url(logged))
+        return path if is_absolute else f"{self.uri}/{path}"
 
 
 class Column(NamedTuple):
@@ -162,16 +162,15 @@ class Files:
         self.actions = actions.sort_by("modification_time").combine_chunks() if len(actions) else actions
         self.logged: list[str] = self.actions["path"].to_pylist() if len(actions) else []
         self.paths = [address.data_path(path) for path in self.logged]
+        self.structs = {field.name: dict(zip((one.name for one in field.type), self.actions[field.name].chunk(0).flatten()))
+                        for field in self.actions.schema if self.logged and pa.types.is_struct(field.type)}
 
     def column(self, name: str) -> pa.Array | None:
         return self.actions[name].chunk(0) if name in self.actions.column_names and len(self.actions) else None
 
     def values(self, struct: str, name: str) -> pa.Array | None:
         """One field of "partition", "min", "max", "null_count" or "deletion_vector"; None: the log has none."""
-        values = self.column(struct)
-        if values is None or values.type.get_field_index(name) < 0:
-            return None
-        return pc.struct_field(values, [values.type.get_field_index(name)])
+        return self.structs.get(struct, {}).get(name)
 
     def partition_values(self, layout: Layout, name: str) -> pa.Array:
         values, of = self.values("partition", name), layout.field(name).type

@@ -107,15 +107,26 @@ def double_partitions(schema: Any, spec: Any) -> dict[int, int]:
             schema.find_column_name(one.source_id) is not None and str(schema.find_type(one.source_id)) == "double"}
 
 
+def refuse_equality_deletes(call: str, table: Any, snapshot: Any) -> None:
+    manifests = imported(call, "pyiceberg.manifest")
+    for manifest in snapshot.manifests(table.io) if snapshot else ():
+        entries = manifest.fetch_manifest_entry(table.io) if manifest.content == manifests.ManifestContent.DELETES else ()
+        if any(entry.data_file.content == manifests.DataFileContent.EQUALITY_DELETES for entry in entries):
+            raise refuse(call, table, "equality deletes", "compact it first, as Spark's rewrite_data_files does")
+
+
 def planned_files(call: str, table: Any, scan: Any) -> list[Any]:
-    """The tasks of a scan. A row filter could hide equality deletes from pyiceberg, so this looks for them first."""
-    manifests, snapshot = imported(call, "pyiceberg.manifest"), scan.snapshot()
+    """The tasks of a scan."""
     try:
-        for manifest in snapshot.manifests(table.io) if snapshot else ():
-            entries = manifest.fetch_manifest_entry(table.io) if manifest.content == manifests.ManifestContent.DELETES else ()
-            if any(entry.data_file.content == manifests.DataFileContent.EQUALITY_DELETES for entry in entries):
-                raise refuse(call, table, "equality deletes", "compact it first, as Spark's rewrite_data_files does")
-        return list(scan.plan_files())
+        try:
+            tasks = list(scan.plan_files())
+        except ValueError:
+            refuse_equality_deletes(call, table, scan.snapshot())
+            raise
+        # A row filter can hide equality deletes from pyiceberg, and a catalog that plans the scan may list them.
+        if scan.row_filter != imported(call, "pyiceberg.expressions").AlwaysTrue() or any(task.delete_files for task in tasks):
+            refuse_equality_deletes(call, table, scan.snapshot())
+        return tasks
     except FileNotFoundError as problem:
         raise FileNotFoundError(f"{call}: a manifest of {table_name(table)} is missing: {problem}. If the snapshot has expired, "
                                 "read a newer one; a table that was moved still names its old location") from None
