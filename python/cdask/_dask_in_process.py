@@ -5,11 +5,9 @@ several calls through ctypes for each task, and are needed only to cross process
 """
 from __future__ import annotations
 
-import contextlib
 import contextvars
 import ctypes
 import functools
-import gc
 import itertools
 import threading
 import time
@@ -17,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from . import _abi, _compute, _context, _exceptions, _tasks, _values
+from ._collector import collector_paused
 from ._errors import call, check
 
 FUNCTION = b"python.local"
@@ -186,18 +185,6 @@ def ordered(keys: Any) -> Any:
         return sorted(keys)
     except TypeError:
         return sorted(keys, key=str)
-
-
-@contextlib.contextmanager
-def collector_paused() -> Iterator[None]:
-    """Steps are no garbage, and making many would have the collector go through Dask's whole graph again and again."""
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_enabled:
-            gc.enable()
 
 
 def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.Options) -> list[Any] | None:

@@ -11,6 +11,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
+from ...._collector import collector_paused
 from ._access import imported, local_path, placed
 from ._iceberg_filters import RowFilter
 from ._iceberg_log import (
@@ -130,6 +131,7 @@ def add_statistics(snapshot: Snapshot, statistics: list[list[dict[int, Any]]], d
         snapshot.min[described.name], snapshot.max[described.name] = lower, bounds_of(greatest, of)
 
 
+@collector_paused()
 def snapshot_of(table: Any, scan: Any, types: Types, fields: list[Any], storage_options: Any) -> Snapshot:
     schema, tasks = pa.schema([types.field(one) for one in fields]), planned_files(CALL, table, scan)
     files, current = [task.file for task in tasks], scan.snapshot()
