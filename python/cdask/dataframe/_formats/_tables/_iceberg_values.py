@@ -45,5 +45,7 @@ def bounds_of(stored: Sequence[bytes | None], of: pa.DataType) -> pa.Array | Non
     decode = decoder(of)
     if decode is None:
         return None
+    if pa.types.is_primitive(of) and all(bound is None or len(bound) == of.byte_width for bound in stored):
+        return pa.array(stored, pa.binary(of.byte_width)).view(of)  # they have Arrow's layout
     values = [None if bound is None else decode(bound) for bound in stored]
     return pa.array(values, pa.binary(16)).view(of) if pa.types.is_decimal(of) else pa.array(values, of)
