@@ -8,6 +8,8 @@
 
 #define COMMS_MAX 512
 #define NBUCKETS  256
+/* How long a worker that has left may take for its last answers. */
+#define FAREWELL_MS 1000
 
 /* A connection: either it has a question, or it is idle. */
 struct line {
@@ -380,13 +382,16 @@ static void on_aborted(uv_timer_t *timer)
 }
 
 /* By its timer, since the caller may be in the middle of an event. */
-static void abort_if_transfer(struct pool_call *call, const char *address)
+static void abort_if_asking(struct pool_call *call, const char *address)
 {
-    if (call->question.confirms && strcmp(call->question.address.text, address) == 0)
-        uv_timer_start(&call->timer, on_aborted, 0, 0);
+    uint64_t after_ms = call->question.confirms ? 0 : FAREWELL_MS;
+    bool ends_sooner =
+        uv_is_active((uv_handle_t *)&call->timer) && uv_timer_get_due_in(&call->timer) < after_ms;
+    if (!ends_sooner && strcmp(call->question.address.text, address) == 0)
+        uv_timer_start(&call->timer, on_aborted, after_ms, 0);
 }
 
-void pool_abort_transfers(struct pool *pool, struct wire_bytes address)
+void pool_abort_questions(struct pool *pool, struct wire_bytes address)
 {
     char text[ADDRESS_TEXT_MAX] = {0};
     struct node_address parsed;
@@ -396,11 +401,11 @@ void pool_abort_transfers(struct pool *pool, struct wire_bytes address)
     if (node_address_parse(text, &parsed, NULL) != DK_OK)
         return;
     LIST_EACH (at, &pool->waiting)
-        abort_if_transfer(LIST_ENTRY(at, struct pool_call, waiting), parsed.text);
+        abort_if_asking(LIST_ENTRY(at, struct pool_call, waiting), parsed.text);
     LIST_EACH (at, &pool->lines) {
         struct line *line = LIST_ENTRY(at, struct line, link);
         if (line->call)
-            abort_if_transfer(line->call, parsed.text);
+            abort_if_asking(line->call, parsed.text);
         else if (is_idle(line) && strcmp(line->address.text, parsed.text) == 0)
             close_line(line);
     }

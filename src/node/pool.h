@@ -49,8 +49,9 @@ dk_status pool_ask(struct pool *pool, const struct pool_question *question, stru
 /* Closes the connection of the question; `answered` is not called. */
 void pool_cancel(struct pool_call *call);
 /* The worker at `address` has left the cluster, and may be frozen with its connections open. Its
- * questions that `confirm` end with DK_EIO, later, and its idle connections are closed. */
-void pool_abort_transfers(struct pool *pool, struct wire_bytes address);
+ * questions end with DK_EIO, later: those that `confirm` at once, and others unless it answers
+ * within a second, as it may while it closes. Its idle connections are closed. */
+void pool_abort_questions(struct pool *pool, struct wire_bytes address);
 
 /* For tests and logs: open connections, and those of them that wait for a question. */
 size_t pool_ncomms(const struct pool *pool);

@@ -84,7 +84,7 @@ void scheduler_forget_peer(struct peer *peer)
         scheduler_worker_retired(peer->node, peer->id, true);
     struct wire_bytes address;
     if (!peer->node->is_closing && peer->address && wire_read_text(&peer->address->value, &address))
-        pool_abort_transfers(peer->node->pool, address);
+        pool_abort_questions(peer->node->pool, address);
     if (peer->is_worker && peer->recovers)
         recovery_count_worker(peer->node, -1);
     peer->id = SCHED_NOBODY;

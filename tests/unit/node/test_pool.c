@@ -245,7 +245,7 @@ static void test_timeout(void **state)
 }
 
 /* Proves that transfers from a worker that has left end, whether they have a connection or wait for
- * one, and that other questions and other workers are left alone. */
+ * one, that it can still answer other questions, and that other workers are left alone. */
 static void test_abort_transfers(void **state)
 {
     (void)state;
@@ -261,10 +261,10 @@ static void test_abort_transfers(void **state)
     assert_int_equal(pool_ask(asker.pool, &question, NULL, NULL), DK_OK);
     ask(&asker, &other, "later", 0);
     ask(&asker, &waiting, "data", 0);
-    pool_abort_transfers(asker.pool, (struct wire_bytes){"tcp://127.0.0.1:1", 17});
+    pool_abort_questions(asker.pool, (struct wire_bytes){"tcp://127.0.0.1:1", 17});
     RUN_UNTIL(&asker.loop, asker.answers.nlater == 2);
     assert_int_equal(transfer.nends + waiting.nends, 0);
-    pool_abort_transfers(asker.pool, (struct wire_bytes){address->text, strlen(address->text)});
+    pool_abort_questions(asker.pool, (struct wire_bytes){address->text, strlen(address->text)});
     RUN_UNTIL(&asker.loop, transfer.nends && waiting.nends);
     assert_int_equal(transfer.why.status, DK_EIO);
     assert_non_null(strstr(waiting.why.message, "has left the cluster"));
@@ -274,6 +274,24 @@ static void test_abort_transfers(void **state)
     RUN_UNTIL(&asker.loop, other.nends);
     assert_true(other.has_answer);
     forget(&other);
+    asker_close(&asker);
+}
+
+/* Proves that no question waits for ever for a worker that has left. */
+static void test_abort_questions(void **state)
+{
+    (void)state;
+    struct asker asker;
+    struct asked asked;
+    struct wire_value nil = wire_nil();
+    asker_open(&asker, 2);
+    const char *address = server_address(asker.answers.server)->text;
+    ask(&asker, &asked, "later", 0);
+    RUN_UNTIL(&asker.loop, asker.answers.nlater == 1);
+    pool_abort_questions(asker.pool, (struct wire_bytes){address, strlen(address)});
+    RUN_UNTIL(&asker.loop, asked.nends);
+    assert_int_equal(asked.why.status, DK_EIO);
+    request_reply(asker.answers.later[0], &nil);
     asker_close(&asker);
 }
 
@@ -379,8 +397,9 @@ int main(void)
         cmocka_unit_test(test_connections),     cmocka_unit_test(test_limit),
         cmocka_unit_test(test_failed_there),    cmocka_unit_test(test_confirms),
         cmocka_unit_test(test_peer_died),       cmocka_unit_test(test_timeout),
-        cmocka_unit_test(test_abort_transfers), cmocka_unit_test(test_cancel),
-        cmocka_unit_test(test_close),           cmocka_unit_test(test_no_memory),
+        cmocka_unit_test(test_abort_transfers), cmocka_unit_test(test_abort_questions),
+        cmocka_unit_test(test_cancel),          cmocka_unit_test(test_close),
+        cmocka_unit_test(test_no_memory),
     };
     signal(SIGPIPE, SIG_IGN);
     return cmocka_run_group_tests(tests, NULL, NULL);
