@@ -16,6 +16,7 @@ enum sim_kind {
     SIM_DATA_ASKED,
     SIM_DATA_COMES,
     SIM_WORKER_DEADLINE,
+    SIM_BARRIER_WAITS, /* a run of one sees whether the scheduler has answered it */
     SIM_UNPAUSE,
     SIM_SUBMIT,
     SIM_CLIENT_CONNECT, /* a client tries to return to a restarted scheduler */
@@ -34,6 +35,7 @@ struct occasion {
     uint32_t life; /* of the worker: what belongs to an earlier one is void */
     uint32_t task; /* the worker's number of it; or the graph */
     int64_t run_id;
+    int64_t shuffle_run; /* that a barrier waits for */
     struct transfer *transfer;
 };
 

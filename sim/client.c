@@ -107,6 +107,9 @@ static bool is_wanted(struct cluster *cluster, uint32_t number)
 {
     if (!sim_task_at(&cluster->work, number)->ndependents)
         return true;
+    if (cluster->options->shape ==
+        SIM_P2P_JOIN) /* no collection has a transfer or barrier as a key */
+        return false;
     return !cluster->options->measures && chance_below(&cluster->chance, 8) == 0;
 }
 

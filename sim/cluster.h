@@ -127,17 +127,18 @@ struct cluster {
     int64_t tick_us;     /* when it is */
     struct sim_worker *workers;
     struct sim_client *clients;
-    struct keys addresses;    /* of workers that are there */
-    struct vector by_address; /* of uint32_t: the worker, by number of its address */
-    struct vector by_known;   /* of uint32_t: the worker, by the scheduler's number */
-    struct vector packed;     /* of char: a message that is being packed */
-    struct vector frames;     /* unused by what is sent here; wire_pack() wants it */
-    struct vector scratch;    /* of char */
-    struct vector boxes;      /* of struct wire_box * */
-    bool is_calm;             /* the storm is over */
-    bool is_over;             /* clients have left */
-    int64_t progress_us;      /* when something was last achieved */
-    uint64_t nsteps;          /* of the scheduler */
+    struct keys addresses;         /* of workers that are there */
+    struct vector by_address;      /* of uint32_t: the worker, by number of its address */
+    struct vector by_known;        /* of uint32_t: the worker, by the scheduler's number */
+    struct vector packed;          /* of char: a message that is being packed */
+    struct vector frames;          /* unused by what is sent here; wire_pack() wants it */
+    struct vector scratch;         /* of char */
+    struct vector boxes;           /* of struct wire_box * */
+    struct vector failed_barriers; /* of int64_t: the runs of P2P shuffles that they were of */
+    bool is_calm;                  /* the storm is over */
+    bool is_over;                  /* clients have left */
+    int64_t progress_us;           /* when something was last achieved */
+    uint64_t nsteps;               /* of the scheduler */
     uint64_t nworker_steps;
     uint64_t nmoved; /* transfers */
     uint64_t ndied;  /* workers that the scheduler lost */
@@ -175,6 +176,8 @@ void sim_note(struct cluster *cluster, char side, uint32_t who, const struct wir
 /* ---- scheduler.c ---- */
 
 void sim_scheduler_step(struct cluster *cluster, struct sched_event *event);
+/* The same for a question of a worker, which the scheduler may refuse: then false. */
+bool sim_scheduler_grants(struct cluster *cluster, struct sched_event *event);
 void sim_letter_from_worker(struct cluster *cluster, struct sim_worker *worker);
 void sim_letter_from_client(struct cluster *cluster, struct sim_client *client);
 /* A worker registers; false: it was refused. */
@@ -220,6 +223,16 @@ int64_t sim_fetch_shards(struct cluster *cluster, struct sim_worker *worker,
                          const struct sim_task *reducer);
 void sim_sum_traffic(const struct cluster *cluster, struct sim_traffic *mean,
                      struct sim_traffic *most);
+
+/* ---- p2p.c ---- */
+
+/* Gives the barriers of a graph their plans, which live in `arena`. */
+void sim_p2p_plan(struct cluster *cluster, struct arena *arena, struct sched_update_graph *graph);
+/* Sets how a run of the task ends, if a P2P shuffle has a say in that. False: it is a barrier, and
+ * has to wait for the scheduler's answer. */
+bool sim_p2p_run_ends(struct cluster *cluster, const struct sim_worker *worker, uint32_t number,
+                      int64_t *shuffle_run, enum wkr_event_kind *outcome);
+void sim_p2p_fail_barrier(struct cluster *cluster, const struct wire_value *message);
 
 /* ---- client.c ---- */
 

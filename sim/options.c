@@ -67,8 +67,8 @@ static const struct option options_known[] = {
 
 #define NOPTIONS (sizeof(options_known) / sizeof(*options_known))
 
-static const char *const shape_names[SIM_NSHAPES] = {"independent", "chains",  "trees",    "layers",
-                                                     "merge",       "shuffle", "tpch-join"};
+static const char *const shape_names[SIM_NSHAPES] = {
+    "independent", "chains", "trees", "layers", "merge", "shuffle", "tpch-join", "p2p-join"};
 
 static void put(struct sim_options *options, const struct option *option, double value)
 {
@@ -180,6 +180,8 @@ struct sim_options sim_options_of(const struct sim_options *options, uint64_t se
         drawn.tasks = sim_tpch_stages(&drawn, stages);
         drawn.graphs = 1;
     }
+    if (drawn.shape == SIM_P2P_JOIN)
+        drawn.restarts = 0; /* Dask's clients do not return to a restarted scheduler */
     if (drawn.tasks < drawn.graphs)
         drawn.graphs = drawn.tasks;
     return drawn;

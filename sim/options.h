@@ -15,6 +15,7 @@ enum sim_shape {
     SIM_MERGE,       /* independent ones, and one that needs them all */
     SIM_SHUFFLE,     /* map tasks, a barrier, and reducers */
     SIM_TPCH_JOIN,   /* tpch_join.h; it is never drawn */
+    SIM_P2P_JOIN, /* two P2P shuffles of Dask's, and tasks that take a part of each; never drawn */
     SIM_NSHAPES
 };
 

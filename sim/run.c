@@ -15,6 +15,7 @@ static void init_parts(struct cluster *cluster)
 {
     vector_init(&cluster->by_address, cluster->memory, sizeof(uint32_t));
     vector_init(&cluster->by_known, cluster->memory, sizeof(uint32_t));
+    vector_init(&cluster->failed_barriers, cluster->memory, sizeof(int64_t));
     vector_init(&cluster->packed, cluster->memory, 1);
     vector_init(&cluster->frames, cluster->memory, sizeof(struct wire_bytes));
     vector_init(&cluster->scratch, cluster->memory, 1);
@@ -105,8 +106,9 @@ static void deinit(struct cluster *cluster)
     keys_deinit(&cluster->addresses);
     agenda_deinit(&cluster->agenda);
     diary_deinit(&cluster->diary);
-    struct vector *vectors[] = {&cluster->by_address, &cluster->by_known, &cluster->packed,
-                                &cluster->frames,     &cluster->scratch,  &cluster->boxes};
+    struct vector *vectors[] = {&cluster->by_address,     &cluster->by_known, &cluster->packed,
+                                &cluster->frames,         &cluster->scratch,  &cluster->boxes,
+                                &cluster->failed_barriers};
     for (size_t i = 0; i < sizeof(vectors) / sizeof(*vectors); i++)
         vector_deinit(vectors[i]);
     free_ledger(cluster, cluster->worker_memory, "the workers");
@@ -123,6 +125,7 @@ static bool is_of_worker(enum sim_kind kind)
     case SIM_CONNECT:
     case SIM_RUN_SECEDES:
     case SIM_RUN_ENDS:
+    case SIM_BARRIER_WAITS:
     case SIM_DATA_ASKED:
     case SIM_DATA_COMES:
     case SIM_WORKER_DEADLINE:
@@ -156,6 +159,7 @@ static void happen_at_worker(struct cluster *cluster, const struct occasion *occ
         break;
     case SIM_RUN_SECEDES:
     case SIM_RUN_ENDS:
+    case SIM_BARRIER_WAITS:
         sim_run_goes_on(cluster, occasion);
         break;
     case SIM_WORKER_DEADLINE:

@@ -115,7 +115,9 @@ static void deliver(struct cluster *cluster, const struct sched_message *message
     struct sim_client *client = is_for_client ? known_client(cluster, message->id) : NULL;
     struct sim_worker *worker = is_for_client ? NULL : known_worker(cluster, message->id);
     cluster->watch.nmessages++;
-    if (client)
+    if (message->target == SCHED_TO_BARRIER)
+        sim_p2p_fail_barrier(cluster, &message->value);
+    else if (client)
         post_to_client(cluster, client, &message->value);
     else if (!worker)
         return; /* the stream was lost */
@@ -170,6 +172,15 @@ void sim_scheduler_step(struct cluster *cluster, struct sched_event *event)
     if (step(cluster, event) != DK_OK)
         sim_fail(cluster, SIM_NO_KEY, "the scheduler refuses an event: %s", cluster->err.message);
     finish_step(cluster);
+}
+
+bool sim_scheduler_grants(struct cluster *cluster, struct sched_event *event)
+{
+    dk_error before = cluster->err; /* of a run that has failed */
+    dk_status status = step(cluster, event);
+    cluster->err = before;
+    finish_step(cluster);
+    return status == DK_OK;
 }
 
 void sim_tick(struct cluster *cluster)
@@ -273,6 +284,8 @@ void sim_letter_from_client(struct cluster *cluster, struct sim_client *client)
         sim_fail(cluster, SIM_NO_KEY, "from client %u: %s", client->number, cluster->err.message);
     sim_note(cluster, 'c', client->number, &reading.message, letter);
     reading.event.client = client->known_as;
+    if (!cluster->has_failed && reading.event.kind == SCHED_UPDATE_GRAPH)
+        sim_p2p_plan(cluster, &reading.arena, &reading.event.as.graph);
     if (!cluster->has_failed)
         sim_scheduler_step(cluster, &reading.event);
     end_reading(cluster, &reading);

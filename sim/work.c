@@ -144,6 +144,33 @@ static void make_shuffle(struct maker *maker)
     }
 }
 
+/* Returns the number of the barrier. */
+static uint32_t make_p2p_side(struct maker *maker, uint32_t layer, uint32_t ntransfers)
+{
+    uint32_t first = sim_ntasks(maker->work);
+    for (uint32_t i = 0; i < ntransfers; i++)
+        begin_task(maker, layer)->role = SIM_P2P_TRANSFER;
+    begin_task(maker, layer + 1)->role = SIM_P2P_BARRIER;
+    for (uint32_t i = 0; i < ntransfers; i++)
+        depend(maker, first + i);
+    return first + ntransfers;
+}
+
+static void make_p2p_join(struct maker *maker)
+{
+    if (maker->count < 5) {
+        make_independent(maker);
+        return;
+    }
+    uint32_t left = make_p2p_side(maker, 0, (maker->count - 2) / 3);
+    uint32_t right = make_p2p_side(maker, 2, (maker->count - 2) / 3);
+    while (sim_ntasks(maker->work) < maker->first + maker->count) {
+        begin_task(maker, 4)->role = SIM_P2P_OUTPUT;
+        depend(maker, left);
+        depend(maker, right);
+    }
+}
+
 /* `firsts` has the number of the first task of each stage so far. */
 static void link_tpch_task(struct maker *maker, int stage, uint32_t index, const uint32_t *firsts)
 {
@@ -179,9 +206,14 @@ static void make_tpch_join(struct maker *maker)
 }
 
 static void (*const makers[SIM_NSHAPES])(struct maker *maker) = {
-    [SIM_INDEPENDENT] = make_independent, [SIM_CHAINS] = make_chains, [SIM_TREES] = make_trees,
-    [SIM_LAYERS] = make_layers,           [SIM_MERGE] = make_merge,   [SIM_SHUFFLE] = make_shuffle,
+    [SIM_INDEPENDENT] = make_independent,
+    [SIM_CHAINS] = make_chains,
+    [SIM_TREES] = make_trees,
+    [SIM_LAYERS] = make_layers,
+    [SIM_MERGE] = make_merge,
+    [SIM_SHUFFLE] = make_shuffle,
     [SIM_TPCH_JOIN] = make_tpch_join,
+    [SIM_P2P_JOIN] = make_p2p_join,
 };
 
 /* ---- all ---- */

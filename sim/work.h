@@ -6,7 +6,16 @@
 #include "sim/options.h"
 
 /* A task's part in a shuffle. A restarting barrier's map tasks may give other rows each time. */
-enum sim_role { SIM_PLAIN, SIM_MAP, SIM_BARRIER, SIM_RESTARTING_BARRIER, SIM_REDUCER };
+enum sim_role {
+    SIM_PLAIN,
+    SIM_MAP,
+    SIM_BARRIER,
+    SIM_RESTARTING_BARRIER,
+    SIM_REDUCER,
+    SIM_P2P_TRANSFER,
+    SIM_P2P_BARRIER,
+    SIM_P2P_OUTPUT
+};
 
 struct sim_task {
     enum sim_role role;
@@ -17,6 +26,7 @@ struct sim_task {
     uint32_t nfailures; /* runs that fail, before others succeed; SIM_ALWAYS: all */
     int64_t nbytes;
     int64_t takes_us;
+    int64_t shuffle_run; /* the result of a transfer or barrier of a P2P shuffle */
 };
 
 #define SIM_ALWAYS UINT32_MAX

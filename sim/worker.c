@@ -13,6 +13,7 @@
 #define RESTART_US ((int64_t)1000000)
 #define EPOCH_S    1.7e9
 #define SLOWNESS   10
+#define BARRIER_US ((int64_t)50000)
 
 /* ---- beginning and ending ---- */
 
@@ -263,7 +264,17 @@ static void end_run(struct cluster *cluster, struct sim_worker *worker,
     struct wkr_task_id id = {occasion->task};
     uint32_t number = sim_number(cluster, wkr_task_key(worker->core, id));
     struct sim_task *task = sim_task_at(&cluster->work, number);
-    struct wkr_event event = {.kind = outcome_of(cluster, task)};
+    struct wkr_event event = {.kind = WKR_EXECUTE_SUCCEEDED};
+    struct occasion waits = *occasion;
+    if (occasion->kind == SIM_RUN_ENDS)
+        event.kind = outcome_of(cluster, task);
+    if (event.kind == WKR_EXECUTE_SUCCEEDED &&
+        !sim_p2p_run_ends(cluster, worker, number, &waits.shuffle_run, &event.kind)) {
+        waits.kind = SIM_BARRIER_WAITS;
+        waits.at_us = cluster->now_us + BARRIER_US;
+        agenda_put(&cluster->agenda, waits);
+        return;
+    }
     struct wkr_executed *executed = &event.as.executed;
     *executed = (struct wkr_executed){.task = id, .run_id = occasion->run_id, .thread = 1};
     executed->nbytes = task->nbytes;
@@ -285,7 +296,7 @@ static void end_run(struct cluster *cluster, struct sim_worker *worker,
 void sim_run_goes_on(struct cluster *cluster, const struct occasion *occasion)
 {
     struct sim_worker *worker = &cluster->workers[occasion->who];
-    if (occasion->kind == SIM_RUN_ENDS)
+    if (occasion->kind != SIM_RUN_SECEDES)
         end_run(cluster, worker, occasion);
     else if (*run_of(worker, occasion->task))
         secede(cluster, worker, (struct wkr_task_id){occasion->task});
@@ -378,7 +389,7 @@ static void obey_other(struct cluster *cluster, struct sim_worker *worker,
         worker->is_leaving = !wire_text_is(wire_find(message, "status"), "running");
         change_status(cluster, worker, worker->is_leaving,
                       worker->is_leaving ? "closing_gracefully" : "running");
-    } else {
+    } else if (!wire_text_is(op, "shuffle-fail")) { /* p2p.c keeps nothing on workers */
         sim_fail(cluster, SIM_NO_KEY, "worker %u: %s", worker->number, cluster->err.message);
     }
 }

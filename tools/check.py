@@ -190,9 +190,10 @@ def simulate():
     output += run(program, "--restarts", 1, "--storm", 3, "--task", 0.2, "--runs", 50)[1]  # no task may run twice
     output += run(program, *"--draw --runs 200 --task 0.0005 --nbytes 1000 --latency 0.0003 --storm 0.05 --deaths 30 --joins 50 "
                             "--pauses 60 --releases 200 --cancels 100 --restarts 10".split())[1]  # faults among successors
+    output += run(program, "--draw", "--shape", "p2p-join", "--runs", 200)[1]
     twice = [run(program, "--draw", "--runs", 20) for _ in range(2)]
-    drawn, restarted, short = re.findall(r"^(\d+) runs passed, (\d+) failed$", output, re.M)
-    passed, failed = (sum(map(int, counts)) for counts in zip(drawn, restarted, short))
+    drawn, restarted, short, p2p = re.findall(r"^(\d+) runs passed, (\d+) failed$", output, re.M)
+    passed, failed = (sum(map(int, counts)) for counts in zip(drawn, restarted, short, p2p))
     if twice[0] != twice[1]:
         return Outcome(passed, failed + 1, output + "the same seeds are not the same runs\n")
     return Outcome(passed + 1, failed, output)

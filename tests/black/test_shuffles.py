@@ -1,7 +1,9 @@
 """P2P shuffles on cdask's scheduler, of Dask's own workers, cdask's, and both beside each other: what merge, set_index, groupby
 with split_out and rechunk do."""
+import os
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import certificates
 import dask
@@ -116,5 +118,29 @@ def test_a_worker_is_killed(tmp_path, kinds):
             workers[0].stop(signal.SIGKILL)
             wait(shuffled, timeout=TIMEOUT)
             same_rows(shuffled.compute(), LEFT, ["key", "x"])
+    finally:
+        cluster.close()
+
+
+@pytest.mark.parametrize("kinds", ["dask dask", "cdask cdask"])
+def test_a_worker_is_frozen_at_the_barrier(tmp_path, kinds):
+    """The barrier holds the only thread of the other worker. It ends when the frozen one is removed, as does any question."""
+    cluster = Cluster(tmp_path)
+    try:
+        frozen, _ = start_workers(cluster, kinds)
+        with Client(cluster.address, timeout=TIMEOUT) as client:
+            client.wait_for_workers(2, timeout=TIMEOUT)
+            lost, alive = sorted(pids := client.run(os.getpid), key=lambda address: pids[address] != frozen.popen.pid)
+            os.kill(frozen.popen.pid, signal.SIGSTOP)
+            question = ThreadPoolExecutor(1).submit(client.run, os.getpid, workers=[lost])
+            x = np.arange(64).reshape(8, 8)
+            result = client.compute(da.from_array(x, chunks=(8, 2)).rechunk((2, 8), method="p2p"), workers=[alive],
+                                    allow_other_workers=True)
+            while "shuffle-barrier" not in str(client.processing()):
+                assert not result.done(), result.exception()
+                time.sleep(0.01)
+            client.sync(client.scheduler.unregister, address=lost, stimulus_id="test")
+            np.testing.assert_array_equal(result.result(TIMEOUT), x)
+            assert question.exception(TIMEOUT)
     finally:
         cluster.close()

@@ -40,8 +40,18 @@ def begin(worker: Worker) -> tuple[ShuffleWorkerPlugin, str]:
         return plugin, server.listeners[0].contact_address
 
 
+def _end(plugin: ShuffleWorkerPlugin, shuffle: Any, run: int, why: str) -> None:
+    """Either scheduler names a lost worker in `why`. If it is frozen, sends to it would never end, and keep their buffer full."""
+    plugin.shuffle_fail(shuffle, run, why)
+    pool = plugin.worker.rpc
+    for lost in (word for word in why.split() if "://" in word):
+        for comm in list(pool.occupied.get(lost, ())):
+            comm.abort()  # closing would wait for what is being written
+        pool.remove(lost)
+
+
 def end_run(address: str, shuffle: str, run: int, why: str) -> None:
     """A run of a shuffle is over. The loop of the worker there learns it before it hears of the tasks that come later."""
     if address in _known:
         plugin = _known[address][0]
-        plugin.worker.loop.add_callback(plugin.shuffle_fail, shuffle, run, why)
+        plugin.worker.loop.add_callback(_end, plugin, shuffle, run, why)

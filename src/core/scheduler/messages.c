@@ -1,5 +1,7 @@
 #include "core/scheduler/messages.h"
 
+#include <stdio.h>
+
 #include "core/scheduler/barriers.h"
 #include "core/scheduler/shuffles.h"
 #include "core/scheduler/tasks.h"
@@ -179,6 +181,23 @@ void sched_tell_discard_cancelled(struct sched *sched, uint32_t worker)
     send(&draft, SCHED_TO_WORKER, worker);
 }
 
+/* Workers find the address of a lost peer in it, as in the message of Dask's scheduler. */
+static struct wire_value why_run_ended(struct sched *sched, const struct sched_shuffle *shuffle)
+{
+    char text[400] = "this run of the shuffle is over";
+    if (shuffle->lost)
+        snprintf(text, sizeof(text), "worker %.300s has left during the shuffle", shuffle->lost);
+    return sched_outbox_text(sched->out, text);
+}
+
+void sched_tell_barrier_failed(struct sched *sched, const struct sched_shuffle *shuffle)
+{
+    struct draft draft = begin(sched, "shuffle-fail");
+    put(&draft, "shuffle_run", wire_int(shuffle->run_id));
+    put(&draft, "message", why_run_ended(sched, shuffle));
+    send(&draft, SCHED_TO_BARRIER, SCHED_NOBODY);
+}
+
 void sched_tell_shuffle_failed(struct sched *sched, uint32_t worker,
                                const struct sched_shuffle *shuffle)
 {
@@ -186,7 +205,7 @@ void sched_tell_shuffle_failed(struct sched *sched, uint32_t worker,
     const struct wire_value *id = wire_find(&shuffle->plan->value, "id");
     put(&draft, "shuffle_id", id ? sched_outbox_copy(sched->out, *id) : wire_nil());
     put(&draft, "run_id", wire_int(shuffle->run_id));
-    put(&draft, "message", wire_text("this run of the shuffle is over"));
+    put(&draft, "message", why_run_ended(sched, shuffle));
     send(&draft, SCHED_TO_WORKER, worker);
 }
 

@@ -17,6 +17,7 @@ void sched_tell_steal(struct sched *sched, struct sched_task *task, const char *
 void sched_tell_who_has(struct sched *sched, uint32_t worker, const struct key_list *keys);
 /* A run of a shuffle in which the worker takes part is over. */
 struct sched_shuffle;
+void sched_tell_barrier_failed(struct sched *sched, const struct sched_shuffle *shuffle);
 void sched_tell_shuffle_failed(struct sched *sched, uint32_t worker,
                                const struct sched_shuffle *shuffle);
 void sched_tell_worker_left(struct sched *sched, uint32_t worker, const char *address);

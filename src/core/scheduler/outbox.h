@@ -12,6 +12,7 @@ enum sched_target {
     SCHED_DROP_WORKER, /* close its stream */
     SCHED_RETIRED,     /* nobody needs the worker any longer: for whoever had it retire */
     SCHED_STAYS,       /* it cannot retire: nobody can take what it holds */
+    SCHED_TO_BARRIER,  /* a run of a P2P shuffle is over: a barrier that waits for it must fail */
     SCHED_TO_LOG       /* to nobody: a "text" that warns the people who run the cluster */
 };
 

@@ -92,13 +92,14 @@ static const struct sched_shuffle *find_partner(const struct sched *sched,
 
 /* Those that may run the tasks, beginning with another one each time. */
 static dk_status list_workers(const struct sched *sched, const struct sched_task *barrier,
-                              struct vector *out)
+                              bool even_paused, struct vector *out)
 {
     uint32_t count = (uint32_t)sched->workers.count;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t id = (uint32_t)((i + (uint64_t)sched->nshuffles) % count);
         const struct sched_worker *worker = sched_worker_at(sched, id);
-        if (worker && sched_could_run(barrier, worker))
+        if (worker &&
+            (even_paused ? sched_fits(barrier, worker) : sched_could_run(barrier, worker)))
             DK_TRY(vector_append(out, &id, 1));
     }
     return DK_OK;
@@ -166,7 +167,9 @@ static dk_status begin_run(struct sched *sched, struct sched_shuffle *shuffle, d
     struct vector workers;
     vector_init(&workers, sched->memory, sizeof(uint32_t));
     shuffle->homes.count = shuffle->workers.count = 0;
-    dk_status status = list_workers(sched, shuffle->barrier, &workers);
+    dk_status status = list_workers(sched, shuffle->barrier, false, &workers);
+    if (status == DK_OK && !workers.count)
+        status = list_workers(sched, shuffle->barrier, true, &workers);
     if (status == DK_OK && (!workers.count || !is_plan(&shuffle->plan->value)))
         status = error_set(err, DK_EKEY, "no worker is eligible for the shuffle");
     else if (status == DK_OK)
@@ -179,16 +182,26 @@ static dk_status begin_run(struct sched *sched, struct sched_shuffle *shuffle, d
     return status;
 }
 
-/* All workers that take part let go of what they have got. */
+/* All workers that take part let go of what they have got. So the tasks that have sent it have to
+ * run again before the barrier can, and a worker must not resume one that is cancelled. */
 static void end_run(struct sched *sched, struct sched_shuffle *shuffle)
 {
+    const struct sched_task *barrier = shuffle->barrier;
     const uint32_t *workers = shuffle->workers.data;
     for (size_t i = 0; i < shuffle->workers.count; i++)
         if (sched_worker_at(sched, workers[i]))
             sched_tell_shuffle_failed(sched, workers[i], shuffle);
-    for (struct sched_edge *e = shuffle->barrier->first_dependent; e; e = e->next)
+    sched_tell_barrier_failed(sched, shuffle);
+    for (struct sched_edge *e = barrier->first_dependent; e; e = e->next)
         if (sched_dependent(sched, e)->needs)
             sched_dependent(sched, e)->needs->home = SCHED_NOBODY;
+    for (struct sched_edge *e = sched_first_dependency(barrier); e;
+         e = sched_next_dependency(barrier, e)) {
+        if (!sched_task_is(e->from, SCHED_PROCESSING) && !sched_task_is(e->from, SCHED_MEMORY))
+            continue;
+        sched->has_stale_work = true;
+        sched_recommend(sched, e->from, SCHED_RELEASED);
+    }
     shuffle->run_id = 0;
 }
 
@@ -215,11 +228,12 @@ static void run_again(struct sched *sched, struct sched_shuffle *shuffle)
     struct sched_task *barrier = shuffle->barrier;
     if (shuffle->run_id)
         end_run(sched, shuffle);
+    if (sched_task_is(barrier, SCHED_ERRED))
+        return;
+    sched->has_stale_work = true; /* the barrier's result may be on its way to a worker */
     for (struct sched_edge *e = barrier->first_dependent; e; e = e->next)
-        if (sched_task_is(sched_dependent(sched, e), SCHED_ERRED))
-            return;
-    for (struct sched_edge *e = barrier->first_dependent; e; e = e->next)
-        sched_recommend(sched, sched_dependent(sched, e), SCHED_RELEASED);
+        if (!sched_task_is(sched_dependent(sched, e), SCHED_ERRED))
+            sched_recommend(sched, sched_dependent(sched, e), SCHED_RELEASED);
     sched_recommend(sched, barrier, SCHED_RELEASED);
     for (struct sched_edge *e = sched_first_dependency(barrier); e;
          e = sched_next_dependency(barrier, e))
@@ -241,7 +255,7 @@ void sched_shuffles_lose(struct sched *sched, const struct sched_worker *worker)
 {
     LIST_EACH (at, &sched->shuffles) {
         struct sched_shuffle *shuffle = LIST_ENTRY(at, struct sched_shuffle, link);
-        shuffle->is_stricken = shuffle->run_id && takes_part(shuffle, worker->id);
+        shuffle->lost = shuffle->run_id && takes_part(shuffle, worker->id) ? worker->address : NULL;
     }
 }
 
@@ -252,9 +266,11 @@ void sched_shuffles_repair(struct sched *sched)
     while (at != &sched->shuffles && !sched->has_failed) {
         struct sched_shuffle *shuffle = LIST_ENTRY(at, struct sched_shuffle, link);
         at = at->next;
-        if (!shuffle->is_stricken)
+        if (!shuffle->lost)
             continue;
-        shuffle->is_stricken = false;
+        if (shuffle->run_id)
+            end_run(sched, shuffle);
+        shuffle->lost = NULL;
         run_again(sched, shuffle);
         at = sched->shuffles.next;
     }

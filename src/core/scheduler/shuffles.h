@@ -2,7 +2,8 @@
  * waits until all were sent, and the tasks behind it find their part on their worker.
  *
  * Who gets which part is decided here when the first task begins. Such a run is all or nothing:
- * when a worker is lost that takes part, all of its tasks run again.
+ * when a worker is lost that takes part, all of its tasks run again. A barrier that is running
+ * then fails at once: it would hold its thread until a frozen worker answers.
  *
  * Source: distributed.shuffle._scheduler_plugin. */
 #ifndef CORE_SCHEDULER_SHUFFLES_H
@@ -17,7 +18,7 @@ struct sched_shuffle {
     int64_t run_id;        /* 0: it does not run */
     struct vector homes;   /* of uint32_t: the worker of each output */
     struct vector workers; /* of uint32_t: those that take part */
-    bool is_stricken;      /* one of them is being removed */
+    const char *lost;      /* the address of one of them, while it is being removed */
 };
 
 /* `task` is the barrier of the shuffle that `plan` describes.   Errors: DK_ENOMEM. */

@@ -97,6 +97,7 @@ struct scheduler_node {
     struct list settlings;    /* that wait for what clients have said before */
     uint32_t nsettled;        /* ever */
     struct list subscribers;  /* who is told which workers there are */
+    struct list barriers;     /* of P2P shuffles, that are not answered yet */
     struct list computations; /* computations.c */
     uint32_t ncomputations;
     struct scheduler_recovery recovery;
@@ -282,6 +283,8 @@ void scheduler_subscribers_close(struct scheduler_node *node);
 void scheduler_join_shuffle(void *self, struct request *request);
 void scheduler_bind_task(void *self, struct request *request);
 void scheduler_shuffle_barrier(void *self, struct request *request);
+/* Carries out a message of the core for SCHED_TO_BARRIER. */
+void scheduler_fail_barrier(struct scheduler_node *node, const struct wire_value *message);
 
 /* ---- graph.c ---- */
 

@@ -151,6 +151,10 @@ static void send_message(struct scheduler_node *node, const struct sched_message
         scheduler_log(node, "WARNING", "%.*s", (int)text.nbytes, text.data);
         return;
     }
+    if (message->target == SCHED_TO_BARRIER) {
+        scheduler_fail_barrier(node, &message->value);
+        return;
+    }
     if (message->target == SCHED_RETIRED || message->target == SCHED_STAYS) {
         scheduler_worker_retired(node, message->id, message->target == SCHED_RETIRED);
         return;
@@ -340,6 +344,7 @@ dk_status scheduler_node_new(uv_loop_t *loop, struct memory *memory,
     list_init(&node->scatterings);
     list_init(&node->settlings);
     list_init(&node->subscribers);
+    list_init(&node->barriers);
     list_init(&node->computations);
     vector_init(&node->files, memory, sizeof(struct wire_box *));
     scheduler_plugins_init(node);

@@ -2,6 +2,8 @@
  * words.
  *
  * Source: distributed.shuffle._scheduler_plugin, _core (ShuffleRunSpec). */
+#include <stdio.h>
+
 #include "base/error.h"
 #include "core/scheduler/queries.h"
 #include "node/scheduler/survey.h"
@@ -189,7 +191,9 @@ void scheduler_bind_task(void *self, struct request *request)
 
 /* All that take part are told that everything was sent, and have to say that they know. */
 struct barrier {
-    struct survey *survey;
+    struct list link;      /* in the node's list, until it is answered */
+    struct survey *survey; /* its request is NULL once it is answered */
+    int64_t run_id;
     uv_timer_t pause;
     int nrounds;
 };
@@ -206,7 +210,10 @@ static void on_barrier_closed(uv_handle_t *handle)
     for (uint32_t i = 0; i < survey->count && !failed; i++)
         if (survey->answers[i].why.status != DK_OK || !survey_has_answer(&survey->answers[i]))
             failed = &survey->answers[i];
-    if (failed)
+    list_remove(&barrier->link);
+    if (!survey->request)
+        survey_free(barrier->survey);
+    else if (failed)
         survey_fail(barrier->survey, failed);
     else
         survey_reply(barrier->survey, &nothing);
@@ -227,10 +234,40 @@ static void finish_round(struct survey *survey)
     bool is_missing = false;
     for (uint32_t i = 0; i < survey->count; i++)
         is_missing |= !survey->answers[i].has_message;
-    if (is_missing && --barrier->nrounds > 0 && !survey->node->is_closing)
+    if (is_missing && survey->request && --barrier->nrounds > 0 && !survey->node->is_closing)
         uv_timer_start(&barrier->pause, on_pause_over, PAUSE_MS, 0);
     else
         uv_close((uv_handle_t *)&barrier->pause, on_barrier_closed);
+}
+
+/* The questions that are open end with their connections. */
+static void fail_barrier(struct barrier *barrier, const char *why)
+{
+    struct request *request = barrier->survey->request;
+    barrier->survey->request = NULL;
+    list_remove(&barrier->link);
+    if (request)
+        request_raise(request, "RuntimeError", why);
+}
+
+static struct barrier *find_barrier(struct scheduler_node *node, int64_t run_id)
+{
+    LIST_EACH (at, &node->barriers)
+        if (LIST_ENTRY(at, struct barrier, link)->run_id == run_id)
+            return LIST_ENTRY(at, struct barrier, link);
+    return NULL;
+}
+
+void scheduler_fail_barrier(struct scheduler_node *node, const struct wire_value *message)
+{
+    char why[400];
+    struct wire_bytes text = {"", 0};
+    int64_t run_id = 0;
+    (void)wire_read_int(wire_find(message, "shuffle_run"), &run_id);
+    (void)wire_read_text(wire_find(message, "message"), &text);
+    snprintf(why, sizeof(why), "%.*s", (int)text.nbytes, text.data);
+    for (struct barrier *barrier; (barrier = find_barrier(node, run_id));)
+        fail_barrier(barrier, why);
 }
 
 static void ask_round(struct barrier *barrier)
@@ -250,7 +287,9 @@ static void ask_round(struct barrier *barrier)
     decoding_init(&asking.decoding, survey->node, &asking.err);
     if (read_question(&asking, survey->node, message) == DK_OK)
         sched_shuffle_describe(sched, asking.event.as.shuffle.barrier, &run);
-    for (size_t i = 0; i < run.nworkers && run.id == asking.event.as.shuffle.run_id; i++) {
+    if (!run.id || run.id != barrier->run_id)
+        fail_barrier(barrier, "this run of the shuffle is over");
+    for (size_t i = 0; survey->request && i < run.nworkers; i++) {
         const char *address = sched_worker_address(sched, run.workers[i]);
         if (address && survey->count < survey->capacity)
             survey_ask(survey, address, address, &question);
@@ -273,6 +312,8 @@ static void pass_barrier(struct scheduler_node *node, struct request *request)
     }
     barrier->survey->self = barrier;
     barrier->nrounds = ROUNDS;
+    (void)wire_read_int(wire_find(&barrier->survey->question.root, "run_id"), &barrier->run_id);
+    list_append(&node->barriers, &barrier->link);
     uv_timer_init(node->loop, &barrier->pause);
     barrier->pause.data = barrier;
     ask_round(barrier);

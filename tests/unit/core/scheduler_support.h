@@ -76,6 +76,8 @@ static inline const char *target_name(struct story *story, const struct sched_me
         return "client";
     if (message->target == SCHED_TO_LOG)
         return "log";
+    if (message->target == SCHED_TO_BARRIER)
+        return "barrier";
     const char *address = sched_worker_address(story->sched, message->id);
     return address ? address : "gone";
 }

@@ -84,7 +84,8 @@ static void test_run(void **state)
     finish(&story, "w2", "x");
     finish(&story, "w1", "y");
     expect_diary(&story, "client: key-in-memory x\nclient: key-in-memory y\n"
-                         "w1: shuffle-fail\nw2: shuffle-fail\nw1: free-keys barrier\n");
+                         "w1: shuffle-fail\nw2: shuffle-fail\nbarrier: shuffle-fail\n"
+                         "w1: free-keys barrier\n");
     assert_int_equal(run_of(&story).id, 0);
     end_story(&story);
 }
@@ -131,6 +132,23 @@ static void test_lost_worker(void **state)
     end_story(&story);
 }
 
+/* Proves that a running barrier fails with its run: its worker needs the thread for the next. */
+static void test_lost_worker_in_barrier(void **state)
+{
+    (void)state;
+    struct story story;
+    struct plan plan;
+    begin_shuffle(&story, &plan);
+    ask(&story, SCHED_JOIN_SHUFFLE, "w1", "t", 0);
+    finish(&story, "w1", "t");
+    finish(&story, "w2", "u");
+    expect_diary(&story, "w1: compute-task barrier t@w1 u@w2\n");
+    remove_worker(&story, "w2");
+    assert_non_null(strstr(story.diary.data, "barrier: shuffle-fail\n"));
+    assert_string_equal(state_of(&story, "barrier"), "waiting");
+    end_story(&story);
+}
+
 /* Proves that all runs again when what was sent turns out to be of several runs. */
 static void test_inconsistent(void **state)
 {
@@ -151,9 +169,8 @@ static void test_inconsistent(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_run),
-        cmocka_unit_test(test_barrier_given_back),
-        cmocka_unit_test(test_lost_worker),
+        cmocka_unit_test(test_run),          cmocka_unit_test(test_barrier_given_back),
+        cmocka_unit_test(test_lost_worker),  cmocka_unit_test(test_lost_worker_in_barrier),
         cmocka_unit_test(test_inconsistent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
