@@ -57,7 +57,10 @@ SUMS = {"sum": lambda df: df[["n"]].sum(), "groups": lambda df: df.groupby("k").
         "agg": lambda df: df.groupby("k").agg(total=("n", "sum")).total,
         "transform": lambda df: df.groupby("k").n.transform("sum"), "cumsum": lambda df: df.n.cumsum(),
         "frame cumsum": lambda df: df.cumsum().n, "group cumsum": lambda df: df.groupby("k").cumsum().n,
-        "add": lambda df: df.n + df.n, "sub": lambda df: -df.n - df.n - df.n, "negative": lambda df: (-df[["n"]]).sum()}
+        "add": lambda df: df.n + df.n, "sub": lambda df: -df.n - df.n - df.n, "negative": lambda df: (-df[["n"]]).sum(),
+        "frames": lambda df: (df + df).n, "frame and number": lambda df: (2 * df).n, "row": lambda df: df[["n"]].max() * 2,
+        "aligned frames": lambda df: (df + df[df.n > 0]).n, "eval": lambda df: df.eval("n + n"),
+        "query": lambda df: df.query("n * 2 > 0").n}
 
 
 def with_gap(number, of=None):
@@ -81,6 +84,22 @@ def test_sums_of_uint64():
     assert dd.from_arrow(with_gap(2**62, pa.uint64())).repartition(npartitions=3).n.sum().compute() == 3 * 2**62
     with pytest.raises(OverflowError, match="does not fit 64 bits"):
         dd.from_arrow(with_gap(2**63, pa.uint64())).n.sum().compute()
+
+
+@pytest.mark.parametrize("call", [lambda n: n + n, lambda n: 3 * n, lambda n: n.cumsum(), lambda n: n.to_frame() * 2])
+def test_operators_of_uint64(call):
+    fitting = with_gap(2**62, pa.uint64())
+    assert_same_numbers(call(dd.from_arrow(fitting).n), call(fitting.to_pandas().n))
+    with pytest.raises(OverflowError, match="does not fit uint64"):
+        call(dd.from_arrow(with_gap(2**63, pa.uint64())).n).compute()
+
+
+def test_a_narrow_example_as_meta_does_not_narrow_results():
+    data = pd.DataFrame({"a": [50_000, 3]})
+    for index in (data.index, pd.Index(["x", "y"])):
+        rows = data.set_axis(index)
+        made = dd.from_pandas(rows, npartitions=2).map_partitions(lambda part: part, meta=rows.astype("int32"))
+        assert_same_numbers(made.a * made.a, rows.a * rows.a)
 
 
 def test_sums_wrap_around_where_pandas_has_integers():

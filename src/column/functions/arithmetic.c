@@ -19,8 +19,13 @@ static double approximate(const struct column_function *function, double x, doub
     return function->op == OP_MUL ? x * y : pow(x, y);
 }
 
-/* binary_kernel() for +, -, * and ** of int64. Doubles tell whether a result has wrapped around:
- * they are then far from it. */
+static double as_double(int64_t bits, bool is_unsigned)
+{
+    return is_unsigned ? (double)(uint64_t)bits : (double)bits;
+}
+
+/* binary_kernel() for +, -, * and ** of int64 or uint64. Doubles tell whether a result has wrapped
+ * around: they are then far from it. */
 static dk_status checked_kernel(const struct column_function *function,
                                 const struct view *const *inputs, int32_t ninputs, struct vec *out,
                                 dk_error *err)
@@ -29,22 +34,25 @@ static dk_status checked_kernel(const struct column_function *function,
     const struct view made = vec_view(out);
     const int64_t *a = inputs[0]->data, *b = inputs[1]->data, *results = made.data;
     int64_t a_step = inputs[0]->nrows > 1, b_step = inputs[1]->nrows > 1;
+    bool is_unsigned = made.type == DK_UINT64;
     for (int64_t i = 0; i < made.nrows; i++) {
-        double x = (double)a[i * a_step], y = (double)b[i * b_step];
-        if (fabs(approximate(function, x, y) - (double)results[i]) > 0x1p62 &&
+        double x = as_double(a[i * a_step], is_unsigned), y = as_double(b[i * b_step], is_unsigned);
+        if (fabs(approximate(function, x, y) - as_double(results[i], is_unsigned)) > 0x1p62 &&
             view_is_valid(&made, i))
             return error_set(err, DK_EOVERFLOW,
-                             "%g %s %g does not fit int64, and pandas has floats here because "
+                             "%g %s %g does not fit %s, and pandas has floats here because "
                              "values can be missing: convert one side with astype(\"float64\")",
-                             x, function->symbol, y);
+                             x, function->symbol, y, dk_type_name(made.type));
     }
     return DK_OK;
 }
 
 static dk_status checked_rule(struct function_use *use, dk_error *err)
 {
-    if (use->inputs[0].type != DK_INT64 || use->inputs[1].type != DK_INT64)
-        return error_set(err, DK_ETYPE, "%s needs two operands of int64", use->function->name);
+    dk_type type = use->inputs[0].type;
+    if ((type != DK_INT64 && type != DK_UINT64) || use->inputs[1].type != type)
+        return error_set(err, DK_ETYPE, "%s needs two operands of int64, or two of uint64",
+                         use->function->name);
     return binary_rule(use, err);
 }
 
@@ -62,10 +70,10 @@ const struct column_function arithmetic_functions[] = {
     ARITHMETIC("floordiv", "//", OP_FLOORDIV, "The quotient, rounded down."),
     ARITHMETIC("mod", "%", OP_MOD, "The remainder of floordiv; it has the sign of the divisor."),
     ARITHMETIC("pow", "**", OP_POW, "The power."),
-    CHECKED("checked_add", "+", OP_ADD, "The sum of int64; an overflow is an error."),
-    CHECKED("checked_sub", "-", OP_SUB, "The difference of int64; an overflow is an error."),
-    CHECKED("checked_mul", "*", OP_MUL, "The product of int64; an overflow is an error."),
-    CHECKED("checked_pow", "**", OP_POW, "The power of int64; an overflow is an error."),
+    CHECKED("checked_add", "+", OP_ADD, "The sum of 64 bits; an overflow is an error."),
+    CHECKED("checked_sub", "-", OP_SUB, "The difference of 64 bits; an overflow is an error."),
+    CHECKED("checked_mul", "*", OP_MUL, "The product of 64 bits; an overflow is an error."),
+    CHECKED("checked_pow", "**", OP_POW, "The power of 64 bits; an overflow is an error."),
     {.name = "neg",
      .symbol = "-",
      .op = OP_NEG,

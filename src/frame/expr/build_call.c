@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/logical.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/widening.h"
 
 bool is_series(dk_frame frame)
 {
@@ -24,7 +25,15 @@ struct request {
     const struct column_function *function;
     const dk_frame *inputs;
     int32_t ninputs;
+    bool widens;
 };
+
+static dk_status call_columns(const struct request *request, const struct col *const *columns,
+                              const struct col **out, dk_error *err)
+{
+    return (request->widens ? widening_call : column_call)(request->dk, request->function, columns,
+                                                           request->ninputs, out, err);
+}
 
 /* ---- series ---- */
 
@@ -80,8 +89,7 @@ static dk_frame call_series(const struct request *request)
     const struct col *columns[FUNCTION_INPUTS_MAX];
     for (int32_t i = 0; i < request->ninputs; i++)
         columns[i] = request->inputs[i].expression->columns[0];
-    dk_status status =
-        column_call(request->dk, request->function, columns, request->ninputs, &column, &err);
+    dk_status status = call_columns(request, columns, &column, &err);
     if (status == DK_OK)
         return frame_series(request->dk, column->rows, name_of_result(request), column);
     if (status != DK_ENOMEM)
@@ -171,8 +179,7 @@ static dk_status call_common(const struct request *request, struct columns *out,
     for (int32_t i = 0; i < out->count; i++) {
         if (!find_columns(request, i, out->names[i], columns))
             continue;
-        dk_status status = column_call(request->dk, request->function, columns, request->ninputs,
-                                       &out->columns[i], err);
+        dk_status status = call_columns(request, columns, &out->columns[i], err);
         if (status != DK_OK) {
             error_prefix(err, "column '%s'", out->names[i]);
             return status;
@@ -308,6 +315,8 @@ dk_frame call_function(const char *name, const dk_frame *inputs, size_t ninputs)
         if (inputs[i].expression->error)
             return inputs[i];
     }
+    request.widens = strncmp(name, WIDENING_PREFIX, strlen(WIDENING_PREFIX)) == 0;
+    name += request.widens ? strlen(WIDENING_PREFIX) : 0;
     dk_status status = function_get(name, &request.function, &err);
     if (status == DK_OK)
         status = function_takes(request.function, ninputs, &err);

@@ -4,7 +4,6 @@
 
 #include "column/kernels/strings/words.h"
 #include "column/nullable.h"
-#include "frame/expr/build.h"
 #include "frame/expr/operate.h"
 #include "frame/ops/operator.h"
 
@@ -152,15 +151,6 @@ static dk_status call_one(dk_context *dk, const char *function, const struct col
     return column_call(dk, function_find(function), &input, 1, column, err);
 }
 
-static dk_status cast(dk_context *dk, dk_type type, const struct col **column, dk_error *err)
-{
-    const struct dk_expression *name = text_literal(dk, dk_type_name(type)).expression;
-    if (name->error)
-        return error_nomem(err);
-    const struct col *inputs[] = {*column, name->columns[0]};
-    return column_call(dk, function_find("astype"), inputs, 2, column, err);
-}
-
 dk_status integer_key_as_number(dk_context *dk, const struct col **column, dk_error *err)
 {
     struct search search = {.memory = dk->memory};
@@ -182,11 +172,11 @@ dk_status integer_keys_convert(dk_context *dk, const struct column_function *fun
     if (type_is_number(other) && (is_order || is_list || is_named(function, "eq", "ne"))) {
         DK_TRY(integer_key_as_number(dk, &inputs[side], err));
         bool needs_floats = inputs[side] != key && is_list && type_is_float(other);
-        return needs_floats ? cast(dk, DK_FLOAT64, &inputs[side], err) : DK_OK;
+        return needs_floats ? column_cast(dk, DK_FLOAT64, &inputs[side], err) : DK_OK;
     }
     struct search search = {.memory = dk->memory, .stops_at_maps = true};
     if (is_order && other == DK_TEXT && comes_from_key(&search, key))
-        return cast(dk, DK_TEXT, &inputs[side], err);
+        return column_cast(dk, DK_TEXT, &inputs[side], err);
     return search.status == DK_OK ? DK_OK : error_nomem(err);
 }
 

@@ -5,6 +5,7 @@
 #include "column/kernels/join/align.h"
 #include "column/levels.h"
 #include "frame/expr/beside.h"
+#include "frame/expr/build.h"
 #include "frame/expr/date32.h"
 #include "frame/expr/integer_keys.h"
 #include "frame/expr/logical.h"
@@ -311,6 +312,17 @@ static dk_status meet_all(dk_context *dk, struct meeting *meeting, const struct 
     return DK_OK;
 }
 
+dk_status columns_meet(dk_context *dk, const struct column_function *function,
+                       const struct col *const *inputs, int32_t ninputs, const struct col **out,
+                       dk_error *err)
+{
+    struct meeting meeting = {.function = function};
+    DK_TRY(meet_all(dk, &meeting, inputs, ninputs, err));
+    for (int32_t i = 0; i < ninputs; i++)
+        out[i] = meeting.inputs[i];
+    return DK_OK;
+}
+
 static dk_status call_met(dk_context *dk, struct meeting *meeting, dk_type type,
                           const struct col **out, dk_error *err)
 {
@@ -349,4 +361,13 @@ dk_status column_call(dk_context *dk, const struct column_function *function,
     }
     DK_TRY(foreign_check(function, meeting.inputs, meeting.count, err));
     return call_met(dk, &meeting, DK_TYPE_COUNT, out, err);
+}
+
+dk_status column_cast(dk_context *dk, dk_type type, const struct col **column, dk_error *err)
+{
+    const struct dk_expression *name = text_literal(dk, dk_type_name(type)).expression;
+    if (name->error)
+        return error_nomem(err);
+    const struct col *inputs[] = {*column, name->columns[0]};
+    return column_call(dk, function_find("astype"), inputs, 2, column, err);
 }

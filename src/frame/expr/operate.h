@@ -18,6 +18,15 @@ dk_status column_call_stored(dk_context *dk, const struct column_function *funct
                              const struct col *const *inputs, int32_t ninputs, dk_type type,
                              const struct col **out, dk_error *err) DK_NODISCARD;
 
+/* The inputs of such a call over the same rows, in `out`.   Errors: DK_EALIGN, DK_ENOMEM. */
+dk_status columns_meet(dk_context *dk, const struct column_function *function,
+                       const struct col *const *inputs, int32_t ninputs, const struct col **out,
+                       dk_error *err) DK_NODISCARD;
+
+/* Replaces the column by its astype().   Errors: DK_ETYPE, DK_ENOMEM. */
+dk_status column_cast(dk_context *dk, dk_type type, const struct col **column,
+                      dk_error *err) DK_NODISCARD;
+
 /* `column` as one of a type that tables do not have, for which its values stand
  * (column/nullable.h). Errors: DK_ETYPE (they cannot), DK_ENOMEM. */
 dk_status column_mark(dk_context *dk, const struct col *column, dk_type type,

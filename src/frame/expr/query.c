@@ -5,6 +5,7 @@
 #include <cdask/expressions.h>
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "column/nullable.h"
@@ -12,6 +13,7 @@
 #include "frame/expr/query_syntax.h"
 #include "frame/expr/unheld.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/widening.h"
 
 struct scope {
     dk_frame frame;
@@ -175,7 +177,9 @@ static bool is_nonzero_literal(dk_frame value)
 /* numexpr widens narrow numbers, and so overflows and rounds at other places. */
 static dk_frame apply_arithmetic(const char *function, const dk_frame *inputs, size_t ninputs)
 {
-    dk_frame result = call_function(function, inputs, ninputs);
+    char widened[32];
+    snprintf(widened, sizeof(widened), WIDENING_PREFIX "%s", function);
+    dk_frame result = call_function(widened, inputs, ninputs);
     if (has_failed(result))
         return result;
     bool is_same = is_wide(type_of(result));

@@ -118,10 +118,21 @@ static dk_status queried(dk_context *dk, struct trial *trial)
     return refused(built(dk_eval(df, "number +", NULL, 0)), DK_EPARSE);
 }
 
+static dk_status widened(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    dk_frame count = dk_astype(dk_col(df, "count"), DK_UINT32), limit = dk_int(dk, UINT32_MAX);
+    count = dk_call("where", (dk_frame[]){count, dk_gt(count, dk_int(dk, 1))}, 2);
+    return keeps(df, dk_gt(dk_call("widened.mul", (dk_frame[]){count, dk_int(dk, 2)}, 2), limit),
+                 1);
+}
+
 static const struct scenario scenarios[] = {
     {"searched", searched},   {"rewritten", rewritten}, {"backtracked", backtracked},
     {"looked up", looked_up}, {"dropped", dropped},     {"replaced", replaced},
-    {"queried", queried},
+    {"queried", queried},     {"widened", widened},
 };
 
 int main(void)

@@ -10,7 +10,6 @@ import pandas as pd
 
 from ... import _abi
 from .._calls._arguments import operand
-from .._calls._gaps import widened
 from .._calls._members import as_series
 from .._calls._native import MOST
 from .._expression._kinds import new_series
@@ -25,8 +24,6 @@ def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any
     expr = args[0] if len(args) == 1 else kwargs.get("expr")
     if not isinstance(expr, str) or "\0" in expr or any(value not in OPTIONS.get(key, ()) for key, value in options.items()):
         return None
-    if re.search(r"[-+*%]", expr) and widened("sub", rows) is not rows:
-        return None  # narrow integers with gaps would wrap around
     given = kwargs.get("local_dict") or {}
     used = {key: given[key] for key in re.findall(r"@(\w+)", expr) if key in given}
     compared = re.findall(r"[=!]=[\s(]*@(\w+)|@(\w+)[\s)]*[=!]=", expr)

@@ -10,11 +10,12 @@ import pandas as pd
 
 from ... import _abi, _carried
 from ..._dask_protocol import is_dask_collection
+from ..._lifetime import Handle
 from ..._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
-from .._calls._arguments import operand, refuse_lazy
+from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import as_numbers, is_placeholder, widened, without_wrapping
+from .._calls._gaps import as_numbers, is_placeholder
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import RowBase, RowsBase, new_row
@@ -217,7 +218,7 @@ def or_by_pandas(operation, method):
     """`method`, an operator of two operands. pandas computes it for the types that the library refuses."""
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
-        if type(other) is Delayed or is_dask_collection(other) and hasattr(type(other), "expr") and not is_dask_array(other):
+        if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         made = dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
         if IS_PANDAS_2 and isinstance(other, (datetime.datetime, datetime.timedelta)) and type(made).__name__ == "Series":
@@ -226,11 +227,16 @@ def or_by_pandas(operation, method):
     return either
 
 
+def native(name, count):
+    """The library's operator of `count` frames. Integers with gaps do not wrap around in it, since pandas has floats for them."""
+    name, frames = f"widened.{name}".encode(), _abi.dk_frame * count
+    return lambda *operands: _abi.dk_call(name, frames(*operands), count)
+
+
 def of_one(operation, function):
-    """The same of one operand."""
+    """As or_by_pandas(), for one operand."""
     def method(self):
-        own = widened(operation.__name__, self)
-        return dispatch(lambda: self._like(function(own._frame)), lambda: rowwise(operation, self))
+        return dispatch(lambda: self._like(function(self._frame)), lambda: rowwise(operation, self))
     return method
 
 
@@ -255,6 +261,9 @@ class Mirrored(Applied):
 
 def forward(function, name):
     def method(self, other):
+        if type(other) in (int, float):  # the usual operands need none of the conversions below
+            number = Handle(literal(other))
+            return result_of(self, other, function(self._frame, number.frame))
         try:
             self, other = by_levels(self, other)
             right = beside(self, other)
@@ -263,7 +272,7 @@ def forward(function, name):
                 raise
             return NotImplemented
         left = decided(name, promoted(self, other, False), other)
-        return result_of(self, right, without_wrapping(name, function, left, right))
+        return result_of(self, right, function(left._frame, right._frame))
     return method
 
 
@@ -277,7 +286,7 @@ def backward(function, name):
                 raise
             return NotImplemented
         right = decided(name, promoted(self, other, False), other)
-        return result_of(self, left, without_wrapping(name, function, left, right))
+        return result_of(self, left, function(left._frame, right._frame))
     return method
 
 
@@ -292,7 +301,7 @@ def named(function, name):
         self = promoted(self, other, name in COMPARISONS)
         right = beside(self, comparable(self, other) if name in COMPARISONS else other)
         try:
-            return result_of(self, right, without_wrapping(name, function, self, right))
+            return result_of(self, right, function(self._frame, right._frame))
         except TypeError:
             if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
                 others = other if hasattr(other, "columns") else dict.fromkeys(self._names(), other)
@@ -312,7 +321,7 @@ def named_backward(function, name):
         if made is not None:
             return made
         left = beside(self, other)
-        return result_of(self, left, without_wrapping(name, function, left, self))
+        return result_of(self, left, function(left._frame, self._frame))
     method.__name__ = f"r{name}"
     method.__doc__ = OPERATOR.format(operation=f"other {SYMBOLS[name]} self", name=f"r{name}")
     return method
@@ -320,7 +329,7 @@ def named_backward(function, name):
 
 def operator_method(form, name):
     """The operator `name` in one of the four forms above."""
-    function = getattr(_abi, f"dk_{'div' if name == 'truediv' else name}")
+    function = native("div" if name == "truediv" else name, 2)
     operation = getattr(operator, f"{name}_" if name in ("and", "or") else name)
     return or_by_pandas((Mirrored if form in (backward, named_backward) else Applied)(operation), form(function, name))
 
@@ -375,9 +384,9 @@ class Operators:
     ge = __ge__ = operator_method(named, "ge")
     __hash__ = object.__hash__
 
-    __neg__ = of_one(Applied(operator.neg), _abi.dk_neg)
+    __neg__ = of_one(Applied(operator.neg), native("neg", 1))
     __invert__ = of_one(Applied(operator.invert), _abi.dk_not)
-    __abs__ = of_one(Applied(operator.abs), _abi.dk_abs)
+    __abs__ = of_one(Applied(operator.abs), native("abs", 1))
 
     def __pos__(self):
         return self
