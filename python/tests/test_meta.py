@@ -163,7 +163,13 @@ def test_scalars(meta, index):
     assert lazy(INDEXES[index]).map_partitions(lambda part: len(part), meta=meta).sum().compute() == 6
 
 
-@pytest.mark.parametrize(("values", "dtype"), [([1, 300], "int8"), ([1, -1], "uint64"), ([1.0, 1.5], "int64"), ([0, 2], "bool"),
+@pytest.mark.parametrize(("values", "dtype"), [([1, 300], "int8"), ([1, -1], "uint64"), ([0.1], "float32"), ([1, 2], "int32")])
+def test_a_narrow_example_leaves_the_real_type(values, dtype):
+    rows = dd.from_pandas(pd.Series(values), npartitions=1)
+    same(rows.map_partitions(lambda part: part, meta=pd.Series(dtype=dtype)).compute(), pd.Series(values))
+
+
+@pytest.mark.parametrize(("values", "dtype"), [([1.0, 1.5], "int64"), ([0, 2], "bool"),
                                                ([1.0, 2.0 ** 63], "int64"), (np.array([1, 2 ** 63], "uint64"), "int64")])
 def test_values_that_do_not_fit(values, dtype):
     rows = dd.from_pandas(pd.Series(values), npartitions=1)
@@ -171,8 +177,8 @@ def test_values_that_do_not_fit(values, dtype):
         same(rows.map_partitions(lambda part: part, meta=pd.Series(dtype=dtype)).compute(), pd.Series(values))
 
 
-@pytest.mark.parametrize(("value", "dtype"), [(0.1, "float32"), (2 ** 53 + 1, "float64")])
-def test_nothing_is_rounded(value, dtype):
+def test_nothing_is_rounded():
+    value, dtype = 2 ** 53 + 1, "float64"
     rows = dd.from_pandas(pd.Series([value]), npartitions=1)
     with pytest.warns(UserWarning, match=f"{dtype} was expected"):
         assert rows.map_partitions(lambda part: part, meta=pd.Series(dtype=dtype)).compute().tolist() == [value]

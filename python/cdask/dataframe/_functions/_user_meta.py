@@ -172,11 +172,11 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     such an index, too."""
     described = as_described(meta)
     if has_index(meta) and not _arrow.is_numbered(described.index):  # which pandas puts there by default
-        return mapped(mapping, described)
+        return mapped(mapping, described, is_narrow(described))
     index = example_index(mapping.rows._frame)[:0]
     has_integers = index.nlevels == 1 and index.dtype == "int64"
     if has_index(meta) and has_integers and index.name is None:
-        return mapped(mapping, described)
+        return mapped(mapping, described, is_narrow(described))
     described = described if is_scalar_meta(meta) else described.iloc[:0].reindex(index)
     is_settled = has_integers and not is_narrow(described) and all(column.dtype != object for column in columns_of(described))
     return mapped(mapping, described, is_open=True, has_values=is_settled)
