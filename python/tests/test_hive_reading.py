@@ -2,6 +2,7 @@
 import datetime
 import json
 import re
+import warnings
 from decimal import Decimal
 from urllib.parse import quote
 
@@ -245,6 +246,22 @@ def test_padded_keys_compare_with_numbers(tmp_path, step):
                        (df.month > df.n + 1, [2, 3, 4]), (df.month.isin(range(9, 2000)), [2, 3, 4])):
         assert sorted(df[mask].n.compute()) == want
     assert df.query("month == 2 or month in [9, 12]").month.compute().tolist() == ["02", "09", "12"]
+
+
+@pytest.mark.parametrize("use", [lambda df: df.compute(), lambda df: df.month.head(1), lambda df: df.map_partitions(len),
+                                 lambda df: df.apply(lambda row: row.month == 10, axis=1, meta=(None, bool)),
+                                 lambda df: df.groupby("month").n.sum().compute(),
+                                 lambda df: df.groupby(["n", "month"]).size().compute()])
+def test_padded_keys_reach_pandas_with_a_warning(tmp_path, use):
+    write(tmp_path, ["month=01", "month=10"])
+    df = dd.read_parquet(tmp_path)
+    with pytest.warns(UserWarning, match="the Hive key 'month' as strings"):
+        use(df)
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        use(df.astype({"month": "int64"}))
+        use(df.astype({"month": str}))
+        assert df[df.month == 10].n.sum().compute() == 1
 
 
 def test_padded_keys_prune(tmp_path):

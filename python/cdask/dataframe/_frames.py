@@ -12,6 +12,7 @@ from .._pandas_versions import IS_PANDAS_2, is_str
 from .._warnings import Told, advise
 from ._calls._arguments import label_list, of_all_rows, operand
 from ._calls._from_memory import from_dict
+from ._calls._hive_keys import tell_of_strings
 from ._calls._same_rows import side_by_side
 from ._expression._kinds import FrameBase, SeriesBase, constructs
 from ._families import FrameFamilies, SeriesFamilies
@@ -123,6 +124,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
     def _finish(self, value):
         restore = restoring(self._frame, for_user=True)
         value = restore(value) if restore else value
+        tell_of_strings(self, value.index)
         if getattr(self, "_has_bins", False) and isinstance(value.index, pd.CategoricalIndex):
             value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
         return with_freq(value, self._freq) if hasattr(self, "_freq") else value

@@ -7,6 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
+from ..._warnings import advise
 from .._expression._kinds import SeriesBase
 from ._arguments import operand
 from ._native import made_of
@@ -21,6 +22,19 @@ def is_integer_key(column: Any) -> bool:
     except TypeError:
         return False
     return True
+
+
+def tell_of_strings(rows: Any, index: pd.Index | None = None) -> None:
+    """Warns if such keys go to pandas, where they equal no number. `index` is that of the computed `rows`."""
+    places = [i for i, kind in enumerate(rows._kinds()) if kind & 0xff == _abi.DK_CATEGORY]
+    columns = [rows if rows.ndim == 1 else rows[rows._names()[i]] for i in places]
+    if isinstance(index, (pd.CategoricalIndex, pd.MultiIndex)):
+        levels = index.levels if isinstance(index, pd.MultiIndex) else [index.categories]
+        columns += [rows.index.get_level_values(i) for i, level in enumerate(levels)
+                    if len(level) and isinstance(level[0], str) and level[0].isdigit()]
+    for column in filter(is_integer_key, columns):
+        advise(f"pandas gets the Hive key {column.name!r} as strings such as '01', which equal no number: convert it with "
+               'astype("int64") for the integers that Dask gives, or with astype(str) to keep the strings')
 
 
 def beside_columns(rows: list[Any], names: list[Any]) -> list[Any]:

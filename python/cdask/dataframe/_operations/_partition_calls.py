@@ -7,6 +7,7 @@ import pandas as pd
 from ... import _abi, _arrow, _carried, _logical, _replay, _tasks, _values
 from ..._collections import compute
 from ...delayed import collect, delayed
+from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
@@ -164,6 +165,8 @@ class PartitionCalls(RowsBase):
         labels = type_of_labels(meta.index) if declared is None else declared
         is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
         slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
+        if guess and guess.warns:  # the function is the user's
+            tell_of_strings(self)
         if guess:
             call = _tasks.Call(Checked(call, guess, meta, types, build is not _abi.dk_map_rows, labels is None), slots, {}, True)
         if carried or labels is not None:
