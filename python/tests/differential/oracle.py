@@ -204,6 +204,8 @@ def elementwise(op, a, b):
         raise Refused(f"{kinds[0]} {op} {kinds[1]}")
     if {*kinds} == {"category", "bool"}:  # which are never equal; pandas stumbles over missing bools
         a, b = (side.fillna(False).astype("bool") if kind(side) == "bool" else side for side in (a, b))
+    if kinds == ("category", "category") and op in ("==", "!="):  # their values are compared, whichever categories they have
+        a, b = a.astype("str"), b.astype("str")
     counts = {*INTS, "bool", int, bool}
     if {*kinds} & {"bool", bool} and "timedelta64[ns]" in kinds and op not in COMPARISONS:
         raise Refused("a bool is no number beside durations")
@@ -369,7 +371,7 @@ def cast(column, to):
         raise Unfit("a NaN is no integer")
     if to in INTS | TIMES and (name in INTS or name in FLOATS) and not fits(column, to):
         raise Unfit("out of range")
-    there = column.dropna()
+    there = np.trunc(column) if to in INTS and name in FLOATS else column.dropna()  # -0.5 is an unsigned 0 too
     if name == "datetime64[ns]" and to == "str" and (there == there.dt.floor("D")).all():
         made = there.dt.strftime("%Y-%m-%d").astype("str")
     elif name in TIMES and to == "str":

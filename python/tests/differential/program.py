@@ -27,7 +27,8 @@ FAMILIES = {(KeyError, AttributeError): (KeyError, AttributeError),
             (ValueError, ArithmeticError): (ValueError, ArithmeticError)}
 
 
-WIDENED = {*((narrow, "int64") for narrow in INTS - {"int64"}), ("float32", "float64")}
+WIDENED = {*((narrow, "int64") for narrow in INTS - {"int64"}), ("float32", "float64"), ("uint64", "float64")}
+HAS_COLUMNS = (pd.Series, pd.DataFrame, Value, Row)
 
 
 def plain(lazy):
@@ -68,7 +69,8 @@ class Program:
             self.same_as_pandas(step, got)
             return
         if not isinstance(got, Exception) and is_widened(got[0], want):
-            return  # test_integers_with_gaps.py and test_any_types.py have these values
+            self.same_when_widened(step, *got)
+            return
         if isinstance(want, Exception) or isinstance(got, Exception):
             same_failure(got, want)
             self.refused += 1
@@ -89,6 +91,22 @@ class Program:
                 assert any_types.shown(got[1]) == any_types.shown(want), f"{got[1]!r}, not {want!r}"
         self.refused += isinstance(got, Exception)
 
+    def same_when_widened(self, step, lazy, got):
+        """Columns with gaps have the values of the step on int64. The oracle cannot tell which columns once had gaps."""
+        def widened(column):
+            is_narrow = kind(column) in INTS - {"int64", "uint64"} or kind(column) == "uint64" and "-" in step.source
+            return column.astype("Int64" if column.hasnans else "int64") if is_narrow else column
+
+        used = set(re.findall(r"\bv\d+\b", step.source))
+        want = step.answer({name: each(one, widened) if name in used and isinstance(one, HAS_COLUMNS) else one
+                            for name, one in self.oracle.items()})
+        want = want.answer if isinstance(want, Near) else want
+        found = ([got] if isinstance(want, pd.Series) else [got[name] for name in got] if isinstance(want, pd.DataFrame) else
+                 [pd.Series([one]) for one in (got if isinstance(want, Row) else [got])])
+        for i, (ours, theirs) in enumerate(zip(found, columns_of(want), strict=True)):
+            if has_gaps(lazy, i) and kind(theirs) in ("int64", "float64") and str(lazy._types()[i]) == kind(theirs):
+                assert any_types.shown(ours.to_numpy()) == any_types.shown(shown(theirs).to_numpy()), f"{ours!r}, not {theirs!r}"
+
     def compute_all(self, **how):
         """Everything once more, at once."""
         names = list(self.lazy)
@@ -105,13 +123,17 @@ class Program:
         return "\n".join(reversed(kept))
 
 
+def columns_of(want):
+    want = want.answer if isinstance(want, Near) else want
+    want = want.series if isinstance(want, Value) else want.frame if isinstance(want, Row) else want
+    return [want] if isinstance(want, pd.Series) else [want[name] for name in want] if isinstance(want, pd.DataFrame) else []
+
+
 def is_widened(lazy, want):
     """Whether integers with gaps were computed as int64, where the oracle has wrapped around or found a literal too large."""
     if not isinstance(lazy, Collection) or not {"int64", "float64"} & set(map(str, lazy._types())):
         return False
-    want = want.answer if isinstance(want, Near) else want
-    want = want.series if isinstance(want, Value) else want.frame if isinstance(want, Row) else want
-    kinds = [kind(want)] if isinstance(want, pd.Series) else [kind(want[name]) for name in want] if isinstance(want, pd.DataFrame) else []
+    kinds = list(map(kind, columns_of(want)))
     return any(has_gaps(lazy, i) and (isinstance(want, OverflowError) or i < len(kinds) and (kinds[i], str(of)) in WIDENED)
                for i, of in enumerate(lazy._types()))
 

@@ -415,6 +415,9 @@ def groupby(draw):
     while re.fullmatch(r"v\d+", source):  # the line that made it
         source = draw.program.lines[int(source[1:])].partition(" = ")[2]
     is_own = bool(re.fullmatch(r"v\d+(\[[^]]*\]|\.\w+)", source))  # as it is, not computed from
+    line = draw.program.lines[int(name[1:])].partition(" = ")[2] if name in draw.program.lazy else ""
+    if re.match(r"[-~]|abs|\S+ [-+*/%&|^<>=!]+ ", line):  # an operator makes new columns, also of equal values
+        is_own &= source.startswith((f"{name}[", f"{name}."))
     item = "" if columns is None else f".{columns}" if columns in ("a", "b") else f"[{columns!r}]"
     call = draw.one([f"{how}()", f"agg({how!r})"])
     return Step(f"{name}.groupby({key.source}){item}.{call}", lambda things: oracle.group(
