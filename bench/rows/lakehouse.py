@@ -53,12 +53,15 @@ def make_tables(folder: Path, source: Path, nfiles: int) -> None:
 
 def measure_query(query: str, folder: Path, settings: Namespace) -> tuple[dict[str, Any], bool]:
     """The turns, and whether all gave one answer. Polars rounds products of decimals."""
-    runs = [(library, of) for of in FORMATS.values() for library in ("cdask", "polars")]
-    runs += [("cdask", "parquet")] if query in TPCH_QUERIES else []
-    turns = take_turns([script(f"{library} {of}", "pandas" if library == "cdask" else library, "lake_queries", library, of, query,
-                               folder, settings.scale, settings.threads) for library, of in runs], settings.rounds)
+    own, others = ([(library, of) for of in FORMATS.values()] for library in ("cdask", "polars"))
+    # The runs that a target compares take turns by themselves: one after Polars' large queries is slowed by their freed memory.
+    groups = [[*own, ("cdask", "parquet")], others] if query in TPCH_QUERIES else [own + others]
+    turns: dict[str, Any] = {}
+    for runs in groups:
+        turns |= take_turns([script(f"{library} {of}", "pandas" if library == "cdask" else library, "lake_queries", library, of,
+                                    query, folder, settings.scale, settings.threads) for library, of in runs], settings.rounds)
     sums = list(medians(turns, "checksum").values())
-    return turns, len(sums) == len(runs) and all(math.isclose(one, sums[0], rel_tol=1e-5) for one in sums)
+    return turns, len(sums) == sum(map(len, groups)) and all(math.isclose(one, sums[0], rel_tol=1e-5) for one in sums)
 
 
 def rows_of(words: str, turns: dict[str, Any], is_tpch: bool) -> list[list[str]]:
