@@ -158,6 +158,8 @@ def levels_text(levels: Iterable[tuple[int, str | None]]) -> str:
 
 def encoded(label: Any) -> bytes | None:
     """A label as the library takes it. None: there is none."""
+    if type(label) is str and "\0" not in label:
+        return label.encode()
     return None if label is None else text_of(label).encode()
 
 

@@ -1,5 +1,6 @@
 """Python objects that stand for expressions of the library, and keep them alive."""
 import ctypes
+from typing import Any
 
 from . import _abi, _context, _errors, _upcalls
 
@@ -10,7 +11,15 @@ class Handle:
     Errors: raises the error that the frame carries, if it could not be built.
     """
 
-    __slots__ = ("frame", "names", "kinds", "dask_graph", "joint_keys", "is_persisted", "has_effects", "alone", "origin")
+    frame = None  # if it could not be built
+    names = None  # of the columns, once somebody has asked for them
+    kinds = None  # their types in the library, likewise
+    dask_graph = None  # once Dask has asked for it
+    joint_keys = None  # in its last plan with other collections, and the first piece of each partition
+    is_persisted = False  # itself, and not only what it is made of
+    has_effects = False  # computing it may change something, so that a computation with it is never repeated
+    alone = None  # makes, of the lazy object and options, the expression for a computation of nothing else
+    origin: Any = None  # the recorded call that has built it, if it depends on a guessed type (_replay.py)
 
     def __init__(self, frame):
         try:
@@ -24,17 +33,9 @@ class Handle:
             finally:
                 _abi.dk_forget(frame)
         self.frame = frame
-        self.names = None  # of the columns, once somebody has asked for them
-        self.kinds = None  # their types in the library, likewise
-        self.dask_graph = None  # once Dask has asked for it
-        self.joint_keys = None  # in its last plan with other collections, and the first piece of each partition
-        self.is_persisted = False  # itself, and not only what it is made of
-        self.has_effects = False  # computing it may change something, so that a computation with it is never repeated
-        self.alone = None  # makes, of the lazy object and options, the expression for a computation of nothing else
-        self.origin = None  # the recorded call that has built it, if it depends on a guessed type (_replay.py)
 
     def __del__(self, is_open=_context.is_open, forget=_abi.dk_forget):
-        if hasattr(self, "frame") and is_open():
+        if self.frame is not None and is_open():
             forget(self.frame)
 
 

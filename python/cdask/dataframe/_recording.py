@@ -74,6 +74,8 @@ def evaluated(thing: Any, rows: Any) -> Any:
 
 def with_key(args: tuple, kwargs: dict[str, Any]) -> Arguments:
     """Of x[key] and x[key] = value."""
+    if len(args) == 2 and type(args[1]) is str:
+        return args, kwargs
     owner, key, *values = args
     kind = type(owner)
     if kind in (Choice, Loc):

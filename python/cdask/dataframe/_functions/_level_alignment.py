@@ -96,7 +96,7 @@ def concat_by_partition(frames: list[Any]) -> Any:
 def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
     """Both operands with the same rows, or unchanged if the operator aligns them itself. `level` is the level of a MultiIndex
     that the other index stands for; default: that of the same name.   Errors: ValueError, KeyError, IndexError."""
-    if not isinstance(left, RowsBase) or not isinstance(right, RowsBase):
+    if not isinstance(left, RowsBase) or not have_other_rows(left, right):
         return left, right
     if sides := aligned_by_partition(left, right):
         return sides

@@ -94,7 +94,7 @@ class Untyped:
     """Runs a call. Its result, whatever its types, becomes one row of strings: a pickled sample, and all of it in `store`."""
 
     def __init__(self, call: _tasks.Call, store: ResultStore, is_strict: bool = False) -> None:
-        """`is_strict`: an array or another table is an error, and not a single value."""
+        """`is_strict`: the types are settled. So an array or another table is an error, and no sample is needed."""
         self.call, self.store, self.is_strict = call, store, is_strict
 
     def __call__(self, *parts: Any) -> pd.DataFrame:
@@ -103,4 +103,5 @@ class Untyped:
         if self.is_strict and not is_convertible(result):
             raise TypeError(f"a function for partitions must return a DataFrame, Series or scalar, not {type(result).__name__}")
         result = as_rows(result)
-        return pd.DataFrame({"sample": [pickled(sample_of(result))], "result": [self.store.put(result)]}, dtype=STR)
+        sample = "" if self.is_strict else pickled(sample_of(result))
+        return pd.DataFrame({"sample": [sample], "result": [self.store.put(result)]}, dtype=STR)
