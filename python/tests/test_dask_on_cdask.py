@@ -126,6 +126,16 @@ def check_conversions(rows, x, theirs):
     pd.testing.assert_frame_equal(converted.compute(), TABLE)
 
 
+@pytest.mark.filterwarnings("ignore:Merging dataframes")
+def test_dask_joins_converted_categories_of_numbers():
+    rows = dd.from_pandas(pd.DataFrame({"k": [1, 2, 3, 4, 1, 2, 3, 4, 5, 6, 5, 6]}), npartitions=3).astype("category")
+    other = dask.dataframe.from_pandas(pd.DataFrame({"k": range(1, 7)}), npartitions=3)
+    assert len(rows.to_dask().merge(other, on="k", broadcast=False).compute()) == 12
+    assert rows.k.to_dask().cat.categories.tolist() == [1, 2, 3, 4, 5, 6]
+    indexed = rows.assign(n=1).set_index("k").clear_divisions().to_dask()
+    assert len(indexed.merge(other, left_index=True, right_on="k", broadcast=False).compute()) == 12
+
+
 def collections():
     return dd.from_pandas(TABLE, npartitions=2), da.from_array(VALUES, (5, 3)), dask.dataframe.from_pandas(TABLE, npartitions=3)
 

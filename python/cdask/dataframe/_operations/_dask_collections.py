@@ -14,6 +14,7 @@ from ..._dask_protocol import is_dask_collection
 from ..._requirements import require
 from ..._schema import Schema
 from .._functions._mapped import from_delayed
+from .._types._categories import dtype_of
 
 
 def package(name: str) -> Any:
@@ -154,11 +155,29 @@ def own_rows(thing: Any) -> Any:
         return from_delayed(optimized.to_delayed(), meta=thing._meta, divisions=optimized.divisions, prefix="from-dask")
 
 
+def of_numbers(column: Any) -> pd.CategoricalDtype | None:
+    """The dtype of a column whose categories are numbers, which are computed now. Dask takes unknown categories for strings: it
+    would hash them unlike the same numbers of another dataframe, and a join would lose their rows."""
+    if column.dtype != "category" or not pd.api.types.is_numeric_dtype((first := dtype_of(column)).categories):
+        return None
+    return pd.CategoricalDtype(column.cat.categories, first.ordered)
+
+
+def with_dask_meta(rows: Any, clear: Callable[[Any], Any]) -> tuple[Any, Any]:
+    """`rows`, and their meta for Dask. clear() makes its categories unknown."""
+    meta = clear(rows._meta)
+    if isinstance(meta.index, pd.CategoricalIndex) and (dtype := of_numbers(rows.index.to_series())):
+        meta = meta.set_axis(meta.index.astype(dtype))
+    types = of_numbers(rows) if rows.ndim == 1 else {
+        name: dtype for name, of in zip(rows._names(), rows._types()) if of == "category" and (dtype := of_numbers(rows[name]))}
+    return (rows.astype(types), meta.astype(types)) if types else (rows, meta)
+
+
 def dask_rows(rows: Any) -> Any:
     """The reverse: a dataframe or series of Dask's with the same partitions.   Errors: ImportError."""
     frames = package("dataframe")
     if frames is None:
         raise ImportError("to_dask() needs Dask: pip install 'cdask[dask]'")
+    rows, meta = with_dask_meta(rows, frames.utils.clear_known_categories) if hasattr(rows._meta, "index") else (rows, rows._meta)
     graph, name = blocks_of(rows, unchanged)
-    meta = frames.utils.clear_known_categories(rows._meta) if hasattr(rows._meta, "index") else rows._meta
     return frames.from_graph(dict(graph), meta, rows.divisions, [(name, i) for i in range(rows.npartitions)], "from-cdask")

@@ -102,12 +102,13 @@ class Arrays(Collection):
         return array_of(self, "to_numpy")
 
     def to_dask(self) -> Any:
-        """Converts to a Dask collection, for libraries that require Dask's own classes. Nothing is computed.
+        """Converts to a Dask collection, for libraries that require Dask's own classes.
 
         Returns
         -------
         dask.dataframe.DataFrame or dask.dataframe.Series
-            It has the same partitions and divisions. Its categories are unknown.
+            It has the same partitions and divisions. Categories of numbers are computed now. Others are unknown, and cost the
+            first row.
 
         Raises
         ------
