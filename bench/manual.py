@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, nested, questions, remote, shuffles
+from rows import cluster, lakehouse, nested, questions, remote, shuffles
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -94,6 +94,16 @@ def tpch(results: Results) -> str:
 def nested_columns(results: Results) -> str:
     return markdown_table(["query", *ENGINES], [[words, *figures(medians(results[f"nested {name}"], "seconds"), ENGINES)]
                                                 for name, words in nested.QUERIES.items()])
+
+
+@table
+def table_formats(results: Results) -> str:
+    labels = ("cdask parquet", "cdask delta", "polars delta", "cdask iceberg", "polars iceberg")
+    names = {**{query: f"TPC-H {query[1:]}" for query in lakehouse.TPCH_QUERIES}, **lakehouse.OTHER_QUERIES}
+    return markdown_table(["query", "cdask, plain Parquet", "cdask, Delta", "Polars, Delta", "cdask, Iceberg", "Polars, Iceberg"],
+                          [[words.format(nfiles=10 * lakehouse.FILES_PER_SCALE),
+                            *figures(medians(results[f"lakehouse {query}"], "seconds"), labels)]
+                           for query, words in names.items()])
 
 
 @table
@@ -190,21 +200,22 @@ def simulated(results: Results) -> str:
     return markdown_table(["", *found], [[name, *(one[name] for one in found.values())] for name in next(iter(found.values()))])
 
 
-def filled(page: str, results: Results) -> str:
-    return re.sub(r"(<!-- bench: (\w+) -->\n).*?(<!-- end -->)",
+def filled(page: str, results: Results, names: Iterable[str]) -> str:
+    return re.sub(rf"(<!-- bench: ({'|'.join(names)}) -->\n).*?(<!-- end -->)",
                   lambda match: f"{match[1]}\n{TABLES[match[2]](results)}\n\n{match[3]}", page, flags=re.DOTALL)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("results", type=Path, nargs="?", default=RESULTS, help="default: %(default)s")
-    path = parser.parse_args().results
+    parser.add_argument("--tables", nargs="+", choices=TABLES, default=list(TABLES), metavar="NAME", help="default: all")
+    path, names = (settings := parser.parse_args()).results, settings.tables
     if not path.exists():
         sys.exit(f"{path} is missing: run `make bench` first")
     try:
-        pages = {page: filled(page.read_text(), json.loads(path.read_text())) for page in PAGES}
+        pages = {page: filled(page.read_text(), json.loads(path.read_text()), names) for page in PAGES}
     except KeyError as missing:
-        sys.exit(f"{path} has no result for {missing}: the tables come from one whole `make bench`")
+        sys.exit(f"{path} has no result for {missing}: run the whole `make bench`, or choose with --tables")
     for page, text in pages.items():
         page.write_text(text)
 
