@@ -157,7 +157,7 @@ def test_a_later_file_spells_names_otherwise(tmp_path: Path) -> None:
     assert "rename() the columns" in refusal(tmp_path, "Y ,x\n4,3\n")
     renamed = dd.read_csv(tmp_path / "2.csv").rename(columns={"Y ": "y"})
     assert table(dd.concat([dd.read_csv(tmp_path / "1.csv"), renamed])) == right
-    assert "its header is 'x', 'z'. Read the files one by one" in refusal(tmp_path, "x,z\n3,y\n")
+    assert "its header is 'w', 'z'. Read the files one by one" in refusal(tmp_path, "w,z\n3,x\n")
 
 
 @pytest.mark.parametrize("options", [{"dtype": "int64"}, {"dtype": "uint8"}, {"sample": 1}], ids=str)

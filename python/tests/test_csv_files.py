@@ -151,8 +151,8 @@ def test_other_formats(tmp_path: Path) -> None:
 
 
 def test_columns_of_later_files(tmp_path: Path) -> None:
-    """A column that the first file lacks is told of once, when the file that has it is read; one that a later file lacks is an
-    error. Both say how to have all, which is what they do."""
+    """A column that the first file lacks is told of once, when the file that has it is read. The warning's advice gives
+    all columns."""
     for i in range(9):
         columns = {"a": [i, i], "late": ["x", "y"]} if i in (2, 3) else {"a": [i, i]}
         pd.DataFrame(columns).to_csv(tmp_path / f"{i}.csv", index=False)
@@ -165,10 +165,38 @@ def test_columns_of_later_files(tmp_path: Path) -> None:
                                          r"files one by one, and combine them with concat\(\)") as told:
         assert lazy.a.sum().compute() == 72
     assert len(told) == 1
-    with pytest.raises(KeyError, match=r"1.csv: the file has no column 'late', which the first file, .*2.csv, has; .*concat"):
-        dd.read_csv([paths[2], paths[1]])
     every = dd.concat([dd.read_csv(path) for path in paths]).compute()
     pd.testing.assert_frame_equal(every, pd.concat(map(pd.read_csv, paths)))
+
+
+@pytest.mark.parametrize("blocksize", [None, 40])
+@pytest.mark.parametrize("options", [{}, {"keep_default_na": False}, {"dtype": {"n": "Int16", "s": "string", "b": "boolean"}}])
+def test_columns_that_later_files_lack(tmp_path: Path, blocksize: int | None, options: dict[str, Any]) -> None:
+    """They are missing values, as in pandas' concat(), whether the file is sampled or not, and whatever empty cells mean."""
+    full = pd.DataFrame({"n": range(20), "key": range(20), "x": 0.5, "s": "word", "b": True, "t": "2024-01-02"})
+    paths = [tmp_path / f"{i}.csv" for i in range(5)]
+    for path, columns in zip(paths, [full.columns, ["key"], ["s", "key"], full.columns, ["key", "x", "n"]], strict=True):
+        full[columns].to_csv(path, index=False)
+    expected = pd.concat([pd.read_csv(path, **options) for path in paths], ignore_index=True)
+    lazy = dd.read_csv(paths, blocksize=blocksize, **options)
+    found = lazy.compute().reset_index(drop=True)
+    pd.testing.assert_frame_equal(found.drop(columns="b"), expected.drop(columns="b"))
+    assert found.b.isna().tolist() == expected.b.isna().tolist()
+    assert lazy[lazy.key > 15].n.sum().compute() == expected[expected.key > 15].n.sum()
+    assert len(lazy[lazy.s.isna()]) == expected.s.isna().sum()
+    typed = dd.read_csv(paths, blocksize=blocksize, dtype={"s": "category"}, parse_dates=["t"])
+    assert typed.s.value_counts().compute().to_dict() == {"word": 60}
+    assert typed.s.compute().isna().tolist() == expected.s.isna().tolist()
+    assert typed.t.count().compute() == 40
+
+
+@pytest.mark.parametrize("header, options", [("a,B", {}), ("c,d", {}), ("a,c", {"usecols": ["a", "b"]})])
+def test_later_file_that_does_not_fit(tmp_path: Path, header: str, options: dict[str, Any]) -> None:
+    """Missing values would hide a misspelled name or a file of something else. pandas, too, insists on `usecols`."""
+    (tmp_path / "0.csv").write_text("a,b\n1,2\n")
+    (tmp_path / "1.csv").write_text(f"{header}\n3,4\n")
+    with pytest.raises(KeyError, match=r"1.csv: the file has no column '[ab]', which the first file, .*0.csv, has"):
+        dd.read_csv(tmp_path / "*.csv", **options)
 
 
 @pytest.mark.parametrize("mode", ["r", "rb"])

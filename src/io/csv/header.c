@@ -402,10 +402,20 @@ static dk_status fail_missing(const struct csv_rows *rows, const struct csv_name
                                : "Read the files one by one, and combine them with concat()");
 }
 
+/* Missing values would then hide the ones that the file has. */
+static bool is_misspelled(const struct csv_source *source, const struct csv_names *names,
+                          const char *missing)
+{
+    const char *near = near_name_find(missing, names->names, names->count);
+    int32_t at = 0;
+    return near && !is_column(source, near, &at);
+}
+
 static dk_status map_columns(const struct csv_rows *rows, const struct csv_names *names,
                              int32_t *fields, dk_error *err)
 {
     const struct csv_source *source = rows->source;
+    const char *missing = NULL;
     size_t at = 0, nfound = 0;
     for (int32_t i = 0; i < source->ncolumns; i++) {
         const struct csv_column *column = &source->columns[i];
@@ -413,10 +423,15 @@ static dk_status map_columns(const struct csv_rows *rows, const struct csv_names
         if (column->origin == CSV_PATH)
             continue;
         fields[i] = find_field(names, column->name, &at);
-        if (fields[i] < 0)
+        if (fields[i] >= 0)
+            nfound++;
+        else if (csv_options_choose(&source->options) || is_misspelled(source, names, column->name))
             return fail_missing(rows, names, column->name, err);
-        nfound++;
+        else if (!missing)
+            missing = column->name;
     }
+    if (missing && nfound == 0) /* its header is elsewhere, or has another separator */
+        return fail_missing(rows, names, missing, err);
     if (nfound < names->count && !csv_options_choose(&source->options))
         tell_left_out(rows, names);
     return DK_OK;

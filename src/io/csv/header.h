@@ -21,9 +21,10 @@ dk_status csv_header_names(struct csv_rows *rows, struct arena *arena, struct cs
                            dk_error *err) DK_NODISCARD;
 
 /* The same, and fills fields[0 .. ncolumns) with the position in this file of each column of the
- * source (the path column: -1).
+ * source (the path column, and one that this file lacks: -1).
  * Fields that are no column of the source, because usecols left them out or because the first file
- * has none of that name, are passed over.   Errors: DK_ECOLUMN (a column is not in this file). */
+ * has none of that name, are passed over.
+ * Errors: DK_ECOLUMN (the file lacks all columns or one of usecols, or misspells one). */
 dk_status csv_header_map(struct csv_rows *rows, int32_t *fields, dk_error *err) DK_NODISCARD;
 
 /* "'a', 'b', 'c'", or with "..." for those that do not fit. */

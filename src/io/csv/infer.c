@@ -133,6 +133,8 @@ static dk_status look_at_rows(struct inference *inference, struct csv_rows *rows
     DK_TRY(csv_rows_next(rows, inference->fields, inference->count, max_rows, &batch, err));
     for (int32_t i = 0; i < inference->count; i++) {
         const struct csv_column *column = &inference->source->columns[inference->columns[i]];
+        if (inference->fields[i] < 0)
+            continue;
         converter->words = column->words;
         struct csv_cells cells =
             csv_batch_cells(rows, &batch, inference->fields, i, NULL, batch.nrows, trimmed);

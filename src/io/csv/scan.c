@@ -24,7 +24,7 @@ struct csv_scan {
     int32_t ncolumns;
     int32_t ntargets;
     struct target *targets;
-    int32_t *fields;  /* in the file, of each target */
+    int32_t *fields;  /* in the file, of each target; -1: the file lacks it */
     int32_t *columns; /* as asked for */
     struct csv_rows rows;
     struct csv_batch batch;
@@ -197,6 +197,23 @@ static void warn_of_rounding(const struct csv_scan *scan, const struct csv_colum
                       scan->rows.file->path, column->name, column->name);
 }
 
+/* A column that the file lacks is null, whatever the options say of empty cells. Converting no
+ * cells gives a category its dictionary. */
+static dk_status fill_absent(struct csv_scan *scan, struct target *target, size_t nrows,
+                             struct vec *out)
+{
+    const uint32_t nowhere = 0;
+    struct csv_cells none = {scan->rows.bytes, &nowhere, &nowhere, 1, 0};
+    enum csv_fault kind;
+    size_t nconverted;
+    DK_TRY(vec_reset(out, 0));
+    if (!target->converter.logical)
+        DK_TRY(csv_convert(&target->converter, &none, out, &nconverted, &kind));
+    for (size_t i = 0; i < nrows; i++)
+        DK_TRY(vec_append_null(out));
+    return DK_OK;
+}
+
 /* Converts one column; rows from a fault on that another column has are left out. */
 static dk_status convert(struct csv_scan *scan, int32_t i, const int32_t *rows, struct vec *out,
                          struct fault *fault)
@@ -205,6 +222,8 @@ static dk_status convert(struct csv_scan *scan, int32_t i, const int32_t *rows, 
     struct csv_cells cells;
     enum csv_fault kind = CSV_FAULT_VALUE;
     size_t nrows;
+    if (scan->fields[i] < 0)
+        return fill_absent(scan, target, fault->row, out);
     DK_TRY(find_cells(scan, i, rows, fault->row, &cells));
     DK_TRY(vec_reset(out, (int64_t)cells.nrows));
     DK_TRY((target->converter.logical ? csv_convert_logical : csv_convert)(

@@ -115,8 +115,8 @@ static void test_empty_files(void **state)
     assert_non_null(strstr(fixture->err.message, "f1.csv: No columns to parse from file"));
 }
 
-/* Columns are found by each file's own header; unknown ones are passed over, lacking ones are an
- * error. */
+/* Columns are found by each file's own header; unknown ones are passed over. A file without any of
+ * the columns is an error. */
 static void test_own_header(void **state)
 {
     struct fixture *fixture = *state;
@@ -127,10 +127,10 @@ static void test_own_header(void **state)
     expect_files(fixture, "f*.csv", NULL, "a:int64 b:str\n1|x\n2|y\n3|z\n");
     expect_files(fixture, "f*.csv", &(dk_csv_options){.blocksize = 8},
                  "a:int64 b:str\n1|x\n2|y\n3|z\n");
-    (void)fixture_write(fixture, "f3.csv", "a,c\n1,2\n");
+    (void)fixture_write(fixture, "f3.csv", "d,c\n1,2\n");
     (void)snprintf(path, sizeof path, "%s/f*.csv", fixture->folder);
     assert_int_equal(fixture_read(fixture, path, NULL, &text), DK_ECOLUMN);
-    assert_non_null(strstr(fixture->err.message, "f3.csv: the file has no column 'b'"));
+    assert_non_null(strstr(fixture->err.message, "f3.csv: the file has no column 'a'"));
 }
 
 /* Types come from the first, the middle and the last file: the widest wins. */
