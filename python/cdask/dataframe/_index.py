@@ -20,7 +20,6 @@ from ._operations._places import by_place
 from ._types._nullable import restoring
 
 TIMES = {"M": [pd.DatetimeIndex], "m": [pd.TimedeltaIndex]}  # pandas' classes by the kind of their types
-ARRAYS = ("date", "time", "timetz", "to_pydatetime")  # fields that are arrays in pandas, which have no name
 
 
 def labels(column: pd.Series) -> pd.Index:
@@ -68,6 +67,20 @@ Index
     return method
 
 
+def without_name(field: str) -> property:
+    return property(lambda self: getattr(Datetimes(self._series.rename(None)), field), doc=getattr(Datetimes, field).__doc__)
+
+
+class IndexDatetimes(Datetimes):
+    """The accessor `index.dt`. Some fields are arrays in pandas, and so have no name."""
+
+    __slots__ = ()
+    date = without_name("date")  # type: ignore[assignment]
+    time = without_name("time")  # type: ignore[assignment]
+    timetz = without_name("timetz")  # type: ignore[assignment]
+    to_pydatetime = without_name("to_pydatetime")  # type: ignore[assignment]
+
+
 @constructs("index")
 class Index(Series):
     """A lazy index. It works like a Series with the same rows, and computes to a pandas.Index.
@@ -102,6 +115,12 @@ class Index(Series):
         self._handle = self.rename(name)._handle
         if getattr(self, "_owner", None) is not None:
             self._owner._handle = self._owner.rename_axis(name)._handle
+
+    @property
+    def dt(self) -> Any:
+        """The accessor for timestamp fields and rounding. See :class:`Datetimes`."""
+        found = super().dt
+        return IndexDatetimes(found._series) if type(found) is Datetimes else found
 
     def _finish(self, value: pd.Series) -> pd.Index:
         return labels(super()._finish(value))
@@ -192,7 +211,7 @@ class Index(Series):
         """
         return super().tail(n, npartitions, compute, **options) if compute else indexes(super().tail(n, npartitions, False))
 
-    def map(self, mapper: Any, na_action: str | None = None, meta: Any = None) -> Any:
+    def map(self, mapper: Any, na_action: str | None = None, meta: Any = None, is_monotonic: bool = False) -> Any:
         """Maps each index value to a new value.
 
         Follows :meth:`pandas.Index.map`.
@@ -204,6 +223,8 @@ class Index(Series):
             Whether missing index values are skipped.
         meta : Series, Index or dtype, optional
             An example of the result.
+        is_monotonic
+            Ignored. set_index(sorted=True) finds the divisions of the result without a shuffle.
 
         Returns
         -------
@@ -364,7 +385,7 @@ class Index(Series):
         if isinstance(self.dtype, pd.PeriodDtype) and not name.startswith("_") and hasattr(pd.PeriodIndex, name):
             return indexes(getattr(Accessor(self.to_series(), "dt"), name))
         if not name.startswith("_") and hasattr(pd.Series.dt, name) and self.dtype.kind in "mM":
-            return getattr(Datetimes(self.rename(None) if name in ARRAYS else self), name)
+            return getattr(IndexDatetimes(self), name)
         if self.dtype == "category" and name in ("categories", "codes", "ordered"):
             return getattr(self.cat, name)
         if name in self._accessors:

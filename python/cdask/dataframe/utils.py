@@ -1,16 +1,20 @@
 """Helpers for tests of programs, and for `meta`.   Source: dask.dataframe.utils."""
 from __future__ import annotations
 
+import itertools
 from collections.abc import Mapping
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
+from ._expression._kinds import FrameBase, SeriesBase
 from ._functions._meta import as_described, dtype_named, example, has_index, is_pair
+from ._index import Index, MultiIndex
 from ._scalars import Scalar
 
-__all__ = ["assert_eq", "make_meta"]
+__all__ = ["assert_eq", "has_known_categories", "is_dataframe_like", "is_index_like", "is_series_like", "make_meta",
+           "pyarrow_strings_enabled", "valid_divisions"]
 
 ROWS = (pd.DataFrame, pd.Series, pd.Index)
 
@@ -56,6 +60,107 @@ def make_meta(x: Any, index: pd.Index | None = None, parent_meta: Any = None) ->
 
 def describes_columns(x: Any) -> bool:
     return isinstance(x, Mapping) or is_pair(x) or all(map(is_pair, x))
+
+
+def is_dataframe_like(obj: Any) -> bool:
+    """Whether an object is a DataFrame, lazy or of pandas.
+
+    Parameters
+    ----------
+    obj : object
+
+    Returns
+    -------
+    bool
+    """
+    return isinstance(obj, FrameBase) or isinstance(in_pandas(obj), pd.DataFrame)
+
+
+def is_series_like(obj: Any) -> bool:
+    """Whether an object is a Series, lazy or of pandas.
+
+    Parameters
+    ----------
+    obj : object
+
+    Returns
+    -------
+    bool
+    """
+    return not isinstance(obj, Index) if isinstance(obj, SeriesBase) else isinstance(in_pandas(obj), pd.Series)
+
+
+def is_index_like(obj: Any) -> bool:
+    """Whether an object is an Index, lazy or of pandas.
+
+    Parameters
+    ----------
+    obj : object
+
+    Returns
+    -------
+    bool
+    """
+    return isinstance(obj, (Index, MultiIndex)) or isinstance(in_pandas(obj), pd.Index)
+
+
+def in_pandas(obj: Any) -> Any:
+    """A collection of Dask's as its example without rows; anything else as it is."""
+    return getattr(obj, "_meta", obj) if type(obj).__module__.startswith("dask.") else obj
+
+
+def has_known_categories(x: Any) -> bool:
+    """Whether the categories of a categorical can be asked for. They always can: `cat.categories` computes them.
+
+    Follows :func:`dask.dataframe.utils.has_known_categories`.
+
+    Parameters
+    ----------
+    x : Series or Index
+        Lazy or of pandas.
+
+    Returns
+    -------
+    bool
+
+    Raises
+    ------
+    TypeError
+        `x` is not categorical.
+    """
+    if not isinstance(getattr(x, "dtype", None), pd.CategoricalDtype):
+        raise TypeError(f"has_known_categories(): expected a categorical Series or Index, not {getattr(x, 'dtype', type(x))}")
+    return x.cat.known if in_pandas(x) is not x else True
+
+
+def pyarrow_strings_enabled() -> bool:
+    """Whether strings are converted to ``string[pyarrow]``, as by Dask's setting `dataframe.convert-string`.
+
+    Returns
+    -------
+    bool
+        False: strings have the default dtype of the installed pandas, and a missing one is NaN.
+    """
+    return False
+
+
+def valid_divisions(divisions: Any) -> bool:
+    """Whether a list can be the divisions of a dataframe.
+
+    Follows :func:`dask.dataframe.utils.valid_divisions`.
+
+    Parameters
+    ----------
+    divisions : object
+
+    Returns
+    -------
+    bool
+        True for a list or tuple of two or more ascending values, of which none is missing and only the last two may be equal.
+    """
+    if not isinstance(divisions, (list, tuple)) or len(divisions) < 2 or any(pd.isna(one) is True for one in divisions):
+        return False
+    return all(a < b for a, b in itertools.pairwise(divisions[:-1])) and bool(divisions[-2] <= divisions[-1])
 
 
 def sorted_rows(rows: Any, with_labels: bool) -> Any:

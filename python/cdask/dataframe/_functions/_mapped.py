@@ -97,6 +97,11 @@ def divided(rows: Any, divisions: Any) -> Any:
         _abi.dk_table_unref(table)
 
 
+def with_divisions_of(rows: Any, made: Any) -> Any:
+    """`made`, whose partitions have only index values of those of `rows`, in their order."""
+    return divided(made, rows.divisions) if rows.known_divisions and not made.known_divisions else made
+
+
 def is_delayed(thing: Any) -> bool:
     return isinstance(thing, Delayed) or is_dask_collection(thing)
 

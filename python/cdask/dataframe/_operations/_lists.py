@@ -18,6 +18,7 @@ from .._calls._native import made_of
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series
 from .._functions._gather import with_all_rows
+from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from ._nested_columns import exploded_rows, is_exploded_natively, list_method, split_strings
@@ -78,8 +79,10 @@ def exploded(column: Any) -> Any:
     """explode() of a column: values that are no lists stay."""
     if not _carried.is_objects(column.dtype):
         return column
-    if is_exploded_natively(column):
-        return exploded_rows(column)
+    return with_divisions_of(column, exploded_rows(column) if is_exploded_natively(column) else exploded_by_pandas(column))
+
+
+def exploded_by_pandas(column: Any) -> Any:
     found = column._example().explode().infer_objects().rename(column.name)
     if hasattr(column, "_cut"):  # the lists are not needed themselves
         texts, method, args, kwargs = column._cut

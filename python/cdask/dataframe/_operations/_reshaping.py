@@ -10,6 +10,7 @@ import pandas as pd
 from ... import _carried, _labels
 from ..._pandas_versions import IS_PANDAS_2
 from .._expression._collections import Collection
+from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._support._typed import with_columns
@@ -271,7 +272,7 @@ class Reshaping(Collection):
         if not any(_carried.is_objects(rows[name].dtype) for name in names):
             return self
         if len(set(names)) == len(names) and all(is_exploded_natively(rows[name]) for name in names):
-            return exploded_rows(rows, names)
+            return with_divisions_of(rows, exploded_rows(rows, names))
         example = rows._example().explode(names)
         meta = example.assign(**{name: example[name].infer_objects() for name in names})
-        return rowwise(Method(None, "explode"), rows, names, meta=meta)
+        return with_divisions_of(rows, rowwise(Method(None, "explode"), rows, names, meta=meta))
