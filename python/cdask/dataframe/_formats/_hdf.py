@@ -71,6 +71,8 @@ def read_hdf(pattern: Any, key: str, start: int = 0, stop: int | None = None, co
         raise ValueError("Mode must be 'a', 'r' or 'r+'")
     if start < 0 or (stop is not None and stop < start):
         raise ValueError(f"Start row number ({start}) is above or equal to stop row number ({stop})")
+    if isinstance(pattern, (list, tuple)) and not pattern:
+        raise ValueError("read_hdf: the list of paths is empty")
     if chunksize <= 0:
         raise ValueError("Chunksize must be a positive integer")
     parts, labels = [], []

@@ -31,15 +31,22 @@ from ._key_conditions import prune
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 from ._parquet_by_pyarrow import read_by_pyarrow
 from ._parquet_keys import key_options, keys_of
-from ._parquet_options import check_conversion, is_summarized_alone, joined_in_folders, name_of_columns, with_asked_dtypes
+from ._parquet_options import (
+    check_conversion,
+    check_engine,
+    is_summarized_alone,
+    joined_in_folders,
+    name_of_columns,
+    with_asked_dtypes,
+    without_unnamed_index,
+)
 from ._storage import is_url, size_of
 
 if TYPE_CHECKING:
     from .._frames import DataFrame, Series
 
 # Options that ask for what happens anyway, or that make no difference here.
-ACCEPTED: dict[str, tuple[Any, ...]] = {
-    "dtype_backend": BACKENDS, "engine": (None, "auto", "pyarrow", "fastparquet")}
+ACCEPTED: dict[str, tuple[Any, ...]] = {"dtype_backend": BACKENDS}
 # Options that tune pyarrow's reading, and those of earlier versions that Dask ignores.
 WITHOUT_EFFECT = ("open_file_options", "pre_buffer", "use_threads", "memory_map", "buffer_size", "read_from_paths",
                   "gather_statistics", "validate_schema")
@@ -154,6 +161,7 @@ def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, 
         df = df[mask_of(df, dataset.groups)]
     df = with_asked_dtypes(with_backend(df, dtype_backend), schema, labels, arrow_to_pandas)
     df = with_index_of(df, levels) if levels else df
+    df = without_unnamed_index(df, schema) if index is False and wanted is None else df
     df = df if (axis := name_of_columns(schema)) is None else df._with_name_of_columns(axis)
     if isinstance(columns, str):
         return df[columns]
@@ -188,6 +196,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         String columns to read as categories.
     index : str, list of str, or False, optional
         The column or columns to use as the index, or False for none. Default: the index that pandas or Dask stored in the files.
+        With False, a stored index becomes a column if it has a name.
     storage_options : dict, optional
         For URLs such as s3://bucket/folder: credentials, the endpoint and other options of the file system.
     dtype_backend : {"numpy_nullable", "pyarrow"}, optional
@@ -237,7 +246,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     ImportError
         The package for this file system is not installed. The message names it.
     ValueError
-        A file is damaged or is not a Parquet file, or the files have incompatible schemas. The message names the file.
+        A file is damaged or is not a Parquet file, or the files have incompatible schemas. The message names the file. Or
+        `engine` is an unknown name.
     KeyError
         There is no such column.
     NotImplementedError
@@ -254,7 +264,8 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
 
     In `filters`, ISO 8601 strings match dates and timestamps, also with "in". pyarrow's expressions are not supported.
     """
-    refuse("read_parquet", {"dtype_backend": dtype_backend, "engine": engine}, **ACCEPTED)
+    refuse("read_parquet", {"dtype_backend": dtype_backend}, **ACCEPTED)
+    check_engine("read_parquet", engine)
     if unknown := [name for name in kwargs if name not in WITHOUT_EFFECT]:
         raise TypeError(f"read_parquet() got an unexpected keyword argument {unknown[0]!r}")
     if isinstance(index, (list, tuple)):

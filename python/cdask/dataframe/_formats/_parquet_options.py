@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import itertools
 import os
+import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -11,16 +12,33 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _carried
+from .._calls._arguments import refuse
 from .._functions._rowwise import rowwise
 from .._operations._concat import concat
 from .._types._nullable import with_types
-from ._file_types import notes_of
+from ._file_types import index_columns, notes_of
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 
 # Of pyarrow.Table.to_pandas(): those that choose dtypes, and those that only tune the conversion.
 OF_DTYPES = ("types_mapper", "timestamp_as_object", "date_as_object", "strings_to_categorical", "categories",
              "coerce_temporal_nanoseconds")
 OF_TUNING = ("use_threads", "split_blocks", "self_destruct", "deduplicate_objects", "memory_pool")
+ENGINES = (None, "auto", "pyarrow", "fastparquet")
+UNNAMED_INDEX = re.compile(r"__index_level_\d+__|__null_dask_index__")  # the columns that pandas and Dask store it in
+
+
+def check_engine(function: str, engine: Any) -> None:
+    """Errors: ValueError for an unknown name, as in pandas and Dask; NotImplementedError for an engine class of Dask's."""
+    if isinstance(engine, str) and engine not in (*ENGINES, "arrow", "pyarrow-dataset"):
+        raise ValueError(f'{function}: Unsupported engine: "{engine}". cdask has its own reader and writer, so leave it out')
+    if not isinstance(engine, str):
+        refuse(function, {"engine": engine}, engine=ENGINES)
+
+
+def without_unnamed_index(rows: Any, schema: pa.Schema) -> Any:
+    """The dataframe without the columns that store an index without a name."""
+    unnamed = [name for name in index_columns(schema, None) if UNNAMED_INDEX.fullmatch(name) and name in rows]
+    return rows.drop(columns=unnamed) if unnamed else rows
 
 
 def check_conversion(options: Any) -> None:

@@ -17,19 +17,18 @@ import pandas as pd
 
 from ... import _abi, _carried, _labels
 from ..._warnings import advise
-from .._calls._arguments import label_list, name_list, refuse
+from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
 from .._types._arrow_backed import arrow_times
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
 from ._given_schema import given_schema, with_checked_keys
+from ._parquet_options import check_engine
 from ._storage import is_url
 from ._stored_types import stores_schema, types_to_append
 from ._write_calls import files_like, local_path, tell_of_older
 
-# Options that ask for what happens anyway.
-ACCEPTED: dict[str, tuple[Any, ...]] = {"engine": (None, "auto", "pyarrow", "fastparquet")}
 # Parameters of pyarrow.parquet.write_table() that do not apply: it encodes a file in memory, whose footer the library reads.
 NOT_OF_WRITER = ("table", "where", "filesystem", "encryption_properties", "kwargs")
 COLUMN_INDEXES = "pandas.column_indexes"  # the library puts the value of this key into pandas' metadata
@@ -214,7 +213,7 @@ class ParquetWriting(Collection):
         `write_metadata_file` also covers _common_metadata. By default both files are removed if the schemas of the data files
         differ.
         """
-        refuse("to_parquet", {"engine": engine}, **ACCEPTED)
+        check_engine("to_parquet", engine)
         of_pyarrow = writer_options(kwargs)
         if shared := _labels.shared(self._names()):
             raise ValueError(f"Duplicate column names found: {shared}: give each column of the file a name of its own")
