@@ -10,7 +10,8 @@ import pyarrow as pa
 from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _logical, _replay, _shown, _words
 from .._pandas_versions import IS_PANDAS_2, is_str
 from .._warnings import Told, advise
-from ._calls._arguments import label_list, of_all_rows, operand
+from ..delayed import Delayed
+from ._calls._arguments import label_list, of_all_rows, operand, refuse_lazy
 from ._calls._from_memory import from_dict
 from ._calls._hive_keys import tell_of_strings
 from ._calls._same_rows import side_by_side
@@ -75,6 +76,13 @@ def only_column(frame, name):
     if len(frame._names()) != 1:
         raise ValueError(f"Cannot set a DataFrame with {len(frame._names())} columns to the single column {name}")
     return frame[frame._names()[0]]
+
+
+def called_with(rows, function, what):
+    """function(rows). Delayed objects can be called, too, which gives another one.   Errors: TypeError."""
+    if isinstance(function, Delayed):
+        refuse_lazy(function, what)
+    return function(rows)
 
 
 def filtered(rows, mask):
@@ -414,7 +422,7 @@ class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, Serie
         if isinstance(key, Series):
             return filtered(self, key)
         if callable(key):
-            return self[key(self)]
+            return self[called_with(self, key, "[...]")]
         if isinstance(key, (list, np.ndarray)) and is_mask(key):
             return self[placed(self, key)]
         if np.ndim(key) == 0 and not isinstance(key, slice) and not (isinstance(key, str) and self.index.dtype.kind in "mM"):
@@ -612,7 +620,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         if isinstance(key, DataFrame):
             return self.where(key)
         if callable(key):
-            return self[key(self)]
+            return self[called_with(self, key, "[...]")]
         if isinstance(key, pd.Series) and key.dtype == "bool":
             return self[operand(key)]
         if isinstance(key, (np.ndarray, pd.Series)):
@@ -709,7 +717,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         """
         made = self
         for name, value in columns.items():  # functions are called outside of the recorded call, and so only once
-            made = made._assigned({name: value(made) if callable(value) and not isinstance(value, _outputs.Array) else value})
+            made = made._assigned({name: value(made) if callable(value) and not isinstance(value, Delayed) else value})
         return made
 
     @_replay.recorded
@@ -721,7 +729,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                 value = value.beside(made.index.to_series())
             if is_dask_array(value):
                 value = column_of(made, value)
-            value = own_rows(value(made) if callable(value) else value)
+            value = own_rows(called_with(made, value, f"column {name!r}") if callable(value) else value)
             if isinstance(value, DataFrame):
                 value = only_column(value, name)
             if isinstance(value, pd.Series):

@@ -114,7 +114,7 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
         if chunksize < 1:
             raise ValueError(f"chunksize must be at least 1, not {chunksize}")
         npartitions = max(1, -(-len(data) // chunksize))
-    data = with_wider_floats(in_index_order(data) if sort else data.copy())
+    data = with_wider_floats(with_dense_columns(in_index_order(data) if sort else data.copy()))
     types, labels = types_of(data) | object_types(data), type_of_labels(data.index)
     table = _arrow.table(with_day_counts(plain(data, types), types))
     wrap = new_series if isinstance(data, pd.Series) else new_frame
@@ -149,6 +149,18 @@ def columns_with(data, test):
     if data.ndim == 1:
         return [(None, data)] if test(data.dtype) else []
     return [(data.columns[i], data.iloc[:, i]) for i, of in enumerate(data.dtypes) if test(of)]
+
+
+def with_dense_columns(data):
+    """The library has no sparse columns."""
+    if not columns_with(data, lambda of: isinstance(of, pd.SparseDtype)):
+        return data
+    if data.ndim == 1:
+        return data.sparse.to_dense()
+    for i, of in enumerate(data.dtypes):
+        if isinstance(of, pd.SparseDtype):
+            data.isetitem(i, data.iloc[:, i].array.to_dense())
+    return data
 
 
 def with_wider_floats(data):

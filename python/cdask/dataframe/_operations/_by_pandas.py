@@ -15,6 +15,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
+from ...delayed import Delayed
 from .._calls._gaps import as_numbers, typed_like
 from .._calls._hive_keys import beside_values
 from .._calls._native import call, signature
@@ -118,12 +119,19 @@ Integers are compared exactly, whatever their types.
     "replace": "A fraction turns an integer column into floats, and a mix of strings and numbers gives objects.\n"}
 
 
+def computed(values: Any) -> Any:
+    """The result of a delayed object, whose type nothing else tells."""
+    return values.compute() if isinstance(values, Delayed) else values
+
+
 def row_method(follows: str, name: str) -> Callable:
     """The method `name` of pandas' "Series" or "DataFrame", or of an accessor such as "Series.str"."""
     accessor = follows.partition(".")[2] or None
     function = Method(accessor, name)
 
     def method(self: Any, *args: Any, meta: Any = None, **kwargs: Any) -> Any:
+        if name == "isin":
+            args, kwargs = tuple(map(computed, args)), {key: computed(one) for key, one in kwargs.items()}
         check(f"{accessor or follows}.{name}", args, kwargs)
         rows = self._series if accessor else self
         if name == "map" and not args and (keyword := "arg" if "arg" in kwargs else "func") in kwargs:

@@ -53,6 +53,12 @@ def is_named(dtype, of):
     return isinstance(found, np.dtype) and found == of and not found.metadata
 
 
+def dense(dtype):
+    """The library has no sparse columns, so these get the type of their values."""
+    is_sparse = isinstance(dtype, pd.SparseDtype) or isinstance(dtype, str) and dtype.startswith("Sparse")
+    return pd.api.types.pandas_dtype(dtype).subtype if is_sparse else dtype
+
+
 def cast_to_objects(column):
     """astype(object). Strings stay a string column, and so do dates, decimals and bytes stay what they are."""
     of = dtype_of(column).categories if column.dtype == "category" else column
@@ -108,7 +114,7 @@ class Casting(RowsBase):
         Unlike in pandas, a value that does not fit the new type is an error, and a missing timestamp, duration or integer stays
         missing as an integer or a bool. A timestamp that becomes a string gets only the digits that it needs. Timestamps do not
         become bools, and strings do not become durations: use :func:`to_timedelta`. ``object`` gives Python objects, but strings
-        stay a string column. ``float16`` rounds as in pandas, and gives float32.
+        stay a string column. ``float16`` rounds as in pandas, and gives float32. A sparse type gives dense values.
 
         Follows :meth:`pandas.DataFrame.astype`.
 
@@ -131,6 +137,7 @@ class Casting(RowsBase):
             compute time.
         """
         if not hasattr(dtype, "items"):
+            dtype = dense(dtype)
             if is_named(dtype, "object") or is_named(dtype, "float16"):
                 if not isinstance(self, SeriesBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))
