@@ -5,6 +5,7 @@
 #include "column/kernels/strings/words.h"
 #include "column/nullable.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/origins.h"
 #include "frame/ops/operator.h"
 
 #define DIGITS_MAX 18 /* that always fit into an int64 */
@@ -51,14 +52,8 @@ static bool comes_from_key(struct search *search, const struct col *column);
 static const struct col *input_of(const struct col *column, const struct dk_expression *input,
                                   int32_t number)
 {
-    const struct regroup *regroup = column->rows->regroup;
-    if (column->rows->kind == ROWS_REGROUPED) {
-        bool is_listed =
-            !regroup->places || (column->number + 1) * regroup->ninputs <= regroup->nplaces;
-        int32_t place = is_listed ? regroup_place(regroup, column->number, number) : NOT_OF_INPUT;
-        bool is_there = place >= 0 && regroup->nkeys + place < input->ncolumns;
-        return is_there ? input->columns[regroup->nkeys + place] : NULL;
-    }
+    if (column->rows->kind == ROWS_REGROUPED)
+        return origin_in_input(column->rows->regroup, column->number, number);
     for (int32_t i = input->ncolumns - 1; column->text && i >= 0; i--) {
         if (input->names[i] && strcmp(input->names[i], column->text) == 0)
             return input->columns[i];
@@ -84,55 +79,18 @@ static bool is_named(const struct column_function *function, const char *a, cons
     return strcmp(function->name, a) == 0 || strcmp(function->name, b) == 0;
 }
 
-static bool is_key_in_level(struct search *search, const struct col *column, int64_t level);
-
-/* Whether a level of the index of `rows` was made of such a key, as by a group-by. */
-static bool is_key_in_index(struct search *search, const struct rowset *rows, int64_t level)
-{
-    while (rows->kind != ROWS_GROUP && rows->kind != ROWS_SOURCE && !rows->numbered) {
-        const struct regroup *regroup = rows->regroup;
-        if (regroup && regroup->nkeys > 0 && strcmp(regroup->operator->name, "set_index") == 0)
-            return is_key_in_level(search, regroup->inputs[0]->columns[0], level);
-        if (regroup && regroup->operator->kind == OPERATOR_RESET_INDEX)
-            return false;
-        rows = regroup ? regroup->inputs[0]->rows : rows->left;
-    }
-    return rows->kind == ROWS_GROUP && is_key_in_level(search, rows->column, level);
-}
-
-/* The same of a column that holds an index, which may be a row key of several levels. */
-static bool is_key_in_level(struct search *search, const struct col *column, int64_t level)
-{
-    while (column->kind == COL_TAKE || column->kind == COL_CARRIED)
-        column = column->a;
-    if (++search->nvisits > VISITS_MAX)
-        return false;
-    if (column->kind == COL_INDEX)
-        return is_key_in_index(search, column->rows, level);
-    if (column->kind != COL_CALL)
-        return comes_from_key(search, column);
-    if (column->function->joins_keys)
-        return level < column->ninputs && is_key_in_level(search, column->inputs[level], 0);
-    if (strcmp(column->function->name, "row_key_part") == 0) {
-        const struct col *part = column->inputs[1];
-        return part->kind == COL_LITERAL && part->type == DK_INT64 &&
-               is_key_in_level(search, column->inputs[0],
-                               *(const int64_t *)part->literal->view.data);
-    }
-    return strcmp(column->function->name, "words") == 0 &&
-           is_key_in_level(search, column->inputs[0], level);
-}
-
 static bool comes_from_key(struct search *search, const struct col *column)
 {
     while (column->kind == COL_TAKE || column->kind == COL_CARRIED || column->kind == COL_ALIGNED)
         column = column->a;
-    if (column->kind == COL_INDEX || column->kind == COL_CALL)
-        return type_plain(column->type) == DK_CATEGORY && !search->stops_at_maps &&
-               is_key_in_level(search, column, 0);
-    if (column->kind != COL_SOURCE || type_plain(column->type) != DK_CATEGORY ||
-        ++search->nvisits > VISITS_MAX)
+    if (type_plain(column->type) != DK_CATEGORY || ++search->nvisits > VISITS_MAX)
         return false;
+    if (column->kind != COL_SOURCE) {
+        const struct col *origin =
+            column->kind == COL_AGGREGATE ? column->a : origin_of_index(column);
+        return origin && origin != column && !search->stops_at_maps &&
+               comes_from_key(search, origin);
+    }
     const struct rowset *rows = column->rows;
     if (rows->kind == ROWS_REGROUPED)
         return is_key_of_inputs(search, column, rows->regroup->inputs, rows->regroup->ninputs);

@@ -4,6 +4,7 @@
 
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
+#include "frame/expr/origins.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge_asof.h"
 #include "frame/ops/operator.h"
@@ -80,6 +81,7 @@ static bool is_optional(const struct regroup *regroup, int32_t input)
 
 static void visit_operator(struct walk *walk, const struct regroup *regroup, int32_t column)
 {
+    static const char *const adds_cells[] = {"pivot", "resample", NULL};
     enum operator_kind kind = regroup->operator->kind;
     int32_t nplaced = 0;
     bool has_optional = false;
@@ -87,20 +89,26 @@ static void visit_operator(struct walk *walk, const struct regroup *regroup, int
         kind != OPERATOR_LIMIT)
         note(walk, DK_NULLS_UNKNOWN);
     for (int32_t i = 0; i < regroup->ninputs; i++) {
-        const struct dk_expression *input = regroup->inputs[i];
-        bool is_listed = !regroup->places || column * regroup->ninputs + i < regroup->nplaces;
-        int32_t place = is_listed ? regroup_place(regroup, column, i) : NOT_OF_INPUT;
-        if (place < 0 || regroup->nkeys + place >= input->ncolumns)
+        const struct col *origin = origin_in_input(regroup, column, i);
+        if (!origin)
             continue;
         nplaced++;
         has_optional |= is_optional(regroup, i);
-        visit(walk, input->columns[regroup->nkeys + place]);
+        visit(walk, origin);
     }
     /* The key of an outer join comes from whichever side has the row. */
     if (kind == OPERATOR_CONCAT ? nplaced < regroup->ninputs : has_optional && nplaced == 1)
         note(walk, DK_NULLS_LIKELY);
+    if (is_one_of(regroup->operator->name, adds_cells))
+        note(walk, DK_NULLS_LIKELY);
     if (nplaced == 0)
         note(walk, DK_NULLS_UNKNOWN);
+}
+
+static bool has_or_had_type(const struct col *column, dk_type type)
+{
+    bool is_cast = column->kind == COL_CALL && strcmp(column->function->name, "astype") == 0;
+    return column->type == type || (is_cast && column->inputs[0]->type == type);
 }
 
 /* A function often passes a column on, so those of its arguments that have the same type count. */
@@ -109,7 +117,7 @@ static void visit_function(struct walk *walk, const struct call *call, dk_type t
     note(walk, DK_NULLS_UNKNOWN);
     for (size_t i = 0; i < call->nlazy; i++)
         for (int32_t k = 0; k < call->lazy[i]->ncolumns; k++)
-            if (call->lazy[i]->columns[k]->type == type && type_is_integer(type))
+            if (type_is_integer(type) && has_or_had_type(call->lazy[i]->columns[k], type))
                 visit(walk, call->lazy[i]->columns[k]);
 }
 
@@ -136,6 +144,10 @@ static void visit(struct walk *walk, const struct col *column)
         return;
     if (date32_of(column))
         column = date32_of(column);
+    if (type_is_integer(column->type) && origin_of_index(column) != column) {
+        note(walk, DK_NULLS_UNKNOWN);
+        column = origin_of_index(column);
+    }
     switch (column->kind) {
     case COL_SOURCE:
         visit_source(walk, column);

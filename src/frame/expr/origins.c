@@ -1,0 +1,65 @@
+#include "frame/expr/origins.h"
+
+#include <string.h>
+
+#include "frame/ops/operator.h"
+
+const struct col *origin_in_input(const struct regroup *regroup, int32_t column, int32_t input)
+{
+    const struct dk_expression *frame = regroup->inputs[input];
+    size_t ncolumns = regroup->places ? (size_t)(regroup->nplaces / regroup->ninputs) : SIZE_MAX;
+    if ((size_t)column >= ncolumns)
+        return NULL;
+    int32_t place = regroup_place(regroup, column, input);
+    if (place >= 0)
+        return regroup->nkeys + place < frame->ncolumns ? frame->columns[regroup->nkeys + place]
+                                                        : NULL;
+    if (!regroup->operator->lists_output_keys || ncolumns> regroup->nnumbers)
+        return NULL;
+    int64_t key = regroup->numbers[regroup->nnumbers - ncolumns + (size_t)column];
+    return key >= 0 && key < regroup->nkeys ? frame->columns[key] : NULL;
+}
+
+/* NULL: the rows are numbered, or have the index of their source. */
+static const struct col *key_of_rows(const struct rowset *rows)
+{
+    while (rows->kind != ROWS_GROUP && rows->kind != ROWS_SOURCE && !rows->numbered) {
+        const struct regroup *regroup = rows->regroup;
+        if (regroup && regroup->nkeys > 0 && strcmp(regroup->operator->name, "set_index") == 0)
+            return regroup->inputs[0]->columns[0];
+        if (regroup && regroup->operator->kind == OPERATOR_RESET_INDEX)
+            return NULL;
+        rows = regroup ? regroup->inputs[0]->rows : rows->left;
+    }
+    return rows->kind == ROWS_GROUP ? rows->column : NULL;
+}
+
+/* `column` may be a row key of several levels, of which `level` is meant. */
+static const struct col *origin_of_level(const struct col *column, int64_t level)
+{
+    while (column && (column->kind == COL_TAKE || column->kind == COL_CARRIED))
+        column = column->a;
+    if (column && column->kind == COL_INDEX)
+        return origin_of_level(key_of_rows(column->rows), level);
+    if (!column || column->kind != COL_CALL)
+        return column;
+    if (column->function->joins_keys)
+        return level < column->ninputs ? origin_of_level(column->inputs[level], 0) : NULL;
+    if (strcmp(column->function->name, "row_key_part") == 0) {
+        const struct col *part = column->inputs[1];
+        bool is_known = part->kind == COL_LITERAL && part->type == DK_INT64;
+        return is_known
+                   ? origin_of_level(column->inputs[0], *(const int64_t *)part->literal->view.data)
+                   : NULL;
+    }
+    return strcmp(column->function->name, "words") == 0 ? origin_of_level(column->inputs[0], level)
+                                                        : column;
+}
+
+const struct col *origin_of_index(const struct col *column)
+{
+    bool is_level = column->kind == COL_CALL && !column->function->joins_keys;
+    const struct col *origin =
+        column->kind == COL_INDEX || is_level ? origin_of_level(column, 0) : NULL;
+    return origin ? origin : column;
+}
