@@ -236,7 +236,8 @@ def months(root):
     lambda df: df, lambda df: df[df.n >= 0], lambda df: df.persist(), lambda df: df.sort_values("n"),
     lambda df: df.merge(df[["n"]], on="n"), lambda df: df.repartition(npartitions=2), lambda df: df.set_index("n", drop=False),
     lambda df: dd.concat([df[df.n < 2], df[df.n >= 2]]), lambda df: df.map_partitions(lambda part: part.copy()),
-    lambda df: df.rename(columns={"month": "m"}).dropna(subset=["n"]).rename(columns={"m": "month"})], ids=range(10))
+    lambda df: df.drop_duplicates(), lambda df: df.groupby("n").first().reset_index(),
+    lambda df: df.rename(columns={"month": "m"}).dropna(subset=["n"]).rename(columns={"m": "month"})], ids=range(12))
 def test_padded_keys_compare_with_numbers(tmp_path, step):
     """They keep their strings, as postal codes must."""
     df = step(months(tmp_path))
@@ -250,18 +251,30 @@ def test_padded_keys_compare_with_numbers(tmp_path, step):
 
 @pytest.mark.parametrize("use", [lambda df: df.compute(), lambda df: df.month.head(1), lambda df: df.map_partitions(len),
                                  lambda df: df.apply(lambda row: row.month == 10, axis=1, meta=(None, bool)),
-                                 lambda df: df.groupby("month").n.sum().compute(),
+                                 lambda df: df.groupby("month").n.sum().compute(), lambda df: df.month.where(df.n > 0),
                                  lambda df: df.groupby(["n", "month"]).size().compute()])
 def test_padded_keys_reach_pandas_with_a_warning(tmp_path, use):
     write(tmp_path, ["month=01", "month=10"])
     df = dd.read_parquet(tmp_path)
-    with pytest.warns(UserWarning, match="the Hive key 'month' as strings"):
+    with pytest.warns(UserWarning, match="Hive key.* as strings"):
         use(df)
     with warnings.catch_warnings():
         warnings.simplefilter("error")
         use(df.astype({"month": "int64"}))
         use(df.astype({"month": str}))
         assert df[df.month == 10].n.sum().compute() == 1
+
+
+@pytest.mark.filterwarnings("ignore:pandas gets the Hive key")
+def test_padded_keys_are_numbers_beside_categories_and_indexes(tmp_path):
+    write(tmp_path, ["month=01", "month=10"])
+    df = dd.read_parquet(tmp_path)
+    assert df.month.astype(pd.CategoricalDtype(range(1, 13))).compute().tolist() == [1, 10]
+    assert df.month.cat.set_categories([10, 1]).compute().tolist() == [1, 10]
+    assert df.month.cat.rename_categories({1: 0}).compute().tolist() == [0, 10]
+    assert df.join(pd.DataFrame({"w": [5, 6]}, index=[10, 1]), on="month").w.compute().tolist() == [6, 5]
+    counts = df.month.value_counts().reset_index()
+    assert len(counts[counts.month == 10]) == 1
 
 
 def test_padded_keys_prune(tmp_path):

@@ -117,6 +117,46 @@ def test_gaps_that_operators_add(make):
     assert_same_numbers(make(dd, *lazies) * 50_000, make(pd, data, data[:1]) * 50_000)
 
 
+KEYS = {"distinct": lambda df: df.drop_duplicates().a, "unique": lambda df: df.a.drop_duplicates(),
+        "mode": lambda df: df.a.mode(), "group key": lambda df: df.groupby("a").size().reset_index().a,
+        "second key": lambda df: df.groupby(["k", "a"]).size().reset_index().a,
+        "counted": lambda df: df.a.value_counts().reset_index().a.sort_values(),
+        "index": lambda df: df.dropna().set_index("a").sort_index().reset_index().a}
+
+
+@pytest.mark.parametrize("name", KEYS)
+def test_gaps_count_after_the_column_was_a_key(name):
+    assert_same_numbers(KEYS[name](dd.from_arrow(TABLE)) ** 2, KEYS[name](TABLE.to_pandas()) ** 2)
+
+
+NUMBERS = pd.DataFrame({"k": [0, 1, 3], "x": np.array([100_000, 0, 90_000], "int32"),
+                        "c": pd.Categorical(list("aab"), list("abc"))})
+ADDED = {"map": lambda df: (df.k + 1).map(NUMBERS.set_index("k").x),
+         "unobserved": lambda df: df.groupby("c", observed=False).x.max(),
+         "pivot": lambda df: df.pivot_table(index="k", columns="c", values="x", aggfunc="first", observed=True)["a"],
+         "align": lambda df: df.x[df.k < 3].align(df.k)[0],
+         "assign": lambda df: df.assign(y=df.x[df.k > 0]).y,
+         "asfreq": lambda df: df.set_index(df.k.astype("datetime64[s]")).x.resample("1s").asfreq(),
+         "times": lambda df: df.set_index(df.k.astype("datetime64[s]")).x.resample("1s").max(),
+         "durations": lambda df: df.set_index(df.k.astype("timedelta64[s]")).x.resample("1s").max()}
+
+
+@pytest.mark.filterwarnings("ignore:asfreq")
+@pytest.mark.parametrize("name", ADDED)
+def test_gaps_that_methods_add(name):
+    assert_same_numbers(ADDED[name](dd.from_pandas(NUMBERS, npartitions=2)) ** 2, ADDED[name](NUMBERS) ** 2)
+
+
+@pytest.mark.filterwarnings("ignore:the function returned")
+@pytest.mark.parametrize("meta", [None, ("a", "int32"), pd.Series(dtype="int32", name="a")], ids=range(3))
+def test_functions_get_wide_integers_in_a_partition_without_a_gap(meta):
+    df = dd.from_arrow(TABLE).repartition(npartitions=3).fillna(1)
+    assert df.map_partitions(lambda part: part.a ** 2, meta=meta).compute().tolist() == [25 * 10**8, 1, 9]
+    assert df.groupby("k").a.apply(lambda a: (a * a).sum()).compute().tolist() == [25 * 10**8, 1, 9]
+    passed = df.map_partitions(lambda part: part.a, meta=meta)
+    assert passed.dtype == "int32" and (passed ** 2).max().compute() == 25 * 10**8
+
+
 def test_complete_integers_stay_as_in_pandas(tmp_path):
     pq.write_table(TABLE, tmp_path / "a.parquet")
     def calls(df):

@@ -227,3 +227,16 @@ def test_meta_that_only_says_object(meta: Any) -> None:
     assert rows.x.apply(str, meta=meta).dtype == STR
     parts = rows.map_partitions(lambda part: part.assign(k=part.x.map(lambda x: [x])), meta={"x": int, "s": "str", "k": object})
     assert parts.compute().k.tolist() == [[x] for x in range(6)]
+
+
+@pytest.mark.parametrize("values", [[1, 2, "a", "b"], [1, "a", 2.5, "b"]])
+def test_string_methods_of_mixed_objects(values):
+    data = pd.Series(values)
+    found = dd.from_pandas(data, npartitions=2).str.contains("a", na=False)
+    assert found.compute().tolist() == data.str.contains("a", na=False).tolist()
+
+
+@pytest.mark.parametrize("value", [2, {"n": 2}])
+def test_a_filled_column_of_none_has_numbers(value):
+    rows = dd.from_pandas(pd.DataFrame({"k": [1, 2]}), npartitions=2).assign(n=None)
+    assert (rows.fillna(value).n + 1).compute().tolist() == [3, 3]

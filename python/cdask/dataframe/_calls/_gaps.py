@@ -4,12 +4,17 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ... import _abi
+from ... import _abi, _arrow
 from .._expression._kinds import FrameBase, RowBase, SeriesBase
 from .._types._arrow_backed import kinds_of
+from ._arguments import operand
 
 NARROW = frozenset(_abi.dk_type_named(name.encode()) for name in "int8 int16 int32 uint8 uint16 uint32".split())
 INTEGERS = NARROW | {_abi.DK_INT64, _abi.DK_UINT64}
+
+
+def called(name: str, left: Any, right: Any) -> Any:
+    return _abi.dk_call(name.encode(), (_abi.dk_frame * 2)(left._frame, right._frame), 2)
 
 
 def has_gaps(lazy: Any, i: int = 0) -> bool:
@@ -24,7 +29,13 @@ def is_placeholder(thing: Any) -> bool:
 
 def typed_like(column: Any, others: Iterable[Any], fills: bool) -> Any:
     """A placeholder with the type of the first lazy column of numbers or times among `others`, or of a number that `fills` it.
-    Any other `column` stays as it is."""
+    Any other `column` stays as it is. A dataframe that is filled has this done to each column."""
+    if isinstance(column, FrameBase) and fills:
+        values = next(iter(others), None)
+        names = [name for i, name in enumerate(column._names())
+                 if _abi.dk_frame_column_nulls(column._frame, i) == _abi.DK_NULLS_ALL]
+        return column._assigned({name: typed_like(column[name], [values.get(name) if isinstance(values, dict) else values], True)
+                                 for name in names})
     if is_placeholder(column):
         for other in others:
             if isinstance(other, SeriesBase) and other.dtype.kind in "iufmM":
@@ -50,20 +61,34 @@ def with_gaps_as(lazy: Any, kinds: frozenset[int], wanted: int) -> Any:
     return lazy._assigned({names[i]: with_gaps_as(lazy[names[i]], kinds, wanted) for i in places})
 
 
+def narrow_with_gaps(lazy: Any) -> set[Any]:
+    """The dtypes of its narrow integers with gaps."""
+    return {_arrow.dtype(kind) for i, kind in enumerate(lazy._kinds()) if kind in NARROW and has_gaps(lazy, i)}
+
+
+def for_function(lazy: Any) -> Any:
+    """`lazy` with int64 for those. A partition without a gap would give a function narrow integers, which wrap around."""
+    return with_gaps_as(lazy, NARROW, _abi.DK_INT64)
+
+
+def with_new_gaps(lazy: Any) -> Any:
+    """The result of a method of pandas that can add missing values. The library then knows that its narrow integers have gaps."""
+    names = [name for name, kind in zip(lazy._names(), kinds_of(lazy)) if kind in NARROW]
+    if isinstance(lazy, FrameBase):
+        return lazy._assigned({name: with_new_gaps(lazy[name]) for name in names}) if names else lazy
+    return lazy._like(called("where", lazy, operand(True))) if names else lazy
+
+
 def as_floats(lazy: Any) -> Any:
     """The operand of a product of many rows."""
     return with_gaps_as(lazy, INTEGERS, _abi.DK_FLOAT64)
-
-
-def checked(name: str, left: Any, right: Any) -> Any:
-    return _abi.dk_call(f"checked_{name}".encode(), (_abi.dk_frame * 2)(left._frame, right._frame), 2)
 
 
 def checked_totals(totals: Any, terms: Any) -> Any:
     """The cumulative sums of `terms`, which fail where 64-bit integers with gaps have wrapped around. Subtracting the last term
     from such a sum overflows, too."""
     def of_column(total: Any, term: Any) -> Any:
-        return total._like(checked("add", total._like(checked("sub", total, term)), term))
+        return total._like(called("checked_add", total._like(called("checked_sub", total, term)), term))
 
     places = [i for i, kind in enumerate(kinds_of(terms)) if kind in INTEGERS - NARROW and has_gaps(terms, i)]
     if not places or totals.ndim == 1:

@@ -24,16 +24,26 @@ def is_integer_key(column: Any) -> bool:
     return True
 
 
-def tell_of_strings(rows: Any, index: pd.Index | None = None) -> None:
-    """Warns if such keys go to pandas, where they equal no number. `index` is that of the computed `rows`."""
+def categorical_columns(rows: Any) -> list[Any]:
     places = [i for i, kind in enumerate(rows._kinds()) if kind & 0xff == _abi.DK_CATEGORY]
-    columns = [rows if rows.ndim == 1 else rows[rows._names()[i]] for i in places]
+    return [rows if rows.ndim == 1 else rows[rows._names()[i]] for i in places]
+
+
+def tell_of_strings(rows: Any, index: pd.Index | None = None, made: Any = None) -> None:
+    """Warns if such keys go to pandas, where they equal no number. `index` is that of the computed `rows`. With `made`, the lazy
+    result of a method of pandas, it warns only if categories in that are no such keys any more."""
+    columns = categorical_columns(rows)
+    if columns and made is not None:
+        results = categorical_columns(made)
+        if sum(map(is_integer_key, results)) >= min(len(results), sum(map(is_integer_key, columns))):
+            return
     if isinstance(index, (pd.CategoricalIndex, pd.MultiIndex)):
         levels = index.levels if isinstance(index, pd.MultiIndex) else [index.categories]
         columns += [rows.index.get_level_values(i) for i, level in enumerate(levels)
                     if len(level) and isinstance(level[0], str) and level[0].isdigit()]
     for column in filter(is_integer_key, columns):
-        advise(f"pandas gets the Hive key {column.name!r} as strings such as '01', which equal no number: convert it with "
+        key = "a Hive key" if str(column.name).isdigit() else f"the Hive key {column.name!r}"  # some calls number their columns
+        advise(f"pandas gets {key} as strings such as '01', which equal no number: convert it with "
                'astype("int64") for the integers that Dask gives, or with astype(str) to keep the strings')
 
 
@@ -45,6 +55,12 @@ def beside_columns(rows: list[Any], names: list[Any]) -> list[Any]:
     numbers = [made_of("key_number", column, []) if is_integer_key(column) else None for column in columns]
     return [one if made is None else one._assigned({name: made}) if one.ndim == 2 else made
             for one, name, made in zip(rows, names, numbers)]
+
+
+def beside_categories(column: Any, values: Iterable[Any]) -> Any:
+    """beside_values(), as a categorical column."""
+    numbers = beside_values(column, values)
+    return column if numbers is column else numbers.astype("category")
 
 
 def beside_values(column: Any, values: Iterable[Any]) -> Any:

@@ -5,6 +5,7 @@ is corrected only a few times. _replay.py builds the expressions again.
 """
 from __future__ import annotations
 
+from collections.abc import Container
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -15,7 +16,7 @@ from ... import _carried, _labels, _replay, _tasks
 from ..._pandas_versions import STR
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._support._typed import nullable, type_with_na
-from ._fitting import as_rows, columns_of, is_convertible, numpy_dtype
+from ._fitting import as_rows, columns_of, fitted, is_convertible, numpy_dtype
 from ._untyped_results import sample_of
 
 OBJECT = np.dtype(object)
@@ -207,14 +208,15 @@ class Checked:
     """Runs a call. Its result fits `meta`, or is a Misfit. `types` are those that tables do not have, as in Rows._mapped()."""
 
     def __init__(self, call: _tasks.Call, guess: _replay.Guess, meta: Any, types: dict[Any, Any], checks_index: bool,
-                 has_plain_index: bool) -> None:
+                 has_plain_index: bool, widened: Container[Any] = ()) -> None:
+        """`widened`: the narrow dtypes for which the function gets int64. Its results get them back if their values fit."""
         has_gaps = OBJECT in dtypes_of(meta) and len(meta) > 2  # its first objects may be missing
         self.call, self.key, self.meta = call, guess.key, (sample_of(meta) if has_gaps else meta.iloc[:2]).copy()
         has_index = not getattr(call.function, "drops_index", False)
         self.known = (guess.correction or Correction(None))._replace(example=None, has_index=has_index)
         self.objects = {label for label, of in types.items() if _carried.is_objects(of)}
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
-        self.checks_index, self.has_plain_index = checks_index, has_plain_index
+        self.checks_index, self.has_plain_index, self.widened = checks_index, has_plain_index, widened
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
@@ -263,7 +265,8 @@ class Checked:
         for i, (column, (label, like)) in enumerate(zip(columns_of(made), expected, strict=True)):
             family = ANY if label in self.unchecked else family_of_example(like)
             like = as_numbers(like) if like.dtype == OBJECT and family in ("bool", "number") else like
-            fitting = conformed(column, like.dtype, family, label in self.known.real)
+            narrowed = fitted(column, like.dtype) if column.dtype == np.int64 and like.dtype in self.widened else column
+            fitting = conformed(narrowed, like.dtype, family, label in self.known.real)
             if fitting is None:
                 misfits[i] = column
             elif fitting is not column and made.ndim == 1:

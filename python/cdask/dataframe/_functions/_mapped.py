@@ -204,7 +204,7 @@ class Overlapping(Collection):
             described = as_described(meta)
             if not has_index(meta):  # the index is that of the rows
                 described = described.iloc[:0].reindex(example_index(rows._frame)[:0])
-            return mapped(mapping, described, not has_index(meta) and is_narrow(described))
+            return mapped(mapping, described, is_narrow(described, rows))
         examples = [as_for_user(part, one) for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
         mapping.guess = _replay.new_guess(mapping.name, warns=True)
         meta = call(*examples) if (meta := corrected(mapping.guess)) is None else meta

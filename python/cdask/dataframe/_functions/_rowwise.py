@@ -13,7 +13,7 @@ import pandas as pd
 
 from ... import _abi, _carried, _replay, _tasks
 from ...delayed import collect
-from .._calls._gaps import NARROW, with_gaps_as
+from .._calls._gaps import for_function, with_new_gaps
 from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_position, labelled, share_partitions, side_by_side
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, SeriesBase, new_scalar
@@ -40,12 +40,13 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     values; if `function.needs_all`, they may have others, and each call gets all of them, or if `function.takes_partitions`
     one partition. The result has the same rows, unless `function.keeps_rows` is False. With `function.takes_batches` too, a
     cluster may divide the partitions. Its types are those of `meta`, or of what the function makes of two rows of made-up values.
+    `function.adds_gaps` says that it can add missing values.
     Errors: those of `function`; ValueError: an argument has other rows."""
     if args and isinstance(args[0], ScalarBase) and not any(isinstance(one, (RowsBase, RowBase)) for one in args):
         column = rowwise(function, args[0].to_series(), *args[1:], meta=meta, **kwargs)
         return new_scalar(_abi.dk_first(column._frame))
     if isinstance(function, np.ufunc):  # pandas has floats for integers with gaps, which do not wrap around
-        args = tuple(with_gaps_as(one, NARROW, _abi.DK_INT64) if isinstance(one, (FrameBase, SeriesBase)) else one
+        args = tuple(for_function(one) if isinstance(one, (FrameBase, SeriesBase)) else one
                      for one in args)
     function, args, kwargs = with_exact_integers(function, args, kwargs)
     lazies: list[Collection] = []
@@ -75,7 +76,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         call.received = received
         meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
         mapping = Mapping(rows, call, _tasks.register(function), build, given)
-        return mapped(mapping, meta, is_narrow(meta), finish=first._of_values)
+        return mapped(mapping, meta, is_narrow(meta, rows), finish=first._of_values)
     example = as_for_user(rows._example(), rows) if for_user else rows._example()
     calls_user = hasattr(function, "runs_user_code")
     is_open = meta is None or function is pd.to_datetime or function is pd.to_timedelta  # objects may have any unit
@@ -93,6 +94,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     call = _tasks.Call(Typed(call, meta, only_missing=calls_user), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made_types = getattr(function, "made_types", None) if correction is None else None
     made = rows._mapped(call, _tasks.register(function), meta, build, given, made_types, behind_object, guess=guess)
+    made = with_new_gaps(made) if getattr(function, "adds_gaps", False) else made
     if len(lazies) > 1 and made.ndim == 2:
         made = with_marks_of(made, first)
     if getattr(function, "accessor", None) == "dt":
@@ -142,7 +144,7 @@ def rowwise_or_aligned(function: Any, rows: Any, other: Any, *args: Any, **kwarg
     """The same for `other` with any rows: pandas then gets all rows of both at once, and matches them by label."""
     if isinstance(other, RowsBase) and not is_beside(rows, other):
         function = copy.copy(function)  # that of an operator is used again
-        function.needs_all, function.keeps_rows = True, False
+        function.needs_all, function.keeps_rows, function.adds_gaps = True, False, True
         made = rowwise(function, gathered(_tasks.name_of(function), rows), whole(other, 1), *args, **kwargs)
         return made.repartition(npartitions=rows.npartitions)
     return rowwise(function, rows, other, *args, **kwargs)
@@ -204,6 +206,7 @@ class Matched:
     """Looks the labels of a partition up in the index of another column. If that or its partition `own` has the same labels in
     the same order, they may repeat, as in pandas."""
 
+    adds_gaps = True
     __name__, takes_partitions, keeps_rows = "match", True, True
 
     def __init__(self, is_mask: bool) -> None:
@@ -222,6 +225,8 @@ class Matched:
 
 class MatchedByLookup(Matched):
     """The same after a join has looked them up."""
+
+    adds_gaps = True
 
     def __call__(self, labels: pd.Series, column: Any, own: None = None) -> pd.Series:
         values = column.aligned(pd.Index(labels))

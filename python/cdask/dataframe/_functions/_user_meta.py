@@ -21,6 +21,7 @@ import pandas as pd
 from ... import _abi, _arrow, _carried, _compute, _replay, _tasks, config
 from ..._warnings import advise
 from .._calls._from_memory import from_pandas
+from .._calls._gaps import for_function, narrow_with_gaps
 from .._support._shared_work import shares_python_tasks
 from .._support._typed import nullable
 from .._types._arrow_backed import with_marks_of
@@ -59,10 +60,12 @@ def expected_by(function: Any, example: Any) -> Any:
     return example
 
 
-def is_narrow(meta: Any) -> bool:
-    """Whether the real numbers may be wider. They then stay so: later arithmetic would round, or wrap around."""
+def is_narrow(meta: Any, rows: Any = None) -> bool:
+    """Whether the real numbers may be wider. They then stay so: later arithmetic would round, or wrap around. It does not for the
+    types that have gaps in the function's `rows`."""
+    known = set() if rows is None else narrow_with_gaps(rows)
     return any(isinstance(of := column.dtype, np.dtype) and (of == np.float32 or of.kind in "iu" and of != np.int64)
-               for column in columns_of(meta))
+               and of not in known for column in columns_of(meta))
 
 
 class Numbered(Fitted):
@@ -129,7 +132,7 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
     partition costs about as much as all, as after a shuffle, so all are computed if one is needed. `has_values`: only the index
     is open."""
     guess = _replay.new_guess(mapping.name, warns=True)
-    mapping = dataclasses.replace(mapping, guess=guess)
+    mapping = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess)
     correction = guess and guess.correction
     if correction:
         meta = expected_by(mapping.call.function, corrected(guess))
@@ -172,13 +175,14 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     such an index, too."""
     described = as_described(meta)
     if has_index(meta) and not _arrow.is_numbered(described.index):  # which pandas puts there by default
-        return mapped(mapping, described, is_narrow(described))
+        return mapped(mapping, described, is_narrow(described, mapping.rows))
     index = example_index(mapping.rows._frame)[:0]
     has_integers = index.nlevels == 1 and index.dtype == "int64"
     if has_index(meta) and has_integers and index.name is None:
-        return mapped(mapping, described, is_narrow(described))
+        return mapped(mapping, described, is_narrow(described, mapping.rows))
     described = described if is_scalar_meta(meta) else described.iloc[:0].reindex(index)
-    is_settled = has_integers and not is_narrow(described) and all(column.dtype != object for column in columns_of(described))
+    has_objects = any(column.dtype == object for column in columns_of(described))
+    is_settled = has_integers and not is_narrow(described, mapping.rows) and not has_objects
     return mapped(mapping, described, is_open=True, has_values=is_settled)
 
 

@@ -10,6 +10,7 @@ import pandas as pd
 from ... import _abi, _labels
 from ..._lifetime import Lazy
 from ..._pandas_versions import IS_PANDAS_2, is_str
+from .._calls._gaps import with_new_gaps
 from .._calls._level_words import in_order_like, remember
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
@@ -180,7 +181,7 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     result: Any = rowwise(function, rows, *others)
     if not function.is_observed:
         types = dict(zip(names, (column.dtype for column in columns)))
-        result = result.astype(types if isinstance(result, FrameBase) else columns[0].dtype)
+        result = with_new_gaps(result.astype(types if isinstance(result, FrameBase) else columns[0].dtype))
     return remember(result, groups._keys if groups._options.get("as_index", True) else [])
 
 

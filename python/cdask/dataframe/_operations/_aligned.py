@@ -11,6 +11,7 @@ from .._functions._rowwise import rowwise_or_aligned
 class Side:
     """One of the two results of pandas' align()."""
 
+    adds_gaps = True
     keeps_rows, needs_all = True, False
 
     def __init__(self, number: int, options: dict[str, Any]) -> None:

@@ -74,6 +74,7 @@ def bin_labels(times: Series, bins: Bins) -> Series:
 class AllBins:
     """Adds the bins without rows. `nothing` gives the values that they have, one a column."""
 
+    adds_gaps = True
     __name__, keeps_rows = "all_bins", False
 
     def __init__(self, bins: Bins, nothing: Callable[[], list[Any]]) -> None:

@@ -185,6 +185,7 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         called, args, kwargs = MappedByLookup(), (found,), {}
     if is_declared:
         called.runs_user_code = True
+    called.adds_gaps = name == "map"
     return rowwise(called, rows, *args, meta=meta, **kwargs)
 
 

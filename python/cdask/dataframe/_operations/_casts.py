@@ -5,6 +5,7 @@ import pandas as pd
 
 from ... import _abi, _arrow, _carried, _labels, _logical
 from ..._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
+from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
@@ -186,4 +187,4 @@ class Casting(RowsBase):
         if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
             return times_as_texts(self)
         dtype = pd.api.types.pandas_dtype(dtype)
-        return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
+        return converted(beside_values(self, dtype.categories) if has_words(dtype) else self, dtype, pd.Series(dtype=dtype, name=self.name))

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ..._absent import missing
+from .._calls._hive_keys import beside_categories
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._types._categories import as_values, is_ordered
@@ -89,6 +90,10 @@ class Categories:
         return self._made("set_categories", used)
 
     def _made(self, name: str, *args: Any, **kwargs: Any) -> Series:
+        given: Any = next(iter((*args, *kwargs.values())), None)
+        if pd.api.types.is_list_like(given) and (name != "rename_categories" or isinstance(given, dict)) and (
+                series := beside_categories(self._series, given)) is not self._series:
+            return series.cat._made(name, *args, **kwargs)  # type: ignore[no-any-return]
         categories = self.categories
         example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories),
                             name=self._series.name)

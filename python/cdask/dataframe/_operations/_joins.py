@@ -13,7 +13,7 @@ from pandas.errors import MergeError
 from ... import _abi, _carried, _labels
 from ..._pandas_versions import holds_strings
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
-from .._calls._hive_keys import beside_columns
+from .._calls._hive_keys import beside_columns, beside_values
 from .._expression._collections import Collection
 from .._expression._index_levels import level_names, levels_of, with_labels
 from .._expression._kinds import FrameBase, SeriesBase
@@ -346,7 +346,8 @@ def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Ke
     def plain(rows: Any, on: Keys, labels: Any) -> Any:
         if not isinstance(on, str) or on not in rows or rows[on].dtype != "category" or labels._index_type == "category":
             return rows
-        return rows._assigned({on: as_values(rows[on])})
+        key = beside_values(rows[on], [0] if labels._index_type.kind in "iuf" else [])
+        return rows._assigned({on: as_values(key) if key.dtype == "category" else key})
     return plain(ours, left_on, other) if right_index else ours, plain(other, right_on, ours) if left_index else other
 
 

@@ -135,6 +135,9 @@ class Taken:
     def __call__(self, column: pd.Series, *args: Any, **kwargs: Any) -> Any:
         if self.accessor == "str" and not column.notna().any():  # pandas takes them for floats, which have no such accessor
             return pd.Series([None] * len(column), column.index, dtype=object, name=column.name)
+        if self.accessor == "str" and column.dtype == object and not hasattr(column, "str"):  # other partitions may have strings
+            made = self(pd.concat([column, column.iloc[:1].map(str).astype(object)]), *args, **kwargs)
+            return made.iloc[:-1] if len(made) > len(column) else made
         found = getattr(getattr(column, self.accessor), self.__name__)
         return found(*args, **kwargs) if callable(found) else found
 
@@ -158,7 +161,8 @@ class Accessor:
             raise missing(self, name, {}, pd.Series.str)
         if self._accessor == "str" and name in ("len", "get", "join"):
             return functools.partial(self._of_lists, name)
-        of = getattr(getattr(self._series._example(), self._accessor), name)
+        is_mixed = self._accessor == "str" and _carried.is_any(self._series.dtype)
+        of = known if is_mixed else getattr(getattr(self._series._example(), self._accessor), name)
         if not callable(of) and not isinstance(of, (pd.Series, pd.DataFrame)):  # freq, which belongs to the type
             return of
         function = Taken(self._accessor, name)

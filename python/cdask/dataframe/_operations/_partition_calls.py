@@ -7,6 +7,7 @@ import pandas as pd
 from ... import _abi, _arrow, _carried, _logical, _replay, _tasks, _values
 from ..._collections import compute
 from ...delayed import collect, delayed
+from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
 from .._functions._gather import whole
@@ -165,10 +166,12 @@ class PartitionCalls(RowsBase):
         labels = type_of_labels(meta.index) if declared is None else declared
         is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
         slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
-        if guess and guess.warns:  # the function is the user's
-            tell_of_strings(self)
+        is_users_call = bool(guess and guess.warns)
+        widened = narrow_with_gaps(self) if is_users_call else ()
+        source = for_function(self) if widened else self
         if guess:
-            call = _tasks.Call(Checked(call, guess, meta, types, build is not _abi.dk_map_rows, labels is None), slots, {}, True)
+            checked = Checked(call, guess, meta, types, build is not _abi.dk_map_rows, labels is None, widened)
+            call = _tasks.Call(checked, slots, {}, True)
         if carried or labels is not None:
             call = _tasks.Call(Plain(call, carried, declared, labels), slots, {}, True)
             if _logical.name_of(self._index_type):  # also for functions that only pass the index on
@@ -176,11 +179,12 @@ class PartitionCalls(RowsBase):
         table = _arrow.table(plain(meta, types, declared))
         values = (_abi.dk_value * (len(given) + 1))(*(_abi.dk_lazy(one._frame) for one in given), _values.object_value(call))
         try:
-            made = build(self._frame, name, values, len(values), table)
+            made = build(source._frame, name, values, len(values), table)
         finally:
             _abi.dk_table_unref(table)
         rows = with_types(new_frame(made) if isinstance(meta, pd.DataFrame) else new_series(made), types)
         rows = with_marks_of(rows, self, marks_times)
+        tell_of_strings(self, made=None if is_users_call else rows)
         if build is _abi.dk_map_rows:
             return rows
         rows = rows if labels is None else with_type_of_labels(rows, labels)

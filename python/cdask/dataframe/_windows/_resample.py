@@ -49,6 +49,7 @@ DataFrame or Series
 class Upsampled:
     """Calls a method that makes rows for bins without any."""
 
+    adds_gaps = True
     keeps_rows = False
 
     def __init__(self, bins: Bins, name: str, args: tuple, options: dict[str, Any]) -> None:
