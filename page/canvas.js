@@ -62,8 +62,6 @@ export function paler(colour) {
 
 const dark = window.matchMedia("(prefers-color-scheme: dark)");
 
-export const isDark = () => dark.matches;
-
 export function onThemeChange(changed) {
   dark.addEventListener("change", () => {
     theme = null;

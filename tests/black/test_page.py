@@ -1,5 +1,8 @@
 """The cluster's live page in a real browser, beside a cluster that works."""
+import itertools
 import json
+import math
+import operator
 import os
 import re
 import subprocess
@@ -179,6 +182,34 @@ def test_a_scheduler_that_ends(browser):
     browser.until("return document.getElementById('cluster').textContent.startsWith(arguments[0])", address)
     assert browser.run("return document.getElementById('connection').textContent") == "live"
     other.stop()
+
+
+def lab_of(colour):
+    """CIELAB of "#rrggbb": in it a distance of 2 is just noticeable."""
+    channels = [int(colour[at:at + 2], 16) / 255 for at in (1, 3, 5)]
+    linear = [((one + 0.055) / 1.055) ** 2.4 if one > 0.04045 else one / 12.92 for one in channels]
+    rows = (0.4339, 0.3762, 0.1899), (0.2126, 0.7152, 0.0722), (0.0177, 0.1095, 0.8728)
+    x, y, z = (sum(map(operator.mul, row, linear)) ** (1 / 3) for row in rows)
+    return 116 * y - 16, 500 * (x - y), 200 * (y - z)
+
+
+def test_groups_have_colours_that_can_be_told_apart(browser):
+    """Twelve groups on one page differ from each other, and from transfers and the disk. Stages share their operator's colour."""
+    names = ["read-parquet", "read-csv", "hash-join", "shuffle-join", "hash-aggregate", "sort", "concat", "finish", "combine",
+             "sum", "getitem", "add"]
+    with cdask.dashboard(":0") as page:
+        browser.open(page.link)
+        browser.until("return document.getElementById('connection').textContent === 'live'")
+        cdask.compute(*[cdask.delayed(abs, name=name)(1) for name in [*names, "hash-join-build"]], scheduler="threads")
+        shown = browser.until("""
+            const rows = [...document.querySelectorAll('.progress li')].map((row) =>
+              [row.querySelector('.name').textContent, row.querySelector('.track').style.getPropertyValue('--colour')]);
+            return arguments[0].every((name) => rows.some(([one]) => one === name)) && Object.fromEntries(rows)""", names)
+    assert "hash-join-build" not in shown
+    colours = {**{name: shown[name] for name in names}, "transfer": "#e4574c", "disk": "#f39c33"}
+    for one, other in itertools.combinations(colours, 2):
+        assert math.dist(lab_of(colours[one]), lab_of(colours[other])) > 25, (one, other)
+    assert browser.complaints() == []
 
 
 def colour_share(browser, selector):
