@@ -6,10 +6,16 @@
 
 #include "core/scheduler/groups.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/runs.h"
 #include "core/scheduler/tasks.h"
 
 /* From this many workers on, those without data are taken in turn instead of compared. */
 #define MANY_WORKERS 20
+/* Root tasks are co-assigned if results of this size meet within so many steps, through tasks with
+ * so many inputs and dependents. A worker gets that many tasks more than the least busy one. */
+#define COASSIGN_NBYTES 65536
+#define COASSIGN_DEPTH  6
+#define COASSIGN_FAN    4
 
 /* ---- who may ---- */
 
@@ -262,6 +268,77 @@ static struct sched_worker *another_with_slots(const struct sched *sched,
     return NULL;
 }
 
+/* ---- co-assignment ---- */
+
+/* An input that many tasks share is copied to all workers anyway. */
+static const struct sched_task *first_own_input(const struct sched_task *task)
+{
+    struct sched_edge *e =
+        task->ndependencies <= COASSIGN_FAN ? sched_first_dependency(task) : NULL;
+    while (e && e->from->ndependents > COASSIGN_FAN)
+        e = sched_next_dependency(task, e);
+    return e ? e->from : NULL;
+}
+
+/* Where the result is, or will probably be; NULL: that is open. */
+static struct sched_worker *expected_holder(const struct sched_task *task)
+{
+    for (int depth = 0; task && depth < COASSIGN_DEPTH; depth++) {
+        if (task->replicas)
+            return task->replicas->worker;
+        if (!sched_task_is(task, SCHED_WAITING))
+            return sched_task_worker(task);
+        task = first_own_input(task);
+    }
+    return NULL;
+}
+
+static struct sched_worker *holder_of_other_input(const struct sched_task *user,
+                                                  const struct sched_task *input)
+{
+    struct sched_worker *holder = NULL;
+    for (struct sched_edge *e = sched_first_dependency(user); e && !holder;
+         e = sched_next_dependency(user, e))
+        if (e->from != input && e->from->ndependents <= COASSIGN_FAN)
+            holder = expected_holder(e->from);
+    return holder;
+}
+
+static bool is_large_and_own(const struct sched_task *task)
+{
+    return task->group->prefix->last_nbytes >= COASSIGN_NBYTES && task->ndependents <= COASSIGN_FAN;
+}
+
+/* The worker with the first result that a large descendant of `task` is combined with. */
+static struct sched_worker *find_partner(const struct sched *sched, const struct sched_task *task)
+{
+    for (int depth = 0; task && depth < COASSIGN_DEPTH && is_large_and_own(task); depth++) {
+        const struct sched_task *next = NULL;
+        for (struct sched_edge *e = task->first_dependent; e; e = e->next) {
+            const struct sched_task *user = sched_dependent(sched, e);
+            if (!e->is_waiter || user->ndependencies > COASSIGN_FAN)
+                continue;
+            struct sched_worker *holder = holder_of_other_input(user, task);
+            if (holder)
+                return holder;
+            next = next ? next : user;
+        }
+        task = next;
+    }
+    return NULL;
+}
+
+static struct sched_worker *coassign(const struct sched *sched, const struct sched_task *task,
+                                     struct sched_worker *least_busy)
+{
+    struct sched_worker *partner = find_partner(sched, task);
+    if (!partner || partner->id == task->erred_on || !sched_may_run(task, partner))
+        return least_busy;
+    int64_t excess = (int64_t)partner->nprocessing - partner->nlong_running - COASSIGN_FAN;
+    int64_t least = (int64_t)least_busy->nprocessing - least_busy->nlong_running;
+    return excess * least_busy->nthreads < least * partner->nthreads ? partner : least_busy;
+}
+
 struct sched_worker *sched_place_root(const struct sched *sched, const struct sched_task *task)
 {
     struct sched_worker *worker = heap_first(&sched->open_slots);
@@ -269,7 +346,7 @@ struct sched_worker *sched_place_root(const struct sched *sched, const struct sc
         worker && worker->id == task->erred_on ? another_with_slots(sched, task) : NULL;
     if (other)
         return other;
-    if (!worker || sched_open_slots(sched, worker) || sched_is_short(sched, task))
-        return worker;
+    if (worker && (sched_open_slots(sched, worker) || sched_is_short(sched, task)))
+        return coassign(sched, task, worker);
     return NULL;
 }

@@ -11,7 +11,8 @@ bool sched_knows_language(const struct sched_worker *worker, uint8_t language);
  * of those that may run it. NULL when there is none.
  * Source: distributed.scheduler.decide_worker, worker_objective. */
 struct sched_worker *sched_place(struct sched *sched, const struct sched_task *task);
-/* The least busy of the workers with open slots, for root tasks; NULL: it has to queue. */
+/* For root tasks: the least busy of the workers with open slots, or the one on which a large result
+ * of the task will be combined with another (co-assignment). NULL: it has to queue. */
 struct sched_worker *sched_place_root(const struct sched *sched, const struct sched_task *task);
 
 /* Whether the worker runs tasks now and the task may run there: the kind of its code, the user's

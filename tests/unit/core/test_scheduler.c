@@ -89,6 +89,39 @@ static void test_queue(void **state)
     end_story(&story);
 }
 
+/* The last two of six roots are combined. Returns the digit in the name of the last one's worker.
+ */
+static char worker_of_sixth_root(int64_t nbytes)
+{
+    struct story story;
+    begin_story(&story, NULL);
+    add_worker(&story, "w1", 1);
+    add_worker(&story, "w2", 1);
+    submit(&story, "x-1; x-2; x-3; x-4; x-5; a=x-5; x-6; s=a,x-6", "x-1,x-2,x-3,x-4,s");
+    expect_diary(&story, "w1: compute-task x-1\nw2: compute-task x-2\n"
+                         "w1: compute-task x-3\nw2: compute-task x-4\n");
+    struct sched_event event = {.kind = SCHED_TASK_FINISHED, .worker = worker_id(&story, "w1")};
+    event.as.finished =
+        (struct sched_finished){.key = key("x-1"), .run_id = 1, .nbytes = nbytes, .compute_s = 1};
+    take(&story, event);
+    expect_diary(&story, "client: key-in-memory x-1\nw1: compute-task x-5\n");
+    event.worker = worker_id(&story, "w2");
+    event.as.finished.key = key("x-2");
+    event.as.finished.run_id = 2;
+    take(&story, event);
+    char worker = strstr(story.diary.data, ": compute-task x-6")[-1];
+    end_story(&story);
+    return worker;
+}
+
+/* Proves that a root task goes where its result is needed if that is large, else to a free slot. */
+static void test_coassignment(void **state)
+{
+    (void)state;
+    assert_int_equal(worker_of_sixth_root(1 << 20), '1');
+    assert_int_equal(worker_of_sixth_root(100), '2');
+}
+
 /* Proves that a failure reaches all that wait for it and the client, with the one exception, and
  * that retrying begins at its root. */
 static void test_failure_and_retry(void **state)
@@ -1005,6 +1038,7 @@ int main(void)
         cmocka_unit_test(test_restrictions),
         cmocka_unit_test(test_new_resources),
         cmocka_unit_test(test_scattered),
+        cmocka_unit_test(test_coassignment),
         cmocka_unit_test(test_steal),
         cmocka_unit_test(test_steal_short_task),
         cmocka_unit_test(test_ttl),
