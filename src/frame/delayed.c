@@ -281,6 +281,11 @@ static struct lowered_call *find(const struct vector *calls, const struct dk_exp
     return &all[first];
 }
 
+static dk_key key_of(const struct call *call)
+{
+    return dk_key_at(call->function->name, (int64_t)call->number);
+}
+
 /* `args` is scratch for the arguments with tasks in place of lazy ones. */
 static dk_status emit_into(struct lowering *lowering, const struct vector *calls,
                            struct lowered_call *lowered, dk_value *args, dk_graph *graph,
@@ -297,8 +302,8 @@ static dk_status emit_into(struct lowering *lowering, const struct vector *calls
         args[i] = dk_value_task(is_call ? delayed_task(calls, lazy)
                                         : lower_task(lowering, lowered->places[number]));
     }
-    dk_key key = dk_key_at(call->function->name, (int64_t)call->number);
-    DK_TRY(dk_graph_add(graph, key, call->function->name, args, call->nargs, &lowered->task, err));
+    DK_TRY(dk_graph_add(graph, key_of(call), call->function->name, args, call->nargs,
+                        &lowered->task, err));
     if (!call->annotations || dk_graph_annotate(graph, lowered->task, call->annotations) == DK_OK)
         return DK_OK;
     return error_nomem(err);
@@ -308,7 +313,13 @@ dk_status delayed_emit(struct lowering *lowering, struct vector *calls, dk_graph
                        dk_error *err)
 {
     struct lowered_call *all = calls->data;
+    bool may_have_some = dk_graph_ntasks(graph) > 0; /* by delayed_emit_item() */
     for (size_t i = calls->count; i-- > 0;) {
+        if (may_have_some &&
+            dk_graph_task(graph, key_of(all[i].expression->call), &all[i].task) != DK_OK)
+            return error_nomem(err);
+        if (may_have_some && graph_task(graph, all[i].task.id)->function)
+            continue;
         size_t nbytes = all[i].expression->call->nargs * sizeof(dk_value);
         dk_value *args = memory_calloc(lowering->memory, nbytes);
         if (!args)
@@ -323,4 +334,65 @@ dk_status delayed_emit(struct lowering *lowering, struct vector *calls, dk_graph
 dk_task_id delayed_task(const struct vector *calls, const struct dk_expression *expression)
 {
     return find(calls, expression)->task;
+}
+
+/* ---- a call for each partition ---- */
+
+static dk_status check_pending(struct vector *pending, dk_error *err)
+{
+    const struct dk_expression *previous = NULL;
+    while (pending->count) {
+        const struct dk_expression *expression = heap_pop(pending);
+        for (size_t i = 0; expression != previous && i < expression->call->nlazy; i++) {
+            if (expression->call->lazy[i]->shape != SHAPE_DELAYED)
+                return error_set(
+                    err, DK_EINVAL,
+                    "map_partitions: a delayed call of %s needs a frame: compute it first",
+                    expression->call->function->name);
+            DK_TRY(heap_push(pending, expression->call->lazy[i]));
+        }
+        previous = expression;
+    }
+    return DK_OK;
+}
+
+dk_status delayed_check_items(struct memory *memory, const struct dk_expression *list, size_t count,
+                              dk_error *err)
+{
+    if (list->call->nargs != count || list->call->nlazy != count)
+        return error_set(err, DK_EINVAL,
+                         "map_partitions: a list of delayed calls needs one for each of the %zu "
+                         "partitions",
+                         count);
+    struct vector pending;
+    vector_init(&pending, memory, sizeof(const struct dk_expression *));
+    dk_status status = heap_push(&pending, list);
+    if (status == DK_OK)
+        status = check_pending(&pending, err);
+    vector_deinit(&pending);
+    return status == DK_ENOMEM ? error_nomem(err) : status;
+}
+
+static dk_status emit_with_needed(struct lowering *lowering, const struct dk_expression *expression,
+                                  dk_graph *graph, dk_error *err)
+{
+    struct vector calls;
+    vector_init(&calls, lowering->memory, sizeof(struct lowered_call));
+    dk_status status =
+        delayed_list(lowering, &calls, &(dk_frame){.expression = expression}, 1, err);
+    if (status == DK_OK)
+        status = delayed_emit(lowering, &calls, graph, err);
+    vector_deinit(&calls);
+    return status;
+}
+
+dk_status delayed_emit_item(struct lowering *lowering, const struct dk_expression *list,
+                            int32_t item, dk_graph *graph, dk_task_id *out, dk_error *err)
+{
+    dk_task_id whole;
+    DK_TRY(dk_graph_task(graph, key_of(list->call), &whole));
+    if (!graph_task(graph, whole.id)->function)
+        DK_TRY(emit_with_needed(lowering, list, graph, err));
+    *out = (dk_task_id){graph_args(graph, graph_task(graph, whole.id))[item].as.task};
+    return DK_OK;
 }

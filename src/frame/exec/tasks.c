@@ -235,6 +235,16 @@ static dk_status value(dk_task *task, const dk_value *args, size_t nargs, dk_val
     return DK_OK;
 }
 
+/* frame.list(values...) -> the list of them */
+static dk_status make_list(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    for (size_t i = 0; i < nargs; i++)
+        (void)dk_value_ref(args[i]);
+    return dk_value_list(dk_task_context(task), args, nargs, result) == DK_OK ? DK_OK
+                                                                              : error_nomem(err);
+}
+
 dk_status frame_register(dk_context *dk, dk_error *err)
 {
     DK_TRY(dk_register_type(dk, &program_object, err));
@@ -246,6 +256,7 @@ dk_status frame_register(dk_context *dk, dk_error *err)
     DK_TRY(dk_register(dk, "frame.concat", concat, NULL, err));
     DK_TRY(dk_register(dk, "frame.item", take_item, NULL, err));
     DK_TRY(dk_register(dk, KEPT_VALUE, value, NULL, err));
+    DK_TRY(dk_register(dk, DELAYED_LIST, make_list, NULL, err));
     DK_TRY(dk_register(dk, "frame.conform", conform, NULL, err));
     DK_TRY(write_register(dk, err));
     DK_TRY(rows_register(dk, err));

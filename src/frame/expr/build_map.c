@@ -6,6 +6,7 @@
 #include "column/levels.h"
 #include "column/nullable.h"
 #include "column/table.h"
+#include "frame/delayed.h"
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
 #include "graph/graph.h"
@@ -34,7 +35,14 @@ static bool are_same_levels(const char *marked, const char *plain)
     return true;
 }
 
-/* Lazy arguments get a number in `lazy`, whose first is the frame, and are kept as DK_KIND_TASK.
+static bool is_delayed_list(const struct dk_expression *lazy)
+{
+    return lazy && lazy->shape == SHAPE_DELAYED &&
+           strcmp(lazy->call->function->name, DELAYED_LIST) == 0;
+}
+
+/* Lazy frames get a number in `lazy`, whose first is the frame, and are kept as DK_KIND_TASK. A
+ * list of delayed calls stays the value that it is, since the optimizer has no use for it.
  * `kept` and `lazy` are scratch. Takes the arguments. */
 static dk_frame map_into(dk_frame frame, const struct function *function, const dk_value *args,
                          size_t nargs, dk_table *meta, enum mapping mapping, dk_value *kept,
@@ -51,15 +59,18 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
         .tells_partition = mapping == MAP_NUMBERED,
         .takes_pushdown = mapping == MAP_PUSHDOWN,
     };
+    bool has_list = false;
     lazy[0] = frame.expression;
     for (size_t i = 0; i < nargs; i++) {
         kept[i] = args[i];
-        if (!value_lazy(args[i]))
+        has_list |= is_delayed_list(value_lazy(args[i]));
+        if (!value_lazy(args[i]) || is_delayed_list(value_lazy(args[i])))
             continue;
         lazy[call.nlazy] = value_lazy(args[i]);
         kept[i] = dk_value_task((dk_task_id){(uint32_t)call.nlazy++});
     }
-    call.takes_batches = (mapping == MAP_BATCHES || mapping == MAP_ROWS) && call.nlazy == 1;
+    call.takes_batches =
+        (mapping == MAP_BATCHES || mapping == MAP_ROWS) && call.nlazy == 1 && !has_list;
     dk_type index_type = dk_table_logical_type(meta, -1);
     dk_type old_type = frame.expression->rows->index_type;
     bool is_string_form = type_is_fixed16(type_plain(old_type)) && index_type == DK_TEXT;
@@ -80,7 +91,7 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
     const struct rowset *rows = rowset_intern(expressions, &wanted);
     dk_frame mapped = rows ? frame_of_table(frame.dk, rows, meta) : frame_nomem(frame.dk);
     for (size_t i = 0; i < nargs; i++) {
-        if (value_lazy(args[i]))
+        if (kept[i].kind == DK_KIND_TASK)
             dk_value_unref(args[i]);
     }
     return mapped;
@@ -130,6 +141,9 @@ static dk_status check_lazy(dk_frame frame, const struct dk_expression *lazy, si
         *err = *lazy->error;
         return lazy->error->status;
     }
+    if (is_delayed_list(lazy))
+        return delayed_check_items(frame.dk->memory, lazy,
+                                   (size_t)frame.expression->rows->npartitions, err);
     if (lazy->shape != SHAPE_FRAME && lazy->shape != SHAPE_SERIES && lazy->shape != SHAPE_SCALAR)
         return error_set(err, DK_EINVAL,
                          "map_partitions: argument %zu of %s is a delayed call or a groupby: "

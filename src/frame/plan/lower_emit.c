@@ -4,6 +4,8 @@
 
 #include "base/text.h"
 #include "column/table.h"
+#include "frame/delayed.h"
+#include "frame/expr/build.h"
 #include "frame/plan/emission.h"
 #include "frame/exec/file.h"
 #include "frame/exec/pass.h"
@@ -97,6 +99,19 @@ static dk_status push_given(struct emission *emission, const struct pass *pass, 
     return emission_push(args, dk_value_task(task));
 }
 
+static dk_status push_argument(struct emission *emission, const struct pass *pass, dk_value value,
+                               int32_t partition, struct vector *args)
+{
+    dk_task_id task = {0};
+    if (value.kind == DK_KIND_TASK)
+        return push_given(emission, pass, value.as.task, partition, args);
+    if (!value_lazy(value))
+        return emission_push(args, dk_value_ref(value));
+    DK_TRY(delayed_emit_item(emission->lowering, value_lazy(value), partition, emission->graph,
+                             &task, emission->err));
+    return emission_push(args, dk_value_task(task));
+}
+
 /* Calls the function for a partition: what the pass before collected of it, taken out of its list;
  * the call; and the table made of what it gave. */
 static dk_status add_map(struct emission *emission, const struct pass *pass,
@@ -116,9 +131,7 @@ static dk_status add_map(struct emission *emission, const struct pass *pass,
     if (call->tells_partition)
         DK_TRY(emission_push(args, dk_value_int(partition)));
     for (size_t i = 0; i < call->nargs; i++)
-        DK_TRY(call->args[i].kind == DK_KIND_TASK
-                   ? push_given(emission, pass, call->args[i].as.task, partition, args)
-                   : emission_push(args, dk_value_ref(call->args[i])));
+        DK_TRY(push_argument(emission, pass, call->args[i], partition, args));
     DK_TRY(emission_add(emission, dk_key_at(labels->call, partition), call->function->name, args,
                         out));
     DK_TRY(emission_push(args, dk_value_table(dk_table_ref(pass->source->table))));

@@ -194,6 +194,25 @@ static dk_status mapping_rows(dk_context *dk, struct trial *trial)
     return status;
 }
 
+/* Each partition gets the result of a delayed call, and the calls share another. */
+static dk_status mapping_delayed_calls(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    dk_table *meta = NULL;
+    DK_TRY(dk_register(dk, "give_last", give_last, NULL, NULL));
+    DK_TRY(foreign_frame(dk, NULL, 2, &df));
+    DK_TRY(dk_head(dk_col(df, "number"), 1, &(dk_compute_options){.scheduler = "sync"}, &meta));
+    dk_frame shared = dk_delayed(dk, "give_last", (dk_value[]){dk_value_int(7)}, 1);
+    dk_value calls[2];
+    for (int i = 0; i < 2; i++)
+        calls[i] = dk_lazy(dk_delayed(dk, "give_last", (dk_value[]){dk_lazy(shared)}, 1));
+    dk_value list = dk_lazy(dk_delayed(dk, "frame.list", calls, 2));
+    dk_status status = compute_rows(dk_map_partitions(df, "give_last", &list, 1, meta), 2);
+    dk_table_unref(meta);
+    return status;
+}
+
 /* A text becomes the one row of its partition. */
 static dk_status mapping_to_scalars(dk_context *dk, struct trial *trial)
 {
@@ -335,6 +354,7 @@ static const struct scenario scenarios[] = {
     {"whole_frames", whole_frames},
     {"mapping", mapping},
     {"mapping_rows", mapping_rows},
+    {"mapping_delayed_calls", mapping_delayed_calls},
     {"mapping_to_scalars", mapping_to_scalars},
     {"asking", asking},
     {"dividing", dividing},
