@@ -16,6 +16,7 @@ from . import _compute, _dask_settings, _patches
 from ._after_import import after_import, if_dask_is_supported
 from ._clients import is_dask_client
 from ._dask_protocol import DaskCollection, DaskDelayed, planned_together
+from ._dask_rechunk import plan_rechunk
 from ._requirements import release_of
 
 
@@ -127,10 +128,15 @@ def patch_dask() -> None:
         _patches.wrap(_patches.PERSIST, persist)
 
 
+def patch_arrays() -> None:
+    _patches.wrap(_patches.RECHUNK_PLAN, plan_rechunk)
+
+
 def patch_xarray() -> None:
     _patches.wrap(_patches.XARRAY_SCHEDULER, get_dask_scheduler)
 
 
 def install() -> None:
     after_import("dask", if_dask_is_supported(patch_dask))
+    after_import("dask.array", if_dask_is_supported(patch_arrays))
     after_import("xarray", patch_xarray)

@@ -16,6 +16,7 @@ from typing import Any
 
 from . import _abi, _compute, _context, _exceptions, _tasks, _values
 from ._collector import collector_paused
+from ._dask_compiler import Compiler, ordered
 from ._errors import call, check
 
 FUNCTION = b"python.local"
@@ -67,7 +68,7 @@ class Step:
     __slots__ = ("run", "task", "inputs", "users", "result", "id")
 
     def __init__(self, run: Run, task: Any) -> None:
-        self.run, self.task, self.id = run, task, -1  # until the library has it
+        self.run, self.task, self.id = run, task, -1  # until the library has it; then `task` is compiled
         self.inputs: dict[Any, Step] = {}
         self.users = bytearray()  # which the garbage collector does not track
         self.result: Any = None
@@ -79,7 +80,7 @@ def run_step(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
         step = _values.object_at(args[0].bits)
         run, inputs = step.run, step.inputs
         run.throttle.before_task()
-        step.result = run.variables.copy().run(step.task, {key: one.result for key, one in inputs.items()})
+        step.result = run.variables.copy().run(*step.task, *[one.result for one in inputs.values()])
         for one in inputs.values():
             one.users.pop()  # atomic, unlike a subtraction
             if not one.users:
@@ -126,7 +127,7 @@ class Graph:
     def add_needed(self, tasks: Mapping[Any, Any], wanted: Sequence[Any]) -> bool:
         """Adds the tasks that `wanted` needs, each after its dependencies. False: some are missing, in a cycle, or need a
         cluster. A key is looked up as seldom as possible, because a tuple is hashed anew each time."""
-        steps, run, add = self.steps, self.run, self.adder()
+        steps, run, add, compiler = self.steps, self.run, self.adder(), Compiler()
         stack: list[tuple[Any, Iterator[Any]]] = [(Step(run, None), iter(wanted))]
         while stack:
             step, keys = stack[-1]
@@ -144,6 +145,7 @@ class Graph:
             else:
                 stack.pop()
                 if stack:
+                    step.task = compiler.compile(step.task, list(step.inputs))
                     add(step)
         return True
 
@@ -175,16 +177,6 @@ def new_arguments(count: int) -> tuple[Any, memoryview]:
     for i in range(count):
         words[2 * i] = _abi.DK_KIND_TASK if i else _abi.DK_KIND_INT
     return arguments, words
-
-
-def ordered(keys: Any) -> Any:
-    """Dependencies are sets. Neighbouring chunks should run one after the other, and in the same order every time."""
-    if len(keys) < 2:
-        return keys
-    try:
-        return sorted(keys)
-    except TypeError:
-        return sorted(keys, key=str)
 
 
 def compute(tasks: Mapping[Any, Any], wanted: Sequence[Any], options: _compute.Options) -> list[Any] | None:

@@ -15,30 +15,38 @@ from dask.utils import ensure_dict, key_split
 from . import _abi, _compute, _context, _dask_in_process, _native_value, _tasks, _values
 from ._annotations import Annotations
 from ._clients import dask_clients
-from ._dask_api import Alias, DataNode, FinalizeCompute, TaskRef, collections_to_expr, convert_legacy_graph
-from ._dask_in_process import ordered
+from ._collector import collector_paused
+from ._dask_api import (
+    EXECUTE_SUBGRAPH,
+    Alias,
+    DataNode,
+    FinalizeCompute,
+    Task,
+    TaskRef,
+    collections_to_expr,
+    convert_legacy_graph,
+)
+from ._dask_compiler import Compiler, ordered
 from ._dask_shuffles import task_shuffles
 from ._kept_futures import kept_futures
+from ._known_call import exported
 from ._lifetime import Lazy
 from ._to_dask import KEPT, FutureRef
 
 TOKEN = re.compile(r"[0-9a-f]{32}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
-class Node:
-    """The first argument of the library's task, like _tasks.Call. `keys` are those of the other arguments."""
+class Node(_tasks.Call):
+    """A task of Dask's: its `function` is a program, and its `args` are the program's constants."""
 
-    __slots__ = ("task", "keys")
+    __slots__ = ()
     conversions = _native_value.object_of, _native_value.result_value  # a graph of Dask's may contain one of the library's
 
-    def __init__(self, task: Any, keys: tuple) -> None:
-        self.task, self.keys = task, keys
-
     def run(self, results: Sequence[Any]) -> Any:
-        return self.task(dict(zip(self.keys, results)))
+        return self.function(self.args, *results)
 
     def __reduce__(self) -> Any:
-        return Node, (self.task, self.keys)
+        return Node, (self.function, self.args)
 
 
 class Result(Lazy):
@@ -89,17 +97,38 @@ def future_at(key: Any) -> Lazy:
     raise KeyError(f"{key!r} is not in the graph, and no open client has a future of it: if it was persisted, persist it again")
 
 
+def cut_at(known: Mapping[Any, Lazy], task: Any) -> Any:
+    """A fused task that takes the known results as inputs, where it would compute them."""
+    if type(task) is not Task or task.func is not EXECUTE_SUBGRAPH:
+        return task
+    inner, wanted, keys, *inputs = task.args
+    given, waiting = dict(zip(keys, inputs, strict=True)), [wanted]
+    kept: dict[Any, Any] = {}
+    used: dict[Any, Any] = {}
+    while waiting:
+        if (key := waiting.pop()) in known or key in given:
+            used[key] = given.get(key, TaskRef(key))
+        elif key not in kept:
+            kept[key] = cut_at(known, inner[key])
+            waiting += kept[key].dependencies
+    return task if used.keys() <= given.keys() else Task(task.key, task.func, kept, wanted, tuple(used), *used.values())
+
+
 class Converter:
     """Converts the tasks of one graph. With `shares`, a task that another live graph has converted is the same call."""
 
     def __init__(self, graph: Any, shares: bool) -> None:
-        self.annotations = {} if isinstance(graph, Mapping) else graph.__dask_annotations__()
-        self.tasks = convert_legacy_graph(ensure_dict(graph if isinstance(graph, Mapping) else graph.__dask_graph__()))
-        self.shares = shares
-        self.made: dict[Any, Lazy] = {}
+        with collector_paused():  # Dask optimizes the graph now
+            self.annotations = {} if isinstance(graph, Mapping) else graph.__dask_annotations__()
+            self.tasks = convert_legacy_graph(ensure_dict(graph if isinstance(graph, Mapping) else graph.__dask_graph__()))
+        self.shares, self.compiler = shares, Compiler()
+        self.made: dict[Any, Lazy] = dict(exported.items())
+        if self.made:
+            self.tasks = {key: cut_at(self.made, task) for key, task in self.tasks.items()}
 
     def lazies(self, keys: Iterable[Any]) -> list[Lazy]:
-        return [self.lazy(key) for key in keys]
+        with collector_paused():
+            return [self.lazy(key) for key in keys]
 
     def lazy(self, wanted: Any) -> Lazy:
         """Depth first, without recursion: chains may be long."""
@@ -124,7 +153,7 @@ class Converter:
         return shared.get(key) if self.shares and type(task) not in (Alias, DataNode) else None
 
     def call(self, key: Any, task: Any) -> Lazy:
-        keys = tuple(task.dependencies)
+        keys = ordered(task.dependencies)
         if not all(map(self.made.__contains__, keys)):
             raise RuntimeError(f"Cycle detected in Dask: {key!r} depends on itself")
         inputs = [self.made[one] for one in keys]
@@ -135,7 +164,7 @@ class Converter:
         if type(task).__name__ == "P2PBarrierTask":
             raise NotImplementedError("cdask does not run Dask's P2P shuffles: compute the collection with Dask's client, or "
                                       "build it with method='tasks'")
-        values = (_abi.dk_value * (len(keys) + 1))(_values.object_value(Node(task, keys)),
+        values = (_abi.dk_value * (len(keys) + 1))(_values.object_value(Node(*self.compiler.compile(task, keys))),
                                                    *[_abi.dk_lazy(one._handle.frame) for one in inputs])
         asked = self.annotated(key) if self.annotations else None
         made = Result(_abi.dk_delayed_annotated(_context.current(), function_for(name_of(key)), values, len(values),
@@ -177,6 +206,15 @@ def argument_of(collection: Any) -> Lazy:
         _of_graphs[id(graph)] = Converter(graph, shares=True)
         weakref.finalize(graph, _of_graphs.pop, id(graph))
     return _of_graphs[id(graph)].lazy(collection.key)
+
+
+def arguments_of(collections: Sequence[Any]) -> list[Lazy]:
+    """The same for several, where a plain dict may be the one graph, too."""
+    kind = getattr(sys.modules.get("dask.delayed"), "Delayed", ())
+    graphs = {id(one.dask): one.dask for one in collections if isinstance(one, kind) and type(one.dask) is dict}
+    converters = {number: Converter(graph, shares=True) for number, graph in graphs.items()}
+    return [converters[id(one.dask)].lazy(one.key) if isinstance(one, kind) and id(one.dask) in converters else argument_of(one)
+            for one in collections]
 
 
 def persisted(collections: Sequence[Any], own: Sequence[Any], options: dict[str, Any]) -> tuple[list[Any], list[Any]]:

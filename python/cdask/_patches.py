@@ -40,6 +40,9 @@ OPERANDS = Internal(
 STORE_LOCK = Internal(
     "dask.utils", "get_scheduler_lock", "collection, scheduler",
     "dask.array.store(lock=True) locks across cdask's processes and workers")
+RECHUNK_PLAN = Internal(
+    "dask.array.rechunk", "plan_rechunk", "old_chunks, new_chunks, itemsize, threshold, block_size_limit",
+    "the intermediate chunks of a rechunk fit the workers of cdask's cluster")
 SCHEDULER_NAMES = Internal(
     "dask.base", "named_schedulers", None,
     "scheduler='threads', 'processes' and 'sync' mean cdask's schedulers for cdask.array and cdask.bag")

@@ -25,6 +25,7 @@ from ._dask_fusion import PASS, SLICE, Bundle, Cluster, Fusion, Outline
 from ._dask_recovery import register_by_dask_client
 from ._dask_worker import BUILD
 from ._kept_futures import future_of_value
+from ._known_call import note_export
 from ._measuring import NEVER
 from ._native_value import NativeValue
 
@@ -147,6 +148,8 @@ class DaskGraph:
         needed = tuple(self.locations[one][0] for one in step.inputs)
         key = (f"{step.name}-{self.suffix}", step.index, 1, hash((step.name, step.index, needed)) % 2**48)
         self.tasks[key] = entered(key, "run_function", step.function, constants, tuple(positions), *map(TaskRef, needed))
+        if step.function == "python" and self.suffix == SALT and type(step.arguments[0]) is not int:
+            note_export(key, step.arguments[0])
         if step.annotations:
             self.annotations[key] = step.annotations
         return key

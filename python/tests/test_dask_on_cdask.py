@@ -144,6 +144,42 @@ def test_conversions():
     check_conversions(*collections())
 
 
+@pytest.mark.parametrize("source", ["array", "dataframe", "delayed"])
+def test_converted_partitions_share_their_work(source):
+    calls = []
+
+    def counted(part):
+        calls.append(len(part))
+        return part
+
+    if source == "array":
+        columns = da.from_array(VALUES, (12, 2)).map_blocks(counted, meta=VALUES[:0])
+        made, wanted = dd.from_dask_array(columns.rechunk((3, 4)))[0], VALUES[:, 0]
+    elif source == "dataframe":
+        rows = dask.dataframe.from_pandas(TABLE[["x"]], npartitions=2).map_partitions(counted, meta=TABLE[["x"]][:0])
+        made, wanted = dd.concat([rows.repartition(npartitions=6)]).x, TABLE.x
+    else:
+        halves = [cdask.delayed(counted)(half) for half in (TABLE.x[:3], TABLE.x[3:])]
+        made, wanted = dd.from_delayed([half.iloc[i:i + 1] for half in halves for i in range(3)], meta=TABLE.x[:0]), TABLE.x
+    assert made.npartitions > 2 and not calls
+    assert made.compute().tolist() == wanted.tolist()
+    assert len(calls) == 2
+
+
+def test_a_loop_of_conversions_runs_each_once():
+    calls = []
+
+    def counted(row):
+        calls.append(row)
+        return (row[-1] + 1,)
+
+    rows = dd.from_pandas(TABLE[["k"]][:1]).clear_divisions()
+    for i in range(6):
+        rows[f"c{i}"] = rows.to_bag().map(counted).to_dataframe(meta={"next": "int64"}).next
+    assert rows.compute().values.tolist() == [[1, 2, 3, 4, 5, 6, 7]]
+    assert len(calls) == 6
+
+
 @pytest.fixture(scope="module")
 def client():
     with Client(n_workers=2, threads_per_worker=1, dashboard_address=None) as opened:

@@ -19,6 +19,7 @@ from .._expression._collections import Collection
 from .._support._typed import Typed
 from .._types._carried_labels import plain_labels
 from .._types._nullable import as_for_user
+from ._from_calls import from_delayed_calls
 from ._from_futures import are_on_cluster, from_futures
 from ._guesses import corrected
 from ._meta import as_described, example_index, has_index
@@ -142,10 +143,11 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
-    if not are_on_cluster([call[0] for call in calls]):
+    if are_on_cluster([call[0] for call in calls]):
+        made = from_futures(func, calls, meta, label)
+    elif (made := from_delayed_calls(func, calls, meta, label)) is None:
         calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
         return from_calls(Made(func, calls, (), {}, label), meta, divisions)
-    made = from_futures(func, calls, meta, label)
     return made if divisions is None or None in divisions else divided(made, divisions)
 
 

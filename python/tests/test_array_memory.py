@@ -1,0 +1,54 @@
+"""Array jobs on a cluster hold few chunks at a time, and a rechunk is planned for its workers."""
+import math
+import os
+import sys
+
+import dask.array as da
+import numpy as np
+import psutil
+import pytest
+
+from cdask.distributed import Client
+
+MEMORY_LIMIT = 400_000_000
+
+
+@pytest.fixture(scope="module")
+def client():
+    with Client(n_workers=2, threads_per_worker=1, memory_limit=MEMORY_LIMIT, dashboard_address=None) as opened:
+        yield opened
+
+
+def plan(shape, old, new, **limits):
+    chunks = [da.core.normalize_chunks(one, shape) for one in (old, new)]
+    return sys.modules["dask.array.rechunk"].plan_rechunk(*chunks, 8, **limits)
+
+
+def test_a_large_rechunk_moves_its_data_once(client):
+    """The other stages only join and split neighbours, through chunks of which a worker holds many."""
+    shape = (800, 500_000)
+    before, after, _ = plan(shape, (2, -1), (-1, 1250))
+    assert before[1] == (shape[1],) and after[0] == (shape[0],)
+    assert all(8 * math.prod(map(max, stage)) <= MEMORY_LIMIT / 16 for stage in (before, after))
+    assert math.prod(map(max, plan(shape, (2, -1), (-1, 1250), block_size_limit=2**30)[0])) > MEMORY_LIMIT / 8
+
+
+def test_a_small_rechunk_has_chunks_for_all_threads(client):
+    values = np.arange(160_000.0).reshape(400, 400)
+    assert all(math.prod(map(len, stage)) >= 8 for stage in plan(values.shape, (10, -1), (-1, 10)))
+    np.testing.assert_array_equal(da.from_array(values, (10, -1)).rechunk((-1, 10)).compute(), values)
+
+
+def bytes_written(client):
+    return sum(psutil.Process(pid).io_counters().write_bytes for pid in client.run(os.getpid).values())
+
+
+@pytest.mark.skipif(not hasattr(psutil.Process, "io_counters"), reason="the system does not count what a process writes")
+def test_fields_of_four_times_the_memory_are_combined_without_spilling(client):
+    """The slices keep Dask from fusing the two fields into one task."""
+    east, north = (da.full((400, 500, 1000), value, chunks=(1, -1, -1)).map_blocks(np.copy) for value in (1.0, 3.0))
+    assert east.nbytes + north.nbytes == 4 * 2 * MEMORY_LIMIT
+    assert (north[:2, 1:] - east[:2, :-1]).max().compute() == 2  # the workers import, and may write .pyc files
+    before = bytes_written(client)
+    assert (north[:, 1:] - east[:, :-1]).max().compute() == 2
+    assert bytes_written(client) - before < east.blocks[0].nbytes
