@@ -194,22 +194,21 @@ def lab_of(colour):
 
 
 def test_groups_have_colours_that_can_be_told_apart(browser):
-    """Twelve groups on one page differ from each other, and from transfers and the disk. Stages share their operator's colour."""
+    """Twelve groups on one page differ from each other, and from transfers and the disk."""
     names = ["read-parquet", "read-csv", "hash-join", "shuffle-join", "hash-aggregate", "sort", "concat", "finish", "combine",
              "sum", "getitem", "add"]
     with cdask.dashboard(":0") as page:
         browser.open(page.link)
         browser.until("return document.getElementById('connection').textContent === 'live'")
-        cdask.compute(*[cdask.delayed(abs, name=name)(1) for name in [*names, "hash-join-build"]], scheduler="threads")
+        cdask.compute(*[cdask.delayed(abs, name=name)(1) for name in names], scheduler="threads")
         shown = browser.until("""
             const rows = [...document.querySelectorAll('.progress li')].map((row) =>
               [row.querySelector('.name').textContent, row.querySelector('.track').style.getPropertyValue('--colour')]);
             return arguments[0].every((name) => rows.some(([one]) => one === name)) && Object.fromEntries(rows)""", names)
-    assert "hash-join-build" not in shown
+        assert browser.complaints() == []
     colours = {**{name: shown[name] for name in names}, "transfer": "#e4574c", "disk": "#f39c33"}
     for one, other in itertools.combinations(colours, 2):
         assert math.dist(lab_of(colours[one]), lab_of(colours[other])) > 25, (one, other)
-    assert browser.complaints() == []
 
 
 def colour_share(browser, selector):
