@@ -267,7 +267,6 @@ typedef struct dk_arrow_options {
     bool wide_times;
     uint64_t reserved[15];
 } dk_arrow_options;
-int dk_main(dk_context *host, int argc, char **argv);
 typedef enum dk_kind {
     DK_KIND_NULL = 0,
     DK_KIND_BOOL = 1,
@@ -323,6 +322,11 @@ dk_value dk_value_find(dk_value map, const char *key);
 void *dk_value_as_object(dk_value value, const dk_object_type *type);
 int64_t dk_value_nbytes(dk_value value);
 const char *dk_kind_name(dk_kind kind);
+dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
+dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
+void dk_digest(const void *data, size_t nbytes, char out[33]);
+void dk_thread_run(dk_value work);
+int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_file_options {
     const char *format;
     const char *compression;

@@ -29,8 +29,8 @@ static void check(bool holds)
 
 static void pack_again(dk_context *dk, const struct payload_task *task, struct vector *out)
 {
-    check(payload_pack_task(dk, task->function->name, task->args, task->nargs, task->keys, out,
-                            NULL) == DK_OK);
+    check(payload_pack_task(dk, task->function->name, task->args, task->nargs, task->keys, NULL,
+                            out, NULL) == DK_OK);
 }
 
 static void read_task(dk_context *dk, struct wire_bytes bytes)
@@ -38,12 +38,12 @@ static void read_task(dk_context *dk, struct wire_bytes bytes)
     struct payload_task first;
     struct payload_task second;
     struct vector packed[2];
-    if (payload_unpack_task(dk, bytes, &first, NULL) != DK_OK)
+    if (payload_unpack_task(dk, bytes, NULL, &first, NULL) != DK_OK)
         return;
     for (int i = 0; i < 2; i++)
         vector_init(&packed[i], dk->memory, 1);
     pack_again(dk, &first, &packed[0]);
-    check(payload_unpack_task(dk, bytes_of(&packed[0]), &second, NULL) == DK_OK);
+    check(payload_unpack_task(dk, bytes_of(&packed[0]), NULL, &second, NULL) == DK_OK);
     pack_again(dk, &second, &packed[1]);
     check(packed[0].count == packed[1].count &&
           memcmp(packed[0].data, packed[1].data, packed[0].count) == 0);

@@ -5,7 +5,8 @@
 #include "base/error.h"
 #include "wire/box.h"
 
-/* A task of "update-graph-native" is [key, dependencies, order, code, options, needs Python]. */
+/* A task of "update-graph-native" is [key, dependencies, order, code, options, needs Python,
+ * buffers]. */
 enum {
     PART_KEY,
     PART_DEPENDENCIES,
@@ -13,12 +14,14 @@ enum {
     PART_CODE,
     PART_OPTIONS,
     PART_NEEDS_PYTHON,
+    PART_BUFFERS = TASK_PART_BUFFERS,
     NPARTS
 };
 
 struct lineage_task {
     uint32_t *block; /* the dependencies, then the code; NULL: scattered, or another client's */
     struct wire_box *options; /* priority, retries and restrictions; NULL: none */
+    struct wire_box *buffers; /* their names; NULL: none */
     int64_t order;
     uint32_t ndependencies;
     uint32_t code_nbytes;
@@ -47,6 +50,9 @@ static void clear_task(struct lineage *lineage, struct lineage_task *task)
 {
     memory_free(lineage->memory, task->block, block_nbytes(task));
     wire_box_unref(task->options);
+    if (task->buffers)
+        buffer_table_release_all(&lineage->buffers, &task->buffers->value);
+    wire_box_unref(task->buffers);
     lineage->nfailed -= task->has_failed;
     *task = (struct lineage_task){0};
 }
@@ -55,6 +61,7 @@ void lineage_init(struct lineage *lineage, struct memory *memory)
 {
     *lineage = (struct lineage){.memory = memory};
     keys_init(&lineage->keys, memory);
+    buffer_table_init(&lineage->buffers, memory);
     vector_init(&lineage->tasks, memory, sizeof(struct lineage_task));
     vector_init(&lineage->revived, memory, sizeof(uint32_t));
     vector_init(&lineage->scratch, memory, 1);
@@ -65,6 +72,7 @@ void lineage_deinit(struct lineage *lineage)
     for (uint32_t id = 0; id < lineage->tasks.count; id++)
         clear_task(lineage, task_at(lineage, id));
     keys_deinit(&lineage->keys);
+    buffer_table_deinit(&lineage->buffers);
     vector_deinit(&lineage->tasks);
     vector_deinit(&lineage->revived);
     vector_deinit(&lineage->scratch);
@@ -238,6 +246,15 @@ static dk_status box_options(struct lineage *lineage, const struct wire_value *g
     return count && !*out ? DK_ENOMEM : DK_OK;
 }
 
+static dk_status hold_buffers(struct lineage *lineage, const struct wire_value *names,
+                              struct lineage_task *task)
+{
+    if (!buffer_table_hold_all(&lineage->buffers, names))
+        return DK_EPARSE;
+    task->buffers = wire_box_new(lineage->memory, names);
+    return task->buffers ? DK_OK : DK_ENOMEM;
+}
+
 /* The first definition of a key stands, as in the scheduler. */
 static dk_status define(struct lineage *lineage, const struct wire_value *item,
                         struct wire_box *graph_options, uint32_t *id)
@@ -255,6 +272,8 @@ static dk_status define(struct lineage *lineage, const struct wire_value *item,
     memcpy(task->block + task->ndependencies, parts[PART_CODE].as.bytes, task->code_nbytes);
     task->order = lineage->next_order++;
     task->needs_python = item->count > PART_NEEDS_PYTHON && wire_is_true(&parts[PART_NEEDS_PYTHON]);
+    if (item->count > PART_BUFFERS)
+        DK_TRY(hold_buffers(lineage, &parts[PART_BUFFERS], task));
     bool has_own = item->count > PART_OPTIONS && parts[PART_OPTIONS].kind == WIRE_MAP;
     task->options =
         has_own ? wire_box_new(lineage->memory, &parts[PART_OPTIONS]) : wire_box_ref(graph_options);
@@ -312,6 +331,22 @@ static dk_status note_graph(struct lineage *lineage, const struct wire_value *gr
     return status;
 }
 
+/* The message uses its buffers until its tasks do. */
+static dk_status note_graph_with_buffers(struct lineage *lineage, const struct wire_value *graph)
+{
+    const struct wire_value *buffers = wire_find(graph, "buffers");
+    uint32_t count = buffers && buffers->kind == WIRE_MAP ? buffers->count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct wire_entry *entry = &buffers->as.entries[i];
+        DK_TRY(buffer_table_add(&lineage->buffers, &entry->key,
+                                wire_box_new(lineage->memory, &entry->value)));
+    }
+    DK_TRY(note_graph(lineage, graph));
+    for (uint32_t i = 0; i < count; i++)
+        buffer_table_release(&lineage->buffers, &buffers->as.entries[i].key);
+    return DK_OK;
+}
+
 /* ---- messages ---- */
 
 dk_status lineage_note_sent(struct lineage *lineage, const struct wire_value *message)
@@ -320,7 +355,7 @@ dk_status lineage_note_sent(struct lineage *lineage, const struct wire_value *me
     const struct wire_value *keys = wire_find(message, "keys");
     lineage->revived.count = 0;
     if (wire_text_is(op, "update-graph-native"))
-        return note_graph(lineage, message);
+        return note_graph_with_buffers(lineage, message);
     if (wire_text_is(op, "client-releases-keys") || wire_text_is(op, "cancel-keys"))
         return with_tasks(lineage, keys, release);
     if (wire_text_is(op, "report-key"))
@@ -392,7 +427,29 @@ static struct wire_value describe(const struct lineage *lineage, uint32_t id, in
     wire_add(&parts, wire_bin(code));
     wire_add(&parts, wire_box_value(task->options));
     wire_add(&parts, wire_bool(task->needs_python));
+    if (task->buffers)
+        wire_add(&parts, task->buffers->value);
     return wire_end_array(&parts);
+}
+
+/* {name: payload} of the buffers that these tasks use. */
+static struct wire_value list_buffers(struct lineage *lineage, const struct collection *found,
+                                      struct wire_builder *builder)
+{
+    struct buffer_table *table = &lineage->buffers;
+    struct wire_filling map = wire_begin_map(builder, table->names.count);
+    for (size_t i = 0; i < table->entries.count; i++)
+        ((struct buffer_entry *)table->entries.data)[i].is_marked = false;
+    for (uint32_t id = found->first; id != KEY_NONE; id = task_at(lineage, id)->next) {
+        struct wire_value names = wire_box_value(task_at(lineage, id)->buffers);
+        for (uint32_t i = 0; i < names.count; i++) {
+            struct buffer_entry *entry = buffer_table_find(table, &names.as.items[i]);
+            if (!entry->is_marked)
+                wire_put_key(&map, names.as.items[i], entry->box->value);
+            entry->is_marked = true;
+        }
+    }
+    return wire_end_map(&map);
 }
 
 /* The graph whose wanted keys are the tasks found so far. */
@@ -411,10 +468,12 @@ static struct wire_value graph_of(struct lineage *lineage, struct collection *fo
         if (task_at(lineage, id)->block)
             wire_add(&tasks, describe(lineage, id, found->first_order, builder));
     }
-    struct wire_filling graph = wire_begin_map(builder, 4);
+    struct wire_filling graph = wire_begin_map(builder, 5);
     wire_put(&graph, "op", wire_text("update-graph-native"));
     wire_put(&graph, "tasks", wire_end_array(&tasks));
     wire_put(&graph, "keys", wire_end_array(&wanted));
+    if (lineage->buffers.names.count)
+        wire_put(&graph, "buffers", list_buffers(lineage, found, builder));
     wire_put(&graph, "resubmitted", wire_bool(true));
     return wire_end_map(&graph);
 }

@@ -7,7 +7,7 @@
 #ifndef CORE_LINEAGE_H
 #define CORE_LINEAGE_H
 
-#include "core/keys.h"
+#include "core/buffer_table.h"
 #include "wire/build.h"
 
 struct lineage {
@@ -16,6 +16,7 @@ struct lineage {
     struct vector tasks;   /* of struct lineage_task, by the number of the key */
     struct vector revived; /* of uint32_t: dormant tasks that the last message has named */
     struct vector scratch; /* of char */
+    struct buffer_table buffers;
     int64_t next_order;
     uint32_t nfailed;
 };

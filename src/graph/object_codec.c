@@ -1,6 +1,9 @@
 #include "graph/object_codec.h"
 
+#include <cdask/binding.h>
+
 #include "base/error.h"
+#include "base/hash.h"
 #include "graph/context.h"
 #include "graph/value.h"
 
@@ -48,6 +51,14 @@ dk_status object_pack(dk_context *dk, dk_value object, dk_value *bytes, dk_error
                      type->name, dk_kind_name(bytes->kind));
 }
 
+static dk_status refuse_unknown(const char *name, dk_error *err)
+{
+    return error_set(err, DK_ENOTSUP,
+                     "an object of type '%s' has come from another process: register the type "
+                     "here, too, with dk_register_type()",
+                     name);
+}
+
 dk_status object_unpack(dk_context *dk, const char *name, const void *bytes, size_t nbytes,
                         dk_value *out, dk_error *err)
 {
@@ -55,12 +66,8 @@ dk_status object_unpack(dk_context *dk, const char *name, const void *bytes, siz
     void *object = NULL;
     const dk_object_type *type = registry_find_type(&dk->registry, name);
     err = err ? err : &unwanted;
-    if (!type) {
-        return error_set(err, DK_ENOTSUP,
-                         "an object of type '%s' has come from another process: register the "
-                         "type here, too, with dk_register_type()",
-                         name);
-    }
+    if (!type)
+        return refuse_unknown(name, err);
     err->message[0] = 0;
     dk_status status = type->unpack(dk, bytes, nbytes, &object, err);
     if (status != DK_OK)
@@ -94,35 +101,105 @@ dk_status dk_parts_add(dk_parts *parts, const void *data, size_t nbytes,
     return status;
 }
 
+static void release_bytes(void *block)
+{
+    dk_value_unref((dk_value){.kind = DK_KIND_BYTES, .as.block = block});
+}
+
+dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes)
+{
+    dk_value copy;
+    DK_TRY(value_bytes(parts->list.memory, data, nbytes, &copy));
+    return dk_parts_add(parts, dk_value_data(copy, NULL), nbytes, release_bytes, copy.as.block);
+}
+
+static dk_status pack_as_one_part(dk_context *dk, dk_value object, struct dk_parts *parts,
+                                  dk_error *err)
+{
+    dk_value bytes = dk_value_null();
+    size_t nbytes = 0;
+    DK_TRY(object_pack(dk, object, &bytes, err));
+    const char *data = dk_value_data(bytes, &nbytes);
+    dk_status status = dk_parts_add(parts, data, nbytes, release_bytes, bytes.as.block);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
 dk_status object_pack_parts(dk_context *dk, dk_value object, struct dk_parts *parts, dk_error *err)
 {
     dk_error unwanted = {0};
     const struct dk_block *block = object.as.block;
     const dk_object_type *type = block->type;
+    if (!type->pack_parts)
+        return pack_as_one_part(dk, object, parts, err);
     err = err ? err : &unwanted;
     DK_TRY(check_type(dk, type, err));
     err->message[0] = 0;
+    size_t before = parts->list.count;
     dk_status status = type->pack_parts(dk, block->object, parts, err);
     if (status != DK_OK)
         return blame_type(err, "pack", type->name, status);
-    if (parts->list.count)
+    if (parts->list.count > before)
         return DK_OK;
     return error_set(err, DK_ETYPE, "packing an object of type '%s' gave no parts", type->name);
 }
 
-dk_status object_unpack_parts(dk_context *dk, const dk_object_type *type, const dk_part *parts,
-                              size_t nparts, dk_value *out, dk_error *err)
+/* The owners follow the parts in one block, where dk_part_owner() finds them. */
+static size_t received_nbytes(size_t count)
 {
+    return count * (sizeof(dk_part) + sizeof(dk_value));
+}
+
+dk_status received_parts_init(struct received_parts *parts, struct memory *memory, size_t count)
+{
+    dk_part *list = memory_calloc(memory, received_nbytes(count));
+    if (!list)
+        return DK_ENOMEM;
+    *parts = (struct received_parts){memory, count, list, (dk_value *)(void *)(list + count)};
+    return DK_OK;
+}
+
+void received_parts_deinit(struct received_parts *parts)
+{
+    for (size_t i = 0; i < parts->count; i++)
+        dk_value_unref(parts->owners[i]);
+    memory_free(parts->memory, parts->list, received_nbytes(parts->count));
+}
+
+void received_parts_own(struct received_parts *parts, size_t index, dk_value owner)
+{
+    parts->owners[index] = owner;
+    parts->list[index].data = dk_value_data(owner, &parts->list[index].nbytes);
+}
+
+dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index)
+{
+    const dk_value *owners = (const dk_value *)(const void *)(parts + nparts);
+    return index < nparts ? owners[index] : dk_value_null();
+}
+
+dk_status object_unpack_parts(dk_context *dk, const char *name, const struct received_parts *parts,
+                              dk_value *out, dk_error *err)
+{
+    if (parts->count == 1)
+        return object_unpack(dk, name, parts->list->data, parts->list->nbytes, out, err);
     dk_error unwanted = {0};
     void *object = NULL;
+    const dk_object_type *type = registry_find_type(&dk->registry, name);
     err = err ? err : &unwanted;
+    if (!type)
+        return refuse_unknown(name, err);
     if (!type->unpack_parts)
-        return error_set(err, DK_ENOTSUP, "an object of type '%s' in %zu parts", type->name,
-                         nparts);
+        return error_set(err, DK_ENOTSUP, "an object of type '%s' in %zu parts", name,
+                         parts->count);
     err->message[0] = 0;
-    dk_status status = type->unpack_parts(dk, parts, nparts, &object, err);
+    dk_status status = type->unpack_parts(dk, parts->list, parts->count, &object, err);
     if (status != DK_OK)
-        return blame_type(err, "unpack", type->name, status);
+        return blame_type(err, "unpack", name, status);
     err->message[0] = 0;
     return value_object(dk->memory, type, object, out);
+}
+
+void dk_digest(const void *data, size_t nbytes, char out[33])
+{
+    token_text(token_of(data, nbytes), out);
 }

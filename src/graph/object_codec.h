@@ -24,13 +24,27 @@ struct held_part {
 void object_parts_init(struct dk_parts *parts, struct memory *memory);
 /* Releases them. */
 void object_parts_deinit(struct dk_parts *parts);
-/* Packs an object of a type with `pack_parts` into at least one part.   Errors: as object_pack().
- */
+/* Appends the object's parts. An only part is what object_pack() gives.   Errors: the same. */
 dk_status object_pack_parts(dk_context *dk, dk_value object, struct dk_parts *parts,
                             dk_error *err) DK_NODISCARD;
-/* Errors: as object_unpack(), DK_ENOTSUP (the type does without parts). */
-dk_status object_unpack_parts(dk_context *dk, const dk_object_type *type, const dk_part *parts,
-                              size_t nparts, dk_value *out, dk_error *err) DK_NODISCARD;
+
+/* The parts of an object that has arrived. The caller fills in both arrays. */
+struct received_parts {
+    struct memory *memory;
+    size_t count;
+    dk_part *list;
+    dk_value *owners; /* a reference each, see dk_part_owner(); at first all are null */
+};
+
+dk_status received_parts_init(struct received_parts *parts, struct memory *memory,
+                              size_t count) DK_NODISCARD;
+void received_parts_deinit(struct received_parts *parts);
+/* The part lies in `owner`, a bytes value that the object may write to. *Takes* it. */
+void received_parts_own(struct received_parts *parts, size_t index, dk_value owner);
+
+/* As object_unpack().   Errors: also DK_ENOTSUP (the type does without parts). */
+dk_status object_unpack_parts(dk_context *dk, const char *name, const struct received_parts *parts,
+                              dk_value *out, dk_error *err) DK_NODISCARD;
 
 /* Makes an object of the type called `name`.
  * Errors: DK_ENOTSUP (it is not registered here), what unpacking gives, DK_ENOMEM. */

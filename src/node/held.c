@@ -1,5 +1,7 @@
 #include "node/held.h"
 
+#include "graph/value.h"
+
 struct held *held_new(struct memory *memory, struct message *message)
 {
     struct held *held = memory_alloc(memory, sizeof(*held));
@@ -34,5 +36,18 @@ static void unref(void *self)
 
 struct payload_owner held_owner(struct held *held)
 {
-    return (struct payload_owner){held, ref, unref};
+    return (struct payload_owner){held, ref, unref, NULL};
+}
+
+static dk_status give(void *self, struct wire_bytes frame, dk_value *out)
+{
+    struct held *held = self;
+    ref(held);
+    return value_lent(held->memory, DK_KIND_BYTES, (struct lent_bytes){frame.data, unref, held},
+                      frame.nbytes, out);
+}
+
+struct payload_owner held_giving_owner(struct held *held)
+{
+    return (struct payload_owner){held, ref, unref, give};
 }

@@ -19,5 +19,7 @@ struct held *held_new(struct memory *memory, struct message *message) DK_NODISCA
 void held_unref(struct held *held);
 /* For payload_unpack_value(). */
 struct payload_owner held_owner(struct held *held);
+/* The same if the frames are read only once, so that objects may keep them and write to them. */
+struct payload_owner held_giving_owner(struct held *held);
 
 #endif

@@ -1,10 +1,10 @@
-/* Large results for peers of this machine: in shared memory, of which the answer to get_data only
- * says where it is.
+/* Large payloads for peers of this machine: in shared memory, of which a message has only an entry:
  *
- *     {"status": "OK", "data": {...}, "shared": [[key, header, process, descriptor, bytes,
- *                                                 [[place, bytes] of each frame]] ...]}
+ *     [key, header, process, descriptor, bytes, [[place, bytes] of each frame], inode]
  *
- * The peer maps it before it says that it has the answer; until then the descriptor stays open. */
+ * The answer to get_data lists entries as "shared". So do scatter and update_data, in the order of
+ * their data. The descriptor stays open until the peer has answered; if the sender gives up before,
+ * the inode tells that the number is another file's. */
 #ifndef NODE_SHARE_H
 #define NODE_SHARE_H
 
@@ -16,15 +16,16 @@
 /* Smaller ones travel in the answer itself. */
 #define SHARE_NBYTES ((size_t)64 * 1024)
 
-/* A result in shared memory. */
+/* A payload in shared memory. */
 struct share {
     int fd; /* -1: it is in none */
+    int64_t inode;
     struct pieces pieces;
     struct vector header; /* of char: the payload's */
 };
 
-/* Copies `packed` there, which may go then.   Thread: any.   Errors: DK_EIO, DK_ENOMEM. */
-dk_status share_put(struct memory *memory, const struct payload_value *packed, struct share *out,
+/* Copies `payload` there, which may go then.   Thread: any.   Errors: DK_EIO, DK_ENOMEM. */
+dk_status share_put(struct memory *memory, const struct wire_payload *payload, struct share *out,
                     dk_error *err) DK_NODISCARD;
 /* One that was put, or {.fd = -1}. */
 void share_close(struct share *share);
@@ -45,10 +46,18 @@ struct shared {
  * close. */
 dk_status shared_open(struct memory *memory, const struct wire_value *entry, struct shared *out,
                       dk_error *err) DK_NODISCARD;
+/* The same for a process that passes it on. It keeps `*fd` open for shared_pass_on(). */
+dk_status shared_adopt(struct memory *memory, const struct wire_value *entry, struct shared *out,
+                       int *fd, dk_error *err) DK_NODISCARD;
+/* That entry with this process's descriptor. */
+struct wire_value shared_pass_on(const struct wire_value *entry, int fd,
+                                 struct wire_builder *builder);
 /* What was made of it with its owner may stay. */
 void shared_close(struct shared *shared);
 /* For payload_unpack_value(). */
 struct wire_value shared_value(const struct shared *shared);
-struct payload_owner shared_owner(const struct shared *shared);
+/* Objects get the frames in the segment's private mapping, so the frames themselves never change.
+ */
+struct payload_owner shared_owner(struct segment *segment);
 
 #endif

@@ -40,7 +40,8 @@ dk_status dk_run_packed_task(dk_context *dk, dk_part task, const dk_value *input
 {
     struct payload_task unpacked;
     DK_TRY(context_check(dk, err));
-    DK_TRY(payload_unpack_task(dk, (struct wire_bytes){task.data, task.nbytes}, &unpacked, err));
+    DK_TRY(
+        payload_unpack_task(dk, (struct wire_bytes){task.data, task.nbytes}, NULL, &unpacked, err));
     dk_status status = ninputs >= unpacked.nkeys
                            ? run_with_inputs(dk, &unpacked, inputs, result, err)
                            : error_set(err, DK_EINVAL, "%s needs %u inputs, and was given %zu",

@@ -5,6 +5,7 @@
  *     {0: k}                          the result called keys[k] (payload/task.c)
  *     {1: schema}, {1: [whole]}       a table; its buffers are frames, or with the schema
  *     {2: type}, {2: [type, bytes]}   an object; its bytes are a frame, or here
+ *     {2: [type, part, ...]}          an object in a task; a part is bytes, or a buffer's name
  */
 #ifndef PAYLOAD_PLAIN_H
 #define PAYLOAD_PLAIN_H
@@ -13,6 +14,7 @@
 
 #include "base/arena.h"
 #include "base/vector.h"
+#include "payload/task.h"
 #include "payload/value.h"
 #include "wire/value.h"
 
@@ -27,6 +29,8 @@ struct plain_packer {
     dk_error *err;
     struct vector *payloads; /* of struct payload_value *, in the arena: what tables and objects
                                 become for a message; NULL: they are part of the value */
+    const struct task_buffer_sink *sink; /* NULL: objects are packed whole */
+    struct dk_parts *parts;              /* with a sink: of objects, which are borrowed */
 };
 
 /* Makes `*out` of `value`, which it borrows, with the arena and what is owned.   Errors: as
@@ -44,6 +48,7 @@ struct plain_unpacker {
     const struct payload_owner *owner; /* of the frames; NULL: they are copied */
     bool has_tags;                     /* false: a map with numbers is what it seems */
     dk_error *err;
+    const struct task_buffer_source *source; /* NULL: there are no such buffers */
 };
 
 /* Makes the value of `from`; nothing of it is needed after.   Errors: as payload_unpack_value(). */

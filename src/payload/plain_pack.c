@@ -112,11 +112,38 @@ static dk_status own(struct plain_packer *packer, dk_value value)
     return error_nomem(packer->err);
 }
 
+/* The sink takes the large parts out of `parts`. */
+static dk_status pack_object_in_parts(struct plain_packer *packer, dk_value object,
+                                      struct wire_value *out)
+{
+    struct vector *parts = &packer->parts->list;
+    size_t first = parts->count;
+    DK_TRY(object_pack_parts(packer->dk, object, packer->parts, packer->err));
+    size_t count = parts->count - first;
+    struct wire_value *items = arena_alloc(packer->arena, (1 + count) * sizeof(*items));
+    if (!items || count >= UINT32_MAX)
+        return error_nomem(packer->err);
+    items[0] = wire_text(object.as.block->type->name);
+    struct held_part *list = parts->data;
+    for (size_t i = count; i-- > 0;) {
+        struct held_part held = list[first + i];
+        items[1 + i] = wire_bin((struct wire_bytes){held.part.data, held.part.nbytes});
+        if (held.part.nbytes < TASK_BUFFER_NBYTES)
+            continue;
+        list[first + i] = list[--parts->count];
+        if (packer->sink->add(packer->sink->self, &held, &items[1 + i]) != DK_OK)
+            return error_nomem(packer->err);
+    }
+    return plain_tag(packer, TAG_OBJECT, wire_array(items, (uint32_t)count + 1), out);
+}
+
 static dk_status pack_object(struct plain_packer *packer, dk_value object, struct wire_value *out)
 {
     dk_value bytes = dk_value_null();
     size_t nbytes = 0;
     struct wire_value type = wire_text(object.as.block->type->name);
+    if (packer->sink && object.as.block->type->pack_parts)
+        return pack_object_in_parts(packer, object, out);
     DK_TRY(object_pack(packer->dk, object, &bytes, packer->err));
     DK_TRY(own(packer, bytes));
     const char *data = dk_value_data(bytes, &nbytes);

@@ -86,16 +86,68 @@ static dk_status unpack_table(struct plain_unpacker *unpacker, const struct wire
 /* Names of types are looked up as C strings. */
 #define TYPE_NAME_MAX 256
 
+static dk_status read_type(struct plain_unpacker *unpacker, const struct wire_value *type,
+                           char name[TYPE_NAME_MAX])
+{
+    if (type->kind != WIRE_TEXT || type->count >= TYPE_NAME_MAX)
+        return damaged(unpacker, "the type of an object");
+    memcpy(name, type->as.bytes, type->count);
+    name[type->count] = '\0';
+    return DK_OK;
+}
+
 static dk_status get_object(struct plain_unpacker *unpacker, const struct wire_value *type,
                             struct wire_bytes bytes, dk_value *out)
 {
     char name[TYPE_NAME_MAX];
-    if (type->kind != WIRE_TEXT || type->count >= sizeof(name))
-        return damaged(unpacker, "the type of an object");
-    memcpy(name, type->as.bytes, type->count);
-    name[type->count] = '\0';
+    DK_TRY(read_type(unpacker, type, name));
     dk_status status =
         object_unpack(unpacker->dk, name, bytes.data, bytes.nbytes, out, unpacker->err);
+    return status == DK_ENOMEM ? error_nomem(unpacker->err) : status;
+}
+
+/* `items` has one for each part. */
+static dk_status list_parts(struct plain_unpacker *unpacker, const struct wire_value *items,
+                            struct arena *arena, struct received_parts *parts)
+{
+    struct wire_value *names = arena_alloc(arena, parts->count * sizeof(*names));
+    dk_value *buffers = arena_alloc(arena, parts->count * sizeof(*buffers));
+    uint32_t count = 0;
+    if (!names || !buffers)
+        return DK_ENOMEM;
+    for (size_t i = 0; i < parts->count; i++) {
+        if (items[i].kind == WIRE_BIN)
+            parts->list[i] = (dk_part){items[i].as.bytes, items[i].count};
+        else if (items[i].kind == WIRE_TEXT && unpacker->source)
+            names[count++] = items[i];
+        else
+            return damaged(unpacker, "an object");
+    }
+    if (count)
+        DK_TRY(unpacker->source->fetch(unpacker->source->self, wire_array(names, count), buffers,
+                                       unpacker->err));
+    for (size_t i = 0; i < parts->count; i++)
+        if (items[i].kind == WIRE_TEXT)
+            received_parts_own(parts, i, *buffers++);
+    return DK_OK;
+}
+
+/* Of [type, part, ...]. */
+static dk_status get_object_in_parts(struct plain_unpacker *unpacker, const struct wire_value *list,
+                                     dk_value *out)
+{
+    char name[TYPE_NAME_MAX];
+    struct received_parts parts;
+    struct arena arena;
+    DK_TRY(read_type(unpacker, list->as.items, name));
+    if (received_parts_init(&parts, unpacker->dk->memory, list->count - 1) != DK_OK)
+        return error_nomem(unpacker->err);
+    arena_init(&arena, unpacker->dk->memory);
+    dk_status status = list_parts(unpacker, list->as.items + 1, &arena, &parts);
+    if (status == DK_OK)
+        status = object_unpack_parts(unpacker->dk, name, &parts, out, unpacker->err);
+    arena_deinit(&arena);
+    received_parts_deinit(&parts);
     return status == DK_ENOMEM ? error_nomem(unpacker->err) : status;
 }
 
@@ -114,6 +166,8 @@ static dk_status unpack_object(struct plain_unpacker *unpacker, const struct wir
         bytes = (struct wire_bytes){bin->as.bytes, bin->count};
         return get_object(unpacker, &content->as.items[0], bytes, out);
     }
+    if (content->kind == WIRE_ARRAY && content->count > 1)
+        return get_object_in_parts(unpacker, content, out);
     if (!next_frame(unpacker, &bytes))
         return damaged(unpacker, "an object");
     return get_object(unpacker, content, bytes, out);

@@ -16,6 +16,24 @@
 #include "graph/registry.h"
 #include "wire/value.h"
 
+/* A part of an object is a *buffer* from this size on. The task has only its name, and the
+ * scheduler keeps its bytes (node/scheduler/buffers.c). */
+#define TASK_BUFFER_NBYTES ((size_t)256 << 10)
+
+struct held_part;
+
+struct task_buffer_sink {
+    /* *Takes* the part, also on failure. `*name` lives as long as the sink.   Errors: DK_ENOMEM. */
+    dk_status (*add)(void *self, const struct held_part *part, struct wire_value *name);
+    void *self;
+};
+
+struct task_buffer_source {
+    /* Makes a bytes value for each name, which nobody else uses. On failure there are none. */
+    dk_status (*fetch)(void *self, struct wire_value names, dk_value *out, dk_error *err);
+    void *self;
+};
+
 /* Appends the canonical bytes (core/keys.h) of `key` to `out`, a vector of char.
  * Errors: DK_ENOMEM. */
 dk_status payload_pack_key(dk_key key, struct vector *out) DK_NODISCARD;
@@ -24,18 +42,20 @@ dk_status payload_pack_key(dk_key key, struct vector *out) DK_NODISCARD;
  * processes know it by, if it is registered here. The argument dk_value_task(i) is the result of
  * the task whose key's canonical bytes are keys[i].
  *
- * Tables are written out, objects packed.
+ * Tables are written out, objects packed. Without a `sink` their buffers are, too.
  * Errors: DK_ENOTSUP (an object whose type cannot leave its process), DK_EINVAL (nested deeper than
  * WIRE_DEPTH_MAX), DK_EOVERFLOW (a text, bytes or buffer beyond 4 GiB), what packing an object
  * gives, DK_ENOMEM. */
 dk_status payload_pack_task(dk_context *dk, const char *function, const dk_value *args,
-                            size_t nargs, const struct wire_bytes *keys, struct vector *out,
+                            size_t nargs, const struct wire_bytes *keys,
+                            const struct task_buffer_sink *sink, struct vector *out,
                             dk_error *err) DK_NODISCARD;
 
 /* The same for a task of a graph, which is defined: keys[i] is the key of its task i, of those that
  * the task's arguments name. */
 dk_status payload_pack_graph_task(const dk_graph *graph, dk_task_id id,
-                                  const struct wire_bytes *keys, struct vector *out,
+                                  const struct wire_bytes *keys,
+                                  const struct task_buffer_sink *sink, struct vector *out,
                                   dk_error *err) DK_NODISCARD;
 
 /* A task that can be run as soon as its dependencies are there. */
@@ -50,13 +70,14 @@ struct payload_task {
 };
 
 /* Reads what payload_pack_task() wrote. Nothing of `bytes` is needed after. Any bytes may be given:
- * what is built is at most some 32 times as large.
+ * what is built is at most some 32 times as large. `source` may be NULL.
  *
  * Ownership: `*out` is the caller's, payload_task_deinit() ends it; untouched on failure.
  * Errors: DK_EPARSE (no native task; `err` says why), DK_EKEY (no such function here; names it),
  * DK_ENOTSUP (an object of a type that is not registered here; names it), what unpacking an object
- * gives, DK_ENOMEM. */
-dk_status payload_unpack_task(dk_context *dk, struct wire_bytes bytes, struct payload_task *out,
+ * or the source gives, DK_ENOMEM. */
+dk_status payload_unpack_task(dk_context *dk, struct wire_bytes bytes,
+                              const struct task_buffer_source *source, struct payload_task *out,
                               dk_error *err) DK_NODISCARD;
 void payload_task_deinit(struct payload_task *task);
 

@@ -94,28 +94,34 @@ static dk_status pack_task(struct plain_packer *packer, const char *function, co
 }
 
 dk_status payload_pack_task(dk_context *dk, const char *function, const dk_value *args,
-                            size_t nargs, const struct wire_bytes *keys, struct vector *out,
-                            dk_error *err)
+                            size_t nargs, const struct wire_bytes *keys,
+                            const struct task_buffer_sink *sink, struct vector *out, dk_error *err)
 {
     struct arena arena;
     struct vector owned;
+    struct dk_parts parts;
     const struct function *known = registry_find(&dk->registry, function);
     arena_init(&arena, dk->memory);
     vector_init(&owned, dk->memory, sizeof(dk_value));
-    struct plain_packer packer = {.dk = dk, .arena = &arena, .owned = &owned, .err = err};
+    object_parts_init(&parts, dk->memory);
+    struct plain_packer packer = {
+        .dk = dk, .arena = &arena, .owned = &owned, .err = err, .sink = sink, .parts = &parts};
     dk_status status =
         pack_task(&packer, known ? known->sent_name : function, args, nargs, keys, out);
     for (size_t i = 0; i < owned.count; i++)
         dk_value_unref(((const dk_value *)owned.data)[i]);
     vector_deinit(&owned);
+    object_parts_deinit(&parts);
     arena_deinit(&arena);
     return status;
 }
 
 dk_status payload_pack_graph_task(const dk_graph *graph, dk_task_id id,
-                                  const struct wire_bytes *keys, struct vector *out, dk_error *err)
+                                  const struct wire_bytes *keys,
+                                  const struct task_buffer_sink *sink, struct vector *out,
+                                  dk_error *err)
 {
     const struct task *task = graph_task(graph, id.id);
     return payload_pack_task(graph->context, task->function->sent_name, graph_args(graph, task),
-                             task->nargs, keys, out, err);
+                             task->nargs, keys, sink, out, err);
 }

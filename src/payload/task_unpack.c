@@ -132,10 +132,11 @@ static dk_status unpack_args(struct plain_unpacker *unpacker, const struct wire_
 
 /* Objects first: that one's type is unknown says more than that the function is. */
 static dk_status unpack(dk_context *dk, struct arena *arena, struct wire_bytes bytes,
-                        struct payload_task *task, dk_error *err)
+                        const struct task_buffer_source *source, struct payload_task *task,
+                        dk_error *err)
 {
     struct parts parts = {0};
-    struct plain_unpacker unpacker = {.dk = dk, .has_tags = true, .err = err};
+    struct plain_unpacker unpacker = {.dk = dk, .has_tags = true, .err = err, .source = source};
     DK_TRY(split(arena, bytes, &parts, err));
     DK_TRY(new_block(dk, &parts, task, err));
     dk_status status = unpack_args(&unpacker, parts.args, task);
@@ -146,13 +147,14 @@ static dk_status unpack(dk_context *dk, struct arena *arena, struct wire_bytes b
     return status;
 }
 
-dk_status payload_unpack_task(dk_context *dk, struct wire_bytes bytes, struct payload_task *out,
+dk_status payload_unpack_task(dk_context *dk, struct wire_bytes bytes,
+                              const struct task_buffer_source *source, struct payload_task *out,
                               dk_error *err)
 {
     struct arena arena;
     struct payload_task task = {0};
     arena_init(&arena, dk->memory);
-    dk_status status = unpack(dk, &arena, bytes, &task, err);
+    dk_status status = unpack(dk, &arena, bytes, source, &task, err);
     if (status == DK_OK)
         *out = task;
     arena_deinit(&arena);

@@ -43,6 +43,9 @@ struct payload_owner {
     void *self;
     void (*ref)(void *self);
     void (*unref)(void *self);
+    /* Makes a bytes value of a frame that an object may keep and write to. NULL: objects get
+     * copies. Errors: DK_ENOMEM. */
+    dk_status (*give)(void *self, struct wire_bytes frame, dk_value *out);
 };
 
 /* The same in the form "cdask", whatever the value is. Small tables are copied into frame 0, for

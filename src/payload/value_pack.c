@@ -110,22 +110,6 @@ static dk_status pack_parts(struct payload_value *packed, dk_context *dk, struct
     return DK_OK;
 }
 
-/* A pickle of the object's own making. */
-static dk_status pack_pickle(struct payload_value *packed, dk_context *dk, struct wire_bytes *frame,
-                             dk_error *err)
-{
-    dk_value bytes = dk_value_null();
-    if (packed->value.as.block->type->pack_parts)
-        return pack_parts(packed, dk, frame, err);
-    DK_TRY(object_pack(dk, packed->value, &bytes, err));
-    if (vector_append(&packed->owned, &bytes, 1) != DK_OK) {
-        dk_value_unref(bytes);
-        return error_nomem(err);
-    }
-    frame->data = dk_value_data(bytes, &frame->nbytes);
-    return DK_OK;
-}
-
 static dk_status pack_large(struct payload_value *packed, struct wire_bytes *frame, dk_error *err)
 {
     struct wire_bytes buffer;
@@ -142,7 +126,7 @@ static dk_status pack_frames(struct payload_value *packed, dk_context *dk, dk_er
     if (!vector_push(&packed->frames))
         return error_nomem(err);
     if (is_pickle(packed->value))
-        DK_TRY(pack_pickle(packed, dk, &first, err));
+        DK_TRY(pack_parts(packed, dk, &first, err));
     else if (large_is(packed->value))
         DK_TRY(pack_large(packed, &first, err));
     else

@@ -85,6 +85,23 @@ static dk_status read_large(struct reader *reader, dk_kind kind, struct wire_byt
     return status == DK_OK ? DK_OK : error_nomem(reader->err);
 }
 
+/* The first frame is the pickle, which nobody keeps. */
+static dk_status list_parts(const struct reader *reader, const struct wire_payload *payload,
+                            struct received_parts *parts)
+{
+    const struct payload_owner *owner = reader->owner;
+    for (size_t i = 0; i < payload->nframes; i++) {
+        struct wire_bytes frame = payload->frames[i];
+        dk_value kept;
+        parts->list[i] = (dk_part){frame.data, frame.nbytes};
+        if (!i || !owner || !owner->give || (uintptr_t)frame.data % sizeof(uint64_t))
+            continue;
+        DK_TRY(owner->give(owner->self, frame, &kept));
+        received_parts_own(parts, i, kept);
+    }
+    return DK_OK;
+}
+
 /* A pickle and its buffers. */
 static dk_status read_parts(struct reader *reader, const struct wire_payload *payload,
                             dk_value *out)
@@ -96,12 +113,13 @@ static dk_status read_parts(struct reader *reader, const struct wire_payload *pa
         reader->is_plain ? NULL : registry_find_pickle_type(&reader->dk->registry);
     if (!type)
         return error_set(reader->err, DK_ENOTSUP, "a pickle with buffers, which is for Python");
-    dk_part *parts = arena_alloc(&reader->arena, payload->nframes * sizeof(*parts));
-    if (!parts)
-        return error_nomem(reader->err);
-    for (size_t i = 0; i < payload->nframes; i++)
-        parts[i] = (dk_part){payload->frames[i].data, payload->frames[i].nbytes};
-    return object_unpack_parts(reader->dk, type, parts, payload->nframes, out, reader->err);
+    struct received_parts parts;
+    DK_TRY(received_parts_init(&parts, reader->dk->memory, payload->nframes));
+    dk_status status = list_parts(reader, payload, &parts);
+    if (status == DK_OK)
+        status = object_unpack_parts(reader->dk, type->name, &parts, out, reader->err);
+    received_parts_deinit(&parts);
+    return status;
 }
 
 static dk_status read_cdask(struct reader *reader, const struct wire_payload *payload,

@@ -17,6 +17,9 @@
 
 /* The headers of glibc 2.28, which the manylinux wheel is built with, lack these. They are the same
  * on x86-64 and aarch64. Whether the kernel knows them shows at run time. */
+#ifndef MADV_COLLAPSE /* Linux 6.1 */
+#define MADV_COLLAPSE 25
+#endif
 #ifndef F_SEAL_FUTURE_WRITE /* Linux 5.1 */
 #define F_SEAL_FUTURE_WRITE 0x10
 #endif

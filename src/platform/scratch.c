@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "platform/choice.h"
@@ -111,6 +112,53 @@ int scratch_reserve(int fd, size_t start, size_t nbytes)
 #endif
     return write_zeros(fd, start, nbytes);
 }
+
+#if PLATFORM_LINUX
+#define HUGE_PAGE ((size_t)2 << 20)
+/* Huge pages save about so much time each. They cost more if the system has to compact memory, or
+ * the host of a virtual machine to find it. A few of those are tolerated. */
+#define HUGE_PAGE_GAIN_NS 1000000
+#define SLOW_PAGES_NS     4000000
+
+static int64_t thread_ns(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+    return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
+}
+
+/* Most systems give shared memory no huge pages by themselves. A range must have one page to be
+ * collapsed, and be mapped at a multiple of its size. */
+static void collapse(int fd, char *mapped, size_t nbytes)
+{
+    int64_t until_ns = thread_ns() + SLOW_PAGES_NS;
+    for (size_t at = 0; at < nbytes && thread_ns() < until_ns; at += HUGE_PAGE) {
+        if (pwrite(fd, "", 1, (off_t)at) != 1 ||
+            madvise(mapped + at, HUGE_PAGE, MADV_COLLAPSE) != 0)
+            return;
+        until_ns += HUGE_PAGE_GAIN_NS;
+    }
+}
+
+void scratch_prefer_huge(int fd, size_t nbytes)
+{
+    size_t whole = nbytes / HUGE_PAGE * HUGE_PAGE;
+    if (!whole || fcntl(fd, F_GET_SEALS) < 0)
+        return;
+    char *room = mmap(NULL, whole + HUGE_PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (room == MAP_FAILED)
+        return;
+    char *aligned = room + (HUGE_PAGE - (uintptr_t)room % HUGE_PAGE);
+    if (mmap(aligned, whole, PROT_READ, MAP_SHARED | MAP_FIXED, fd, 0) != MAP_FAILED)
+        collapse(fd, aligned, whole);
+    munmap(room, whole + HUGE_PAGE);
+}
+#else
+void scratch_prefer_huge(int fd, size_t nbytes)
+{
+    (void)fd, (void)nbytes;
+}
+#endif
 
 void scratch_discard(int fd, size_t start, size_t nbytes)
 {

@@ -201,6 +201,8 @@ static dk_status make_room(struct frame_reader *reader, size_t n)
     if (needed <= reader->capacity)
         return DK_OK;
     size_t capacity = reader->capacity ? reader->capacity * 2 : BODY_AT_ONCE;
+    if (capacity < reader->least_capacity)
+        capacity = reader->least_capacity;
     if (capacity < needed)
         capacity = needed;
     if (capacity > reader->wanted)

@@ -49,10 +49,11 @@ struct frame_reader {
     struct frame_limits limits;
     struct vector prelude; /* of char, with the length of the first chunk */
     char *body;
-    size_t capacity; /* of body */
-    size_t nbytes;   /* in body, with the gaps */
-    size_t wanted;   /* in body, with the gaps */
-    size_t frame;    /* that is being read, and what is left of it */
+    size_t least_capacity; /* of a body, unless it is smaller: set it for a trusted source */
+    size_t capacity;       /* of body */
+    size_t nbytes;         /* in body, with the gaps */
+    size_t wanted;         /* in body, with the gaps */
+    size_t frame;          /* that is being read, and what is left of it */
     size_t left;
     bool complete;
 };

@@ -10,6 +10,14 @@
 #define NSAMPLES            ((size_t)5)
 #define WORTH_PERCENT       ((size_t)70) /* of the size before, or less */
 
+size_t payload_nbytes(const struct wire_value *value)
+{
+    size_t nbytes = 0;
+    for (size_t i = 0; value->kind == WIRE_SERIALIZED && i < value->as.payload->nframes; i++)
+        nbytes += value->as.payload->frames[i].nbytes;
+    return nbytes;
+}
+
 /* ---- opening ---- */
 
 /* Where the sub-frames of one frame lie. */

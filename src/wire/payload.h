@@ -11,6 +11,9 @@
 #include "base/arena.h"
 #include "wire/codec.h"
 
+/* The bytes of all frames as they travel; 0 for a value that is no payload. */
+size_t payload_nbytes(const struct wire_value *value);
+
 /* An open payload. Frames that were neither split nor compressed stay where they were. */
 struct open_payload {
     struct wire_value header; /* in the arena, and in the payload's header */

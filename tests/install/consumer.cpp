@@ -3,6 +3,7 @@
 #include <cdask/arrays.h>
 #include <cdask/arrow.h>
 #include <cdask/arrow_files.h>
+#include <cdask/binding.h>
 #include <cdask/cdask.h>
 #include <cdask/command.h>
 #include <cdask/context.h>

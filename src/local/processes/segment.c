@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "graph/value.h"
 #include "local/processes/pipe_message.h"
 #include "platform/files.h"
 #include "platform/scratch.h"
@@ -54,6 +55,7 @@ static int write_pieces(const struct pieces *pieces, int fd)
 {
     if (ftruncate(fd, (off_t)pieces->nbytes) != 0)
         return errno;
+    scratch_prefer_huge(fd, pieces->nbytes);
     for (size_t i = 0; i < pieces->list.count; i++) {
         const struct piece *piece = piece_at(pieces, i);
         int errnum = piece->base ? write_rebased(fd, piece)
@@ -121,6 +123,7 @@ static dk_status wrap(struct memory *memory, void *data, size_t nbytes, bool is_
     atomic_init(&segment->refs, 1);
     segment->memory = memory;
     segment->data = data;
+    segment->private_data = NULL;
     segment->nbytes = nbytes;
     segment->is_mapped = is_mapped;
     segment->is_kept = segment->is_on_disk = false;
@@ -137,6 +140,13 @@ dk_status segment_map(struct memory *memory, int fd, size_t nbytes, struct segme
     if (status != DK_OK)
         munmap(data, nbytes);
     return status;
+}
+
+void segment_map_private(struct segment *segment, int fd)
+{
+    void *data =
+        mmap(NULL, segment->nbytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_NORESERVE, fd, 0);
+    segment->private_data = data == MAP_FAILED ? NULL : data;
 }
 
 dk_status segment_copy(struct memory *memory, const void *bytes, size_t nbytes,
@@ -174,6 +184,8 @@ void segment_unref(struct segment *segment)
         return;
     if (segment->is_kept)
         memory_count_file(segment->memory, segment->is_on_disk, -(int64_t)segment->nbytes);
+    if (segment->private_data)
+        munmap(segment->private_data, segment->nbytes);
     if (segment->is_mapped) {
         munmap(segment->data, segment->nbytes);
     } else {
@@ -191,4 +203,12 @@ struct buffer *segment_buffer(struct segment *segment, size_t offset, size_t nby
 {
     return buffer_wrap(segment->memory, (const char *)segment->data + offset, nbytes, release,
                        segment_ref(segment));
+}
+
+dk_status segment_private_bytes(struct segment *segment, size_t offset, size_t nbytes,
+                                dk_value *out)
+{
+    struct lent_bytes lent = {(char *)segment->private_data + offset, release,
+                              segment_ref(segment)};
+    return value_lent(segment->memory, DK_KIND_BYTES, lent, nbytes, out);
 }

@@ -21,22 +21,23 @@ struct encoder {
     dk_context *context;
     struct outbox *outbox;
     struct pieces pieces;
-    struct vector packed; /* of dk_value: the bytes of objects that are pieces */
+    struct dk_parts parts; /* of objects */
     bool has_objects;
     dk_error *err;
 };
 
 static dk_status put_value(struct encoder *encoder, dk_value value);
 
-/* Bytes worth a segment are written there from where they are. */
-static dk_status put_piece(struct encoder *encoder, dk_value bytes, const char *data, size_t n)
+/* A part that is worth a segment is written there from where it is. */
+static dk_status put_part(struct encoder *encoder, dk_part part)
 {
     size_t offset = 0;
-    if (vector_append(&encoder->packed, &bytes, 1) != DK_OK) {
-        dk_value_unref(bytes);
-        return error_nomem(encoder->err);
+    outbox_put_u64(encoder->outbox, part.nbytes);
+    if (part.nbytes < SEGMENT_INLINE_NBYTES) {
+        outbox_put(encoder->outbox, part.data, part.nbytes);
+        return DK_OK;
     }
-    if (pieces_add(&encoder->pieces, data, n, &offset) != DK_OK)
+    if (pieces_add(&encoder->pieces, part.data, part.nbytes, &offset) != DK_OK)
         return error_nomem(encoder->err);
     outbox_put_u64(encoder->outbox, offset);
     return DK_OK;
@@ -44,18 +45,14 @@ static dk_status put_piece(struct encoder *encoder, dk_value bytes, const char *
 
 static dk_status put_object(struct encoder *encoder, dk_value object)
 {
-    struct outbox *outbox = encoder->outbox;
-    dk_value bytes = dk_value_null();
-    DK_TRY(object_pack(encoder->context, object, &bytes, encoder->err));
-    size_t n = 0;
-    const char *data = dk_value_data(bytes, &n);
+    const struct vector *parts = &encoder->parts.list;
+    size_t first = parts->count;
+    DK_TRY(object_pack_parts(encoder->context, object, &encoder->parts, encoder->err));
     encoder->has_objects = true;
-    writer_text(&outbox->writer, object.as.block->type->name);
-    outbox_put_u64(outbox, n);
-    if (n >= SEGMENT_INLINE_NBYTES)
-        return put_piece(encoder, bytes, data, n);
-    outbox_put(outbox, data, n);
-    dk_value_unref(bytes);
+    writer_text(&encoder->outbox->writer, object.as.block->type->name);
+    outbox_put_u64(encoder->outbox, parts->count - first);
+    for (size_t i = first; i < parts->count; i++)
+        DK_TRY(put_part(encoder, ((const struct held_part *)parts->data)[i].part));
     return DK_OK;
 }
 
@@ -157,10 +154,9 @@ dk_status value_encode(dk_context *dk, struct outbox *outbox, dk_value value, dk
 {
     struct encoder encoder = {.context = dk, .outbox = outbox, .err = err};
     pieces_init(&encoder.pieces, dk->memory);
-    vector_init(&encoder.packed, dk->memory, sizeof(dk_value));
+    object_parts_init(&encoder.parts, dk->memory);
     dk_status status = put_parcel(&encoder, value);
-    unref_all(encoder.packed.data, encoder.packed.count);
-    vector_deinit(&encoder.packed);
+    object_parts_deinit(&encoder.parts);
     pieces_deinit(&encoder.pieces);
     return status;
 }
@@ -214,11 +210,18 @@ dk_status parcel_forward(struct outbox *outbox, const struct parcel *parcel, dk_
     return DK_OK;
 }
 
+static dk_status map_segment(struct memory *memory, const struct parcel *parcel,
+                             struct segment **out)
+{
+    DK_TRY(segment_map(memory, parcel->fd, parcel->segment_nbytes, out));
+    if (parcel->is_kept)
+        segment_keep(*out, segment_is_on_disk(parcel->fd));
+    return DK_OK;
+}
+
 dk_status parcel_map(struct memory *memory, struct parcel *parcel)
 {
-    dk_status status = segment_map(memory, parcel->fd, parcel->segment_nbytes, &parcel->segment);
-    if (status == DK_OK && parcel->is_kept)
-        segment_keep(parcel->segment, segment_is_on_disk(parcel->fd));
+    dk_status status = map_segment(memory, parcel, &parcel->segment);
     close(parcel->fd);
     parcel->fd = -1;
     return status;
@@ -293,26 +296,41 @@ static dk_status get_table(struct decoder *decoder, dk_value *out)
     return DK_OK;
 }
 
-/* The packed bytes where they lie; NULL when they are not there. */
-static const char *get_packed(struct decoder *decoder, uint64_t nbytes)
+static dk_status get_part(struct decoder *decoder, struct received_parts *parts, size_t i)
 {
-    const struct segment *segment = decoder->segment;
-    if (nbytes < SEGMENT_INLINE_NBYTES)
-        return cursor_skip(&decoder->cursor, nbytes);
+    struct segment *segment = decoder->segment;
+    uint64_t nbytes = cursor_u64(&decoder->cursor);
+    if (nbytes < SEGMENT_INLINE_NBYTES) {
+        parts->list[i] = (dk_part){cursor_skip(&decoder->cursor, nbytes), nbytes};
+        return parts->list[i].data ? DK_OK : DK_EPARSE;
+    }
     uint64_t offset = cursor_u64(&decoder->cursor);
     if (!segment || offset > segment->nbytes || nbytes > segment->nbytes - offset)
-        return NULL;
-    return (const char *)segment->data + offset;
+        return DK_EPARSE;
+    parts->list[i] = (dk_part){(const char *)segment->data + offset, nbytes};
+    if (!segment->private_data)
+        return DK_OK;
+    dk_value owner;
+    DK_TRY(segment_private_bytes(segment, offset, nbytes, &owner));
+    received_parts_own(parts, i, owner);
+    return DK_OK;
 }
 
 static dk_status get_object(struct decoder *decoder, dk_value *out)
 {
+    struct received_parts parts;
     const char *type = cursor_text(&decoder->cursor);
-    uint64_t nbytes = cursor_u64(&decoder->cursor);
-    const char *bytes = get_packed(decoder, nbytes);
-    if (!type || !bytes)
+    uint64_t count = cursor_u64(&decoder->cursor);
+    if (!type || !count || count > cursor_left(&decoder->cursor))
         return DK_EPARSE;
-    return object_unpack(decoder->context, type, bytes, nbytes, out, decoder->err);
+    DK_TRY(received_parts_init(&parts, decoder->context->memory, count));
+    dk_status status = DK_OK;
+    for (size_t i = 0; i < count && status == DK_OK; i++)
+        status = get_part(decoder, &parts, i);
+    if (status == DK_OK)
+        status = object_unpack_parts(decoder->context, type, &parts, out, decoder->err);
+    received_parts_deinit(&parts);
+    return status;
 }
 
 static dk_status get_value(struct decoder *decoder, dk_value *out)
@@ -360,9 +378,9 @@ static dk_status open_segment(struct memory *memory, const struct parcel *parcel
         return DK_OK;
     }
     if (parcel->fd >= 0) {
-        DK_TRY(segment_map(memory, parcel->fd, parcel->segment_nbytes, out));
-        if (parcel->is_kept)
-            segment_keep(*out, segment_is_on_disk(parcel->fd));
+        DK_TRY(map_segment(memory, parcel, out));
+        if (parcel->has_objects && parcel->segment_nbytes >= SEGMENT_IN_PLACE_NBYTES)
+            segment_map_private(*out, parcel->fd);
         return DK_OK;
     }
     if (parcel->segment_nbytes > parcel->nbytes - sizeof(struct parcel_header))

@@ -2,7 +2,7 @@
 #include "base/error.h"
 #include "graph/context.h"
 #include "node/client/answer.h"
-#include "node/client/client.h"
+#include "node/client/buffers.h"
 #include "payload/plain.h"
 
 struct outgoing {
@@ -56,8 +56,9 @@ dk_status dk_client_ask(dk_client *client, dk_value message, const dk_wait_optio
     struct wait_limit limit = limit_of(message, options);
     DK_TRY(make_message(client, message, &outgoing, err));
     bool has_answer;
-    dk_status status =
-        client_ask_all(client, &outgoing.message, &limit, &received, &has_answer, err);
+    bool scatters = wire_text_is(wire_find(&outgoing.message, "op"), "scatter");
+    dk_status status = (scatters ? client_ask_scatter : client_ask_all)(
+        client, &outgoing.message, &limit, &received, &has_answer, err);
     free_message(&outgoing);
     if (status == DK_OK)
         status = answer_value(client->dk, &received.root, answer, err);

@@ -92,11 +92,13 @@ struct dk_client {
     bool is_default;
     dk_direct direct_to_workers;
     char machine[MACHINE_NAME_MAX];
-    atomic_bool cannot_map; /* what workers of this machine share */
-    dk_client *older;       /* of the same context */
-    bool is_disconnected;   /* by its owner */
-    bool is_forked;         /* this process is a child of the one whose client it is */
-    bool is_held;           /* by the thread that forks */
+    atomic_bool cannot_map;     /* what workers of this machine share */
+    atomic_bool sends_buffers;  /* the scheduler keeps those of tasks, see buffers.h */
+    atomic_bool shares_machine; /* with the scheduler */
+    dk_client *older;           /* of the same context */
+    bool is_disconnected;       /* by its owner */
+    bool is_forked;             /* this process is a child of the one whose client it is */
+    bool is_held;               /* by the thread that forks */
 
     pthread_mutex_t lock; /* of all that follows, up to the loop */
     pthread_cond_t changed;
@@ -198,6 +200,11 @@ dk_status client_connect(dk_client *client, dk_error *err) DK_NODISCARD;
 /* Sends one message on the stream, which is `message`'s last use. Blocks until it is encoded. */
 dk_status client_send(dk_client *client, const struct wire_value *message,
                       dk_error *err) DK_NODISCARD;
+/* The same, but `brief` is sent in its place while the client has not registered again since
+ * `session`, one of `nsessions`. */
+dk_status client_send_brief(dk_client *client, const struct wire_value *message,
+                            const struct wire_value *brief, uint64_t session,
+                            dk_error *err) DK_NODISCARD;
 /* Asks the scheduler, and waits for the answer, which is the caller's, as long as the limit allows.
  * A question that is safe to repeat is asked again if the scheduler crashes and is restarted.
  * Errors: DK_ETASK (the operation has failed there), DK_EIO (the connection is lost), those of
@@ -215,6 +222,7 @@ struct client_question {
     const struct wire_value *message;
     int64_t timeout_ms; /* 0: no limit of its own */
     bool confirms;      /* see pool.h */
+    bool lends;         /* the message is large, and is sent from where it is */
     /* By the loop's thread, before who was asked hears that the answer has come. May be NULL. */
     void (*answered)(void *self, const struct wire_value *answer);
     void *self;
@@ -304,6 +312,7 @@ struct outgoing_task {
     struct wire_bytes payload;
     int64_t order;
     const dk_annotations *annotations; /* its own; NULL: none */
+    struct wire_value buffers;         /* a list of their names; nil: none */
 };
 
 /* What results of a graph are called on the cluster. */
@@ -323,10 +332,11 @@ dk_status client_begin_graph(dk_client *client, const dk_graph *graph, const dk_
 /* Whom a computation runs by; NULL: no client is open. */
 dk_client *client_chosen(const dk_context *dk, const dk_get_options *options);
 
+struct outgoing_buffers;
 /* `all` is what the tasks ask for that do not ask for something else themselves; NULL: nothing. */
 dk_status client_send_graph(dk_client *client, const struct outgoing_task *tasks, size_t ntasks,
-                            const struct wire_bytes *wanted, size_t nwanted,
-                            const dk_annotations *all, dk_error *err) DK_NODISCARD;
+                            struct outgoing_buffers *buffers, const struct wire_bytes *wanted,
+                            size_t nwanted, const dk_annotations *all, dk_error *err) DK_NODISCARD;
 
 /* ---- annotations.c ---- */
 

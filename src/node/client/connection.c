@@ -129,6 +129,8 @@ static void on_started(void *self, struct message *message)
         return;
     }
     client->recovery.is_enabled = wire_find(start, "nworkers") != NULL;
+    client->sends_buffers = wire_is_true(wire_find(start, "buffers"));
+    client->shares_machine = comm_shares_machine(client->comm);
     dk_status status = recovery_note_received(client, start);
     message_deinit(message);
     struct stream_events events = {.self = client,
@@ -157,9 +159,10 @@ static dk_status join(dk_client *client, const struct wire_value *graph, dk_erro
         {wire_text("versions"), wire_map(NULL, 0)},
         {wire_text("native"), wire_bool(true)}, /* Dask's would not take what it does not know */
         {wire_text("recovers"), wire_bool(true)},
+        {wire_text("buffers"), wire_bool(true)},
         {wire_text("graph"), graph ? *graph : wire_nil()},
     };
-    uint32_t nnative = graph ? 7 : 6;
+    uint32_t nnative = graph ? 8 : 7;
     struct wire_value message =
         wire_map(fields, client->scheduler.dialect == DIALECT_NATIVE ? nnative : 4);
     return client->comm ? comm_send(client->comm, &message, err) : client->why.status;

@@ -201,7 +201,9 @@ static dk_status take_shared(struct gathering *gathering, size_t i, const struct
     if (!shared->segment)
         return DK_OK;
     struct wire_value value = shared_value(shared);
-    struct payload_owner owner = shared_owner(shared);
+    struct payload_owner owner = shared_owner(shared->segment);
+    if (shared->segment->nbytes < SEGMENT_IN_PLACE_NBYTES)
+        owner.give = NULL;
     return gather_take(gathering, i, &value, &owner, err);
 }
 
@@ -211,7 +213,6 @@ static dk_status take_from(struct directly *directly, uint32_t number, struct he
     const struct source *source = &((const struct source *)directly->sources.data)[number];
     struct gathering *gathering = directly->gathering;
     const struct wire_value *data = wire_find(&held->message.root, "data");
-    struct payload_owner owner = held_owner(held);
     struct vector scratch;
     dk_status status = DK_OK;
     uint32_t at = 0, at_shared = 0;
@@ -224,7 +225,7 @@ static dk_status take_from(struct directly *directly, uint32_t number, struct he
         if (is_next(source, at_shared, future, &scratch))
             status = take_shared(gathering, i, &source->shared[at_shared++], err);
         else if ((status = gather_find(future, data, &at, &scratch, &value)) == DK_OK && value)
-            status = gather_take(gathering, i, value, &owner, err);
+            status = gather_take_sent(gathering, i, value, held, err);
     }
     vector_deinit(&scratch);
     return status == DK_ENOMEM ? error_nomem(err) : status;

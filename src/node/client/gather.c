@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "node/client/gather.h"
-#include "node/held.h"
 #include "wire/build.h"
+#include "wire/payload.h"
 
 /* A result may be lost between the moment that we hear of it and the moment that we ask. */
 #define ATTEMPTS_MAX 20
@@ -103,10 +103,18 @@ dk_status gather_take(struct gathering *gathering, size_t i, const struct wire_v
     return DK_OK;
 }
 
+/* The program may keep an object for long, so a small one must not keep the whole answer. */
+dk_status gather_take_sent(struct gathering *gathering, size_t i, const struct wire_value *value,
+                           struct held *answer, dk_error *err)
+{
+    bool is_much = payload_nbytes(value) >= answer->message.frames.capacity / 4;
+    struct payload_owner owner = is_much ? held_giving_owner(answer) : held_owner(answer);
+    return gather_take(gathering, i, value, &owner, err);
+}
+
 static dk_status take_all(struct gathering *gathering, struct held *held, dk_error *err)
 {
     const struct wire_value *data = wire_find(&held->message.root, "data"), *value;
-    struct payload_owner owner = held_owner(held);
     struct vector scratch;
     dk_status status = DK_OK;
     uint32_t at = 0;
@@ -121,7 +129,7 @@ static dk_status take_all(struct gathering *gathering, struct held *held, dk_err
             status = error_set(err, DK_EPARSE, "%s: no value was received for %s",
                                gathering->client->address.text, future->text);
         DK_TRY_OUT(status);
-        DK_TRY_OUT(gather_take(gathering, i, value, &owner, err));
+        DK_TRY_OUT(gather_take_sent(gathering, i, value, held, err));
     }
 out:
     vector_deinit(&scratch);
@@ -167,6 +175,21 @@ static void drop_results(struct gathering *gathering)
     gathering->nthere = 0;
 }
 
+/* Takes all results from the scheduler's reports, if these have brought them all. */
+static bool take_numbers(struct gathering *gathering)
+{
+    dk_client *client = gathering->client;
+    size_t count = 0;
+    pthread_mutex_lock(&client->lock);
+    while (client->state == CLIENT_OPEN && count < gathering->nfutures &&
+           future_result(gathering->futures[count])->number.kind != DK_KIND_NULL)
+        count++;
+    for (size_t i = 0; count == gathering->nfutures && i < count; i++)
+        gathering->results[i] = future_result(gathering->futures[i])->number;
+    pthread_mutex_unlock(&client->lock);
+    return count == gathering->nfutures;
+}
+
 /* Results from before and after a loss may be of two runs of a user's function, so an attempt takes
  * all or none (core/scheduler/lineage.h). */
 static dk_status gather_all(struct gathering *gathering, dk_error *err)
@@ -178,6 +201,8 @@ static dk_status gather_all(struct gathering *gathering, dk_error *err)
             return DK_OK;
         DK_TRY(
             futures_wait(client, gathering->futures, gathering->nfutures, gathering->limit, err));
+        if (attempt == 0 && gathering->takes_numbers && take_numbers(gathering))
+            return DK_OK;
         uint32_t nlosses = count_losses(gathering);
         DK_TRY(check_states(client, gathering->futures, gathering->nfutures, err));
         if (is_direct && attempt == 0)
@@ -200,6 +225,7 @@ dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfu
                                   .futures = futures,
                                   .nfutures = nfutures,
                                   .direct = direct ? direct : client->direct_to_workers,
+                                  .takes_numbers = direct == DK_DIRECT_AUTO,
                                   .limit = limit,
                                   .results = results};
     gathering.is_there = memory_calloc(client->memory, nfutures);
@@ -210,30 +236,6 @@ dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfu
         drop_results(&gathering);
     memory_free(client->memory, gathering.is_there, nfutures);
     return status;
-}
-
-/* False unless the scheduler's reports have brought all results. */
-static bool take_numbers(dk_client *client, dk_future *const *futures, size_t nfutures,
-                         dk_value *results)
-{
-    size_t count = 0;
-    pthread_mutex_lock(&client->lock);
-    while (count < nfutures && future_result(futures[count])->number.kind != DK_KIND_NULL)
-        count++;
-    for (size_t i = 0; count == nfutures && i < nfutures; i++)
-        results[i] = future_result(futures[i])->number;
-    pthread_mutex_unlock(&client->lock);
-    return count == nfutures;
-}
-
-dk_status client_gather_new(dk_client *client, dk_future *const *futures, size_t nfutures,
-                            const dk_wait_options *options, dk_value *results, dk_error *err)
-{
-    struct wait_limit limit = limit_begin(options);
-    DK_TRY(futures_wait(client, futures, nfutures, &limit, err));
-    if (take_numbers(client, futures, nfutures, results))
-        return DK_OK;
-    return client_gather(client, futures, nfutures, DK_DIRECT_AUTO, &limit, results, err);
 }
 
 dk_status dk_client_gather_with(dk_client *client, dk_future *const *futures, size_t nfutures,

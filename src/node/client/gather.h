@@ -3,18 +3,12 @@
 #define NODE_CLIENT_GATHER_H
 
 #include "node/client/client.h"
-#include "payload/value.h"
+#include "node/held.h"
 
 /* As dk_client_gather_with(). */
 dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfutures,
                         dk_direct direct, const struct wait_limit *limit, dk_value *results,
                         dk_error *err) DK_NODISCARD;
-
-/* The same for tasks that the caller has just submitted. If all results are numbers, they have come
- * with the scheduler's reports, and no worker is asked. */
-dk_status client_gather_new(dk_client *client, dk_future *const *futures, size_t nfutures,
-                            const dk_wait_options *options, dk_value *results,
-                            dk_error *err) DK_NODISCARD;
 
 /* One call, for these files. */
 struct gathering {
@@ -22,6 +16,7 @@ struct gathering {
     dk_future *const *futures;
     size_t nfutures;
     dk_direct direct;
+    bool takes_numbers; /* from the scheduler's reports, as the call has chosen no way */
     const struct wait_limit *limit;
     dk_value *results;
     bool *is_there; /* those that have come */
@@ -35,6 +30,10 @@ dk_status gather_find(const dk_future *future, const struct wire_value *map, uin
 /* It is there, from now on. Errors: as payload_unpack_value(). */
 dk_status gather_take(struct gathering *gathering, size_t i, const struct wire_value *value,
                       const struct payload_owner *owner, dk_error *err) DK_NODISCARD;
+
+/* The same for a value in an answer. */
+dk_status gather_take_sent(struct gathering *gathering, size_t i, const struct wire_value *value,
+                           struct held *answer, dk_error *err) DK_NODISCARD;
 
 /* Whether workers may be asked. */
 bool gather_may_be_direct(const struct gathering *gathering);

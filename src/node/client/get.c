@@ -7,7 +7,7 @@
 #include "base/hash.h"
 #include "graph/context.h"
 #include "graph/plan.h"
-#include "node/client/gather.h"
+#include "node/client/buffers.h"
 #include "node/client/kept.h"
 #include "payload/task.h"
 
@@ -20,6 +20,7 @@ struct departure {
     struct wire_bytes *keys;
     struct outgoing_task *tasks;
     size_t ntasks;
+    struct outgoing_buffers buffers;
     struct vector scratch;   /* of char */
     struct vector seen;      /* of const char *: see() */
     struct vector shared;    /* of dk_future *: ours, of what other clients have begun */
@@ -155,7 +156,10 @@ static dk_status pack_task(struct departure *departure, size_t rank, dk_error *e
     if (list_dependencies(departure, graph_task(departure->graph, id), out) != DK_OK)
         return error_nomem(err);
     DK_TRY(payload_pack_graph_task(departure->graph, (dk_task_id){id}, departure->keys,
-                                   &departure->scratch, err));
+                                   outgoing_buffers_sink(&departure->buffers), &departure->scratch,
+                                   err));
+    if (outgoing_buffers_end_task(&departure->buffers, &out->buffers) != DK_OK)
+        return error_nomem(err);
     return keep(departure, &out->payload) == DK_OK ? DK_OK : error_nomem(err);
 }
 
@@ -206,7 +210,8 @@ static dk_status send_tasks(struct departure *departure, const dk_task_id *keys,
         return error_nomem(err);
     for (size_t i = 0; i < nkeys; i++)
         wanted[i] = departure->keys[keys[i].id];
-    return client_send_graph(departure->client, departure->tasks, departure->ntasks, wanted, nkeys,
+    return client_send_graph(departure->client, departure->tasks, departure->ntasks,
+                             &departure->buffers, wanted, nkeys,
                              options ? &options->annotations : NULL, err);
 }
 
@@ -242,7 +247,8 @@ static dk_status depart(struct departure *departure, const dk_task_id *keys, siz
     dk_wait_options wait = wait_of(options);
     dk_status status = send_tasks(departure, keys, nkeys, options ? options->submit : NULL, err);
     if (status == DK_OK)
-        status = client_gather_new(departure->client, futures, nkeys, &wait, results, err);
+        status = dk_client_gather_with(departure->client, futures, nkeys, DK_DIRECT_AUTO, &wait,
+                                       results, err);
     if (status == DK_ECANCELED)
         cancel_all(futures, nkeys);
     if (status == DK_ETASK && options && options->raised)
@@ -277,6 +283,7 @@ static dk_status begin_departure(struct departure *departure, dk_client *client,
     choose_suffix(departure, names);
     DK_TRY(plan_init(&departure->plan, graph, keys, nkeys, err));
     arena_init(&departure->arena, client->memory);
+    outgoing_buffers_init(&departure->buffers, client);
     vector_init(&departure->scratch, client->memory, 1);
     vector_init(&departure->seen, client->memory, sizeof(char *));
     vector_init(&departure->shared, client->memory, sizeof(dk_future *));
@@ -291,6 +298,7 @@ static void end_departure(struct departure *departure)
     vector_deinit(&departure->shared);
     vector_deinit(&departure->seen);
     vector_deinit(&departure->scratch);
+    outgoing_buffers_deinit(&departure->buffers);
     arena_deinit(&departure->arena);
     plan_deinit(&departure->plan);
 }

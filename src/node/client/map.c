@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "node/client/client.h"
+#include "node/client/buffers.h"
 #include "payload/task.h"
 
 struct mapping {
@@ -13,6 +13,7 @@ struct mapping {
     struct vector scratch;
     struct wire_bytes *keys;
     struct outgoing_task *tasks;
+    struct outgoing_buffers buffers;
     char prefix[192];
 };
 
@@ -48,7 +49,10 @@ static dk_status pack(struct mapping *mapping, size_t i, const char *function, c
         keep(mapping, &mapping->keys[i]) != DK_OK)
         return error_nomem(err);
     task->key = mapping->keys[i];
-    DK_TRY(payload_pack_task(client->dk, function, arg, 1, NULL, &mapping->scratch, err));
+    DK_TRY(payload_pack_task(client->dk, function, arg, 1, NULL,
+                             outgoing_buffers_sink(&mapping->buffers), &mapping->scratch, err));
+    if (outgoing_buffers_end_task(&mapping->buffers, &task->buffers) != DK_OK)
+        return error_nomem(err);
     return keep(mapping, &task->payload) == DK_OK ? DK_OK : error_nomem(err);
 }
 
@@ -59,9 +63,10 @@ static dk_status send_all(struct mapping *mapping, size_t count, const dk_submit
     const dk_annotations *all = options ? &options->annotations : NULL;
     while (made < count && future_new(mapping->client, mapping->keys[made], &out[made]) == DK_OK)
         made++;
-    dk_status status = made < count ? error_nomem(err)
-                                    : client_send_graph(mapping->client, mapping->tasks, count,
-                                                        mapping->keys, count, all, err);
+    dk_status status = made < count
+                           ? error_nomem(err)
+                           : client_send_graph(mapping->client, mapping->tasks, count,
+                                               &mapping->buffers, mapping->keys, count, all, err);
     while (status != DK_OK && made)
         dk_future_free(out[--made]);
     return status;
@@ -92,8 +97,10 @@ dk_status dk_client_map(dk_client *client, const char *function, const dk_value 
                          options->key);
     arena_init(&mapping.arena, client->memory);
     vector_init(&mapping.scratch, client->memory, 1);
+    outgoing_buffers_init(&mapping.buffers, client);
     name_tasks(&mapping, function);
     dk_status status = map(&mapping, function, args, count, options, out, err);
+    outgoing_buffers_deinit(&mapping.buffers);
     vector_deinit(&mapping.scratch);
     arena_deinit(&mapping.arena);
     return status;

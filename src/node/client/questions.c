@@ -10,6 +10,8 @@
 struct sending {
     struct command command;
     const struct wire_value *message;
+    const struct wire_value *brief;
+    uint64_t session;
 };
 
 /* What was let go of before goes first: it may be wanted again by this message. */
@@ -18,14 +20,22 @@ static void run_send(dk_client *client, struct command *command)
     struct sending *sending = (struct sending *)command;
     dk_error err = {0};
     futures_flush(client);
-    dk_status status = recovery_send(client, sending->message, &err);
+    bool is_brief = sending->brief && sending->session == client->nsessions;
+    dk_status status = recovery_send_as(client, sending->message,
+                                        is_brief ? sending->brief : sending->message, &err);
     client_done(client, command, status, &err);
+}
+
+dk_status client_send_brief(dk_client *client, const struct wire_value *message,
+                            const struct wire_value *brief, uint64_t session, dk_error *err)
+{
+    struct sending sending = {{.run = run_send}, message, brief, session};
+    return client_run(client, &sending.command, err);
 }
 
 dk_status client_send(dk_client *client, const struct wire_value *message, dk_error *err)
 {
-    struct sending sending = {.command.run = run_send, .message = message};
-    return client_run(client, &sending.command, err);
+    return client_send_brief(client, message, NULL, 0, err);
 }
 
 /* Questions that are on their way together. */
@@ -33,17 +43,22 @@ struct asking {
     struct command command;
     struct client_question *questions;
     size_t count;
-    size_t npending; /* the loop's thread */
+    size_t npending; /* answers and loans; the loop's thread */
 };
+
+static void end_part(void *self)
+{
+    struct client_question *question = self;
+    if (--question->asking->npending == 0)
+        client_done(question->client, &question->asking->command, DK_OK, NULL);
+}
 
 static void end_question(struct client_question *question, const dk_error *why)
 {
-    struct asking *asking = question->asking;
     question->call = NULL;
     if (why)
         question->why = *why;
-    if (--asking->npending == 0)
-        client_done(question->client, &asking->command, DK_OK, NULL);
+    end_part(question);
 }
 
 static void on_answer(void *self, struct message *answer, const dk_error *why)
@@ -65,6 +80,10 @@ static dk_status ask_one(dk_client *client, struct client_question *question, dk
                                   .answered = on_answer,
                                   .self = question};
     asked.address = question->worker ? *question->worker : client->address;
+    if (question->lends) {
+        asked.loan = (struct loan){end_part, question};
+        question->asking->npending++;
+    }
     if (question->worker)
         return pool_ask(client->pool, &asked, &question->call, err);
     return client_ask_in_words(client, &asked, &question->call, err);
@@ -108,7 +127,7 @@ static void take_back(dk_client *client, struct asking *asking)
 {
     struct taking_back back = {.command = {.run = run_take_back, .is_own = true}, .asking = asking};
     client_begin(client, &back.command, NULL);
-    while (!back.command.is_done)
+    while (!back.command.is_done || !asking->command.is_done) /* a loan ends with its connection */
         pthread_cond_wait(&client->changed, &client->lock);
 }
 
@@ -214,6 +233,8 @@ static dk_status ask_once(dk_client *client, const struct wire_value *message,
                           dk_error *err)
 {
     struct client_question question = {.message = message};
+    question.lends = client->scheduler.dialect != DIALECT_2022 && /* whose messages are rewritten */
+                     wire_text_is(wire_find(message, "op"), "scatter");
     dk_status status = client_ask_each(client, &question, 1, limit, err);
     *has_answer = question.has_answer;
     if (question.has_answer)

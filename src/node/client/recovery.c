@@ -76,14 +76,20 @@ static dk_status record(dk_client *client, const struct wire_value *message)
     return lineage_has_revived(&client->recovery.lineage) ? send_revival(client) : DK_OK;
 }
 
-dk_status recovery_send(dk_client *client, const struct wire_value *message, dk_error *err)
+dk_status recovery_send_as(dk_client *client, const struct wire_value *message,
+                           const struct wire_value *sent, dk_error *err)
 {
     if (client->recovery.is_reconnecting)
         return hold_back(client, message) == DK_OK ? DK_OK : error_nomem(err);
     dk_status status = client->recovery.is_enabled ? record(client, message) : DK_OK;
     if (status != DK_OK)
         recovery_disable(client);
-    return status == DK_ENOMEM ? error_nomem(err) : client_say_in_words(client, message, err);
+    return status == DK_ENOMEM ? error_nomem(err) : client_say_in_words(client, sent, err);
+}
+
+dk_status recovery_send(dk_client *client, const struct wire_value *message, dk_error *err)
+{
+    return recovery_send_as(client, message, message, err);
 }
 
 /* ---- receiving ---- */

@@ -15,6 +15,9 @@ void recovery_disable(dk_client *client);
  * Errors: DK_ENOMEM, which disables recovery; those of client_say_in_words(). */
 dk_status recovery_send(dk_client *client, const struct wire_value *message,
                         dk_error *err) DK_NODISCARD;
+/* The same, but what is sent at once is `sent`, a shorter form of `message`. */
+dk_status recovery_send_as(dk_client *client, const struct wire_value *message,
+                           const struct wire_value *sent, dk_error *err) DK_NODISCARD;
 /* A message of the scheduler's stream, the first one included.   Errors: DK_ENOMEM. */
 dk_status recovery_note_received(dk_client *client, const struct wire_value *message) DK_NODISCARD;
 

@@ -110,7 +110,7 @@ dk_status dk_client_run(dk_client *client, const char *function, const dk_value 
     struct vector task;
     DK_TRY(check_args(args, nargs, err));
     vector_init(&task, client->memory, 1);
-    dk_status status = payload_pack_task(client->dk, function, args, nargs, NULL, &task, err);
+    dk_status status = payload_pack_task(client->dk, function, args, nargs, NULL, NULL, &task, err);
     if (status == DK_OK)
         status = run_packed(client, &task, workers, nworkers, out, err);
     vector_deinit(&task);

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "graph/annotations.h"
-#include "node/client/client.h"
+#include "node/client/buffers.h"
 #include "payload/plain.h"
 #include "payload/task.h"
 #include "payload/value.h"
@@ -52,24 +52,29 @@ static struct wire_value list_tasks(struct wire_builder *builder, const struct o
     for (size_t i = 0; i < ntasks; i++) {
         const struct outgoing_task *task = &tasks[i];
         bool needs_python = payload_needs_python(task->payload);
+        bool has_buffers = task->buffers.kind != WIRE_NIL;
         struct wire_filling parts =
-            wire_begin_array(builder, task->annotations || needs_python ? 6 : 4);
+            wire_begin_array(builder, has_buffers                         ? 7
+                                      : task->annotations || needs_python ? 6
+                                                                          : 4);
         wire_add(&parts, wire_packed(task->key));
         wire_add(&parts, list_keys(builder, task->dependencies, task->ndependencies));
         wire_add(&parts, wire_int(task->order));
         wire_add(&parts, wire_bin(task->payload));
-        if (task->annotations || needs_python)
+        if (task->annotations || needs_python || has_buffers)
             wire_add(&parts, own_of(builder, task, all));
-        if (needs_python)
-            wire_add(&parts, wire_bool(true));
+        if (needs_python || has_buffers)
+            wire_add(&parts, wire_bool(needs_python));
+        if (has_buffers)
+            wire_add(&parts, task->buffers);
         wire_add(&array, wire_end_array(&parts));
     }
     return wire_end_array(&array);
 }
 
 dk_status client_send_graph(dk_client *client, const struct outgoing_task *tasks, size_t ntasks,
-                            const struct wire_bytes *wanted, size_t nwanted,
-                            const dk_annotations *all, dk_error *err)
+                            struct outgoing_buffers *buffers, const struct wire_bytes *wanted,
+                            size_t nwanted, const dk_annotations *all, dk_error *err)
 {
     struct arena arena;
     if (client->scheduler.dialect != DIALECT_NATIVE)
@@ -87,7 +92,8 @@ dk_status client_send_graph(dk_client *client, const struct outgoing_task *tasks
     if (all)
         put_asked(&map, all);
     struct wire_value message = wire_end_map(&map);
-    dk_status status = builder.failed ? error_nomem(err) : client_send(client, &message, err);
+    dk_status status =
+        builder.failed ? error_nomem(err) : outgoing_buffers_send(buffers, &message, err);
     arena_deinit(&arena);
     return status;
 }
@@ -113,6 +119,7 @@ struct submission {
     struct vector key;          /* of char */
     struct vector dependencies; /* of struct wire_bytes */
     struct vector payload;      /* of char */
+    struct outgoing_buffers buffers;
 };
 
 static dk_status pack(dk_client *client, struct submission *submission, const char *function,
@@ -124,7 +131,8 @@ static dk_status pack(dk_client *client, struct submission *submission, const ch
                              "argument %zu refers to future %u, but only %zu were given", i,
                              args[i].as.task, submission->dependencies.count);
     return payload_pack_task(client->dk, function, args, nargs, submission->dependencies.data,
-                             &submission->payload, err);
+                             outgoing_buffers_sink(&submission->buffers), &submission->payload,
+                             err);
 }
 
 static dk_status submit(dk_client *client, struct submission *submission,
@@ -136,10 +144,11 @@ static dk_status submit(dk_client *client, struct submission *submission,
                                  .ndependencies = submission->dependencies.count,
                                  .payload = {submission->payload.data, submission->payload.count}};
     dk_future *future;
-    if (future_new(client, key, &future) != DK_OK)
+    if (outgoing_buffers_end_task(&submission->buffers, &task.buffers) != DK_OK ||
+        future_new(client, key, &future) != DK_OK)
         return error_nomem(err);
-    dk_status status =
-        client_send_graph(client, &task, 1, &key, 1, options ? &options->annotations : NULL, err);
+    dk_status status = client_send_graph(client, &task, 1, &submission->buffers, &key, 1,
+                                         options ? &options->annotations : NULL, err);
     if (status == DK_OK)
         *out = future;
     else
@@ -156,6 +165,7 @@ dk_status dk_client_submit(dk_client *client, const char *function, const dk_val
     vector_init(&submission.key, client->memory, 1);
     vector_init(&submission.dependencies, client->memory, sizeof(struct wire_bytes));
     vector_init(&submission.payload, client->memory, 1);
+    outgoing_buffers_init(&submission.buffers, client);
     for (size_t i = 0; i < nfutures && status == DK_OK; i++) {
         struct wire_bytes key = futures[i]->key;
         status = vector_append(&submission.dependencies, &key, 1);
@@ -171,6 +181,7 @@ dk_status dk_client_submit(dk_client *client, const char *function, const dk_val
     vector_deinit(&submission.key);
     vector_deinit(&submission.dependencies);
     vector_deinit(&submission.payload);
+    outgoing_buffers_deinit(&submission.buffers);
     return status;
 }
 
@@ -250,9 +261,11 @@ static dk_status send_value(dk_client *client, struct wire_bytes key,
     struct wire_value message = wire_map(fields, 6);
     struct wait_limit limit = limit_begin(NULL);
     struct message answer;
-    DK_TRY(client_ask(client, &message, &limit, &answer, err));
-    message_deinit(&answer);
-    return DK_OK;
+    bool has_answer;
+    dk_status status = client_ask_scatter(client, &message, &limit, &answer, &has_answer, err);
+    if (has_answer)
+        message_deinit(&answer);
+    return status;
 }
 
 dk_status dk_client_scatter(dk_client *client, dk_value value, bool broadcast, dk_future **out,

@@ -3,11 +3,13 @@
 #define NODE_SCHEDULER_PARTS_H
 
 #include "base/list.h"
+#include "core/buffer_table.h"
 #include "core/scheduler/adaptive.h"
 #include "core/scheduler/copies.h"
 #include "core/scheduler/decode.h"
 #include "core/scheduler/queries.h"
 #include "node/logs.h"
+#include "node/machine.h"
 #include "node/pool.h"
 #include "node/scheduler/live.h"
 #include "node/scheduler/scheduler_node.h"
@@ -31,6 +33,7 @@ struct peer {
     struct large_graph *large;  /* a client's that is taken in part by part; NULL: none */
     struct list held;           /* what the client has said since */
     bool takes_held;
+    struct keys adopted; /* names of a client's buffers whose graph has not come yet */
 };
 
 struct coordination;
@@ -89,6 +92,10 @@ struct scheduler_node {
     double idle_when_asked;
     double idle_since; /* seconds of the loop's clock, as seen by then; 0: it was not idle */
     char id[48];
+    char machine[MACHINE_NAME_MAX];
+    struct buffer_table buffers; /* buffers.c */
+    size_t nadopted;             /* of them, those that have a descriptor */
+
     double started;           /* seconds since 1970 */
     uint64_t nscattered;      /* whose turn it is to be given data */
     struct list retirements;  /* that are not answered yet */
@@ -156,6 +163,18 @@ void scheduler_take_client_message(struct peer *peer, const struct wire_value *m
 /* How often workers are to be heard of: of many more rarely.
  * Source: distributed.scheduler.heartbeat_interval. */
 double scheduler_heartbeat_s(uint32_t nworkers);
+
+/* ---- buffers.c ---- */
+
+void scheduler_adopt_buffer(void *self, struct request *request);
+void scheduler_get_buffers(void *self, struct request *request);
+/* Keeps the buffers of a graph's message for as long as the tasks that were decoded from it.
+ * Errors: DK_EPARSE, DK_ENOMEM. */
+dk_status scheduler_attach_buffers(struct peer *peer, struct decoding *decoding,
+                                   const struct wire_value *message,
+                                   struct sched_update_graph *graph) DK_NODISCARD;
+/* The peer is gone. */
+void scheduler_drop_adopted(struct peer *peer);
 
 /* ---- careful.c ---- */
 

@@ -142,6 +142,8 @@ static bool take_message(struct peer *peer, const struct wire_value *message,
     dk_error err = {0};
     decoding_init(&decoding, peer->node, &err);
     dk_status status = decode(&decoding.decoder, message, &event);
+    if (status == DK_OK && event.kind == SCHED_UPDATE_GRAPH)
+        status = scheduler_attach_buffers(peer, &decoding, message, &event.as.graph);
     if (status == DK_OK) {
         event.worker = peer->is_worker ? peer->id : SCHED_NOBODY;
         event.client = peer->is_worker                      ? SCHED_NOBODY
@@ -151,6 +153,8 @@ static bool take_message(struct peer *peer, const struct wire_value *message,
     }
     if (status != DK_OK && status != DK_ENOTSUP)
         complain(peer, &err);
+    if (status == DK_ENOMEM) /* it would wait for ever: better that it knows */
+        comm_close(peer->stream.comm);
     decoding_deinit(&decoding);
     return status != DK_ENOTSUP;
 }
@@ -224,6 +228,7 @@ static void on_closed(void *self, const dk_error *why)
     scheduler_peer_leaves(peer);
     list_remove(&peer->link);
     wire_box_unref(peer->address);
+    scheduler_drop_adopted(peer);
     memory_free(node->memory, peer, sizeof(*peer));
     scheduler_part_closed(node);
 }
@@ -244,6 +249,7 @@ struct peer *scheduler_new_peer(struct scheduler_node *node, struct request *req
         return NULL;
     }
     list_init(&peer->held);
+    keys_init(&peer->adopted, node->memory);
     struct stream_events events = {.self = peer, .closed = on_closed};
     events.received = is_worker ? on_worker_message : on_client_message;
     list_append(&node->peers, &peer->link);

@@ -395,6 +395,8 @@ const struct server_op scheduler_ops[] = {
     {"workers_to_close", workers_to_close},
     {"gather", scheduler_gather},
     {"scatter", scheduler_scatter},
+    {"adopt_buffer", scheduler_adopt_buffer},
+    {"get_buffers", scheduler_get_buffers},
     {"replicate", scheduler_replicate},
     {"rebalance", scheduler_rebalance},
     {"amm_handler", amm_handler},

@@ -1,4 +1,5 @@
-/* Data of clients on its way to workers, relayed without being opened or copied.
+/* Data of clients on its way to workers, relayed without being opened or copied. Of data in a
+ * client's shared memory, the workers of this machine get only the entry (node/share.h).
  *
  * Source: distributed.scheduler.Scheduler.scatter, distributed.utils_comm.scatter_to_workers. */
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 #include "base/error.h"
 #include "core/keys.h"
 #include "node/scheduler/parts.h"
+#include "node/share.h"
 
 /* How long it waits for workers, unless it says so itself. */
 #define TIMEOUT_S 2
@@ -18,6 +20,9 @@ struct scattering {
     struct arena arena;
     struct sched_data *data; /* one for each entry */
     uint32_t count;
+    const struct wire_value *entries; /* of shared memory, or nil, for each; NULL: there are none */
+    struct shared *mapped;            /* the same, for other workers */
+    uint32_t nmapped;
     size_t nasked;
     size_t nborrowed; /* questions that still need the message */
     uint32_t client;
@@ -29,9 +34,10 @@ struct scattering {
 };
 
 /* What one worker is given. */
-struct share {
+struct portion {
     struct scattering *scattering;
-    uint32_t worker;
+    struct node_address address;
+    bool maps; /* the worker is sent entries for shared memory */
     uint32_t *entries;
     uint32_t count;
 };
@@ -86,6 +92,9 @@ static void on_timer_closed(uv_handle_t *handle)
 {
     struct scattering *scattering = handle->data;
     struct scheduler_node *node = scattering->node;
+    for (uint32_t i = 0; i < scattering->nmapped; i++)
+        if (scattering->mapped[i].segment)
+            shared_close(&scattering->mapped[i]);
     message_deinit(&scattering->message);
     arena_deinit(&scattering->arena);
     memory_free(node->memory, scattering, sizeof(*scattering));
@@ -139,20 +148,30 @@ static void finish(struct scattering *scattering)
 
 /* ---- answers ---- */
 
-static void take_sizes(struct share *share, const struct wire_value *answer)
+static void take_sizes(struct portion *portion, const struct wire_value *answer)
 {
-    struct scattering *scattering = share->scattering;
-    struct sized sized = {scattering->data, share->entries, share->count};
+    struct scattering *scattering = portion->scattering;
+    struct sized sized = {scattering->data, portion->entries, portion->count};
     if (read_sizes(scattering->node, wire_find(answer, "nbytes"), &sized) != DK_OK)
         error_nomem(&scattering->err);
 }
 
+static dk_status send_portion(struct portion *portion);
+
+static void send_again(struct portion *portion)
+{
+    portion->maps = false;
+    portion->scattering->nasked += send_portion(portion) == DK_OK;
+}
+
 static void on_answer(void *self, struct message *answer, const dk_error *why)
 {
-    struct share *share = self;
-    struct scattering *scattering = share->scattering;
+    struct portion *portion = self;
+    struct scattering *scattering = portion->scattering;
     if (answer && !why)
-        take_sizes(share, &answer->root);
+        take_sizes(portion, &answer->root);
+    else if (answer && portion->maps) /* it may be unable to open the shared memory */
+        send_again(portion);
     else if (scattering->err.status == DK_OK)
         scattering->err = *why;
     if (answer)
@@ -163,27 +182,35 @@ static void on_answer(void *self, struct message *answer, const dk_error *why)
 
 /* ---- sending ---- */
 
-static dk_status send_share(struct share *share)
+static dk_status send_portion(struct portion *portion)
 {
-    struct scattering *scattering = share->scattering;
+    struct scattering *scattering = portion->scattering;
     const struct wire_value *data = wire_find(&scattering->message.root, "data");
     struct wire_builder builder = {.arena = &scattering->arena};
-    struct wire_filling map = wire_begin_map(&builder, 3);
-    struct wire_filling given = wire_begin_map(&builder, share->count);
-    for (uint32_t i = 0; i < share->count; i++)
-        wire_put_key(&given, data->as.entries[share->entries[i]].key,
-                     data->as.entries[share->entries[i]].value);
+    struct wire_filling map = wire_begin_map(&builder, 4);
+    struct wire_filling given = wire_begin_map(&builder, portion->count);
+    struct wire_filling shared = wire_begin_array(&builder, portion->count);
+    for (uint32_t i = 0; i < portion->count; i++) {
+        uint32_t at = portion->entries[i];
+        bool is_sent = scattering->entries && scattering->mapped[at].segment && !portion->maps;
+        wire_put_key(&given, data->as.entries[at].key,
+                     is_sent ? shared_value(&scattering->mapped[at]) : data->as.entries[at].value);
+        wire_add(&shared, scattering->entries ? scattering->entries[at] : wire_nil());
+    }
     wire_put(&map, "op", wire_text("update_data"));
     wire_put(&map, "data", wire_end_map(&given));
+    if (portion->maps)
+        wire_put(&map, "shared", wire_end_array(&shared));
     wire_put(&map, "stimulus_id", wire_text("scatter"));
     struct wire_value *message = arena_alloc(&scattering->arena, sizeof(*message));
     if (builder.failed || !message)
         return error_nomem(&scattering->err);
     *message = wire_end_map(&map);
-    struct pool_question question = {
-        .message = message, .loan = {release, scattering}, .answered = on_answer, .self = share};
-    DK_TRY(node_address_parse(sched_worker_address(scattering->node->sched, share->worker),
-                              &question.address, &scattering->err));
+    struct pool_question question = {.address = portion->address,
+                                     .message = message,
+                                     .loan = {release, scattering},
+                                     .answered = on_answer,
+                                     .self = portion};
     scattering->nborrowed++;
     return pool_ask(scattering->node->pool, &question, NULL, &scattering->err);
 }
@@ -262,17 +289,21 @@ static bool is_given(const struct sched_data *data, uint32_t worker)
 
 static dk_status give(struct scattering *scattering, uint32_t worker)
 {
-    struct share *share = arena_alloc(&scattering->arena, sizeof(*share));
+    struct portion *portion = arena_alloc(&scattering->arena, sizeof(*portion));
     uint32_t *entries = arena_alloc(&scattering->arena, scattering->count * sizeof(*entries));
-    if (!share || !entries)
+    if (!portion || !entries)
         return error_nomem(&scattering->err);
-    *share = (struct share){scattering, worker, entries, 0};
+    const struct peer *peer = scheduler_peer_of_worker(scattering->node, worker);
+    *portion = (struct portion){.scattering = scattering, .entries = entries};
+    portion->maps = scattering->entries && peer && comm_shares_machine(peer->stream.comm);
     for (uint32_t i = 0; i < scattering->count; i++)
         if (is_given(&scattering->data[i], worker))
-            entries[share->count++] = i;
-    if (!share->count)
+            entries[portion->count++] = i;
+    if (!portion->count)
         return DK_OK;
-    DK_TRY(send_share(share));
+    DK_TRY(node_address_parse(sched_worker_address(scattering->node->sched, worker),
+                              &portion->address, &scattering->err));
+    DK_TRY(send_portion(portion));
     scattering->nasked++;
     return DK_OK;
 }
@@ -365,6 +396,29 @@ void scheduler_scatterings_close(struct scheduler_node *node)
         on_timeout(&LIST_ENTRY(node->scatterings.next, struct scattering, link)->timer);
 }
 
+/* False: the client has to send the bytes. */
+static bool map_shared(struct scattering *scattering)
+{
+    const struct wire_value *data = wire_find(&scattering->message.root, "data");
+    const struct wire_value *shared = wire_find(&scattering->message.root, "shared");
+    if (!shared)
+        return true;
+    if (!request_shares_machine(scattering->request) || shared->kind != WIRE_ARRAY || !data ||
+        data->count != shared->count)
+        return false;
+    scattering->mapped = arena_calloc(&scattering->arena, shared->count * sizeof(struct shared));
+    if (!scattering->mapped)
+        return false;
+    scattering->entries = shared->as.items;
+    scattering->nmapped = shared->count;
+    for (uint32_t i = 0; i < shared->count; i++)
+        if (shared->as.items[i].kind != WIRE_NIL &&
+            shared_open(scattering->node->memory, &shared->as.items[i], &scattering->mapped[i],
+                        NULL) != DK_OK)
+            return false;
+    return true;
+}
+
 static void scatter(struct scheduler_node *node, struct request *request, uint32_t holder)
 {
     struct scattering *scattering = memory_calloc(node->memory, sizeof(*scattering));
@@ -383,8 +437,12 @@ static void scatter(struct scheduler_node *node, struct request *request, uint32
     request_take_message(request, &scattering->message);
     scattering->client = find_client(scattering, &scattering->message.root);
     node->nclosing++;
-    if (!look(scattering))
+    if (!map_shared(scattering)) {
+        request_reply(request, &(struct wire_value){.kind = WIRE_NIL});
+        end(scattering);
+    } else if (!look(scattering)) {
         await_workers(scattering);
+    }
 }
 
 void scheduler_scatter(void *self, struct request *request)

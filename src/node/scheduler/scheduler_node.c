@@ -218,6 +218,7 @@ static void free_node(struct scheduler_node *node)
     coordination_free(node->coordination);
     sched_free(node->sched);
     sched_outbox_deinit(&node->out);
+    buffer_table_deinit(&node->buffers); /* after the tasks, which use it */
     vector_deinit(&node->worker_peers);
     vector_deinit(&node->client_peers);
     vector_deinit(&node->ops);
@@ -263,7 +264,8 @@ static dk_status start_server(struct scheduler_node *node, dk_error *err)
         .comm = {.limits = {MESSAGE_NFRAMES_MAX, MESSAGE_NBYTES_MAX},
                  .open_ms = HANDSHAKE_MS,
                  .pickle_protocol = 5,
-                 .tls = node->options.tls},
+                 .tls = node->options.tls,
+                 .machine = node->machine},
     };
     struct server_events events = {.self = node,
                                    .refused = on_refused,
@@ -348,6 +350,8 @@ dk_status scheduler_node_new(uv_loop_t *loop, struct memory *memory,
     list_init(&node->computations);
     vector_init(&node->files, memory, sizeof(struct wire_box *));
     scheduler_plugins_init(node);
+    buffer_table_init(&node->buffers, memory);
+    machine_name(node->machine);
     make_id(node);
     uv_timer_init(loop, &node->timer);
     node->timer.data = node;

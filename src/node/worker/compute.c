@@ -8,6 +8,7 @@
 #include "core/worker/messages.h"
 #include "graph/value.h"
 #include "node/reply.h"
+#include "node/share.h"
 #include "node/worker/budget.h"
 #include "node/worker/profile.h"
 #include "node/worker/shard_fetch.h"
@@ -27,6 +28,7 @@ struct argument {
     bool has_value;
     bool is_read;            /* here: the store may have the value, too */
     struct wire_box *box;    /* what a value is made of, unless it is spilled */
+    struct segment *segment; /* as content's */
     struct spilled *spilled; /* where it is on disk; NULL: it is not */
 };
 
@@ -139,7 +141,7 @@ static dk_status read_spilled(struct run *run, struct argument *argument)
     run->disk_stop = worker_now_s();
     if (run->disk_start <= 0)
         run->disk_start = start;
-    struct payload_owner owner = held_owner(held);
+    struct payload_owner owner = held_giving_owner(held);
     dk_status status = payload_unpack_value(run->node->options.context, &held->message.root, &owner,
                                             &argument->value, &run->err);
     held_unref(held);
@@ -156,9 +158,12 @@ static void unref_box(void *self)
     wire_box_unref(self);
 }
 
+/* Peers get the box, so what a task writes must not reach its frames. */
 static dk_status make_value(struct run *run, struct argument *argument)
 {
-    const struct payload_owner owner = {argument->box, ref_box, unref_box};
+    const struct payload_owner owner =
+        argument->segment ? shared_owner(argument->segment)
+                          : (struct payload_owner){argument->box, ref_box, unref_box, NULL};
     if (argument->spilled)
         return read_spilled(run, argument);
     return payload_unpack_value(run->node->options.context, &argument->box->value, &owner,
@@ -303,8 +308,17 @@ static dk_status read_dasks(struct run *run, struct payload_task *out)
                                  &run->err);
 }
 
+static dk_status fetch_buffers(void *self, struct wire_value names, dk_value *out, dk_error *err)
+{
+    struct run *run = self;
+    dk_status status = worker_fetch_buffers(run->node, &run->is_cancelled, names, out, err);
+    run->is_rescheduled = status == DK_ECANCELED;
+    return status;
+}
+
 static dk_status compute(struct run *run)
 {
+    const struct task_buffer_source buffers = {fetch_buffers, run};
     bool is_ours;
     struct wire_bytes payload;
     struct payload_task task;
@@ -312,7 +326,8 @@ static dk_status compute(struct run *run)
         return error_set(&run->err, DK_ENOTSUP, "actors need a Python worker");
     DK_TRY(find_payload(run, &payload, &is_ours));
     if (is_ours)
-        DK_TRY(payload_unpack_task(run->node->options.context, payload, &task, &run->err));
+        DK_TRY(
+            payload_unpack_task(run->node->options.context, payload, &buffers, &task, &run->err));
     else
         DK_TRY(read_dasks(run, &task));
     dk_status status = call(run, &task);
@@ -332,7 +347,7 @@ static void measure(struct run *run)
 static void run_in_thread(struct job *job)
 {
     struct run *run = LIST_ENTRY(job, struct run, job);
-    if (worker_is_full(run->node))
+    if (!worker_may_begin(run->node))
         return;
     run->has_begun = true;
     atomic_store(&run->thread, (uint64_t)pthread_self());
@@ -549,8 +564,8 @@ static void begin(struct claim *claim)
         finish_run(&run->job);
 }
 
-/* What is read from disk is there twice until the task has it in its own form; and callables get
- * copies of texts and bytes. */
+/* What is read from disk may be there twice until the task has it in its own form; and callables
+ * get copies of texts and bytes. */
 static int64_t extra_nbytes(const struct content *content)
 {
     bool is_copied = content->value.kind == DK_KIND_TEXT || content->value.kind == DK_KIND_BYTES;
@@ -583,6 +598,7 @@ static dk_status take_argument(struct run *run, struct wkr_task_id task)
     argument->has_value = stored->content.has_value;
     argument->is_read = false;
     argument->box = wire_box_ref(stored->content.box);
+    argument->segment = stored->content.segment;
     argument->spilled = spilled_ref(stored->content.spilled);
     run->claim.arguments_nbytes += extra_nbytes(&stored->content);
     worker_count_use(node, &stored->content);

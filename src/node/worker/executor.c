@@ -4,6 +4,7 @@
 #include <signal.h>
 
 #include "base/error.h"
+#include "graph/host_thread.h"
 #include "platform/waiting.h"
 
 /* Jobs wait no longer than twice that for one that was before them. */
@@ -16,6 +17,7 @@
 
 struct executor {
     struct memory *memory;
+    dk_context *host;
     uint32_t nthreads; /* that take jobs */
     pthread_mutex_t lock;
     pthread_cond_t wanted;
@@ -230,10 +232,9 @@ static bool finish(struct executor *executor, struct job *job, uint64_t took_ns)
     return stays;
 }
 
-static void *work(void *self)
+static void take_jobs(void *self)
 {
     struct executor *executor = self;
-    pthread_sigmask(SIG_SETMASK, &executor->signals, NULL);
     pthread_mutex_lock(&executor->lock);
     for (;;) {
         while (list_is_empty(&executor->waiting) && !executor->is_closing && !executor->nreturning)
@@ -250,6 +251,15 @@ static void *work(void *self)
         if (!finish(executor, job, took_ns))
             break;
     }
+    pthread_mutex_unlock(&executor->lock);
+}
+
+static void *work(void *self)
+{
+    struct executor *executor = self;
+    pthread_sigmask(SIG_SETMASK, &executor->signals, NULL);
+    host_thread_run(executor->host, take_jobs, executor);
+    pthread_mutex_lock(&executor->lock);
     executor->nrunning_threads--;
     uv_async_send(&executor->wake); /* under the lock: the loop may free all once it has it */
     pthread_mutex_unlock(&executor->lock);
@@ -372,13 +382,14 @@ static void start(struct executor *executor, uint32_t nthreads)
     pthread_mutex_unlock(&executor->lock);
 }
 
-dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads,
+dk_status executor_new(uv_loop_t *loop, struct memory *memory, dk_context *host, uint32_t nthreads,
                        struct executor **out, dk_error *err)
 {
     struct executor *executor = memory_calloc(memory, sizeof(*executor));
     if (!executor)
         return error_nomem(err);
     executor->memory = memory;
+    executor->host = host;
     pthread_sigmask(SIG_SETMASK, NULL, &executor->signals);
     pthread_mutex_init(&executor->lock, NULL);
     pthread_cond_init(&executor->wanted, NULL);

@@ -4,6 +4,8 @@
 
 #include <uv.h>
 
+#include <cdask/context.h>
+
 #include "base/list.h"
 #include "base/memory.h"
 
@@ -20,8 +22,9 @@ struct job {
 };
 
 /* Starts the threads, as many of them as can be made. What runs in them, and the processes that it
- * starts, get the signals that the calling thread gets.   Errors: DK_ENOMEM, DK_EIO (none can). */
-dk_status executor_new(uv_loop_t *loop, struct memory *memory, uint32_t nthreads,
+ * starts, get the signals that the calling thread gets. They run inside the interpreter of `host`,
+ * if there is one (graph/host_thread.h).   Errors: DK_ENOMEM, DK_EIO (none can). */
+dk_status executor_new(uv_loop_t *loop, struct memory *memory, dk_context *host, uint32_t nthreads,
                        struct executor **out, dk_error *err) DK_NODISCARD;
 /* In the order in which they are submitted. Jobs that have waited while all threads were at one
  * for long are told as done without having run, so that they can be run elsewhere. Sleeping

@@ -8,6 +8,7 @@
 #include "node/worker/budget.h"
 #include "payload/value.h"
 #include "wire/build.h"
+#include "wire/payload.h"
 #include "wire/unpack.h"
 
 /* A small one does not keep the whole message that it came in. */
@@ -29,19 +30,11 @@ static bool is_ours(struct worker_node *node, const struct wire_value *from)
     return is;
 }
 
-static size_t frames_nbytes(const struct wire_value *from)
-{
-    size_t nbytes = 0;
-    for (size_t i = 0; i < from->as.payload->nframes; i++)
-        nbytes += from->as.payload->frames[i].nbytes;
-    return nbytes;
-}
-
 /* Of what is large the frames stay with their owner. */
 static dk_status box(struct memory *memory, const struct wire_value *from,
                      const struct payload_owner *owner, struct content *out)
 {
-    size_t nbytes = from->kind == WIRE_SERIALIZED && owner ? frames_nbytes(from) : 0;
+    size_t nbytes = owner ? payload_nbytes(from) : 0;
     bool keeps = nbytes >= KEEP_NBYTES;
     out->box =
         keeps ? wire_box_keep(memory, from, owner->self, owner->unref) : wire_box_new(memory, from);
@@ -65,6 +58,20 @@ dk_status worker_read_content(struct worker_node *node, const struct wire_value 
     return DK_OK;
 }
 
+dk_status worker_read_shared(struct worker_node *node, const struct wire_value *entry,
+                             struct content *out, dk_error *err)
+{
+    struct shared shared;
+    DK_TRY(shared_open(node->memory, entry, &shared, err));
+    struct wire_value value = shared_value(&shared);
+    struct payload_owner owner = shared_owner(shared.segment);
+    dk_status status = worker_read_content(node, &value, &owner, out, err);
+    if (status == DK_OK && out->box && out->box->frames_stay)
+        out->segment = shared.segment;
+    shared_close(&shared);
+    return status;
+}
+
 /* ---- one gather ---- */
 
 struct gather {
@@ -84,27 +91,15 @@ struct harvest {
     bool cannot_map; /* what is shared */
 };
 
-static dk_status read_shared(struct harvest *harvest, const struct wire_value *entry,
-                             struct content *out, dk_error *err)
-{
-    struct worker_node *node = harvest->node;
-    struct shared shared;
-    dk_status status = shared_open(node->memory, entry, &shared, err);
-    harvest->cannot_map = status == DK_EIO;
-    DK_TRY(status);
-    struct wire_value value = shared_value(&shared);
-    struct payload_owner owner = shared_owner(&shared);
-    status = worker_read_content(node, &value, &owner, out, err);
-    shared_close(&shared);
-    return status;
-}
-
 /* `value` NULL: it is shared as `entry` says. */
 static dk_status read_one(struct harvest *harvest, const struct wire_value *value,
                           const struct wire_value *entry, struct content *out, dk_error *err)
 {
-    return value ? worker_read_content(harvest->node, value, &harvest->owner, out, err)
-                 : read_shared(harvest, entry, out, err);
+    if (value)
+        return worker_read_content(harvest->node, value, &harvest->owner, out, err);
+    dk_status status = worker_read_shared(harvest->node, entry, out, err);
+    harvest->cannot_map = status == DK_EIO;
+    return status;
 }
 
 static dk_status harvest_one(struct harvest *harvest, const struct wire_value *name,

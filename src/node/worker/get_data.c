@@ -6,6 +6,8 @@
 
 #include "base/error.h"
 #include "core/worker/decode.h"
+#include "graph/host_thread.h"
+#include "graph/value.h"
 #include "node/aside.h"
 #include "node/worker/parcel.h"
 #include "wire/build.h"
@@ -118,16 +120,24 @@ static void send_off(struct shipment *shipment)
 
 /* ---- packing ---- */
 
-static void pack(struct shipment *shipment)
+static void pack(void *self)
 {
+    struct shipment *shipment = self;
     for (size_t i = 0; i < shipment->nparcels && shipment->status == DK_OK; i++)
         shipment->status =
             parcel_pack(&shipment->parcels[i], shipment->node, shipment->may_share, &shipment->err);
 }
 
+/* Tables must not wait for the interpreter. */
 static void pack_in_thread(void *self)
 {
-    pack(self);
+    struct shipment *shipment = self;
+    size_t nobjects = 0;
+    for (size_t i = 0; i < shipment->nparcels; i++)
+        nobjects += !shipment->parcels[i].box &&
+                    shipment->parcels[i].value.kind == DK_KIND_OBJECT &&
+                    shipment->parcels[i].value.as.block->type->is_pickle;
+    host_thread_run(nobjects ? shipment->node->options.context : NULL, pack, shipment);
 }
 
 static void on_packed(void *self)

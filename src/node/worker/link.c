@@ -497,8 +497,10 @@ static dk_status look_where(struct worker_node *node, dk_error *err)
 
 static void try_to_link(struct worker_node *node)
 {
-    struct comm_options options = {
-        .limits = node->limits, .open_ms = OPEN_MS, .tls = node->options.tls};
+    struct comm_options options = {.limits = node->limits,
+                                   .open_ms = OPEN_MS,
+                                   .tls = node->options.tls,
+                                   .machine = node->machine};
     struct comm_events events = {
         .self = node, .opened = on_opened, .received = on_reply, .closed = on_link_closed};
     dk_error err = {0};

@@ -3,6 +3,7 @@
 #include "node/worker/budget.h"
 #include "payload/large.h"
 #include "payload/value.h"
+#include "wire/payload.h"
 
 struct parcel parcel_of(struct wire_bytes key, const struct content *content, uint64_t number)
 {
@@ -47,8 +48,9 @@ static bool is_lent(const struct parcel *parcel)
 /* What is shared is copied there. */
 int64_t parcel_copied_nbytes(const struct parcel *parcel, bool may_share)
 {
-    bool is_copied = !parcel->box && (may_share || !is_lent(parcel));
-    return is_copied ? dk_value_nbytes(parcel->value) : 0;
+    if (parcel->box)
+        return may_share ? (int64_t)payload_nbytes(&parcel->box->value) : 0;
+    return may_share || !is_lent(parcel) ? dk_value_nbytes(parcel->value) : 0;
 }
 
 struct wire_value parcel_wire(const struct parcel *parcel)
@@ -83,8 +85,16 @@ static void put_on_disk(struct parcel *parcel, struct worker_node *node)
 /* What cannot be shared is sent. */
 static void share(struct parcel *parcel, struct worker_node *node)
 {
-    if (share_put(node->memory, &parcel->packed, &parcel->share, NULL) == DK_OK)
+    if (share_put(node->memory, &parcel->packed.payload, &parcel->share, NULL) == DK_OK)
         unpack(parcel);
+}
+
+static void share_box(struct parcel *parcel, struct worker_node *node)
+{
+    int64_t nbytes = (int64_t)payload_nbytes(&parcel->box->value);
+    if (nbytes >= (int64_t)SHARE_NBYTES && worker_may_share(node, nbytes) &&
+        worker_has_room(node, nbytes))
+        (void)!share_put(node->memory, parcel->box->value.as.payload, &parcel->share, NULL);
 }
 
 /* What is packed may be there twice meanwhile. */
@@ -93,6 +103,8 @@ dk_status parcel_pack(struct parcel *parcel, struct worker_node *node, bool may_
 {
     if (parcel->spilled)
         return worker_view_spilled(node, parcel->spilled, &parcel->view, err);
+    if (parcel->box && may_share)
+        share_box(parcel, node);
     if (parcel->box)
         return DK_OK;
     int64_t nbytes = dk_value_nbytes(parcel->value);

@@ -122,8 +122,9 @@ struct worker_node {
 
     /* Memory: spill.c */
     uv_timer_t monitor;
-    int64_t idle_ms;        /* for so long no task has run, or since memory was given back */
-    int64_t process_nbytes; /* worker_process_nbytes() as last seen */
+    int64_t idle_ms;           /* for so long no task has run, or since memory was given back */
+    int64_t process_nbytes;    /* worker_process_nbytes() as last seen */
+    atomic_ullong had_room_ns; /* when worker_may_begin() last looked and found room */
     struct memory_marks marks;
     bool keeps_pages;        /* see worker_keep_pages() */
     int64_t wanting_nbytes;  /* that results make room for, since tasks were beyond the budget */
@@ -228,6 +229,17 @@ dk_status worker_gather(struct worker_node *node,
 dk_status worker_read_content(struct worker_node *node, const struct wire_value *from,
                               const struct payload_owner *owner, struct content *out,
                               dk_error *err) DK_NODISCARD;
+/* The same for an entry of share.h.   Errors: as shared_open(). */
+dk_status worker_read_shared(struct worker_node *node, const struct wire_value *entry,
+                             struct content *out, dk_error *err) DK_NODISCARD;
+
+/* ---- task_buffers.c ---- */
+
+/* Gets buffers of a task from the scheduler, as a struct task_buffer_source does.   Thread: a
+ * task's. Errors: DK_ECANCELED (the task is not wanted, or its scheduler is gone or has forgotten
+ * it: it is to be placed again), DK_EIO (the scheduler refuses), DK_EPARSE, DK_ENOMEM. */
+dk_status worker_fetch_buffers(struct worker_node *node, const atomic_bool *is_cancelled,
+                               struct wire_value names, dk_value *out, dk_error *err) DK_NODISCARD;
 
 /* ---- questions.c ---- */
 
@@ -296,6 +308,9 @@ dk_status worker_check_limit(const struct worker_node *node, dk_error *err) DK_N
 void worker_watch_memory(struct worker_node *node);
 /* By the ledger, no task may begin.   Thread: any. */
 bool worker_is_full(const struct worker_node *node);
+/* The opposite, for a task that is about to begin. It may be a millisecond out of date.
+ * Thread: any. */
+bool worker_may_begin(struct worker_node *node);
 /* `nbytes` more would not fill it.   Thread: any. */
 bool worker_has_room(const struct worker_node *node, int64_t nbytes);
 /* DK_ENOMEM, with how full it is and why nothing helps. */

@@ -60,16 +60,29 @@ static struct wire_value status_ok(struct answer *answer)
 
 /* ---- update_data ---- */
 
-static dk_status take_scattered(struct answer *answer, const struct wire_value *data,
-                                struct wkr_scattered *scattered, struct brought *brought,
-                                size_t *ntaken)
+/* One of several items must not keep the whole message. */
+static dk_status read_scattered(struct answer *answer, struct held *held,
+                                const struct wire_value *data, size_t i, struct content *out)
+{
+    const struct wire_value *shared = wire_find(&held->message.root, "shared");
+    struct payload_owner owner = held_owner(held);
+    if (shared && shared->kind == WIRE_ARRAY && i < shared->count &&
+        shared->as.items[i].kind != WIRE_NIL)
+        return worker_read_shared(answer->node, &shared->as.items[i], out, &answer->err);
+    return worker_read_content(answer->node, &data->as.entries[i].value,
+                               data->count == 1 ? &owner : NULL, out, &answer->err);
+}
+
+static dk_status take_scattered(struct answer *answer, struct held *held,
+                                const struct wire_value *data, struct wkr_scattered *scattered,
+                                struct brought *brought, size_t *ntaken)
 {
     for (*ntaken = 0; *ntaken < data->count; ++*ntaken) {
         const struct wire_entry *entry = &data->as.entries[*ntaken];
         struct brought *one = &brought[*ntaken];
         *one = (struct brought){.content.value = dk_value_null()};
         DK_TRY(decode_key(&answer->decoder, &entry->key, &one->key));
-        DK_TRY(worker_read_content(answer->node, &entry->value, NULL, &one->content, &answer->err));
+        DK_TRY(read_scattered(answer, held, data, *ntaken, &one->content));
         scattered[*ntaken] = (struct wkr_scattered){one->key, one->content.nbytes};
     }
     return DK_OK;
@@ -91,14 +104,17 @@ static void update_data(void *self, struct request *request)
 {
     struct answer answer;
     begin(&answer, self, request);
-    const struct wire_value *data = wire_find(answer.question, "data");
+    struct message message;
+    request_take_message(request, &message);
+    struct held *held = held_new(answer.node->memory, &message);
+    const struct wire_value *data = held ? wire_find(&held->message.root, "data") : NULL;
     size_t count = data && data->kind == WIRE_MAP ? data->count : 0, ntaken = 0;
     struct wkr_scattered *scattered = arena_alloc(&answer.arena, count * sizeof(*scattered));
     struct brought *brought = arena_alloc(&answer.arena, count * sizeof(*brought));
-    if (!scattered || !brought)
+    if (!held || !scattered || !brought)
         answer.err.status = error_nomem(&answer.err);
     else if (count)
-        answer.err.status = take_scattered(&answer, data, scattered, brought, &ntaken);
+        answer.err.status = take_scattered(&answer, held, data, scattered, brought, &ntaken);
     if (answer.err.status != DK_OK) {
         for (size_t i = 0; i < ntaken; i++)
             content_deinit(&brought[i].content);
@@ -107,6 +123,7 @@ static void update_data(void *self, struct request *request)
         worker_happen(self, &event, "update-data", brought, count);
     }
     give(&answer, sizes(&answer, scattered, answer.err.status == DK_OK ? count : 0));
+    held_unref(held);
 }
 
 /* ---- keys ---- */

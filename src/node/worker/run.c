@@ -32,7 +32,7 @@ static dk_status call(struct errand *errand)
     struct payload_task task;
     dk_context *dk = errand->node->options.context;
     struct wire_bytes bytes = {errand->bytes.data, errand->bytes.count};
-    DK_TRY(payload_unpack_task(dk, bytes, &task, &errand->err));
+    DK_TRY(payload_unpack_task(dk, bytes, NULL, &task, &errand->err));
     dk_status status = task.nkeys
                            ? error_set(&errand->err, DK_EINVAL,
                                        "only tasks can depend on the results of other tasks")

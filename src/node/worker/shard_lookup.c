@@ -96,7 +96,7 @@ static void keep_nothing(void *self)
 static dk_status read_serialized(struct shard_lookup *lookup, size_t i,
                                  const struct wire_value *from, dk_error *err)
 {
-    static const struct payload_owner nobody = {NULL, keep_nothing, keep_nothing};
+    static const struct payload_owner nobody = {NULL, keep_nothing, keep_nothing, NULL};
     dk_value value = dk_value_null();
     DK_TRY(payload_unpack_value(lookup->node->options.context, from, &nobody, &value, err));
     dk_status status = take_piece(lookup, i, value, err);

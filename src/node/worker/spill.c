@@ -16,6 +16,8 @@
 /* What the process has beyond the ledger, from which on the allocator is asked for it. */
 #define UNUSED 0.10
 
+#define ROOM_LASTS_NS 1000000
+
 #define MONITOR_MS 100
 #define IDLE_MS    2000
 #define STUCK_MS   10000
@@ -198,7 +200,7 @@ dk_status worker_check_limit(const struct worker_node *node, dk_error *err)
                      (double)limit / 0x1p20, (double)nbytes / 0x1p20);
 }
 
-/* What Python holds is not in the ledger, but its tasks are long enough for a look at the process.
+/* What Python holds is not in the ledger, so a worker with Python looks at the process.
  * A worker that refuses tasks looks, too: a native task may have leaked memory of its own. */
 bool worker_has_room(const struct worker_node *node, int64_t nbytes)
 {
@@ -213,6 +215,18 @@ bool worker_has_room(const struct worker_node *node, int64_t nbytes)
 bool worker_is_full(const struct worker_node *node)
 {
     return !worker_has_room(node, 0);
+}
+
+/* A look at the process costs more than a brief task, and little can be filled in the meantime. */
+bool worker_may_begin(struct worker_node *node)
+{
+    uint64_t now_ns = uv_hrtime();
+    if (node->has_python && now_ns - atomic_load(&node->had_room_ns) < ROOM_LASTS_NS)
+        return true;
+    if (worker_is_full(node))
+        return false;
+    atomic_store(&node->had_room_ns, now_ns);
+    return true;
 }
 
 static bool may_write(const struct worker_node *node, const struct stored *stored)

@@ -13,7 +13,8 @@
 #include "base/error.h"
 
 #define PATH_MAX_NBYTES 4096
-#define READ_NBYTES     ((size_t)1 << 20)
+#define READ_NBYTES     ((size_t)1 << 16)
+#define READ_NBYTES_MAX ((size_t)1 << 30)
 
 struct spilled {
     atomic_uint references;
@@ -120,14 +121,17 @@ static dk_status feed(struct frame_reader *reader, int fd, char *buffer, const c
                       dk_error *err)
 {
     while (!reader->complete) {
-        ssize_t nread = read(fd, buffer, READ_NBYTES);
+        size_t room = READ_NBYTES;
+        char *in_place = frame_reader_room(reader, READ_NBYTES, &room);
+        ssize_t nread =
+            read(fd, in_place ? in_place : buffer, room < READ_NBYTES_MAX ? room : READ_NBYTES_MAX);
         if (nread < 0 && errno == EINTR)
             continue;
         if (nread < 0)
             return error_errno(err, errno, path);
         if (nread == 0)
             return error_set(err, DK_EPARSE, "%s: the file ends early", path);
-        struct wire_bytes bytes = {buffer, (size_t)nread};
+        struct wire_bytes bytes = {in_place ? in_place : buffer, (size_t)nread};
         while (bytes.nbytes && !reader->complete)
             DK_TRY(frame_reader_feed(reader, &bytes, err));
     }
@@ -142,6 +146,7 @@ dk_status spilled_read(const struct spilled *spilled, struct held **out, dk_erro
     if (!buffer)
         return error_nomem(err);
     frame_reader_init(&reader, spilled->memory, limits);
+    reader.least_capacity = (size_t)spilled->nbytes;
     int fd = open(spilled->path, O_RDONLY | O_CLOEXEC);
     dk_status status = fd < 0 ? error_errno(err, errno, spilled->path)
                               : feed(&reader, fd, buffer, spilled->path, err);

@@ -17,6 +17,7 @@ struct content {
     dk_value value;
     bool has_value;
     struct wire_box *box;
+    struct segment *segment; /* where the box has its frames, which keeps it; NULL: elsewhere */
     struct spilled *spilled;
     int64_t nbytes;
     dk_value type; /* what value_describe() has said */

@@ -367,7 +367,8 @@ static dk_status open_parts(struct worker_node *node, dk_error *err)
     orders_init(&node->orders,
                 &(struct orders_options){&node->options.scheduler, NULL, node->options.orders_from},
                 node->loop, node->memory, node->pool);
-    DK_TRY(executor_new(node->loop, node->memory, node->options.nthreads, &node->executor, err));
+    DK_TRY(executor_new(node->loop, node->memory, node->options.context, node->options.nthreads,
+                        &node->executor, err));
     node->nopen++;
     node->profiler = profiler_new(node);
     if (!node->profiler)

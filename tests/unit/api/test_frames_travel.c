@@ -69,7 +69,7 @@ static dk_value run_task(dk_context *dk, struct wire_bytes payload)
     struct payload_task task;
     dk_value result = dk_value_null();
     dk_error err = {0};
-    if (payload_unpack_task(dk, payload, &task, &err) != DK_OK)
+    if (payload_unpack_task(dk, payload, NULL, &task, &err) != DK_OK)
         stop(&err);
     for (uint32_t i = 0; i < task.nargs; i++) {
         if (task.args[i].kind == DK_KIND_TASK)
@@ -219,7 +219,7 @@ static void send_tasks(const dk_graph *graph, const dk_task_id *wanted, size_t n
     vector_init(&payload, graph->context->memory, 1);
     assert_int_equal(dk_graph_order(graph, wanted, nwanted, order, &count, &err), DK_OK);
     for (size_t i = 0; i < count; i++) {
-        if (payload_pack_graph_task(graph, order[i], keys, &payload, &err) != DK_OK)
+        if (payload_pack_graph_task(graph, order[i], keys, NULL, &payload, &err) != DK_OK)
             fail_msg("%s", err.message);
         fputc(TASK, server->to);
         write_bytes(server->to, keys[order[i].id].data, keys[order[i].id].nbytes);

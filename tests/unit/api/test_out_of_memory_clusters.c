@@ -502,6 +502,90 @@ static dk_status in_parts(dk_context *dk, struct trial *trial)
     return status;
 }
 
+#define BUFFER_NBYTES 300000 /* too large to be part of a task's code */
+
+/* It arrives as 'e' if it may keep its buffer, which it then overwrites, and else as 'n'. */
+static dk_status pack_buffer(dk_context *dk, void *object, dk_parts *parts, dk_error *err)
+{
+    (void)dk;
+    (void)err;
+    DK_TRY(dk_parts_copy(parts, "head", 4));
+    return dk_parts_add(parts, object, BUFFER_NBYTES, stay, NULL);
+}
+
+static dk_status unpack_buffer(dk_context *dk, const dk_part *parts, size_t nparts, void **object,
+                               dk_error *err)
+{
+    static char kinds[] = "ne";
+    (void)dk;
+    (void)err;
+    bool is_kept = dk_part_owner(parts, nparts, 1).kind == DK_KIND_BYTES;
+    char *first = (char *)(uintptr_t)parts[1].data;
+    if (nparts != 2 || parts[1].nbytes != BUFFER_NBYTES || *first != 'n')
+        return DK_EPARSE;
+    if (is_kept)
+        *first = 'x';
+    *object = &kinds[is_kept];
+    return DK_OK;
+}
+
+static const dk_object_type buffer_type = {.name = "buffer",
+                                           .free = stay,
+                                           .pack = pack_whole,
+                                           .unpack = unpack_whole,
+                                           .is_pickle = true,
+                                           .pack_parts = pack_buffer,
+                                           .unpack_parts = unpack_buffer};
+
+static dk_status first_byte(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    (void)task;
+    (void)nargs;
+    (void)err;
+    *result = dk_value_int(*(const char *)dk_value_as_object(args[0], &buffer_type));
+    return DK_OK;
+}
+
+/* Both tasks get the buffer as it was, and may keep it. */
+static dk_status use_buffer(dk_client *client, dk_value value, dk_future **futures)
+{
+    dk_value args[] = {value, value}, results[2];
+    dk_future *mapped[2];
+    DK_TRY(dk_client_map(client, "first_byte", args, 2, NULL, mapped, NULL));
+    memcpy(futures, mapped, sizeof(mapped));
+    DK_TRY(dk_client_gather(client, futures, 2, results, NULL));
+    assert_true(results[0].as.integer == 'e' && results[1].as.integer == 'e');
+    DK_TRY(dk_client_scatter(client, value, false, &futures[2], NULL));
+    DK_TRY(dk_future_result(futures[2], results, NULL));
+    dk_value_unref(results[0]);
+    return DK_OK;
+}
+
+static dk_status large_buffers(dk_context *dk, struct trial *trial)
+{
+    static char bytes[BUFFER_NBYTES] = "n";
+    char digest[33];
+    dk_client *client;
+    dk_future *futures[3] = {NULL};
+    dk_value value;
+    (void)trial;
+    dk_digest(bytes, sizeof(bytes), digest);
+    assert_int_equal(strspn(digest, "0123456789abcdef"), 32);
+    dk_thread_run(dk_value_null());
+    DK_TRY(dk_register_type(dk, &buffer_type, NULL));
+    DK_TRY(open_client(dk, &client));
+    dk_status status = dk_value_object(dk, &buffer_type, bytes, &value);
+    if (status == DK_OK) {
+        status = use_buffer(client, value, futures);
+        dk_value_unref(value);
+    }
+    for (size_t i = 0; i < 3; i++)
+        dk_future_free(futures[i]);
+    dk_client_close(client);
+    return status;
+}
+
 static dk_status publish(dk_client *client, dk_future *future)
 {
     dk_value names;
@@ -627,12 +711,23 @@ static dk_status work(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario with_cluster[] = {
-    {"futures", futures},       {"failures", failures},   {"graphs", graphs},
-    {"frames", frames},         {"persisted", persisted}, {"watched", watched},
-    {"questions", questions},   {"work", work},           {"mapped", mapped},
-    {"asked", asked},           {"recorded", recorded},   {"published", published},
-    {"everywhere", everywhere}, {"retired", retired},     {"restart", restart},
+    {"futures", futures},
+    {"failures", failures},
+    {"graphs", graphs},
+    {"frames", frames},
+    {"persisted", persisted},
+    {"watched", watched},
+    {"questions", questions},
+    {"work", work},
+    {"mapped", mapped},
+    {"asked", asked},
+    {"recorded", recorded},
+    {"published", published},
+    {"everywhere", everywhere},
+    {"retired", retired},
+    {"restart", restart},
     {"in_parts", in_parts},
+    {"large_buffers", large_buffers},
 };
 
 /* These run before the shared cluster has its thread. The address sanitizer does not release its
@@ -649,6 +744,8 @@ int main(void)
     dk_cluster_options options = {.nworkers = 1, .nthreads = 2};
     if (!dk || dk_register(dk, "add", add, NULL, NULL) != DK_OK ||
         dk_register(dk, "refuse", refuse, NULL, NULL) != DK_OK ||
+        dk_register(dk, "first_byte", first_byte, NULL, NULL) != DK_OK ||
+        dk_register_type(dk, &buffer_type, NULL) != DK_OK ||
         dk_cluster_open(dk, &options, &cluster, NULL) != DK_OK)
         return EXIT_FAILURE;
     address = dk_cluster_address(cluster);

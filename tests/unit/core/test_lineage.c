@@ -113,6 +113,51 @@ static dk_status revive_failures(struct session *session)
     return expect_resubmission(session, "");
 }
 
+/* The tasks x and y share the buffer "b". */
+static dk_status send_with_buffer(struct session *session)
+{
+    struct wire_value name = wire_text("b"), parts[2][7], tasks[2];
+    for (size_t i = 0; i < 2; i++) {
+        struct wire_value task[] = {wire_text(i ? "y" : "x"),
+                                    wire_array(NULL, 0),
+                                    wire_int(0),
+                                    wire_bin((struct wire_bytes){"code", 4}),
+                                    wire_nil(),
+                                    wire_bool(true),
+                                    wire_array(&name, 1)};
+        memcpy(parts[i], task, sizeof(task));
+        tasks[i] = wire_array(parts[i], 7);
+    }
+    struct wire_entry buffer = {name, wire_text("bytes")};
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("update-graph-native")},
+                                  {wire_text("tasks"), wire_array(tasks, 2)},
+                                  {wire_text("keys"), keys_of(session, "xy")},
+                                  {wire_text("buffers"), wire_map(&buffer, 1)}};
+    struct wire_value message = wire_map(fields, 4);
+    return session->builder.failed ? DK_ENOMEM : lineage_note_sent(&session->lineage, &message);
+}
+
+static dk_status expect_buffers(struct session *session, uint32_t count)
+{
+    struct wire_value graph = lineage_resubmission(&session->lineage, &session->builder);
+    if (session->builder.failed)
+        return DK_ENOMEM;
+    const struct wire_value *buffers = wire_find(&graph, "buffers");
+    assert_int_equal(buffers ? buffers->count : 0, count);
+    assert_true(!count || wire_text_is(wire_find(buffers, "b"), "bytes"));
+    return DK_OK;
+}
+
+static dk_status keep_buffers(struct session *session)
+{
+    DK_TRY(send_with_buffer(session));
+    DK_TRY(expect_buffers(session, 1));
+    DK_TRY(note(session, lineage_note_sent, "client-releases-keys", "x"));
+    DK_TRY(expect_buffers(session, 1));
+    DK_TRY(note(session, lineage_note_sent, "client-releases-keys", "y"));
+    return expect_buffers(session, 0);
+}
+
 static dk_status run_session(struct memory *memory)
 {
     struct session session;
@@ -122,6 +167,8 @@ static dk_status run_session(struct memory *memory)
     dk_status status = keep_ancestors(&session);
     if (status == DK_OK)
         status = revive_failures(&session);
+    if (status == DK_OK)
+        status = keep_buffers(&session);
     arena_deinit(&session.arena);
     lineage_deinit(&session.lineage);
     return status;

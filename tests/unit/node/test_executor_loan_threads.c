@@ -73,7 +73,7 @@ static long run_chains(uint32_t nthreads, bool calls_loop)
     struct bench bench = {.memory = memory_new(NULL, 0), .loop_thread = pthread_self()};
     struct chain chains[NCHAINS];
     assert_int_equal(uv_loop_init(&bench.loop), 0);
-    assert_int_equal(executor_new(&bench.loop, bench.memory, nthreads, &bench.executor, NULL),
+    assert_int_equal(executor_new(&bench.loop, bench.memory, NULL, nthreads, &bench.executor, NULL),
                      DK_OK);
     uv_check_init(&bench.loop, &bench.check);
     bench.check.data = &bench;

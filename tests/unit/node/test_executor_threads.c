@@ -59,7 +59,7 @@ static void test_all_jobs_run(void **state)
     struct executor *executor;
     bool is_closed = false;
     assert_int_equal(uv_loop_init(&loop), 0);
-    assert_int_equal(executor_new(&loop, memory, 4, &executor, NULL), DK_OK);
+    assert_int_equal(executor_new(&loop, memory, NULL, 4, &executor, NULL), DK_OK);
     for (int i = 0; i < NJOBS; i++) {
         jobs[i] = make(executor);
         jobs[i].is_insistent = true;
@@ -120,7 +120,7 @@ static void test_close(void **state)
     struct executor *executor;
     bool is_closed = false;
     assert_int_equal(uv_loop_init(&loop), 0);
-    assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
+    assert_int_equal(executor_new(&loop, memory, NULL, 1, &executor, NULL), DK_OK);
     struct stubborn first;
     occupy(&loop, executor, &first);
     for (int i = 0; i < NJOBS; i++) {
@@ -152,7 +152,7 @@ static void test_patience(void **state)
     struct executor *executor;
     bool is_closed = false;
     assert_int_equal(uv_loop_init(&loop), 0);
-    assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
+    assert_int_equal(executor_new(&loop, memory, NULL, 1, &executor, NULL), DK_OK);
     struct stubborn first;
     struct counting second = make(executor), third = make(executor);
     occupy(&loop, executor, &first);
@@ -179,7 +179,7 @@ static dk_status open_and_close(struct memory *memory)
     uv_loop_t loop;
     struct executor *executor;
     assert_int_equal(uv_loop_init(&loop), 0);
-    dk_status status = executor_new(&loop, memory, 2, &executor, NULL);
+    dk_status status = executor_new(&loop, memory, NULL, 2, &executor, NULL);
     if (status == DK_OK)
         executor_close(executor, NULL, NULL);
     uv_run(&loop, UV_RUN_DEFAULT);
@@ -248,7 +248,7 @@ static void test_leaving(void **state)
     struct executor *executor;
     bool is_closed = false;
     assert_int_equal(uv_loop_init(&loop), 0);
-    assert_int_equal(executor_new(&loop, memory, 1, &executor, NULL), DK_OK);
+    assert_int_equal(executor_new(&loop, memory, NULL, 1, &executor, NULL), DK_OK);
     for (int round = 0; round < 100; round++) {
         struct leaver leaver = {.counting = make(executor)};
         struct opener opener = {.counting = make(executor), .leaver = &leaver};

@@ -29,7 +29,8 @@ static dk_status put(struct fixture *fixture)
     struct wire_builder builder = {&fixture->arena, false};
     struct wire_bytes key = {"\xa1x", 2};
     DK_TRY(payload_pack_value(fixture->dk, fixture->value, &fixture->packed, NULL));
-    dk_status status = share_put(fixture->dk->memory, &fixture->packed, &fixture->share, NULL);
+    dk_status status =
+        share_put(fixture->dk->memory, &fixture->packed.payload, &fixture->share, NULL);
     if (status == DK_OK)
         fixture->entry = share_wire(&fixture->share, key, &builder);
     else
@@ -64,7 +65,7 @@ static dk_status take(struct fixture *fixture, dk_value *out)
     dk_status status = shared_open(fixture->dk->memory, &fixture->entry, &shared, &err);
     if (status == DK_OK) {
         struct wire_value value = shared_value(&shared);
-        struct payload_owner owner = shared_owner(&shared);
+        struct payload_owner owner = shared_owner(shared.segment);
         status = payload_unpack_value(fixture->dk, &value, &owner, out, &err);
         shared_close(&shared);
     }
@@ -102,25 +103,27 @@ static void test_damage(void **state)
     struct fixture fixture;
     dk_value value;
     assert_int_equal(open_fixture(&fixture, &dk), DK_OK);
-    struct wire_value whole = fixture.entry, items[6];
+    struct wire_value whole = fixture.entry, items[7];
     const struct wire_value wrong[] = {wire_nil(), wire_int(-1), wire_int(INT64_MAX),
                                        wire_text("x")};
-    for (uint32_t count = 0; count < 6; count++) {
+    for (uint32_t count = 0; count < 7; count++) {
         fixture.entry = wire_array(whole.as.items, count);
         assert_int_equal(take(&fixture, &value), DK_EPARSE);
     }
-    for (size_t at = 1; at < 6; at++)
+    for (size_t at = 1; at < 7; at++)
         for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
             memcpy(items, whole.as.items, sizeof(items));
             items[at] = wrong[i];
-            fixture.entry = wire_array(items, 6);
-            assert_int_not_equal(take(&fixture, &value), DK_OK);
+            fixture.entry = wire_array(items, 7);
+            /* Item 2, the process, is not looked for if we hold the very file ourselves. */
+            if (at != 2 || wrong[i].kind != WIRE_INT)
+                assert_int_not_equal(take(&fixture, &value), DK_OK);
         }
     struct wire_value pair[] = {wire_int(64), wire_int(NBYTES * 2)}, places;
     places = wire_array(pair, 2);
     memcpy(items, whole.as.items, sizeof(items));
     items[5] = wire_array(&places, 1);
-    fixture.entry = wire_array(items, 6);
+    fixture.entry = wire_array(items, 7);
     assert_int_equal(take(&fixture, &value), DK_EPARSE);
     close_fixture(&fixture);
     assert_int_equal(context_close(&dk), 0);
@@ -135,13 +138,13 @@ static void test_other_files(void **state)
     struct fixture fixture;
     dk_value value;
     assert_int_equal(open_fixture(&fixture, &dk), DK_OK);
-    struct wire_value items[6];
+    struct wire_value items[7];
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_int_equal(ftruncate(fileno(file), NBYTES * 2), 0);
     memcpy(items, fixture.entry.as.items, sizeof(items));
     items[3] = wire_int(fileno(file));
-    fixture.entry = wire_array(items, 6);
+    fixture.entry = wire_array(items, 7);
     assert_int_equal(take(&fixture, &value), DK_EIO);
     fclose(file);
     assert_int_equal(take(&fixture, &value), DK_EIO);

@@ -281,7 +281,7 @@ static bool needs_python(struct dk_context *dk, const char *function)
 {
     struct vector packed;
     vector_init(&packed, dk->memory, 1);
-    assert_int_equal(payload_pack_task(dk, function, NULL, 0, NULL, &packed, NULL), DK_OK);
+    assert_int_equal(payload_pack_task(dk, function, NULL, 0, NULL, NULL, &packed, NULL), DK_OK);
     bool needs = payload_needs_python((struct wire_bytes){packed.data, packed.count});
     vector_deinit(&packed);
     return needs;

@@ -1,5 +1,8 @@
 #include "payload_support.h"
 
+#include <cdask/binding.h>
+
+#include "graph/object_codec.h"
 #include "payload/task.h"
 #include "support/boxes.h"
 #include "support/failing_allocator.h"
@@ -16,9 +19,9 @@ static dk_status send_task(struct dk_context *from, struct dk_context *to, const
 {
     struct vector bytes;
     vector_init(&bytes, from->memory, 1);
-    dk_status status = payload_pack_task(from, "f", args, nargs, keys, &bytes, err);
+    dk_status status = payload_pack_task(from, "f", args, nargs, keys, NULL, &bytes, err);
     if (status == DK_OK)
-        status = payload_unpack_task(to, bytes_of(&bytes), out, err);
+        status = payload_unpack_task(to, bytes_of(&bytes), NULL, out, err);
     vector_deinit(&bytes);
     return status;
 }
@@ -201,7 +204,7 @@ static void assert_no_task(struct dk_context *dk, const char *bytes, size_t nbyt
 {
     struct payload_task task;
     dk_error err = {0};
-    assert_int_equal(payload_unpack_task(dk, (struct wire_bytes){bytes, nbytes}, &task, &err),
+    assert_int_equal(payload_unpack_task(dk, (struct wire_bytes){bytes, nbytes}, NULL, &task, &err),
                      DK_EPARSE);
     assert_string_equal(err.message, message);
 }
@@ -252,14 +255,14 @@ static void test_flipped_bytes(void **state)
     assert_int_equal(open_sums(&dk), DK_OK);
     vector_init(&bytes, dk.memory, 1);
     dk_value list = make_all(dk.memory);
-    assert_int_equal(payload_pack_task(&dk, "f", &list, 1, NULL, &bytes, NULL), DK_OK);
+    assert_int_equal(payload_pack_task(&dk, "f", &list, 1, NULL, NULL, &bytes, NULL), DK_OK);
     char *data = bytes.data;
     for (size_t i = 0; i < bytes.count; i++) {
-        assert_int_equal(payload_unpack_task(&dk, (struct wire_bytes){data, i}, &task, NULL),
+        assert_int_equal(payload_unpack_task(&dk, (struct wire_bytes){data, i}, NULL, &task, NULL),
                          DK_EPARSE);
         for (int bit = 0; bit < 8; bit++) {
             data[i] = (char)(data[i] ^ (1 << bit));
-            if (payload_unpack_task(&dk, bytes_of(&bytes), &task, NULL) == DK_OK)
+            if (payload_unpack_task(&dk, bytes_of(&bytes), NULL, &task, NULL) == DK_OK)
                 payload_task_deinit(&task);
             data[i] = (char)(data[i] ^ (1 << bit));
         }
@@ -286,6 +289,96 @@ static dk_status send_all(struct dk_context *dk)
     return status;
 }
 
+/* ---- objects with buffers ---- */
+
+static char large[TASK_BUFFER_NBYTES];
+static int nlent;
+
+static void give_back(void *self)
+{
+    nlent -= self != NULL;
+}
+
+static dk_status pack_three(dk_context *dk, void *object, dk_parts *parts, dk_error *err)
+{
+    (void)dk, (void)object, (void)err;
+    DK_TRY(dk_parts_copy(parts, "head", 4));
+    nlent++;
+    DK_TRY(dk_parts_add(parts, large, sizeof(large), give_back, large));
+    nlent++;
+    return dk_parts_add(parts, "tail", 4, give_back, large);
+}
+
+static dk_status unpack_three(dk_context *dk, const dk_part *parts, size_t nparts, void **object,
+                              dk_error *err)
+{
+    (void)dk, (void)err;
+    assert_int_equal(nparts, 3);
+    assert_memory_equal(parts[0].data, "head", 4);
+    assert_memory_equal(parts[1].data, "fetched", 7);
+    assert_memory_equal(parts[2].data, "tail", 4);
+    assert_int_equal(dk_part_owner(parts, 3, 1).kind, DK_KIND_BYTES);
+    assert_int_equal(dk_part_owner(parts, 3, 2).kind, DK_KIND_NULL);
+    *object = NULL;
+    return DK_OK;
+}
+
+static dk_status name_buffer(void *self, const struct held_part *part, struct wire_value *name)
+{
+    (void)self;
+    assert_ptr_equal(part->part.data, large);
+    part->release(part->self);
+    *name = wire_text("name");
+    return DK_OK;
+}
+
+static dk_status fetch_buffer(void *self, struct wire_value names, dk_value *out, dk_error *err)
+{
+    (void)err;
+    assert_true(names.count == 1 && wire_text_is(names.as.items, "name"));
+    return dk_value_bytes(self, "fetched", 7, out);
+}
+
+static dk_status send_buffers(struct dk_context *dk)
+{
+    const dk_object_type type = {.name = "three",
+                                 .free = give_back,
+                                 .pack = box_type.pack,
+                                 .unpack = box_type.unpack,
+                                 .is_pickle = true,
+                                 .pack_parts = pack_three,
+                                 .unpack_parts = unpack_three};
+    struct payload_task task;
+    struct vector bytes;
+    dk_value object;
+    DK_TRY(open_sums(dk));
+    DK_TRY(dk_register_type(dk, &type, NULL));
+    DK_TRY(dk_value_object(dk, &type, NULL, &object));
+    vector_init(&bytes, dk->memory, 1);
+    dk_status status = payload_pack_task(
+        dk, "f", &object, 1, NULL, &(struct task_buffer_sink){name_buffer, NULL}, &bytes, NULL);
+    assert_int_equal(nlent, 0);
+    if (status == DK_OK)
+        status = payload_unpack_task(dk, bytes_of(&bytes),
+                                     &(struct task_buffer_source){fetch_buffer, dk}, &task, NULL);
+    if (status == DK_OK) {
+        payload_task_deinit(&task);
+        assert_true(bytes.count < 100);
+        status = payload_unpack_task(dk, bytes_of(&bytes), NULL, &task, NULL);
+        assert_int_not_equal(status, DK_OK);
+    }
+    vector_deinit(&bytes);
+    dk_value_unref(object);
+    return status == DK_EPARSE ? DK_OK : status;
+}
+
+/* Proves that a task has only the name of a large part, and cannot be read without it. */
+static void test_buffers(void **state)
+{
+    (void)state;
+    fail_each_allocation_of(send_buffers);
+}
+
 /* Proves that any allocation may fail. */
 static void test_out_of_memory(void **state)
 {
@@ -299,7 +392,7 @@ int main(void)
         cmocka_unit_test(test_arguments),     cmocka_unit_test(test_results),
         cmocka_unit_test(test_many_results),  cmocka_unit_test(test_missing),
         cmocka_unit_test(test_damage),        cmocka_unit_test(test_flipped_bytes),
-        cmocka_unit_test(test_out_of_memory),
+        cmocka_unit_test(test_out_of_memory), cmocka_unit_test(test_buffers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

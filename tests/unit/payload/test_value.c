@@ -206,7 +206,7 @@ static void test_no_copies_in(void **state)
     struct payload_value packed;
     dk_value sent = dk_value_null();
     int users = 0;
-    const struct payload_owner owner = {&users, count_ref, count_unref};
+    const struct payload_owner owner = {&users, count_ref, count_unref, NULL};
     assert_true(context_open(&dk, NULL));
     dk_table *table = make_table(dk.memory, 100);
     assert_int_equal(payload_pack_value(&dk, dk_value_table(table), &packed, NULL), DK_OK);
@@ -245,7 +245,7 @@ static void test_large(void **state)
     struct dk_context dk;
     struct payload_value packed;
     int users = 0;
-    const struct payload_owner owner = {&users, count_ref, count_unref};
+    const struct payload_owner owner = {&users, count_ref, count_unref, NULL};
     assert_true(context_open(&dk, NULL));
     for (size_t i = 0; i < 2; i++) {
         dk_value value = dk_value_null(), sent = dk_value_null();
@@ -298,7 +298,7 @@ static void test_tables_in_messages(void **state)
     struct message message;
     dk_value sent = dk_value_null();
     int users = 0;
-    const struct payload_owner owner = {&users, count_ref, count_unref};
+    const struct payload_owner owner = {&users, count_ref, count_unref, NULL};
     assert_true(context_open(&dk, NULL));
     dk_table *table = make_table(dk.memory, 99); /* odd: bytes and bits leave gaps behind them */
     assert_int_equal(payload_pack_value(&dk, dk_value_table(table), &packed, NULL), DK_OK);

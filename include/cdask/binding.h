@@ -1,0 +1,35 @@
+/* For bindings of other languages: objects whose buffers are not copied, and threads that run
+ * inside the interpreter. Thread: any, for all functions here. */
+#ifndef CDASK_BINDING_H
+#define CDASK_BINDING_H
+
+#include <cdask/value.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Like dk_parts_add(), but copies the bytes, which suits small parts.   Errors: DK_ENOMEM. */
+DK_API dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes) DK_NODISCARD;
+
+/* Returns the value that keeps parts[index] alive. Call it only in `unpack_parts` of a
+ * dk_object_type, with its `parts` and `nparts`. While the object holds a reference to that value,
+ * it may use the part in place and write to it; no other process sees that. Null: the part is valid
+ * only during the call, and must be copied.
+ * Ownership: borrowed from the parts. */
+DK_API dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
+
+/* Writes a 128-bit hash of the bytes to `out`, as 32 hexadecimal digits and a NUL. It is fast, and
+ * not cryptographic. */
+DK_API void dk_digest(const void *data, size_t nbytes, char out[33]);
+
+/* Does the work of a worker's thread. If a task function is registered as "python.thread", each
+ * thread that will call the interpreter first calls that function with one argument, which it
+ * passes on to this one. So the interpreter keeps its state of the thread from task to task. Other
+ * values are ignored. Blocks: until the thread has no more work. */
+DK_API void dk_thread_run(dk_value work);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

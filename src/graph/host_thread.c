@@ -1,0 +1,48 @@
+#include "graph/host_thread.h"
+
+#include <cdask/binding.h>
+
+#include "graph/context.h"
+#include "graph/task.h"
+#include "graph/value.h"
+
+struct work {
+    void (*run)(void *self);
+    void *self;
+    bool has_run;
+};
+
+static void leave_on_stack(void *work)
+{
+    (void)work;
+}
+
+static const dk_object_type work_type = {.name = "work", .free = leave_on_stack};
+
+static void run_once(struct work *work)
+{
+    if (!work || work->has_run)
+        return;
+    work->has_run = true;
+    work->run(work->self);
+}
+
+void dk_thread_run(dk_value work)
+{
+    run_once(dk_value_as_object(work, &work_type));
+}
+
+void host_thread_run(dk_context *dk, void (*run)(void *self), void *self)
+{
+    struct work work = {run, self, false};
+    const struct function *host = dk ? registry_find(&dk->registry, "python.thread") : NULL;
+    dk_value argument, result = dk_value_null();
+    if (host && value_object(dk->memory, &work_type, &work, &argument) == DK_OK) {
+        dk_task task = {.context = dk, .function = host};
+        dk_error err = {0};
+        if (host->call(&task, &argument, 1, &result, &err) == DK_OK)
+            dk_value_unref(result);
+        dk_value_unref(argument);
+    }
+    run_once(&work);
+}

@@ -1,0 +1,11 @@
+/* Threads that call the host's interpreter many times. Without a state of the thread that stays,
+ * CPython makes and frees one for each call, which costs more than a brief task. */
+#ifndef GRAPH_HOST_THREAD_H
+#define GRAPH_HOST_THREAD_H
+
+#include <cdask/context.h>
+
+/* Calls `run` once in this thread: through the interpreter, if `dk` has one. `dk` may be NULL. */
+void host_thread_run(dk_context *dk, void (*run)(void *self), void *self);
+
+#endif
