@@ -406,6 +406,19 @@ functions(
     dk_value_unref=(None, dk_value),
 )
 
+# binding.h
+
+functions(
+    keep,
+    dk_parts_copy=(dk_status, POINTER(dk_parts), c_void_p, c_size_t),
+    dk_part_owner=(dk_value, POINTER(dk_part), c_size_t, c_size_t),
+)
+functions(
+    release,
+    dk_digest=(None, c_void_p, c_size_t, c_char_p),
+    dk_thread_run=(None, dk_value),
+)
+
 # files.h and the writer's part of parquet.h, which need value.h
 
 class dk_file_options(Structure):

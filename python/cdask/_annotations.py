@@ -72,6 +72,8 @@ def get_annotations():
 def annotations_in_force() -> dict:
     """Also those of ``dask.annotate``, over which cdask's win. Callables and fractions are left to Dask's own graphs."""
     of_dask = getattr(sys.modules.get("dask"), "get_annotations", dict)()
+    if not of_dask:
+        return dict(own) if (own := _annotations.get()) else {}
     usable = {name: wish for name, wish in of_dask.items() if not callable(wish) and not isinstance(wish, float)}
     return {**usable, **_annotations.get()}
 
@@ -103,7 +105,9 @@ def annotations_of_call():
 
     Errors: NotImplementedError: an annotation is a callable.
     """
-    wished = {name: wish for name, wish in annotations_in_force().items() if name in _EXPECTED}
+    if not (in_force := annotations_in_force()):
+        return None
+    wished = {name: wish for name, wish in in_force.items() if name in _EXPECTED}
     for name, wish in wished.items():
         if callable(wish):
             raise NotImplementedError(f"{name} by a callable is supported for submit() and map(), "
@@ -138,7 +142,8 @@ class SubmitOptions:
         return self._filled
 
     def _fill(self, as_named, **wished):
-        self._annotations = Annotations(**wished)
+        is_plain = all(wish is None for wish in wished.values())
+        self._annotations = _NO_ANNOTATIONS if is_plain else Annotations(**wished)
         self._filled = _abi.dk_submit_options(key=str(self.key).encode() if self.key is not None else None,
                                               as_named=as_named, annotations=self._annotations.filled)
 
@@ -164,3 +169,6 @@ def _count(name, number):
     if _whole(name, number) < 0:
         raise ValueError(f"{name} must not be negative, got {number!r}")
     return _whole(name, number)
+
+
+_NO_ANNOTATIONS = Annotations()

@@ -12,6 +12,7 @@ from typing import Any
 
 from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _replay, _signals, _tasks, _values, config
 from ._annotations import SubmitOptions
+from ._calls import Batch
 from ._clients import default_client, default_dask_client, is_dask_client, open_current_client
 from ._errors import check, taken, tell_part, text
 from ._kept_futures import kept_futures
@@ -343,7 +344,7 @@ def perform(options, function, *arguments):
         """Those that are running in the pool cannot be stopped: they go on in the background, as in Dask."""
         return options.is_threads and _tasks.any_registered()
 
-    with options.observed(), _replay.outside_calls():
+    with options.observed(), _replay.outside_calls(), Batch():
         if not _signals.is_main_thread():
             status = called()
         elif runs_callables() or not options.is_sync and _signals.has_handlers():
@@ -360,7 +361,7 @@ def _perform_on_dask(options, function, arguments):
         get = ExternalGet(options.filled, lambda graph: options.foreign_get(graph.tasks, graph.keys), None)
     else:
         get = on_client(options.filled, options.dask_client, options.submit.wished)
-    with _replay.outside_calls():
+    with _replay.outside_calls(), Batch():
         status = function(*arguments)
     get.check()
     options.fail(status)

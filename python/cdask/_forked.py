@@ -61,5 +61,7 @@ def is_forked():
 def flush():
     """Flushes the output streams, which the library's processes do not do when they end."""
     for stream in (sys.stdout, sys.stderr):
-        with contextlib.suppress(AttributeError, OSError, ValueError):  # missing, closed or broken streams
+        try:  # after each task, where contextlib.suppress() would cost more than the rest
             stream.flush()
+        except (AttributeError, OSError, ValueError):  # missing, closed or broken streams
+            pass

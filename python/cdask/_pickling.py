@@ -1,5 +1,4 @@
 """Pickles Python objects for other processes."""
-import contextlib
 import importlib
 import io
 import itertools
@@ -41,7 +40,11 @@ def serialized(thing, pickled=pickled):
     except Exception as problem:
         if is_forked():
             raise
-        raise TypeError(f"Could not serialize object of type {type(thing).__name__}: {summary(problem)}") from problem
+        raise not_serializable(thing, problem) from problem
+
+
+def not_serializable(thing: Any, problem: Exception) -> TypeError:
+    return TypeError(f"Could not serialize object of type {type(thing).__name__}: {summary(problem)}")
 
 
 _imported = {"builtins"}  # modules whose pickles need not wait for the imports of others
@@ -85,7 +88,12 @@ class Unpickler(pickle.Unpickler):
 
 def unpickled(data, buffers=None):
     """The object of a pickle, for threads that unpickle at the same time."""
+    if type(data) is bytes and data.startswith(b"\x80\x05") and data.find(pickle.STACK_GLOBAL) < 0:  # it imports nothing
+        return pickle.loads(data, buffers=buffers)
     return Unpickler(io.BytesIO(data), buffers=buffers).load()
+
+
+plain_unpickled = pickle.loads  # for a pickle that is known to import nothing
 
 
 def each_unpickled(pickles: Iterator[bytes]) -> Iterator[Any]:
@@ -102,21 +110,30 @@ def summary(problem):
 PART = 65536  # bytes; larger buffers are not copied into the pickle
 
 
+class Buffers(list[memoryview]):
+    """The large buffers of a pickle."""
+
+    __slots__ = ()
+
+    def is_in_band(self, buffer: pickle.PickleBuffer) -> bool:
+        """A `buffer_callback`."""
+        try:
+            raw = buffer.raw()
+        except BufferError:  # the buffer is not contiguous
+            return True
+        if raw.nbytes >= PART:
+            self.append(raw)
+        return raw.nbytes < PART
+
+
 def pickled_in_parts(thing):
     """The same, with large buffers kept separate: (bytes, [memoryview ...])."""
-    def keep(buffer):
-        with contextlib.suppress(BufferError):  # the buffer is not contiguous
-            raw = buffer.raw()
-            if raw.nbytes >= PART:
-                buffers.append(raw)
-                return False
-        return True
-    buffers = []
+    buffers = Buffers()
     try:
-        data = pickle.dumps(thing, protocol=5, buffer_callback=keep)
-        if is_forked() or b"__main__" not in data:
+        data = pickle.dumps(thing, 5, buffer_callback=buffers.is_in_band)
+        if data.find(b"__main__") < 0 or is_forked():
             return data, buffers
     except Exception:
         pass
-    buffers = []
-    return cloudpickle.dumps(thing, protocol=5, buffer_callback=keep), buffers
+    buffers.clear()
+    return cloudpickle.dumps(thing, protocol=5, buffer_callback=buffers.is_in_band), buffers

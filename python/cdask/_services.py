@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import contextlib
-import ctypes
+import contextvars
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -22,7 +22,7 @@ def _for_others(work: Callable[..., Any]) -> Any:
         outer, _here.task = getattr(_here, "task", None), task
         _here.wrapper = task
         try:
-            result[0] = _values.value_of(work(*(_values.python_of(args[i]) for i in range(nargs))))
+            result[0] = _values.value_of(contextvars.Context().run(work, *map(_values.python_of, args[:nargs])))
             return _abi.DK_OK
         except BaseException as problem:
             try:
@@ -77,10 +77,8 @@ def _ask_shard_store(task: Any, args: Any, nargs: int, result: Any, error: Any) 
             return _abi.DK_OK
         from ._native_value import NativeValue
         from ._shard_store import answer
-        size = ctypes.c_size_t()
-        address = _abi.dk_value_data(args[1], ctypes.byref(size))
-        data = memoryview((ctypes.c_ubyte * size.value).from_address(address) if size.value else b"")
-        reply = answer(_values.python_of(args[0]), data, *(_values.python_of(args[i]) for i in range(2, nargs)))
+        reply = answer(_values.python_of(args[0]), _values.view_of(args[1]),
+                       *(_values.python_of(args[i]) for i in range(2, nargs)))
         result[0] = _abi.dk_value_ref(reply.value) if type(reply) is NativeValue else _values.plain(reply)
         return _abi.DK_OK
     except BaseException as problem:
@@ -90,7 +88,7 @@ def _ask_shard_store(task: Any, args: Any, nargs: int, result: Any, error: Any) 
 @_abi.dk_function
 def _read_dasks(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
     try:
-        result[0] = _values.value_of(_dasks_side().unpacked(*(_values.python_of(args[i]) for i in range(nargs))))
+        result[0] = _values.value_of(_dasks_side().unpacked(*(bytearray(_values.view_of(one)) for one in args[:nargs])))
         return _abi.DK_OK
     except BaseException as problem:
         return _exceptions.put(problem, error)
@@ -144,9 +142,17 @@ def _raise_storage_error(task: Any, args: Any, nargs: int, result: Any, error: A
     return _abi.DK_ETASK
 
 
+@_abi.dk_function
+def _host_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
+    """A worker's thread stays in this call, so the interpreter need not make a state of the thread for each task."""
+    if nargs:
+        _abi.dk_thread_run(args[0])
+    return _abi.DK_OK
+
+
 def register() -> None:
     services = {b"python.run": _run_aside, b"python.plugin": _change_plugin, b"python.frames": _tell_frames,
-                b"python.storage_error": _raise_storage_error}
+                b"python.storage_error": _raise_storage_error, b"python.thread": _host_thread}
     if has_dask():
         services |= {b"python.dask": _run_dasks, b"python.shuffle": _take_part_in_shuffles, b"python.shards": _ask_shard_store,
                      b"python.dask_value": _read_dasks}

@@ -32,6 +32,8 @@ def _calls_of(frame: FrameType | None) -> list[FrameType]:
         calls.append(frame)
         frame = frame.f_back
     calls.reverse()
+    if calls and calls[0].f_code.co_name == "_host_thread":  # in which native tasks run, too
+        del calls[0]
     first = 0
     while first < len(calls) - 1 and calls[first].f_code.co_filename.startswith(_OURS):
         first += 1

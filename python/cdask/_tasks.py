@@ -7,6 +7,7 @@ instead of `python`.
 Its first argument is a Call. The others are the results that the Call's slots stand for. For partitions the table comes
 first and the Call last; between them may be the partition's number.
 """
+import contextvars
 import ctypes
 import functools
 import importlib.util
@@ -15,77 +16,12 @@ import os
 import re
 import sys
 import threading
+import types
 from typing import NamedTuple
 
 from . import _abi, _context, _exceptions, _forked, _upcalls, _values
+from ._calls import Apply, Call, Slot, filled  # noqa: F401 - pickles of earlier releases name them here
 from ._errors import call as check_call
-
-
-class Slot:
-    """The place of another task's result among the arguments of a Call."""
-
-    __slots__ = ("number",)
-
-    def __init__(self, number):
-        self.number = number
-
-
-class Call:
-    """function(*args, **kwargs), with slots anywhere inside lists, tuples, sets and dicts.
-
-    `received` maps slot numbers to functions that convert those results before they are used.
-    """
-
-    __slots__ = ("function", "args", "kwargs", "has_slots", "received", "is_flat")
-
-    def __init__(self, function, args, kwargs=None, has_slots=False, received=None):
-        self.function, self.args, self.kwargs, self.has_slots = function, args, kwargs or {}, has_slots
-        self.received = received
-        self.is_flat = not self.kwargs and not any(type(arg) in NESTING for arg in args)
-
-    def run(self, results):
-        if not self.has_slots:
-            return self.function(*self.args, **self.kwargs)
-        if self.received:
-            results = [self.received.get(i, _same)(one) for i, one in enumerate(results)]
-        if self.is_flat:
-            return self.function(*[results[arg.number] if type(arg) is Slot else arg
-                                   for arg in self.args])
-        return self.function(*filled(self.args, results), **filled(self.kwargs, results))
-
-    def __reduce__(self):
-        return Call, (self.function, self.args, self.kwargs, self.has_slots, self.received)
-
-
-def _same(result):
-    return result
-
-
-class Apply:
-    """A call inside the arguments of another call: a nested task of a dict graph."""
-
-    __slots__ = ("function", "args")
-
-    def __init__(self, function, args):
-        self.function, self.args = function, args
-
-
-NESTING = (list, tuple, set, frozenset, dict, Apply)
-
-
-def filled(thing, results):
-    """`thing`, with results in place of its slots."""
-    kind = type(thing)
-    if kind is Slot:
-        return results[thing.number]
-    if kind is Apply:
-        return thing.function(*filled(thing.args, results))
-    if kind in (list, tuple, set, frozenset):
-        return kind([filled(one, results) for one in thing])
-    if kind is dict:
-        return {filled(key, results): filled(one, results) for key, one in thing.items()}
-    return thing
-
 
 # Running
 
@@ -160,7 +96,7 @@ class Reschedule(Exception):
 
 def _awaited(answer):
     """The result of a coroutine function is what its coroutine returns, as on Dask's workers."""
-    if not inspect.iscoroutine(answer):  # asyncio.iscoroutine() includes generators
+    if type(answer) is not types.CoroutineType:  # asyncio.iscoroutine() includes generators
         return answer
     import asyncio  # which takes a while
     return asyncio.run(answer)
@@ -168,34 +104,37 @@ def _awaited(answer):
 
 @_abi.dk_function
 def _run(task, args, nargs, result, error):
-    """Runs a Call with the context variables of whoever has started the computation, such as numpy's errstate()."""
-    caller = _abi.dk_task_caller(task)
-    if not caller:
-        return _run_here(task, args, nargs, result, error)
-    return _values.object_at(caller).copy().run(_run_here, task, args, nargs, result, error)
+    """Runs a Call with the context variables of whoever has started the computation, such as numpy's errstate(). On a worker,
+    those that one task sets do not reach the next."""
+    if _abi.dk_task_worker(task):
+        return contextvars.Context().run(_run_here, task, args, nargs, result, error, True)
+    if caller := _abi.dk_task_caller(task):
+        return _values.object_at(caller).copy().run(_run_here, task, args, nargs, result, error, False)
+    return _run_here(task, args, nargs, result, error, False)
 
 
-def _run_here(task, args, nargs, result, error):
+def _run_here(task, args, nargs, result, error, is_on_worker):
     outer, _here.task = getattr(_here, "task", None), task
     try:
-        if args[0].kind == _abi.DK_KIND_TABLE:  # the table is a partition
+        first = args[0]
+        if first.kind == _abi.DK_KIND_TABLE:  # the table is a partition
             answer = _values.object_of(args[nargs - 1]).run([_values.python_of(args[i]) for i in range(nargs - 1)])
             result[0] = _values.partition_value(answer)
         else:
-            call = _values.object_of(args[0])
+            call = _values.object_of(first)
             object_of, value_of = getattr(call, "conversions", _CONVERSIONS)
-            answer = call.run([object_of(args[i]) for i in range(1, nargs)])
-            result[0] = value_of(_awaited(answer) if _abi.dk_task_worker(task) else answer)
+            answer = call.run([object_of(one) for one in args[1:nargs]] if nargs > 1 else [])
+            result[0] = value_of(_awaited(answer) if is_on_worker else answer)
         return _abi.DK_OK
     except BaseException as problem:  # every exception has to reach the caller
         if isinstance(problem, Reschedule):
             _abi.dk_task_reschedule(task)
-        if _abi.dk_task_worker(task):
+        if is_on_worker:
             return _exceptions.send(task, problem, error)
         return _exceptions.put(problem, error, task)
     finally:
         _here.task = outer
-        if _forked.is_forked() or _abi.dk_task_worker(task):
+        if is_on_worker or _forked.is_forked():
             _forked.flush()
 
 

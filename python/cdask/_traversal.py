@@ -6,10 +6,10 @@ import dataclasses
 from collections.abc import Callable
 from typing import Any
 
+from ._calls import SEQUENCES, Apply, Slot
 from ._clients import is_dask_future
 from ._dask_protocol import is_dask_collection
 from ._lifetime import Lazy
-from ._tasks import Apply, Slot
 
 PLAIN = {int, float, str, bytes, bool, type(None)}
 CONTAINERS = (dict, list, tuple, set, frozenset)
@@ -29,11 +29,13 @@ def collect(thing: Any, lazies: list[Any], is_wanted: Callable[[Any], bool] = is
     kind: Any = type(thing)
     if kind in PLAIN:
         return thing
+    if kind in SEQUENCES and PLAIN.issuperset(map(type, thing)):
+        return thing
     if is_wanted(thing):
         lazies.append(thing)
         return Slot(len(lazies) - 1)
     count = len(lazies)
-    if kind in CONTAINERS[1:]:
+    if kind in SEQUENCES:
         made = kind([collect(one, lazies, is_wanted) for one in thing])
     elif kind is dict:
         made = {collect(key, lazies, is_wanted): collect(one, lazies, is_wanted) for key, one in thing.items()}

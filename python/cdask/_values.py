@@ -11,11 +11,13 @@ import functools
 import itertools
 import sys
 
-from . import _abi, _context, _exceptions, _pickling
+from . import _abi, _calls, _context, _exceptions, _pickling
 from ._errors import check
 
 # Function objects of our own: the attributes of ctypes.pythonapi are shared, and numba gives them other argument types.
 _incref, _decref = (ctypes.PYFUNCTYPE(None, ctypes.c_void_p)((name, ctypes.pythonapi)) for name in ("Py_IncRef", "Py_DecRef"))
+# ctypes.string_at() stops at 2 GiB.
+_bytes_at = ctypes.PYFUNCTYPE(ctypes.py_object, ctypes.c_void_p, ctypes.c_ssize_t)(("PyBytes_FromStringAndSize", ctypes.pythonapi))
 
 
 FIELDS = dict(_abi.dk_object_type._fields_)
@@ -26,10 +28,20 @@ def _free(address):
     _decref(address)
 
 
+def _packed_call(call, batch, is_whole):
+    try:
+        return _calls.packed(call, batch, is_whole)
+    except Exception as problem:
+        raise _pickling.not_serializable(call, problem) from problem
+
+
 @FIELDS["pack"]
 def _pack(context, address, out, error):
     try:
-        out[0] = _bytes_value(_abi.dk_value_bytes, _pickling.serialized(object_at(address)))
+        thing, batch = object_at(address), _calls.current_batch.get()
+        is_call = batch and isinstance(thing, _calls.Call)
+        data = _packed_call(thing, batch, True)[0] if is_call else _pickling.serialized(thing)
+        out[0] = _bytes_value(_abi.dk_value_bytes, data)
         return _abi.DK_OK
     except BaseException as problem:
         return _exceptions.put(problem, error)
@@ -37,20 +49,24 @@ def _pack(context, address, out, error):
 
 @FIELDS["unpack"]
 def _unpack(context, data, nbytes, out, error):
-    data = ctypes.string_at(data, nbytes)
+    return _unpack_into(out, _bytes_at(data, nbytes), (), error)
+
+
+def _unpack_into(out, data, buffers, error):
+    is_packed_call = data.startswith(_calls.MARK)
     try:
-        out[0] = _address(_pickling.unpickled(data))
-        return _abi.DK_OK
+        thing = _calls.unpacked(data, buffers) if is_packed_call else _pickling.unpickled(data, buffers)
     except BaseException as problem:
-        if _is_call(data):
-            out[0] = _address(Unreadable(problem))
-            return _abi.DK_OK
-        return _exceptions.put(problem, error)
+        if not (is_packed_call or _is_call(data)):
+            return _exceptions.put(problem, error)
+        thing = Unreadable(problem)
+    out[0] = _address(thing)
+    return _abi.DK_OK
 
 
 def _is_call(data):
     """Whether a pickle is that of a Call, which begins with the name of the class."""
-    return b"_tasks\x94\x8c\x04Call\x94" in data[:64]
+    return b"_calls\x94\x8c\x04Call\x94" in data[:64]
 
 
 class Unreadable:
@@ -77,13 +93,21 @@ def _nbytes(address):
 def _pack_parts(context, address, parts, error):
     """Large buffers are passed on without copying them."""
     try:
-        data, buffers = _pickling.serialized(object_at(address), _pickling.pickled_in_parts)
-        for part in (data, *buffers):
-            if _abi.dk_parts_add(parts, *_place_of(part), _free, _address(part)):
-                return _abi.DK_ENOMEM
-        return _abi.DK_OK
+        thing, batch = object_at(address), _calls.current_batch.get()
+        if batch and isinstance(thing, _calls.Call):
+            data, buffers = _packed_call(thing, batch, False)
+        else:
+            data, buffers = _pickling.serialized(thing, _pickling.pickled_in_parts)
+        status = _abi.dk_parts_copy(parts, data, len(data)) if len(data) < LARGE else _lend(parts, data)
+        for buffer in buffers:
+            status = status or _lend(parts, buffer)
+        return status
     except BaseException as problem:
         return _exceptions.put(problem, error)
+
+
+def _lend(parts, part):
+    return _abi.dk_parts_add(parts, *_place_of(part), _free, _address(part))
 
 
 def _place_of(part):
@@ -95,19 +119,47 @@ def _place_of(part):
     return seen.ctypes.data, seen.nbytes
 
 
+def digest(part):
+    """A hash of bytes or of a contiguous buffer, as bytes."""
+    out = ctypes.create_string_buffer(33)
+    _abi.dk_digest(*_place_of(part), out)
+    return out.value
+
+
 @FIELDS["unpack_parts"]
 def _unpack_parts(context, parts, nparts, out, error):
     try:
-        data, *buffers = (_bytearray(parts[i]) for i in range(nparts))
-        out[0] = _address(_pickling.unpickled(data, buffers))
-        return _abi.DK_OK
+        data = _bytes_at(parts[0].data, parts[0].nbytes)
+        buffers = [_writable(parts[i], _abi.dk_part_owner(parts, nparts, i)) for i in range(1, nparts)]
     except BaseException as problem:
         return _exceptions.put(problem, error)
+    return _unpack_into(out, data, buffers, error)
 
 
-def _bytearray(part):
-    """A writable copy, which is what Dask's own processes make of such data."""
-    return bytearray((ctypes.c_char * part.nbytes).from_address(part.data)) if part.nbytes else bytearray()
+def _array_at(address, nbytes):
+    return (ctypes.c_ubyte * nbytes).from_address(address) if nbytes else b""
+
+
+class _Owner:
+    """Holds a reference of a value."""
+
+    __slots__ = ("value",)
+
+    def __init__(self, value):
+        self.value = _abi.dk_value_ref(value)
+
+    def __del__(self, is_open=_context.is_open, unref=_abi.dk_value_unref):
+        if is_open():
+            unref(self.value)
+
+
+def _writable(part, owner):
+    """A buffer that nobody else sees change: the part itself if it has an owner, else a copy."""
+    array = _array_at(part.data, part.nbytes)
+    if owner.kind == _abi.DK_KIND_NULL or not part.nbytes:
+        return bytearray(array)
+    array.owner = _Owner(owner)
+    return memoryview(array).cast("B")
 
 
 @FIELDS["describe"]
@@ -140,6 +192,7 @@ class _Class:
 
 
 OBJECT = _abi.dk_object_type(b"python", _free, _pack, _unpack, _nbytes, True, _pack_parts, _unpack_parts, _describe)
+_OBJECT_P = ctypes.pointer(OBJECT)
 
 SAMPLE = 10
 
@@ -193,15 +246,16 @@ object_at = _ctypes.PyObj_FromPtr  # the Python object at an address; ctypes.cas
 def object_value(thing):
     """A value that holds a reference to `thing`."""
     value = _abi.dk_value()
-    address = _address(thing)
-    if status := _abi.dk_value_object(_context.current(), OBJECT, address, value):
+    context = _context.current()
+    _incref(id(thing))
+    if status := _abi.dk_value_object(context, _OBJECT_P, id(thing), value):
         check(status, _abi.dk_error())
     return value
 
 
 def object_of(value):
     """The Python object in a value of kind object."""
-    address = _abi.dk_value_as_object(value, ctypes.byref(OBJECT))
+    address = _abi.dk_value_as_object(value, _OBJECT_P)
     if not address:
         raise TypeError("this object was made by another program and cannot be used in Python")
     return object_at(address)
@@ -230,7 +284,7 @@ def value_of(thing):
     """Makes a value that stands for `thing`. The caller owns its reference."""
     kind = type(thing)
     if kind is int and -2**63 <= thing < 2**63:
-        return _abi.dk_value_int(thing)
+        return _abi.dk_value(_abi.DK_KIND_INT, thing)
     if kind is float:
         return _abi.dk_value_float(thing)
     if thing is None:
@@ -293,7 +347,14 @@ def _container(make, values):
 def _data(value):
     nbytes = ctypes.c_size_t()
     address = _abi.dk_value_data(value, ctypes.byref(nbytes))
-    return ctypes.string_at(address, nbytes.value)
+    return _bytes_at(address, nbytes.value)
+
+
+def view_of(value):
+    """The bytes of a borrowed value, where they are."""
+    nbytes = ctypes.c_size_t()
+    address = _abi.dk_value_data(value, ctypes.byref(nbytes))
+    return memoryview(_array_at(address, nbytes.value))
 
 
 def _items(value):
@@ -315,7 +376,7 @@ def _map(value):
 PYTHON = {
     _abi.DK_KIND_NULL: lambda value: None,
     _abi.DK_KIND_BOOL: lambda value: bool(value.bits & 1),
-    _abi.DK_KIND_INT: lambda value: value.as_.integer,
+    _abi.DK_KIND_INT: lambda value: bits - 2**64 if (bits := value.bits) >> 63 else bits,
     _abi.DK_KIND_FLOAT: lambda value: value.as_.real,
     _abi.DK_KIND_TEXT: lambda value: _data(value).decode(),
     _abi.DK_KIND_BYTES: _data,
@@ -341,7 +402,8 @@ def taken(values):
 
 def drop(values):
     for value in values:
-        _abi.dk_value_unref(value)
+        if value.kind >= _abi.DK_KIND_TEXT:
+            _abi.dk_value_unref(value)
 
 
 def partition_value(thing):

@@ -1,12 +1,13 @@
 """Lazy calls of Python functions: `delayed`.   Source: dask.delayed."""
 import functools
 import operator
+import types
 
 from . import _abi, _collections, _compute, _context, _replay, _tasks, _values
 from ._annotations import annotations_of_call
 from ._clients import is_dask_future
 from ._dask_protocol import DaskDelayed
-from ._lifetime import Lazy
+from ._lifetime import Handle, Lazy
 from ._tasks import Call, Slot
 from ._traversal import _dataclass, collect, is_collection, is_lazy  # noqa: F401 - pickles name the first here
 
@@ -14,6 +15,7 @@ __all__ = ["Delayed", "DelayedAttribute", "DelayedFunction", "GraphAttribute", "
            "is_lazy", "make"]
 
 _MISSING = object()
+_assign = object.__setattr__  # in a third of the time of Delayed's own
 _PURE_MODULES = ("_operator", "cdask.dataframe._functions.", "cdask.dataframe._operations.", "cdask.dataframe._support.")
 _CHANGING = ("call", "delitem", "setitem", "to_")
 
@@ -52,7 +54,7 @@ def delayed(obj=_MISSING, name=None, pure=None, nout=None, traverse=True):
         return functools.partial(delayed, name=name, pure=pure, nout=nout, traverse=traverse)
     if isinstance(obj, Delayed):
         return obj
-    if is_lazy(obj):
+    if type(obj) is not types.FunctionType and is_lazy(obj):
         return make(_identity, (obj,), name=name or "finalize")
     if callable(obj):
         return DelayedFunction(obj, name, nout, traverse)
@@ -75,24 +77,25 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     """Makes the Delayed of one call."""
     lazies, asked, given = [], annotations_of_call(), (args, kwargs)
     if traverse:
-        args, kwargs = collect(tuple(args), lazies), collect(kwargs or {}, lazies)
+        args, kwargs = collect(tuple(args), lazies), kwargs and collect(kwargs, lazies)
     else:
         args = tuple(_slot(arg, lazies) for arg in args)
         kwargs = {key: _slot(arg, lazies) for key, arg in (kwargs or {}).items()}
     if lazies and _replay.needs_record(lazies):
         return _replay.recorded(make)(function, *given, name, nout, traverse)
-    lazies = [as_lazy(one) for one in lazies]
     handle = _context.current()
-    values = (_abi.dk_value * (len(lazies) + 1))()
-    received = {i: one._received for i, one in enumerate(lazies) if one._received is not None}
-    values[0] = _values.object_value(Call(function, args, kwargs, bool(lazies), received))
-    for i, one in enumerate(lazies):
-        values[i + 1] = _abi.dk_lazy(one._frame)
+    if lazies:
+        lazies = [one if type(one) is Delayed else as_lazy(one) for one in lazies]
+        received = {i: convert for i, one in enumerate(lazies) if (convert := one._received) is not None}
+        frames, call = [one._frame for one in lazies], Call(function, args, kwargs, True, received)
+        values = (_abi.dk_value * (len(lazies) + 1))(_values.object_value(call), *map(_abi.dk_lazy, frames))
+    else:
+        values = _values.object_value(Call(function, args, kwargs))
     task = _tasks.register(function) if name is None else _tasks.register_name(name)
     if asked is None:
-        frame = _abi.dk_delayed(handle, task, values, len(values))
+        frame = _abi.dk_delayed(handle, task, values, len(lazies) + 1)
     else:
-        frame = _abi.dk_delayed_annotated(handle, task, values, len(values), asked.filled)
+        frame = _abi.dk_delayed_annotated(handle, task, values, len(lazies) + 1, asked.filled)
     made = Delayed(frame, task.decode(), nout)
     made._handle.has_effects = not _is_pure(function) or any(map(_replay.has_effects, lazies))
     return made
@@ -123,9 +126,11 @@ class Delayed(DaskDelayed, Lazy):
     __slots__ = ("_label", "_nout")
 
     def __init__(self, frame, label, nout=None):
-        super().__init__(frame)
-        self._handle.has_effects = True
-        self._label, self._nout = label, nout
+        handle = Handle(frame)
+        handle.has_effects = True
+        _assign(self, "_handle", handle)
+        _assign(self, "_label", label)
+        _assign(self, "_nout", nout)
 
     def compute(self, **options):
         """Runs the calls and returns the result.
@@ -243,10 +248,13 @@ class DelayedFunction(Delayed):
     __slots__ = ("_function", "_name", "_call_nout", "_traverse", "_made")
 
     def __init__(self, function, name, nout, traverse):
-        self._function, self._name, self._call_nout = function, name, nout
-        self._traverse, self._made = traverse, None
-        self._label = name or _tasks.name_of(function)
-        self._nout = None
+        _assign(self, "_function", function)
+        _assign(self, "_name", name)
+        _assign(self, "_call_nout", nout)
+        _assign(self, "_traverse", traverse)
+        _assign(self, "_made", None)
+        _assign(self, "_label", name or _tasks.name_of(function))
+        _assign(self, "_nout", None)
 
     @property
     def _frame(self):

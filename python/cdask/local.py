@@ -150,7 +150,7 @@ def c_key(key):
     if (type(key) is tuple and len(key) == 2 and type(key[0]) is str and "\0" not in key[0]
             and type(key[1]) is int and abs(key[1]) < 2**63):
         return _abi.dk_key_at(key[0].encode(), key[1])
-    return _abi.dk_key_text(repr(key).encode())
+    return _abi.dk_key_text((f"future-{id(key)}" if hasattr(type(key), "_kept_value") else repr(key)).encode())
 
 
 def _flat(keys):

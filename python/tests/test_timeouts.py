@@ -28,8 +28,8 @@ def stopped():
             client = Client(address)
             try:
                 client.wait_for_workers(1, timeout=60)
-                futures = client.submit(abs, -1), client.submit(time.sleep, 600)
-                assert futures[0].result(timeout=60) == 1
+                futures = client.submit(str, 1), client.submit(time.sleep, 600)  # a number would come with the report
+                assert futures[0].result(timeout=60) == "1"
                 for process in (worker, scheduler):
                     os.kill(process.pid, signal.SIGSTOP)
                 yield client, address, *futures

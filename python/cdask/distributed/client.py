@@ -91,6 +91,7 @@ class Client(Connection, Submitting, Results, Administration, Publishing, Record
         self._futures, self._kept = weakref.WeakSet(), weakref.WeakValueDictionary()  # those of persisted things
         self._watched, self._tokens, self._watcher = {}, itertools.count(1), None
         self._callbacks, self._lock = Callbacks(), threading.Lock()
+        self._callbacks_lock = threading.RLock()  # of the callbacks of all its futures
         if not asynchronous:
             self._start()
 

@@ -53,8 +53,8 @@ class Future(DaskDelayed):
         Default: the current client.
     """
 
-    __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_lock", "_callbacks",
-                 "_for_dask", "__weakref__")
+    __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_callbacks", "_for_dask",
+                 "__weakref__")
 
     def __init__(self, key, client=None):
         client, handle = client or client_for(), _abi.future_p()
@@ -70,7 +70,7 @@ class Future(DaskDelayed):
         self._finish = self._received = self._for_dask = None
         if lazy is not None:
             self._finish, self._received = lazy._finish_part, lazy._received
-        self._lock, self._callbacks = threading.Lock(), None
+        self._callbacks = None
         self.key = _name(handle) if key is None else key
         client._futures.add(self)
 
@@ -327,7 +327,7 @@ class Future(DaskDelayed):
     def _when_done(self, callback):
         """Calls callback(self) once the future is done. The thread that calls it receives all messages of the cluster,
         so it must not wait for anything."""
-        with self._lock:
+        with self._client._callbacks_lock:
             is_first = self._callbacks is None
             if is_first:
                 self._callbacks = []
@@ -336,7 +336,7 @@ class Future(DaskDelayed):
             self._client._watch(self)
 
     def _tell_done(self):
-        with self._lock:
+        with self._client._callbacks_lock:
             callbacks, self._callbacks = self._callbacks or [], None
         for callback in callbacks:
             try:

@@ -37,7 +37,10 @@ def _find_futures(thing, found):
         _find_futures(list(thing.values()), found)
     elif isinstance(thing, (list, tuple, set, frozenset)):
         for one in thing:
-            _find_futures(one, found)
+            if type(one) is Future:
+                found[id(one)] = one
+            else:
+                _find_futures(one, found)
     elif is_dask_collection(thing):
         _find_futures(_futures_in_dask(thing), found)
 

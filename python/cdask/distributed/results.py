@@ -1,6 +1,7 @@
 """What a client does with results: fetch, scatter, copy and cancel them.   Source: distributed.client.Client."""
 import contextlib
 import ctypes
+import operator
 import time
 import uuid
 from collections.abc import Iterator
@@ -13,7 +14,7 @@ from .answers import key_of
 from .futures import Future
 from .futures_of import futures_of
 from .gathering import gathered, handle_of
-from .submitting import token_of
+from .tokens import token_of
 from .waiting import wait_for
 
 
@@ -72,8 +73,10 @@ class Results:
 
     def _gather(self, nested, errors, direct=None):
         futures = futures_of(nested)
-        if any(future.client is not self for future in futures):
+        if any(future._client is not self for future in futures):
             raise ValueError("Cannot gather Futures created by another client.")
+        if errors == "raise" and type(nested) is list and len(nested) == len(futures) > 0 and all(map(operator.is_, nested, futures)):
+            return gathered(self, futures, direct=direct)
         failed = set()
         if errors == "skip":
             for future in futures:

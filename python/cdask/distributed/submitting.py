@@ -1,14 +1,16 @@
 """What a client submits: function calls, graphs and collections.   Source: distributed.client.Client."""
+import array
 import ctypes
-import functools
-import hashlib
 import uuid
 
-from .. import _abi, _collections, _pickling, _tasks, _values, local
+from .. import _abi, _collections, _tasks, _values, local
 from .._annotations import SubmitOptions
+from .._calls import Batch, Call, Keywords
+from .._collector import collector_paused
 from .._compute import Options, start
 from .._errors import call
 from .._lifetime import Lazy
+from .._traversal import PLAIN
 from .._waiting import sent, waited
 from ..delayed import DelayedFunction, collect, delayed
 from . import actors as _actors
@@ -16,6 +18,11 @@ from .executor import ClientExecutor
 from .futures import Future
 from .futures_of import futures_of
 from .gathering import handle_of, handles_of
+from .map_graph import MapGraph
+from .tokens import call_tokens
+
+# Calls in the first message of a map. The workers begin with them while the client packs the next, twice as many each time.
+FIRST_BATCH = 500
 
 
 class Submitting:
@@ -74,22 +81,23 @@ class Submitting:
         if actor or actors:
             return _actors.submit(self, func, args, kwargs,
                                   SubmitOptions(key, workers, resources, retries, priority, allow_other_workers))
-        if key is None:
-            key = f"{_tasks.name_of(func)}-{token_of(func, args, kwargs) if pure else uuid.uuid4()}"
-        _check_task_key(key)
-        options = SubmitOptions(key, workers, resources, retries, priority, allow_other_workers)
-        return self._submit(func, args, kwargs, options)
+        with Batch(shares=False) as batch:
+            if key is None:
+                key = f"{_tasks.name_of(func)}-{call_tokens(batch, func, kwargs)(args) if pure else uuid.uuid4()}"
+            _check_task_key(key)
+            options = SubmitOptions(key, workers, resources, retries, priority, allow_other_workers)
+            return self._submit(func, args, kwargs, options)
 
     def _submit(self, func, args, kwargs, options):
         remote = []
-        args, kwargs = collect(tuple(args), remote, _is_remote), collect(kwargs, remote, _is_remote)
+        args, kwargs = collect(tuple(args), remote, _is_remote), kwargs and collect(kwargs, remote, _is_remote)
         if not isinstance(options.key, str):
             return self._submit_by_name(func, args, kwargs, options, remote)
         futures = [self._own(future) for future in self._begun_of(remote)]
         handles = handles_of(futures)
         values = (_abi.dk_value * (len(futures) + 1))()
         received = {i: one._received for i, one in enumerate(futures) if one._received is not None}
-        values[0] = _values.object_value(_tasks.Call(func, args, kwargs, bool(futures), received))
+        values[0] = _values.object_value(Call(func, args, kwargs, bool(futures), received))
         for i in range(len(futures)):
             values[i + 1] = _abi.dk_value_task(_abi.dk_task_id(i))
         out = _abi.future_p()
@@ -104,7 +112,7 @@ class Submitting:
         if remote:
             raise NotImplementedError("the key of a task with futures among its arguments must be a string, "
                                       f"not {options.key!r}")
-        return self._map(func, [args], kwargs, [options.key], options)[0]
+        return self._map(func, [args], kwargs, [options.key], options, {})[0]
 
     def _own(self, future):
         """This client's future of what another client's future stands for. When this returns, the scheduler knows that
@@ -162,44 +170,48 @@ class Submitting:
         if allow_other_workers and workers is None:
             raise ValueError("Only use allow_other_workers= if using workers=")
         calls, pure = list(zip(*iterables)), pure and not (actor or actors)
-        if isinstance(key, list):
-            if len(key) != len(calls):
-                raise ValueError(f"there are {len(key)} keys for {len(calls)} calls")
-            keys = key
-            for one in keys:
-                _check_task_key(one)
-        else:
-            name, call_id = key or _tasks.name_of(func), None if pure else uuid.uuid4()
-            keys = [f"{name}-{token_of(func, args, kwargs)}" if pure else f"{name}-{call_id}-{i}"
-                    for i, args in enumerate(calls)]
-        options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers)
-        if actor or actors:
-            return [_actors.submit(self, func, args, kwargs, options.renamed(key)) for key, args in zip(keys, calls)]
-        remote = []
-        collect((calls, kwargs), remote, _is_remote)
-        if remote or options.by_key:
-            return [self._submit(func, args, kwargs, options.renamed(key)) for key, args in zip(keys, calls)]
-        return self._map(func, calls, kwargs, keys, options)
+        kwargs, begun = Keywords(kwargs), {}
+        with Batch() as batch:
+            keys = _keys_of_map(key, func, calls, call_tokens(batch, func, kwargs) if pure and calls else None)
+            options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers)
+            if actor or actors:
+                return [_actors.submit(self, func, args, dict(kwargs), options.renamed(key)) for key, args in zip(keys, calls)]
+            if options.by_key:
+                return [self._submit(func, args, dict(kwargs), options.renamed(key)) for key, args in zip(keys, calls)]
+            futures, size = [], FIRST_BATCH
+            while (at := len(futures)) < len(calls):
+                futures += self._map(func, calls[at:at + size], kwargs, keys[at:at + size], options, begun)
+                size *= 2
+            return futures
 
-    def _map(self, func, calls, kwargs, keys, options):
-        """Submits all calls in one message."""
-        dsk = {key: (_Apply(func, kwargs), *map(_Quoted, args)) for key, args in zip(keys, calls)}
-        return self._begin(local._Graph(dsk), keys, options)
+    def _map(self, func, calls, kwargs, keys, options, futures):
+        """Submits all calls in one message. `futures` has those of the remote arguments so far, by id()."""
+        common, graph = [], MapGraph()
+        with_slots = collect(dict(kwargs), common, _is_remote)
+        with collector_paused():
+            tasks = {key: _with_slots(args, common) for key, args in zip(keys, calls)}
+            remote = {id(one): one for _, needed in tasks.values() for one in needed}
+        new = [one for number, one in remote.items() if number not in futures]
+        futures.update(zip(map(id, new), map(self._own, self._begun_of(new))))
+        with collector_paused():
+            ids = graph.add_all(func, Keywords(with_slots) if common else kwargs, tasks, {one: futures[one] for one in remote})
+        wanted = (_abi.dk_task_id * len(keys)).from_buffer(array.array("I", map(ids.get, keys)))
+        return self._begun(graph.handle, wanted, keys, options)
 
     def _begin(self, graph, keys, options):
         """Submits a graph and returns the futures of `keys`, by key."""
         if not keys:
             return []
         ids = (_abi.dk_task_id * len(keys))(*map(graph.task, keys))
-        return self._begun(graph.handle, ids, keys, options)
+        with Batch():
+            return self._begun(graph.handle, ids, keys, options)
 
     def _begun(self, handle, ids, keys, options, lazies=None):
         out = (_abi.future_p * len(ids))()
         waited(lambda wait, error: _abi.dk_client_compute(self._open(), handle, ids, len(ids),
                                                           ctypes.byref(options.filled), wait, out, error))
-        # Indexing an array gives views of its items, but a future needs its own pointer.
-        return [Future._of(self, ctypes.cast(out[i], _abi.future_p), keys and keys[i], lazies and lazies[i])
-                for i in range(len(ids))]
+        with collector_paused():
+            return [Future._of(self, handle, keys and keys[i], lazies and lazies[i]) for i, handle in enumerate(out)]
 
     def get_executor(self, **kwargs):
         """Returns a ``concurrent.futures`` executor that runs calls on the cluster.
@@ -270,7 +282,8 @@ class Submitting:
         graph, ids = _abi.graph_p(), (_abi.dk_task_id * len(lazies))()
         try:
             start(_abi.dk_frame_graph_with, lazies, Options(self, **options.wished), ctypes.byref(graph), ids)
-            return self._begun(graph, ids, None, options, lazies)
+            with Batch():
+                return self._begun(graph, ids, None, options, lazies)
         finally:
             _abi.dk_graph_free(graph)
 
@@ -359,37 +372,28 @@ class Submitting:
     get.scheduler_name = "distributed"
 
 
-class _Apply:
-    """Calls function(*args, **kwargs) with its arguments as they are. It is pickled once for many calls."""
-
-    def __init__(self, function, kwargs):
-        self.function, self.kwargs, self.__name__ = function, kwargs, _tasks.name_of(function)
-        self._packed = None
-
-    def __call__(self, *args):
-        return self.function(*[arg.thing for arg in args], **self.kwargs)
-
-    def __reduce__(self):
-        if self._packed is None:
-            self._packed = _pickling.pickled((self.function, self.kwargs))
-        return _unpacked_apply, (self._packed,)
-
-
-@functools.lru_cache(maxsize=64)
-def _unpacked_apply(packed):
-    return _Apply(*_pickling.unpickled(packed))
+def _keys_of_map(key, func, calls, token_of_call):
+    """`token_of_call` None: the calls are not pure."""
+    if isinstance(key, list):
+        if len(key) != len(calls):
+            raise ValueError(f"there are {len(key)} keys for {len(calls)} calls")
+        for one in key:
+            _check_task_key(one)
+        return key
+    name = key or _tasks.name_of(func)
+    if token_of_call:
+        return [f"{name}-{token_of_call(args)}" for args in calls]
+    prefix = f"{name}-{uuid.uuid4()}"
+    return [f"{prefix}-{i}" for i in range(len(calls))]
 
 
-class _Quoted:
-    """An argument that is to be passed on as it is, even if it looks like a key or a task of the graph."""
-
-    __slots__ = ("thing",)
-
-    def __init__(self, thing):
-        self.thing = thing
-
-    def __reduce__(self):
-        return _Quoted, (self.thing,)
+def _with_slots(args, common):
+    """The arguments of a call of a map, and the futures and lazy objects that their slots stand for, after the `common` ones."""
+    for arg in args:
+        if type(arg) not in PLAIN:
+            needed = common.copy()
+            return collect(args, needed, _is_remote), needed
+    return args, common
 
 
 def _check_key(key):
@@ -447,14 +451,6 @@ def fire_and_forget(obj):
 def _refuse_actors(wanted):
     if wanted:
         raise NotImplementedError("collections cannot have actors: make them with submit(cls, actor=True)")
-
-
-def token_of(*things):
-    """A text that is the same for equal things, if they can be pickled; else a random one."""
-    try:
-        return hashlib.blake2b(_pickling.pickled(things), digest_size=16).hexdigest()
-    except Exception:
-        return uuid.uuid4().hex
 
 
 def _nested(keys, futures):

@@ -213,10 +213,10 @@ def pickled_error(problem: BaseException) -> tuple[bytes, bytes]:
 
 # Values
 
-def unpacked(header: bytes, *frames: bytes) -> Any:
+def unpacked(header: bytearray, *frames: bytearray) -> Any:
     """What Dask has serialised in one of its own ways. The frames are whole again."""
     told = msgpack.loads(header, object_hook=msgpack_decode_default, use_list=False, strict_map_key=False, raw=False)
-    return deserialize(told, [bytearray(frame) for frame in frames])
+    return deserialize(told, list(frames))
 
 
 # Plug-ins

@@ -23,9 +23,6 @@ class Pickled(_tasks.Call):
     def run(self, results: Sequence[Any]) -> pd.Series:
         return pd.Series(np.frombuffer(_pickling.pickled(super().run(results)), np.uint8))
 
-    def __reduce__(self) -> Any:
-        return Pickled, super().__reduce__()[1]
-
 
 class Unpickled:
     runs_user_code = True

@@ -1,0 +1,194 @@
+"""Calls of Python functions, and their way to a worker.
+
+The tasks of a map or a graph mostly have the same function. It is pickled once for all of them, and a worker unpickles it once.
+"""
+from __future__ import annotations
+
+import contextvars
+import functools
+import itertools
+import os
+import pickle
+import threading
+import types
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import _forked, _pickling
+
+MARK = b"\0"  # begins a packed call, and no pickle
+KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a worker keeps; the newest may be larger
+PLAIN = frozenset((int, float, str, bool, type(None)))  # their pickles have no buffers, and import nothing
+METHODS = (types.MethodType, types.BuiltinMethodType, types.MethodWrapperType)
+
+
+class Slot:
+    """The place of another task's result among the arguments of a Call."""
+
+    __slots__ = ("number",)
+
+    def __init__(self, number: int) -> None:
+        self.number = number
+
+    def __reduce__(self) -> Any:
+        return Slot, (self.number,)
+
+
+class Apply:
+    """A call inside the arguments of another call: a nested task of a dict graph."""
+
+    __slots__ = ("function", "args")
+
+    def __init__(self, function: Any, args: Any) -> None:
+        self.function, self.args = function, args
+
+
+class Keywords(dict[str, Any]):
+    """The keyword arguments of all calls of a map, which are pickled once."""
+
+
+class Call:
+    """function(*args, **kwargs), with slots anywhere inside lists, tuples, sets and dicts.
+
+    `received` maps slot numbers to functions that convert those results before they are used. A subclass has the same
+    constructor, and no further state.
+    """
+
+    __slots__ = ("function", "args", "kwargs", "has_slots", "received")
+
+    def __init__(self, function: Any, args: Any, kwargs: Any = None, has_slots: bool = False, received: Any = None) -> None:
+        self.function, self.args, self.kwargs, self.has_slots = function, args, kwargs or {}, has_slots
+        self.received = received
+
+    def run(self, results: Sequence[Any]) -> Any:
+        if not self.has_slots:
+            return self.function(*self.args, **self.kwargs)
+        if self.received:
+            results = [self.received[i](one) if i in self.received else one for i, one in enumerate(results)]
+        return self.function(*filled(self.args, results), **(self.kwargs and filled(dict(self.kwargs), results)))
+
+    def __reduce__(self) -> Any:
+        return type(self), (self.function, self.args, dict(self.kwargs), self.has_slots, self.received)
+
+
+SEQUENCES = frozenset((list, tuple, set, frozenset))
+NESTING = SEQUENCES | {dict, Apply}
+
+
+def filled(thing: Any, results: Sequence[Any]) -> Any:
+    """`thing`, with results in place of its slots."""
+    kind = type(thing)
+    if kind in SEQUENCES:
+        return kind([results[one.number] if type(one) is Slot else filled(one, results) if type(one) in NESTING else one
+                     for one in thing])
+    if kind is Slot:
+        return results[thing.number]
+    if kind is Apply:
+        return thing.function(*filled(thing.args, results))
+    if kind is dict:
+        return {filled(key, results): filled(one, results) for key, one in thing.items()}
+    return thing
+
+
+# Packing
+
+Parts = tuple[Any, ...]  # a pickle and its buffers; what is large is a PickleBuffer
+
+
+def parts_of(thing: Any) -> Parts:
+    data, buffers = _pickling.pickled_in_parts(thing)
+    if not buffers and len(data) < _pickling.PART:
+        return (data,)
+    return tuple(map(pickle.PickleBuffer, (data, *buffers)))
+
+
+class Batch:
+    """The calls that are packed in a ``with`` block. A function may have changed by the next block, so nothing outlasts it.
+
+    With `shares`, the tasks of a worker share one copy of a function. The object of a bound method is an argument, of which each
+    task gets its own copy."""
+
+    def __init__(self, shares: bool = True) -> None:
+        self.prefix = os.urandom(12) if shares else None
+        self.numbers = itertools.count()
+        self.known: dict[Any, tuple[bytes | None, Parts, Any]] = {}  # the last keeps the ids in the key taken
+
+    def __enter__(self) -> Batch:
+        self.token = current_batch.set(self)
+        return self
+
+    def __exit__(self, *problem: object) -> None:
+        current_batch.reset(self.token)
+        self.known.clear()
+
+    def pickled(self, thing: Any) -> tuple[bytes | None, Parts, Any]:
+        """The name under which workers keep it, if they do, and its parts."""
+        key = (id(thing.__self__), id(thing.__func__)) if type(thing) is types.MethodType else id(thing)
+        if (found := self.known.get(key)) is None:
+            is_bound = type(thing) in METHODS and not isinstance(thing.__self__, (type, types.ModuleType, types.NoneType))
+            name = None if is_bound or self.prefix is None else self.prefix + next(self.numbers).to_bytes(4, "little")
+            found = self.known[key] = name, parts_of(dict(thing) if type(thing) is Keywords else thing), thing
+        return found
+
+
+current_batch: contextvars.ContextVar[Batch | None] = contextvars.ContextVar("batch", default=None)
+
+
+def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memoryview]]:
+    """The call's bytes and large buffers. `is_whole`: it has no such buffers, and equal calls have equal bytes, which Dask's
+    scheduler expects of tasks with equal keys."""
+    name, function, _ = batch.known.get(id(call.function)) or batch.pickled(call.function)
+    kind = None if type(call) is Call else batch.pickled(type(call))[1][0]
+    args, kwargs = call.args, call.kwargs
+    buffers = _pickling.Buffers()
+    if type(args) is tuple and not (kwargs or call.received) and PLAIN.issuperset(map(type, args)):
+        rest: tuple[Any, ...] = None, None, (args, None, call.has_slots, None)
+    elif type(kwargs) is Keywords:
+        rest = parts_of((args, None, call.has_slots, call.received)), batch.pickled(kwargs)[1], None
+    else:
+        rest = parts_of((args, kwargs, call.has_slots, call.received)), None, None
+    if is_whole:
+        return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
+    return MARK + pickle.dumps((name, function, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
+
+
+# Unpacking
+
+_functions: dict[bytes, tuple[Callable[..., Any], int]] = {}  # with their sizes, the oldest first
+_keeping = _forked.guarded(threading.RLock())
+_loading: dict[bytes, Any] = {}  # a lock for each function that a thread is unpickling
+
+
+def loaded(parts: Parts) -> Any:
+    return _pickling.unpickled(parts[0], parts[1:])
+
+
+class_of = functools.lru_cache(64)(_pickling.unpickled)
+
+
+def keep_function(name: bytes, parts: Parts) -> Callable[..., Any]:
+    with _loading.setdefault(name, threading.Lock()):
+        try:
+            if found := _functions.get(name):
+                return found[0]
+            function: Callable[..., Any] = loaded(parts)
+            with _keeping:
+                _functions[name] = function, sum(map(len, parts))
+                nbytes = sum(size for _, size in _functions.values())
+                while len(_functions) > KEPT_MAX or len(_functions) > 1 and nbytes > KEPT_NBYTES_MAX:
+                    nbytes -= _functions.pop(next(iter(_functions)))[1]
+            return function
+        finally:
+            _loading.pop(name, None)
+
+
+def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call:
+    """The call of what packed() has made."""
+    name, function, kind, (own, keywords, plain) = _pickling.plain_unpickled(data[1:], buffers=buffers)
+    if name is None:
+        function = loaded(function)
+    else:
+        function = found[0] if (found := _functions.get(name)) else keep_function(name, function)
+    args, kwargs, has_slots, received = plain or loaded(own)
+    make: type[Call] = class_of(kind) if kind else Call
+    return make(function, args, loaded(keywords) if keywords else kwargs, has_slots, received)

@@ -1,0 +1,41 @@
+"""The hashes in the keys of pure calls and of scattered data. What cannot be pickled gets a random one."""
+from __future__ import annotations
+
+import hashlib
+import uuid
+from collections.abc import Callable
+from typing import Any
+
+from .. import _values
+from .._calls import Batch, Keywords, Parts, parts_of
+
+
+def hashed(state: Any, parts: Parts) -> Any:
+    """A pickle says where it ends, and how many buffers it has. Large parts are hashed in place, and faster."""
+    for part in parts:
+        state.update(part if type(part) is bytes else _values.digest(part.raw()))
+    return state
+
+
+def token_of(thing: Any) -> str:
+    try:
+        return str(hashed(hashlib.blake2b(digest_size=16), parts_of(thing)).hexdigest())
+    except Exception:
+        return uuid.uuid4().hex
+
+
+def call_tokens(batch: Batch, function: Any, kwargs: dict[str, Any]) -> Callable[[tuple[Any, ...]], str]:
+    """A function from the positional arguments of a call to its token."""
+    try:
+        common = hashed(hashlib.blake2b(digest_size=16), batch.pickled(function)[1])
+        if kwargs:
+            hashed(common, batch.pickled(kwargs)[1] if type(kwargs) is Keywords else parts_of(kwargs))
+    except Exception:
+        return lambda args: uuid.uuid4().hex
+
+    def token(args: tuple[Any, ...]) -> str:
+        try:
+            return str(hashed(common.copy(), parts_of(args)).hexdigest())
+        except Exception:
+            return uuid.uuid4().hex
+    return token

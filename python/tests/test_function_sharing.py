@@ -1,0 +1,122 @@
+"""The function of a map or a graph is pickled once, and unpickled once by each worker. Tasks share nothing else."""
+import contextvars
+import sys
+import threading
+import types
+import uuid
+
+import cloudpickle
+import pytest
+
+import cdask
+from cdask.distributed import Client
+
+cloudpickle.register_pickle_by_value(sys.modules[__name__])
+
+
+@pytest.fixture(scope="module")
+def client():
+    with Client(n_workers=1, threads_per_worker=2, host="127.0.0.1", dashboard_address=None) as client:
+        yield client
+
+
+class Counted:
+    """Returns which copy of it was called."""
+
+    def __init__(self, npickles=None):
+        self.npickles, self.copy = npickles, uuid.uuid4()
+
+    def __call__(self, *args, **kwargs):
+        return self.copy
+
+    def __reduce__(self):
+        self.npickles.append(1)
+        return Counted, ()
+
+
+WAYS = {
+    "map": lambda client, function: client.gather(client.map(function, range(50))),
+    "impure map": lambda client, function: client.gather(client.map(function, range(50), pure=False, size=1)),
+    "map of futures": lambda client, function: client.gather(client.map(function, client.scatter(range(50)))),
+    "compute": lambda client, function: cdask.compute(*map(cdask.delayed(function), range(50))),
+    "client.compute": lambda client, function: client.compute(list(map(cdask.delayed(function), range(50))), sync=True),
+    "dict": lambda client, function: client.get({f"x{i}": (function, i) for i in range(50)}, [f"x{i}" for i in range(50)]),
+}
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_once(client, way):
+    function = Counted([])
+    copies = WAYS[way](client, function)
+    assert (len(copies), len(set(copies)), len(function.npickles)) == (50, 1, 1)
+
+
+def test_submit_pickles_once(client):
+    function = Counted([])
+    client.submit(function, 1).result()
+    assert len(function.npickles) == 1
+
+
+def test_submissions_share_nothing(client):
+    seen = []
+
+    def note(x):
+        seen.append(x)
+        return list(seen)
+
+    assert [client.gather(client.map(note, [i])) for i in range(2)] == [[[0]], [[1]]]
+    lazy = cdask.delayed(note)(2)
+    assert lazy.compute() == [2]
+    seen.append(1)
+    assert lazy.compute() == [1, 2]
+
+
+class Model:
+    def __init__(self):
+        self.seen = []
+
+    def fit(self, x):
+        self.seen.append(x)
+        return self.seen
+
+
+@pytest.mark.parametrize("way", ["map", "map of futures", "compute"])
+def test_each_task_has_its_own_object_of_a_method(client, way):
+    assert list(WAYS[way](client, Model().fit)) == [[i] for i in range(50)]
+
+
+def test_each_task_has_its_own_keywords(client):
+    assert client.gather(client.map(lambda x, model: model.fit(x), range(9), model=Model())) == [[i] for i in range(9)]
+
+
+def test_map_with_futures_and_lazy_objects(client):
+    one, two, lazy = client.submit(abs, -1), client.submit(abs, -2), cdask.delayed(abs)(-3)
+    futures = client.map(lambda x, y, z: (x, y, z), [one, 5, [two, one], lazy], [one, (lazy,), "a", two], z={"k": two})
+    assert client.gather(futures) == [(x, y, {"k": 2}) for x, y in [(1, 1), (5, (3,)), ([2, 1], "a"), (3, 2)]]
+
+
+def test_map_and_submit_give_a_pure_call_one_key(client):
+    keys = [future.key for future in client.map(int, ["1", "1", "2"], base=8)]
+    assert keys[0] == keys[1] == client.submit(int, "1", base=8).key != keys[2] != client.submit(int, "2", base=9).key
+
+
+def test_function_that_cannot_be_unpickled(client):
+    class Broken(Counted):
+        def __reduce__(self):
+            return int, ("x",)
+
+    for future in client.map(Broken(), range(3)):
+        with pytest.raises(RuntimeError, match="deserialization of the task: ValueError"):
+            future.result()
+
+
+def test_threads_keep_their_state_but_no_context_variables(client):
+    def visit(_):
+        state = sys.modules.setdefault("state_of_test", types.SimpleNamespace(local=threading.local()))
+        variable = vars(state).setdefault("variable", contextvars.ContextVar("variable"))
+        was_set, state.local.count = variable.get(False), getattr(state.local, "count", 0) + 1
+        variable.set(True)
+        return was_set, state.local.count
+
+    were_set, counts = zip(*client.gather(client.map(visit, range(20))))
+    assert not any(were_set) and max(counts) >= 10
