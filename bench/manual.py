@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, lakehouse, nested, questions, remote, shuffles
+from rows import cluster, lakehouse, nested, python_tasks, questions, remote, shuffles
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -135,6 +135,13 @@ def csv(results: Results) -> str:
     filtered = medians(results["filter"], "seconds")
     return markdown_table(["contender", "daily spread: seconds / peak MB", "filter: seconds"], [
         [label, seconds_and_peak(results["spread"], label), figure(filtered.get(label))] for label in results["spread"]])
+
+
+@table
+def python_on_cluster(results: Results) -> str:
+    found = {words: medians(results["python_tasks"], "ms", name) for name, (words, _) in python_tasks.JOBS.items()}
+    return markdown_table(["job", *python_tasks.CALLS, "Dask / cdask"], [
+        [words, *figures(times, python_tasks.CALLS), figure(times["Dask"] / times["cdask"])] for words, times in found.items()])
 
 
 @table

@@ -17,7 +17,7 @@ from pathlib import Path
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
 from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, lakehouse, metg, nested, page,
-                  parquet, python_face, queries, questions, remote, shuffles, simulated, sorting, tasks)
+                  parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated, sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -30,6 +30,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
         "page_views": queries.measure_page_views, "remote": remote.measure_remote,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
+        "python_tasks": python_tasks.measure_python_tasks,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
         "small_workers": shuffles.measure_small_workers, "local_cluster": shuffles.measure_local_cluster,
@@ -38,10 +39,11 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,processes,"
-                "python,cluster,transfer,small_workers,local_cluster,collections,simulated")
+                "python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
-ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 2, "small_workers": 1, "local_cluster": 1}
+ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 2, "small_workers": 1, "local_cluster": 1,
+                    "python_tasks": 3}
 
 
 def machine():

@@ -153,7 +153,8 @@ docs)
     install_python docs/requirements.txt build/venv-docs "the manual cannot be built"
     ;;
 bench)
+    install_python bench/requirements-ray.txt build/venv-ray "benchmarks beside Ray are skipped"
     # So that no peer is timed while Python compiles it. Some packages have files that are no Python.
-    build/venv/bin/python -m compileall -qq -j 0 build/venv || true
+    build/venv/bin/python -m compileall -qq -j 0 build/venv build/venv-ray || true
     ;;
 esac
