@@ -240,3 +240,10 @@ def test_string_methods_of_mixed_objects(values):
 def test_a_filled_column_of_none_has_numbers(value):
     rows = dd.from_pandas(pd.DataFrame({"k": [1, 2]}), npartitions=2).assign(n=None)
     assert (rows.fillna(value).n + 1).compute().tolist() == [3, 3]
+
+
+def test_bools_count_as_numbers():
+    mixed = pd.Series([True, "7", False, 5])
+    assert dd.to_numeric(dd.from_pandas(mixed, npartitions=2), errors="coerce").compute().tolist() == [1, 7, 0, 5]
+    numbers, bools = pd.DataFrame({"k": [0, 1, 2]}), pd.DataFrame({"k": [True, False], "w": [5, 6]})
+    assert dd.from_pandas(numbers, npartitions=2).merge(bools, on="k").w.compute().tolist() == [6, 5]

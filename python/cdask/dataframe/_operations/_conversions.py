@@ -258,6 +258,9 @@ def parsed_type(strings: Any, downcast: str | None) -> np.dtype:
 
 def parsed(values: pd.Series, dtype: Any, errors: str) -> pd.Series:
     """to_numeric() of a partition, as `dtype`. Integers never pass through floats, as they do in pandas beside missing values."""
+    if pd.api.types.infer_dtype(values) in ("boolean", "mixed", "mixed-integer"):  # bools have no digits to parse below
+        plain = [int(one) if isinstance(one, (bool, np.bool_)) else one for one in values]
+        values = pd.Series(plain, values.index, object, values.name)
     numbers = pd.to_numeric(values, errors="coerce" if IS_PANDAS_2 else errors)  # type: ignore[call-overload]
     if IS_PANDAS_2 and errors == "raise":  # which would also refuse integers beyond 64 bits
         pd.to_numeric(values.where(numbers.isna()))
