@@ -34,7 +34,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
         "small_workers": shuffles.measure_small_workers, "local_cluster": shuffles.measure_local_cluster,
-        "collections": dask_collections.measure_collections,
+        "collections": dask_collections.measure_collections, "array_memory": dask_collections.measure_array_memory,
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
 # The rows of docs/performance.md.
@@ -43,7 +43,7 @@ DEFAULT_ROWS = ("example,spread,memory,filter,questions,nested,tpch,tpch_types,p
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 2, "small_workers": 1, "local_cluster": 1,
-                    "python_tasks": 3}
+                    "python_tasks": 3, "array_memory": 1}
 
 
 def machine():
