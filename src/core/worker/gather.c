@@ -4,6 +4,9 @@
 
 /* A limit on the number of gathers does not count while little data is on its way. */
 #define THROTTLE_NBYTES ((int64_t)10000000)
+/* A crowded worker holds this many times the bytes that may be on their way, which are a tenth of
+ * its memory limit. */
+#define CROWDED_TIMES 3
 
 static bool is_throttled(const struct wkr *worker)
 {
@@ -31,12 +34,22 @@ static bool is_better(const struct wkr_peer *a, const struct wkr_peer *b)
     return a->order < b->order;
 }
 
+/* Inputs that are fetched long before their task can run would only be spilled. So a crowded worker
+ * waits while its threads have earlier tasks to take next. */
+static bool can_wait(const struct wkr *worker, const struct wkr_task *needed)
+{
+    return worker->nbytes / CROWDED_TIMES > worker->options.incoming_nbytes_max &&
+           needed->nwaiters && heap_count(&worker->ready) >= worker->options.nthreads &&
+           wkr_compare_priority(heap_first(&worker->ready), needed) <= 0;
+}
+
 static struct wkr_peer *choose(const struct wkr *worker)
 {
     struct wkr_peer *best = NULL;
     LIST_EACH (at, &worker->needed) {
         struct wkr_peer *peer = LIST_ENTRY(at, struct wkr_peer, in_needed);
-        if (!peer->is_awaited && !peer->is_busy && (!best || is_better(peer, best)))
+        if (!peer->is_awaited && !peer->is_busy && (!best || is_better(peer, best)) &&
+            !can_wait(worker, first_needed(peer)))
             best = peer;
     }
     return best;

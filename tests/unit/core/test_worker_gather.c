@@ -69,6 +69,30 @@ static void test_priority(void **state)
                         "> gather C: r (60)\n");
 }
 
+/* Proves that a worker with many results fetches inputs only when its thread will soon need them.
+ */
+static void test_crowded(void **state)
+{
+    (void)state;
+    struct wkr_options options = {.nthreads = 1, .incoming_nbytes_max = 100};
+    trace_tell(options, "compute w prio=0,0,0 run=1\n"
+                        "> execute w\n"
+                        "done w 1000\n"
+                        "> keep w\n"
+                        "> task-finished w run=1 nbytes=1000\n"
+                        "compute x prio=0,0,1 run=2\n"
+                        "> execute x\n"
+                        "compute y prio=0,0,2\n"
+                        "compute z needs=a@A:60 prio=0,0,3\n"
+                        "acquire r@B:10\n"
+                        "> gather B: r (10)\n"
+                        "done x 8\n"
+                        "> keep x\n"
+                        "> task-finished x run=2 nbytes=8\n"
+                        "> execute y\n"
+                        "> gather A: a (60)\n");
+}
+
 /* Proves that a message holds so much and no more, and that one task is fetched whatever its size.
  */
 static void test_message_limit(void **state)
@@ -277,19 +301,13 @@ static void test_acquire(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_one_message),
-        cmocka_unit_test(test_preference),
-        cmocka_unit_test(test_priority),
-        cmocka_unit_test(test_message_limit),
-        cmocka_unit_test(test_count_limit),
-        cmocka_unit_test(test_busy),
-        cmocka_unit_test(test_busy_with_another_copy),
-        cmocka_unit_test(test_missing),
-        cmocka_unit_test(test_network_failure),
-        cmocka_unit_test(test_remove_worker),
-        cmocka_unit_test(test_garbled),
-        cmocka_unit_test(test_garbled_copy),
-        cmocka_unit_test(test_acquire),
+        cmocka_unit_test(test_one_message),   cmocka_unit_test(test_preference),
+        cmocka_unit_test(test_priority),      cmocka_unit_test(test_crowded),
+        cmocka_unit_test(test_message_limit), cmocka_unit_test(test_count_limit),
+        cmocka_unit_test(test_busy),          cmocka_unit_test(test_busy_with_another_copy),
+        cmocka_unit_test(test_missing),       cmocka_unit_test(test_network_failure),
+        cmocka_unit_test(test_remove_worker), cmocka_unit_test(test_garbled),
+        cmocka_unit_test(test_garbled_copy),  cmocka_unit_test(test_acquire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
