@@ -45,9 +45,6 @@ class Node(_tasks.Call):
     def run(self, results: Sequence[Any]) -> Any:
         return self.function(self.args, *results)
 
-    def __reduce__(self) -> Any:
-        return Node, (self.function, self.args)
-
 
 class Result(Lazy):
     """The result of a task of Dask's. `inputs` keeps those of its graph alive for `shared`."""

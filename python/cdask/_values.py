@@ -197,12 +197,13 @@ _OBJECT_P = ctypes.pointer(OBJECT)
 SAMPLE = 10
 
 
-def _is_of_pandas(thing):
-    """Whether it is a dataframe, a column or an index, which it cannot be before pandas is imported."""
-    if not any(kind.__module__.startswith("pandas.") for kind in type(thing).__mro__):
+@functools.lru_cache(256)
+def _is_of_pandas(kind):
+    """Whether it is a class of dataframes, columns or indexes, which it cannot be before pandas is imported."""
+    if not any(base.__module__.startswith("pandas.") for base in kind.__mro__):
         return False
     import pandas as pd
-    return isinstance(thing, (pd.DataFrame, pd.Series, pd.Index))
+    return issubclass(kind, (pd.DataFrame, pd.Series, pd.Index))
 
 
 def _held_nbytes(array):
@@ -215,7 +216,7 @@ def _held_nbytes(array):
 
 def nbytes(thing):
     """The approximate size of an object in bytes. Of containers only some items are looked at."""
-    if _is_of_pandas(thing):
+    if _is_of_pandas(type(thing)):
         import numpy as np
         columns = [thing] if thing.ndim == 1 else [thing.iloc[:, i] for i, of in enumerate(thing.dtypes) if of.kind == "O"]
         held = sum(_held_nbytes(one.to_numpy()) for one in columns if one.dtype == "object" and not hasattr(one, "levels"))
