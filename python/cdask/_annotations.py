@@ -124,7 +124,12 @@ class SubmitOptions:
             raise TypeError("allow_other_workers= must be True, False, or None")
         said = {"workers": listed(workers), "resources": resources, "retries": retries, "priority": priority,
                 "allow_other_workers": allow_other_workers}
-        wished = {**annotations_in_force(), **{name: wish for name, wish in said.items() if wish}}
+        in_force = annotations_in_force()
+        if not (in_force or any(said.values())):
+            self.key, self.wished, self.by_key = key, dict.fromkeys(said), []
+            self._fill(as_named)
+            return
+        wished = {**in_force, **{name: wish for name, wish in said.items() if wish}}
         self.key, self.wished = key, {name: wished.get(name) for name in said}
         self.by_key = [name for name, wish in self.wished.items() if callable(wish)]
         self._filled = None

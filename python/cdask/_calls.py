@@ -11,7 +11,7 @@ import os
 import pickle
 import threading
 import types
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from . import _forked, _pickling
@@ -34,6 +34,21 @@ class Slot:
         return Slot, (self.number,)
 
 
+class Slots:
+    """A list of nothing but slots, numbered from `start` to before `stop`. It may stand for very many results."""
+
+    __slots__ = ("start", "stop")
+
+    def __init__(self, start: int, stop: int) -> None:
+        self.start, self.stop = start, stop
+
+    def __iter__(self) -> Iterator[Slot]:
+        return map(Slot, range(self.start, self.stop))
+
+    def __reduce__(self) -> Any:
+        return Slots, (self.start, self.stop)
+
+
 class Apply:
     """A call inside the arguments of another call: a nested task of a dict graph."""
 
@@ -51,7 +66,7 @@ class Call:
     """function(*args, **kwargs), with slots anywhere inside lists, tuples, sets and dicts.
 
     `received` maps slot numbers to functions that convert those results before they are used. A subclass has the same
-    constructor, and no further state.
+    constructor; what else it holds does not travel.
     """
 
     __slots__ = ("function", "args", "kwargs", "has_slots", "received")
@@ -72,7 +87,7 @@ class Call:
 
 
 SEQUENCES = frozenset((list, tuple, set, frozenset))
-NESTING = SEQUENCES | {dict, Apply}
+NESTING = SEQUENCES | {dict, Apply, Slots}
 
 
 def filled(thing: Any, results: Sequence[Any]) -> Any:
@@ -83,6 +98,8 @@ def filled(thing: Any, results: Sequence[Any]) -> Any:
                      for one in thing])
     if kind is Slot:
         return results[thing.number]
+    if kind is Slots:
+        return list(results[thing.start:thing.stop])
     if kind is Apply:
         return thing.function(*filled(thing.args, results))
     if kind is dict:

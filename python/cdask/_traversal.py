@@ -6,7 +6,7 @@ import dataclasses
 from collections.abc import Callable
 from typing import Any
 
-from ._calls import SEQUENCES, Apply, Slot
+from ._calls import SEQUENCES, Apply, Slot, Slots
 from ._clients import is_dask_future
 from ._dask_protocol import is_dask_collection
 from ._lifetime import Lazy
@@ -35,6 +35,9 @@ def collect(thing: Any, lazies: list[Any], is_wanted: Callable[[Any], bool] = is
         lazies.append(thing)
         return Slot(len(lazies) - 1)
     count = len(lazies)
+    if kind is list and all(map(is_wanted, thing)):
+        lazies += thing
+        return Slots(count, len(lazies))
     if kind in SEQUENCES:
         made = kind([collect(one, lazies, is_wanted) for one in thing])
     elif kind is dict:
