@@ -12,7 +12,7 @@ JOBS = {"map": ("`client.map` of trivial calls, each", 50), "graph": ("a delayed
         "result": ("a 50 MB result", 2), "transposed": ("`(x + x.T).mean()` in 400 chunks", 8),
         "rechunk": ("a rechunk of 128 MB in 32 chunks", 3)}
 # Of a map or a graph. With 100,000 the peers would take minutes, and a call gets no cheaper for them.
-CALLS = {"cdask": 100_000, "Dask": 3_000, "Ray": 3_000, "ProcessPoolExecutor": 10_000}
+CALLS = {"cdask": 100_000, "Dask": 2_000, "Ray": 2_000, "ProcessPoolExecutor": 10_000}
 AHEAD_OF_ALL = ("map", "graph")
 
 RAY_PYTHON = ROOT / "build" / "venv-ray" / "bin" / "python"
