@@ -152,7 +152,10 @@ def _host_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> i
 
 def register() -> None:
     services = {b"python.run": _run_aside, b"python.plugin": _change_plugin, b"python.frames": _tell_frames,
-                b"python.storage_error": _raise_storage_error, b"python.thread": _host_thread}
+                b"python.storage_error": _raise_storage_error}
+    # Free-threaded Python leaves it to the thread that made an object to free it, if its state lives. An idle one never would.
+    if "t" not in sys.abiflags:
+        services[b"python.thread"] = _host_thread
     if has_dask():
         services |= {b"python.dask": _run_dasks, b"python.shuffle": _take_part_in_shuffles, b"python.shards": _ask_shard_store,
                      b"python.dask_value": _read_dasks}

@@ -119,4 +119,5 @@ def test_threads_keep_their_state_but_no_context_variables(client):
         return was_set, state.local.count
 
     were_set, counts = zip(*client.gather(client.map(visit, range(20))))
-    assert not any(were_set) and max(counts) >= 10
+    assert not any(were_set)
+    assert max(counts) >= 10 or "t" in sys.abiflags  # free-threaded Python gets a new state for each task
