@@ -32,12 +32,23 @@ def plan_rechunk(original: Any, old_chunks: Any, new_chunks: Any, itemsize: int,
     limit = min(dask.utils.parse_bytes(dask.config.get("array.chunk-size")), nbytes / CHUNKS_PER_THREAD / nthreads,
                 share / CHUNKS_IN_MEMORY)
     stages, backwards = (original(*ends, itemsize, None, limit) for ends in ((old_chunks, new_chunks), (new_chunks, old_chunks)))
-    # The first stage of either only joins neighbouring chunks. So these plans exchange the data once.
-    plans = [[new_chunks], [stages[0], new_chunks], [stages[0], backwards[0], new_chunks]]
+    before, after = tuple(map(joined, old_chunks, stages[0])), tuple(map(joined, new_chunks, backwards[0]))
+    plans = [[new_chunks], [before, new_chunks], [before, after, new_chunks]]  # each exchanges the data once
     plans = [plan for plan in plans if count_pieces(old_chunks, plan) <= PIECES_MAX]
     if not plans or nbytes < share * nthreads / 2:
         plans.append(stages)
     return min(plans, key=lambda plan: PIECE_NBYTES * count_pieces(old_chunks, plan) + nbytes * len(plan))
+
+
+def joined(sizes: tuple[int, ...], wanted: tuple[int, ...]) -> tuple[int, ...]:
+    """Whole neighbours along an axis, joined up to the largest wanted size."""
+    sums, limit = [sizes[0]], max(wanted)
+    for size in sizes[1:]:
+        if sums[-1] + size <= limit:
+            sums[-1] += size
+        else:
+            sums.append(size)
+    return tuple(sums)
 
 
 def count_pieces(old_chunks: Any, plan: list[Any]) -> int:

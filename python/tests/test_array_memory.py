@@ -29,6 +29,7 @@ def test_a_large_rechunk_moves_its_data_once(client):
     shape = (800, 500_000)
     before, after, _ = plan(shape, (2, -1), (-1, 1250))
     assert before[1] == (shape[1],) and after[0] == (shape[0],)
+    assert not any(size % 2 for size in before[0]) and not any(size % 1250 for size in after[1])
     assert all(8 * math.prod(map(max, stage)) <= MEMORY_LIMIT / 16 for stage in (before, after))
     assert math.prod(map(max, plan(shape, (2, -1), (-1, 1250), block_size_limit=2**30)[0])) > MEMORY_LIMIT / 8
 
