@@ -162,7 +162,7 @@ def test_converted_partitions_share_their_work(source):
         halves = [cdask.delayed(counted)(half) for half in (TABLE.x[:3], TABLE.x[3:])]
         made, wanted = dd.from_delayed([half.iloc[i:i + 1] for half in halves for i in range(3)], meta=TABLE.x[:0]), TABLE.x
     assert made.npartitions > 2 and not calls
-    assert made.compute().tolist() == wanted.tolist()
+    assert made.compute(scheduler="threads").tolist() == wanted.tolist()
     assert len(calls) == 2
 
 
@@ -176,7 +176,7 @@ def test_a_loop_of_conversions_runs_each_once():
     rows = dd.from_pandas(TABLE[["k"]][:1]).clear_divisions()
     for i in range(6):
         rows[f"c{i}"] = rows.to_bag().map(counted).to_dataframe(meta={"next": "int64"}).next
-    assert rows.compute().values.tolist() == [[1, 2, 3, 4, 5, 6, 7]]
+    assert rows.compute(scheduler="threads").values.tolist() == [[1, 2, 3, 4, 5, 6, 7]]
     assert len(calls) == 6
 
 
