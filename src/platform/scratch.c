@@ -116,9 +116,10 @@ int scratch_reserve(int fd, size_t start, size_t nbytes)
 #if PLATFORM_LINUX
 #define HUGE_PAGE ((size_t)2 << 20)
 /* Huge pages save about so much time each. They cost more if the system has to compact memory, or
- * the host of a virtual machine to find it. A few of those are tolerated. */
+ * the host of a virtual machine to find it. That is tolerated for a while, since later
+ * buffers get the same pages again. */
 #define HUGE_PAGE_GAIN_NS 1000000
-#define SLOW_PAGES_NS     4000000
+#define SLOW_PAGES_NS     30000000
 
 static int64_t thread_ns(void)
 {
