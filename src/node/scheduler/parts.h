@@ -33,7 +33,9 @@ struct peer {
     struct large_graph *large;  /* a client's that is taken in part by part; NULL: none */
     struct list held;           /* what the client has said since */
     bool takes_held;
-    struct keys adopted; /* names of a client's buffers whose graph has not come yet */
+    struct keys adopted;      /* names of a client's buffers whose graph has not come yet */
+    uint32_t nunsettled;      /* messages of settle.c that a worker has not answered */
+    uint64_t first_unsettled; /* the round of the first of them */
 };
 
 struct coordination;
@@ -96,16 +98,18 @@ struct scheduler_node {
     struct buffer_table buffers; /* buffers.c */
     size_t nadopted;             /* of them, those that have a descriptor */
 
-    double started;           /* seconds since 1970 */
-    uint64_t nscattered;      /* whose turn it is to be given data */
-    struct list retirements;  /* that are not answered yet */
-    struct list restarts;     /* that wait for workers */
-    struct list scatterings;  /* that wait for workers */
-    struct list settlings;    /* that wait for what clients have said before */
-    uint32_t nsettled;        /* ever */
-    struct list subscribers;  /* who is told which workers there are */
-    struct list barriers;     /* of P2P shuffles, that are not answered yet */
-    struct list computations; /* computations.c */
+    double started;                  /* seconds since 1970 */
+    uint64_t nscattered;             /* whose turn it is to be given data */
+    struct list retirements;         /* that are not answered yet */
+    struct list restarts;            /* that wait for workers */
+    struct list scatterings;         /* that wait for workers */
+    struct list settlings;           /* that wait for what clients have said before */
+    uint32_t nsettled;               /* ever */
+    uint64_t settle_round;           /* how often workers were asked for one */
+    uint8_t scattered_keys[1 << 16]; /* a bit by the hash of each key that was ever sent */
+    struct list subscribers;         /* who is told which workers there are */
+    struct list barriers;            /* of P2P shuffles, that are not answered yet */
+    struct list computations;        /* computations.c */
     uint32_t ncomputations;
     struct scheduler_recovery recovery;
     struct vector files;       /* of struct wire_box *: what clients have uploaded, for Python */
@@ -380,6 +384,8 @@ void scheduler_scatterings_close(struct scheduler_node *node);
 typedef void settled_fn(struct scheduler_node *node, struct request *request, uint32_t holder);
 void scheduler_settle(struct scheduler_node *node, struct request *request, const char *field,
                       settled_fn *go);
+/* Whether a "steal-response" is a worker's answer to settling, which nothing else has to see. */
+bool scheduler_worker_settled(struct peer *peer, const struct wire_value *response);
 void scheduler_dismiss_holder(struct scheduler_node *node, uint32_t holder);
 void scheduler_settlings_close(struct scheduler_node *node);
 

@@ -165,6 +165,8 @@ static void on_worker_message(void *self, const struct wire_value *message)
     const struct wire_value *op = wire_find(message, "op");
     if (peer->id == SCHED_NOBODY || wire_text_is(op, "keep-alive"))
         return;
+    if (wire_text_is(op, "steal-response") && scheduler_worker_settled(peer, message))
+        return;
     if (wire_text_is(op, "worker-status-change") &&
         wire_text_is(wire_find(message, "status"), "closing_gracefully"))
         peer->has_said_bye = true;
