@@ -1,6 +1,7 @@
 """Calls of Python functions, and their way to a worker.
 
-The tasks of a map or a graph mostly have the same function. It is pickled once for all of them, and a worker unpickles it once.
+The tasks of a map or a graph mostly have the same function. It is pickled once for all of them, and each thread of a worker
+unpickles it once. Threads share none, because a function may keep state between its statements.
 """
 from __future__ import annotations
 
@@ -12,13 +13,14 @@ import pickle
 import threading
 import types
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
-from . import _forked, _pickling
+from . import _pickling
 
 MARK = b"\0"  # begins a packed call, and no pickle
-KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a worker keeps; the newest may be larger
+KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a thread keeps; the newest may be larger
 PLAIN = frozenset((int, float, str, bool, type(None)))  # their pickles have no buffers, and import nothing
+BY_NAME = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
 METHODS = (types.MethodType, types.BuiltinMethodType, types.MethodWrapperType)
 
 
@@ -32,6 +34,9 @@ class Slot:
 
     def __reduce__(self) -> Any:
         return Slot, (self.number,)
+
+
+FLAT = PLAIN | {Slot}
 
 
 class Slots:
@@ -112,23 +117,44 @@ def filled(thing: Any, results: Sequence[Any]) -> Any:
 Parts = tuple[Any, ...]  # a pickle and its buffers; what is large is a PickleBuffer
 
 
-def parts_of(thing: Any) -> Parts:
-    data, buffers = _pickling.pickled_in_parts(thing)
+def parts_of(thing: Any, memo: dict[int, Any] | None = None, kind: type = _pickling.Buffers) -> Parts:
+    data, buffers = _pickling.pickled_in_parts(thing, memo, kind)
     if not buffers and len(data) < _pickling.PART:
         return (data,)
     return tuple(map(pickle.PickleBuffer, (data, *buffers)))
 
 
+class Pickled(NamedTuple):
+    """A function, or the keywords of a map."""
+
+    name: bytes | None  # under which workers keep it, if they do
+    parts: Parts
+    objects: dict[int, Any]  # with_identity()
+    thing: Any  # which keeps its id taken
+
+
+def with_identity(memo: dict[int, Any]) -> dict[int, Any]:
+    """The objects of a pickler's memo whose copies would not do for them, by their ids."""
+    return {key: one for key, (_, one) in memo.items()
+            if type(one).__hash__ in (None, object.__hash__) and not isinstance(one, BY_NAME)}
+
+
+def holds_arguments(function: Any) -> bool:
+    """Whether it is an object's method or a partial call, so that a task may change what it holds as it may its arguments."""
+    if type(function) is functools.partial:
+        return not PLAIN.issuperset(map(type, (*function.args, *function.keywords.values())))
+    return type(function) in METHODS and not isinstance(function.__self__, (type, types.ModuleType, types.NoneType))
+
+
 class Batch:
     """The calls that are packed in a ``with`` block. A function may have changed by the next block, so nothing outlasts it.
 
-    With `shares`, the tasks of a worker share one copy of a function. The object of a bound method is an argument, of which each
-    task gets its own copy."""
+    With `shares`, the tasks of a worker's thread share one copy of a function, unless it holds_arguments()."""
 
     def __init__(self, shares: bool = True) -> None:
         self.prefix = os.urandom(12) if shares else None
         self.numbers = itertools.count()
-        self.known: dict[Any, tuple[bytes | None, Parts, Any]] = {}  # the last keeps the ids in the key taken
+        self.known: dict[Any, Pickled] = {}
 
     def __enter__(self) -> Batch:
         self.token = current_batch.set(self)
@@ -138,32 +164,45 @@ class Batch:
         current_batch.reset(self.token)
         self.known.clear()
 
-    def pickled(self, thing: Any) -> tuple[bytes | None, Parts, Any]:
-        """The name under which workers keep it, if they do, and its parts."""
+    def pickled(self, thing: Any) -> Pickled:
         key = (id(thing.__self__), id(thing.__func__)) if type(thing) is types.MethodType else id(thing)
         if (found := self.known.get(key)) is None:
-            is_bound = type(thing) in METHODS and not isinstance(thing.__self__, (type, types.ModuleType, types.NoneType))
-            name = None if is_bound or self.prefix is None else self.prefix + next(self.numbers).to_bytes(4, "little")
-            found = self.known[key] = name, parts_of(dict(thing) if type(thing) is Keywords else thing), thing
+            name = self.prefix + next(self.numbers).to_bytes(4, "little") if self.prefix and not holds_arguments(thing) else None
+            memo: dict[int, Any] = {}
+            parts = parts_of(dict(thing) if type(thing) is Keywords else thing, memo, _pickling.SharedBuffers)
+            found = self.known[key] = Pickled(name, parts, with_identity(memo), thing)
         return found
 
 
 current_batch: contextvars.ContextVar[Batch | None] = contextvars.ContextVar("batch", default=None)
 
 
+def pickled_apart(call: Call, of_function: dict[int, Any], batch: Batch) -> tuple[Parts, Parts | None] | None:
+    """The call without its function, and the keywords of its map. None: two of these have an object in common, of which
+    separate pickles would make two."""
+    common = batch.pickled(call.kwargs) if type(call.kwargs) is Keywords and call.kwargs else None
+    of_keywords, kwargs = (common.objects, None) if common else ({}, call.kwargs or None)
+    is_flat = not kwargs and type(call.args) is tuple and FLAT.issuperset(map(type, call.args))
+    memo: dict[int, Any] | None = {} if (of_function or of_keywords) and not is_flat else None
+    own = parts_of((None, call.args, kwargs, call.has_slots, call.received), memo)
+    pairs = itertools.combinations((memo or {}, of_function, of_keywords), 2)
+    return (own, common.parts if common else None) if all(a.keys().isdisjoint(b.keys()) for a, b in pairs) else None
+
+
 def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memoryview]]:
     """The call's bytes and large buffers. `is_whole`: it has no such buffers, and equal calls have equal bytes, which Dask's
     scheduler expects of tasks with equal keys."""
-    name, function, _ = batch.known.get(id(call.function)) or batch.pickled(call.function)
+    name, function, objects, _ = batch.known.get(id(call.function)) or batch.pickled(call.function)
     kind = None if type(call) is Call else batch.pickled(type(call))[1][0]
     args, kwargs = call.args, call.kwargs
     buffers = _pickling.Buffers()
     if type(args) is tuple and not (kwargs or call.received) and PLAIN.issuperset(map(type, args)):
-        rest: tuple[Any, ...] = None, None, (args, None, call.has_slots, None)
-    elif type(kwargs) is Keywords:
-        rest = parts_of((args, None, call.has_slots, call.received)), batch.pickled(kwargs)[1], None
+        rest: tuple[Any, ...] = None, None, (None, args, None, call.has_slots, None)
+    elif apart := pickled_apart(call, objects, batch):
+        rest = *apart, None
     else:
-        rest = parts_of((args, kwargs, call.has_slots, call.received)), None, None
+        name, function = None, ()
+        rest = parts_of((call.function, args, dict(kwargs), call.has_slots, call.received)), None, None
     if is_whole:
         return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
     return MARK + pickle.dumps((name, function, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
@@ -171,9 +210,7 @@ def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memory
 
 # Unpacking
 
-_functions: dict[bytes, tuple[Callable[..., Any], int]] = {}  # with their sizes, the oldest first
-_keeping = _forked.guarded(threading.RLock())
-_loading: dict[bytes, Any] = {}  # a lock for each function that a thread is unpickling
+_functions: dict[int, dict[bytes, tuple[Callable[..., Any], int]]] = {}  # of each thread, with their sizes, the oldest first
 
 
 def loaded(parts: Parts) -> Any:
@@ -183,29 +220,23 @@ def loaded(parts: Parts) -> Any:
 class_of = functools.lru_cache(64)(_pickling.unpickled)
 
 
-def keep_function(name: bytes, parts: Parts) -> Callable[..., Any]:
-    with _loading.setdefault(name, threading.Lock()):
-        try:
-            if found := _functions.get(name):
-                return found[0]
-            function: Callable[..., Any] = loaded(parts)
-            with _keeping:
-                _functions[name] = function, sum(map(len, parts))
-                nbytes = sum(size for _, size in _functions.values())
-                while len(_functions) > KEPT_MAX or len(_functions) > 1 and nbytes > KEPT_NBYTES_MAX:
-                    nbytes -= _functions.pop(next(iter(_functions)))[1]
-            return function
-        finally:
-            _loading.pop(name, None)
+def kept_function(name: bytes, parts: Parts) -> Callable[..., Any]:
+    kept = _functions.get(thread := threading.get_ident()) or _functions.setdefault(thread, {})
+    if found := kept.get(name):
+        return found[0]
+    function: Callable[..., Any] = loaded(parts)
+    kept[name] = function, sum(map(len, parts))
+    nbytes = sum(size for _, size in kept.values())
+    while len(kept) > KEPT_MAX or len(kept) > 1 and nbytes > KEPT_NBYTES_MAX:
+        nbytes -= kept.pop(next(iter(kept)))[1]
+    return function
 
 
 def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call:
     """The call of what packed() has made."""
-    name, function, kind, (own, keywords, plain) = _pickling.plain_unpickled(data[1:], buffers=buffers)
-    if name is None:
-        function = loaded(function)
-    else:
-        function = found[0] if (found := _functions.get(name)) else keep_function(name, function)
-    args, kwargs, has_slots, received = plain or loaded(own)
+    name, parts, kind, (own, keywords, plain) = _pickling.plain_unpickled(data[1:], buffers=buffers)
+    function, args, kwargs, has_slots, received = plain or loaded(own)
+    if parts:
+        function = loaded(parts) if name is None else kept_function(name, parts)
     make: type[Call] = class_of(kind) if kind else Call
     return make(function, args, loaded(keywords) if keywords else kwargs, has_slots, received)

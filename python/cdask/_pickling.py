@@ -114,6 +114,7 @@ class Buffers(list[memoryview]):
     """The large buffers of a pickle."""
 
     __slots__ = ()
+    least = PART
 
     def is_in_band(self, buffer: pickle.PickleBuffer) -> bool:
         """A `buffer_callback`."""
@@ -121,19 +122,37 @@ class Buffers(list[memoryview]):
             raw = buffer.raw()
         except BufferError:  # the buffer is not contiguous
             return True
-        if raw.nbytes >= PART:
+        if raw.nbytes >= self.least:
             self.append(raw)
-        return raw.nbytes < PART
+        return raw.nbytes < self.least
 
 
-def pickled_in_parts(thing):
-    """The same, with large buffers kept separate: (bytes, [memoryview ...])."""
-    buffers = Buffers()
+class SharedBuffers(Buffers):
+    """Those of a pickle for many tasks. The library sends a part once only from this size on (TASK_BUFFER_NBYTES), so smaller
+    buffers go into the pickle, and count together."""
+
+    __slots__ = ()
+    least = 256 << 10
+
+
+def dumped(kind: Any, thing: Any, buffers: Buffers, memo: dict[int, Any]) -> bytes:
+    """dumps() by a class of pickler. `memo` gets what the pickle has in it."""
+    pickler = kind(file := io.BytesIO(), 5, buffer_callback=buffers.is_in_band)
+    pickler.dump(thing)
+    memo.update(pickler.memo.copy())
+    return file.getvalue()
+
+
+def pickled_in_parts(thing, memo=None, kind=Buffers):
+    """The same, with large buffers kept separate: (bytes, [memoryview ...]). The dict `memo` gets the pickler's: a number and an
+    object by each id."""
+    buffers = kind()
     try:
-        data = pickle.dumps(thing, 5, buffer_callback=buffers.is_in_band)
+        data = (pickle.dumps(thing, 5, buffer_callback=buffers.is_in_band) if memo is None else
+                dumped(pickle.Pickler, thing, buffers, memo))
         if data.find(b"__main__") < 0 or is_forked():
             return data, buffers
     except Exception:
         pass
     buffers.clear()
-    return cloudpickle.dumps(thing, protocol=5, buffer_callback=buffers.is_in_band), buffers
+    return dumped(cloudpickle.Pickler, thing, buffers, {} if memo is None else memo), buffers

@@ -1,11 +1,13 @@
-"""The function of a map or a graph is pickled once, and unpickled once by each worker. Tasks share nothing else."""
+"""The function of a map or a graph is pickled once, and unpickled once by each thread. Tasks share nothing else."""
 import contextvars
+import functools
 import sys
 import threading
 import types
 import uuid
 
 import cloudpickle
+import numpy as np
 import pytest
 
 import cdask
@@ -48,7 +50,7 @@ WAYS = {
 def test_once(client, way):
     function = Counted([])
     copies = WAYS[way](client, function)
-    assert (len(copies), len(set(copies)), len(function.npickles)) == (50, 1, 1)
+    assert (len(copies), len(function.npickles)) == (50, 1) and len(set(copies)) <= 2
 
 
 def test_submit_pickles_once(client):
@@ -83,6 +85,63 @@ class Model:
 @pytest.mark.parametrize("way", ["map", "map of futures", "compute"])
 def test_each_task_has_its_own_object_of_a_method(client, way):
     assert list(WAYS[way](client, Model().fit)) == [[i] for i in range(50)]
+
+
+@pytest.mark.parametrize("way", ["map", "compute"])
+def test_each_task_has_its_own_arguments_of_a_partial(client, way):
+    assert list(WAYS[way](client, functools.partial(Model.fit, Model()))) == [[i] for i in range(50)]
+
+
+def test_each_block_has_its_own_object_of_a_method(client):
+    da = pytest.importorskip("dask.array")
+
+    class Counter(Model):
+        def count(self, block):
+            return block * 0 + len(self.fit(block))
+
+    counts = da.from_array(np.arange(8), chunks=1).map_blocks(Counter().count, meta=np.empty(0, int))
+    assert cdask.compute(counts)[0].tolist() == [1] * 8
+
+
+def test_threads_share_no_function(client):
+    threads = set()
+
+    def note(_):
+        threads.add(threading.get_ident())
+        meeting = sys.modules.setdefault("meeting_of_test", types.SimpleNamespace(barrier=threading.Barrier(2)))
+        meeting.barrier.wait(60)
+        return len(threads)
+
+    assert client.gather(client.map(note, range(2))) == [1, 1]
+
+
+def test_an_object_of_the_function_and_of_an_argument_stays_one(client):
+    parent = Model()
+    parent.seen = [Model(), Model()]
+
+    def place(child):
+        return parent.seen.index(child)
+
+    assert client.submit(parent.seen.index, parent.seen[1]).result() == 1
+    assert client.gather(client.map(place, parent.seen, pure=False)) == [0, 1]
+    assert cdask.compute(*map(cdask.delayed(place), parent.seen)) == (0, 1)
+    assert client.gather(client.map(lambda child, of: of.seen.index(child), parent.seen, of=parent, pure=False)) == [0, 1]
+    assert client.gather(client.map(lambda _, of: of is parent, range(2), of=parent)) == [True, True]
+
+
+def test_tasks_can_write_to_keywords_of_any_size(client):
+    def add(i, arrays):
+        for array in arrays:
+            array += i
+        return [array[-1] for array in arrays]
+
+    arrays = [np.zeros(count) for count in (10, 10_000, 40_000, 300_000)]
+    assert client.gather(client.map(add, range(6), arrays=arrays)) == [[i] * 4 for i in range(6)]
+
+
+def test_released_data_can_be_scattered_again(client):
+    for _ in range(100):
+        assert client.submit(len, client.scatter(np.ones(3)), pure=False).result(60) == 3
 
 
 def test_each_task_has_its_own_keywords(client):

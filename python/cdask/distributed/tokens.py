@@ -8,6 +8,7 @@ from typing import Any
 
 from .. import _values
 from .._calls import Batch, Keywords, Parts, parts_of
+from .._pickling import SharedBuffers
 
 
 def hashed(state: Any, parts: Parts) -> Any:
@@ -29,7 +30,7 @@ def call_tokens(batch: Batch, function: Any, kwargs: dict[str, Any]) -> Callable
     try:
         common = hashed(hashlib.blake2b(digest_size=16), batch.pickled(function)[1])
         if kwargs:
-            hashed(common, batch.pickled(kwargs)[1] if type(kwargs) is Keywords else parts_of(kwargs))
+            hashed(common, batch.pickled(kwargs).parts if type(kwargs) is Keywords else parts_of(kwargs, None, SharedBuffers))
     except Exception:
         return lambda args: uuid.uuid4().hex
 
