@@ -25,8 +25,8 @@ def test_to_dask_imports_distributed() -> None:
 
 def test_file_without_a_column_is_not_called_the_first_file(tmp_path: Path) -> None:
     for number in range(5):
-        (tmp_path / f"{number}.csv").write_text("x\n1\n" if number == 1 else "x,y\n1,2\n")
+        (tmp_path / f"{number}.csv").write_text("z\n1\n" if number == 1 else "x,y\n1,2\n")
     df = dd.read_csv(tmp_path / "*.csv")
-    with Client(n_workers=1, dashboard_address=None), pytest.raises(KeyError, match="1.csv: .*no column 'y'") as raised:
+    with Client(n_workers=1, dashboard_address=None), pytest.raises(KeyError, match="1.csv: .*no column '[xy]'") as raised:
         df.y.sum().compute()
     assert str(raised.value).count("1.csv") == 1

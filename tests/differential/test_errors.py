@@ -223,7 +223,7 @@ def test_option_names_no_column(dk, tmp_path, option):
 
 
 def test_file_without_the_column(dk, tmp_path):
-    paths = [text_file(tmp_path, text, f"{i}.csv") for i, text in enumerate(["a,b\n1,2\n", "b,c\n1,2\n"])]
+    paths = [text_file(tmp_path, text, f"{i}.csv") for i, text in enumerate(["a,b\n1,2\n", "c,d\n1,2\n"])]
     check(failure(dk.read_csv(paths)), "DK_ECOLUMN", paths[1], "'a'", paths[0])
 
 
