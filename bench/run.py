@@ -42,7 +42,7 @@ DEFAULT_ROWS = ("example,spread,memory,filter,questions,nested,tpch,tpch_types,p
                 "python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
-ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 2, "small_workers": 1, "local_cluster": 1,
+ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
                     "python_tasks": 3, "array_memory": 1}
 
 
