@@ -89,6 +89,39 @@ bool exact_batch_sum(const double *values, int64_t n, struct exact_batch *out)
     return cut_plain(values, n, cuts.first, cuts.second, out);
 }
 
+#if CPU_X86 || defined(FP_FAST_FMA)
+#if CPU_X86
+__attribute__((target("avx2,fma")))
+#endif
+static bool
+multiply_fused(const double *x, const double *y, int64_t n, double *restrict rounded,
+               double *restrict errors)
+{
+    int64_t nunfit = 0;
+    for (int64_t i = 0; i < n; i++) {
+        double product = x[i] * y[i], magnitude = fabs(product);
+        rounded[i] = product;
+        errors[i] = __builtin_fma(x[i], y[i], -product);
+        nunfit += (magnitude > 0x1p900) | ((magnitude < 0x1p-900) & (x[i] != 0) & (y[i] != 0));
+    }
+    return nunfit == 0;
+}
+#endif
+
+bool exact_batch_multiply(const double *x, const double *y, int64_t n, double *rounded,
+                          double *errors)
+{
+#if CPU_X86
+    return cpu_has_avx2() && __builtin_cpu_supports("fma") &&
+           multiply_fused(x, y, n, rounded, errors);
+#elif defined(FP_FAST_FMA)
+    return multiply_fused(x, y, n, rounded, errors);
+#else
+    (void)x, (void)y, (void)n, (void)rounded, (void)errors;
+    return false;
+#endif
+}
+
 bool exact_batch_sum_by(const double *values, const uint32_t *groups, int64_t n, uint32_t ngroups,
                         struct exact_batch *out)
 {

@@ -26,6 +26,11 @@ struct exact_batch {
  * size. */
 bool exact_batch_sum(const double *values, int64_t n, struct exact_batch *out);
 
+/* Writes each x[i] * y[i] as two doubles whose sum it is: rounded[i] and errors[i]. False if a
+ * product is too large or too small for that, or the processor has no fused multiply-add. */
+bool exact_batch_multiply(const double *x, const double *y, int64_t n, double *rounded,
+                          double *errors);
+
 #define EXACT_GROUPED_LOG2 12
 #define EXACT_GROUPS_MAX   256
 

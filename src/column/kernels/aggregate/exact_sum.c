@@ -164,6 +164,25 @@ dk_status exact_sum_add_many(struct exact_sum *sum, const double *values, int64_
     return DK_OK;
 }
 
+dk_status exact_sum_add_products(struct exact_sum *sum, const double *a, const double *b, int64_t n,
+                                 struct memory *memory)
+{
+    double rounded[EXACT_BATCH_MAX], errors[EXACT_BATCH_MAX];
+    for (int64_t at = 0; at < n; at += EXACT_BATCH_MAX) {
+        int64_t count = n - at < EXACT_BATCH_MAX ? n - at : EXACT_BATCH_MAX, added;
+        if (count >= 4 * EXACT_BATCH_MIN &&
+            exact_batch_multiply(a + at, b + at, count, rounded, errors)) {
+            DK_TRY(exact_sum_add_many(sum, rounded, count, true, &added, memory));
+            DK_TRY(exact_sum_add_many(sum, errors, count, true, &added, memory));
+            continue;
+        }
+        for (int64_t i = at; i < at + count; i++)
+            if (!isnan(a[i] * b[i]))
+                DK_TRY(exact_sum_add_product(sum, a[i], b[i], memory));
+    }
+    return DK_OK;
+}
+
 dk_status exact_sum_merge(struct exact_sum *sum, const struct exact_sum *other,
                           struct memory *memory)
 {

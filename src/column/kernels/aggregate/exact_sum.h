@@ -108,6 +108,9 @@ dk_status exact_sum_add_scaled(struct exact_sum *sum, int128 mantissa, int32_t e
  * beyond the range of a double counts as an infinity. */
 dk_status exact_sum_add_product(struct exact_sum *sum, double a, double b,
                                 struct memory *memory) DK_NODISCARD;
+/* The same of n pairs, skipping products that are NaN. */
+dk_status exact_sum_add_products(struct exact_sum *sum, const double *a, const double *b, int64_t n,
+                                 struct memory *memory) DK_NODISCARD;
 dk_status exact_sum_merge(struct exact_sum *sum, const struct exact_sum *other,
                           struct memory *memory) DK_NODISCARD;
 /* The nearest double, and the nearest float (rounded once, not by way of the double). */

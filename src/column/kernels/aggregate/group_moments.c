@@ -48,10 +48,7 @@ static dk_status add_slice_f64(struct moment *moment, struct exact_sum *square, 
     int64_t added;
     DK_TRY(exact_sum_add_many(&moment->sum, values, n, true, &added, memory));
     moment->count += added;
-    for (int64_t i = 0; square && i < n; i++)
-        if (!isnan(values[i]))
-            DK_TRY(exact_sum_add_product(square, values[i], values[i], memory));
-    return DK_OK;
+    return square ? exact_sum_add_products(square, values, values, n, memory) : DK_OK;
 }
 
 static dk_status add_slice_f32(struct moment *moment, struct exact_sum *square, const void *data,

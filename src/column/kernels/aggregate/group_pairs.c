@@ -184,6 +184,37 @@ static dk_status add_floats(struct pairs_state *pairs, const uint32_t *groups, i
     return DK_OK;
 }
 
+/* Rows [start, end) of one group. Those that count are moved together first. */
+static dk_status add_run(struct pairs_state *pairs, struct pair_sums *to, const struct view *values,
+                         int64_t start, int64_t end)
+{
+    struct memory *memory = pairs->head.memory;
+    double *x = pairs->x.floats, *y = pairs->y.floats;
+    int64_t n = 0, added;
+    for (int64_t i = start; i < end; i++) {
+        double first = x[i], second = y[i];
+        x[n] = first;
+        y[n] = second;
+        n += isfinite(first) && isfinite(second) && !view_is_null(&values[0], i) &&
+             !view_is_null(&values[1], i);
+    }
+    to->count += n;
+    DK_TRY(exact_sum_add_many(&to->sums[SUM_X], x, n, false, &added, memory));
+    DK_TRY(exact_sum_add_many(&to->sums[SUM_Y], y, n, false, &added, memory));
+    DK_TRY(exact_sum_add_products(&to->sums[SUM_XX], x, x, n, memory));
+    DK_TRY(exact_sum_add_products(&to->sums[SUM_YY], y, y, n, memory));
+    return exact_sum_add_products(&to->sums[SUM_XY], x, y, n, memory);
+}
+
+static dk_status add_runs(struct pairs_state *pairs, const struct group_rows *rows,
+                          const struct view *values)
+{
+    struct pair_sums *all = pairs->sums.data;
+    for (int32_t i = 0; i < rows->nruns; i++)
+        DK_TRY(add_run(pairs, &all[rows->groups[i]], values, rows->starts[i], rows->ends[i]));
+    return DK_OK;
+}
+
 /* ---- both ---- */
 
 /* The group of each row that has both values. */
@@ -204,10 +235,12 @@ static dk_status pairs_update(struct group_state *state, const struct group_rows
                               const struct view *values)
 {
     struct pairs_state *pairs = (struct pairs_state *)state;
-    const uint32_t *groups = find_groups(pairs, rows, values);
     dk_type to = pairs->are_whole ? DK_INT64 : DK_FLOAT64;
     convert_find(state->type, to)(values[0].data, &pairs->x, rows->nrows);
     convert_find(pairs->other, to)(values[1].data, &pairs->y, rows->nrows);
+    if (!pairs->are_whole && !rows->scattered)
+        return add_runs(pairs, rows, values);
+    const uint32_t *groups = find_groups(pairs, rows, values);
     return pairs->are_whole ? add_whole(pairs, groups, rows->nrows)
                             : add_floats(pairs, groups, rows->nrows);
 }
