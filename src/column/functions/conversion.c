@@ -1,9 +1,11 @@
 /* Other types. */
 #include "column/functions/rules.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/error.h"
+#include "base/utf8.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/cast/category.h"
 #include "column/kernels/cast/number_text.h"
@@ -62,6 +64,100 @@ static dk_status exact_float_kernel(const struct column_function *function,
                              "with astype() first");
     }
     return cast_kernel(function, inputs, ninputs, out, err);
+}
+
+static dk_status check_strings(const struct function_use *use, dk_error *err)
+{
+    if (use->inputs[0].type == DK_TEXT)
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "%s needs strings, not %s: use astype()", use->function->name,
+                     dk_type_name(use->inputs[0].type));
+}
+
+static dk_status parse_rule(struct function_use *use, dk_error *err)
+{
+    use->type = (dk_type)use->function->op;
+    return check_strings(use, err);
+}
+
+/* Writes row `row` of int64 or float64. False: the string is no plain number of that type. */
+static bool parse_plain(struct word string, struct vec *out, int64_t row)
+{
+    if (out->type == DK_FLOAT64)
+        return number_parse_decimal(string.bytes, string.nbytes, (double *)out->data + row);
+    return number_parse_int64(string.bytes, string.nbytes, (int64_t *)out->data + row);
+}
+
+static void set_missing_number(struct vec *out, int64_t row)
+{
+    memset((int64_t *)out->data + row, 0, sizeof(int64_t));
+    vec_set_null(out, row);
+}
+
+static dk_status parse_kernel(const struct column_function *function,
+                              const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                              dk_error *err)
+{
+    (void)function, (void)ninputs;
+    const struct view *in = inputs[0];
+    if (vec_reset(out, in->nrows) != DK_OK)
+        return error_nomem(err);
+    for (int64_t row = 0; row < in->nrows; row++)
+        if (view_is_null(in, row) || !parse_plain(word_at(in, row), out, row))
+            set_missing_number(out, row);
+    return DK_OK;
+}
+
+static dk_status to_numeric_rule(struct function_use *use, dk_error *err)
+{
+    use->type = type_wanted(&use->inputs[1]);
+    if ((use->type != DK_INT64 && use->type != DK_FLOAT64) ||
+        (use->ninputs == 3 && !(has_value(&use->inputs[2]) && use->inputs[2].type == DK_BOOL)))
+        return error_set(err, DK_EINVAL, "to_numeric takes \"int64\" or \"float64\", and a bool");
+    return check_strings(use, err);
+}
+
+/* A string that parse_plain() has refused. */
+static dk_status parse_unusual(struct word string, bool coerces, struct vec *out, int64_t row,
+                               dk_error *err)
+{
+    double number = 0;
+    bool is_number =
+        number_parse_infinity(string.bytes, string.nbytes, &number) ||
+        (out->type == DK_INT64 && number_parse_decimal(string.bytes, string.nbytes, &number));
+    if (!is_number && (coerces || !string.nbytes)) {
+        set_missing_number(out, row);
+    } else if (is_number && out->type == DK_FLOAT64) {
+        ((double *)out->data)[row] = number;
+    } else if (is_number && number == floor(number) && fabs(number) < 0x1p53) {
+        ((int64_t *)out->data)[row] = (int64_t)number;
+    } else {
+        int shown = (int)text_cut_nbytes(string.bytes, string.nbytes, 80);
+        return error_set(err, is_number ? DK_ETYPE : DK_EPARSE,
+                         is_number
+                             ? "cannot safely cast \"%.*s\" to int64: ask for float64"
+                             : "Unable to parse string \"%.*s\": errors='coerce' makes it missing",
+                         shown, string.bytes);
+    }
+    return DK_OK;
+}
+
+static dk_status to_numeric_kernel(const struct column_function *function,
+                                   const struct view *const *inputs, int32_t ninputs,
+                                   struct vec *out, dk_error *err)
+{
+    (void)function;
+    const struct view *in = inputs[0];
+    bool coerces = ninputs == 3 && view_int(inputs[2], 0);
+    if (vec_reset(out, in->nrows) != DK_OK)
+        return error_nomem(err);
+    for (int64_t row = 0; row < in->nrows; row++) {
+        if (view_is_null(in, row))
+            set_missing_number(out, row);
+        else if (!parse_plain(word_at(in, row), out, row))
+            DK_TRY(parse_unusual(word_at(in, row), coerces, out, row, err));
+    }
+    return DK_OK;
 }
 
 static dk_status words_rule(struct function_use *use, dk_error *err)
@@ -242,6 +338,27 @@ const struct column_function conversion_functions[] = {
      .most = 1,
      .rule = exact_float_rule,
      .kernel = exact_float_kernel},
+    {.name = "parse_int64",
+     .op = DK_INT64,
+     .help = "The integer that the digits spell; missing for any other string.",
+     .least = 1,
+     .most = 1,
+     .rule = parse_rule,
+     .kernel = parse_kernel},
+    {.name = "parse_float64",
+     .op = DK_FLOAT64,
+     .help = "The float nearest to a decimal number; missing for any other string.",
+     .least = 1,
+     .most = 1,
+     .rule = parse_rule,
+     .kernel = parse_kernel},
+    {.name = "to_numeric",
+     .parameters = "dtype coerce",
+     .help = "The strings as numbers. Others are an error, or with `coerce` missing.",
+     .least = 2,
+     .most = 3,
+     .rule = to_numeric_rule,
+     .kernel = to_numeric_kernel},
     {.name = "words",
      .help = "The strings that identify and order the categories.",
      .least = 1,

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "column/kernels/elementwise/choose.h"
 #include "column/kernels/elementwise/elementwise.h"
+#include "column/kernels/elementwise/math_functions.h"
 
 /* What has no decimals stays as it is. */
 static dk_status round_rule(struct function_use *use, dk_error *err)
@@ -33,6 +34,103 @@ static dk_status round_kernel(const struct column_function *function,
                                 out, err);
 }
 
+/* ---- NumPy's functions ---- */
+
+static dk_status check_numbers(const struct function_use *use, dk_error *err)
+{
+    for (int32_t i = 0; i < use->ninputs; i++)
+        if (!type_is_number(use->inputs[i].type) && use->inputs[i].type != DK_BOOL)
+            return error_set(err, DK_ETYPE, "%s needs numbers, not %s: convert them with astype",
+                             use->function->name, dk_type_name(use->inputs[i].type));
+    return DK_OK;
+}
+
+static dk_status float_rule(struct function_use *use, dk_error *err)
+{
+    use->type = use->inputs[0].type == DK_FLOAT32 ? DK_FLOAT32 : DK_FLOAT64;
+    return check_numbers(use, err);
+}
+
+static dk_status same_type_rule(struct function_use *use, dk_error *err)
+{
+    use->type = use->inputs[0].type;
+    return check_numbers(use, err);
+}
+
+static dk_status rounding_rule(struct function_use *use, dk_error *err)
+{
+    use->is_first = !type_is_float(use->inputs[0].type);
+    return same_type_rule(use, err);
+}
+
+static dk_status math_kernel(const struct column_function *function,
+                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                             dk_error *err)
+{
+    if (ninputs == 2)
+        return math_binary_apply((enum math_binary)function->op, inputs[0], inputs[1], out, err);
+    if (type_is_float(out->type))
+        return math_unary_apply((enum math_unary)function->op, inputs[0], out, err);
+    return (function->op == MATH_sign ? math_integer_sign : cast_apply)(inputs[0], out, err);
+}
+
+static dk_status square_kernel(const struct column_function *function,
+                               const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                               dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return binary_apply(OP_MUL, inputs[0], inputs[0], out, err);
+}
+
+static dk_status class_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_BOOL;
+    return check_numbers(use, err);
+}
+
+static dk_status class_kernel(const struct column_function *function,
+                              const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                              dk_error *err)
+{
+    (void)ninputs;
+    return math_classify(function->op, inputs[0], out, err);
+}
+
+static dk_status two_floats_rule(struct function_use *use, dk_error *err)
+{
+    DK_TRY(check_numbers(use, err));
+    return binary_rule_of(OP_DIV, use, err);
+}
+
+static dk_status extreme_rule(struct function_use *use, dk_error *err)
+{
+    DK_TRY(check_numbers(use, err));
+    return binary_rule_of(OP_ADD, use, err);
+}
+
+static dk_status extreme_kernel(const struct column_function *function,
+                                const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                                dk_error *err)
+{
+    (void)ninputs;
+    return math_extreme(function->op, inputs[0], inputs[1], out, err);
+}
+
+#define OF_ONE(called, number, its_rule, its_kernel, says)                                         \
+    {                                                                                              \
+        .name = #called, .op = number, .help = says, .least = 1, .most = 1, .rule = its_rule,      \
+        .kernel = its_kernel                                                                       \
+    }
+#define OF_TWO(called, number, its_rule, its_kernel, says)                                         \
+    {                                                                                              \
+        .name = #called, .op = number, .help = says, .parameters = "other", .least = 2, .most = 2, \
+        .rule = its_rule, .kernel = its_kernel                                                     \
+    }
+#define OF_FLOAT(name, function, help) OF_ONE(name, MATH_##name, float_rule, math_kernel, help),
+#define ROUNDING(name, function, help) OF_ONE(name, MATH_##name, rounding_rule, math_kernel, help),
+#define OF_FLOATS(name, function, help)                                                            \
+    OF_TWO(name, MATH_##name, two_floats_rule, math_kernel, help),
+
 const struct column_function number_functions[] = {
     {.name = "abs",
      .op = OP_ABS,
@@ -48,5 +146,18 @@ const struct column_function number_functions[] = {
      .most = 2,
      .rule = round_rule,
      .kernel = round_kernel},
+    OF_ONE(sign, MATH_sign, same_type_rule, math_kernel, "-1, 0 or 1, in the type of the value."),
+    OF_ONE(square, 0, same_type_rule, square_kernel, "The value times itself."),
+    OF_ONE(isnan, OP_ISNA, class_rule, unary_kernel, "Whether the number is missing."),
+    OF_ONE(isinf, true, class_rule, class_kernel, "Whether the number is infinite."),
+    OF_ONE(isfinite, false, class_rule, class_kernel,
+           "Whether it is neither infinite nor missing."),
+    OF_TWO(maximum, true, extreme_rule, extreme_kernel, "The greater one; missing if one is."),
+    OF_TWO(minimum, false, extreme_rule, extreme_kernel, "The lesser one; missing if one is."),
+    /* clang-format off */
+    MATH_UNARY_LIST(OF_FLOAT)
+    MATH_ROUNDING_LIST(ROUNDING)
+    MATH_BINARY_LIST(OF_FLOATS)
     {0},
+    /* clang-format on */
 };

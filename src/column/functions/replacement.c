@@ -1,10 +1,15 @@
-/* replace: values in the place of others, by a list of pairs. */
+/* replace and lookup: values in the place of others, by a list of pairs. */
 #include "column/functions/rules.h"
 
 #include <math.h>
 
 #include "base/error.h"
+#include "column/fixed16.h"
 #include "column/kernels/elementwise/replace_values.h"
+#include "column/kernels/hash/lookup_table.h"
+#include "column/kernels/hash/member_set.h"
+
+/* ---- replace ---- */
 
 /* The type in which the kernel takes the list for a column; DK_TYPE_COUNT: it takes no such one. */
 static dk_type list_type(dk_type column)
@@ -100,6 +105,85 @@ static void replace_release(void *state)
 static const struct prepared_kernel replace_kernel = {replace_prepare, replace_run,
                                                       replace_release};
 
+/* ---- lookup ---- */
+
+/* Converts the keys to `type`. Those that it cannot hold equal no row, and go with their values. */
+static dk_status convert_keys(struct memory *memory, struct function_input *keys,
+                              struct function_input *values, dk_type type)
+{
+    const struct view *given = keys->value;
+    size_t nbytes = (size_t)given->nrows * sizeof(int64_t);
+    int64_t count = 0;
+    vec_deinit(keys->form);
+    vec_init(keys->form, memory, type);
+    DK_TRY(vec_reset(keys->form, given->nrows));
+    int64_t *kept = memory_alloc(memory, nbytes);
+    if (!kept)
+        return DK_ENOMEM;
+    for (int64_t row = 0; row < given->nrows; row++) {
+        uint64_t key = 0;
+        bool is_missing = !view_is_valid(given, row);
+        if (!is_missing && !member_as_key(given, row, type, &key))
+            continue;
+        memcpy((uint64_t *)keys->form->data + count, &key, sizeof(key));
+        if (is_missing)
+            vec_set_null(keys->form, count);
+        kept[count++] = row;
+    }
+    if (!count) { /* a list is never empty, so missing maps to missing */
+        memset(keys->form->data, 0, sizeof(uint64_t));
+        vec_set_null(keys->form, 0);
+        kept[count++] = -1;
+    }
+    keys->form->nrows = count;
+    keys->is_formed = true;
+    values->is_formed = count < given->nrows || kept[0] < 0;
+    dk_status status =
+        values->is_formed ? vec_take(values->form, values->value, kept, count) : DK_OK;
+    memory_free(memory, kept, nbytes);
+    return status;
+}
+
+static dk_status lookup_rule(struct function_use *use, dk_error *err)
+{
+    struct function_input *keys = &use->inputs[1], *values = &use->inputs[2];
+    dk_type column = use->inputs[0].type;
+    use->type = values->type;
+    if (!keys->value || !values->value || keys->value->nrows != values->value->nrows)
+        return error_set(err, DK_EINVAL, "lookup takes as many literal keys as values");
+    dk_type type = type_is_temporal(column) ? keys->type : member_set_key_type(column);
+    /* Keys that were bools have become integers. */
+    bool fits = column == DK_BOOL ? !keys->form : member_set_accepts(column, keys->type);
+    if (keys->type == type && fits && !type_is_fixed16(column))
+        return DK_OK;
+    if (type == DK_TEXT || !keys->form || !member_set_accepts(column, keys->type))
+        return error_set(err, DK_ETYPE, "cannot look up %s among keys of %s: convert with astype",
+                         dk_type_name(column), dk_type_name(keys->type));
+    return convert_keys(keys->form->memory, keys, values, type) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status lookup_prepare(struct memory *memory, const struct column_function *function,
+                                const struct view *const *inputs, int32_t ninputs, void **state,
+                                dk_error *err)
+{
+    (void)function, (void)ninputs;
+    *state = lookup_table_new(memory, inputs[1], inputs[2]);
+    return *state ? DK_OK : error_nomem(err);
+}
+
+static dk_status lookup_run(const void *state, const struct view *in, struct vec *out,
+                            dk_error *err)
+{
+    return lookup_table_apply(state, in, out, err);
+}
+
+static void lookup_release(void *state)
+{
+    lookup_table_free(state);
+}
+
+static const struct prepared_kernel lookup_kernel = {lookup_prepare, lookup_run, lookup_release};
+
 const struct column_function replacement_functions[] = {
     {.name = "replace",
      .parameters = "*pairs",
@@ -110,5 +194,14 @@ const struct column_function replacement_functions[] = {
      .rule = replace_rule,
      .kernel = function_run_unprepared,
      .prepared = &replace_kernel},
+    {.name = "lookup",
+     .parameters = "*keys *values",
+     .help = "The value that goes with the equal key, or a missing one.",
+     .least = 3,
+     .most = 3,
+     .takes_list = true,
+     .rule = lookup_rule,
+     .kernel = function_run_unprepared,
+     .prepared = &lookup_kernel},
     {0},
 };

@@ -10,16 +10,20 @@ static dk_status adapt(enum binary_op op, dk_type column, struct function_input 
     return binary_adapt_literal(op, column, literal->value, literal->form, err);
 }
 
-dk_status binary_rule(struct function_use *use, dk_error *err)
+dk_status binary_rule_of(enum binary_op op, struct function_use *use, dk_error *err)
 {
     struct function_input *a = &use->inputs[0], *b = &use->inputs[1];
-    enum binary_op op = (enum binary_op)use->function->op;
     struct operand_type left = {a->type, a->form != NULL};
     struct operand_type right = {b->type, b->form != NULL};
     DK_TRY(binary_type(op, left, right, &use->type, err));
     if (left.literal == right.literal)
         return DK_OK;
     return left.literal ? adapt(op, b->type, a, err) : adapt(op, a->type, b, err);
+}
+
+dk_status binary_rule(struct function_use *use, dk_error *err)
+{
+    return binary_rule_of((enum binary_op)use->function->op, use, err);
 }
 
 dk_status binary_kernel(const struct column_function *function, const struct view *const *inputs,

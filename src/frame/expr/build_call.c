@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "frame/expr/build.h"
+#include "frame/expr/build_list.h"
 #include "frame/expr/logical.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/widening.h"
@@ -288,6 +289,21 @@ static bool has_logical_series(const dk_frame *inputs, size_t ninputs)
     return false;
 }
 
+/* All inputs behind the first in two: keys and values. */
+static dk_frame call_with_pairs(const struct request *request, size_t ninputs)
+{
+    dk_frame inputs[3] = {request->inputs[0]};
+    for (size_t side = 0; side < 2; side++) {
+        inputs[1 + side] = list_of_pairs(request->dk, request->inputs + 1, ninputs - 1, side);
+        if (inputs[1 + side].expression->error)
+            return inputs[1 + side];
+    }
+    struct request joined = *request;
+    joined.inputs = inputs;
+    joined.ninputs = 3;
+    return call(&joined);
+}
+
 /* All inputs behind the first in one. */
 static dk_frame call_with_list(const struct request *request, size_t ninputs)
 {
@@ -297,6 +313,8 @@ static dk_frame call_with_list(const struct request *request, size_t ninputs)
                    : frame_fail(request->dk, DK_ETYPE,
                                 "%s does not take decimals, wide times or binary: use where()",
                                 request->function->name);
+    if (request->function->most == 3)
+        return call_with_pairs(request, ninputs);
     const dk_frame inputs[] = {request->inputs[0],
                                list_literal(request->dk, request->inputs + 1, ninputs - 1)};
     if (inputs[1].expression->error)

@@ -25,13 +25,16 @@ dk_type nullable_result(const struct column_function *function, const struct col
                         int32_t ninputs, dk_type found)
 {
     /* They say whether values are missing, or which type is wanted. */
-    static const char *const others[] = {
-        "isna", "notna", "astype", "row_key", "row_key_with_missing", "row_key_part", NULL};
+    static const char *const others[] = {"isna",         "notna",   "astype",
+                                         "to_numeric",   "row_key", "row_key_with_missing",
+                                         "row_key_part", NULL};
     /* Only the first input has values that the result may have. */
     static const char *const choices[] = {"where", "mask", "clip", "fillna", NULL};
     static const char *const replacing[] = {"where", "mask", "fillna", NULL};
     if (is_one_of(function->name, others))
         return found;
+    if (strcmp(function->name, "lookup") == 0)
+        return inputs[2]->type;
     if (is_one_of(function->name, choices) &&
         (type_is_carried(inputs[0]->type) || inputs[0]->type == STRING_CATEGORY_TYPE))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
@@ -58,7 +61,7 @@ const char *nullable_mend(const struct column_function *function, const struct c
 {
     static const char *const whole[] = {"astype",     "isin",        "isin_set", "where",
                                         "mask",       "clip",        "fillna",   "missing_of",
-                                        "missing_or", "missing_and", NULL};
+                                        "missing_or", "missing_and", "lookup",   NULL};
     if (type_without_arrow(result) != type_with_na(DK_BOOL) ||
         has_na_argument(function, inputs, ninputs))
         return NULL;

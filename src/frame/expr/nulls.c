@@ -53,7 +53,8 @@ static void visit_call(struct walk *walk, const struct col *call)
         note(walk, DK_NULLS_UNKNOWN);
     if (call->ninputs == 2 && is_one_of(name, choices))
         note(walk, DK_NULLS_LIKELY);
-    for (int32_t i = 0; i < call->ninputs; i++)
+    /* The results of a lookup are its values, whatever the keys lack. */
+    for (int32_t i = strcmp(name, "lookup") == 0 ? 2 : 0; i < call->ninputs; i++)
         visit(walk, call->inputs[i]);
 }
 

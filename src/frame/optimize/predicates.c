@@ -58,6 +58,18 @@ static enum call_mobility mobility_of_pattern(const struct col *call)
     return pattern_is_substring(call->function, literals, call->ninputs) ? CALL_MOVES : CALL_STAYS;
 }
 
+/* NumPy's functions give NaN outside their domains, and to_numeric() can be told to. */
+static bool gives_nan_for_errors(const struct col *call)
+{
+    if (is_call_of(call, "to_numeric"))
+        return call->type == DK_FLOAT64 && call->ninputs == 3 && call->inputs[2]->literal &&
+               view_int(&call->inputs[2]->literal->view, 0);
+    for (const struct column_function *function = number_functions; function->name; function++)
+        if (function == call->function)
+            return !has_temporal_values(call);
+    return false;
+}
+
 /* A function that is not listed here may fail. */
 enum call_mobility call_mobility(const struct col *call)
 {
@@ -65,13 +77,14 @@ enum call_mobility call_mobility(const struct col *call)
     static const char *const total[] = {
         "eq", "ne", "lt", "le", "gt", "ge", "isin", "isin_set", "replace", "and", "or", "xor", "not", "isna", "notna",
         "missing_of", "missing_or", "missing_and", "row_key", "row_key_with_missing", "key_number",
+        "lookup", "parse_int64", "parse_float64",
         "str.lower", "str.upper", "str.strip", "str.lstrip", "str.rstrip", "str.startswith",
         "str.endswith", "str.len", "str.slice",
         "dt.year", "dt.quarter", "dt.month", "dt.day", "dt.hour", "dt.minute", "dt.second",
         "dt.dayofweek", "dt.weekday", "dt.dayofyear", "runtime_filter", NULL};
     /* Timestamps and durations can overflow. */
     static const char *const total_of_numbers[] = {
-        "add", "sub", "mul", "div", "neg", "abs", "where", "mask", "fillna", NULL};
+        "add", "sub", "mul", "div", "neg", "where", "mask", "fillna", NULL};
     /* clang-format on */
     const char *name = call->function->name;
     if (type_plain(call->type) == DK_CATEGORY)
@@ -79,7 +92,7 @@ enum call_mobility call_mobility(const struct col *call)
     if (call->function->prepared && strncmp(name, "str.", 4) == 0)
         return mobility_of_pattern(call);
     if (is_listed(name, total) || is_widening_cast(call) || logical_call_is_total(call) ||
-        nested_call_is_total(call) ||
+        nested_call_is_total(call) || gives_nan_for_errors(call) ||
         (is_listed(name, total_of_numbers) && !has_temporal_values(call)))
         return CALL_MOVES;
     return strcmp(name, "row_key_part") == 0 ? CALL_STAYS : CALL_MAY_FAIL;

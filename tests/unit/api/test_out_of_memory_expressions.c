@@ -1,4 +1,5 @@
-/* Every allocation fails once in regular expressions, isin, dropna, replace, query and eval. */
+/* Every allocation fails once in regular expressions, isin, dropna, replace, lookup, functions of
+ * numbers, query and eval. */
 #include "foreign_table.h"
 
 #include <math.h>
@@ -98,6 +99,54 @@ static dk_status replaced(dk_context *dk, struct trial *trial)
         DK_ETYPE);
 }
 
+static dk_status mapped(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 1, &df));
+    dk_frame name = dk_col(df, "name"), code = dk_col(df, "code"), number = dk_col(df, "number");
+    dk_frame a = dk_text(dk, "a"), ten = dk_int(dk, 10), half = dk_float(dk, 0.5);
+    /* No integer equals 0.5, and the last of equal keys counts. */
+    const dk_frame pairs[] = {number, half, a, ten, dk_text(dk, "b"), ten, a, dk_float(dk, NAN), a};
+    DK_TRY(keeps(df, dk_eq(dk_call("lookup", pairs, 9), a), 2));
+    DK_TRY(keeps(df, dk_isna(dk_call("lookup", pairs, 3)), 4));
+    DK_TRY(keeps(df, dk_eq(dk_call("lookup", (dk_frame[]){code, a, ten}, 3), ten), 2));
+    DK_TRY(keeps(df, dk_notna(dk_call("lookup", (dk_frame[]){name, code, number}, 3)), 1));
+    DK_TRY(refused(built(dk_call("lookup", pairs, 4)), DK_EINVAL));
+    DK_TRY(
+        refused(built(dk_call("lookup", (dk_frame[]){name, name, dk_abs(number)}, 3)), DK_EINVAL));
+    DK_TRY(refused(built(dk_call("lookup", (dk_frame[]){name, name, code}, 3)), DK_ETYPE));
+    return refused(built(dk_call("lookup", (dk_frame[]){name, ten, a}, 3)), DK_ETYPE);
+}
+
+static dk_status calculated(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 1, &df));
+    dk_frame name = dk_col(df, "name"), number = dk_col(df, "number"), limit = dk_int(dk, 20);
+    dk_frame square = dk_call("square", &number, 1), root = dk_call("sqrt", &square, 1);
+    DK_TRY(keeps(df, dk_eq(dk_call("fmax", (dk_frame[]){root, limit}, 2), limit), 3));
+    DK_TRY(keeps(df, dk_eq(dk_call("minimum", (dk_frame[]){limit, number}, 2), limit), 2));
+    dk_frame sign = dk_call("sign", &number, 1);
+    DK_TRY(keeps(df, dk_call("isfinite", &sign, 1), 3));
+    return refused(built(dk_call("log", &name, 1)), DK_ETYPE);
+}
+
+static dk_status parsed(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(foreign_frame(dk, NULL, 1, &df));
+    dk_frame number = dk_col(df, "number"), digits = dk_astype(number, DK_TEXT);
+    const dk_frame inputs[] = {dk_col(df, "name"), dk_text(dk, "int64"), dk_bool(dk, true)};
+    DK_TRY(keeps(df, dk_eq(dk_call("parse_int64", &digits, 1), number), 3));
+    DK_TRY(keeps(df, dk_eq(dk_call("parse_float64", &digits, 1), number), 3));
+    DK_TRY(keeps(df, dk_isna(dk_call("to_numeric", inputs, 3)), 4));
+    DK_TRY(refused(built(call_with("to_numeric", digits, "int8")), DK_EINVAL));
+    return refused(built(dk_call("parse_int64", &number, 1)), DK_ETYPE);
+}
+
 static dk_status queried(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -130,9 +179,10 @@ static dk_status widened(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"searched", searched},   {"rewritten", rewritten}, {"backtracked", backtracked},
-    {"looked up", looked_up}, {"dropped", dropped},     {"replaced", replaced},
-    {"queried", queried},     {"widened", widened},
+    {"searched", searched},     {"rewritten", rewritten}, {"backtracked", backtracked},
+    {"looked up", looked_up},   {"dropped", dropped},     {"replaced", replaced},
+    {"queried", queried},       {"widened", widened},     {"mapped", mapped},
+    {"calculated", calculated}, {"parsed", parsed},
 };
 
 int main(void)

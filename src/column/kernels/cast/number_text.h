@@ -19,6 +19,14 @@ size_t number_format_uint64(uint64_t value, bool negative, char out[NUMBER_TEXT_
  * Source: pandas str(Timedelta). */
 size_t number_format_duration(int64_t ns, char out[NUMBER_TEXT_MAX]);
 
+/* Digits with an optional sign, point and exponent, and with blanks around, as the nearest double.
+ */
+bool number_parse_decimal(const char *text, size_t nbytes, double *out);
+/* Digits with an optional sign, and with blanks around. False also beyond the range of int64. */
+bool number_parse_int64(const char *text, size_t nbytes, int64_t *out);
+/* "inf" or "infinity" in any case, with an optional sign. */
+bool number_parse_infinity(const char *text, size_t nbytes, double *out);
+
 /* What Python's float() reads: blanks around, "_" between digits, "inf", "Infinity" and "nan" in
  * any case. */
 bool number_parse_float64(const char *text, size_t nbytes, double *out);

@@ -94,8 +94,7 @@ static bool float_as_key(double number, dk_type key, uint64_t *out)
     return true;
 }
 
-/* False: the member is missing, or equals no value of the key type. */
-static bool member_as_key(const struct view *members, int64_t row, dk_type key, uint64_t *out)
+bool member_as_key(const struct view *members, int64_t row, dk_type key, uint64_t *out)
 {
     if (members->type == DK_FLOAT64 || members->type == DK_FLOAT32) {
         double number = members->type == DK_FLOAT64 ? ((const double *)members->data)[row]

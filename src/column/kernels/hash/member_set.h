@@ -16,6 +16,10 @@ dk_type member_set_key_type(dk_type type);
 /* Whether a set for a column of `type` can be built of values of type `members`. */
 bool member_set_accepts(dk_type type, dk_type members);
 
+/* Writes the bits of a number, bool or time as the key type `key`.   False: it is missing, or
+ * equals no value of that type. */
+bool member_as_key(const struct view *members, int64_t row, dk_type key, uint64_t *out);
+
 /* out, of type DK_TEXT, = one row with the set of `members`, for columns whose key type is `key`.
  * Numbers are compared exactly, so those that `key` cannot hold are left out.
  * Errors: DK_ENOMEM. */
