@@ -96,7 +96,7 @@ def test_to_numeric_beside_missing_values():
     table = pd.DataFrame({"s": ["x", None, str(B + 1), None]})
     check("lib.to_numeric(df.s, errors='coerce')", table, "pd.Series([None, None, B + 1, None], dtype=object, name='s')", B=B)
     assert dd.to_numeric(dd.from_pandas(table.s), "coerce", meta="int64").max().compute() == B + 1
-    with pytest.raises(TypeError, match="cannot safely cast"):
+    with pytest.raises(TypeError, match="out of range"):
         dd.to_numeric(dd.from_pandas(pd.Series(["300"])), meta="int8").compute()
     with pytest.raises(ValueError, match="Unable to parse"):
         dd.to_numeric(dd.from_pandas(table.s)).compute()

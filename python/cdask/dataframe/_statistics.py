@@ -1,10 +1,9 @@
 """Quantiles, summaries and correlations.
 
-Sums over pairs of columns are made of those of each partition.
+Pairs of columns that the library does not sum (_operations/_pair_statistics.py) are summed by NumPy in each partition.
 """
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import numpy as np
@@ -15,6 +14,7 @@ from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._functions._gather import gathered, with_all_rows
 from ._functions._rowwise import rowwise, with_rows_of_first
+from ._operations._pair_statistics import has_pair_kernels, pair_matrix, pair_scalar
 from ._operations._quantiles import described, parts_of, quantile, quantile_row, quantiles
 from ._operations._reduced import reduced
 from ._operations._reductions import NUMBERS, along, is_of_rows, numbers_of, of_one_type, of_rows
@@ -86,6 +86,8 @@ def rank_correlations(rows: pd.DataFrame, method: str, min_periods: int, axis: A
 
 def related(rows: Any, is_corr: bool, min_periods: int | None, ddof: int = 1) -> Any:
     """The matrix of the columns' covariances or correlations."""
+    if has_pair_kernels(rows):
+        return pair_matrix(rows, is_corr, min_periods)
     names = rows.columns
     found = rows.map_partitions(pairs).repartition(npartitions=1)
     example = matrix_of(pairs(rows._example()), names, is_corr, 1)
@@ -97,14 +99,17 @@ def second_of_first(matrix: pd.DataFrame) -> pd.Series:
     return matrix.iloc[:1, 1]
 
 
-def of_both(name: str, column: Any, other: Any, method: Callable) -> Any:
-    """What `method`, which is called `name`, says of a column and another one."""
+def of_both(name: str, column: Any, other: Any, min_periods: int | None, method: Any = "pearson", ddof: int = 1) -> Any:
+    """The "corr" or "cov" of a column and another one."""
     if not isinstance(other, type(column)):
         raise TypeError(f"expected a lazy column, not {type(other).__name__}")
     for one in (column, other):
         check_numbers(name, one, "convert it with astype(float)")
     both = side_by_side(with_rows_of_first([column, other]), ["a", "b"])
-    return reduced(method(both).map_partitions(second_of_first), "first")
+    if method == "pearson" and has_pair_kernels(both):
+        return pair_scalar(both, name == "corr", min_periods, ddof)
+    matrix = both.corr(method, min_periods) if name == "corr" else related(both, False, min_periods, ddof)
+    return reduced(matrix.map_partitions(second_of_first), "first")
 
 
 @constructs("named row")
@@ -226,7 +231,7 @@ class SeriesStatistics(Statistics):
         -------
         Scalar
         """
-        return of_both("corr", self, other, lambda rows: rows.corr(method, min_periods))
+        return of_both("corr", self, other, min_periods, method)
 
     def cov(self, other: Any, min_periods: int | None = None, split_every: Any = False, *, ddof: int = 1) -> Any:
         """The covariance with another column.
@@ -248,7 +253,7 @@ class SeriesStatistics(Statistics):
         -------
         Scalar
         """
-        return of_both("cov", self, other, lambda rows: related(rows, False, min_periods, ddof))
+        return of_both("cov", self, other, min_periods, ddof=ddof)
 
 
 class FrameStatistics(Statistics):

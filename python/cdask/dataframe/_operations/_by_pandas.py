@@ -18,12 +18,13 @@ from ..._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, typed_like
 from .._calls._hive_keys import beside_values
+from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
 from .._expression._collections import Collection
 from .._functions._dispatch import dispatch
 from .._functions._gather import whole
-from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, map_lookup
+from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, is_series, map_lookup
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._rowwise import matched, rowwise
@@ -145,6 +146,8 @@ def row_method(follows: str, name: str) -> Callable:
         if name in ("map", "replace") and not accessor and args:
             rows = beside_values(rows, keys_of(args[0]))
         made = None if accessor else instead(f"{follows}.{name}", rows, args, kwargs)
+        if made is None and name == "map" and is_series(rows) and not keeps_categories(rows, args):
+            made = mapped_by_table(rows, None if meta is None else as_described(meta, rows.name), *args, **kwargs)
         if made is not None:
             return made
         return dispatch(lambda: natively(function, rows, args, kwargs) if meta is None else None,
@@ -162,7 +165,7 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
     is_declared = meta is not None
     if name in ("clip", "replace") and meta is None:
         rows = with_room_for(rows, (args, kwargs))
-    if name == "map" and meta is None and args and getattr(rows, "dtype", None) == "category" and is_one_to_one(args[0]):
+    if name == "map" and meta is None and keeps_categories(rows, args):
         meta = meta_of_map(rows, *args).astype("category")  # type: ignore[union-attr]
     if name in ("map", "apply", "where", "mask"):
         rows, meta = prepared(name, rows, meta, args, kwargs)
@@ -249,6 +252,11 @@ def keys_of(mapping: Any) -> Any:
     if isinstance(mapping, (dict, pd.Series)):
         return mapping.keys()
     return mapping if isinstance(mapping, (list, tuple)) else [mapping]
+
+
+def keeps_categories(rows: Any, args: tuple) -> bool:
+    """Whether map() with these arguments gives categories."""
+    return bool(args) and getattr(rows, "dtype", None) == "category" and is_one_to_one(args[0])
 
 
 def is_one_to_one(mapping: Any) -> bool:

@@ -7,6 +7,7 @@ import pandas as pd
 
 from ..._absent import missing
 from .._calls._hive_keys import beside_categories
+from .._calls._lookup_tables import looked_up
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._types._categories import as_values, is_ordered
@@ -17,14 +18,14 @@ if TYPE_CHECKING:
 
 
 class Coded:
-    """A property or method of pandas' accessor, called with a partition whose categories are those of all."""
+    """A method of pandas' accessor, called with a partition whose categories are those of all."""
 
     def __init__(self, name: str, categories: pd.Index) -> None:
         self.name, self.categories, self.__name__ = name, categories, name
 
     def __call__(self, column: pd.Series, *args: Any, **kwargs: Any) -> pd.Series:
         column = column.cat.set_categories(self.categories, ordered=column.cat.ordered)
-        return column.cat.codes if self.name == "codes" else Method("cat", self.name)(column, *args, **kwargs)
+        return Method("cat", self.name)(column, *args, **kwargs)
 
 
 class Categories:
@@ -55,7 +56,9 @@ class Categories:
     @property
     def codes(self) -> Series:
         """The integer code of each value's category, or -1 for a missing value."""
-        return self._made("codes")
+        categories = self.categories
+        keys = pd.Categorical.from_codes([*range(len(categories)), -1], categories)  # type: ignore[arg-type]
+        return looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
 
     def as_known(self, **kwargs: Any) -> Series:
         """Returns the series unchanged, because categories are always known.

@@ -1,4 +1,4 @@
-"""pandas' functions that convert columns: each is called with every partition."""
+"""pandas' functions that convert columns."""
 from __future__ import annotations
 
 import contextlib
@@ -9,14 +9,19 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _logical
+from ..._collections import compute
 from ..._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
 from ...delayed import delayed
+from .._calls._arguments import operand
+from .._calls._gaps import with_new_gaps
+from .._calls._native import made_of
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase, new_scalar
-from .._functions._meta import is_near
+from .._functions._meta import as_described, is_near
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
 from .._types._categories import as_values
+from .._types._integers import numpy_dtype
 from .._types._nullable import is_nullable
 from ._dask_collections import is_dask_array, own_rows
 from ._logical_columns import has_far_strings
@@ -181,11 +186,33 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
     if not isinstance(arg, SeriesBase) or arg.dtype.kind not in "iuO" or downcast == "float":
         return converted(pd.to_numeric, arg, dtype, kwargs)
     strings = arg.astype(STR) if arg.dtype.kind in "iu" else arg
+    may_have_gaps = errors == "coerce"
     if meta is None:
-        dtype = parsed_type(strings, downcast)
+        dtype, may_have_gaps = parsed_type(strings, downcast)
         if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
             dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
-    return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
+    is_native = type(strings).__name__ == "Series" and holds_strings(strings.dtype)
+    if not is_native or dtype.kind not in "iuf" or numpy_dtype(dtype) in ("uint64", "float16"):
+        return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
+    numbers = made_of("to_numeric", strings, [operand("float64" if dtype.kind == "f" else "int64"), operand(errors == "coerce")])
+    numbers = numbers if numbers.dtype == dtype else numbers.astype(dtype)
+    return with_new_gaps(numbers) if may_have_gaps else numbers
+
+
+def partitions_to_numeric(column: Any, args: tuple, kwargs: dict[str, Any], meta: Any) -> Any:
+    """column.map_partitions(pd.to_numeric, *args, meta=meta, **kwargs); None: pandas has to compute it."""
+    errors = args[0] if args else kwargs.get("errors", "raise")
+    if type(column).__name__ != "Series" or len(args) + len(kwargs) > 1 or set(kwargs) - {"errors"}:
+        return None
+    if not isinstance(errors, str) or errors not in ("raise", "coerce") or not is_str(column.dtype):
+        return None
+    example = pd.Series(dtype="int64", name=column.name) if meta is None else as_described(meta, column.name)
+    if not isinstance(example, pd.Series) or example.dtype not in ("int64", "float64"):
+        return None
+    try:  # `meta` is a guess here, so integers are checked
+        return to_numeric(column, errors, meta=example if example.dtype == "float64" else None).rename(example.name)
+    except OverflowError:
+        return None
 
 
 MISSING = """Whether each value is {what}.
@@ -240,18 +267,33 @@ def extremes(values: pd.Series) -> pd.Series:
     return pd.Series([str(numbers.min()), str(numbers.max())] if len(numbers) else [], dtype=STR)
 
 
-def parsed_type(strings: Any, downcast: str | None) -> np.dtype:
-    """The type of to_numeric() for a lazy column of strings, which are parsed now unless the first ones have fractions.
-    Errors: OverflowError, they are integers that no type holds."""
-    found = extremes(strings.head(100, npartitions=-1)).tolist() if is_near(strings) else []
-    if "0.5" not in found:
+def native_extremes(strings: Any) -> tuple[list[str] | None, bool]:
+    """extremes() of a whole lazy column, and whether some of it is no number. None: there may be integers beyond int64."""
+    integers = made_of("parse_int64", strings.astype(STR), [])
+    numbers = made_of("to_numeric", strings, [operand("float64"), operand(True)])
+    others = numbers.where(integers.isna()).abs()
+    low, high, least_other, count, size = compute(integers.min(), integers.max(), others.min(), integers.count(), strings.size)
+    if not pd.isna(least_other):
+        return ["0.5"] if least_other < 2.0**63 else None, True
+    return [str(low), str(high)] if count else [], count < size
+
+
+def parsed_type(strings: Any, downcast: str | None) -> tuple[np.dtype, bool]:
+    """The type of to_numeric() for a lazy column of strings, and whether it may have missing values. They are parsed now unless
+    the first ones have fractions.   Errors: OverflowError, they are integers that no type holds."""
+    first = extremes(strings.head(100, npartitions=-1)).tolist() if is_near(strings) else []
+    found, may_have_gaps = first if "0.5" in first else None, True
+    if found is None and type(strings).__name__ == "Series" and holds_strings(strings.dtype):
+        found, may_have_gaps = native_extremes(strings)
+    if found is None:
         found = strings.reset_index(drop=True).map_partitions(extremes, meta=pd.Series(dtype=STR)).compute().tolist()
     if "0.5" in found or not found:
-        return np.dtype("float64")
+        return np.dtype("float64"), True
     low, high = min(map(int, found)), max(map(int, found))
     for dtype in map(np.dtype, ("int64", "uint64")):
         if np.iinfo(dtype).min <= low and high <= np.iinfo(dtype).max:
-            return np.dtype(pd.to_numeric(np.array([low, high], dtype), downcast=downcast).dtype)  # type: ignore[call-overload]
+            least = pd.to_numeric(np.array([low, high], dtype), downcast=downcast)  # type: ignore[call-overload]
+            return np.dtype(least.dtype), may_have_gaps
     raise OverflowError(f"to_numeric(): no integer type holds both {low} and {high}: keep them as strings, or pass "
                         "meta='float64' to round them")
 

@@ -17,6 +17,7 @@ from .._calls._arguments import NO_ROWS, operand
 from .._functions._deferred_schema import resolved
 from .._functions._rowwise import rowwise
 from .._support._in_place import become
+from ._ufuncs import native_ufunc
 
 OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "truediv", "floor_divide": "floordiv",
              "remainder": "mod", "power": "pow", "bitwise_and": "and", "bitwise_or": "or", "bitwise_xor": "xor",
@@ -64,8 +65,8 @@ class Foreign(DaskCollection):
         return function._implementation(*args, **kwargs) if made is None else made
 
     def __array_ufunc__(self, function: np.ufunc, method: str, *inputs: Any, **options: Any) -> Any:
-        """numpy's operators are those of lazy objects. Its other functions are called with each partition, or with the
-        value if there are no partitions."""
+        """numpy's operators are those of lazy objects. Its common functions are native. Others are called with each
+        partition, or with the value if there are no partitions."""
         if len(options.get("out", ())) == 1 and has_partitions(options["out"][0]):
             [target] = options.pop("out")
             return stored_in(target, self.__array_ufunc__(function, method, *inputs, **options))
@@ -78,6 +79,8 @@ class Foreign(DaskCollection):
             raise TypeError(f"numpy's {function.__name__}.{method}() needs all rows at once: compute() first")
         if "out" in options or not all(fits_rows(one, inputs) for one in inputs):
             raise TypeError(f"cannot apply numpy's {function.__name__} to a lazy object and an array{NO_ROWS}")
+        if not options and (made := native_ufunc(function, inputs)) is not None:
+            return made
         lazies = [operand(one) if isinstance(one, (pd.DataFrame, pd.Series)) else one for one in inputs]
         if function.nout > 1:
             return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))

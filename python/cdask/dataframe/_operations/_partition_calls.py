@@ -28,6 +28,7 @@ from .._support._typed import Typed
 from .._types._arrow_backed import with_marks_of
 from .._types._carried_labels import type_of_labels, with_index_mark_of, with_type_of_labels
 from .._types._nullable import Plain, Restored, plain, receiving, restoring, types_of, with_types
+from ._conversions import partitions_to_numeric
 from ._dask_collections import array_of, is_array, package
 from ._logical_columns import carried_type, logical_labels_made, uuid_types_made, wide_types_made
 
@@ -112,6 +113,8 @@ class PartitionCalls(RowsBase):
         persists all partitions, not just the first, after a ``groupby`` or if an earlier Python function would otherwise run
         twice. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
         """
+        if func is pd.to_numeric and (made := partitions_to_numeric(self, args, kwargs, meta)) is not None:
+            return made
         is_told = "partition_info" in _tasks.parameters_of(func)
         lazies = [self, None] if is_told else [self]  # what stands in the slots
         args, kwargs = collect(with_results(args), lazies), collect(with_results(kwargs), lazies)
