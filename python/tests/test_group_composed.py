@@ -194,5 +194,5 @@ def test_apply_with_a_missing_key(sort: bool) -> None:
 
 
 def test_one_value_for_each_group_does_not_go_back() -> None:
-    lazy = check(lambda rows: rows.groupby("hot", group_keys=False)[["x"]].apply(len))
+    lazy = check(lambda rows: rows.groupby("hot", group_keys=False)[["x"]].apply(lambda group: group.duplicated().sum()))
     assert "join" not in lazy.explain().lower()

@@ -11,7 +11,7 @@ from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._categories import as_values
 from ._from_memory import from_pandas
 from ._gaps import with_new_gaps
-from ._native import made_of
+from ._native import as_declared, made_of
 
 
 def looked_up(column: Any, keys: Any, values: Any) -> Any:
@@ -46,13 +46,6 @@ def are_compared_alike(dtype: Any, keys: pd.Series) -> bool:
     if dtype.kind in "bmM":
         return bool(dtype.kind == keys.dtype.kind)
     return (holds_strings(dtype) or dtype == "category") and holds_strings(keys.dtype)
-
-
-def as_declared(made: Any, meta: pd.Series) -> Any:
-    """`made` with the name and the dtype of `meta`. None: only the values tell whether they fit it."""
-    if meta.dtype == "float64" and made.dtype.kind in "iu" and isinstance(made.dtype, np.dtype):
-        made = made.astype("float64")
-    return made.rename(meta.name) if meta.dtype in (made.dtype, np.dtype(object)) else None
 
 
 def mapped_by_table(column: Any, meta: Any, mapping: Any = None, na_action: Any = None, *others: Any, **options: Any) -> Any:

@@ -65,6 +65,13 @@ def made_of(name: str, rows: Any, operands: list[Any]) -> Any:
     return type(rows)(_abi.dk_call(name.encode(), frames, len(frames)))
 
 
+def as_declared(made: Any, meta: pd.Series) -> Any:
+    """`made` with the name and the dtype of `meta`. None: only the values tell whether they fit it."""
+    if meta.dtype == "float64" and made.dtype.kind in "iu" and isinstance(made.dtype, np.dtype):
+        made = made.astype("float64")
+    return made.rename(meta.name) if meta.dtype in (made.dtype, np.dtype(object)) else None
+
+
 def size_of(rows: Any) -> Any:
     """How many rows there are, as a Scalar."""
     made: Any = new_scalar(_abi.dk_size(rows._frame))

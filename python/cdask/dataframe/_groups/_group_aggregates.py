@@ -8,14 +8,14 @@ from typing import Any
 
 import numpy as np
 import pandas as pd
-import pyarrow as pa
 
-from ... import _abi, _carried, _logical, _nested
+from ... import _abi
 from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
 from .._operations._group_keys import grouped
 from .._operations._nested_columns import as_python_numbers, suffix_of_lists, with_suffix
 from .._types._arrow_backed import kinds_of
+from ._group_builtins import aggregated_by_builtin, composed_of_builtins, is_collected_natively
 from ._group_labels import OF_NOTHING
 from ._group_recipes import aggregate, by_name, composed
 from ._grouped_rows import reduced
@@ -151,16 +151,21 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         groups = groups._with_positions()
         return groups._with_keys(collected(groups._plain()), [None] * len(columns_of(groups)))
     if callable(func):
-        return reduced(groups, "agg", (func, *args), named)
+        made = None if args or named.keys() - {"meta"} else aggregated_by_builtin(groups, func, named.get("meta"))
+        return reduced(groups, "agg", (func, *args), named) if made is None else made
     parts = parts_of(groups, func, named)
     if parts and all(is_plain(one) for _, _, one in parts):
         if (made := natively(groups, lambda: of_kernels(groups._with_positions(), parts))) is not None:
             return made
-    if together := composed(groups, [(column, one, {}) for _, column, one in parts]):
+    if any(callable(one) for _, _, one in parts):
+        together = None if func is not None and (args or named) else composed_of_builtins(groups, [part[1:] for part in parts])
+    else:
+        together = composed(groups, [(column, one, {}) for _, column, one in parts])
+    if together:
         return together.labelled([label for label, _, _ in parts])
-    own = groups._own()._names()
-    keys = [column for _, column, _ in parts if column is not None and column not in own]
-    groups = groups[[*own, *dict.fromkeys(keys)]] if keys else groups  # pandas gets the keys only if they are named
+    read = list(dict.fromkeys(column for _, column, _ in parts))
+    if parts and not groups._is_series and read != groups._own()._names():
+        groups = groups[read]  # pandas gets only the columns that are named, also of the keys
     return reduced(groups, "agg", () if func is None else (func,), named)
 
 
@@ -252,13 +257,6 @@ def are_numbers(groups: Any) -> bool:
 def columns_of(groups: Any) -> list[Any]:
     own = groups._own()
     return [own] if groups._is_series else [own[name] for name in own._names()]
-
-
-def is_collected_natively(dtype: Any) -> bool:
-    if _nested.name_of(dtype):
-        return not (_nested.name_of(dtype) or "").endswith(_nested.PYTHON) and pa.types.is_nested(_nested.arrow_type(dtype))
-    is_logical = _logical.name_of(dtype) is not None or _carried.is_times(dtype)
-    return is_logical or not _carried.is_carried(dtype) and dtype != "category"
 
 
 def collected(groups: Any) -> Any:

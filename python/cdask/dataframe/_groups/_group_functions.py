@@ -19,6 +19,7 @@ from .._operations._group_keys import grouped
 from .._types._categories import is_ordered
 from ._group_aggregates import NATIVE, columns_of, natively, plain
 from ._group_bins import binned
+from ._group_builtins import transformed_by_builtin
 from ._group_columns import at_inferred_steps, transformed_by_pandas
 from ._group_labels import are_ordered_by_position, are_sorted, as_visited, has_categories, named_like, positions_of, row_key_of
 from ._group_recipes import RECIPES, aggregate, of_each_column, of_extremes
@@ -225,6 +226,8 @@ class GroupFunctions:
                 return made.in_rows(own)
         if isinstance(func, str) and func in ONE_A_ROW:
             return getattr(self, func)(*args, **options)
+        if callable(func) and not args and not options and (made := transformed_by_builtin(self, func, meta)) is not None:
+            return made
         if callable(func) and meta is None:
             tell_guess_of_groups("transform")
         return changed(self, "transform", (func, *args), {**options, "meta": meta})

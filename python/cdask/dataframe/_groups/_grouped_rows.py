@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import functools
 import operator
+import types
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -22,12 +23,14 @@ from .._operations._logical_methods import with_any_precision
 from .._support._typed import nullable, typed, types_of, with_columns
 from .._types._categories import with_real_categories
 from .._types._nullable import as_for_user, wide_types_of
+from ._group_builtins import applied_by_builtin
 from ._group_counts import value_counts
-from ._group_labels import are_plain, are_sorted, as_visited, row_key_of
+from ._group_labels import are_plain, are_sorted, as_visited, has_categories, row_key_of
 from ._group_matrices import correlations, covariances
 from ._group_order import IS_REAL, POSITION, NumberedGroups, in_order_of_rows, with_positions, with_sort_keys
 from ._group_partials import COUNT, PartialResults, widened
 from ._group_recipes import aggregate, of_distinct_values
+from ._group_slices import transformed
 from ._group_tops import tops
 
 if TYPE_CHECKING:
@@ -75,6 +78,11 @@ class Called:
     def __init__(self, *calls: tuple[str, tuple, dict[str, Any]]) -> None:
         self.calls, self.__name__ = calls, calls[-1][0]
         self.runs_user_code = any(map(callable, (*calls[0][1], calls[0][2].get("func"))))
+
+    def is_transform_by_python(self) -> bool:
+        """pandas replaces some functions that are not written in Python by its methods."""
+        name, args, options = self.calls[0]
+        return name == "transform" and isinstance(args[0], types.FunctionType) and not {"engine", "engine_kwargs"} & set(options)
 
     def __call__(self, thing: Any) -> Any:
         for name, args, options in self.calls:
@@ -139,6 +147,7 @@ class ByGroup:
                    if groups._options.get(name) is not None}
         self.method = function.calls[0][0]
         self.wide_types = wide_types_of(own, groups._keys)
+        self.joins_results = self.is_series and function.is_transform_by_python() and not any(map(has_categories, groups._keys))
         self.empty: Any = None
         self.is_declared = False  # `empty` is what the user's meta says, which the results may correct
         self.partials: Any = None  # what has reduced the rows, if they are not all
@@ -206,7 +215,10 @@ class ByGroup:
             return self.empty  # no row has a key
         if self.empty is not None and self.method == "transform" and not grouped.size().sum():
             return self.in_rows(self.empty.reset_index(drop=True).reindex(range(len(partition))), partition)
-        made = self.partials.combined(grouped, partition) if self.partials else self.function(grouped)
+        if self.joins_results:
+            made = transformed(grouped, *self.function.calls[0][1], **self.function.calls[0][2])
+        else:
+            made = self.partials.combined(grouped, partition) if self.partials else self.function(grouped)
         if made is None:
             return self.empty
         made = with_any_precision(made)
@@ -482,6 +494,9 @@ NATIVELY: dict[str, Callable] = {
 def group_method(name: str, what: str = "") -> Callable:
     """A method that pandas computes, unless the library can do it. `what` begins its documentation."""
     def method(self: Any, *args: Any, **options: Any) -> Any:
+        if name == "apply" and len(args) == 1 and callable(args[0]) and not without_dasks(options)[0].keys() - {"include_groups"}:
+            if (made := applied_by_builtin(self, args[0], options.get("meta"))) is not None:
+                return made
         if name == "apply" and options.get("meta") is None:
             tell_guess_of_groups(name)
         if name == "apply":

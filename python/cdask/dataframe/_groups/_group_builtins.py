@@ -1,0 +1,150 @@
+"""Functions of groups that are aggregations: `len`, `sum`, `np.mean`, `list`, `set`, `", ".join` and the like. The library
+computes them, or collects the lists that they then get in place of a pandas object for each group."""
+from __future__ import annotations
+
+import builtins
+import dataclasses
+import types
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from ... import _abi, _carried, _logical, _nested
+from ..._pandas_versions import IS_PANDAS_2, STR, is_str
+from .._calls._arguments import operand
+from .._calls._native import as_declared, made_of
+from .._functions._meta import as_described, example_index
+from .._functions._user_meta import mapping_of
+from ._group_labels import is_unobserved
+from ._group_recipes import Composed, Recipe, basic, recipe_of
+
+METHODS = "sum min max mean median count nunique std var".split()
+# What gives the result of a method for columns of int64 and float64.
+OF_METHODS: dict[Any, str] = {**{getattr(pd.Series, name): name for name in METHODS},
+                              np.sum: "sum", np.min: "min", np.max: "max", np.mean: "mean"}
+CONTAINERS = (set, frozenset, tuple, sorted)
+
+
+def is_collected_natively(dtype: Any) -> bool:
+    if _nested.name_of(dtype):
+        return not (_nested.name_of(dtype) or "").endswith(_nested.PYTHON) and pa.types.is_nested(_nested.arrow_type(dtype))
+    is_logical = _logical.name_of(dtype) is not None or _carried.is_times(dtype)
+    return is_logical or not _carried.is_carried(dtype) and dtype != "category"
+
+
+def has_code_of(func: types.FunctionType, model: Any) -> bool:
+    return func.__code__.co_argcount == 1 and func.__code__.co_code == model.__code__.co_code
+
+
+def unwrapped(func: Any) -> Any:
+    """The function that `func` only passes its argument to, as ``lambda s: set(s)`` does; else `func`."""
+    if not isinstance(func, types.FunctionType) or func.__code__.co_kwonlyargcount or len(func.__code__.co_names) != 1:
+        return func
+    name, joining = func.__code__.co_names[0], lambda group: "".join(group)
+    if has_code_of(func, lambda group: list(group)):
+        return func.__globals__.get(name, getattr(builtins, name, func))
+    if has_code_of(func, lambda group: group.tolist()) and name in ("tolist", "to_list"):
+        return list
+    if has_code_of(func, joining) and name == "join":
+        return getattr(func.__code__.co_consts[joining.__code__.co_consts.index("")], name, func)
+    return func
+
+
+def is_join(func: Any) -> bool:
+    return isinstance(func, types.BuiltinMethodType) and type(func.__self__) is str and func.__name__ == "join"
+
+
+class OfLists:
+    """Calls a function with each list of a partition."""
+
+    def __init__(self, func: Callable, dtype: Any) -> None:
+        self.func, self.dtype, self.__name__ = func, dtype, func.__name__
+
+    def __call__(self, lists: pd.Series) -> pd.Series:
+        results = np.fromiter(map(self.func, lists.tolist()), object, len(lists))
+        return pd.Series(results, lists.index, self.dtype, lists.name)
+
+
+def of_lists(column: Any, func: Callable) -> Recipe:
+    def combine(lists: Any) -> Any:
+        function = OfLists(func, STR if is_join(func) else object)
+        example = function(pd.Series([column._example().tolist()] * 2, example_index(lists._frame), name=lists.name))
+        return dataclasses.replace(mapping_of(lists, function), build=_abi.dk_map_rows).typed(example)
+
+    return Recipe([(column, "agg", list)], combine)
+
+
+def of_python_numbers(groups: Any, column: Any, name: str) -> Recipe | None:
+    """Python's sum() skips no NaN, and its min() and max() all but one in the first place."""
+    if name != "sum":
+        return Recipe([(column, name)]).only_if([(column.notna(), "first")], lambda is_there: is_there)
+    # Python's integers do not wrap around, and the library checks the sums of those that may have gaps.
+    return basic(groups, made_of("where", column, [operand(True)]), name, skipna=False)
+
+
+def builtin_recipe(groups: Any, column: Any, given: Any, method: str) -> Recipe | None:
+    """Of the function that the `method` of the groups is given. None: it is no such function, or pandas converts its results."""
+    func, dtype, allows_containers = unwrapped(given), column.dtype, method != "transform"
+    is_wide = dtype in (np.dtype("int64"), np.dtype("float64"))
+    is_plain = is_str(dtype) or isinstance(dtype, np.dtype) and dtype.kind in "biuf"
+    if func is list and allows_containers and is_collected_natively(dtype):
+        return Recipe([(column, "agg", list)])
+    if is_plain and allows_containers and (any(func is one for one in CONTAINERS) or is_join(func) and is_str(dtype)):
+        return of_lists(column, func)
+    if (is_wide or is_str(dtype)) and (func is len or func is pd.Series.nunique or func is pd.Series.count):
+        return Recipe([(column, "size" if func is len else func.__name__)])
+    if not is_wide:
+        return None
+    if func is sum or func is min or func is max:
+        if IS_PANDAS_2 and func is given:  # which replaces them by its methods, or in apply() by NumPy's reductions
+            return basic(groups, column, func.__name__, skipna=func is sum or method != "apply")
+        return of_python_numbers(groups, column, func.__name__)
+    return next((basic(groups, column, name) for known, name in OF_METHODS.items() if func is known), None)
+
+
+def composed_of_builtins(groups: Any, parts: list[tuple[Any, Any]], method: str = "agg") -> Composed | None:
+    """`parts` are pairs of a column's name and an aggregate or such a function. None: pandas has to call one of them."""
+    rows, keys = groups._rows, groups._keys
+    if not keys or not parts or "bins" in groups._options or any(is_unobserved(groups, key) for key in keys):
+        return None  # the function gets groups without rows, too
+    if not groups._is_series and not {column for column, _ in parts} <= set(rows._names()):
+        return None
+    recipes = []
+    for name, func in parts:
+        column = rows if groups._is_series else rows[name]
+        recipes.append(builtin_recipe(groups, column, func, method) if callable(func) else recipe_of(groups, column, func))
+    return None if None in recipes else Composed(groups, [recipe for recipe in recipes if recipe])
+
+
+def like_meta(made: Any, meta: Any) -> Any:
+    """None: `made` is none, or pandas has to fit it to `meta`."""
+    if made is None or meta is None:
+        return made
+    example = as_described(meta)
+    return as_declared(made, example) if made.ndim == example.ndim == 1 else None
+
+
+def aggregated_by_builtin(groups: Any, func: Any, meta: Any, method: str = "agg") -> Any:
+    """agg(func); None: pandas has to call it."""
+    own = groups._own()
+    made = composed_of_builtins(groups, [(name, func) for name in own._names()], method)
+    return like_meta(made and made.named_like(own), meta)
+
+
+def applied_by_builtin(groups: Any, func: Any, meta: Any) -> Any:
+    """The same for apply(), which passes whole dataframes."""
+    if groups._is_series:
+        return aggregated_by_builtin(groups, func, meta, "apply")
+    if unwrapped(func) is not len or not groups._keys or groups._options.get("as_index") is False:
+        return None
+    return aggregated_by_builtin(groups._of(groups._keys[0].isna().astype("int64").rename(None)), len, meta)
+
+
+def transformed_by_builtin(groups: Any, func: Any, meta: Any) -> Any:
+    """The same for transform()."""
+    own = groups._own()
+    made = composed_of_builtins(groups._plain(), [(None, func)], "transform") if groups._is_series else None
+    return like_meta(made and made.in_rows(own), meta)
