@@ -1,11 +1,13 @@
 /* Any bytes as dates: the form of a column, found from texts, reads the text that it was found
  * from; a text that is read alone means the same in its column; formats that are checked can be
- * read. */
+ * read; the quick way of to_datetime() changes no result; strftime() stays in its room. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "column/kernels/temporal/date_format.h"
 #include "column/kernels/temporal/date_numbers.h"
+#include "column/kernels/temporal/date_strftime.h"
+#include "column/kernels/temporal/date_strptime.h"
 #include "column/kernels/temporal/datetime.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
@@ -42,6 +44,37 @@ static void read_guessed(const char *text, size_t nbytes)
         abort();
 }
 
+static void parse_like_pandas(struct word source, struct word string)
+{
+    struct strptime_format format;
+    struct strptime_result quick = {0}, thorough = {0};
+    struct strptime_options options = {string.nbytes % 3 == 0, string.nbytes % 2, true};
+    if (strptime_compile(source, options, &format, NULL) != DK_OK)
+        return;
+    enum strptime_status status = strptime_read(&format, string, &quick);
+    format.head.nbytes = 0;
+    if (strptime_read(&format, string, &thorough) != status || quick.ns != thorough.ns)
+        abort();
+}
+
+/* The timestamp is the first bytes of `string`. */
+static void write_like_pandas(struct word source, struct word string)
+{
+    struct strftime_format format;
+    struct memory *memory = NULL;
+    struct vec out;
+    int64_t ns = 0;
+    memcpy(&ns, string.bytes, string.nbytes < sizeof(ns) ? string.nbytes : sizeof(ns));
+    struct view in = {.type = DK_TIMESTAMP, .nrows = 1, .data = &ns};
+    if (strftime_compile(source, &format, NULL) != DK_OK || !(memory = memory_new(NULL, 0)))
+        return;
+    vec_init(&out, memory, DK_TEXT);
+    if (strftime_apply(&format, &in, &out, NULL) == DK_OK && out.pool_nbytes > format.most_nbytes)
+        abort();
+    vec_deinit(&out);
+    memory_close(memory);
+}
+
 /* A zero ends the format; the text follows. */
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
 {
@@ -58,7 +91,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
         return 0;
     }
     int64_t ns;
+    struct word source = {start, (size_t)(zero - start)};
+    struct word string = {zero + 1, nbytes - source.nbytes - 1};
+    parse_like_pandas(source, string);
+    parse_like_pandas((struct word){"ISO8601", 7}, string);
+    write_like_pandas(source, string);
     if (date_format_check(start, NULL) == DK_OK)
-        (void)date_format_read(start, zero + 1, nbytes - (size_t)(zero + 1 - start), &ns);
+        (void)date_format_read(start, string.bytes, string.nbytes, &ns);
     return 0;
 }

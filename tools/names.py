@@ -88,7 +88,7 @@ import cdask.dataframe as dd
 
 s = dd.from_pandas(pd.Series(["a b"]), npartitions=1)
 print("map_partitions" in s.str.upper().explain())  # native
-print("map_partitions" in s.str.title().explain())  # through pandas
+print("map_partitions" in s.str.wrap(1).explain())  # through pandas
 ```
 
 ```text

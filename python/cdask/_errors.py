@@ -35,6 +35,9 @@ def _made(status, message):
     if "Merge keys are not unique" in message:
         from pandas.errors import MergeError
         return MergeError(message)
+    if status == _abi.DK_EINVAL and "Out of bounds nanosecond timestamp" in message:
+        from pandas.errors import OutOfBoundsDatetime
+        return OutOfBoundsDatetime(message)
     if status in (_abi.DK_EPARSE, _abi.DK_ECOLUMN):
         from . import _file_errors  # pandas takes a while
         return (_file_errors.damaged if status == _abi.DK_EPARSE else _file_errors.missing)(message)

@@ -4,12 +4,14 @@
 
 #include "base/error.h"
 #include "column/functions/nested.h"
+#include "column/functions/text.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions, comparison_functions, logic_functions,      number_functions,
     text_functions,       time_functions,       choice_functions,     missing_functions,
     conversion_functions, pattern_functions,    membership_functions, replacement_functions,
-    logical_functions,    nested_functions,
+    logical_functions,    nested_functions,     letter_functions,     split_functions,
+    edit_functions,       time_text_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 
@@ -37,7 +39,7 @@ static bool is_alike(const char *name, const char *wrong)
 
 dk_status function_get(const char *name, const struct column_function **out, dk_error *err)
 {
-    char list[400] = "";
+    char list[800] = "";
     size_t length = 0;
     *out = function_find(name);
     if (*out)

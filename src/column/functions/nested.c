@@ -70,15 +70,16 @@ static dk_status user_kernel(const struct column_function *function,
 static dk_status split_rule(struct function_use *use, dk_error *err)
 {
     const struct function_input *inputs = use->inputs;
+    const char *name = use->function->name;
     use->type = CONTAINER_TYPE;
     if (inputs[0].type != DK_TEXT)
-        return error_set(err, DK_ETYPE, "str.split needs str, not %s; convert it with astype",
+        return error_set(err, DK_ETYPE, "%s needs str, not %s; convert it with astype", name,
                          dk_type_name(inputs[0].type));
     if (use->ninputs > 1 && !is_left_out(&inputs[1]) &&
         !(is_string(&inputs[1]) && word_at(inputs[1].value, 0).nbytes))
-        return error_set(err, DK_ENOTSUP, "str.split: the separator must be a non-empty string");
+        return error_set(err, DK_ENOTSUP, "%s: the separator must be a non-empty string", name);
     if (use->ninputs > 2 && !is_integer(&inputs[2]))
-        return error_set(err, DK_ENOTSUP, "str.split: the number of splits must be an integer");
+        return error_set(err, DK_ENOTSUP, "%s: the number of splits must be an integer", name);
     return DK_OK;
 }
 
@@ -89,8 +90,8 @@ static dk_status split_kernel(const struct column_function *function,
     bool has_separator = ninputs > 1 && view_is_valid(inputs[1], 0);
     struct word separator = has_separator ? word_at(inputs[1], 0) : (struct word){0};
     int64_t limit = ninputs > 2 ? integer_in(inputs[2]) : 0;
-    struct text_cut cut = {has_separator ? &separator : NULL, 0, limit > 0 ? limit : INT64_MAX};
-    (void)function;
+    struct text_cut cut = {has_separator ? &separator : NULL, 0, limit > 0 ? limit : INT64_MAX,
+                           function->op == SIDE_RIGHT};
     return list_split(inputs[0], &cut, out, err);
 }
 
@@ -268,8 +269,9 @@ const struct column_function nested_functions[] = {
     FUNCTION("list.get", user, 0, 2, 2, "i", "The item at a position; missing if there is none."),
     FUNCTION("list.slice", user, 0, 1, 4, "start stop step", "A slice of each list."),
     FUNCTION("list.join", user, 0, 2, 2, "sep", "The strings of each list, joined."),
-    FUNCTION("str.split", split, 0, 1, 3, "pat n",
+    FUNCTION("str.split", split, SIDE_LEFT, 1, 3, "pat n",
              "The list of parts, split at `pat` or at whitespace."),
+    FUNCTION("str.rsplit", split, SIDE_RIGHT, 1, 3, "pat n", "The same, split from the end."),
     {MEMBERS("nested.field", part, PART_FIELD, 3, 3, "dtype position",
              "The stored values of a field."),
      .window = field_window},

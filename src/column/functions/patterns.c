@@ -10,7 +10,7 @@
 #include "column/kernels/strings/regex_apply.h"
 #include "column/kernels/strings/text.h"
 
-enum method { CONTAINS, MATCH, FULLMATCH, COUNT, EXTRACT, REPLACE };
+enum method { CONTAINS, MATCH, FULLMATCH, COUNT, EXTRACT, REPLACE, FINDALL };
 
 enum parameter { PAT, REPL, NA, REGEX, CASE, FLAGS, GROUP, N, NPARAMETERS };
 
@@ -34,6 +34,7 @@ static const struct {
     [COUNT] = {REGEX_COUNT, REGEX_SEARCH, {PAT, FLAGS}},
     [EXTRACT] = {REGEX_EXTRACT, REGEX_SEARCH, {PAT, GROUP, FLAGS}},
     [REPLACE] = {REGEX_REPLACE, REGEX_SEARCH, {PAT, REPL, N, REGEX, CASE, FLAGS}},
+    [FINDALL] = {REGEX_FINDALL, REGEX_SEARCH, {PAT, FLAGS}},
 };
 
 struct arguments {
@@ -115,6 +116,7 @@ static bool always_uses_re(const struct arguments *arguments, const struct regex
 {
     struct word repl = arguments->repl;
     return arguments->flags || traits->needs_re || arguments->method == EXTRACT ||
+           arguments->method == FINDALL ||
            (arguments->method == REPLACE &&
             (arguments->ignores_case || memmem(repl.bytes, repl.nbytes, "\\g<", 3)));
 }
@@ -149,6 +151,8 @@ static dk_status check_supported(const struct arguments *arguments,
         return error_set(err, DK_EINVAL,
                          "the pattern has no group %lld: put the part to extract in parentheses",
                          (long long)arguments->group);
+    if (arguments->method == FINDALL && traits->ngroups > 1)
+        return error_set(err, DK_ENOTSUP, "the pattern may have one group at most");
     if (arguments->n == 0) /* all matches in `re`, none in Arrow */
         return error_set(err, DK_ENOTSUP, "n must be positive, or -1 for all matches");
     if (arguments->method == REPLACE && !arguments->pat.nbytes)
@@ -203,6 +207,8 @@ static dk_status compile(struct search *search, bool uses_jit, dk_error *err)
         DK_TRY(parse_replacement(search, &traits, err));
     DK_TRY(check_supported(arguments, &traits, err));
     search->kernel.required = traits.required;
+    if (arguments->method == FINDALL)
+        search->kernel.group = traits.ngroups;
     bool uses_re = always_uses_re(arguments, &traits);
     /* With \w, \d or \b, pandas turns to `re` for strings that are not ASCII. */
     pattern.folds_dotted_i = uses_re || traits.has_word_classes;
@@ -271,7 +277,8 @@ static const struct prepared_kernel search_kernel = {search_prepare, search_run,
 static dk_status check_inputs(const struct function_use *use, dk_error *err)
 {
     const struct column_function *function = use->function;
-    if (use->inputs[0].type != DK_TEXT && use->inputs[0].type != DK_CATEGORY)
+    if (use->inputs[0].type != DK_TEXT &&
+        (use->inputs[0].type != DK_CATEGORY || function->op == FINDALL))
         return error_set(err, DK_ETYPE, "%s needs str, not %s; convert it with astype",
                          function->name, dk_type_name(use->inputs[0].type));
     for (int32_t i = 1; i < use->ninputs; i++) {
@@ -291,7 +298,10 @@ static dk_status search_rule(struct function_use *use, dk_error *err)
     const struct view *literals[FUNCTION_INPUTS_MAX] = {0};
     enum regex_operation operation = methods[use->function->op].operation;
     void *trial = NULL;
-    use->type = operation == REGEX_TEST ? DK_BOOL : operation == REGEX_COUNT ? DK_INT64 : DK_TEXT;
+    use->type = operation == REGEX_TEST      ? DK_BOOL
+                : operation == REGEX_COUNT   ? DK_INT64
+                : operation == REGEX_FINDALL ? CONTAINER_TYPE
+                                             : DK_TEXT;
     DK_TRY(check_inputs(use, err));
     if (!use->inputs[1].form) /* a program from another process: preparing it finds the errors */
         return DK_OK;
@@ -321,5 +331,7 @@ const struct column_function pattern_functions[] = {
            "A group of the first match of `pat`; by default the first."),
     SEARCH("replace", REPLACE, "pat repl n regex case flags", 3, 7,
            "The string with `repl` in place of each match of `pat`."),
+    SEARCH("findall", FINDALL, "pat flags", 2, 3,
+           "The list of all matches of `pat`, or of its group."),
     {0},
 };

@@ -1,7 +1,8 @@
 /* Texts. A missing text gives a missing result, and false where the result is a bool. */
-#include "column/functions/rules.h"
+#include "column/functions/text.h"
 
 #include "base/error.h"
+#include "base/plain.h"
 #include "column/kernels/strings/text.h"
 
 static dk_status check_text(const struct function_use *use, dk_error *err)
@@ -27,20 +28,46 @@ static bool is_text(const struct function_input *input)
     return has_value(input) && input->type == DK_TEXT;
 }
 
-/* ---- case ---- */
+/* ---- literals ---- */
 
-static dk_status text_rule(struct function_use *use, dk_error *err)
+dk_status literals_check(const struct function_use *use, const char *kinds, dk_error *err)
 {
-    use->type = DK_TEXT;
+    const char *name = use->function->parameters;
+    for (int32_t i = 1; i < use->ninputs; i++, kinds++) {
+        const struct function_input *input = &use->inputs[i];
+        char kind = plain_lower(*kinds);
+        dk_type type = kind == 's' ? DK_TEXT : kind == 'i' ? DK_INT64 : DK_BOOL;
+        int length = (int)strcspn(name, " ");
+        if (!(has_value(input) && input->type == type) && !(kind != *kinds && is_left_out(input)))
+            return error_set(err, DK_ENOTSUP, "%s: %.*s must be a literal of type %s",
+                             use->function->name, length, name, dk_type_name(type));
+        name += length + 1;
+    }
+    return DK_OK;
+}
+
+dk_status text_call_check(struct function_use *use, const char *kinds, dk_type result,
+                          dk_error *err)
+{
+    use->type = result;
+    DK_TRY(literals_check(use, kinds, err));
     return check_text(use, err);
 }
 
-static dk_status case_kernel(const struct column_function *function,
-                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
-                             dk_error *err)
+struct literals literals_of_kernel(const struct view *const *inputs, int32_t ninputs)
 {
-    (void)ninputs;
-    return text_case_apply((enum text_case)function->op, inputs[0], out, err);
+    struct literals literals = {{NULL}};
+    for (int32_t i = 1; i < ninputs; i++)
+        literals.views[i] = view_is_valid(inputs[i], 0) ? inputs[i] : NULL;
+    return literals;
+}
+
+struct literals literals_of_rule(const struct function_use *use)
+{
+    struct literals literals = {{NULL}};
+    for (int32_t i = 1; i < use->ninputs; i++)
+        literals.views[i] = has_value(&use->inputs[i]) ? use->inputs[i].value : NULL;
+    return literals;
 }
 
 /* ---- length ---- */
@@ -106,7 +133,50 @@ static dk_status slice_kernel(const struct column_function *function,
     return text_slice_apply(inputs[0], bounds[0], bounds[1], out, err);
 }
 
+static dk_status get_rule(struct function_use *use, dk_error *err)
+{
+    return text_call_check(use, "i", DK_TEXT, err);
+}
+
+static dk_status get_kernel(const struct column_function *function,
+                            const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                            dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return text_get_apply(inputs[0], view_int(inputs[1], 0), out, err);
+}
+
+/* ---- positions ---- */
+
+static dk_status position_rule(struct function_use *use, dk_error *err)
+{
+    return text_call_check(use, "sII", DK_INT64, err);
+}
+
+static dk_status position_kernel(const struct column_function *function,
+                                 const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                                 dk_error *err)
+{
+    struct literals given = literals_of_kernel(inputs, ninputs);
+    struct text_search search = {literal_string(&given, 1, ""), literal_number(&given, 2, 0),
+                                 literal_number(&given, 3, INT64_MAX), function->op == SIDE_RIGHT};
+    return text_position_apply(inputs[0], &search, out, err);
+}
+
 /* ---- prefixes and suffixes ---- */
+
+static dk_status remove_rule(struct function_use *use, dk_error *err)
+{
+    return text_call_check(use, "s", DK_TEXT, err);
+}
+
+static dk_status remove_kernel(const struct column_function *function,
+                               const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                               dk_error *err)
+{
+    (void)ninputs;
+    return text_remove_apply((enum text_side)function->op, inputs[0], word_of(inputs[1]), out, err);
+}
 
 /* Inputs: the string, the pattern, the result for missing strings. */
 static dk_status find_rule(struct function_use *use, dk_error *err)
@@ -129,40 +199,7 @@ static dk_status find_kernel(const struct column_function *function,
                            out, err);
 }
 
-/* ---- cut and joined ---- */
-
-static bool is_number(const struct function_input *input)
-{
-    return has_value(input) && input->type == DK_INT64;
-}
-
-/* Inputs: the text, the separator, the part, how many cuts there are at most. */
-static dk_status part_rule(struct function_use *use, dk_error *err)
-{
-    const struct function_input *inputs = use->inputs;
-    use->type = DK_TEXT;
-    if (!is_left_out(&inputs[1]) && !(is_text(&inputs[1]) && word_of(inputs[1].value).nbytes))
-        return refuse(use, "the separator must be a non-empty string", err);
-    if (!is_number(&inputs[2]) || (use->ninputs > 3 && !is_number(&inputs[3])))
-        return refuse(use, "the part and the number of splits must be integers", err);
-    return check_text(use, err);
-}
-
-static dk_status part_kernel(const struct column_function *function,
-                             const struct view *const *inputs, int32_t ninputs, struct vec *out,
-                             dk_error *err)
-{
-    struct word separator = {0};
-    struct text_cut cut = {.part = *(const int64_t *)inputs[2]->data, .limit = INT64_MAX};
-    (void)function;
-    if (view_is_valid(inputs[1], 0)) {
-        separator = word_of(inputs[1]);
-        cut.separator = &separator;
-    }
-    if (ninputs > 3 && *(const int64_t *)inputs[3]->data > 0)
-        cut.limit = *(const int64_t *)inputs[3]->data;
-    return text_part_apply(inputs[0], &cut, out, err);
-}
+/* ---- joined ---- */
 
 /* Inputs: the separator, and the texts. */
 static dk_status join_rule(struct function_use *use, dk_error *err)
@@ -184,11 +221,6 @@ static dk_status join_kernel(const struct column_function *function,
     return text_join_apply(inputs + 1, ninputs - 1, word_of(inputs[0]), out, err);
 }
 
-#define CASE(called, to, says)                                                                     \
-    {                                                                                              \
-        .name = "str." called, .op = to, .help = says, .least = 1, .most = 1, .rule = text_rule,   \
-        .kernel = case_kernel                                                                      \
-    }
 #define STRIP(called, side, says)                                                                  \
     {                                                                                              \
         .name = "str." called, .op = side, .help = says, .parameters = "to_strip", .least = 1,     \
@@ -201,8 +233,6 @@ static dk_status join_kernel(const struct column_function *function,
     }
 
 const struct column_function text_functions[] = {
-    CASE("lower", CASE_LOWER, "The string in lower case."),
-    CASE("upper", CASE_UPPER, "The string in upper case."),
     STRIP("strip", SIDE_BOTH, "Without white space, or the letters of `to_strip`, at both ends."),
     STRIP("lstrip", SIDE_LEFT, "The same at the beginning."),
     STRIP("rstrip", SIDE_RIGHT, "The same at the end."),
@@ -221,13 +251,14 @@ const struct column_function text_functions[] = {
      .most = 3,
      .rule = slice_rule,
      .kernel = slice_kernel},
-    {.name = "str.part",
-     .help = "The part number `part` of the string, split at `pat` or at whitespace.",
-     .parameters = "pat part n",
-     .least = 3,
-     .most = 4,
-     .rule = part_rule,
-     .kernel = part_kernel},
+    TEXT_FUNCTION("get", get, 0, 2, 2, "i",
+                  "The character at a position; missing if there is none."),
+    TEXT_FUNCTION("find", position, SIDE_LEFT, 2, 4, "sub start end",
+                  "The position of the first `sub`; -1 if there is none."),
+    TEXT_FUNCTION("rfind", position, SIDE_RIGHT, 2, 4, "sub start end", "The same for the last."),
+    TEXT_FUNCTION("removeprefix", remove, SIDE_LEFT, 2, 2, "prefix", "Without a leading `prefix`."),
+    TEXT_FUNCTION("removesuffix", remove, SIDE_RIGHT, 2, 2, "suffix",
+                  "Without a trailing `suffix`."),
     {.name = "str.join",
      .help = "The strings joined, with the first as the separator.",
      .parameters = "texts...",

@@ -7,6 +7,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/words.h"
+#include "column/kernels/temporal/date_parts.h"
 #include "column/kernels/temporal/zone.h"
 
 static dk_status not_a_time(const struct function_use *use, dk_error *err)
@@ -124,6 +125,46 @@ static dk_status field_kernel(const struct column_function *function,
         status = dt_field_apply((enum dt_field)function->op, &local, out, err);
     vec_deinit(&room);
     return status;
+}
+
+/* Unlike the other fields, those of ISO 8601's weeks are not found for wide times. */
+static dk_status iso_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_INT32;
+    return type_base(use->inputs[0].type) == DK_TIMESTAMP ? DK_OK : not_a_time(use, err);
+}
+
+static dk_status iso_kernel(const struct column_function *function,
+                            const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                            dk_error *err)
+{
+    struct zone zone;
+    struct view local;
+    struct vec room;
+    (void)ninputs;
+    vec_init(&room, out->memory, DK_TIMESTAMP);
+    dk_status status = read_clocks(&zone, inputs[0], &room, &local, err);
+    if (status == DK_OK)
+        status = iso_field_apply((enum iso_field)function->op, &local, out, err);
+    vec_deinit(&room);
+    return status;
+}
+
+static dk_status duration_rule(struct function_use *use, dk_error *err)
+{
+    use->type = use->function->op == DURATION_DAYS ? DK_INT64 : DK_INT32;
+    if (type_base(use->inputs[0].type) == DK_DURATION)
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "%s needs timedelta64[ns], not %s", use->function->name,
+                     dk_type_name(use->inputs[0].type));
+}
+
+static dk_status duration_kernel(const struct column_function *function,
+                                 const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                                 dk_error *err)
+{
+    (void)ninputs;
+    return duration_field_apply((enum duration_field)function->op, inputs[0], out, err);
 }
 
 /* Midnight before. */
@@ -252,6 +293,11 @@ static dk_status convert_kernel(const struct column_function *function,
      .most = 1,                                                                                    \
      .rule = field_rule,                                                                           \
      .kernel = field_kernel},
+#define PART(called, family, field, says)                                                          \
+    {                                                                                              \
+        .name = "dt." called, .op = field, .help = says, .is_attribute = true, .least = 1,         \
+        .most = 1, .rule = family##_rule, .kernel = family##_kernel                                \
+    }
 
 const struct column_function time_functions[] = {
     ROUND("round", ROUND_HALF_EVEN, "The nearest multiple of `freq`; ties go to the even one."),
@@ -277,6 +323,14 @@ const struct column_function time_functions[] = {
      .most = 2,
      .rule = convert_rule,
      .kernel = convert_kernel},
+    PART("iso_year", iso, ISO_YEAR, "The year to which ISO 8601 counts the week."),
+    PART("iso_week", iso, ISO_WEEK, "The week of ISO 8601, from 1."),
+    PART("iso_day", iso, ISO_DAY, "The day of the week, from 1 for Monday."),
+    PART("days", duration, DURATION_DAYS, "The days of a duration, rounded down."),
+    PART("seconds", duration, DURATION_SECONDS, "The seconds beyond those days."),
+    PART("microseconds", duration, DURATION_MICROSECONDS, "The microseconds beyond those seconds."),
+    PART("nanoseconds", duration, DURATION_NANOSECONDS,
+         "The nanoseconds beyond those microseconds."),
     DT_FIELD_LIST(FIELD)
     /* Other names of the same. */
     FIELD(DT_DAYOFWEEK, "weekday", ) FIELD(DT_DAYOFWEEK, "day_of_week", )

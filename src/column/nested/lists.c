@@ -159,16 +159,21 @@ dk_status list_slices(const struct view *lists, struct list_slice slice, struct 
     return or_nomem(status, err);
 }
 
-static dk_status split_strings(const struct view *strings, const struct text_cut *cut,
-                               struct vec *out)
+dk_status list_begin_strings(const struct view *strings, struct vec *out)
 {
     struct nested_type item = {.kind = NESTED_STRING};
     struct view rows = *strings;
     rows.offsets = NULL;
     DK_TRY(nested_shape(
         out, &(struct nested_type){.kind = NESTED_LIST, .nchildren = 1, .children = &item}));
-    DK_TRY(vec_begin_containers(out, &rows));
-    for (int64_t row = 0; row < rows.nrows; row++) {
+    return vec_begin_containers(out, &rows);
+}
+
+static dk_status split_strings(const struct view *strings, const struct text_cut *cut,
+                               struct vec *out)
+{
+    DK_TRY(list_begin_strings(strings, out));
+    for (int64_t row = 0; row < strings->nrows; row++) {
         if (!view_is_null(strings, row))
             DK_TRY(text_append_parts(nested_value_at(strings, row), cut, vec_child(out, 0)));
         out->offsets[row + 1] = vec_child(out, 0)->nrows;

@@ -31,6 +31,10 @@ dk_status list_slices(const struct view *lists, struct list_slice slice, struct 
 dk_status list_join(const struct view *lists, struct word separator, struct vec *out,
                     dk_error *err) DK_NODISCARD;
 
+/* Begins a list of strings for each of `strings`, with its nulls. The caller appends the items and
+ * sets the offsets. */
+dk_status list_begin_strings(const struct view *strings, struct vec *out) DK_NODISCARD;
+
 struct text_cut;
 /* Lists of all parts of strings. */
 dk_status list_split(const struct view *strings, const struct text_cut *cut, struct vec *out,

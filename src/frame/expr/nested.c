@@ -209,6 +209,11 @@ static dk_status lower_list_call(const struct logical_call *call, const struct n
 
 /* ---- any call ---- */
 
+static bool is_split(const char *name)
+{
+    return strcmp(name, "str.split") == 0 || strcmp(name, "str.rsplit") == 0;
+}
+
 static dk_status lower_split(const struct logical_call *call, const struct col **out)
 {
     dk_type type = NESTED_TYPE;
@@ -236,7 +241,8 @@ dk_status nested_lower(const struct logical_call *call, const struct col **out)
     const char *name = call->function->name;
     const struct nested_type *type = nested_tree_of(call->dk, call->inputs[0]->type);
     *out = NULL;
-    if (strcmp(name, "str.split") == 0 && !type_is_carried(call->inputs[0]->type))
+    if ((is_split(name) || strcmp(name, "str.findall") == 0) &&
+        !type_is_carried(call->inputs[0]->type))
         return lower_split(call, out);
     if (!type)
         return DK_OK;
@@ -262,8 +268,7 @@ dk_status nested_decoded(dk_context *dk, const struct col *strings, dk_type type
 bool nested_call_is_total(const struct col *call)
 {
     const char *name = call->function->name;
-    return strcmp(name, "str.split") == 0 ||
-           (strncmp(name, "nested.", 7) == 0 && !strstr(name, "_flat"));
+    return is_split(name) || (strncmp(name, "nested.", 7) == 0 && !strstr(name, "_flat"));
 }
 
 /* ---- agg("list") ---- */

@@ -282,6 +282,8 @@ static dk_frame call_method(const struct scope *scope, const struct column_funct
 {
     dk_frame inputs[FUNCTION_INPUTS_MAX] = {object};
     int32_t ninputs = 1, npositional = function->prepared ? function->least : function->most;
+    if (arguments && IS_ONE_OF(function->name, "str.lower", "str.upper"))
+        return unsupported(object, "this argument of a method");
     if (function->prepared && type_plain(type_of(object)) == DK_CATEGORY)
         return unsupported(object, "a pattern for categories");
     for (const struct query_node *node = arguments; node; node = node->next) {

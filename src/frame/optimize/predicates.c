@@ -79,7 +79,14 @@ enum call_mobility call_mobility(const struct col *call)
         "missing_of", "missing_or", "missing_and", "row_key", "row_key_with_missing", "key_number",
         "lookup", "parse_int64", "parse_float64",
         "str.lower", "str.upper", "str.strip", "str.lstrip", "str.rstrip", "str.startswith",
-        "str.endswith", "str.len", "str.slice",
+        "str.endswith", "str.len", "str.slice", "str.capitalize", "str.title", "str.swapcase",
+        "str.casefold", "str.isalnum", "str.isalpha", "str.isascii", "str.isdecimal", "str.isdigit",
+        "str.isnumeric", "str.isspace", "str.islower", "str.isupper", "str.istitle", "str.get",
+        "str.find", "str.rfind", "str.removeprefix", "str.removesuffix", "str.part", "str.rpart",
+        "str.count_parts", "str.partition", "str.rpartition", "str.pad", "str.center", "str.ljust",
+        "str.rjust", "str.zfill", "str.repeat", "str.slice_replace", "str.intersperse",
+        "str.strptime", "dt.strftime", "dt.day_name", "dt.month_name", "dt.iso_year", "dt.iso_week",
+        "dt.iso_day", "dt.days", "dt.seconds", "dt.microseconds", "dt.nanoseconds",
         "dt.year", "dt.quarter", "dt.month", "dt.day", "dt.hour", "dt.minute", "dt.second",
         "dt.dayofweek", "dt.weekday", "dt.dayofyear", "runtime_filter", NULL};
     /* Timestamps and durations can overflow. */

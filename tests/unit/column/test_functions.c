@@ -2,14 +2,15 @@
 #include "column_support.h"
 #include "elementwise_support.h"
 
-#include "column/functions/functions.h"
+#include "column/functions/text.h"
 #include "column/kernels/strings/text.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions, comparison_functions, logic_functions,      number_functions,
     text_functions,       time_functions,       choice_functions,     missing_functions,
     conversion_functions, pattern_functions,    membership_functions, replacement_functions,
-    logical_functions,
+    logical_functions,    letter_functions,     split_functions,      edit_functions,
+    time_text_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

@@ -1,14 +1,12 @@
 """pandas' functions that convert columns."""
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _logical
 from ..._collections import compute
 from ..._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
 from ...delayed import delayed
@@ -16,7 +14,7 @@ from .._calls._arguments import operand
 from .._calls._gaps import with_new_gaps
 from .._calls._native import made_of
 from .._expression._collections import Collection
-from .._expression._kinds import FrameBase, SeriesBase, new_scalar
+from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._meta import as_described, is_near
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
@@ -24,100 +22,14 @@ from .._types._categories import as_values
 from .._types._integers import numpy_dtype
 from .._types._nullable import is_nullable
 from ._dask_collections import is_dask_array, own_rows
-from ._logical_columns import has_far_strings
 
 if TYPE_CHECKING:
     from .._frames import Series
-
-FAR_DAY = pd.Series([pd.Timestamp("9999-01-01")], dtype="datetime64[us]")
-
-
-def to_datetime(arg: Any, **kwargs: Any) -> Series:
-    """Converts strings or numbers to timestamps, or assembles timestamps from columns named "year", "month", "day" and so on.
-
-    Follows :func:`pandas.to_datetime`.
-
-    Parameters
-    ----------
-    arg : Series, DataFrame or dict of Series
-        The values to convert. A non-lazy argument is passed to pandas.
-    **kwargs
-        The options of pandas, such as `format`, `unit`, `utc` and `errors`. Also `meta`, an example of the result, and
-        `wide_times` as in :meth:`Series.astype`. Without `format`, pandas infers the format from the first value of the column.
-        Finding that value searches all partitions, so passing `format` is faster.
-
-    Returns
-    -------
-    Series
-    """
-    arg = own_rows(arg)
-    if isinstance(arg, dict) and (known := next((one for one in arg.values() if isinstance(one, SeriesBase)), None)) is not None:
-        arg = known.to_frame("")._assigned(arg)[list(arg)]
-    is_wide = kwargs.pop("wide_times", False)
-    if isinstance(arg, FrameBase):
-        far = far_example(kwargs.pop("meta", FAR_DAY if is_wide else None), None)
-        return rowwise(pd.to_datetime, arg, meta=pd.Series(dtype=f"datetime64[{TIME_UNIT}]") if far is None else far, **kwargs)
-    if type(arg).__name__ == "Index":
-        return arg._of_values(to_datetime(arg.to_series(), wide_times=is_wide, **kwargs))
-    meta = kwargs.pop("meta", None)
-    meta = meta[1] if isinstance(meta, tuple) else meta  # a name and a type
-    is_series = isinstance(arg, SeriesBase)
-    if IS_PANDAS_2 and is_series and holds_strings(arg.dtype) and (is_wide or far_example(meta, None) is not None):
-        return wide_from_iso(arg, **kwargs)
-    dtype = time_type_of(arg, kwargs) if meta is None and isinstance(arg, SeriesBase) else getattr(meta, "dtype", meta)
-    if not isinstance(arg, SeriesBase):
-        return converted(pd.to_datetime, arg, dtype, kwargs)
-    far = far_example(meta, arg.name)
-    if far is None and _logical.widened(wanted := pd.api.types.pandas_dtype(dtype)) is not None and (
-            is_wide or holds_strings(arg.dtype) and has_far_strings(arg)):
-        far = far_example(FAR_DAY.dt.tz_localize(getattr(wanted, "tz", None)).astype(wanted), arg.name)
-    example = pd.Series(dtype=dtype, name=arg.name) if far is None else far
-    if is_str(arg.dtype) and kwargs.get("format") is None:
-        return rowwise(to_datetime_like, arg, new_scalar(_abi.dk_first(arg._frame)), meta=example, **kwargs)
-    return rowwise(pd.to_datetime, arg, meta=example, **kwargs)
-
-
-def wide_from_iso(strings: Series, format: str | None = None, utc: bool = False, **others: Any) -> Series:
-    """pandas 2 parses only to nanoseconds, so the library parses wide timestamps."""
-    if others or not (format in (None, "ISO8601") or format.startswith("%Y-%m-%d")):
-        raise NotImplementedError("to_datetime: with pandas 2, timestamps outside 1677 to 2262 must be in ISO 8601, and `utc` is "
-                                  "the only option. Use read_csv(parse_dates=..., date_format=..., wide_times=True), or pandas 3")
-    return strings.astype("datetime64[us, UTC]" if utc else "datetime64[us]", wide_times=True)
-
-
-def far_example(meta: Any, name: Any) -> pd.Series | None:
-    """The extremes of a `meta` that has a time outside 1677 to 2262, which make the result wide; None: it has none."""
-    if not isinstance(meta, pd.Series) or _logical.wide_type_of(meta) is None:
-        return None
-    return pd.Series([meta.min(), meta.max()], dtype=meta.dtype, name=name)
-
-
-def time_type_of(column: Any, options: dict[str, Any]) -> Any:
-    """The type that to_datetime() gives: with a zone or nanoseconds, if it is asked for or the first values have them."""
-    if column.dtype.kind in "iuf" and not options.get("format"):  # with one, their digits are parsed
-        return type_of_numbers(pd.to_datetime, column, options)
-    if column.dtype.kind == "M":
-        return pd.to_datetime(column._example(), **options).dtype
-    form = options.get("format") or "mixed"
-    if is_str(column.dtype) and ("%z" in form or form in ("mixed", "ISO8601") and is_near(column)):
-        first = column.head(10, npartitions=-1).dropna()
-        for some in (first, first[:1]):  # the others may fail, which comes again with the result
-            with contextlib.suppress(Exception):
-                found = pd.to_datetime(some, **options).dtype
-                if isinstance(found, pd.DatetimeTZDtype) or found == "datetime64[ns]":
-                    return found
-    return pd.DatetimeTZDtype(TIME_UNIT, "UTC") if options.get("utc") else f"datetime64[{TIME_UNIT}]"
 
 
 def type_of_numbers(function: Any, column: Any, options: dict[str, Any]) -> Any:
     """The type of times that `function` makes of numbers: it depends on their unit, and on whether there may be fractions."""
     return function(pd.Series([1.5 if column.dtype.kind == "f" else 1], dtype=column.dtype), **options).dtype
-
-
-def to_datetime_like(column: pd.Series, first: str | None, **kwargs: Any) -> pd.Series:
-    """Converts a partition in the format that pandas guesses from `first`, which is put in front of it."""
-    texts = pd.concat([pd.Series([first], dtype=column.dtype), column], ignore_index=True)
-    return pd.to_datetime(texts, **kwargs).iloc[1:].set_axis(column.index).rename(column.name)
 
 
 def to_timedelta(arg: Series, **kwargs: Any) -> Series:

@@ -245,11 +245,12 @@ class Datetimes:
     def __getattr__(self, field):
         if field.startswith("_"):
             raise AttributeError(field)
+        is_arrows = field in ("days", "seconds", "microseconds", "nanoseconds") and arrow_times(self._series)  # with other dtypes
+        if self._series.dtype.kind == "m" and (field == "components" or is_arrows):
+            return rowwise(Field(field), self._series)
         try:
             return self._made(_abi.dk_dt, field)
         except (ValueError, TypeError) as problem:
-            if self._series.dtype.kind == "m" and field in ("days", "seconds", "microseconds", "nanoseconds", "components"):
-                return rowwise(Field(field), self._series)
             if hasattr(pd.Series.dt, field):
                 raise _absent.missing(self, field, OBJECTS, pd.Series.dt) from None
             raise AttributeError(str(problem)) from None

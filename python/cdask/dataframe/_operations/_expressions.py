@@ -21,6 +21,7 @@ from .._calls._native import call
 from .._expression._kinds import SeriesBase, new_series
 from .._functions._dispatch import on_partitions
 from .._types._integers import INT64_MAX
+from ._accessor_calls import ACCESSOR_BUILDERS
 from ._evaluation import evaluated
 from ._patterns import METHODS, searched
 from ._replacements import replaced
@@ -86,4 +87,4 @@ def fillna(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
 BUILDERS: dict[str, Callable[[Any, tuple[Any, ...], dict[str, Any]], Any]] = {
     "dropna": dropna, "fillna": fillna, "isin": isin, "replace": replaced,
     **{name: functools.partial(evaluated, name) for name in ("query", "eval")},
-    **{f"str.{name}": functools.partial(searched, name) for name in METHODS}}
+    **{f"str.{name}": functools.partial(searched, name) for name in METHODS}, **ACCESSOR_BUILDERS}

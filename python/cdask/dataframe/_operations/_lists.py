@@ -3,6 +3,7 @@ themselves where the library can do it."""
 from __future__ import annotations
 
 import functools
+import re
 from typing import Any
 
 import numpy as np
@@ -10,18 +11,19 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from ... import _abi, _carried
+from ... import _abi, _carried, _nested
 from ..._absent import missing
 from ..._pandas_versions import STR, is_str, strings_from_arrow
 from .._calls._arguments import operand
-from .._calls._native import made_of
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series
 from .._functions._gather import with_all_rows
 from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
-from ._nested_columns import exploded_rows, is_exploded_natively, list_method, split_strings
+from ._accessor_calls import native_call
+from ._nested_columns import exploded_rows, is_exploded_natively, list_method, with_suffix
+from ._patterns import plain_series
 from ._reduced import reduced
 
 
@@ -30,22 +32,38 @@ def is_text(pat: str | None, regex: bool | None) -> bool:
     return pat is None or regex is False or not set(pat) & set(".^$*+?{}[]\\|()") or len(pat) == 1 and regex is None
 
 
+def cut_natively(function: str, texts: Any, name: str, pat: Any, n: Any, regex: bool | None, **others: Any) -> Any:
+    """A function of the library for the parts of the method `name`; None: it cannot split these strings so."""
+    if not is_str(texts.dtype) or not isinstance(pat, (str, type(None))) or not (name == "rsplit" or is_text(pat, regex)):
+        return None
+    is_limited = isinstance(n, (int, np.integer)) and n > 0
+    if not is_limited and n not in (None, -1, 0):  # which re.split() takes for no splits
+        return None
+    return native_call(function, texts, {"pat": pat, "n": n or 0, **others})
+
+
 def part_of(texts: Any, name: str, pat: str | None, n: int, regex: bool | None, i: int) -> Any:
     """Part `i` of each text, if the library can cut it so; else None."""
-    is_plain = name == "rsplit" or is_text(pat, regex)
-    if not is_str(texts.dtype) or pat == "" or not is_plain or not isinstance(i, int) or name == "rsplit" and n > 0:
-        return None
-    return made_of("str.part", texts, [operand(float("nan") if pat is None else pat), operand(i), operand(max(n, 0))])
+    return cut_natively("str.part" if name == "split" else "str.rpart", texts, name, pat, n, regex, part=i)
+
+
+def found_natively(texts: Any, pat: Any, flags: Any) -> Any:
+    if isinstance(pat, re.Pattern) and not flags:
+        pat, flags = pat.pattern, pat.flags
+    return native_call("str.findall", plain_series(texts), {"pat": pat, "flags": flags}) if is_str(texts.dtype) else None
 
 
 def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> Any:
     """The column of lists that a method of texts gives."""
-    n = kwargs.get("n")
-    is_plain = isinstance(n, int) and (method.__name__ == "split" or n <= 0 and len(args[0] or " ") == 1)
-    if is_plain and n is not None and is_str(texts.dtype) and args[0] != "" and is_text(args[0], kwargs.get("regex")):
-        made = split_strings(texts, args[0], n)
+    name = method.__name__
+    if name == "findall":
+        made = found_natively(texts, *args, **kwargs)
     else:
+        made = cut_natively(f"str.{name}", texts, name, args[0], kwargs["n"], kwargs.get("regex"))
+    if made is None:
         made = rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs)
+    else:
+        made = with_suffix(made, _nested.PYTHON)
     made._cut = texts, method, args, kwargs
     return made
 
@@ -195,7 +213,15 @@ class Parts(Accessor):
         texts, method, args, kwargs = self._series._cut
         is_cut = "n" in kwargs  # by split() or rsplit()
         part = part_of(texts, method.__name__, args[0], kwargs["n"], kwargs.get("regex"), i) if is_cut else None
+        part = list_method(self._series, "get", i) if part is None else part
         return rowwise(Taken("str", "get"), self._series, i, meta=texts._example()) if part is None else part
+
+    def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
+        texts, method, (pat,), options = self._series._cut
+        made = None
+        if name == "len" and not args and not kwargs and "n" in options:
+            made = cut_natively("str.count_parts", texts, method.__name__, pat, options["n"], options.get("regex"))
+        return super()._of_lists(name, *args, **kwargs) if made is None else made
 
 
 class Cutting:

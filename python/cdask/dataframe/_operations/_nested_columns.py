@@ -89,11 +89,6 @@ def list_method(column: Any, name: str, *args: Any) -> Any:
     return made_of(f"list.{name}", column, [operand(one) for one in args]) if is_native.get(name) else None
 
 
-def split_strings(strings: Any, pat: str | None, n: int) -> Any:
-    made = made_of("str.split", strings, [operand(float("nan") if pat is None else pat), operand(n)])
-    return with_suffix(made, _nested.PYTHON)
-
-
 # ---- agg(list) ----
 
 

@@ -31,6 +31,7 @@ from .._types._nullable import Plain, Restored, plain, receiving, restoring, typ
 from ._conversions import partitions_to_numeric
 from ._dask_collections import array_of, is_array, package
 from ._logical_columns import carried_type, logical_labels_made, uuid_types_made, wide_types_made
+from ._to_datetime import mapped_natively
 
 
 def with_results(thing):
@@ -114,6 +115,8 @@ class PartitionCalls(RowsBase):
         twice. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
         """
         if func is pd.to_numeric and (made := partitions_to_numeric(self, args, kwargs, meta)) is not None:
+            return made
+        if func is pd.to_datetime and not args and (made := mapped_natively(self, meta, kwargs)) is not None:
             return made
         is_told = "partition_info" in _tasks.parameters_of(func)
         lazies = [self, None] if is_told else [self]  # what stands in the slots

@@ -2,6 +2,7 @@
 
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/strings/substring.h"
+#include "column/nested/lists.h"
 
 /* A shorter substring is in too many strings to save work. */
 #define REQUIRED_NBYTES_MIN 3
@@ -38,6 +39,20 @@ static dk_status extract_group(const struct regex_kernel *kernel, struct regex_m
         return append_bytes(out, group, err);
     vec_set_null(out, row);
     return DK_OK;
+}
+
+static dk_status list_groups(const struct regex_kernel *kernel, struct regex_matcher *matcher,
+                             struct vec *items, dk_error *err)
+{
+    for (;;) {
+        bool is_found = false;
+        DK_TRY(regex_next(matcher, &is_found, err));
+        if (!is_found)
+            return DK_OK;
+        struct word group = regex_group(matcher, kernel->group);
+        if (vec_append_text(items, group.bytes, group.nbytes) != DK_OK)
+            return error_nomem(err);
+    }
 }
 
 static dk_status append_replacement(const struct regex_kernel *kernel,
@@ -80,6 +95,8 @@ static dk_status apply_to_string(const struct regex_kernel *kernel, struct regex
         return count_matches(matcher, (int64_t *)out->data + row, err);
     case REGEX_EXTRACT:
         return extract_group(kernel, matcher, row, out, err);
+    case REGEX_FINDALL:
+        return list_groups(kernel, matcher, vec_child(out, 0), err);
     case REGEX_REPLACE:
         break;
     }
@@ -110,7 +127,8 @@ static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matc
                             const struct view *in, struct vec *out, dk_error *err)
 {
     bool is_ascii = is_all_ascii(in);
-    if (vec_reset(out, in->nrows) != DK_OK)
+    bool are_lists = kernel->operation == REGEX_FINDALL;
+    if ((are_lists ? list_begin_strings(in, out) : vec_reset(out, in->nrows)) != DK_OK)
         return error_nomem(err);
     /* Only strings that have the required substring are candidates; the others stay false. */
     bool is_filtered = is_ascii && kernel->operation == REGEX_TEST &&
@@ -126,7 +144,9 @@ static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matc
             DK_TRY(regex_begin(matcher, string, is_ascii, err));
             DK_TRY(apply_to_string(kernel, matcher, string, row, out, err));
         }
-        if (out->type == DK_TEXT)
+        if (are_lists)
+            out->offsets[row + 1] = vec_child(out, 0)->nrows;
+        else if (out->type == DK_TEXT)
             out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
     }
     return DK_OK;

@@ -1,5 +1,5 @@
 /* Runs a regular expression over a column of strings or categories.
- * Source of the semantics: pandas Series.str.contains, count, extract and replace. */
+ * Source of the semantics: pandas Series.str.contains, count, extract, replace and findall. */
 #ifndef KERNELS_STRINGS_REGEX_APPLY_H
 #define KERNELS_STRINGS_REGEX_APPLY_H
 
@@ -10,7 +10,8 @@ enum regex_operation {
     REGEX_TEST,    /* a bool: whether there is a match */
     REGEX_COUNT,   /* an int64: the number of matches */
     REGEX_EXTRACT, /* a string: a group of the first match, or missing */
-    REGEX_REPLACE  /* a string: with its matches replaced */
+    REGEX_REPLACE, /* a string: with its matches replaced */
+    REGEX_FINDALL  /* a list of strings: a group of each match. Not for categories */
 };
 
 struct regex_kernel {

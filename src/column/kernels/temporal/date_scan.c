@@ -2,21 +2,19 @@
 
 #include <stddef.h>
 
-#define NAME_MAX_LETTERS 10
+const char MONTH_NAMES[12][DATE_NAME_MAX] = {"january",   "february", "march",    "april",
+                                             "may",       "june",     "july",     "august",
+                                             "september", "october",  "november", "december"};
+const char WEEKDAY_NAMES[7][DATE_NAME_MAX] = {"monday", "tuesday",  "wednesday", "thursday",
+                                              "friday", "saturday", "sunday"};
 
-static const char MONTHS[12][NAME_MAX_LETTERS] = {"january",   "february", "march",    "april",
-                                                  "may",       "june",     "july",     "august",
-                                                  "september", "october",  "november", "december"};
-static const char WEEKDAYS[7][NAME_MAX_LETTERS] = {"monday", "tuesday",  "wednesday", "thursday",
-                                                   "friday", "saturday", "sunday"};
-
-static int take_name(struct rest *rest, const char (*names)[NAME_MAX_LETTERS], int count)
+static int take_name(struct rest *rest, const char (*names)[DATE_NAME_MAX], int count)
 {
     const char *end = rest->at;
     while (end < rest->end && plain_is_letter(*end))
         end++;
     size_t nletters = (size_t)(end - rest->at);
-    if (nletters < 3 || nletters >= NAME_MAX_LETTERS)
+    if (nletters < 3 || nletters >= DATE_NAME_MAX)
         return 0;
     for (int i = 0; i < count; i++) {
         size_t same = 0;
@@ -32,12 +30,12 @@ static int take_name(struct rest *rest, const char (*names)[NAME_MAX_LETTERS], i
 
 int take_month(struct rest *rest)
 {
-    return take_name(rest, MONTHS, 12);
+    return take_name(rest, MONTH_NAMES, 12);
 }
 
 int take_weekday(struct rest *rest)
 {
-    return take_name(rest, WEEKDAYS, 7);
+    return take_name(rest, WEEKDAY_NAMES, 7);
 }
 
 static bool take_utc(struct rest *rest)

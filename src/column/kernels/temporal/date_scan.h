@@ -10,6 +10,12 @@
 
 #include "base/plain.h"
 
+#define DATE_NAME_MAX 10
+
+/* In lower case, from January and from Monday. */
+extern const char MONTH_NAMES[12][DATE_NAME_MAX];
+extern const char WEEKDAY_NAMES[7][DATE_NAME_MAX];
+
 /* What is left of a text. */
 struct rest {
     const char *at;

@@ -2,7 +2,7 @@
  * a series, not once a row. */
 #include <string.h>
 
-#include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/date_parts.h"
 #include "column/kernels/elementwise/validity.h"
 
 static const char *const names[] = {
@@ -38,16 +38,10 @@ static int32_t days_in_month(struct civil date)
     return days[date.month] + (date.month == 2 && is_leap(date.year));
 }
 
-static int32_t weekday(int64_t days)
-{
-    int64_t rest = (days + 3) % 7; /* 1970-01-01 was a Thursday */
-    return (int32_t)(rest < 0 ? rest + 7 : rest);
-}
-
 /* Counts the days from Monday to Friday; those behind them belong to the Friday. */
 static int32_t business_day(int64_t days)
 {
-    int32_t day = weekday(days);
+    int32_t day = weekday_of(days);
     return (int32_t)((days - 4 - day) / 7 * 5) + (day < 4 ? day : 4);
 }
 
@@ -63,7 +57,7 @@ static int32_t date_field(enum dt_field field, int64_t days)
     case DT_DAY:
         return date.day;
     case DT_DAYOFWEEK:
-        return weekday(days);
+        return weekday_of(days);
     case DT_DAYOFYEAR:
         return (int32_t)(days - days_from_civil(date.year, 1, 1)) + 1;
     case DT_QUARTER:
@@ -89,17 +83,12 @@ static int32_t date_field(enum dt_field field, int64_t days)
     }
 }
 
-static int64_t day_of(int64_t ns)
-{
-    return ns / NS_PER_DAY - (ns % NS_PER_DAY < 0);
-}
-
 /* Fields of the date: the value holds for the whole day that starts at `start`. */
 static void date_rows(enum dt_field field, const int64_t *restrict in, int64_t nrows,
                       int32_t *restrict out)
 {
     for (int64_t i = 0; i < nrows;) {
-        int64_t days = day_of(in[i]);
+        int64_t days = days_of(in[i]);
         uint64_t start = (uint64_t)days * (uint64_t)NS_PER_DAY;
         int32_t value = date_field(field, days);
         while (i < nrows && (uint64_t)in[i] - start < (uint64_t)NS_PER_DAY)
@@ -111,7 +100,7 @@ static void date_tests(enum dt_field field, const int64_t *restrict in, int64_t 
                        uint8_t *restrict out)
 {
     for (int64_t i = 0; i < nrows;) {
-        int64_t days = day_of(in[i]);
+        int64_t days = days_of(in[i]);
         uint64_t start = (uint64_t)days * (uint64_t)NS_PER_DAY;
         uint8_t value = (uint8_t)date_field(field, days);
         while (i < nrows && (uint64_t)in[i] - start < (uint64_t)NS_PER_DAY)
@@ -125,7 +114,7 @@ static inline void clock_rows(const int64_t *restrict in, int64_t nrows, int32_t
                               uint64_t unit, uint64_t modulus)
 {
     for (int64_t i = 0; i < nrows;) {
-        uint64_t start = (uint64_t)day_of(in[i]) * (uint64_t)NS_PER_DAY;
+        uint64_t start = (uint64_t)days_of(in[i]) * (uint64_t)NS_PER_DAY;
         while (i < nrows && (uint64_t)in[i] - start < (uint64_t)NS_PER_DAY) {
             out[i] = (int32_t)(((uint64_t)in[i] - start) / unit % modulus);
             i++;
