@@ -35,8 +35,8 @@ def first_strings(column: Any, options: dict[str, Any]) -> pd.Series | None:
             may_have_nanoseconds and is_near(column)):
         known = column[column.notna() & ~column.isin(MISSING_STRINGS)]
         with contextlib.suppress(Exception):  # which comes again with the result
-            first: pd.Series = known.partitions[0].head(10, npartitions=-1)
-            return first if len(first) or column.npartitions == 1 else known.head(10, npartitions=-1)
+            first: pd.Series = known._head(10, 1)
+            return first if len(first) or column.npartitions == 1 else known._head(10, column.npartitions)
     return None
 
 

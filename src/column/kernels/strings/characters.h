@@ -144,12 +144,14 @@ static inline dk_status strings_begin(const struct view *in, size_t extra, struc
 /* Adds to the string at hand, for which there is room. */
 static inline void strings_add(struct vec *out, struct word word)
 {
-    if (word.nbytes)
+    if (word.nbytes == 1) /* as separators are */
+        ((char *)out->data)[out->pool_nbytes] = word.bytes[0];
+    else if (word.nbytes)
         memcpy((char *)out->data + out->pool_nbytes, word.bytes, word.nbytes);
     out->pool_nbytes += word.nbytes;
 }
 
-/* The same for a part of `pool`, after strings_begin(). */
+/* The same for a part of `pool`, where there is room for SHORT_PART bytes more. */
 static inline void strings_add_part(struct vec *out, struct word part, struct word pool)
 {
     if (part.nbytes > SHORT_PART || !pool.nbytes ||

@@ -4,6 +4,7 @@
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/elementwise/validity.h"
+#include "column/kernels/strings/characters.h"
 
 dk_status words_reserve(struct vec *vec, size_t nbytes)
 {
@@ -130,13 +131,6 @@ static size_t pool_nbytes(const struct view *view, int64_t nrows)
     return view->nrows == 1 ? nbytes * (size_t)nrows : nbytes;
 }
 
-static void append_word(struct vec *out, struct word word)
-{
-    if (word.nbytes)
-        memcpy((char *)out->data + out->pool_nbytes, word.bytes, word.nbytes);
-    out->pool_nbytes += word.nbytes;
-}
-
 dk_status concatenate_apply(const struct view *a, const struct view *b, struct vec *out,
                             dk_error *err)
 {
@@ -145,16 +139,17 @@ dk_status concatenate_apply(const struct view *a, const struct view *b, struct v
         return error_nomem(err);
     if (nrows == 0)
         return DK_OK;
-    if (words_reserve(out, pool_nbytes(a, nrows) + pool_nbytes(b, nrows)) != DK_OK)
+    if (words_reserve(out, pool_nbytes(a, nrows) + pool_nbytes(b, nrows) + SHORT_PART) != DK_OK)
         return error_nomem(err);
     out->nrows = nrows;
     validity_merge(out, a, b);
     int64_t step_a = a->nrows != 1, step_b = b->nrows != 1;
+    struct word pool_a = pool_of(a), pool_b = pool_of(b);
     out->offsets[0] = 0;
     for (int64_t i = 0; i < nrows; i++) {
         if (!out->has_nulls || bit_get(out->validity, i)) {
-            append_word(out, word_at(a, i * step_a));
-            append_word(out, word_at(b, i * step_b));
+            strings_add_part(out, word_at(a, i * step_a), pool_a);
+            strings_add_part(out, word_at(b, i * step_b), pool_b);
         }
         out->offsets[i + 1] = (int64_t)out->pool_nbytes;
     }

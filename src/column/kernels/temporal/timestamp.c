@@ -9,25 +9,27 @@ int64_t days_from_civil(int32_t year, int32_t month, int32_t day)
     /* Years that begin in March end in the leap day, which makes the months before it regular. */
     int64_t shifted = (int64_t)year - (month <= 2);
     int64_t era = (shifted >= 0 ? shifted : shifted - 399) / 400;
-    int64_t year_of_era = shifted - era * 400;
-    int64_t day_of_year = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
-    int64_t day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    return era * 146097 + day_of_era - 719468;
+    uint32_t year_of_era = (uint32_t)(shifted - era * 400);
+    uint32_t days_before_month = (153 * (uint32_t)(month + (month > 2 ? -3 : 9)) + 2) / 5;
+    uint32_t days_before_year = year_of_era * 365 + year_of_era / 4 - year_of_era / 100;
+    return era * 146097 + days_before_year + days_before_month + day - 1 - 719468;
 }
 
+/* Within an era of 400 years it divides in 32 bits without a sign, which is much faster. Counted in
+ * quarters of days, all centuries have one length, and so have the years of a century. */
 struct civil civil_from_days(int64_t days)
 {
     days += 719468;
     int64_t era = (days >= 0 ? days : days - 146096) / 146097;
-    int64_t day_of_era = days - era * 146097;
-    int64_t year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36524 - day_of_era / 146096) / 365;
-    int64_t day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    int64_t month_from_march = (5 * day_of_year + 2) / 153;
-    int64_t month = month_from_march < 10 ? month_from_march + 3 : month_from_march - 9;
+    uint32_t of_era = 4 * (uint32_t)(days - era * 146097) + 3;
+    uint32_t of_century = of_era % 146097 | 3;
+    uint32_t day_of_year = of_century % 1461 / 4;
+    uint32_t month_from_march = (5 * day_of_year + 2) / 153;
+    bool is_next_year = month_from_march >= 10;
+    uint32_t year_of_era = of_era / 146097 * 100 + of_century / 1461 + is_next_year;
     return (struct civil){
-        .year = (int32_t)(year_of_era + era * 400 + (month <= 2)),
-        .month = (int32_t)month,
+        .year = (int32_t)(era * 400 + year_of_era),
+        .month = (int32_t)month_from_march + 3 - 12 * is_next_year,
         .day = (int32_t)(day_of_year - (153 * month_from_march + 2) / 5 + 1),
     };
 }
