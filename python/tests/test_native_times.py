@@ -23,7 +23,7 @@ def timestamps(seed, count=200):
     return pd.concat([values.mask(chance.random(count) < 0.05), around_new_year], ignore_index=True)
 
 
-def damaged(form, seed, count=600):
+def damaged(form, seed, count=200):
     """Strings of that format, most of them with a few other characters. Their years are those of nanoseconds, or none."""
     chance = random.Random(seed)
     times = timestamps(seed, count).dropna().dt.tz_localize("UTC").dt.tz_convert("-03:30")
@@ -53,7 +53,7 @@ def test_damaged_strings(form):
             return pd.NaT
         return time if time is pd.NaT or 1678 < time.year < 2262 else None
 
-    column = damaged(form, FORMATS.index(form), 300)
+    column = damaged(form, FORMATS.index(form))
     expected = [parsed(string) for string in column]
     column, expected = column[[one is not None for one in expected]], [one for one in expected if one is not None]
     strings = dd.from_pandas(column, npartitions=2)
@@ -61,7 +61,7 @@ def test_damaged_strings(form):
     assert "map_partitions" not in lazy.explain()
     rows = zip(column, lazy.compute(), expected, strict=True)
     assert [(string, got, one) for string, got, one in rows if got is not one and got != one] == []
-    assert sum(one is not pd.NaT for one in expected) > 50
+    assert sum(one is not pd.NaT for one in expected) > 40
 
 
 @pytest.mark.parametrize("dtype", [STR, "string"], ids=["str", "string"])

@@ -68,6 +68,7 @@ def has_far_strings(column: Any) -> bool:
         return False
     numbers = sorted(set(np.linspace(0, column.npartitions - 1, SAMPLED_PARTITIONS).astype(int).tolist()))
     heads = [column.partitions[number].head(SAMPLED_ROWS, compute=False) for number in numbers]
+    heads = [one[(one < "1678") | (one >= "2262")] for one in heads]  # parsing the others would take longer than reading them
     wide = [one._like(_abi.dk_astype(one._frame, _logical.kind_named("datetime64[s][wide]"))) for one in heads]
     try:
         return any(_logical.wide_type_of(one) is not None for one in compute(wide))
