@@ -115,7 +115,7 @@ def test_map_partitions(meta):
     column = timestamps(1).dt.strftime(STAMP)
     lazy = dd.from_pandas(column, npartitions=3).map_partitions(pd.to_datetime, format=STAMP, meta=meta)
     expected = pd.to_datetime(column, format=STAMP)
-    name, dtype = meta if isinstance(meta, tuple) else ("t", meta or expected.dtype)
+    name, dtype = meta if isinstance(meta, tuple) else (None, meta) if meta else ("t", expected.dtype)
     assert_native_and_equal(lazy, expected.astype(dtype).rename(name))
 
 

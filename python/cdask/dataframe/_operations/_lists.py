@@ -23,7 +23,6 @@ from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from ._accessor_calls import native_call
 from ._nested_columns import exploded_rows, is_exploded_natively, list_method, with_suffix
-from ._patterns import plain_series
 from ._reduced import reduced
 
 
@@ -50,7 +49,7 @@ def part_of(texts: Any, name: str, pat: str | None, n: int, regex: bool | None, 
 def found_natively(texts: Any, pat: Any, flags: Any) -> Any:
     if isinstance(pat, re.Pattern) and not flags:
         pat, flags = pat.pattern, pat.flags
-    return native_call("str.findall", plain_series(texts), {"pat": pat, "flags": flags}) if is_str(texts.dtype) else None
+    return native_call("str.findall", texts, {"pat": pat, "flags": flags}) if is_str(texts.dtype) else None
 
 
 def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> Any:

@@ -89,7 +89,7 @@ def mapped_natively(column: Any, meta: Any, options: dict[str, Any]) -> Any:
         if any(part in str(options.get("format")) for part in ("%f", "%z", "ISO8601")):  # the values decide the dtype
             return None
         return converted_natively(column, time_type_of(column, None, options), options)
-    example = as_described(meta, column.name)
+    example = as_described(meta)
     if not isinstance(example, pd.Series) or far_example(example, None) is not None:
         return None
     made = converted_natively(column, example.dtype, options)
