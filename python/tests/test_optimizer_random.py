@@ -15,7 +15,8 @@ import cdask
 RULES = ["unused_sort", "unused_index", "filter_pushdown", "join_order", "runtime_filters", "top_k", "distinct_aggregate",
          "hash_aggregate", "unordered_distinct", "late_materialization", "limit_pushdown",
          "aggregate_pushdown", "split_scans", "join_pipeline", "nunique_to_min_max", "join_elimination",
-         "split_shared", "unused_repartition", "encode_group_keys", "partition_pruning", "map_pushdown", "file_skipping"]
+         "split_shared", "unused_repartition", "encode_group_keys", "partition_pruning", "map_pushdown", "map_pruning",
+         "file_skipping"]
 SEEDS = range(*map(int, os.environ.get("CDASK_RANDOM_QUERIES", "200").split(":")))
 NBATCHES = 4
 

@@ -18,7 +18,8 @@ enum {
 struct plan_root {
     const struct dk_expression *frame;
     unsigned required;
-    int64_t limit; /* only so many first rows are observed; 0: all */
+    int64_t limit;       /* only so many first rows are observed; 0: all */
+    int32_t npartitions; /* in which they are looked for */
     int64_t nrows; /* set by optimize() for a cluster: probably no more come out; 0: not known */
     bool may_have_pieces; /* set likewise: more partitions than it was built with are its pieces */
 };

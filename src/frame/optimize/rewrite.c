@@ -234,6 +234,7 @@ static const struct rowset *copy_map(struct dag *dag, struct dag_node *node)
         return node->rows;
     copy.call = &call;
     copy.left = call.lazy[0]->rows;
+    copy.npartitions = copy.left->npartitions;
     return dag_rows(dag, &copy);
 }
 

@@ -22,6 +22,7 @@ void rule_aggregate_pushdown(struct dag *dag);   /* aggregate_pushdown.c */
 void rule_split_scans(struct dag *dag);          /* split_scans.c */
 void rule_partition_pruning(struct dag *dag);    /* partition_pruning.c */
 void rule_map_pushdown(struct dag *dag);         /* map_pushdown.c */
+void rule_map_pruning(struct dag *dag);          /* map_pruning.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 /* The last: no rule knows pipelined joins. (join_pipeline.c) */
@@ -73,7 +74,7 @@ void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
 const struct col *runtime_filter_of(struct dag *dag, const struct col *target,
                                     const struct col *keys) DK_NODISCARD;
 
-/* Takes a DAG that has not been analyzed, and leaves it analyzed. (unused_maps.c) */
+/* Takes a DAG that has not been analyzed, and leaves it analyzed. (map_pruning.c) */
 void remove_unused_maps(struct dag *dag);
 
 #endif

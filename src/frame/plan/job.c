@@ -36,6 +36,7 @@ static dk_status add_root(struct job *job, struct vector *places, const struct d
         return DK_OK;
     struct plan_root root = {
         .frame = frame, .required = REQUIRES_INDEX | REQUIRES_ORDER, .limit = wanted.nrows};
+    root.npartitions = wanted.npartitions;
     if (wanted.by_partition || (wanted.nrows && wanted.npartitions < frame->rows->npartitions))
         root.required = REQUIRES_ALL;
     DK_TRY(vector_append(places, &place, 1));
