@@ -5,13 +5,14 @@
 #include "base/error.h"
 #include "column/functions/nested.h"
 #include "column/functions/text.h"
+#include "column/functions/translated.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions, comparison_functions, logic_functions,      number_functions,
     text_functions,       time_functions,       choice_functions,     missing_functions,
     conversion_functions, pattern_functions,    membership_functions, replacement_functions,
     logical_functions,    nested_functions,     letter_functions,     split_functions,
-    edit_functions,       time_text_functions,
+    edit_functions,       time_text_functions,  checked_functions,    case_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

@@ -1,5 +1,6 @@
 #include "frame/exec/dictionary_codes.h"
 
+#include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
 
 static bool is_constant(const struct program *program, int32_t reg)
@@ -13,10 +14,12 @@ static bool is_constant(const struct program *program, int32_t reg)
 }
 
 /* A categorical result would get the entries of the dictionary as its categories. */
-static bool step_takes_codes(const struct morsel *morsel, const struct step *step)
+static bool step_takes_codes(const struct morsel *morsel, const struct step *step, int32_t input)
 {
     if (step->kind != STEP_CALL)
         return step->kind == STEP_TAKE;
+    if (function_is_call_where(step->function))
+        return input >= WHERE_COLUMNS;
     if (morsel->joined[step->out])
         return true;
     for (int32_t i = 1; i < step->ninputs; i++)
@@ -44,7 +47,7 @@ bool codes_suit(const struct morsel *morsel, int32_t reg)
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
         for (int32_t k = 0; k < step->ninputs; k++)
-            if (step->inputs[k] == reg && !step_takes_codes(morsel, step))
+            if (step->inputs[k] == reg && !step_takes_codes(morsel, step, k))
                 return false;
     }
     return true;

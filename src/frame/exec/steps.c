@@ -2,8 +2,10 @@
 
 #include <string.h>
 
+#include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
+#include "frame/exec/call_where.h"
 #include "frame/exec/dictionary_codes.h"
 #include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
@@ -388,9 +390,11 @@ dk_status morsel_call(const struct morsel *morsel, const struct step *step,
     return step->function->kernel(step->function, inputs, step->ninputs, out, err);
 }
 
-static dk_status call(const struct morsel *morsel, const struct step *step, struct vec *out,
-                      dk_error *err)
+static dk_status call(const struct morsel *morsel, const struct step *step, const dk_task *task,
+                      struct vec *out, dk_error *err)
 {
+    if (function_is_call_where(step->function))
+        return call_where(morsel, step, task, out, err);
     if (codes_are_in(morsel, step->inputs[0]))
         return codes_call(morsel, step, out, err);
     return morsel_call(morsel, step, morsel_view(morsel, step->inputs[0]), out, err);
@@ -405,7 +409,8 @@ static bool show_call(const struct morsel *morsel, const struct step *step, stru
     return step->function->window(inputs, morsel->vecs[step->out].type, view);
 }
 
-static dk_status run_step(struct morsel *morsel, const struct step *step, dk_error *err)
+static dk_status run_step(struct morsel *morsel, const struct step *step, const dk_task *task,
+                          dk_error *err)
 {
     if (step->kind == STEP_SELECT) { /* which has no register */
         select_rows(morsel, step);
@@ -455,7 +460,7 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, dk_err
     case STEP_CALL:
         if (step->function->window && show_call(morsel, step, view))
             return DK_OK;
-        status = call(morsel, step, out, err);
+        status = call(morsel, step, task, out, err);
         break;
     case STEP_SELECT:
     case STEP_EXPAND:
@@ -471,7 +476,7 @@ static dk_status run_timed(struct morsel *morsel, const struct step *step, const
     bool is_kernel = step->ninputs > 0;
     int64_t begin_ns = is_kernel ? task_kernel_begin(task) : 0;
     counters_add(&morsel->counters, COUNTER_INPUT, 0, 0); /* columns are read between steps */
-    DK_TRY(run_step(morsel, step, err));
+    DK_TRY(run_step(morsel, step, task, err));
     counters_add(&morsel->counters, counter_of_step(morsel->program, step),
                  domain_nrows(morsel, step->domain), 0);
     if (!is_kernel || !task->profile)

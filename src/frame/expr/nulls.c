@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "column/functions/translated.h"
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
 #include "frame/expr/origins.h"
@@ -54,7 +55,8 @@ static void visit_call(struct walk *walk, const struct col *call)
     if (call->ninputs == 2 && is_one_of(name, choices))
         note(walk, DK_NULLS_LIKELY);
     /* The results of a lookup are its values, whatever the keys lack. */
-    for (int32_t i = strcmp(name, "lookup") == 0 ? 2 : 0; i < call->ninputs; i++)
+    int32_t end = function_is_call_where(call->function) ? WHERE_VALUES + 1 : call->ninputs;
+    for (int32_t i = strcmp(name, "lookup") == 0 ? 2 : 0; i < end; i++)
         visit(walk, call->inputs[i]);
 }
 

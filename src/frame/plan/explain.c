@@ -2,6 +2,7 @@
 #include "frame/plan/explain.h"
 
 #include "base/redact.h"
+#include "column/functions/translated.h"
 #include "column/levels.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/date32.h"
@@ -41,7 +42,8 @@ static void put_method(struct text *text, const struct col *col, int levels)
     if (col->function->is_attribute)
         return;
     text_putc(text, '(');
-    for (int32_t i = 1; i < col->ninputs; i++) {
+    int32_t nshown = function_is_call_where(col->function) ? WHERE_ARGUMENT : col->ninputs;
+    for (int32_t i = 1; i < nshown; i++) {
         text_puts(text, i > 1 ? ", " : "");
         put_part(text, col->inputs[i], levels - 1);
     }

@@ -293,6 +293,47 @@ static void test_other_rows_do_not(void **state)
     days_remove(&days);
 }
 
+/* The first column, and a count of its rows in the function's `user`. */
+static dk_status count_calls(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                             dk_error *err)
+{
+    *(int64_t *)dk_task_user(task) += dk_table_nrows(args[0].as.table);
+    return same(task, args, nargs, result, err);
+}
+
+/* A row-wise function gets no rows if it is unused, the first ones under a limit, and with
+ * "call_where" those of a mask. */
+static void test_only_needed_rows(void **state)
+{
+    (void)state;
+    struct days days;
+    int64_t nrows = 0;
+    days_make(&days, 1);
+    dk_context *dk = open_context();
+    assert_int_equal(dk_register(dk, "count_calls", count_calls, &nrows, NULL), DK_OK);
+    dk_frame df = days_read(dk, &days), high = dk_col(df, "high");
+    dk_table *meta = meta_of(high);
+    dk_frame wide = dk_assign(df, "made", dk_map_rows(high, "count_calls", NULL, 0, meta));
+    double sum = value_of(dk_sum(high)), most = value_of(dk_max(high));
+    assert_true(value_of(dk_sum(dk_col(wide, "high"))) == sum);
+    assert_int_equal(nrows, 0);
+    dk_table_unref(compute(dk_limit(wide, 3, 1), "sync"));
+    assert_int_equal(nrows, 3);
+    dk_frame inputs[] = {dk_neg(high), dk_eq(high, dk_float(dk, most)), dk_text(dk, "count_calls"),
+                         dk_text(dk, ""), high};
+    double mixed = value_of(dk_sum(dk_call("call_where", inputs, 5)));
+    assert_in_range(nrows, 4, 10);
+    assert_float_equal(mixed, 2 * most * (double)(nrows - 3) - sum, 1e-3);
+    inputs[2] = dk_text(dk, "count_rows");
+    inputs[1] = dk_notna(high);
+    assert_fails(dk_call("call_where", inputs, 5), DK_EALIGN, "returned 1 rows");
+    inputs[2] = dk_text(dk, "absent");
+    assert_fails(dk_call("call_where", inputs, 5), DK_EKEY, "which this process lacks");
+    dk_table_unref(meta);
+    dk_close(dk);
+    days_remove(&days);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -304,6 +345,7 @@ int main(void)
         cmocka_unit_test(test_what_does_not_conform),
         cmocka_unit_test(test_rows_go_with_the_frame),
         cmocka_unit_test(test_other_rows_do_not),
+        cmocka_unit_test(test_only_needed_rows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

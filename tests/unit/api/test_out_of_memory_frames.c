@@ -190,8 +190,36 @@ static dk_status mapping_rows(dk_context *dk, struct trial *trial)
         status = compute_rows(dk_size(dk_groupby(number, dk_isna(dk_isna(made)))), 1);
     if (status == DK_OK)
         status = compute_rows(dk_map_batches(number, "give_last", NULL, 0, meta), FOREIGN_NROWS);
+    if (status == DK_OK)
+        status = compute_rows(dk_limit(dk_add(made, number), 1, 1), 1);
+    if (status == DK_OK)
+        status = compute_rows(dk_col(wide, "number"), FOREIGN_NROWS);
     dk_table_unref(meta);
     return status;
+}
+
+static dk_status give_first(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    (void)nargs;
+    return give_last(task, args, 1, result, err);
+}
+
+/* The calls that a function of another language is translated to. */
+static dk_status translating(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(dk_register(dk, "give_first", give_first, NULL, NULL));
+    DK_TRY(foreign_frame(dk, NULL, 1, &df));
+    dk_frame number = dk_astype(dk_col(df, "number"), DK_FLOAT64), two = dk_int(dk, 2);
+    dk_frame rounded = dk_call("try_round", (dk_frame[]){number, two}, 2);
+    dk_frame square = dk_call("try_pow", (dk_frame[]){dk_call("try_trunc", &rounded, 1), two}, 2);
+    dk_frame strings = dk_call("try_format", (dk_frame[]){number, two}, 2);
+    dk_frame mask = dk_gt(square, two);
+    dk_frame inputs[] = {dk_call("case", (dk_frame[]){mask, strings}, 2), dk_notna(mask),
+                         dk_text(dk, "give_first"), dk_text(dk, ""), strings};
+    return compute_rows(dk_call("call_where", inputs, 5), FOREIGN_NROWS);
 }
 
 /* Each partition gets the result of a delayed call, and the calls share another. */
@@ -354,6 +382,7 @@ static const struct scenario scenarios[] = {
     {"whole_frames", whole_frames},
     {"mapping", mapping},
     {"mapping_rows", mapping_rows},
+    {"translating", translating},
     {"mapping_delayed_calls", mapping_delayed_calls},
     {"mapping_to_scalars", mapping_to_scalars},
     {"asking", asking},

@@ -3,6 +3,7 @@
 #include "elementwise_support.h"
 
 #include "column/functions/text.h"
+#include "column/functions/translated.h"
 #include "column/kernels/strings/text.h"
 
 static const struct column_function *const tables[] = {
@@ -10,7 +11,7 @@ static const struct column_function *const tables[] = {
     text_functions,       time_functions,       choice_functions,     missing_functions,
     conversion_functions, pattern_functions,    membership_functions, replacement_functions,
     logical_functions,    letter_functions,     split_functions,      edit_functions,
-    time_text_functions,
+    time_text_functions,  checked_functions,    case_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 
