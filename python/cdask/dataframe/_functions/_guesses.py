@@ -217,6 +217,7 @@ class Checked:
         self.objects = {label for label, of in types.items() if _carried.is_objects(of)}
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
         self.checks_index, self.has_plain_index, self.widened = checks_index, has_plain_index, widened
+        self.is_users = guess.warns
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
@@ -264,6 +265,9 @@ class Checked:
         expected = zip(labels_of(self.meta), columns_of(self.meta), strict=True)
         for i, (column, (label, like)) in enumerate(zip(columns_of(made), expected, strict=True)):
             family = ANY if label in self.unchecked else family_of_example(like)
+            if self.has_new_gaps(column, like.dtype):
+                misfits[i] = column.astype("float64")
+                continue
             like = as_numbers(like) if like.dtype == OBJECT and family in ("bool", "number") else like
             narrowed = fitted(column, like.dtype) if column.dtype == np.int64 and like.dtype in self.widened else column
             fitting = conformed(narrowed, like.dtype, family, label in self.known.real)
@@ -277,6 +281,11 @@ class Checked:
         if misfits:
             raise self.misfit_of_columns(misfits, made.index)
         return result
+
+    def has_new_gaps(self, column: pd.Series, wanted: Any) -> bool:
+        """Whether narrow integers have missing values that nobody expects. Arithmetic would wrap them, and pandas has floats."""
+        is_narrow = isinstance(wanted, np.dtype) and wanted.kind in "iu" and wanted.itemsize < 8
+        return self.is_users and is_narrow and wanted not in self.widened and column.dtype.kind in "iu" and column.hasnans
 
     def misfit_of_columns(self, misfits: dict[int, pd.Series], index: pd.Index) -> _replay.Misfit:
         labels, columns = labels_of(self.meta), self.examples()
