@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, lakehouse, nested, python_tasks, questions, remote, shuffles
+from rows import cluster, functions, lakehouse, nested, python_tasks, questions, remote, shuffles
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -88,6 +88,13 @@ def means(results: Results) -> str:
 def tpch(results: Results) -> str:
     return markdown_table(["query", *ENGINES], [[name[1:], *(seconds_and_peak(turns, label) for label in ENGINES)]
                                                 for name, turns in results["tpch"].items()])
+
+
+@table
+def user_functions(results: Results) -> str:
+    return markdown_table(["function", *functions.LIBRARIES], [
+        [words, *figures(medians(results[f"functions {name}"], "seconds"), functions.LIBRARIES)]
+        for name, words in functions.PROGRAMS.items()])
 
 
 @table

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
-from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, growth, lakehouse, metg, nested, page,
+from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, lakehouse, metg, nested, page,
                   parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated, sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
@@ -24,7 +24,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "example": frames.measure_example, "filter": frames.measure_filter,
         "sorting": sorting.measure_sorting, "analysis": analysis.measure_analysis,
         "everyday": everyday.measure_everyday,
-        "files": files.measure_files,
+        "files": files.measure_files, "functions": functions.measure_functions,
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
         "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
@@ -38,7 +38,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
 # The rows of docs/performance.md.
-DEFAULT_ROWS = ("example,spread,memory,filter,questions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,processes,"
+DEFAULT_ROWS = ("example,spread,memory,filter,questions,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,processes,"
                 "python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
