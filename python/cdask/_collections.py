@@ -2,7 +2,7 @@
 import ctypes
 import os
 
-from . import _abi, _compute, _context, _dask_protocol, _errors, _shown
+from . import _abi, _compute, _context, _dask_protocol, _errors, _replay, _shown
 from ._dot import with_attributes
 from ._tasks import filled
 from ._traversal import collect, is_collection
@@ -152,10 +152,16 @@ def explain(*args, analyze=False, **options):
     """
     frames, count = frames_of(args)
     if analyze:
-        return _shown.Text(_compute.analyzed(frames, count, **options))
+        return with_notes(_compute.analyzed(frames, count, **options), frames.lazies)
     if options:
         raise TypeError(f"explain() takes {', '.join(options)} only with analyze=True")
-    return _shown.Text(_compute.explained(frames, count))
+    return with_notes(_compute.explained(frames, count), frames.lazies)
+
+
+def with_notes(text, lazies):
+    """An explanation, followed by what became of the user's functions."""
+    notes = "".join(f"  {one}\n" for one in _replay.notes_behind(lazies))
+    return _shown.Text(f"{text.rstrip()}\nfunctions\n{notes}" if notes else text)
 
 
 def visualize(*args, filename="mydask", format=None, color=None, rankdir=None, full_keys=False,

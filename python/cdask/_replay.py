@@ -266,6 +266,7 @@ class Step:
         self.recorder: Recorder | None = recorder
         self.guesses: dict[tuple[Any, int], Guess] = {}
         self.names: list[Any] = []  # of the guesses of this run
+        self.notes: list[str] = []  # for explain()
         self.inputs: list[Input] = []
         self.given: list[Any] = []  # the caller's own objects, during the call
         self.outputs: list[Any] = []  # once it was replayed
@@ -331,7 +332,7 @@ class Step:
             return
         things = {one: snapshot(one.thing) for one in self.inputs}
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
-        outer, self.names = _running.call, []
+        outer, self.names, self.notes = _running.call, [], []
         _running.call, _running.is_replaying = self, True
         try:
             made = self.recorder.again(*args, **kwargs)
@@ -386,12 +387,37 @@ def refresh(last: Step) -> None:
             step.checked = now
 
 
+def running_step() -> Step | None:
+    if type(_running.call) is tuple:
+        _running.call = Step(*_running.call)
+    return _running.call  # type: ignore[no-any-return]
+
+
+def note(text: str) -> None:
+    """explain() shows it for everything that is made of the running call's result."""
+    if step := running_step():
+        step.notes.append(text)
+
+
+def notes_behind(things: Iterable[Any]) -> list[str]:
+    """Those of earlier calls come first."""
+    notes: list[str] = []
+    stack = [(origin.step, False) for origin in map(origin_of, things) if origin][::-1]
+    seen = set()
+    while stack:
+        step, is_due = stack.pop()
+        if is_due:
+            notes += dict.fromkeys(step.notes)
+        elif step not in seen:
+            seen.add(step)
+            stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
+    return notes
+
+
 def new_guess(name: Any, warns: bool) -> Guess | None:
     """The guess for a function `name` that the running call maps: in a replay, the one of its earlier run. `warns`: the user is
     told if it is wrong. None: no call is being recorded."""
-    if type(_running.call) is tuple:
-        _running.call = Step(*_running.call)
-    step = _running.call
+    step = running_step()
     if step is None:
         return None
     key = name, step.names.count(name)

@@ -7,6 +7,7 @@ instead of `python`.
 Its first argument is a Call. The others are the results that the Call's slots stand for. For partitions the table comes
 first and the Call last; between them may be the partition's number.
 """
+import binascii
 import contextvars
 import ctypes
 import functools
@@ -19,7 +20,7 @@ import threading
 import types
 from typing import NamedTuple
 
-from . import _abi, _context, _exceptions, _forked, _upcalls, _values
+from . import _abi, _context, _exceptions, _forked, _pickling, _upcalls, _values
 from ._calls import Apply, Call, Slot, filled  # noqa: F401 - pickles of earlier releases name them here
 from ._errors import call as check_call
 
@@ -113,12 +114,20 @@ def _run(task, args, nargs, result, error):
     return _run_here(task, args, nargs, result, error, False)
 
 
+@functools.lru_cache(32)
+def _call_in(text):
+    """A Call that is a string in a plan: its pickle, in base64."""
+    return _pickling.unpickled(binascii.a2b_base64(text))
+
+
 def _run_here(task, args, nargs, result, error, is_on_worker):
     outer, _here.task = getattr(_here, "task", None), task
     try:
         first = args[0]
         if first.kind == _abi.DK_KIND_TABLE:  # the table is a partition
-            answer = _values.object_of(args[nargs - 1]).run([_values.python_of(args[i]) for i in range(nargs - 1)])
+            last = args[nargs - 1]
+            call = _call_in(_values.python_of(last)) if last.kind == _abi.DK_KIND_TEXT else _values.object_of(last)
+            answer = call.run([_values.python_of(args[i]) for i in range(nargs - 1)])
             result[0] = _values.partition_value(answer)
         else:
             call = _values.object_of(first)

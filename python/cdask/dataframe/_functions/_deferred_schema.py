@@ -11,7 +11,7 @@ import functools
 from collections.abc import Callable
 from typing import Any
 
-from ... import _compute, _replay
+from ... import _collections, _compute, _replay
 from ._deferrable import METHODS, OPERATORS, drops_index, is_deferrable, is_selection, writes_no_index
 
 OF_DRAFT = frozenset(("columns", "divisions", "dtype", "dtypes", "known_divisions", "name", "ndim", "npartitions",
@@ -150,7 +150,8 @@ class Deferred:
         if name == "compute":
             return lambda **options: _compute.compute([self], **options)[0]
         if name == "explain":  # a draft is not run
-            return lambda **options: (resolved(self) if options.get("analyze") else plan.draft).explain(**options)
+            return lambda **options: (resolved(self).explain(**options) if options.get("analyze") else
+                                      _collections.with_notes(plan.draft.explain(**options), [self]))
         if name in METHODS or name in WRITERS:
             return functools.update_wrapper(functools.partial(write if name in WRITERS else call, self, name),
                                             getattr(plan.draft, name))

@@ -88,7 +88,7 @@ def tell_guess(method, made):
         return
     types = [str(of) for of in made._types()]
     meta = dict(zip(made._names(), types)) if hasattr(made, "columns") else (made.name, types[0])
-    advise(f"You did not provide metadata: the types of the result are those that the function returned for dummy rows. If "
+    advise(f"You did not provide metadata: the types of the result are inferred from the function and from dummy rows. If "
            f"they are wrong, or to silence this message, pass them: .{method}(func, meta={meta})")
 
 

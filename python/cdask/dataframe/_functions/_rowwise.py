@@ -18,6 +18,7 @@ from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_pos
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, SeriesBase, new_scalar
 from .._support._exact_results import ExactIntegers, with_exact_integers
+from .._support._light_rows import ByFields
 from .._support._typed import Typed
 from .._types._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
@@ -67,7 +68,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     elif len(lazies) > 1:
         lazies = with_rows_of_first(lazies)
         call, rows = _tasks.Call(Apart(call, lazies), (_tasks.Slot(0),), {}, True), beside(lazies)
-    for_user = isinstance(function, ExactIntegers)
+    for_user = isinstance(function, (ExactIntegers, ByFields))
     received = {0: restoring(rows._frame, for_user)} | {i: receiving(lazy, for_user) for i, lazy in enumerate(given, 1)}
     received = {i: convert for i, convert in received.items() if convert}
     build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions

@@ -27,6 +27,7 @@ from .._support._typed import nullable
 from .._types._arrow_backed import with_marks_of
 from .._types._nullable import wide_types_of
 from ._deferred_schema import Calls, Plan, deferred
+from ._first_rows import AfterFirstRows, first_rows_of, with_positions
 from ._fitting import Fitted, are_convertible, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
 from ._guesses import corrected
 from ._meta import as_described, as_meta, example_index, example_of_schema, has_index, is_scalar_meta
@@ -150,8 +151,13 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
 
     def from_first(options: dict[str, Any] | None) -> Any:
         needs_all = keeps_all or shares_python_tasks(mapping.untyped(ResultStore()), count_at_once(options))
+        rest = mapping
+        if not needs_all and options is None and mapping.build is _abi.dk_map_rows and not mapping.given:
+            rest, sample = after_first_rows(mapping)
+            if len(sample) and not any(map(is_unknown, columns_of(sample))):
+                return finish(with_marks_of(rest.typed(complete(sample)), mapping.rows))
         made = (from_all_results(mapping, complete, options or {}, True) if needs_all
-                else from_first_results(mapping, complete, has_values, options))
+                else from_first_results(rest, complete, has_values, options))
         made = with_marks_of(made, mapping.rows)
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
 
@@ -225,6 +231,14 @@ def first_results(mapping: Mapping, options: dict[str, Any] | None, results: lis
         rows = [cells.iloc[i:i + 1] for i in range(len(cells))]
         results += [store.get(row["result"]) for row in rows]
         yield from (unpickled(row["sample"]) for row in rows)
+
+
+def after_first_rows(mapping: Mapping) -> tuple[Mapping, Any]:
+    """Calls a row-wise function for a few rows. Returns the mapping that has their results, and a sample of these."""
+    kept: list[Any] = []
+    (sample,) = first_results(dataclasses.replace(mapping, rows=first_rows_of(mapping.rows)), None, kept)
+    call = _tasks.Call(AfterFirstRows(mapping.call, mapping.rows, kept[0]), (_tasks.Slot(0),), {}, True)
+    return dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows), sample
 
 
 def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool, options: dict[str, Any] | None) -> Any:

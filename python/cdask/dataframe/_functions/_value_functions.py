@@ -2,25 +2,115 @@
 from __future__ import annotations
 
 import copy
+import functools
 from typing import Any
 
 import pandas as pd
 
-from ... import _labels
+from ... import _labels, _tasks
+from .._calls._same_rows import labelled
+from .._support._exact_results import with_exact_integers
+from .._support._light_rows import ByFields, common_type
+from .._translation import _translate
+from .._translation._rows import fields_of
+from .._translation._values import Untranslatable
+from .._types._categories import as_values
 from ._meta import as_described, tell_guess
 from ._methods import Method
 from ._rowwise import rowwise
+from ._translated import note, translated
+
+OF_PANDAS = frozenset(("by_row", "convert_dtype", "engine", "engine_kwargs", "raw", "result_type"))  # parameters of apply()
 
 
 def with_function(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], meta: Any) -> Any:
-    whole = integers_of(rows)
-    called: Any = WithIntegers(method, whole) if whole else copy.copy(method)
-    called.runs_user_code = meta is not None
-    if meta is not None:
-        return rowwise(called, rows, *args, meta=as_described(meta, rows.name if rows.ndim == 1 else None), **kwargs)
-    made = rowwise(called, rows, *args, **kwargs)
-    tell_guess(method.__name__, made)
+    """The function is translated if it can be. Otherwise a function of rows gets only the columns that it reads."""
+    declared = None if meta is None else as_described(meta, rows.name if rows.ndim == 1 else None)
+    function = [*args, *kwargs.values()][0]
+    try:
+        made = rows._of_values(natively(method, rows, args, kwargs, declared))
+    except Untranslatable as reason:
+        note(_tasks.name_of(function), reason)
+        called, rows, args, kwargs = for_python(method, rows, args, kwargs, declared is not None)
+        made = rowwise(called, rows, *args, meta=declared, **kwargs)
+    if meta is None:
+        tell_guess(method.__name__, made)
     return made
+
+
+def arguments_of(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any]) -> tuple[Any, tuple, dict[str, Any], bool]:
+    """The function, its further arguments, and whether it is spared missing values.   Errors: Untranslatable."""
+    names = ["func", "na_action" if method.__name__ == "map" else "axis" if rows.ndim == 2 else "?"]
+    given = {**dict(zip(names, args, strict=False)), **kwargs}
+    ignores_na = method.__name__ == "map" and given.pop("na_action", None)
+    if len(args) > len(names) or "?" in given or "func" not in given or ignores_na not in (False, None, "ignore"):
+        raise Untranslatable(f"these arguments of {method.__name__}()")
+    if refused := sorted(OF_PANDAS & given.keys()):
+        raise Untranslatable(f"the argument {refused[0]}")
+    if rows.ndim == 2 and method.__name__ == "apply":
+        given.pop("axis", None)
+    return given.pop("func"), tuple(given.pop("args", ())) if method.__name__ == "apply" else (), given, bool(ignores_na)
+
+
+def type_of_rows(rows: Any) -> Any:
+    """Errors: Untranslatable."""
+    common = common_type(rows._types()) if rows._names() else None
+    if common is None or not rows.columns.is_unique or rows.columns.nlevels > 1:
+        raise Untranslatable("rows with these columns")
+    return common
+
+
+def calling(method: Method, rows: Any, is_declared: bool, common: Any = None) -> Any:
+    """`common`: the type of whole rows, of which `rows` has only the fields that the function reads."""
+    whole = [] if getattr(common, "kind", None) == "f" else integers_of(rows)
+    called: Any = WithIntegers(method, whole) if whole else copy.copy(method)
+    called.runs_user_code = is_declared
+    return called if common is None else ByFields(called, common)
+
+
+def for_python(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], is_declared: bool) -> tuple[Any, Any, tuple, dict]:
+    """The arguments of rowwise()."""
+    try:
+        _translate.check_enabled()
+        if rows.ndim == 2 and method.__name__ == "apply":
+            function, further, named, _ = arguments_of(method, rows, args, kwargs)
+            common = type_of_rows(rows)
+            some = rows[fields_of(function, rows._names()) or rows._names()[:1]]
+            return calling(method, some, is_declared, common), some, (function, further), named
+    except Untranslatable:
+        pass
+    return calling(method, rows, is_declared), rows, args, kwargs
+
+
+def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], declared: Any) -> Any:
+    """Errors: Untranslatable."""
+    function, further, named, ignores_na = arguments_of(method, rows, args, kwargs)
+    name, slot = _tasks.name_of(function), _tasks.Slot(0)
+
+    def of_column(column: Any, translation: Any, meta: Any) -> Any:
+        options = {"na_action": "ignore"} if ignores_na else {"args": translation.args} if translation.args else {}
+        call = with_exact_integers(calling(method, column, False), (slot, translation.function), translation.kwargs | options)
+        return translated(translation, column, _tasks.Call(*call, True), name, meta)
+
+    if rows.ndim == 1:
+        return of_column(rows, _translate.of_values(rows, function, further, named, ignores_na), declared)
+    labels = rows._names()
+    if method.__name__ == "map":
+        if declared is not None or not labels or not rows.columns.is_unique or rows.columns.nlevels > 1:
+            raise Untranslatable("map() of a dataframe with meta=, or with these columns")
+        each = [_translate.of_values(rows[label], function, further, named, ignores_na) for label in labels]
+        return labelled([of_column(rows[label], one, None) for label, one in zip(labels, each, strict=True)], labels)
+
+    @functools.cache
+    def column_of(label: Any) -> Any:
+        return as_values(rows[label]) if rows[label].dtype == "category" else rows[label]
+
+    common = type_of_rows(rows)
+    translation, fields = _translate.of_rows(column_of, labels, None if common.kind == "O" else common, function, further, named)
+    some = labelled(list(map(column_of, fields)), fields)
+    call = _tasks.Call(calling(method, some, False, common), (slot, translation.function, translation.args), translation.kwargs,
+                       True)
+    return translated(translation, some, call, name, declared)
 
 
 def integers_of(rows: Any) -> list[str | None]:

@@ -18,7 +18,8 @@ from .._types._arrow_backed import kinds_of
 from ._group_builtins import aggregated_by_builtin, composed_of_builtins, is_collected_natively
 from ._group_labels import OF_NOTHING
 from ._group_recipes import aggregate, by_name, composed
-from ._grouped_rows import reduced
+from ._group_translation import of_parts, reduced_natively
+from ._grouped_rows import reduced, without_dasks
 
 OF_NUMPY = {np.sum: "sum", np.min: "min", np.max: "max", np.mean: "mean", np.median: "median", np.prod: "prod"}
 NATIVE = ("sum", "min", "max", "mean", "count", "size", "first", "last", "std", "var", "nunique", "sem", "prod", "median",
@@ -152,6 +153,7 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         return groups._with_keys(collected(groups._plain()), [None] * len(columns_of(groups)))
     if callable(func):
         made = None if args or named.keys() - {"meta"} else aggregated_by_builtin(groups, func, named.get("meta"))
+        made = reduced_natively(groups, "agg", func, args, *without_dasks(named)) if made is None else made
         return reduced(groups, "agg", (func, *args), named) if made is None else made
     parts = parts_of(groups, func, named)
     if parts and all(is_plain(one) for _, _, one in parts):
@@ -163,6 +165,9 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         together = composed(groups, [(column, one, {}) for _, column, one in parts])
     if together:
         return together.labelled([label for label, _, _ in parts])
+    is_mixed = all(is_plain(one) or callable(one) for _, _, one in parts) and not all(is_plain(one) for _, _, one in parts)
+    if is_mixed and not (func is not None and (args or named)) and (made := of_parts(groups, parts)) is not None:
+        return made
     read = list(dict.fromkeys(column for _, column, _ in parts))
     if parts and not groups._is_series and read != groups._own()._names():
         groups = groups[read]  # pandas gets only the columns that are named, also of the keys

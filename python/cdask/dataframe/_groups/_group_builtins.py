@@ -18,6 +18,8 @@ from .._calls._arguments import operand
 from .._calls._native import as_declared, made_of
 from .._functions._meta import as_described, example_index
 from .._functions._user_meta import mapping_of
+from .._translation._bytecode import instructions_of
+from .._translation._translate import is_enabled
 from ._group_labels import is_unobserved
 from ._group_recipes import Composed, Recipe, basic, recipe_of
 
@@ -35,21 +37,18 @@ def is_collected_natively(dtype: Any) -> bool:
     return is_logical or not _carried.is_carried(dtype) and dtype != "category"
 
 
-def has_code_of(func: types.FunctionType, model: Any) -> bool:
-    return func.__code__.co_argcount == 1 and func.__code__.co_code == model.__code__.co_code
-
-
 def unwrapped(func: Any) -> Any:
     """The function that `func` only passes its argument to, as ``lambda s: set(s)`` does; else `func`."""
-    if not isinstance(func, types.FunctionType) or func.__code__.co_kwonlyargcount or len(func.__code__.co_names) != 1:
+    code = func.__code__ if isinstance(func, types.FunctionType) else None
+    if code is None or code.co_argcount != 1 or code.co_kwonlyargcount or not is_enabled():
         return func
-    name, joining = func.__code__.co_names[0], lambda group: "".join(group)
-    if has_code_of(func, lambda group: list(group)):
-        return func.__globals__.get(name, getattr(builtins, name, func))
-    if has_code_of(func, lambda group: group.tolist()) and name in ("tolist", "to_list"):
-        return list
-    if has_code_of(func, joining) and name == "join":
-        return getattr(func.__code__.co_consts[joining.__code__.co_consts.index("")], name, func)
+    match [one[:2] for one in instructions_of(code, code.co_firstlineno)]:
+        case [("global", name), ("local", _), ("call", (1, ())), ("return", _)]:
+            return func.__globals__.get(name, getattr(builtins, name, func))
+        case [("local", _), ("attribute", "tolist" | "to_list"), ("call", (0, ())), ("return", _)]:
+            return list
+        case [("const", str(separator)), ("attribute", "join"), ("local", _), ("call", (1, ())), ("return", _)]:
+            return separator.join
     return func
 
 

@@ -26,6 +26,7 @@ from ._group_recipes import RECIPES, aggregate, of_each_column, of_extremes
 from ._group_row_options import accumulated, is_nth, ranked, shifted
 from ._group_runs import SortedGroups
 from ._group_summaries import described
+from ._group_translation import transformed_natively
 from ._group_windows import windows
 from ._grouped_rows import ONE_A_ROW, Called, changed, chosen, levels_of, reduced, without_dasks
 
@@ -230,6 +231,8 @@ class GroupFunctions:
             return made
         if callable(func) and meta is None:
             tell_guess_of_groups("transform")
+        if callable(func) and (made := transformed_natively(self, func, args, options, meta)) is not None:
+            return made
         return changed(self, "transform", (func, *args), {**options, "meta": meta})
 
     def rank(self: Any, *args: Any, **options: Any) -> Any:

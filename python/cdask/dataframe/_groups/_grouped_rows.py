@@ -32,6 +32,7 @@ from ._group_partials import COUNT, PartialResults, widened
 from ._group_recipes import aggregate, of_distinct_values
 from ._group_slices import transformed
 from ._group_tops import tops
+from ._group_translation import reduced_natively
 
 if TYPE_CHECKING:
     from .._frames import DataFrame, Series
@@ -499,6 +500,10 @@ def group_method(name: str, what: str = "") -> Callable:
                 return made
         if name == "apply" and options.get("meta") is None:
             tell_guess_of_groups(name)
+        if name == "apply" and args and callable(args[0]) and not options.get("include_groups"):
+            named = {key: one for key, one in without_dasks(options)[0].items() if key != "include_groups"}
+            if (made := reduced_natively(self, name, args[0], args[1:], named, options.get("meta"))) is not None:
+                return made
         if name == "apply":
             self, args, options = for_apply(self, args, options)
         self = as_visited(self) if name in ("corr", "cov") else self

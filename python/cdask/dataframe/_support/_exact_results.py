@@ -14,7 +14,8 @@ from ..._pandas_versions import STR, is_str
 
 EXACT_IN_FLOAT = 2**53
 INTEGERS = frozenset((int, np.int64, np.uint64))
-PLAIN: dict[type, Any] = {bool: "bool", int: "int64", float: "float64", str: STR}
+PLAIN: dict[type, Any] = {bool: "bool", int: "int64", float: "float64", str: STR, np.int64: "int64",
+                         np.float64: "float64"}
 
 
 class Long:
@@ -62,16 +63,21 @@ def mapped_in_loop(column: pd.Series, name: str, func: Callable, args: tuple = (
     """Calls the function directly, and looks at its results afterwards: a wrapper would double the calls."""
     values = (column.dropna() if kwargs.get("na_action") else column).to_numpy(object).tolist()
     results = [func(value, *args) for value in values] if args else [func(value) for value in values]
+    return of_results(results, column.index, column.name, functools.partial(getattr(column, name), **kwargs))
+
+
+def of_results(results: list[Any], index: pd.Index, name: Any, method: Callable[[Callable], Any]) -> Any:
+    """What method(function) of pandas gives if the function returns these, one after another."""
     classes = set(map(type, results))
-    if len(results) == len(column) and len(classes) == 1 and (dtype := PLAIN.get(type(results[0]))) is not None:
+    if len(results) == len(index) and len(classes) == 1 and (dtype := PLAIN.get(type(results[0]))) is not None:
         with contextlib.suppress(OverflowError):
             made = results if is_str(dtype) else np.fromiter(results, dtype, len(results))
-            return pd.Series(made, column.index, dtype=dtype, name=column.name, copy=False)
+            return pd.Series(made, index, dtype=dtype, name=name, copy=False)
     has_long = not INTEGERS.isdisjoint(classes) and any(
         type(one) in INTEGERS and not -EXACT_IN_FLOAT <= one <= EXACT_IN_FLOAT for one in results)
     if has_long:
         results = [Long(one) if type(one) in INTEGERS and abs(int(one)) > EXACT_IN_FLOAT else one for one in results]
-    made = getattr(column, name)(functools.partial(next, iter(results)), **kwargs)  # pandas infers the type
+    made = method(functools.partial(next, iter(results)))  # pandas infers the type
     return by_column(unwrapped, made) if has_long else made
 
 

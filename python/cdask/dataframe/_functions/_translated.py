@@ -1,0 +1,114 @@
+"""The column of a translated function: native values, and Python's for the rows that the translation is not certain of."""
+from __future__ import annotations
+
+import binascii
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ... import _abi, _arrow, _pickling, _replay, _tasks
+from ..._pandas_versions import STR
+from .._calls._hive_keys import tell_of_strings
+from .._calls._same_rows import columns_of
+from .._support._typed import Typed
+from .._translation._conditions import native
+from .._translation._translate import Translation
+from .._translation._values import Untranslatable, as_untranslatable
+from .._types._nullable import Restored, is_restored, type_of, types_of, with_types
+from ._fitting import Fitted, numpy_dtype
+from ._guesses import Checked, corrected, family_of_example
+from ._meta import example, example_index
+from ._rowwise import made_of_examples
+from ._user_meta import is_narrow
+
+
+def name_of_type(meta: Any) -> str:
+    """The library's name of the type of an example.   Errors: Untranslatable, translations give no such column."""
+    if not isinstance(meta, pd.Series):
+        raise Untranslatable("a result that is a dataframe")
+    dtype, own = meta.dtype, type_of(meta)
+    if own is _arrow.DATES:
+        return "date"
+    if family_of_example(meta) == "string" and (own is None or isinstance(dtype, pd.StringDtype)):
+        return "str"
+    plain = numpy_dtype(dtype)
+    is_time = own is None and isinstance(dtype, np.dtype) and dtype.kind in "mM"
+    if is_time or isinstance(plain, np.dtype) and plain in (bool, np.int64, np.float64):
+        return str(plain.name)
+    raise Untranslatable(f"a result of the type {dtype}")
+
+
+def is_open(meta: Any, rows: Any) -> bool:
+    """Whether the real results decide their type in spite of `meta`."""
+    return isinstance(meta, pd.Series) and (meta.dtype == np.dtype(object) or is_narrow(meta, rows))
+
+
+class OfSomeRows:
+    """Runs a call with the table that "call_where" passes, which has neither the names of the columns nor the index."""
+
+    def __init__(self, call: _tasks.Call, rows: Any) -> None:
+        self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
+        self.restore = Restored({i: _arrow.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
+        self.index = example_index(rows._frame)  # for a correction of the guess
+
+    def __call__(self, table: pd.DataFrame) -> Any:
+        table = self.restore(table).set_axis(self.names, axis=1)
+        made = self.call.run([table.iloc[:, 0] if self.is_series else table])
+        return made.set_axis(self.index.take(np.zeros(len(made), np.intp)))
+
+
+def without_index(call: _tasks.Call, is_date: bool, table: pd.DataFrame) -> Any:
+    made = call.run([table]).reset_index(drop=True)
+    return made.astype("datetime64[ns]") if is_date else made
+
+
+def on_partition(function: Any) -> _tasks.Call:
+    return _tasks.Call(function, (_tasks.Slot(0),), {}, True)
+
+
+def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: Any, guess: Any) -> Any:
+    """Errors: Untranslatable."""
+    wanted = name_of_type(meta)
+    with as_untranslatable():
+        values, mask = translation.column(wanted)
+        if mask is not None:
+            checked = Checked(on_partition(OfSomeRows(call, rows)), guess, meta, {}, False, True)
+            whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
+            columns = [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
+                       for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
+            pickle = binascii.b2a_base64(_pickling.pickled(whole)).decode()
+            _tasks.begin()
+            values = native("call_where", values, mask, "python", pickle, *columns)
+        return with_types(values, types_of(meta)).rename(meta.name)
+
+
+def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
+    """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
+    settles the type of the result, dummy rows do.   Errors: Untranslatable."""
+    is_declared = declared is not None and not is_open(declared, rows)
+    if is_declared:
+        name_of_type(declared)
+    guess, index = _replay.new_guess(name, warns=True), example_index(rows._frame)
+    if (meta := corrected(guess)) is None:
+        dtype = declared.dtype if is_declared else None if rows._received else translation.plain_type
+        meta = made_of_examples(call, rows._example(), [rows]) if dtype is None else example(
+            pd.api.types.pandas_dtype(STR if dtype == "str" else dtype), index)
+        named = rows if declared is None else declared
+        meta = meta.rename(named.name if named.ndim == 1 else None) if meta.ndim == 1 else meta
+    typed = on_partition(Fitted(call, meta) if is_declared else Typed(call, meta, only_missing=True))
+    try:
+        made = with_python(translation, rows, typed, meta, guess)
+    except Untranslatable as reason:
+        note(name, reason)
+        call.received = {0: rows._received} if rows._received else None
+        return rows._mapped(typed, _tasks.register_name(name), meta, _abi.dk_map_rows, guess=guess)
+    note(name, None)
+    tell_of_strings(rows)
+    return made
+
+
+def note(name: str, reason: Untranslatable | None) -> None:
+    """For explain()."""
+    place = f" in line {reason.line}" if reason and reason.line else ""
+    _replay.note(f"{name}: not translated because of {reason}{place}" if reason else f"{name}: translated")

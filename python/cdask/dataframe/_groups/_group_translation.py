@@ -1,0 +1,179 @@
+"""Functions of groups that consist of aggregations and arithmetic, as native expressions."""
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+
+from ... import _abi, _tasks
+from .._calls._same_rows import labelled, side_by_side
+from .._expression._kinds import new_series
+from .._functions._meta import as_described
+from .._functions._translated import note
+from .._translation._aggregates import Aggregate, GroupColumn, GroupFrame, Record, checked
+from .._translation._conditions import native
+from .._translation._translate import Translation
+from .._translation._values import INTEGERS, NUMBERS, Untranslatable, as_untranslatable, stored, value_of
+from ._group_labels import has_categories
+
+
+@dataclasses.dataclass
+class PlainGroups:
+    """The Groups of _aggregates.py."""
+
+    groups: Any
+    is_per_row: bool
+
+    def of(self, column: Any) -> Any:
+        return self.groups._of(column)
+
+    def aggregate(self, column: Any, name: str, options: dict[str, Any], is_per_row: bool) -> Any:
+        groups = self.of(column)._plain()
+        made = getattr(groups, name)(**options)
+        return new_series(_abi.dk_transform(groups._frame, made._frame)) if is_per_row else made
+
+
+def check_keys(groups: Any) -> None:
+    """The function also gets groups without rows there."""
+    if not groups._keys or "bins" in groups._options or any(map(has_categories, groups._keys)):
+        raise Untranslatable("groups by categories or by time")
+
+
+def lazy_of(thing: Any, is_per_row: bool) -> Any:
+    if isinstance(thing, Aggregate):
+        return thing.lazy(is_per_row)
+    if is_per_row and isinstance(thing, GroupColumn) and thing.mask is None:
+        return thing.lazy
+    if type(thing) not in NUMBERS or isinstance(thing, (bool, np.bool_)):
+        raise Untranslatable("a result that is no aggregate")
+    return stored(thing)
+
+
+def result_of(translation: Translation, value: Any, is_per_row: bool) -> Any:
+    """One lazy Series. Constants take the type of what the other branches give."""
+    cases = [(condition, lazy_of(thing, is_per_row)) for condition, thing in value]
+    dtypes = {one.dtype for _, one in cases if type(one) not in NUMBERS}
+    if len(cases) == 1 and dtypes:
+        return cases[0][1]
+    is_whole = all(type(one) in INTEGERS for _, one in cases if type(one) in NUMBERS) and dtypes <= {np.dtype(np.int64)}
+    if len(cases) == 1 or not is_whole and dtypes - {np.dtype(np.float64)}:
+        raise Untranslatable("a constant result, or results of several types")
+    return translation.scope.chosen([(condition, one if is_whole or type(one) not in NUMBERS else float(one))
+                                     for condition, one in cases], True)
+
+
+def translated(groups: Any, rows: Any, func: Callable, args: tuple, kwargs: dict[str, Any], is_per_row: bool) -> Any:
+    """What the function gives for the groups of `rows`: a value for each group, as _plain() gives them, or for each row.
+    Errors: Untranslatable."""
+    if rows.ndim == 2 and not (rows._names() and rows.columns.is_unique and rows.columns.nlevels == 1):
+        raise Untranslatable("groups with these columns")
+    translation = Translation(None, func, args, kwargs, rows._names() if rows.ndim == 2 else ())
+    plain = PlainGroups(groups, is_per_row)
+    value = translation.run(value_of(GroupColumn(plain, checked(rows)) if rows.ndim == 1 else GroupFrame(plain, rows)),
+                            is_compacted=False)
+    if translation.scope.doubts or translation.has_unseen("handler") or not value:
+        raise Untranslatable("an exception that a group may raise")
+    if len(value) > 1 or not isinstance(record := value[0].thing, Record):
+        return result_of(translation, value, is_per_row)
+    columns = [one.lazy(False) for one in record.items.values()]
+    if is_per_row or not record.is_series or not all(one.dtype in (np.int64, np.float64) for one in columns):
+        raise Untranslatable("a result that is no aggregate")
+    common = np.result_type(*(one.dtype for one in columns))
+    return labelled([one.astype(common) for one in columns], list(record.items))
+
+
+def as_declared(made: Any, meta: Any) -> Any:
+    """With the names and types of `meta`.   Errors: Untranslatable, only the values tell whether they fit these."""
+    if meta is None:
+        return made
+    meta = as_described(meta, made.name if made.ndim == 1 else None)
+    if meta.ndim != made.ndim or meta.ndim == 2 and list(meta.columns) != made._names():
+        raise Untranslatable("a meta with other columns")
+    if made.ndim == 2:
+        return labelled([as_declared(made[name], meta[name]) for name in made._names()], made._names())
+    if meta.dtype == np.float64 and made.dtype == np.int64:
+        made = native("astype", made, "float64")
+    if meta.dtype not in (made.dtype, np.dtype(object)):
+        raise Untranslatable(f"meta, which has another type than {made.dtype}")
+    return made.rename(meta.name)
+
+
+def attempted(functions: list[Any], build: Callable[[], Any]) -> Any:
+    """build(), or None if one of the functions cannot be translated. explain() says which."""
+    name = ", ".join(dict.fromkeys(map(_tasks.name_of, functions)))
+    try:
+        with as_untranslatable():
+            made = build()
+    except Untranslatable as reason:
+        note(name, reason)
+        return None
+    note(name, None)
+    return made
+
+
+def with_keys_only(groups: Any, column: Any) -> Any:
+    """Rows without a key are in no group."""
+    for key in groups._keys if groups._options.get("dropna") is not False else ():
+        if _abi.dk_frame_column_nulls(key._frame, 0) != _abi.DK_NULLS_NONE:
+            column = column.where(key.notna())
+    return column
+
+
+def by_column(groups: Any, compute: Callable[[Any], Any]) -> Any:
+    own = groups._own()
+    if own.ndim == 1:
+        return compute(own).rename(own.name)
+    if not own._names() or own.columns.nlevels > 1:
+        raise Untranslatable("groups with these columns")
+    return labelled([compute(own[name]) for name in own._names()], own._names())
+
+
+def of_column(groups: Any, column: Any, func: Callable, args: tuple, kwargs: dict[str, Any], is_per_row: bool) -> Any:
+    made = translated(groups, column, func, args, kwargs, is_per_row)
+    if made.ndim == 2:
+        raise Untranslatable("a result that is no aggregate")
+    return with_keys_only(groups, made) if is_per_row else made
+
+
+def transformed_natively(groups: Any, func: Callable, args: tuple, kwargs: dict[str, Any], meta: Any) -> Any:
+    """transform(), or None."""
+    def build() -> Any:
+        check_keys(groups)
+        return as_declared(by_column(groups, lambda one: of_column(groups, one, func, args, kwargs, True)), meta)
+    return attempted([func], build)
+
+
+def reduced_natively(groups: Any, name: str, func: Callable, args: tuple, kwargs: dict[str, Any], meta: Any) -> Any:
+    """apply() or agg() of one function, or None."""
+    def build() -> Any:
+        check_keys(groups)
+        numbered = groups._with_positions()
+        if groups._is_series or name == "agg":
+            made = by_column(groups, lambda one: of_column(numbered, one, func, args, kwargs, False))
+        else:
+            made = translated(numbered, groups._own(), func, args, kwargs, False)
+            made = made.rename(None) if made.ndim == 1 else made
+        if groups._options.get("as_index") is False and name == "apply":
+            raise Untranslatable("as_index=False")
+        return numbered._with_keys(as_declared(made, meta), [None] * len(made._names()))
+    return attempted([func], build)
+
+
+def of_parts(groups: Any, parts: list[tuple[Any, Any, Any]]) -> Any:
+    """agg() of several columns and aggregates, of which some are functions, or None. `parts` are as in _group_aggregates.py."""
+    def column_of(numbered: Any, name: Any, func: Any) -> Any:
+        if not groups._is_series and name not in groups._rows._names():
+            raise Untranslatable(f"{name!r}, which is no column")
+        column = groups._rows if groups._is_series else groups._rows[name]
+        if callable(func):
+            return of_column(numbered, column, func, (), {}, False)
+        return PlainGroups(numbered, False).aggregate(column, func, {}, False)
+
+    def build() -> Any:
+        check_keys(groups)
+        numbered = groups._with_positions()
+        made = side_by_side([column_of(numbered, name, func) for _, name, func in parts], [label for label, _, _ in parts])
+        return numbered._with_keys(made, [None] * len(parts))
+    return attempted([func for _, _, func in parts if callable(func)], build)

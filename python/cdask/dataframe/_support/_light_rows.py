@@ -1,0 +1,47 @@
+"""apply(axis=1) of a function that only reads fields. A dict serves it as well as a Series, and is made far sooner."""
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ._exact_results import of_results
+
+
+class Fields(dict[Any, Any]):
+    __slots__ = ()
+    __getattr__ = dict.__getitem__
+
+
+def common_type(dtypes: list[Any]) -> Any:
+    """The dtype of a row. None: it depends on the version of pandas, or is another type than objects and NumPy's numbers."""
+    if all(isinstance(of, np.dtype) and of.kind in "iuf" for of in dtypes):
+        return np.result_type(*dtypes)
+    kinds = {of.kind for of in dtypes}
+    is_mixed = all(isinstance(of, np.dtype) for of in dtypes) and kinds != {"b"}
+    has_strings = any(isinstance(of, pd.StringDtype) or of == np.dtype(object) for of in dtypes)
+    return np.dtype(object) if is_mixed or has_strings else None
+
+
+class ByFields:
+    """Gets the columns that the function reads. `common` is the type of whole rows. `method` is pandas' apply(), as in
+    _value_functions.py."""
+
+    __name__, keeps_rows, needs_all = "apply_to_fields", True, False
+
+    def __init__(self, method: Any, common: Any) -> None:
+        self.method, self.common, self.runs_user_code = method, common, method.runs_user_code
+
+    def __call__(self, rows: pd.DataFrame, func: Callable, args: tuple = (), **kwargs: Any) -> Any:
+        if rows.empty:
+            return pd.Series([], rows.index, dtype=object)
+        prepared = getattr(self.method, "prepared", lambda same: same)(rows)
+        are_objects = np.dtype(object) in (self.common, *prepared.dtypes)
+        columns = [column.to_numpy(object).tolist() if are_objects else column.to_numpy(self.common)
+                   for _, column in prepared.items()]
+        labels, call = list(rows.columns), functools.partial(func, **kwargs) if kwargs else func
+        results = [call(Fields(zip(labels, values, strict=True)), *args) for values in zip(*columns, strict=True)]
+        return of_results(results, rows.index, None, functools.partial(rows.iloc[:, :1].apply, axis=1))

@@ -1,0 +1,1 @@
+"""Translates pure Python functions into native expressions. README.md explains how."""

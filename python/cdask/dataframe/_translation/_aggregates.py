@@ -1,0 +1,245 @@
+"""What a function of one group does with its columns: arithmetic, aggregations, and arithmetic of these.
+
+The operators and methods are those of the lazy Series of all rows. No row can be in doubt, because a group is computed whole.
+"""
+from __future__ import annotations
+
+import dataclasses
+import functools
+import operator
+from collections.abc import Callable
+from typing import Any, Protocol
+
+import numpy as np
+import pandas as pd
+
+from ._bytecode import dict_of, dict_with_keys
+from ._numbers import ARITHMETIC, BITWISE, COMPARISONS, OF_C
+from ._rows import is_label
+from ._values import NUMBERS, Column, Scope, Symbol, Untranslatable, constant, kind_of, named_rules, rule
+
+OF_NUMBERS = "sum mean std var median quantile min max"
+OF_EACH_ROW = "abs round isna notna isnull notnull fillna clip between isin"
+ALONG_ROWS = "cumsum cummax cummin shift diff ffill bfill rank"
+OPTIONS = {"std": ["ddof"], "var": ["ddof"], "quantile": ["q"], "shift": ["periods"], "diff": ["periods"],
+           "rank": ["method", "ascending", "pct"]}
+
+
+class Groups(Protocol):
+    is_per_row: bool  # of the function's result
+
+    def of(self, column: Any) -> Any:
+        """The groups of a lazy Series with the rows that are grouped."""
+
+    def aggregate(self, column: Any, name: str, options: dict[str, Any], is_per_row: bool) -> Any:
+        """A lazy Series with a value for each group, or with that value in each of its rows."""
+
+
+@dataclasses.dataclass(eq=False)
+class Selection(Symbol):
+    """The rows of a group, or those of them that a mask selects."""
+
+    groups: Groups
+    lazy: Any
+    mask: Any = None
+
+
+class GroupColumn(Selection):
+    pass
+
+
+class GroupFrame(Selection):
+    pass
+
+
+@dataclasses.dataclass(eq=False)
+class Aggregate(Symbol):
+    """One value of each group. lazy(is_per_row) is as in Groups.aggregate()."""
+
+    groups: Groups
+    lazy: Callable[[bool], Any]
+    is_python: bool = False  # Python's numbers raise an exception where NumPy's give inf
+    is_positive: bool = False
+
+
+@dataclasses.dataclass(eq=False)
+class Record(Symbol):
+    """A dict of aggregates, or the Series of it."""
+
+    items: dict[Any, Any]
+    is_series: bool = False
+
+
+LAZY = (GroupColumn, Aggregate)
+
+
+def checked(column: Any) -> Any:
+    """Other types have other aggregates in pandas' Series than in its groups."""
+    dtype = column.dtype
+    is_known = dtype in (np.int64, np.float64, bool) or dtype.kind in "mM" or pd.api.types.is_string_dtype(dtype)
+    if column._received or not is_known:
+        raise Untranslatable(f"a column of the type {dtype}")
+    return column
+
+
+def is_same(left: Any, right: Any) -> bool:
+    return left is right or left is not None and right is not None and bytes(left._frame) == bytes(right._frame)
+
+
+def combined(function: Callable, scope: Scope, *things: Any, **options: Any) -> Any:
+    """function() of columns, aggregates and constants."""
+    symbols = [one for one in (*things, *options.values()) if isinstance(one, Symbol)]
+    columns = [one for one in symbols if isinstance(one, GroupColumn)]
+    if not all(isinstance(one, LAZY) for one in symbols) or not all(is_same(one.mask, columns[0].mask) for one in columns):
+        raise Untranslatable("columns with other rows")
+
+    def lazy(is_per_row: bool) -> Any:
+        def of(one: Any) -> Any:
+            return one.lazy(is_per_row) if isinstance(one, Aggregate) else one.lazy if isinstance(one, GroupColumn) else one
+        return function(*map(of, things), **{key: of(one) for key, one in options.items()})
+
+    if columns:
+        return GroupColumn(columns[0].groups, lazy(True), columns[0].mask)
+    is_python = all(one.is_python if isinstance(one, Aggregate) else not isinstance(one, np.generic) for one in things)
+    return Aggregate(symbols[0].groups, functools.cache(lazy), is_python)  # type: ignore[attr-defined]
+
+
+def operated(function: Callable, scope: Scope, left: Any, right: Any) -> Any:
+    made = combined(function, scope, left, right)
+    is_safe = right.is_positive if isinstance(right, Aggregate) else kind_of(right) in NUMBERS and right > 0
+    if function in (operator.floordiv, operator.mod) and not is_safe:
+        raise Untranslatable("a divisor that may be zero")
+    if getattr(made, "is_python", False) and (function is operator.pow or function is operator.truediv and not is_safe):
+        raise Untranslatable("Python's numbers, which may raise an exception")
+    if isinstance(made, Aggregate) and function in ARITHMETIC and any(
+            isinstance(one, Aggregate) and one.lazy(one.groups.is_per_row).dtype == bool for one in (left, right)):
+        raise Untranslatable("arithmetic of bools")
+    return made
+
+
+def aggregated(name: str, scope: Scope, column: GroupColumn, *args: Any, **options: Any) -> Any:
+    options |= dict(zip(OPTIONS.get(name, ())[:len(args) * (name == "quantile")], args, strict=True))
+    if not options.keys() <= set(OPTIONS.get(name, ())) or not all(constant(one, int, float) >= 0 for one in options.values()):
+        raise Untranslatable("these arguments")
+    values, kind = column.lazy, column.lazy.dtype.kind
+    if kind == "b" and name in ("sum", "mean"):
+        values = values.astype("int64")
+    elif name in OF_NUMBERS.split() and kind not in ("ifmM" if name in ("min", "max") else "if"):
+        raise Untranslatable(f"a column of the type {values.dtype}")
+    values = values if column.mask is None else values.where(column.mask)
+    lazy = functools.partial(column.groups.aggregate, values, name, options)
+    return Aggregate(column.groups, functools.cache(lazy), name == "nunique")
+
+
+@rule(len, (GroupColumn, GroupFrame))
+@rule(".size", GroupColumn)
+def length(scope: Scope, rows: Selection) -> Any:
+    if rows.mask is not None:
+        return dataclasses.replace(aggregated("sum", scope, GroupColumn(rows.groups, rows.mask)), is_python=True)
+    column = rows.lazy if rows.lazy.ndim == 1 else rows.lazy[rows.lazy._names()[0]]
+    return Aggregate(rows.groups, functools.cache(functools.partial(rows.groups.aggregate, column, "size", {})), True, True)
+
+
+@rule(".shape", GroupColumn)
+@rule(".shape", GroupFrame)
+def shape(scope: Scope, rows: Selection) -> Any:
+    return Record({0: length(scope, rows)})
+
+
+@rule(operator.getitem, Record, (int, str))
+def entry(scope: Scope, record: Record, key: Any) -> Any:
+    if record.is_series or key not in record.items:
+        raise Untranslatable(f"the key {key!r}")
+    return record.items[key]
+
+
+def quantified(name: str, scope: Scope, column: GroupColumn) -> Any:
+    if column.lazy.dtype != bool:
+        raise Untranslatable("anything but bools")
+    count = aggregated("sum", scope, dataclasses.replace(column, lazy=column.lazy if name == "any" else ~column.lazy))
+    return combined(operator.gt if name == "any" else operator.eq, scope, count, 0)
+
+
+def of_each_row(name: str, scope: Scope, column: Any, *args: Any, **options: Any) -> Any:
+    is_filled_by_constant = not any(isinstance(one, Symbol) for one in (*args, *options.values()))
+    if options.get("inplace") or name == "fillna" and column.lazy.dtype != "float64" and not is_filled_by_constant:
+        raise Untranslatable("these arguments")
+    return combined(lambda lazy, *given, **named: getattr(lazy, name)(*given, **named), scope, column, *args, **options)
+
+
+def along_rows(name: str, scope: Scope, column: GroupColumn, *args: Any, **options: Any) -> Any:
+    options |= dict(zip(OPTIONS.get(name, ())[:len(args) * (name != "rank")], args, strict=True))
+    if column.mask is not None or column.lazy.dtype.kind not in "if" or not options.keys() <= set(OPTIONS.get(name, ())):
+        raise Untranslatable("these rows or arguments")
+    given = {key: constant(one, int, str) for key, one in options.items()}
+    return GroupColumn(column.groups, getattr(column.groups.of(column.lazy), name)(**given))
+
+
+for _function in (*ARITHMETIC, *COMPARISONS, *BITWISE):
+    rule(_function, LAZY, (*LAZY, *NUMBERS, str))(functools.partial(operated, _function))
+    rule(_function, NUMBERS, LAZY)(functools.partial(operated, _function))
+named_rules({one: one for one in (operator.neg, abs, np.abs, *(getattr(np, name) for name in OF_C.split()))}, combined, LAZY)
+rule(operator.invert, GroupColumn)(functools.partial(combined, operator.invert))
+named_rules(f"{OF_NUMBERS} count nunique", aggregated, GroupColumn)
+named_rules({np.sum: "sum", np.mean: "mean", np.min: "min", np.max: "max"}, aggregated, GroupColumn)
+named_rules({np.std: "std", np.var: "var"}, functools.partial(aggregated, ddof=0), GroupColumn)
+named_rules("any all", quantified, GroupColumn)
+named_rules(OF_EACH_ROW, of_each_row, GroupColumn)
+named_rules(ALONG_ROWS, along_rows, GroupColumn)
+
+
+@rule([round, np.round], LAZY, int)
+def rounded(scope: Scope, thing: Any, digits: Any) -> Any:
+    if getattr(thing, "is_python", False):
+        raise Untranslatable("Python's numbers, which are rounded differently")
+    return of_each_row("round", scope, thing, digits)
+
+
+@rule(pd.isna, LAZY)
+def missing(scope: Scope, thing: Any) -> Any:
+    return of_each_row("isna", scope, thing)
+
+
+@rule(".days", Aggregate)
+def days(scope: Scope, duration: Aggregate) -> Any:
+    return dataclasses.replace(combined(lambda lazy: lazy.dt.days, scope, duration), is_python=True)
+
+
+@rule([operator.truth, bool], Aggregate)
+def truth(scope: Scope, aggregate: Aggregate) -> Any:
+    lazy = aggregate.lazy(aggregate.groups.is_per_row)
+    if lazy.dtype.kind not in "bif":
+        raise Untranslatable("anything but a number")
+    return Column(lazy if lazy.dtype == bool else lazy != 0, bool)
+
+
+@rule(operator.getitem, (GroupColumn, GroupFrame), GroupColumn)
+def selected(scope: Scope, rows: Selection, mask: GroupColumn) -> Any:
+    if mask.lazy.dtype != bool or not is_same(rows.mask, mask.mask):
+        raise Untranslatable("anything but a mask of the same rows")
+    return dataclasses.replace(rows, mask=mask.lazy if rows.mask is None else rows.mask & mask.lazy)
+
+
+@rule(operator.getitem, GroupFrame, (str, int))
+def column_of(scope: Scope, rows: GroupFrame, label: Any) -> Any:
+    if not is_label(label, rows.lazy._names()):
+        raise Untranslatable(f"{label!r}, which is no column of the groups")
+    return GroupColumn(rows.groups, checked(rows.lazy[label]), rows.mask)
+
+
+@rule(".", GroupFrame)
+def attribute(scope: Scope, rows: GroupFrame, name: str) -> Any:
+    if hasattr(pd.DataFrame, name) or name == "name":
+        raise Untranslatable(f"the attribute {name} of a group")
+    return column_of(scope, rows, name)
+
+
+def record(keys: Any, values: Any) -> Record:
+    if not all(isinstance(one, Aggregate) for one in values):
+        raise Untranslatable("values that differ from row to row")
+    return Record(dict(zip((constant(key, str) for key in keys), values, strict=True)))
+
+
+rule(dict_of)(lambda scope, *pairs: record(pairs[::2], pairs[1::2]))
+rule(dict_with_keys)(lambda scope, *values: record(values[-1], values[:-1]))
+rule(pd.Series, Record)(lambda scope, given: Record(given.items, is_series=True))

@@ -1,0 +1,167 @@
+"""Tuples and lists of values, and lookups in constant containers."""
+from __future__ import annotations
+
+import collections
+import dataclasses
+import functools
+import operator
+from collections.abc import Iterable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .._calls._lookup_tables import looked_up
+from ._bytecode import is_in
+from ._calls import CONTAINERS, apply, choose, each_case, truths
+from ._conditions import native
+from ._numbers import as_integer
+from ._values import (
+    FLOATS,
+    INTEGERS,
+    NUMBERS,
+    SCALARS,
+    Column,
+    Scope,
+    Symbol,
+    Untranslatable,
+    Value,
+    constant,
+    is_missing,
+    restricted,
+    rule,
+    stored,
+    value_of,
+)
+
+KEYS = (str, *NUMBERS)
+MEMBERS_MAX = 1000  # of a list that is part of the expression
+
+
+@dataclasses.dataclass(eq=False)
+class Items(Symbol):
+    """A tuple or list of known length."""
+
+    values: tuple[Value, ...]
+    of_class: type
+
+    @staticmethod
+    def of(kind: type, items: Iterable[Any]) -> Value:
+        values = tuple(map(value_of, items))
+        if not all(values):
+            return Value()
+        is_constant = all(len(value) == 1 and not isinstance(value[0].thing, Symbol) for value in values)
+        return value_of(kind(value[0].thing for value in values) if is_constant else Items(values, kind))
+
+
+def unpacked(scope: Scope, value: Value, count: int) -> list[Value]:
+    """The values of `a, b = value`."""
+    if any(isinstance(case.thing, (set, frozenset, dict)) for case in value):
+        raise Untranslatable("unpacking a set or dict")
+    wrong = truths(scope, apply(scope, operator.ne, apply(scope, len, value), count))
+    each_case(scope, [wrong], lambda is_wrong: scope.doubt() if is_wrong else None)
+    return [apply(scope, operator.getitem, value, i) for i in range(count)]
+
+
+@rule(len, Items)
+def length(scope: Scope, items: Items) -> Any:
+    return len(items.values)
+
+
+@rule(operator.getitem, Items, int)
+def item(scope: Scope, items: Items, position: Any) -> Any:
+    if not -len(items.values) <= constant(position, int) < len(items.values):
+        raise Untranslatable("a position beyond the end")
+    return restricted(items.values[position], scope.where)
+
+
+@rule(is_in, (str, *INTEGERS), Items)
+def among_items(scope: Scope, needle: Any, items: Items) -> Any:
+    made = value_of(False)
+    for value in items.values:
+        made = scope.compacted(choose(scope, apply(scope, operator.eq, needle, value), True, made))
+    return made
+
+
+def extreme(test: Any, scope: Scope, first: Any, *others: Any) -> Any:
+    if not others and not isinstance(first, Items):
+        raise Untranslatable("anything but a list or tuple")
+    made, *rest = map(value_of, (first, *others)) if others else first.values
+    for value in rest:
+        made = choose(scope, apply(scope, test, value, made), value, made)
+    return made
+
+
+rule(min, None)(functools.partial(extreme, operator.lt))
+rule(max, None)(functools.partial(extreme, operator.gt))
+
+
+def keys_like(needle: Column, keys: Iterable[Any]) -> dict[Any, Any]:
+    """For each key that can equal a value of `needle`, that value."""
+    made: dict[Any, Any] = {}
+    for key in keys:
+        if key is pd.NA or type(key) not in (*KEYS, tuple) and not is_missing(key):
+            raise Untranslatable(f"a key of the type {type(key).__name__}")
+        if needle.kind is str or type(key) not in NUMBERS or is_missing(key):
+            made |= {key: key} if needle.kind is str is type(key) else {}
+            continue
+        if type(key) is not bool and abs(stored(key)) >= 2**53:  # which NumPy's numbers compare as floats
+            raise Untranslatable("a key beyond 2**53")
+        same = float(key) if needle.kind in FLOATS else int(key)
+        made |= {key: same} if same == key else {}
+    return made
+
+
+def searched(needle: Column) -> Any:
+    return needle.lazy if needle.kind in (str, *FLOATS) else as_integer(needle)
+
+
+@rule(is_in, KEYS, CONTAINERS)
+def members_of(scope: Scope, needle: Column, members: Iterable[Any]) -> Any:
+    keys = list(keys_like(needle, members).values())
+    if len(keys) > MEMBERS_MAX:
+        return Column(native("notna", looked_up(searched(needle), keys, [0] * len(keys))), bool)
+    return Column(native("isin", searched(needle), *keys), bool) if keys else False
+
+
+@rule(is_in, INTEGERS, range)
+def in_range(scope: Scope, needle: Column, numbers: range) -> Any:
+    if numbers.step != 1:
+        raise Untranslatable("a step")
+    return Column(native("and", native("ge", needle.lazy, numbers.start), native("lt", needle.lazy, numbers.stop)), bool)
+
+
+@rule("get", dict, KEYS)
+def found(scope: Scope, table: dict[Any, Any], needle: Any, default: Any = None) -> Any:
+    """There is one lookup for each class of values."""
+    if not isinstance(needle, Column):
+        return choose(scope, apply(scope, is_in, needle, table), apply(scope, dict.get, table, needle), default)
+    groups: dict[Any, list[tuple[Any, Any]]] = collections.defaultdict(list)
+    for key, same in keys_like(needle, table).items():
+        value = table[key]
+        groups[type(value) if type(value) in KEYS and not is_missing(value) else id(value)].append((same, value))
+    if len(groups) > len(SCALARS):
+        raise Untranslatable("values that are no numbers or strings")
+    made = value_of(default)
+    for kind, pairs in groups.items():
+        keys, values = map(list, zip(*pairs, strict=True))
+        if isinstance(kind, type):
+            column = looked_up(searched(needle), keys, list(map(stored, values)))
+            made = scope.choice(native("isna", column), made, Column(column, kind))
+        else:
+            made = scope.choice(members_of(scope, needle, keys).lazy, values[0], made)
+    return made
+
+
+@rule(operator.getitem, dict, KEYS)
+@rule(operator.getitem, (list, tuple), (int, np.int64))
+def subscript(scope: Scope, table: Any, needle: Column) -> Any:
+    if not isinstance(table, dict):
+        table = {i: table[i] for i in range(-len(table), len(table))}
+    absent = object()
+
+    def present(thing: Any) -> Any:
+        if thing is absent:
+            scope.doubt()
+        return Value() if thing is absent else thing
+    return each_case(scope, [restricted(found(scope, table, needle, absent), scope.where)], present)

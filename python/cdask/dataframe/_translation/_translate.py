@@ -1,0 +1,198 @@
+"""Translates a function of values or of rows: the columns that it gets, and the column that it gives."""
+from __future__ import annotations
+
+import datetime
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ... import _abi, _arrow, _logical, config
+from ..._lifetime import Lazy
+from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
+from ._bytecode import IS_KNOWN_PYTHON, instructions_of
+from ._conditions import ALWAYS, native
+from ._interpreter import Interpreter
+from ._numbers import NAN, as_exact_float
+from ._rows import Row, fields_of
+from ._snapshot import Snapshot
+from ._times import NANOSECONDS, ZonedTimestamp, doubt_fractions
+from ._values import (
+    DURATIONS,
+    FLOATS,
+    INTEGERS,
+    SCALARS,
+    TIMESTAMPS,
+    Column,
+    Scope,
+    Untranslatable,
+    Value,
+    as_untranslatable,
+    is_missing,
+    kind_of,
+    stored,
+    value_of,
+    within,
+)
+
+SETTING = "optimizer.translate_functions"
+FIELDS_MAX = 28  # the columns that "call_where" takes
+PLAIN_TYPES: dict[type, str] = {str: "str", bool: "bool", np.bool_: "bool", int: "int64", np.int64: "int64", float: "float64",
+                                np.float64: "float64"}
+
+
+def is_enabled() -> bool:
+    return IS_KNOWN_PYTHON and bool(config.get(SETTING, True))
+
+
+def check_enabled() -> None:
+    if not is_enabled():
+        raise Untranslatable(f"the setting {SETTING}" if IS_KNOWN_PYTHON else "this version of Python")
+
+
+def as_stored(column: Any) -> tuple[Any, type, Any]:
+    """A column as a Column stores it, the class of its values, and what stands for a missing one."""
+    dtype, (number,) = column.dtype, column._kinds()
+    if number == _abi.DK_TEXT or isinstance(dtype, pd.StringDtype) and dtype.na_value is pd.NA:
+        return native("astype", column, "str"), str, NAN if number == _abi.DK_TEXT else pd.NA
+    if number == _arrow.DATE:
+        return native("astype", column, NANOSECONDS), datetime.date, None
+    is_plain = isinstance(dtype, (np.dtype, pd.DatetimeTZDtype)) and number == _arrow.kind_of(dtype) and dtype != "uint64"
+    if is_plain and dtype.kind in "biuf":
+        kind = {"b": bool, "f": float}.get(dtype.kind, int)
+        return native("astype", column, PLAIN_TYPES[kind]), kind, NAN
+    if is_plain and dtype.kind == "m":
+        return native("astype", native("astype", column, "timedelta64[ns]"), "int64"), pd.Timedelta, pd.NaT
+    if is_plain and dtype.kind == "M":
+        is_zoned = isinstance(dtype, pd.DatetimeTZDtype)
+        naive = native("dt.tz_localize", column, NAN) if is_zoned else column
+        return native("astype", naive, NANOSECONDS), ZonedTimestamp if is_zoned else pd.Timestamp, pd.NaT
+    raise Untranslatable(f"a column of the type {dtype}")
+
+
+def input_of(scope: Scope, column: Any, common: Any = None) -> Value:
+    """What a function gets of a column; in rows of the `common` type, NumPy's numbers."""
+    lazy, kind, missing = as_stored(column)
+    if common is not None:
+        lazy, kind = native("astype", lazy, common.name), common.type
+    known = Column(lazy, kind)
+    if kind in FLOATS or _abi.dk_frame_column_nulls(column._frame, 0) == _abi.DK_NULLS_NONE:
+        return value_of(known)
+    if kind is bool:  # what stands for a missing one depends on the version of pandas
+        scope.doubts.append(scope.conditions.of(native("isna", lazy)))
+        return value_of(known)
+    return scope.choice(native("isna", lazy), missing, known)
+
+
+class Translation:
+    """`function`, `args` and `kwargs` are copies, for the rows that Python computes.   Errors: Untranslatable."""
+
+    def __init__(self, anchor: Any, function: Callable, args: Sequence[Any], kwargs: dict[str, Any],
+                 labels: Sequence[Any] = ()) -> None:
+        check_enabled()
+        self.snapshot = Snapshot(labels)
+        self.function = self.snapshot.of(function, getattr(function, "__name__", "the function"))
+        self.args = tuple(self.snapshot.of(one, "an argument") for one in args)
+        self.kwargs = {key: self.snapshot.of(one, key) for key, one in kwargs.items()}
+        self.scope = Scope(anchor)
+        self.interpreter = Interpreter(self.scope)
+        self.value, self.is_complete = Value(), True
+
+    def run(self, argument: Value, is_compacted: bool = True) -> Value:
+        with as_untranslatable():
+            made = self.interpreter.call(value_of(self.function), [argument, *map(value_of, self.args)],
+                                         {key: value_of(one) for key, one in self.kwargs.items()})
+            made = self.scope.compacted(made) if is_compacted else made
+        if self.snapshot.has_containers and self.has_unseen("update"):
+            raise Untranslatable("an operator such as += that may change a list, set or dict")
+        return made
+
+    def has_unseen(self, *ops: str) -> bool:
+        """Whether rows in doubt may reach such an instruction, which has not been translated."""
+        return any(one.op in ops and (code, i) not in self.interpreter.visited
+                   for code in self.snapshot.codes for i, one in enumerate(instructions_of(code, code.co_firstlineno)))
+
+    def finish(self, value: Value) -> None:
+        self.value = Value(case for case in value if not is_missing(case.thing))
+        self.is_complete = len(self.value) == len(value)
+        for case in self.value:
+            if kind_of(case.thing) not in SCALARS:
+                raise Untranslatable(f"a result of the type {kind_of(case.thing).__name__}")
+        if not self.value:
+            raise Untranslatable("a function that gives no value for any row")
+
+    @property
+    def plain_type(self) -> str | None:
+        """The type of the result, if that is the same whichever branches the rows take."""
+        types = {PLAIN_TYPES.get(kind_of(case.thing)) for case in self.value}
+        return types.pop() if len(types) == 1 else None
+
+    def converted(self, thing: Any, wanted: str) -> Any:
+        """A result as it is stored in a column of the type `wanted`. None: it does not fit."""
+        kind, scope = kind_of(thing), self.scope
+        if PLAIN_TYPES.get(kind) == wanted or wanted == "date" and kind is datetime.date:
+            return stored(thing)
+        if wanted == "float64" and kind in INTEGERS:
+            return as_exact_float(scope, thing)
+        is_time = wanted.startswith("datetime64") and kind in TIMESTAMPS or wanted.startswith("timedelta64") and kind in DURATIONS
+        if not is_time or not isinstance(thing, Column):
+            return None
+        doubt_fractions(scope, thing, _logical.NANOSECONDS.get(np.datetime_data(wanted)[0], 1))
+        return thing.lazy
+
+    def column(self, wanted: str) -> tuple[Lazy, Lazy | None]:
+        """The results in the type `wanted`, and the mask of the rows for which Python has to compute them, if there can be any.
+        Results of another type are among these, so that the guessed type is corrected as usual."""
+        scope, cases = self.scope, []
+        for condition, thing in self.value:
+            scope.where = condition
+            if (made := self.converted(thing, wanted)) is None:
+                scope.doubt()
+            else:
+                cases.append((condition, made))
+        doubt = scope.conditions.any(scope.doubts)
+        if not cases or doubt == ALWAYS:
+            raise Untranslatable(f"results that are not of the type {wanted}")
+        values = scope.chosen(cases, self.is_complete)
+        values = native("astype", values, "timedelta64[ns]") if wanted.startswith("timedelta64") else values
+        return native("astype", values, NANOSECONDS if wanted == "date" else wanted), None if doubt is None else scope.mask(doubt)
+
+
+def of_values(column: Any, function: Callable, args: Sequence[Any], kwargs: dict[str, Any], ignores_na: bool) -> Translation:
+    made = Translation(column, function, args, kwargs)
+    scope = made.scope
+    argument = input_of(scope, column)
+    if not ignores_na:
+        made.finish(made.run(argument))
+        return made
+    is_missing_there = native("isna", as_stored(column)[0])
+    scope.where = scope.conditions.of(is_missing_there, False)
+    made.finish(Value([*within(scope.where, made.run(argument)), *within(scope.conditions.of(is_missing_there), value_of(None))]))
+    return made
+
+
+def of_rows(column_of: Callable[[Any], Any], labels: Sequence[Any], common: Any, function: Callable, args: Sequence[Any],
+            kwargs: dict[str, Any]) -> tuple[Translation, list[Any]]:
+    """Also the labels that the function can read. `common` is the type of the rows, or None if they are objects."""
+    if common is not None and common not in (np.int64, np.float64):
+        raise Untranslatable(f"rows of the type {common}")
+    made = Translation(None, function, args, kwargs, labels)
+
+    def read(label: Any) -> Value:
+        made.scope.anchor = column_of(label)
+        return input_of(made.scope, column_of(label), common)
+
+    row = Row(labels, read)
+    made.finish(made.run(value_of(row)))
+    try:
+        fields = fields_of(made.function, labels)
+    except Untranslatable:
+        if made.has_unseen("local", "store"):
+            raise Untranslatable("a row whose fields depend on a branch that only Python runs") from None
+        fields = list(row.read)
+    if not row.read or len(fields) > FIELDS_MAX:
+        raise Untranslatable(f"a function that reads {len(fields)} columns")
+    for label in fields:
+        as_stored(column_of(label))
+    return made, fields

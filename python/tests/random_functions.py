@@ -1,0 +1,127 @@
+"""Seeded random functions of values and rows, with awkward values for them."""
+import datetime
+import math
+import random
+import re
+
+import numpy as np
+import pandas as pd
+
+INTEGERS = [0, 1, -1, 2, 3, -7, 10, 12, 99, 100, 255, -1000, 2024, 2**31, 2**53 + 1, -2**53 - 1, 2**62, 2**63 - 1, -2**63]
+FLOATS = [0.0, -0.0, 1.0, -1.0, 0.5, 1.5, 2.5, -2.5, 0.125, 2.675, 1.005, 0.1, 1 / 3, 99.995, -0.004, 1e-5, 123456.789, 1e15,
+          1e16, 2.0**53, 1e22, 1e308, 5e-324, math.inf, -math.inf, math.nan]
+STRINGS = ["", " ", "a", "A", "ab", "a-b", "a-b-c", "-", "--x", " a  b\t", "a\n", "\x1fa\x1c", "Hello World", "it's 2b", "12",
+           " 7 ", "-3", "+4", "007", "1_0", "1.5", "1e3", "nan", "inf", "9" * 20, "a.b@c.d", "%s", "a\0b", "ß", "İ", "ǆ",
+           "ΟΣ", "é a", "\xa0x\u2003", "٣", "²", "😀-x", "2024-03-05", "2024-3-5", "2023-02-29", "0001-01-01",
+           "2024-03-05 07:08:09", None]
+TIMES = ["2024-02-29 23:59:59", "2021-01-03", "1969-12-31 12:00:00.25", "2000-01-01 00:00:00.000001", "1900-03-01 05:06:07",
+         "2250-12-31", "1700-01-01", None]
+NAMES = {"np": np, "pd": pd, "re": re, "math": math, "datetime": datetime, "LIMIT": 10, "WORDS": ["a", "b", "12"],
+         "CODES": {"a": 1, "ab": 2, "": 3, "12": -4}, "LABELS": {0: "zero", 1: "one", 2.5: "odd", -1: None},
+         "DIGITS": re.compile(r"(\d+)(x)?"), "START": pd.Timestamp("2020-06-01 12:00")}
+
+# By the type of the result. A letter in braces is an expression of that type: int, float, str, bool, time, or a number.
+FORMS = {
+    "i": ["({i} + {i})", "({i} - {i})", "({i} * {i})", "({i} // {i})", "({i} % {i})", "(-{i})", "abs({i})", "({i} ** 2)",
+          "({i} >> 2)", "({i} << 3)", "({i} & {i})", "({i} ^ 5)", "(~{i})", "int({f})", "round({f})", "math.floor({f})",
+          "math.ceil({f})", "int({s})", "len({s})", "int({b})", "({b} + {i})", "{s}.find('b')", "{s}.rfind('-', 1)",
+          "{s}.count('-')", "{s}.index('a')", "len({s}.split())", "len({s}.split('-', 1))", "len(re.findall('[a-c]+', {s}))",
+          "CODES.get({s}, 0)", "CODES[{s}]", "min({i}, {i})", "max({i}, 0, {i})", "{t}.year", "{t}.month", "{t}.hour",
+          "{t}.weekday()", "{t}.isoweekday()", "({t} - START).days", "({t} - {t}).seconds",
+          "[5, 6, 7][{i} % 4]", "({i} or {i})"],
+    "f": ["({n} + {f})", "({f} - {n})", "({f} * {n})", "({n} / {n})", "({f} // {n})", "({n} % {f})", "({f} ** 2)", "({n} ** 0.5)",
+          "({i} ** -1)", "({f} ** {f})", "(-{f})", "abs({f})", "float({i})", "float({s})", "round({f}, 2)", "round({f}, 0)",
+          "math.sqrt({n})", "math.log({n})", "math.log({f}, 2)", "math.exp({f})", "math.sin({f})", "math.atan2({f}, {n})",
+          "math.radians({f})", "math.pow({n}, 3)", "np.sqrt({f})", "np.floor({f})", "np.round({f}, 1)", "max({f}, {f})",
+          "min({f}, 1.0)", "({t} - START).total_seconds()", "({f} and {f})"],
+    "s": ["({s} + {s})", "({s} * 2)", "{s}.lower()", "{s}.upper()", "{s}.title()", "{s}.capitalize()", "{s}.strip()",
+          "{s}.lstrip('a-')", "{s}.rstrip()", "{s}[1:]", "{s}[:-1]", "{s}[-2:5]", "{s}[0]", "{s}[-2]", "{s}.replace('-', ' ')",
+          "{s}.replace('a', r'\\1', 1)", "{s}.zfill(4)", "{s}.ljust(3, '.')", "{s}.split('-')[0]", "{s}.split('-')[1]",
+          "{s}.split()[-1]", "{s}.rsplit('-', 1)[0]", "{s}.partition('-')[2]", "{s}.removeprefix('a')", "' '.join({s}.split())",
+          "'_'.join({s}.split('-'))", "'/'.join([{s}, {s}])", "str({n})", "str({s})", "str({b})", "str({t})", "format({f}, '.2f')",
+          "format({i}, '05d')", "format({f}, '08.1%')", "format({s}, '*>4.3')", "('%s:%d' % ({s}, {n}))", "('%6.2f%%' % {n})",
+          "'{{}}-{{k:>3}}'.format({s}, k={i})", "re.sub('[^a-z ]', '', {s})", "re.sub(r'\\s+|b*', '_', {s})",
+          "re.sub(r'(\\w)-(\\w)', r'\\2\\1', {s}, count=1)", "DIGITS.search({s}).group(1)", "re.findall(r'\\d', {s})[0]",
+          "LABELS.get({n}, 'other')", "{t}.strftime('%Y-%m-%d %H:%M %a')", "({s} or {s})", "max({s}, {s})"],
+    "b": ["({n} < {n})", "({n} == {n})", "({n} != {n})", "({n} >= {n})", "(0 < {n} <= LIMIT)", "({s} == {s})", "({s} < {s})",
+          "({s} != {i})", "(not {b})", "(not {s})", "bool({n})", "({b} and {b})", "({b} or {b})", "({b} & {b})", "('a' in {s})",
+          "({s} in WORDS)", "({s} in 'abc')", "({s} not in CODES)", "({n} in (1, 2.5, 'a'))", "({i} in range(3))", "pd.isna({f})",
+          "pd.notnull({s})", "pd.isnull({t})", "math.isnan({f})", "({s} is None)", "({s} is np.nan)", "isinstance({s}, str)",
+          "(type({f}) == float)", "{s}.startswith(('a', '1'))", "{s}.endswith('b')", "{s}.isdigit()", "{s}.isupper()",
+          "{s}.isspace()", "bool(re.match('a.b', {s}))", "(re.search('B$', {s}, re.I) is not None)",
+          "bool(re.fullmatch('[0-9]+', {s}))", "({t} > START)", "({t} <= {t})", "({t}.date() == datetime.date(2021, 1, 3))"],
+    "t": ["({t} + datetime.timedelta(days=9000))", "({t} - pd.Timedelta('90min'))", "datetime.datetime.strptime({s}, '%Y-%m-%d')",
+          "pd.Timestamp({s})"]}
+CONSTANTS = {"i": ["0", "1", "2", "-3", "7", "LIMIT", "2**40"], "f": ["0.0", "0.5", "-2.0", "100.0", "1e300"],
+             "s": ["''", "'a'", "'a-b'", "'12'"], "b": ["True", "False"], "t": ["START"]}
+BODIES = ["return {r}", "return {r}", "return {r} if {b} else {r}", "return {r} if {b} else {any}",
+          "if {b}:\n  return {r}\n elif {b}:\n  return {r}\n return {r}", "if {b}:\n  return {r}",
+          "if pd.isna({input}):\n  return np.nan\n return {r}", "y = {r}\n if {b}:\n  y = {r}\n else:\n  z = {i}\n return y",
+          "try:\n  return {r}\n except (ValueError, TypeError, AttributeError):\n  return None",
+          "if {b}:\n  raise KeyError(f'{{LIMIT!r}}')\n return {r}", "a, b = {s}.split('-')\n return b + a",
+          "a, b = {n}, {s}\n return f'{{a}}|{{b:>2}}|{{a:.1f}}'",
+          "n, y = 0, {s}\n for word in WORDS:\n  if word in y:\n   n += 1\n  elif n > 1:\n   break\n return n",
+          "y = {s}\n for word, code in CODES.items():\n  if y.startswith(word) and {b}:\n   return code\n return -1",
+          "m = DIGITS.match({s})\n return m.group(2) if m else 'none'", "return twice({n}, k={i})"]
+HELPER = "def twice(v, k=2):\n return v * k if v > 0 else -v\n"
+
+
+def columns(seed, count=120):
+    """A column of each type. Every awkward value occurs."""
+    rng = random.Random(seed)
+
+    def drawn(values, more):
+        return rng.sample([*values, *(more() for _ in range(count - len(values)))], count)
+
+    return pd.DataFrame({
+        "i": drawn(INTEGERS, lambda: rng.randint(-20, 200)),
+        "f": drawn(FLOATS, lambda: round(rng.gauss(5, 30), rng.randint(0, 4))),
+        "s": drawn(STRINGS, lambda: "".join(rng.choices("ab-1 2X", k=rng.randint(1, 6)))),
+        "b": drawn([], lambda: rng.random() < 0.5),
+        "t": pd.to_datetime(drawn(TIMES, lambda: f"20{rng.randint(10, 30)}-0{rng.randint(1, 9)}-1{rng.randint(0, 9)} 13:14:15"),
+                            format="ISO8601")})
+
+
+class Writer:
+    """`inputs` has an expression for some of the types."""
+
+    def __init__(self, rng, inputs):
+        self.rng, self.inputs = rng, inputs
+
+    def expression(self, kind, depth):
+        rng = self.rng
+        kind = rng.choice("if") if kind == "n" else kind
+        if kind in self.inputs and (depth <= 0 or rng.random() < 0.35):
+            return self.inputs[kind] if rng.random() < 0.85 else f"({rng.choice(CONSTANTS[kind])})"
+        if depth > 0 and rng.random() < 0.08:
+            return self.filled(f"({{{kind}}} if {{b}} else {{{kind}}})", depth - 1)
+        forms = FORMS[kind]
+        if depth <= 0:
+            near = {*self.inputs, *("n" if {"i", "f"} & set(self.inputs) else "")}
+            forms = [form for form in forms if near & set(re.findall(r"\{(\w)\}", form))]
+        if not forms or depth < 0:
+            return f"({rng.choice(CONSTANTS[kind])})"
+        return self.filled(rng.choice(forms), depth - 1)
+
+    def filled(self, form, depth):
+        return re.sub(r"(?<!\{)\{([ifsbtn])\}", lambda found: self.expression(found[1], depth), form)
+
+    def source(self):
+        rng = self.rng
+        body = rng.choice(BODIES).replace("{r}", f"{{{rng.choice('iiffssbbt')}}}").replace("{any}", f"{{{rng.choice('ifs')}}}")
+        body = self.filled(body.replace("{input}", rng.choice(list(self.inputs.values()))), rng.randint(1, 2))
+        return f"def function(x):\n {body.replace('{{', '{').replace('}}', '}')}\n"
+
+
+def random_function(seed):
+    """Its source, the function, and the label of its column, or a list of those of its rows."""
+    rng = random.Random(seed)
+    labels = rng.choice(["i", "f", "s", "s", "t", "b", list("ifsbt"), list("ifsbt"), ["i", "f"], ["i"]])
+    inputs = {one: rng.choice([f"x.{one}", f"x['{one}']"]) for one in labels} if isinstance(labels, list) else {labels: "x"}
+    if labels == ["i", "f"]:  # whose rows are floats
+        inputs = {"f": rng.choice(["x.i", "x.f"])}
+    source, names = "", {**NAMES, "__name__": "random_functions"}
+    while not re.search(r"\bx\b", source.partition(":")[2]):
+        source = Writer(rng, inputs).source()
+    exec(HELPER + source, names)
+    return source, names["function"], labels
