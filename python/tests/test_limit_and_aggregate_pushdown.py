@@ -55,6 +55,16 @@ def test_a_lazy_head_leaves_later_rows_unread(path, scheduler, split):
         total.compute()
 
 
+def test_a_lazy_head_of_one_partition_leaves_its_later_rows_unread(path):
+    df = dd.read_parquet(path, split_row_groups=4)
+    late = df.partitions[1]
+    pd.testing.assert_frame_equal(late[late.n > 7990].head(9, compute=False).compute(), DATA[4000:].query("n > 7990"))
+    assert cdask.compute(late.head(3, compute=False), late.n.count())[1] == 4000
+    erase_row_groups(path, range(6, 8))
+    head = dd.read_parquet(path, split_row_groups=4).partitions[1].head(3, compute=False)
+    pd.testing.assert_frame_equal(head.compute(), DATA[4000:4003])
+
+
 def test_a_scan_with_other_consumers_goes_on(path):
     df = dd.read_parquet(path, split_row_groups=2)
     rows = df[df.x > 1]

@@ -1,5 +1,6 @@
 /* Where only the first rows are observed, a top-k takes the place of a sort, and a scan stops
  * early. */
+#include "frame/ops/repartition/partitions.h"
 #include "frame/ops/sort/top.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
@@ -93,6 +94,8 @@ static const struct rowset *stop_early(struct dag *dag, struct dag_node *node)
 static bool may_stop(const struct dag *dag, const struct rowset *rows)
 {
     if (dag_node_of(dag, rows)->nconsumers > 1)
+        return false;
+    if (chooses_partitions(rows) && !may_stop(dag, rowset_input(rows, 0)))
         return false;
     while (!dag_node_of(dag, rows)->is_pinned && rows->kind == ROWS_FILTER)
         rows = rows->left;

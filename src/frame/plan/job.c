@@ -1,5 +1,6 @@
 #include "frame/plan/job.h"
 
+#include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/unsized_inputs.h"
 #include "frame/optimize/unsized_joins.h"
@@ -65,6 +66,20 @@ static void limit_pass(struct pass *pass, int64_t nrows, int32_t npartitions)
         pass->npartitions = npartitions;
 }
 
+/* A limit of some partitions also ends the pass that yields all of them. */
+static void limit_chosen_partitions(struct lowering *lowering, const struct rowset *rows,
+                                    int64_t nrows)
+{
+    const struct regrouping *regroupings = lowering->regroupings.data;
+    for (size_t i = 0; chooses_partitions(rows) && i < lowering->regroupings.count; i++) {
+        if (regroupings[i].rows != rows)
+            continue;
+        struct pass *pass = lowering_pass(lowering, regroupings[i].inputs[0].pass);
+        if (pass->program->sinks.count == 1)
+            limit_pass(pass, nrows, INT32_MAX);
+    }
+}
+
 /* A pass that has other sinks, too, goes on to its end. */
 static void push_limits(struct lowering *lowering)
 {
@@ -74,8 +89,10 @@ static void push_limits(struct lowering *lowering)
         if (regroup->operator->kind != OPERATOR_LIMIT || !regroup->limit.stops_early)
             continue;
         struct pass *pass = lowering_pass(lowering, regroupings[i].inputs[0].pass);
-        if (pass->program->sinks.count == 1)
-            limit_pass(pass, regroup->limit.nrows, regroup->limit.npartitions);
+        if (pass->program->sinks.count != 1)
+            continue;
+        limit_pass(pass, regroup->limit.nrows, regroup->limit.npartitions);
+        limit_chosen_partitions(lowering, regroup->inputs[0]->rows, regroup->limit.nrows);
     }
 }
 

@@ -9,7 +9,6 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _arrow, _carried, _logical
-from ..._compute import compute
 from ..._pandas_versions import holds_strings
 from .._expression._index_levels import levels_of
 from .._functions._meta import is_near
@@ -70,8 +69,8 @@ def has_far_strings(column: Any) -> bool:
     heads = [column.partitions[number].head(SAMPLED_ROWS, compute=False) for number in numbers]
     heads = [one[(one < "1678") | (one >= "2262")] for one in heads]  # parsing the others would take longer than reading them
     wide = [one._like(_abi.dk_astype(one._frame, _logical.kind_named("datetime64[s][wide]"))) for one in heads]
-    try:
-        return any(_logical.wide_type_of(one) is not None for one in compute(wide))
+    try:  # one at a time, because a scan with several consumers does not stop early
+        return any(_logical.wide_type_of(one.compute()) is not None for one in wide)
     except (ValueError, OSError):  # which comes again with the result
         return False
 
