@@ -42,6 +42,13 @@ static inline uint64_t csv_load8(const char *bytes)
 
 #define CSV_EACH_BYTE UINT64_C(0x0101010101010101)
 
+/* Nonzero if one of eight bytes is `c`. Its lowest bit is then in the first such byte. */
+static inline uint64_t csv_find_byte(uint64_t bytes, char c)
+{
+    bytes ^= CSV_EACH_BYTE * (unsigned char)c;
+    return (bytes - CSV_EACH_BYTE) & ~bytes & CSV_EACH_BYTE * 0x80;
+}
+
 /* True when all bytes of a word of digit values are 0 to 9. */
 static inline bool csv_are_digits(uint64_t values)
 {

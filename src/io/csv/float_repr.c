@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/kernels/cast/number_text.h"
 #include "io/csv/float.h"
 
 /* significand * 2^power; `is_power` when the number below is only half as far away as the one
@@ -80,6 +81,15 @@ static struct shortest shorten(struct binary number)
     return (struct shortest){digits + (value > middle || (value == middle && (digits & 1))), power};
 }
 
+/* `number` divided by `divisor`, which is 10^`power`, if that leaves no rest. */
+static inline struct shortest without_zeros(struct shortest number, uint64_t divisor, int power)
+{
+    uint64_t quotient = number.significand / divisor;
+    bool divides = quotient * divisor == number.significand;
+    return (struct shortest){divides ? quotient : number.significand,
+                             number.power + (divides ? power : 0)};
+}
+
 /* Whole numbers that need no rounding are themselves; everything else is shortened. */
 static struct shortest find_shortest(struct binary number)
 {
@@ -89,22 +99,10 @@ static struct shortest find_shortest(struct binary number)
         result = (struct shortest){number.significand >> -number.power, 0};
     else
         result = shorten(number);
-    while (result.significand % 10 == 0) {
-        result.significand /= 10;
-        result.power++;
-    }
-    return result;
-}
-
-static size_t write_digits(uint64_t value, char *out)
-{
-    char reversed[20];
-    size_t n = 0;
-    for (; value; value /= 10)
-        reversed[n++] = (char)('0' + value % 10);
-    for (size_t i = 0; i < n; i++)
-        out[i] = reversed[n - 1 - i];
-    return n;
+    result = without_zeros(result, 100000000, 8);
+    result = without_zeros(result, 100000000, 8);
+    result = without_zeros(result, 10000, 4);
+    return without_zeros(without_zeros(result, 100, 2), 10, 1);
 }
 
 /* d.ddde+XX */
@@ -120,35 +118,27 @@ static size_t write_scientific(const char *digits, size_t ndigits, int exponent,
     }
     *at++ = 'e';
     *at++ = exponent < 0 ? '-' : '+';
-    if (magnitude < 10)
-        *at++ = '0';
-    at += write_digits(magnitude, at);
+    if (magnitude >= 100)
+        *at++ = (char)('0' + magnitude / 100);
+    *at++ = (char)('0' + magnitude / 10 % 10);
+    *at++ = (char)('0' + magnitude % 10);
     return (size_t)(at - out);
 }
 
-/* `exponent` is that of the first digit, -5 < exponent < 17. */
+/* `exponent` is that of the first digit, -5 < exponent < 16. Zeros follow the digits. Pieces of a
+ * fixed size are copied, since a branch on their lengths would be mispredicted. */
 static size_t write_fixed(const char *digits, size_t ndigits, int exponent, char *out)
 {
-    char *at = out;
     if (exponent < 0) {
-        memcpy(at, "0.0000", 6);
-        at += 1 - exponent;
-        memcpy(at, digits, ndigits);
-        return (size_t)(at - out) + ndigits;
+        memcpy(out, "0.0000", 6);
+        memcpy(out + 1 - exponent, digits, 24);
+        return (size_t)(1 - exponent) + ndigits;
     }
     size_t whole = (size_t)exponent + 1;
-    size_t given = ndigits < whole ? ndigits : whole;
-    memcpy(at, digits, given);
-    memset(at + given, '0', whole - given);
-    at += whole;
-    *at++ = '.';
-    if (ndigits <= whole) {
-        *at++ = '0';
-    } else {
-        memcpy(at, digits + whole, ndigits - whole);
-        at += ndigits - whole;
-    }
-    return (size_t)(at - out);
+    memcpy(out, digits, 16);
+    out[whole] = '.';
+    memcpy(out + whole + 1, digits + whole, 16);
+    return 1 + (ndigits > whole ? ndigits : whole + 1);
 }
 
 static size_t write_special(double value, char *out)
@@ -161,11 +151,12 @@ static size_t write_special(double value, char *out)
 
 static size_t write_number(struct binary number, bool minus, bool is_fixed, char *out)
 {
-    char digits[20] = {0};
+    char digits[NUMBER_TEXT_MAX];
     size_t sign = minus;
     out[0] = '-';
     struct shortest shortest = find_shortest(number);
-    size_t ndigits = write_digits(shortest.significand, digits);
+    size_t ndigits = number_format_uint64(shortest.significand, false, digits);
+    memset(digits + ndigits, '0', NUMBER_TEXT_MAX - 17);
     int exponent = shortest.power + (int)ndigits - 1;
     return sign + (is_fixed ? write_fixed(digits, ndigits, exponent, out + sign)
                             : write_scientific(digits, ndigits, exponent, out + sign));

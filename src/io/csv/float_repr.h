@@ -6,7 +6,7 @@
 
 #include <stddef.h>
 
-#define FLOAT_REPR_MAX 32
+#define FLOAT_REPR_MAX 40
 
 /* Writes "0.1", "1e+16", "-0.0", "inf", "nan" without a terminating zero and returns the length. */
 size_t float_repr(double value, char out[FLOAT_REPR_MAX]);

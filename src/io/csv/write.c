@@ -6,28 +6,38 @@
 
 #include "base/plain.h"
 #include "base/text.h"
+#include "column/kernels/cast/number_text.h"
+#include "column/kernels/strings/word_copy.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/levels.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/annotation.h"
 #include "column/logical/wide_time.h"
 #include "io/csv.h"
+#include "io/csv/float.h"
 #include "io/csv/float_repr.h"
+
+#define CELL_MAX 64   /* bytes of anything but a string */
+#define ROOM_MIN 4096 /* that the text grows by at a time */
 
 /* A column to be written. `digits` behind the seconds and `only_days` hold for all its values. */
 struct field {
     struct view view;
     dk_type type;           /* its logical one */
     struct column *printed; /* owns the view, if the values have been printed as a whole */
+    bool is_float;
     bool is_duration;
     bool only_days;
     int digits;
     struct zone *zone; /* of timestamps that have one */
 };
 
+/* Cells are written straight into the text, whose length includes the room that is left. */
 struct printer {
     struct text *out;
+    size_t length; /* of what has been written */
     char separator;
+    bool quotes_numbers; /* the separator may occur in a number or a time */
     const char *missing;
     size_t missing_nbytes;
     struct field *fields;
@@ -35,36 +45,73 @@ struct printer {
     const char *precisions; /* of the fields that are still to be added */
 };
 
-static bool needs_quotes(const struct printer *printer, const char *bytes, size_t nbytes)
-{
-    if (nbytes == 0)
-        return printer->nfields == 1; /* or the line would look blank */
-    for (size_t i = 0; i < nbytes; i++) {
-        char c = bytes[i];
-        if (c == printer->separator || c == '"' || c == '\n' || c == '\r')
-            return true;
-    }
-    return false;
-}
-
-static void put_text(const struct printer *printer, const char *bytes, size_t nbytes)
+/* Where the next `nbytes` go.   NULL: out of memory. */
+static inline char *make_room(struct printer *printer, size_t nbytes)
 {
     struct text *out = printer->out;
-    if (!needs_quotes(printer, bytes, nbytes)) {
-        text_append(out, bytes, nbytes);
+    if (out->length - printer->length < nbytes) {
+        text_repeat(out, '\0', nbytes < ROOM_MIN ? ROOM_MIN : nbytes);
+        if (out->failed)
+            return NULL;
+    }
+    return out->data + printer->length;
+}
+
+static void put_character(struct printer *printer, char c)
+{
+    char *at = make_room(printer, 1);
+    if (at) {
+        *at = c;
+        printer->length++;
+    }
+}
+
+/* Eight bytes behind the end are readable. */
+static bool needs_quotes(const struct printer *printer, const char *bytes, size_t nbytes)
+{
+    for (size_t i = 0; i < nbytes; i += 8) {
+        uint64_t some = csv_load8(bytes + i);
+        uint64_t found = csv_find_byte(some, printer->separator) | csv_find_byte(some, '"') |
+                         csv_find_byte(some, '\n') | csv_find_byte(some, '\r');
+        if (found)
+            return i + (size_t)__builtin_ctzll(found) / 8 < nbytes;
+    }
+    return nbytes == 0 && printer->nfields == 1; /* or the line would look blank */
+}
+
+static size_t write_quoted(struct word string, char *out)
+{
+    char *at = out;
+    *at++ = '"';
+    for (size_t i = 0; i < string.nbytes; i++) {
+        char c = string.bytes[i];
+        at[0] = c;
+        at[1] = '"';
+        at += 1 + (c == '"');
+    }
+    *at++ = '"';
+    return (size_t)(at - out);
+}
+
+static void put_string(struct printer *printer, struct word string, size_t nreadable)
+{
+    char *at = make_room(printer, string.nbytes + WORD_COPY_NBYTES);
+    if (!at)
         return;
-    }
-    text_putc(out, '"');
-    for (size_t i = 0; i < nbytes; i++) {
-        if (bytes[i] == '"')
-            text_putc(out, '"');
-        text_putc(out, bytes[i]);
-    }
-    text_putc(out, '"');
+    word_copy(at, WORD_COPY_NBYTES, string, nreadable);
+    if (!needs_quotes(printer, nreadable >= string.nbytes + 8 ? string.bytes : at, string.nbytes))
+        printer->length += string.nbytes;
+    else if ((at = make_room(printer, 2 * string.nbytes + 2)) != NULL)
+        printer->length += write_quoted(string, at);
+}
+
+static void put_text(struct printer *printer, const char *bytes, size_t nbytes)
+{
+    put_string(printer, (struct word){bytes, nbytes}, 0);
 }
 
 /* "-1 days +23:59:59.500000", or "-1 days" when all durations of the column are days. */
-static void put_duration(const struct printer *printer, const struct field *field, int64_t count)
+static void put_duration(struct printer *printer, const struct field *field, int64_t count)
 {
     int64_t tick = type_tick_ns(field->type), per_day = NS_PER_DAY / tick;
     int64_t days = count / per_day - (count % per_day < 0);
@@ -85,29 +132,28 @@ static void put_duration(const struct printer *printer, const struct field *fiel
     put_text(printer, text, (size_t)length);
 }
 
-static size_t format_integer(const struct view *view, int64_t row, char out[32])
+static size_t format_integer(const struct view *view, int64_t row, char out[CELL_MAX])
 {
-    long long value = view_int(view, row);
-    return (size_t)(view->type == DK_UINT64 ? snprintf(out, 32, "%llu", (unsigned long long)value)
-                                            : snprintf(out, 32, "%lld", value));
+    int64_t value = view_int(view, row);
+    bool is_negative = value < 0 && view->type != DK_UINT64;
+    return number_format_uint64(is_negative ? 0 - (uint64_t)value : (uint64_t)value, is_negative,
+                                out);
 }
 
-static void put_view_text(const struct printer *printer, const struct view *view, int64_t row)
+static void put_view_text(struct printer *printer, const struct view *view, int64_t row)
 {
-    const char *pool = view->data;
-    put_text(printer, pool + view->offsets[row],
-             (size_t)(view->offsets[row + 1] - view->offsets[row]));
+    put_string(printer, word_at(view, row), word_nreadable(view, row));
 }
 
 /* As clocks of the zone show it, and how far these are from UTC. */
-static size_t format_time(const struct field *field, int64_t ns, char out[64])
+static size_t format_time(const struct field *field, int64_t ns, char out[CELL_MAX])
 {
     int64_t offset = field->zone ? zone_offset_at(field->zone, ns) : 0;
     size_t nbytes = timestamp_format(ns + offset, field->only_days, field->digits, out);
     return field->zone ? nbytes + zone_print_offset(offset, out + nbytes) : nbytes;
 }
 
-static size_t format_wide_time(const struct field *field, int64_t count, char out[64])
+static size_t format_wide_time(const struct field *field, int64_t count, char out[CELL_MAX])
 {
     char near[64];
     struct folded_time time = wide_time_fold(field->type, count);
@@ -119,7 +165,7 @@ static size_t format_wide_time(const struct field *field, int64_t count, char ou
 }
 
 /* As str() of Python's Decimal, which has an exponent if the first digit is below 10^-6. */
-static size_t format_decimal(int128 value, int scale, char out[64])
+static size_t format_decimal(int128 value, int scale, char out[CELL_MAX])
 {
     int ndigits = scale > 6 ? decimal_count_digits(value) : 1;
     if (ndigits - 1 - scale >= -6)
@@ -128,7 +174,7 @@ static size_t format_decimal(int128 value, int scale, char out[64])
     return nbytes + (size_t)snprintf(out + nbytes, 64 - nbytes, "E%d", ndigits - 1 - scale);
 }
 
-static size_t format_number(const struct field *field, int64_t row, char out[64])
+static size_t format_number(const struct field *field, int64_t row, char out[CELL_MAX])
 {
     const struct view *view = &field->view;
     if (type_is_decimal(field->type))
@@ -147,11 +193,19 @@ static size_t format_number(const struct field *field, int64_t row, char out[64]
     }
 }
 
-static void put_value(const struct printer *printer, const struct field *field, int64_t row)
+static void put_number(struct printer *printer, const struct field *field, int64_t row)
+{
+    char text[CELL_MAX], *at = make_room(printer, CELL_MAX);
+    if (printer->quotes_numbers)
+        put_text(printer, text, format_number(field, row, text));
+    else if (at)
+        printer->length += format_number(field, row, at);
+}
+
+static void put_value(struct printer *printer, const struct field *field, int64_t row)
 {
     const struct view *view = &field->view;
-    char text[64];
-    if (!view_is_valid(view, row)) {
+    if (field->is_float ? !view_is_valid(view, row) : view_is_null(view, row)) {
         put_text(printer, printer->missing, printer->missing_nbytes);
     } else if (field->type == DK_TEXT) {
         put_view_text(printer, view, row);
@@ -163,7 +217,7 @@ static void put_value(const struct printer *printer, const struct field *field, 
         bool value = ((const uint8_t *)view->data)[row];
         put_text(printer, value ? "True" : "False", value ? 4 : 5);
     } else {
-        put_text(printer, text, format_number(field, row, text));
+        put_number(printer, field, row);
     }
 }
 
@@ -238,10 +292,11 @@ static dk_status add_field(struct printer *printer, struct column *column, dk_er
             return error_nomem(err);
     }
     field->view = field->printed ? field->printed->view : column->view;
+    field->is_float = type_is_float(field->view.type);
     return DK_OK;
 }
 
-static void put_header(const struct printer *printer, const dk_table *table, bool with_index)
+static void put_header(struct printer *printer, const dk_table *table, bool with_index)
 {
     char room[LEVELS_SHOWN_MAX];
     if (with_index) {
@@ -251,21 +306,21 @@ static void put_header(const struct printer *printer, const dk_table *table, boo
     for (int32_t i = 0; i < table->ncolumns; i++) {
         const char *name = table->names[i] ? levels_shown(table->names[i], room) : "0";
         if (i || with_index)
-            text_putc(printer->out, printer->separator);
+            put_character(printer, printer->separator);
         put_text(printer, name, strlen(name));
     }
-    text_putc(printer->out, '\n');
+    put_character(printer, '\n');
 }
 
-static void put_rows(const struct printer *printer, int64_t nrows)
+static void put_rows(struct printer *printer, int64_t nrows)
 {
     for (int64_t row = 0; row < nrows; row++) {
         for (size_t i = 0; i < printer->nfields; i++) {
             if (i)
-                text_putc(printer->out, printer->separator);
+                put_character(printer, printer->separator);
             put_value(printer, &printer->fields[i], row);
         }
-        text_putc(printer->out, '\n');
+        put_character(printer, '\n');
     }
 }
 
@@ -321,10 +376,12 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
         return format_levels(table, given, with_header, precisions, out, err);
     const char *missing = given->na_rep ? given->na_rep : "";
     struct printer printer = {.out = out,
+                              .length = out->length,
                               .separator = given->sep ? given->sep : ',',
                               .missing = missing,
                               .missing_nbytes = strlen(missing),
                               .precisions = precisions ? precisions : ""};
+    printer.quotes_numbers = !strchr(",;|\t", printer.separator);
     size_t nbytes = ((size_t)table->ncolumns + 1) * sizeof *printer.fields;
     struct column *index = NULL;
     if (!given->no_index) {
@@ -344,6 +401,8 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
             status = read_zones(&printer, err);
         if (status == DK_OK)
             put_rows(&printer, table->nrows);
+        out->length = printer.length;
+        text_append(out, "", 0); /* which terminates it */
         free_fields(&printer);
         memory_free(out->memory, printer.fields, nbytes);
     }

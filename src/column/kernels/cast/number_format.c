@@ -15,16 +15,27 @@ struct decimal {
 
 static const double powers[] = {1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
 
+/* The values of the eight digits of a number below 10^8, the first in the lowest byte. All halves
+ * of one size are divided at once. */
+static uint64_t eight_digits(uint64_t value)
+{
+    uint64_t fours = value / 10000 | value % 10000 << 32;
+    uint64_t hundreds = fours * 10486 >> 20 & UINT64_C(0x0000007f0000007f);
+    uint64_t twos = hundreds | (fours - hundreds * 100) << 16;
+    uint64_t tens = twos * 103 >> 10 & UINT64_C(0x000f000f000f000f);
+    return tens | (twos - tens * 10) << 8;
+}
+
+/* Writes eight bytes at least, and twenty at most. */
 static size_t put_uint64(uint64_t value, char *out)
 {
-    char reversed[20];
-    size_t n = 0;
-    do
-        reversed[n++] = (char)('0' + value % 10);
-    while (value /= 10);
-    for (size_t i = 0; i < n; i++)
-        out[i] = reversed[n - 1 - i];
-    return n;
+    const uint64_t limit = 100000000, zeros = UINT64_C(0x3030303030303030);
+    size_t nbefore = value < limit ? 0 : put_uint64(value / limit, out);
+    uint64_t digits = eight_digits(value % limit);
+    size_t nleading = nbefore ? 0 : (size_t)__builtin_ctzll(digits | UINT64_C(1) << 56) / 8;
+    digits = (digits | zeros) >> 8 * nleading;
+    memcpy(out + nbefore, &digits, sizeof(digits));
+    return nbefore + 8 - nleading;
 }
 
 static void strip_zeros(struct decimal *decimal)
