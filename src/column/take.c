@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/children.h"
+#include "column/kernels/strings/word_copy.h"
 
 /* Values that lie anywhere are asked for so many rows before their turn: the processor by itself
  * waits for memory about twice as long. */
@@ -130,7 +131,9 @@ static dk_status take_text(struct vec *vec, const struct view *view, const int64
         if (!nulls && i + TEXTS_AHEAD < nrows)
             __builtin_prefetch(pool + view->offsets[rows[i + TEXTS_AHEAD]]);
         if (nbytes)
-            memcpy(to + ends[i], pool + view->offsets[rows[i]], nbytes);
+            word_copy(to + ends[i], (size_t)(ends[nrows] - ends[i]),
+                      (struct word){pool + view->offsets[rows[i]], nbytes},
+                      word_nreadable(view, rows[i]));
     }
     return DK_OK;
 }

@@ -15,7 +15,7 @@ void csv_converter_init(struct csv_converter *converter, struct memory *memory,
         .memory = memory, .words = words, .type = type, .is_given = is_given};
     /* No cell has this as its bytes 3 to 10 and zeros as its bytes 0 to 7. */
     converter->date_tail = UINT64_MAX;
-    vec_init(&converter->dictionary, memory, DK_TEXT);
+    vec_init(&converter->strings, memory, DK_TEXT);
 }
 
 void csv_converter_deinit(struct csv_converter *converter)
@@ -26,8 +26,9 @@ void csv_converter_deinit(struct csv_converter *converter)
     memory_free(memory, converter->scratch, converter->scratch_nbytes);
     memory_free(memory, converter->decoded, converter->decoded_nbytes);
     memory_free(memory, converter->number, converter->number_nbytes);
-    memory_free(memory, converter->slots, converter->nslots * sizeof *converter->slots);
-    vec_deinit(&converter->dictionary);
+    vec_deinit(&converter->strings);
+    if (converter->categories.memory)
+        text_index_deinit(&converter->categories);
     column_unref(converter->frozen);
     converter->memory = NULL;
 }
@@ -53,19 +54,29 @@ static dk_status reserve_scratch(struct csv_converter *converter, char **scratch
     return DK_OK;
 }
 
-/* Takes the outer quotes off and makes "" one quote; what follows the closing quote stays. */
+/* Takes the outer quotes off and makes "" one quote; what follows the closing quote stays. Copies
+ * eight bytes at a time, for which both sides have padding. */
 static size_t unquote(const char *from, const char *end, char *to)
 {
     char *at = to;
-    bool inside = true;
-    for (from++; from < end; from++) {
-        if (!inside || *from != '"') {
-            *at++ = *from;
-        } else if (from + 1 < end && from[1] == '"') {
-            *at++ = *from++;
-        } else {
-            inside = false;
+    for (from++; from < end;) {
+        uint64_t bytes = csv_load8(from), quotes = csv_find_byte(bytes, '"');
+        size_t nplain = quotes ? (size_t)__builtin_ctzll(quotes) / 8 : 8;
+        memcpy(at, &bytes, sizeof(bytes));
+        if (nplain >= (size_t)(end - from))
+            return (size_t)(at - to) + (size_t)(end - from);
+        at += nplain;
+        from += nplain;
+        if (!quotes)
+            continue;
+        if (from + 1 == end || from[1] != '"') {
+            size_t nbehind = (size_t)(end - from) - 1;
+            if (nbehind)
+                memcpy(at, from + 1, nbehind);
+            return (size_t)(at - to) + nbehind;
         }
+        at++;
+        from += 2;
     }
     return (size_t)(at - to);
 }
@@ -94,9 +105,7 @@ static dk_status decode(struct csv_converter *converter, struct csv_slice *slice
     return DK_OK;
 }
 
-/* Kept out of csv_cell_text(), which is called for every text and mostly has nothing to do. */
-static __attribute__((noinline)) dk_status resolve(struct csv_converter *converter,
-                                                   struct csv_slice *out)
+dk_status csv_cell_resolve(struct csv_converter *converter, struct csv_slice *out)
 {
     if (out->nbytes && *out->text == '"') {
         DK_TRY(reserve_scratch(converter, &converter->scratch, &converter->scratch_nbytes,
@@ -106,14 +115,6 @@ static __attribute__((noinline)) dk_status resolve(struct csv_converter *convert
         memset(converter->scratch + out->nbytes, 0, CSV_PADDING);
     }
     return converter->charset ? decode(converter, out) : DK_OK;
-}
-
-dk_status csv_cell_text(struct csv_converter *converter, const char *start, const char *end,
-                        struct csv_slice *out)
-{
-    *out = (struct csv_slice){start, (size_t)(end - start)};
-    bool is_quoted = start != end && *start == '"';
-    return is_quoted || converter->charset ? resolve(converter, out) : DK_OK;
 }
 
 static bool is_space(char c)
@@ -342,13 +343,12 @@ static inline size_t read_floats(const struct csv_cells *cells, size_t first, ch
     return floats_portable(cells, first, point, values);
 }
 
-static dk_status convert_float64(struct csv_converter *converter, const struct csv_cells *cells,
-                                 struct vec *out, size_t *nrows, enum csv_fault *fault)
+/* `*nrows` gets the number of rows before the first that is no number. */
+static dk_status read_doubles(struct csv_converter *converter, const struct csv_cells *cells,
+                              double *values, size_t *nrows)
 {
-    double *values = out->data;
     char point = converter->words->marks.decimal;
     size_t i = 0;
-    *fault = CSV_FAULT_VALUE;
     while ((i = read_floats(cells, i, point, values)) < cells->nrows) {
         bool ok;
         DK_TRY(parse_float(converter, csv_cell_start(cells, i), csv_cell_end(cells, i), &values[i],
@@ -362,24 +362,34 @@ static dk_status convert_float64(struct csv_converter *converter, const struct c
     return DK_OK;
 }
 
+static dk_status convert_float64(struct csv_converter *converter, const struct csv_cells *cells,
+                                 struct vec *out, size_t *nrows, enum csv_fault *fault)
+{
+    *fault = CSV_FAULT_VALUE;
+    return read_doubles(converter, cells, out->data, nrows);
+}
+
 /* By way of a double, as pandas does. */
 static dk_status convert_float32(struct csv_converter *converter, const struct csv_cells *cells,
                                  struct vec *out, size_t *nrows, enum csv_fault *fault)
 {
+    enum { BLOCK = 512 };
+    double wide[BLOCK];
     float *values = out->data;
-    size_t i = 0;
     *fault = CSV_FAULT_VALUE;
-    for (; i < cells->nrows; i++) {
-        double value;
-        bool ok;
-        DK_TRY(
-            parse_float(converter, csv_cell_start(cells, i), csv_cell_end(cells, i), &value, &ok));
-        if (!ok)
+    for (*nrows = 0; *nrows < cells->nrows;) {
+        struct csv_cells block = *cells;
+        size_t count = 0;
+        block.before += *nrows * cells->stride;
+        block.end += *nrows * cells->stride;
+        block.nrows = cells->nrows - *nrows < BLOCK ? cells->nrows - *nrows : BLOCK;
+        DK_TRY(read_doubles(converter, &block, wide, &count));
+        for (size_t i = 0; i < count; i++)
+            values[*nrows + i] = (float)wide[i];
+        *nrows += count;
+        if (count < block.nrows)
             break;
-        drop_missing_numbers(converter, &value, 1);
-        values[i] = (float)value;
     }
-    *nrows = i;
     return DK_OK;
 }
 

@@ -2,6 +2,7 @@
 #ifndef IO_CSV_CELLS_H
 #define IO_CSV_CELLS_H
 
+#include "column/kernels/hash/text_index.h"
 #include "column/kernels/temporal/date_numbers.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/vec.h"
@@ -57,11 +58,10 @@ struct csv_converter {
     struct date_numbers numbers;  /* the same for dates of another form */
     struct date_form date_form;
     const char *date_format; /* which the form only follows where it can; NULL: none */
-    /* category: the words met so far, and a hash table of codes into them (-1: free) */
-    struct vec dictionary;
-    struct column *frozen; /* the dictionary as a column, of `frozen->view.nrows` words */
-    int32_t *slots;
-    size_t nslots;
+    /* category: the cells at hand, and the words met so far, from the first cells on */
+    struct vec strings;
+    struct text_index categories;
+    struct column *frozen; /* the categories as a column, of `frozen->view.nrows` words */
 };
 
 enum csv_fault { CSV_FAULT_VALUE, CSV_FAULT_UTF8 };
@@ -79,10 +79,19 @@ dk_status csv_convert(struct csv_converter *converter, const struct csv_cells *c
 /* From now on cells are of this charset, which the caller keeps. */
 void csv_converter_set_charset(struct csv_converter *converter, const struct csv_charset *charset);
 
+/* The part of csv_cell_text() for a cell that has quotes or another charset. */
+dk_status csv_cell_resolve(struct csv_converter *converter, struct csv_slice *out) DK_NODISCARD;
+
 /* The text of a cell, in UTF-8, which still has to be checked; quotes are resolved. Valid until the
  * next call. */
-dk_status csv_cell_text(struct csv_converter *converter, const char *start, const char *end,
-                        struct csv_slice *out) DK_NODISCARD;
+DK_NODISCARD static inline dk_status csv_cell_text(struct csv_converter *converter,
+                                                   const char *start, const char *end,
+                                                   struct csv_slice *out)
+{
+    *out = (struct csv_slice){start, (size_t)(end - start)};
+    bool is_quoted = start != end && *start == '"';
+    return is_quoted || converter->charset ? csv_cell_resolve(converter, out) : DK_OK;
+}
 
 /* Whether the text is whole characters of UTF-8. */
 bool csv_text_is_valid(const char *text, size_t nbytes);

@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "base/hash.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
+#include "io/csv/structure.h"
 
 /* The length of the UTF-8 character at `text`, 0 when it is none. Overlong forms, surrogates and
  * what is beyond U+10FFFF are none. */
@@ -79,81 +79,39 @@ static size_t find_bad_text(const struct vec *out, size_t nrows)
     return i;
 }
 
+/* Most cells are copied with the padding behind them, which needs no branch on their length. */
+static void copy_cell(char *to, struct csv_slice cell)
+{
+    memcpy(to, cell.text, CSV_PADDING);
+    if (cell.nbytes > CSV_PADDING)
+        memcpy(to + CSV_PADDING, cell.text + CSV_PADDING, cell.nbytes - CSV_PADDING);
+}
+
 dk_status csv_convert_text(struct csv_converter *converter, const struct csv_cells *cells,
                            struct vec *out, size_t *nrows, enum csv_fault *fault)
 {
+    const struct csv_cells own = *cells; /* which no store can change */
+    size_t nbytes = 0;
     out->offsets[0] = 0;
-    out->pool_nbytes = 0;
-    for (size_t i = 0; i < cells->nrows; i++) {
+    for (size_t i = 0; i < own.nrows; i++) {
         struct csv_slice slice;
-        DK_TRY(csv_cell_text(converter, csv_cell_start(cells, i), csv_cell_end(cells, i), &slice));
+        DK_TRY(csv_cell_text(converter, csv_cell_start(&own, i), csv_cell_end(&own, i), &slice));
         if (csv_words_is_missing(converter->words, slice.text, slice.nbytes)) {
             vec_set_null(out, (int64_t)i);
             slice.nbytes = 0;
         }
-        DK_TRY(vec_reserve_text(out, slice.nbytes));
-        if (slice.nbytes)
-            memcpy((char *)out->data + out->pool_nbytes, slice.text, slice.nbytes);
-        out->pool_nbytes += slice.nbytes;
-        out->offsets[i + 1] = (int64_t)out->pool_nbytes;
+        if (nbytes + slice.nbytes + CSV_PADDING > out->data_capacity) {
+            out->pool_nbytes = nbytes;
+            DK_TRY(vec_reserve_text(out, slice.nbytes + CSV_PADDING));
+        }
+        copy_cell((char *)out->data + nbytes, slice);
+        nbytes += slice.nbytes;
+        out->offsets[i + 1] = (int64_t)nbytes;
     }
-    out->nrows = (int64_t)cells->nrows;
-    *nrows = find_bad_text(out, cells->nrows);
+    out->pool_nbytes = nbytes;
+    out->nrows = (int64_t)own.nrows;
+    *nrows = find_bad_text(out, own.nrows);
     *fault = CSV_FAULT_UTF8;
-    return DK_OK;
-}
-
-static size_t find_slot(const struct csv_converter *converter, struct csv_slice word)
-{
-    const struct vec *dictionary = &converter->dictionary;
-    const char *pool = dictionary->data;
-    size_t mask = converter->nslots - 1;
-    size_t slot = (size_t)hash_bytes(word.text, word.nbytes) & mask;
-    for (;; slot = (slot + 1) & mask) {
-        int32_t code = converter->slots[slot];
-        if (code < 0)
-            return slot;
-        const int64_t *offset = dictionary->offsets + code;
-        if ((size_t)(offset[1] - offset[0]) == word.nbytes &&
-            memcmp(pool + offset[0], word.text, word.nbytes) == 0)
-            return slot;
-    }
-}
-
-/* At most half of the slots are taken. */
-static dk_status grow_slots(struct csv_converter *converter)
-{
-    const struct vec *dictionary = &converter->dictionary;
-    size_t old = converter->nslots;
-    if (2 * ((size_t)dictionary->nrows + 1) <= old)
-        return DK_OK;
-    size_t nslots = old ? 4 * old : 64;
-    int32_t *slots = memory_alloc(converter->memory, nslots * sizeof *slots);
-    if (!slots)
-        return DK_ENOMEM;
-    memory_free(converter->memory, converter->slots, old * sizeof *slots);
-    converter->slots = slots;
-    converter->nslots = nslots;
-    memset(slots, 0xff, nslots * sizeof *slots);
-    for (int64_t code = 0; code < dictionary->nrows; code++) {
-        const int64_t *offset = dictionary->offsets + code;
-        struct csv_slice word = {(const char *)dictionary->data + offset[0],
-                                 (size_t)(offset[1] - offset[0])};
-        slots[find_slot(converter, word)] = (int32_t)code;
-    }
-    return DK_OK;
-}
-
-static dk_status find_code(struct csv_converter *converter, struct csv_slice word, int32_t *out)
-{
-    DK_TRY(grow_slots(converter));
-    size_t slot = find_slot(converter, word);
-    if (converter->slots[slot] < 0) {
-        int32_t code = (int32_t)converter->dictionary.nrows;
-        DK_TRY(vec_append_text(&converter->dictionary, word.text, word.nbytes));
-        converter->slots[slot] = code;
-    }
-    *out = converter->slots[slot];
     return DK_OK;
 }
 
@@ -161,9 +119,8 @@ static dk_status find_code(struct csv_converter *converter, struct csv_slice wor
 static dk_status freeze_dictionary(struct csv_converter *converter, struct vec *out)
 {
     struct column *frozen = converter->frozen;
-    if (!frozen || frozen->view.nrows < converter->dictionary.nrows) {
-        DK_TRY(vec_reserve(&converter->dictionary, 1));
-        struct view words = vec_view(&converter->dictionary);
+    if (!frozen || frozen->view.nrows < converter->categories.texts.nrows) {
+        struct view words = vec_view(&converter->categories.texts);
         DK_TRY(column_copy(converter->memory, &words, &frozen, NULL));
         frozen->is_unsorted = true;
         column_unref(converter->frozen);
@@ -177,21 +134,19 @@ static dk_status freeze_dictionary(struct csv_converter *converter, struct vec *
 dk_status csv_convert_category(struct csv_converter *converter, const struct csv_cells *cells,
                                struct vec *out, size_t *nrows, enum csv_fault *fault)
 {
-    int32_t *codes = out->data;
-    size_t i = 0;
-    *fault = CSV_FAULT_UTF8;
-    for (; i < cells->nrows; i++) {
-        struct csv_slice word;
-        DK_TRY(csv_cell_text(converter, csv_cell_start(cells, i), csv_cell_end(cells, i), &word));
-        codes[i] = 0;
-        if (csv_words_is_missing(converter->words, word.text, word.nbytes)) {
-            vec_set_null(out, (int64_t)i);
+    uint32_t *codes = out->data;
+    if (!converter->categories.memory)
+        DK_TRY(text_index_init(&converter->categories, converter->memory));
+    DK_TRY(vec_reset(&converter->strings, (int64_t)cells->nrows));
+    DK_TRY(csv_convert_text(converter, cells, &converter->strings, nrows, fault));
+    struct view strings = vec_view(&converter->strings);
+    strings.nrows = (int64_t)*nrows;
+    DK_TRY(text_index_scatter(&converter->categories, &strings, NULL, codes));
+    for (int64_t i = 0; strings.validity && i < strings.nrows; i++) {
+        if (codes[i] != UINT32_MAX)
             continue;
-        }
-        if (!csv_text_is_valid(word.text, word.nbytes))
-            break;
-        DK_TRY(find_code(converter, word, &codes[i]));
+        codes[i] = 0;
+        vec_set_null(out, i);
     }
-    *nrows = i;
     return freeze_dictionary(converter, out);
 }

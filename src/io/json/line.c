@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "io/csv/float.h"
+
 static bool is_blank(char c)
 {
     return c == ' ' || c == '\t' || c == '\r';
@@ -13,9 +15,10 @@ static void pass_blanks(struct json_line *line)
         line->at++;
 }
 
-static bool take(struct json_line *line, char wanted)
+static inline bool take(struct json_line *line, char wanted)
 {
-    pass_blanks(line);
+    if (line->at < line->end && (unsigned char)*line->at <= ' ')
+        pass_blanks(line);
     if (line->at == line->end || *line->at != wanted)
         return false;
     line->at++;
@@ -28,19 +31,32 @@ static bool fail(struct json_line *line, const char *fault)
     return false;
 }
 
-/* `at` is behind the quote that opens it. */
-static bool take_text(struct json_line *line, struct json_value *out)
+/* Passes eight bytes at a time, up to a quote, a backslash, or the last few of the line. */
+static const char *pass_plain(const char *at, const char *end)
 {
-    const char *begin = line->at;
-    *out = (struct json_value){.text = begin, .kind = JSON_TEXT};
-    for (const char *at = begin; at < line->end; at++) {
+    for (; end - at > 8; at += 8) {
+        uint64_t bytes = csv_load8(at);
+        uint64_t found = csv_find_byte(bytes, '"') | csv_find_byte(bytes, '\\');
+        if (found)
+            return at + __builtin_ctzll(found) / 8;
+    }
+    return at;
+}
+
+/* `at` is behind the quote that opens it. */
+static inline bool take_text(struct json_line *line, struct json_value *out)
+{
+    const char *begin = line->at, *end = line->end;
+    bool has_escapes = false;
+    for (const char *at = begin; at < end; at++) {
+        at = pass_plain(at, end);
         if (*at == '"') {
-            out->nbytes = (uint32_t)(at - begin);
+            *out = (struct json_value){begin, (uint32_t)(at - begin), JSON_TEXT, has_escapes};
             line->at = at + 1;
             return true;
         }
         if (*at == '\\') {
-            out->has_escapes = true;
+            has_escapes = true;
             at++;
         }
     }
@@ -69,7 +85,9 @@ static bool take_nested(struct json_line *line, struct json_value *out)
 
 static bool ends_word(char c)
 {
-    return is_blank(c) || c == ',' || c == ']' || c == '}' || c == ':' || c == '"';
+    static const bool ends[256] = {[' '] = true, ['\t'] = true, ['\r'] = true, [','] = true,
+                                   [']'] = true, ['}'] = true,  [':'] = true,  ['"'] = true};
+    return ends[(unsigned char)c];
 }
 
 static bool take_word(struct json_line *line, struct json_value *out)
@@ -80,8 +98,10 @@ static bool take_word(struct json_line *line, struct json_value *out)
     } words[] = {
         {"null", JSON_NULL}, {"NaN", JSON_NULL}, {"true", JSON_TRUE}, {"false", JSON_FALSE}};
     const char *begin = line->at;
-    while (line->at < line->end && !ends_word(*line->at))
-        line->at++;
+    const char *at = begin;
+    while (at < line->end && !ends_word(*at))
+        at++;
+    line->at = at;
     *out = (struct json_value){begin, (uint32_t)(line->at - begin), JSON_NUMBER, false};
     bool is_number = out->nbytes && (*begin == '-' || (*begin >= '0' && *begin <= '9'));
     is_number |= out->nbytes == 8 && memcmp(begin, "Infinity", 8) == 0;

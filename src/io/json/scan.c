@@ -101,7 +101,10 @@ int64_t json_scan_nbytes(const struct json_scan *scan)
 /* What is written may have zeros, as which a known name ends. */
 static bool is_name(const char *known, const char *name, size_t nbytes)
 {
-    return strnlen(known, nbytes + 1) == nbytes && memcmp(known, name, nbytes) == 0;
+    for (size_t i = 0; i < nbytes; i++)
+        if (known[i] != name[i] || !known[i])
+            return false;
+    return !known[nbytes];
 }
 
 /* The column of this name, -1: none. `next` is where it probably is. */

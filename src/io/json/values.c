@@ -2,9 +2,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "base/utf8.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/logical/types.h"
+#include "io/csv/cells.h"
 #include "io/csv/float.h"
 #include "io/json/logical.h"
 
@@ -40,10 +40,9 @@ static bool read_whole(const char *begin, const char *end, bool *is_negative, ui
     *is_negative = *begin == '-';
     *out = 0;
     for (; at < end && *at >= '0' && *at <= '9'; at++) {
-        uint64_t digit = (uint64_t)(*at - '0');
-        if (*out > (UINT64_MAX - digit) / 10)
+        if (__builtin_mul_overflow(*out, 10, out) ||
+            __builtin_add_overflow(*out, (uint64_t)(*at - '0'), out))
             return false;
-        *out = *out * 10 + digit;
     }
     if (at == end)
         return true;
@@ -131,7 +130,7 @@ static dk_status append_text(const struct json_value *value, struct text *scratc
 {
     const char *bytes = value->text;
     size_t nbytes = value->nbytes;
-    *is_sound = text_is_utf8(bytes, nbytes);
+    *is_sound = csv_text_is_valid(bytes, nbytes);
     if (value->has_escapes) {
         scratch->length = 0;
         *is_sound = *is_sound && json_unescape(value, scratch);

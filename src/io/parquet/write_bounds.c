@@ -1,7 +1,7 @@
 /* The least and greatest value of a page and of a chunk, by which readers pass over them. */
 #include <math.h>
 
-#include "column/kernels/strings/words.h"
+#include "column/kernels/strings/word_copy.h"
 #include "column/time_type.h"
 #include "io/parquet/write.h"
 
@@ -57,20 +57,39 @@ static inline int compare_words(struct word a, struct word b, bool is_signed)
     return is_signed ? compare_signed(a, b) : word_compare(a, b);
 }
 
+/* The first seven bytes of a string and its length, up to 8, as a number. Strings are in the order
+ * of their prefixes, and equal if they have the same one and are shorter than 8. */
+static inline uint64_t prefix_of(struct word word, size_t nreadable)
+{
+    size_t length = word.nbytes < 8 ? word.nbytes : 8, nused = length < 7 ? length : 7;
+    uint64_t bytes = 0;
+    if (nreadable >= 8)
+        memcpy(&bytes, word.bytes, 8);
+    else if (nused)
+        memcpy(&bytes, word.bytes, nused);
+    return __builtin_bswap64(bytes & ((UINT64_C(1) << 8 * nused) - 1)) | length;
+}
+
 static inline void find_bytes(const struct view *rows, bool is_signed, struct parquet_bounds *out)
 {
     struct word least = {0}, greatest = {0};
+    uint64_t low = UINT64_MAX, high = 0; /* prefixes from low to high are within the bounds */
     bool are_there = false;
     for (int64_t i = 0; i < rows->nrows; i++) {
         if (view_is_null(rows, i))
             continue;
         struct word word = word_at(rows, i);
-        if (!are_there)
-            least = greatest = word;
-        else if (compare_words(word, least, is_signed) < 0)
+        uint64_t prefix = prefix_of(word, rows->type == DK_TEXT ? word_nreadable(rows, i) : 0);
+        if (!is_signed && prefix >= low && prefix <= high)
+            continue;
+        if (!are_there || compare_words(word, least, is_signed) < 0) {
             least = word;
-        else if (compare_words(word, greatest, is_signed) > 0)
+            low = prefix + (word.nbytes >= 8);
+        }
+        if (!are_there || compare_words(word, greatest, is_signed) > 0) {
             greatest = word;
+            high = prefix - (word.nbytes >= 8);
+        }
         are_there = true;
     }
     out->are_for_log = least.nbytes > BOUND_NBYTES_MAX || greatest.nbytes > BOUND_NBYTES_MAX;

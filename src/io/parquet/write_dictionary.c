@@ -1,7 +1,7 @@
 /* Texts of which there are few different ones are written once, and rows by their places. So are
  * whole numbers that lie close together, which takes a fraction of their bytes. */
-#include "column/dictionary.h"
 #include "column/kernels/cast/convert.h"
+#include "column/kernels/hash/text_index.h"
 #include "io/parquet/write.h"
 
 #define SAMPLE_ROWS 4096
@@ -19,30 +19,33 @@ static dk_status make_room(struct parquet_encoder *encoder, int64_t nrows)
 }
 
 /* Whether half of the rows, at most, have a text that is new. */
-static dk_status number_words(struct word_set *set, const struct view *rows, int32_t *codes,
+static dk_status number_words(struct text_index *index, const struct view *rows, uint32_t *codes,
                               bool *is_worth)
 {
     int64_t nsample = rows->nrows < SAMPLE_ROWS ? rows->nrows : SAMPLE_ROWS;
-    struct view sample = view_slice(rows, 0, nsample);
-    struct view rest = view_slice(rows, nsample, rows->nrows - nsample);
-    DK_TRY(word_set_add(set, &sample, codes));
-    *is_worth = set->words.nrows <= nsample / 2 + 1;
+    struct view all = *rows;
+    all.validity = NULL; /* a missing row gets the code of an empty string */
+    struct view sample = view_slice(&all, 0, nsample);
+    struct view rest = view_slice(&all, nsample, rows->nrows - nsample);
+    DK_TRY(text_index_scatter(index, &sample, NULL, codes));
+    *is_worth = index->count <= nsample / 2 + 1;
     if (!*is_worth)
         return DK_OK;
-    DK_TRY(word_set_add(set, &rest, codes + nsample));
-    *is_worth = set->words.nrows <= rows->nrows / 2 + 1;
+    DK_TRY(text_index_scatter(index, &rest, NULL, codes + nsample));
+    *is_worth = index->count <= rows->nrows / 2 + 1;
     return DK_OK;
 }
 
 static dk_status find_words(struct parquet_encoder *encoder, const struct view *rows)
 {
-    struct word_set set;
+    struct text_index index;
     bool is_worth = false;
-    word_set_init(&set, encoder->memory);
-    dk_status status = number_words(&set, rows, (int32_t *)encoder->codes, &is_worth);
+    dk_status status = text_index_init(&index, encoder->memory);
+    if (status == DK_OK)
+        status = number_words(&index, rows, encoder->codes, &is_worth);
     if (status == DK_OK && is_worth)
-        status = vec_freeze(&set.words, &encoder->words);
-    word_set_deinit(&set);
+        status = vec_freeze(&index.texts, &encoder->words);
+    text_index_deinit(&index);
     return status;
 }
 

@@ -1,7 +1,7 @@
 /* Rows as the bytes of a page: which of them have a value, then the values. */
 #include "column/bits.h"
 #include "column/kernels/cast/convert.h"
-#include "column/kernels/strings/words.h"
+#include "column/kernels/strings/word_copy.h"
 #include "column/time_type.h"
 #include "io/parquet/write.h"
 
@@ -122,9 +122,10 @@ static void put_words(struct writer *out, const struct view *rows)
         struct word word = word_at(rows, i);
         uint32_t length = (uint32_t)word.nbytes;
         memcpy(to, &length, sizeof(length));
-        if (length)
-            memcpy(to + sizeof(length), word.bytes, length);
+        word_copy(to + sizeof(length), nbytes - sizeof(length), word,
+                  rows->type == DK_TEXT ? word_nreadable(rows, i) : 0);
         to += sizeof(length) + length;
+        nbytes -= sizeof(length) + length;
     }
 }
 

@@ -6,7 +6,7 @@
 #include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/elementwise/validity.h"
-#include "column/kernels/strings/words.h"
+#include "column/kernels/strings/word_copy.h"
 
 #if CPU_X86
 #include <immintrin.h>
@@ -216,12 +216,17 @@ static dk_status take_text(const struct view *in, const int32_t *rows, int64_t n
     DK_TRY(words_reserve(out, nbytes));
     out->nrows = nrows;
     out->offsets[0] = 0;
+    out->pool_nbytes = nbytes;
+    const struct view strings = *in; /* these stay in registers */
+    char *pool = out->data;
+    int64_t *offsets = out->offsets;
+    size_t at = 0;
     for (int64_t i = 0; i < nrows; i++) {
-        struct word word = word_at(in, rows[i]);
-        if (word.nbytes)
-            memcpy((char *)out->data + out->pool_nbytes, word.bytes, word.nbytes);
-        out->pool_nbytes += word.nbytes;
-        out->offsets[i + 1] = (int64_t)out->pool_nbytes;
+        struct word word = word_at(&strings, rows[i]);
+        if (pool)
+            word_copy(pool + at, nbytes - at, word, word_nreadable(&strings, rows[i]));
+        at += word.nbytes;
+        offsets[i + 1] = (int64_t)at;
     }
     return DK_OK;
 }
