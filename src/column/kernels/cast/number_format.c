@@ -176,7 +176,7 @@ static size_t format(double value, bool single, double large, char *out)
         return (size_t)(at - out) + put_special("inf", at);
     if (value == 0)
         return (size_t)(at - out) + put_special("0.0", at);
-    struct decimal decimal;
+    struct decimal decimal = {0};
     find_digits(value, single, &decimal);
     at = value >= 1e-4 && value < large ? put_plain(at, &decimal) : put_exponent(at, &decimal);
     return (size_t)(at - out);
