@@ -62,7 +62,8 @@ def test_functions_of_lists(grouping):
     groups = GROUPINGS[grouping]
     for call in (lambda d: groups(d).word.apply(", ".join), lambda d: groups(d).word.agg(lambda s: "".join(s)),
                  lambda d: groups(d).word.apply(set), lambda d: groups(d).i8.apply(tuple), lambda d: groups(d).m.apply(sorted),
-                 lambda d: groups(d).agg(a=("word", "|".join), b=("m", lambda s: set(s)), c=("half", "mean"))):
+                 lambda d: groups(d).agg(a=("word", "|".join), b=("m", lambda s: set(s)), c=("half", "mean")),
+                 lambda d: groups(d).m.agg([len, lambda s: set(s)])):
         assert_same(*both(call))
 
 

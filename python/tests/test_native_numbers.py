@@ -241,6 +241,12 @@ def test_matrices(has_gaps):
         pd.testing.assert_frame_equal(found, call(lazy(df[::-1], 29)).compute(), check_exact=True)
 
 
+def test_labels_of_matrices():
+    for labels in (pd.Index([3, 1]), pd.Index([3, "x"]), pd.MultiIndex.from_tuples([("b", "x"), ("a", "y")])):
+        df = related_rows(20)[["x", "n"]].set_axis(labels, axis=1)
+        assert_same(lazy(df).corr().compute(), df.corr())
+
+
 @pytest.mark.parametrize("count", [0, 1, 2, 1300])
 def test_statistics_of_two_series(count):
     df = related_rows()[:count]

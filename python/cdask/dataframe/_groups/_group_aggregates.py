@@ -57,19 +57,19 @@ def plain(func: Any) -> Any:
         return func
 
 
-def names_of(functions: Any) -> list[str]:
-    """How pandas calls the columns of a list of aggregates."""
+def names_of(functions: Any, of_groups: bool = False) -> list[str]:
+    """How pandas calls the columns of a list of aggregates. Groups number even the only lambda among others."""
     names = [one if isinstance(one, str) else one[0] if isinstance(one, tuple) else getattr(one, "__name__", repr(one))
              for one in functions]
     lambdas = iter(range(len(names)))
-    is_repeated = Counter(names)["<lambda>"] > 1
-    return [f"<lambda_{next(lambdas)}>" if is_repeated and name == "<lambda>" else name for name in names]
+    are_numbered = len(names) > 1 if of_groups else Counter(names)["<lambda>"] > 1
+    return [f"<lambda_{next(lambdas)}>" if are_numbered and name == "<lambda>" else name for name in names]
 
 
 def listed(column: Any, functions: Any) -> list[tuple[Any, Any, Any]]:
     """The parts for a list of aggregates of one column; `column` is None for a series."""
     return [(name if column is None else (column, name), column, plain(one[1] if isinstance(one, tuple) else one))
-            for name, one in zip(names_of(functions), functions)]
+            for name, one in zip(names_of(functions, True), functions)]
 
 
 def of_windows(windows: Any, func: Any) -> tuple[list[Any], list[Any]]:
