@@ -9,7 +9,8 @@ from versions import STR
 import cdask.dataframe as dd
 
 pytestmark = [pytest.mark.filterwarnings("ignore::FutureWarning"), pytest.mark.filterwarnings("ignore::RuntimeWarning"),
-              pytest.mark.filterwarnings("ignore:`meta` is not specified")]
+              pytest.mark.filterwarnings("ignore:`meta` is not specified"),
+              pytest.mark.filterwarnings("ignore::DeprecationWarning")]
 
 GROUPINGS = {
     "sorted": lambda d: d.groupby("n"), "strings": lambda d: d.groupby("s"), "unsorted": lambda d: d.groupby("s", sort=False),
@@ -97,6 +98,21 @@ def test_agg_reads_only_the_named_columns(tmp_path):
     for call in (lambda d: d.groupby("k").agg(total=("x", lambda s: s.iloc[-1]), keys=("k", "sum")),
                  lambda d: d.groupby("k").agg({"x": [lambda s: s.iloc[0], "max"]})):
         assert_same(call(lazy).compute(), call(df))
+
+
+def test_apply_and_filter_read_only_the_columns_of_their_functions(tmp_path):
+    df = pd.DataFrame({"k": [1, 2, 1], "x": [1.0, 2.0, 4.0], "y": [3, 2, 1], "remark": pd.array(list("abc"), STR)})
+    lazy = with_damaged_column(df, tmp_path / "a.parquet", "remark")
+    for call in (lambda d: d.groupby("k").apply(lambda g: np.average(g.x, weights=g["y"])),
+                 lambda d: d.groupby("k", as_index=False).apply(lambda g: pd.Series({"last": g.x.iloc[-1]})),
+                 lambda d: d.groupby("k").filter(lambda g: g.y.is_monotonic_increasing).x):
+        assert_same(call(lazy).compute(), call(df))
+
+
+def test_a_method_with_the_name_of_a_column_gets_all_columns():
+    df = pd.DataFrame({"k": [1, 2, 1], "columns": [1, 2, 3], "y": [3, 2, 1]})
+    found = dd.from_pandas(df).groupby("k")[["columns", "y"]].apply(lambda g: g.columns.size)
+    assert found.compute().tolist() == [2, 2]
 
 
 @pytest.mark.parametrize("func", [

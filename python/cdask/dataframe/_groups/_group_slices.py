@@ -1,5 +1,5 @@
-"""transform() of a user's function. pandas makes a Series of each group's result and concatenates them, which takes longer than
-most functions. Here the groups are slices of the sorted partition, and their results go into one array."""
+"""Cheap calls of a user's function of groups, which are slices of the sorted partition. They have only the columns that it reads.
+For transform(), pandas would make a Series of each result and concatenate them; here they go into one array."""
 from __future__ import annotations
 
 from collections.abc import Callable
@@ -8,7 +8,24 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._translation._rows import fields_of
+from .._translation._translate import check_enabled
+from .._translation._values import Untranslatable
+
 SCALARS: dict[str, set[type]] = {"float64": {float, np.float64}, "int64": {int, np.int64}, "bool": {bool, np.bool_}}
+
+
+def with_columns_read(groups: Any, func: Any) -> Any:
+    """The same groups without the columns that `func` provably does not read."""
+    if groups._is_series or not groups._keys or groups._own().columns.nlevels > 1:
+        return groups
+    try:
+        check_enabled()
+        names = fields_of(func, groups._own()._names())
+    except Untranslatable:
+        return groups
+    may_be_methods = any(isinstance(name, str) and hasattr(pd.DataFrame, name) for name in names)
+    return groups[names] if names and not may_be_methods and groups._own().columns.is_unique else groups
 
 
 def joined(results: list[Any], indexes: list[pd.Index]) -> np.ndarray | None:

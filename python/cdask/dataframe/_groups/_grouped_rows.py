@@ -30,7 +30,7 @@ from ._group_matrices import correlations, covariances
 from ._group_order import IS_REAL, POSITION, NumberedGroups, in_order_of_rows, with_positions, with_sort_keys
 from ._group_partials import COUNT, PartialResults, widened
 from ._group_recipes import aggregate, of_distinct_values
-from ._group_slices import transformed
+from ._group_slices import transformed, with_columns_read
 from ._group_tops import tops
 from ._group_translation import reduced_natively
 
@@ -124,6 +124,7 @@ def for_apply(groups: Any, args: tuple, options: dict[str, Any]) -> tuple[Any, t
     groups, func = as_visited(groups), args[0] if args else options.get("func")
     if not callable(func):
         return groups, args, options
+    groups = with_columns_read(groups, func)
     if IS_PANDAS_2 and any(func is one for one in (sum, min, max)):
         func = operator.methodcaller(func.__name__)
     if groups._is_series and groups._options.get("dropna") is False:
@@ -483,7 +484,8 @@ def chosen(groups: Any, method: str, args: tuple, options: dict[str, Any]) -> An
     """Some of the rows, in their order."""
     def finish(is_chosen: Any) -> Any:
         return groups._rows[new_series(_abi.dk_return_rows(is_chosen._frame, groups._rows._frame))]
-    return by_group(groups, Called((method, args, without_dasks(options)[0])), False, bool, finish)
+    read = with_columns_read(groups, args[0]) if method == "filter" else groups
+    return by_group(read, Called((method, args, without_dasks(options)[0])), False, bool, finish)
 
 
 NATIVELY: dict[str, Callable] = {
