@@ -54,6 +54,21 @@ uint32_t wkr_nruns_max(const struct wkr *worker)
     return worker->options.nthreads * (1 + (ahead < max ? (uint32_t)ahead : max));
 }
 
+/* Whatever the tasks before it took, one that reads so much is not brief. An input that others wait
+ * for too does not count, since each may take only a piece of it. */
+#define BRIEF_INPUTS_NBYTES 2000000
+
+static bool has_large_inputs(const struct wkr_task *task)
+{
+    int64_t nbytes = 0;
+    LIST_EACH (at, &task->dependencies) {
+        const struct wkr_task *input = LIST_ENTRY(at, struct wkr_edge, in_user)->dependency;
+        if (input->nwaiters <= 1 && (nbytes += input->nbytes) > BRIEF_INPUTS_NBYTES)
+            return true;
+    }
+    return false;
+}
+
 /* What is given out ahead may be given back, and of the barrier of a P2P shuffle Dask's scheduler
  * takes that for the end of the shuffle. A packed text has two bytes before it at most. */
 static bool may_be_ahead(const struct wkr *worker, const struct wkr_task *task)
@@ -61,12 +76,13 @@ static bool may_be_ahead(const struct wkr *worker, const struct wkr_task *task)
     static const char barrier[] = "shuffle-barrier-";
     struct wire_bytes key = keys_packed(&worker->keys, task->id.number);
     size_t nbarrier = sizeof(barrier) - 1;
-    return !task->nneeds &&
+    return !task->nneeds && !has_large_inputs(task) &&
            (key.nbytes < nbarrier + 2 || !memmem(key.data, nbarrier + 2, barrier, nbarrier));
 }
 
 /* A thread that ends a short task finds the next without waiting for this core: tasks beyond the
- * number of threads are given out ahead, but for barriers and those that hold resources. */
+ * number of threads are given out ahead, but for barriers, those that hold resources and those with
+ * large inputs. */
 dk_status wkr_execute_more(struct wkr_step_context *step)
 {
     struct wkr *worker = step->worker;

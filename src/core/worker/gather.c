@@ -6,7 +6,9 @@
 #define THROTTLE_NBYTES ((int64_t)10000000)
 /* A crowded worker holds this many times the bytes that may be on their way, which are a tenth of
  * its memory limit. */
-#define CROWDED_TIMES 3
+#define CROWDED_TIMES 2
+/* A message takes the inputs of a further task only while it has less than this part of them. */
+#define MESSAGE_PARTS 8
 
 static bool is_throttled(const struct wkr *worker)
 {
@@ -75,15 +77,27 @@ static bool is_too_much(const struct wkr *worker, const struct wkr_task *task,
     return expected_nbytes(task) > allowance;
 }
 
+/* A message stays in memory until all its results have gone, so a large one ends with the
+ * inputs of a task, which have one priority. */
+static bool is_for_later(const struct wkr *worker, const struct wkr_task *task,
+                         const struct wkr_task *last, int64_t message_nbytes)
+{
+    return last && message_nbytes >= worker->options.incoming_nbytes_max / MESSAGE_PARTS &&
+           wkr_compare_priority(last, task) != 0;
+}
+
 /* Moves tasks from what the peer is needed for into one instruction; none when all are too much. */
 static dk_status fill(struct wkr_step_context *step, struct wkr_peer *peer,
                       struct wkr_instruction *gather)
 {
     struct wkr *worker = step->worker;
+    const struct wkr_task *last = NULL;
     while (heap_count(&peer->needed)) {
         struct wkr_task *task = first_needed(peer);
-        if (is_too_much(worker, task, gather->nbytes))
+        if (is_too_much(worker, task, gather->nbytes) ||
+            is_for_later(worker, task, last, gather->nbytes))
             break;
+        last = task;
         DK_TRY(vector_append(&step->out->tasks, &task->id, 1));
         DK_TRY(vector_append(&peer->in_flight, &task->id, 1));
         LIST_EACH (at, &task->replicas)

@@ -1,5 +1,6 @@
 #include "core/worker/worker.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/error.h"
@@ -216,6 +217,29 @@ bool wkr_task_is_actor(const struct wkr *worker, struct wkr_task_id task)
 bool wkr_task_is_needed(const struct wkr *worker, struct wkr_task_id task)
 {
     return !list_is_empty(&task_of(worker, task)->dependents);
+}
+
+#define DEPENDENTS_SEEN 256
+
+bool wkr_task_is_needed_soon(const struct wkr *worker, struct wkr_task_id task)
+{
+    int count = 0;
+    LIST_EACH (at, &task_of(worker, task)->dependents) {
+        enum wkr_state state = LIST_ENTRY(at, struct wkr_edge, in_dependency)->user->state;
+        if (state == WKR_READY || state == WKR_EXECUTING)
+            return true;
+        if (++count == DEPENDENTS_SEEN)
+            break;
+    }
+    return false;
+}
+
+bool wkr_task_comes_after(const struct wkr *worker, struct wkr_task_id task,
+                          struct wkr_task_id other)
+{
+    const struct wkr_priority *a = &task_of(worker, task)->priority,
+                              *b = &task_of(worker, other)->priority;
+    return !islessgreater(a->generation, b->generation) && a->order > b->order;
 }
 
 size_t wkr_task_ndependencies(const struct wkr *worker, struct wkr_task_id task)

@@ -74,6 +74,12 @@ struct wire_box *wkr_task_run_spec(const struct wkr *worker, struct wkr_task_id 
 bool wkr_task_is_actor(const struct wkr *worker, struct wkr_task_id task);
 /* Whether there are tasks here that depend on it. */
 bool wkr_task_is_needed(const struct wkr *worker, struct wkr_task_id task);
+/* Whether a task that runs, or only waits for a thread, takes its result. Of many dependents only
+ * the first are looked at. */
+bool wkr_task_is_needed_soon(const struct wkr *worker, struct wkr_task_id task);
+/* Whether both are of one computation, in whose order `task` comes after `other`. */
+bool wkr_task_comes_after(const struct wkr *worker, struct wkr_task_id task,
+                          struct wkr_task_id other);
 /* The number of the task's dependencies, and each. */
 size_t wkr_task_ndependencies(const struct wkr *worker, struct wkr_task_id task);
 void wkr_task_dependencies(const struct wkr *worker, struct wkr_task_id task,

@@ -103,6 +103,23 @@ static void test_not_ahead(void **state)
                         "> execute c\n");
 }
 
+/* Proves that neither is a task with a large input of its own. */
+static void test_large_input_not_ahead(void **state)
+{
+    (void)state;
+    struct wkr_options options = {.nthreads = 1, .ahead_max = 2};
+    trace_tell(options, "compute a prio=0,0,1\n"
+                        "> execute a\n"
+                        "compute b prio=0,0,2\n"
+                        "done a 9000000 10\n"
+                        "> keep a\n"
+                        "> task-finished a run=1 nbytes=9000000\n"
+                        "> execute b\n"
+                        "compute c prio=0,0,3 needs=a\n"
+                        "? c\n"
+                        "> c is ready\n");
+}
+
 /* Proves that neither is the barrier of a P2P shuffle, which must not come back. */
 static void test_barrier_not_ahead(void **state)
 {
@@ -323,6 +340,7 @@ int main(void)
         cmocka_unit_test(test_priorities),
         cmocka_unit_test(test_ahead),
         cmocka_unit_test(test_not_ahead),
+        cmocka_unit_test(test_large_input_not_ahead),
         cmocka_unit_test(test_barrier_not_ahead),
         cmocka_unit_test(test_depth_first),
         cmocka_unit_test(test_failure),

@@ -93,6 +93,23 @@ static void test_crowded(void **state)
                         "> gather A: a (60)\n");
 }
 
+/* Proves that a large message ends with the inputs of a task, under a limit of memory. */
+static void test_message_for_one_task(void **state)
+{
+    (void)state;
+    struct wkr_options options = {.nthreads = 1, .incoming_nbytes_max = 800};
+    trace_tell(options, "compute w needs=a@A:10 prio=0,0,0\n"
+                        "> gather A: a (10)\n"
+                        "compute x needs=b@A:90 prio=0,0,1\n"
+                        "compute y needs=c@A:90,d@A:90 prio=0,0,2\n"
+                        "compute z needs=e@A:90 prio=0,0,3\n"
+                        "came A a\n"
+                        "> keep a\n"
+                        "> add-keys a\n"
+                        "> execute w\n"
+                        "> gather A: b c d (270)\n");
+}
+
 /* Proves that a message holds so much and no more, and that one task is fetched whatever its size.
  */
 static void test_message_limit(void **state)
@@ -301,13 +318,21 @@ static void test_acquire(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_one_message),   cmocka_unit_test(test_preference),
-        cmocka_unit_test(test_priority),      cmocka_unit_test(test_crowded),
-        cmocka_unit_test(test_message_limit), cmocka_unit_test(test_count_limit),
-        cmocka_unit_test(test_busy),          cmocka_unit_test(test_busy_with_another_copy),
-        cmocka_unit_test(test_missing),       cmocka_unit_test(test_network_failure),
-        cmocka_unit_test(test_remove_worker), cmocka_unit_test(test_garbled),
-        cmocka_unit_test(test_garbled_copy),  cmocka_unit_test(test_acquire),
+        cmocka_unit_test(test_one_message),
+        cmocka_unit_test(test_preference),
+        cmocka_unit_test(test_priority),
+        cmocka_unit_test(test_crowded),
+        cmocka_unit_test(test_message_for_one_task),
+        cmocka_unit_test(test_message_limit),
+        cmocka_unit_test(test_count_limit),
+        cmocka_unit_test(test_busy),
+        cmocka_unit_test(test_busy_with_another_copy),
+        cmocka_unit_test(test_missing),
+        cmocka_unit_test(test_network_failure),
+        cmocka_unit_test(test_remove_worker),
+        cmocka_unit_test(test_garbled),
+        cmocka_unit_test(test_garbled_copy),
+        cmocka_unit_test(test_acquire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
