@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -128,17 +130,63 @@ static int64_t thread_ns(void)
     return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
 }
 
+/* Clearing the pages takes longer than filling them, and unlike that it works in parallel. */
+#define STRIPE_NBYTES_MIN ((size_t)16 << 20)
+#define STRIPES_MAX       4
+
+struct stripe {
+    int fd;
+    char *mapped; /* the whole file */
+    size_t start;
+    size_t end;
+    pthread_t thread;
+    bool has_thread;
+};
+
 /* Most systems give shared memory no huge pages by themselves. A range must have one page to be
  * collapsed, and be mapped at a multiple of its size. */
-static void collapse(int fd, char *mapped, size_t nbytes)
+static void *collapse(void *self)
 {
+    const struct stripe *stripe = self;
     int64_t until_ns = thread_ns() + SLOW_PAGES_NS;
-    for (size_t at = 0; at < nbytes && thread_ns() < until_ns; at += HUGE_PAGE) {
-        if (pwrite(fd, "", 1, (off_t)at) != 1 ||
-            madvise(mapped + at, HUGE_PAGE, MADV_COLLAPSE) != 0)
-            return;
+    for (size_t at = stripe->start; at < stripe->end && thread_ns() < until_ns; at += HUGE_PAGE) {
+        if (pwrite(stripe->fd, "", 1, (off_t)at) != 1 ||
+            madvise(stripe->mapped + at, HUGE_PAGE, MADV_COLLAPSE) != 0)
+            break;
         until_ns += HUGE_PAGE_GAIN_NS;
     }
+    return NULL;
+}
+
+/* The host's signals are not for this thread. */
+static bool start_collapsing(struct stripe *stripe)
+{
+    sigset_t all, before;
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    bool has_started = pthread_create(&stripe->thread, NULL, collapse, stripe) == 0;
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return has_started;
+}
+
+static void collapse_in_stripes(int fd, void *mapped, size_t nbytes)
+{
+    struct stripe stripes[STRIPES_MAX];
+    size_t npages = nbytes / HUGE_PAGE, count = 1;
+    while (count < STRIPES_MAX && nbytes / count >= 2 * STRIPE_NBYTES_MIN)
+        count *= 2;
+    for (size_t i = 0; i < count; i++) {
+        stripes[i] = (struct stripe){.fd = fd,
+                                     .mapped = mapped,
+                                     .start = npages * i / count * HUGE_PAGE,
+                                     .end = npages * (i + 1) / count * HUGE_PAGE};
+        stripes[i].has_thread = i > 0 && start_collapsing(&stripes[i]);
+    }
+    for (size_t i = 0; i < count; i++)
+        if (stripes[i].has_thread)
+            pthread_join(stripes[i].thread, NULL);
+        else
+            collapse(&stripes[i]);
 }
 
 void scratch_prefer_huge(int fd, size_t nbytes)
@@ -151,7 +199,7 @@ void scratch_prefer_huge(int fd, size_t nbytes)
         return;
     char *aligned = room + (HUGE_PAGE - (uintptr_t)room % HUGE_PAGE);
     if (mmap(aligned, whole, PROT_READ, MAP_SHARED | MAP_FIXED, fd, 0) != MAP_FAILED)
-        collapse(fd, aligned, whole);
+        collapse_in_stripes(fd, aligned, whole);
     munmap(room, whole + HUGE_PAGE);
 }
 #else
