@@ -16,6 +16,7 @@
 #define DK_NO_INDEX INT64_MIN
 #define DK_NUMBERS(...)
 #define DK_PARQUET_KEYS_MAX 64
+#define DK_PART_SHARED_NBYTES 262144
 #define DK_PRINTF(fmt,args)
 #define DK_REPORT_TEXT_MAX 256
 #define DK_STATUS_LIST(X)

@@ -9,13 +9,17 @@
 extern "C" {
 #endif
 
+/* From this size on, a part of a task's argument is sent once for all tasks of a graph that have it
+ * at the same address. Smaller parts are copied into each task. */
+#define DK_PART_SHARED_NBYTES 262144
+
 /* Like dk_parts_add(), but copies the bytes, which suits small parts.   Errors: DK_ENOMEM. */
 DK_API dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes) DK_NODISCARD;
 
 /* Returns the value that keeps parts[index] alive. Call it only in `unpack_parts` of a
  * dk_object_type, with its `parts` and `nparts`. While the object holds a reference to that value,
- * it may use the part in place and write to it; no other process sees that. Null: the part is valid
- * only during the call, and must be copied.
+ * it may use the part in place and write to it; no other process sees that. Such a part is aligned
+ * to 16 bytes. Null: the part is valid only during the call, and must be copied.
  * Ownership: borrowed from the parts. */
 DK_API dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
 

@@ -408,6 +408,8 @@ functions(
 
 # binding.h
 
+DK_PART_SHARED_NBYTES = 262144
+
 functions(
     keep,
     dk_parts_copy=(dk_status, POINTER(dk_parts), c_void_p, c_size_t),

@@ -7,6 +7,9 @@
 #include "graph/context.h"
 #include "graph/value.h"
 
+/* Of a part that is used in place: enough for long double. */
+#define PART_ALIGNMENT 16
+
 static dk_status check_type(dk_context *dk, const dk_object_type *type, dk_error *err)
 {
     if (!type->pack) {
@@ -174,7 +177,8 @@ void received_parts_own(struct received_parts *parts, size_t index, dk_value own
 dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index)
 {
     const dk_value *owners = (const dk_value *)(const void *)(parts + nparts);
-    return index < nparts ? owners[index] : dk_value_null();
+    bool is_usable = index < nparts && (uintptr_t)parts[index].data % PART_ALIGNMENT == 0;
+    return is_usable ? owners[index] : dk_value_null();
 }
 
 dk_status object_unpack_parts(dk_context *dk, const char *name, const struct received_parts *parts,

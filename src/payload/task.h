@@ -10,6 +10,7 @@
 #ifndef PAYLOAD_TASK_H
 #define PAYLOAD_TASK_H
 
+#include <cdask/binding.h>
 #include <cdask/graph.h>
 
 #include "base/vector.h"
@@ -18,7 +19,7 @@
 
 /* A part of an object is a *buffer* from this size on. The task has only its name, and the
  * scheduler keeps its bytes (node/scheduler/buffers.c). */
-#define TASK_BUFFER_NBYTES ((size_t)256 << 10)
+#define TASK_BUFFER_NBYTES ((size_t)DK_PART_SHARED_NBYTES)
 
 struct held_part;
 

@@ -94,7 +94,7 @@ static dk_status list_parts(const struct reader *reader, const struct wire_paylo
         struct wire_bytes frame = payload->frames[i];
         dk_value kept;
         parts->list[i] = (dk_part){frame.data, frame.nbytes};
-        if (!i || !owner || !owner->give || (uintptr_t)frame.data % sizeof(uint64_t))
+        if (!i || !owner || !owner->give)
             continue;
         DK_TRY(owner->give(owner->self, frame, &kept));
         received_parts_own(parts, i, kept);

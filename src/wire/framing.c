@@ -8,6 +8,8 @@
 
 #define WORD         sizeof(uint64_t)
 #define BODY_AT_ONCE ((size_t)1 << 16)
+/* Arrays of any type are used where they were received. */
+#define FRAME_ALIGNMENT ((size_t)16)
 
 void frames_deinit(struct frames *frames)
 {
@@ -18,7 +20,7 @@ void frames_deinit(struct frames *frames)
 
 static size_t aligned(size_t nbytes)
 {
-    return (nbytes + WORD - 1) & ~(WORD - 1);
+    return (nbytes + FRAME_ALIGNMENT - 1) & ~(FRAME_ALIGNMENT - 1);
 }
 
 static dk_status put_word(struct vector *out, uint64_t word)
