@@ -53,3 +53,13 @@ def test_fields_of_four_times_the_memory_are_combined_without_spilling(client):
     before = bytes_written(client)
     assert (north[:, 1:] - east[:, :-1]).max().compute() == 2
     assert bytes_written(client) - before < east.blocks[0].nbytes
+
+
+@pytest.mark.skipif(not hasattr(psutil.Process, "io_counters"), reason="the system does not count what a process writes")
+def test_a_rechunk_beyond_the_memory_spills_only_its_pieces(client):
+    """Each is written once at most. The chunks of the stages before and after them stay in memory."""
+    rows = da.ones((200, 500_000), chunks=(2, -1)).map_blocks(np.copy)
+    assert rows[:4].rechunk((-1, 100_000)).max(axis=0).sum().compute() == 500_000
+    before = bytes_written(client)
+    assert rows.rechunk((-1, 5000)).max(axis=0).sum().compute() == 500_000
+    assert bytes_written(client) - before < 1.1 * rows.nbytes

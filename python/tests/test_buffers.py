@@ -160,6 +160,28 @@ def spoil(array, *_):
     return total
 
 
+def test_many_small_results_of_peers_keep_no_mappings(cluster):
+    (first, _), (second, pid) = cluster.run(os.getpid).items()
+    wait(_held := cluster.map(abs, range(8192), workers=[second]))
+    before = shared_memory_of([pid])
+    arrays = cluster.map(np.full, [20_000] * 30, range(30), workers=[first])
+    assert cluster.submit(lambda many: sum(one[-1] for one in many), arrays, workers=[second]).result() == sum(range(30))
+    assert all(second in holders for holders in cluster.who_has(arrays).values())
+    assert shared_memory_of([pid]) <= before
+
+
+def test_long_doubles_are_aligned():
+    """Keys and pickles of several lengths come before the buffer, in a spill file and in an answer."""
+    def made(count):
+        return "x" * count, np.ones(COUNT * 4, np.longdouble)
+
+    with Client(n_workers=1, memory_limit="200MB", set_as_default=False, **LOCAL) as client:
+        futures = client.map(made, range(0, 48, 4))
+        wait(futures)
+        assert all(client.gather(client.map(lambda pair: pair[1].flags.aligned, futures)))
+        assert all(client.gather(future, direct=False)[1].flags.aligned for future in futures[:4])
+
+
 def test_writes_stay_in_their_process(client):
     array, total, (first, second) = numbers(), numbers().sum(), client.nthreads()
     for future in (client.submit(numbers, workers=first), client.scatter(array, workers=first),

@@ -46,3 +46,13 @@ void host_thread_run(dk_context *dk, void (*run)(void *self), void *self)
     }
     run_once(&work);
 }
+
+void host_thread_end(dk_context *dk)
+{
+    const struct function *host = dk ? registry_find(&dk->registry, "python.thread_end") : NULL;
+    dk_task task = {.context = dk, .function = host};
+    dk_value result = dk_value_null();
+    dk_error err = {0};
+    if (host && host->call(&task, NULL, 0, &result, &err) == DK_OK)
+        dk_value_unref(result);
+}

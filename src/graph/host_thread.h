@@ -7,5 +7,8 @@
 
 /* Calls `run` once in this thread: through the interpreter, if `dk` has one. `dk` may be NULL. */
 void host_thread_run(dk_context *dk, void (*run)(void *self), void *self);
+/* Tells the interpreter that this thread has run its last task, so that it frees what it keeps for
+ * the thread. `dk` may be NULL. */
+void host_thread_end(dk_context *dk);
 
 #endif

@@ -16,6 +16,9 @@
 /* Smaller ones travel in the answer itself. */
 #define SHARE_NBYTES ((size_t)64 * 1024)
 
+/* Smaller ones may be too many to stay mapped: a process has only some 65,000 mappings. */
+#define SHARE_KEPT_NBYTES ((size_t)2 << 20)
+
 /* A payload in shared memory. */
 struct share {
     int fd; /* -1: it is in none */

@@ -28,6 +28,9 @@ struct payload_value {
     struct dk_parts parts; /* of a pickle that refers to what lies elsewhere */
 };
 
+/* Whether it is an object that only its interpreter can pack. */
+bool payload_is_pickle(dk_value value);
+
 /* Packs `value` and keeps a reference of it.
  *
  * Ownership: `*out` is the caller's, payload_value_deinit() ends it; undefined on failure.

@@ -9,7 +9,7 @@
 #include "wire/pack.h"
 #include "wire/pickle.h"
 
-static bool is_pickle(dk_value value)
+bool payload_is_pickle(dk_value value)
 {
     return value.kind == DK_KIND_OBJECT && value.as.block->type->is_pickle;
 }
@@ -17,7 +17,7 @@ static bool is_pickle(dk_value value)
 /* What Python does not know. */
 static bool is_ours(dk_value value)
 {
-    if (is_pickle(value))
+    if (payload_is_pickle(value))
         return false;
     return value.kind == DK_KIND_TABLE || value.kind == DK_KIND_OBJECT ||
            value_contains(value, DK_KIND_TABLE) || value_contains(value, DK_KIND_OBJECT);
@@ -125,7 +125,7 @@ static dk_status pack_frames(struct payload_value *packed, dk_context *dk, dk_er
     struct wire_bytes first = {0};
     if (!vector_push(&packed->frames))
         return error_nomem(err);
-    if (is_pickle(packed->value))
+    if (payload_is_pickle(packed->value))
         DK_TRY(pack_parts(packed, dk, &first, err));
     else if (large_is(packed->value))
         DK_TRY(pack_large(packed, &first, err));

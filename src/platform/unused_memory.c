@@ -13,6 +13,10 @@ bool unused_memory_return(void)
 {
     return malloc_zone_pressure_relief(NULL, 0) > 0;
 }
+
+void unused_memory_keep_little(void)
+{
+}
 #else
 #include <malloc.h>
 
@@ -21,7 +25,7 @@ int mallctl(const char *name, void *old, size_t *old_nbytes, void *new, size_t n
     __attribute__((weak));
 
 /* Its number for all arenas at once. */
-#define ALL_ARENAS "arena.4096."
+#define ALL_ARENAS   "arena.4096."
 
 void unused_memory_decay(void)
 {
@@ -34,5 +38,14 @@ bool unused_memory_return(void)
     if (mallctl)
         return mallctl(ALL_ARENAS "purge", NULL, NULL, NULL, 0) == 0;
     return malloc_trim(0);
+}
+
+/* From this size on NumPy asks for huge pages, so a new mapping costs few faults. */
+#define LARGE_NBYTES (4 << 20)
+
+void unused_memory_keep_little(void)
+{
+    (void)mallopt(M_MMAP_THRESHOLD, LARGE_NBYTES);
+    (void)mallopt(M_TRIM_THRESHOLD, 2 * LARGE_NBYTES);
 }
 #endif

@@ -10,5 +10,9 @@
 void unused_memory_decay(void);
 /* Gives all of it to the system. False: there was none. */
 bool unused_memory_return(void);
+/* From now on, the process's allocator returns large blocks when they are freed. glibc otherwise
+ * keeps up to 64 MiB at the end of each thread's heap, which unused_memory_return() cannot reach.
+ */
+void unused_memory_keep_little(void);
 
 #endif

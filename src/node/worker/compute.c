@@ -478,7 +478,7 @@ static void tell_core(struct run *run)
             .value = run->result, .has_value = true, .nbytes = run->nbytes, .type = run->type}};
     run->result = run->type = dk_value_null();
     if (run->status == DK_OK) {
-        worker_learn(&run->claim, run->nbytes);
+        worker_learn(&run->claim, run->nbytes, run->is_python);
     } else {
         event.kind = WKR_EXECUTE_FAILED;
         executed->error = find_error(run);

@@ -259,6 +259,7 @@ static void *work(void *self)
     struct executor *executor = self;
     pthread_sigmask(SIG_SETMASK, &executor->signals, NULL);
     host_thread_run(executor->host, take_jobs, executor);
+    host_thread_end(executor->host);
     pthread_mutex_lock(&executor->lock);
     executor->nrunning_threads--;
     uv_async_send(&executor->wake); /* under the lock: the loop may free all once it has it */

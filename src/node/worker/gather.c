@@ -13,6 +13,8 @@
 
 /* A small one does not keep the whole message that it came in. */
 #define KEEP_NBYTES ((size_t)64 * 1024)
+/* A worker with fewer results than this leaves small ones in shared memory, too. */
+#define MAPPED_MAX 8192
 
 /* ---- reading results ---- */
 
@@ -65,7 +67,8 @@ dk_status worker_read_shared(struct worker_node *node, const struct wire_value *
     DK_TRY(shared_open(node->memory, entry, &shared, err));
     struct wire_value value = shared_value(&shared);
     struct payload_owner owner = shared_owner(shared.segment);
-    dk_status status = worker_read_content(node, &value, &owner, out, err);
+    bool keeps = node->store.count < MAPPED_MAX || shared.segment->nbytes >= SHARE_KEPT_NBYTES;
+    dk_status status = worker_read_content(node, &value, keeps ? &owner : NULL, out, err);
     if (status == DK_OK && out->box && out->box->frames_stay)
         out->segment = shared.segment;
     shared_close(&shared);

@@ -7,9 +7,9 @@
 #include "base/error.h"
 #include "core/worker/decode.h"
 #include "graph/host_thread.h"
-#include "graph/value.h"
 #include "node/aside.h"
 #include "node/worker/parcel.h"
+#include "payload/value.h"
 #include "wire/build.h"
 
 #define OUTGOING_MAX 50                    /* transfers at a time; twice that to this host */
@@ -134,9 +134,7 @@ static void pack_in_thread(void *self)
     struct shipment *shipment = self;
     size_t nobjects = 0;
     for (size_t i = 0; i < shipment->nparcels; i++)
-        nobjects += !shipment->parcels[i].box &&
-                    shipment->parcels[i].value.kind == DK_KIND_OBJECT &&
-                    shipment->parcels[i].value.as.block->type->is_pickle;
+        nobjects += !shipment->parcels[i].box && payload_is_pickle(shipment->parcels[i].value);
     host_thread_run(nobjects ? shipment->node->options.context : NULL, pack, shipment);
 }
 

@@ -82,6 +82,14 @@ static void put_on_disk(struct parcel *parcel, struct worker_node *node)
         unpack(parcel);
 }
 
+/* The buffers of a pickle stay where they are, as those of a table do. */
+static bool is_copy(const struct parcel *parcel)
+{
+    if (payload_is_pickle(parcel->value))
+        return parcel->packed.payload.frames[0].nbytes >= SHARE_NBYTES;
+    return !is_lent(parcel);
+}
+
 /* What cannot be shared is sent. */
 static void share(struct parcel *parcel, struct worker_node *node)
 {
@@ -110,7 +118,7 @@ dk_status parcel_pack(struct parcel *parcel, struct worker_node *node, bool may_
     int64_t nbytes = dk_value_nbytes(parcel->value);
     bool has_room = nbytes < (int64_t)SHARE_NBYTES || worker_has_room(node, 2 * nbytes);
     DK_TRY(pack_value(parcel, node->options.context, err));
-    if (!has_room && !is_lent(parcel))
+    if (!has_room && is_copy(parcel))
         put_on_disk(parcel, node);
     else if (may_share && has_room && worker_may_share(node, nbytes) &&
              parcel->packed.nbytes >= SHARE_NBYTES)

@@ -36,6 +36,7 @@ enum worker_status {
 struct expectation {
     int64_t nbytes;
     bool is_known;
+    bool is_python;
 };
 
 struct worker_node {
@@ -126,12 +127,13 @@ struct worker_node {
     int64_t process_nbytes;    /* worker_process_nbytes() as last seen */
     atomic_ullong had_room_ns; /* when worker_may_begin() last looked and found room */
     struct memory_marks marks;
-    bool keeps_pages;        /* see worker_keep_pages() */
-    int64_t wanting_nbytes;  /* that results make room for, since tasks were beyond the budget */
-    int64_t mapped_nbytes;   /* that tasks have taken from files so far, as last seen */
-    int64_t spilling_nbytes; /* of results that are being written */
-    uint32_t nspills;        /* results that are being written */
-    uint64_t nspilled;       /* ever begun */
+    bool keeps_pages;       /* see worker_keep_pages() */
+    int64_t wanting_nbytes; /* that results make room for, since tasks were beyond the budget */
+    int64_t mapped_nbytes;  /* that tasks have taken from files so far, as last seen */
+    int64_t beside_results_nbytes; /* the process's least since it returned its freed memory */
+    int64_t spilling_nbytes;       /* of results that are being written */
+    uint32_t nspills;              /* threads that write them */
+    uint64_t nspilled;             /* ever begun */
     struct spill_folder spill_folder;
     struct spill_counts spill_counts;
     int64_t stuck_since_ms;  /* full, without anything that could change it; 0: it is not */
@@ -361,7 +363,7 @@ void worker_drop_claims(struct worker_node *node);
 /* What is claimed, with the first one that waits, does not fit even when so much has gone. */
 bool worker_lacks_room(const struct worker_node *node, int64_t leaving_nbytes);
 /* The task has had such a result: others like it may. */
-void worker_learn(const struct claim *claim, int64_t nbytes);
+void worker_learn(const struct claim *claim, int64_t nbytes, bool is_python);
 
 /* ---- get_data.c ---- */
 

@@ -28,12 +28,13 @@ struct claim worker_make_claim(struct worker_node *node, struct wkr_task_id task
     return (struct claim){.expected = &node->expectations[place], .granted = granted};
 }
 
-void worker_learn(const struct claim *claim, int64_t nbytes)
+void worker_learn(const struct claim *claim, int64_t nbytes, bool is_python)
 {
     struct expectation *expected = claim->expected;
     int64_t less = expected->nbytes - nbytes;
     expected->nbytes -= less > 0 ? less / FORGET : less;
     expected->is_known = true;
+    expected->is_python = is_python;
 }
 
 static int64_t wanted_nbytes(const struct claim *claim)
@@ -45,6 +46,16 @@ static bool is_little(const struct worker_node *node, const struct claim *claim)
 {
     return claim->expected->is_known && (double)wanted_nbytes(claim) * node->options.nthreads <=
                                             LITTLE * (double)node->options.memory_limit;
+}
+
+/* Python's tasks can fill memory faster than it is spilled, and cannot take it from files. They
+ * wait for the disk before the worker has to pause, since the scheduler would then place the tasks
+ * that need its results on other workers. */
+static bool outruns_spilling(const struct worker_node *node, const struct claim *claim)
+{
+    double mark = (node->marks.spill + node->marks.pause) / 2 * (double)node->options.memory_limit;
+    return node->nspills && claim->expected->is_python &&
+           (double)(worker_used_nbytes(node) + node->claimed_nbytes + wanted_nbytes(claim)) > mark;
 }
 
 static struct claim *first_waiting(const struct worker_node *node)
@@ -78,7 +89,7 @@ void worker_claim(struct worker_node *node, struct claim *claim)
 {
     claim->since_ms = uv_now(node->loop);
     list_append(&node->claims, &claim->link);
-    if (!node->options.memory_limit || is_little(node, claim))
+    if (!node->options.memory_limit || (is_little(node, claim) && !outruns_spilling(node, claim)))
         grant(node, claim);
 }
 
@@ -102,7 +113,8 @@ static bool must_wait(const struct worker_node *node, const struct claim *claim)
 {
     bool will_change = (node->nspills || node->claimed_nbytes) &&
                        uv_now(node->loop) - node->room_changed_ms < STUCK_MS;
-    return must_learn(node, claim) || (will_change && worker_lacks_room(node, 0));
+    return must_learn(node, claim) ||
+           (will_change && (worker_lacks_room(node, 0) || outruns_spilling(node, claim)));
 }
 
 void worker_grant_claims(struct worker_node *node)

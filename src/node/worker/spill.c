@@ -1,12 +1,14 @@
-/* Memory: what was not used for the longest time goes to disk, and a worker that is nearly full
+/* Memory: results go to disk, and a worker that is nearly full
  * takes no more tasks.   Source: distributed.worker_memory.WorkerMemoryManager. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 
 #include "base/error.h"
+#include "graph/host_thread.h"
 #include "node/aside.h"
 #include "node/worker/budget.h"
+#include "node/worker/eviction.h"
 #include "payload/value.h"
 #include "platform/unused_memory.h"
 #include "platform/usage.h"
@@ -15,6 +17,8 @@
 #define WRITING 0.10
 /* What the process has beyond the ledger, from which on the allocator is asked for it. */
 #define UNUSED 0.10
+/* Python's allocator is also asked as soon as the memory beside the results has grown by this. */
+#define FREED 0.04
 
 #define ROOM_LASTS_NS 1000000
 
@@ -22,22 +26,29 @@
 #define IDLE_MS    2000
 #define STUCK_MS   10000
 #define SPILLS_MAX 4 /* at a time, each in a thread */
+/* A thread costs more than writing a small result, so it takes several. */
+#define SPILL_RESULTS_MAX 64
+#define SPILL_NBYTES      4000000
 
-/* ---- one result ---- */
+/* ---- writing ---- */
 
-struct spill {
-    struct aside aside;
-    struct worker_node *node;
-    uint32_t epoch;
+struct leaving {
     struct wkr_task_id task;
     uint64_t serial;
     uint64_t number;
     dk_value value;
     struct wire_box *box;
+    struct spilled *spilled; /* NULL: it could not be written */
+};
+
+struct spill {
+    struct aside aside;
+    struct worker_node *node;
+    uint32_t epoch;
+    uint32_t count;
     int64_t nbytes;
-    struct spilled *spilled;
-    dk_status status;
-    dk_error err;
+    dk_error err; /* of the last result that could not be written */
+    struct leaving results[SPILL_RESULTS_MAX];
 };
 
 dk_status worker_write_spilled(struct worker_node *node, uint64_t number,
@@ -50,48 +61,67 @@ dk_status worker_write_spilled(struct worker_node *node, uint64_t number,
     return DK_OK;
 }
 
-static dk_status write_out(struct spill *spill, const struct wire_value *value)
+static dk_status pack_and_write(struct worker_node *node, struct leaving *result, dk_error *err)
 {
-    return worker_write_spilled(spill->node, spill->number, value, &spill->spilled, &spill->err);
-}
-
-static dk_status pack_and_write(struct spill *spill)
-{
-    struct worker_node *node = spill->node;
     struct payload_value packed;
     uint64_t begun_ns = uv_hrtime();
-    if (spill->box)
-        return write_out(spill, &spill->box->value);
-    DK_TRY(payload_pack_value(node->options.context, spill->value, &packed, &spill->err));
+    if (result->box)
+        return worker_write_spilled(node, result->number, &result->box->value, &result->spilled,
+                                    err);
+    DK_TRY(payload_pack_value(node->options.context, result->value, &packed, err));
     spill_counts_add(&node->spill_counts, SPILL_SERIALIZE, (int64_t)packed.nbytes,
                      uv_hrtime() - begun_ns);
     struct wire_value value = payload_wire(&packed);
-    dk_status status = write_out(spill, &value);
+    dk_status status = worker_write_spilled(node, result->number, &value, &result->spilled, err);
     payload_value_deinit(&packed);
     return status;
 }
 
+static void write_results(void *self)
+{
+    struct spill *spill = self;
+    for (uint32_t i = 0; i < spill->count; i++) {
+        dk_error err = {0};
+        if (pack_and_write(spill->node, &spill->results[i], &err) != DK_OK)
+            spill->err = err;
+    }
+}
+
+/* Tables must not wait for the interpreter. */
 static void run_spill(void *self)
 {
     struct spill *spill = self;
-    spill->status = pack_and_write(spill);
+    bool has_pickle = false;
+    for (uint32_t i = 0; i < spill->count; i++)
+        has_pickle |= !spill->results[i].box && payload_is_pickle(spill->results[i].value);
+    host_thread_run(has_pickle ? spill->node->options.context : NULL, write_results, spill);
 }
 
-static void take_spilled(struct spill *spill)
+static void take_spilled(struct worker_node *node, struct leaving *result, const dk_error *why)
 {
-    struct worker_node *node = spill->node;
-    struct stored *stored = store_find(&node->store, spill->task);
-    if (!stored || stored->serial != spill->serial)
+    struct stored *stored = store_find(&node->store, result->task);
+    if (!stored || stored->serial != result->serial)
         return; /* released meanwhile */
     stored->is_spilling = false;
-    if (spill->status != DK_OK) {
+    if (!result->spilled) {
         list_remove(&stored->by_use); /* not again */
-        snprintf(node->spill_failure, sizeof(node->spill_failure), "%.500s", spill->err.message);
-        worker_log(node, "WARNING", "cannot spill a result: %s", spill->err.message);
+        snprintf(node->spill_failure, sizeof(node->spill_failure), "%.500s", why->message);
+        worker_log(node, "WARNING", "cannot spill a result: %s", why->message);
         return;
     }
-    store_set_spilled(&node->store, stored, spill->spilled);
-    spill->spilled = NULL;
+    store_set_spilled(&node->store, stored, result->spilled);
+    result->spilled = NULL;
+}
+
+static void free_spill(struct spill *spill)
+{
+    for (uint32_t i = 0; i < spill->count; i++) {
+        spilled_unref(spill->results[i].spilled);
+        dk_value_unref(spill->results[i].value);
+        wire_box_unref(spill->results[i].box);
+    }
+    spill->node->spilling_nbytes -= spill->nbytes;
+    memory_free(spill->node->memory, spill, sizeof(*spill));
 }
 
 static void end_spill(void *self)
@@ -99,13 +129,10 @@ static void end_spill(void *self)
     struct spill *spill = self;
     struct worker_node *node = spill->node;
     node->nspills--;
-    node->spilling_nbytes -= spill->nbytes;
     if (spill->epoch == node->epoch && node->status != WORKER_CLOSING)
-        take_spilled(spill);
-    spilled_unref(spill->spilled);
-    dk_value_unref(spill->value);
-    wire_box_unref(spill->box);
-    memory_free(node->memory, spill, sizeof(*spill));
+        for (uint32_t i = 0; i < spill->count; i++)
+            take_spilled(node, &spill->results[i], &spill->err);
+    free_spill(spill);
     node->room_changed_ms = uv_now(node->loop);
     node->process_nbytes = worker_process_nbytes(node);
     if (node->status != WORKER_CLOSING)
@@ -113,27 +140,28 @@ static void end_spill(void *self)
     worker_part_closed(node);
 }
 
-static bool begin_spill(struct worker_node *node, struct stored *stored)
+static void add_result(struct spill *spill, struct stored *stored)
 {
-    struct spill *spill = memory_calloc(node->memory, sizeof(*spill));
-    if (!spill)
-        return false;
-    spill->node = node;
-    spill->epoch = node->epoch;
-    spill->task = stored->task;
-    spill->serial = stored->serial;
-    spill->number = node->nspilled++;
-    spill->nbytes = stored->content.nbytes;
-    spill->value = dk_value_ref(stored->content.value);
-    spill->box = wire_box_ref(stored->content.box);
+    spill->results[spill->count++] = (struct leaving){.task = stored->task,
+                                                      .serial = stored->serial,
+                                                      .number = spill->node->nspilled++,
+                                                      .value = dk_value_ref(stored->content.value),
+                                                      .box = wire_box_ref(stored->content.box)};
+    stored->is_spilling = true;
+    spill->nbytes += stored->content.nbytes;
+    spill->node->spilling_nbytes += stored->content.nbytes;
+}
+
+/* *Takes* it. */
+static bool start_spill(struct spill *spill)
+{
+    struct worker_node *node = spill->node;
     if (aside_start(&spill->aside, node->loop, run_spill, end_spill, spill) != 0) {
-        dk_value_unref(spill->value);
-        wire_box_unref(spill->box);
-        memory_free(node->memory, spill, sizeof(*spill));
+        for (uint32_t i = 0; i < spill->count; i++)
+            store_find(&node->store, spill->results[i].task)->is_spilling = false;
+        free_spill(spill);
         return false;
     }
-    stored->is_spilling = true;
-    node->spilling_nbytes += spill->nbytes;
     node->nspills++;
     node->nopen++;
     return true;
@@ -167,16 +195,6 @@ void worker_count_use(struct worker_node *node, const struct content *content)
 
 /* ---- how much there is ---- */
 
-static struct stored *oldest(const struct worker_node *node)
-{
-    LIST_EACH (at, &node->store.by_use) {
-        struct stored *stored = LIST_ENTRY(at, struct stored, by_use);
-        if (!stored->is_spilling)
-            return stored;
-    }
-    return NULL;
-}
-
 int64_t worker_process_nbytes(const struct worker_node *node)
 {
     return process_memory_nbytes(0) - node->options.inherited_nbytes;
@@ -207,9 +225,12 @@ bool worker_has_room(const struct worker_node *node, int64_t nbytes)
     double limit = node->marks.pause * (double)node->options.memory_limit, more = (double)nbytes;
     if (limit <= 0)
         return true;
-    bool asks_system = node->has_python || node->refuses;
-    return (double)memory_use(node->memory).current + more <= limit &&
-           !(asks_system && (double)worker_process_nbytes(node) + more > limit);
+    if ((double)memory_use(node->memory).current + more > limit)
+        return false;
+    /* The peak takes a small part of the time to find out. */
+    return !(node->has_python || node->refuses) ||
+           (double)usage_peak_rss_nbytes() + more <= limit ||
+           (double)worker_process_nbytes(node) + more <= limit;
 }
 
 bool worker_is_full(const struct worker_node *node)
@@ -248,7 +269,7 @@ static bool should_spill(const struct worker_node *node)
     bool is_much =
         (double)(worker_used_nbytes(node) - node->spilling_nbytes) > node->marks.spill * limit;
     return (is_much || worker_lacks_room(node, node->spilling_nbytes)) &&
-           (double)left > 0.1 * limit;
+           (double)left > FEW_RESULTS * limit;
 }
 
 dk_status worker_refuse_full(const struct worker_node *node, dk_error *err)
@@ -296,11 +317,52 @@ static void pause_or_resume(struct worker_node *node)
     worker_set_status(node, is_full ? WORKER_PAUSED : WORKER_RUNNING);
 }
 
+/* A result that Python frees stays in the process, whose size would then have the next ones spilled
+ * and the worker paused for nothing. */
+static void give_up_freed(struct worker_node *node)
+{
+    double limit = (double)node->options.memory_limit;
+    int64_t beside = node->process_nbytes - node->store.memory_nbytes;
+    if (!node->has_python || (double)node->process_nbytes <= node->marks.spill * limit)
+        return;
+    if ((double)(beside - node->beside_results_nbytes) > FREED * limit) {
+        if (worker_has_budget(node)) /* so the process is the worker's alone */
+            unused_memory_keep_little();
+        (void)unused_memory_return();
+        node->process_nbytes = worker_process_nbytes(node);
+        node->beside_results_nbytes = node->process_nbytes - node->store.memory_nbytes;
+    } else if (beside < node->beside_results_nbytes) {
+        node->beside_results_nbytes = beside;
+    }
+}
+
 static void evict(struct worker_node *node, struct stored *stored)
 {
     store_evict(&node->store, stored);
     node->room_changed_ms = uv_now(node->loop);
     node->process_nbytes = worker_process_nbytes(node);
+    give_up_freed(node);
+}
+
+static bool fits_in(const struct spill *spill, const struct stored *stored)
+{
+    return spill->count < SPILL_RESULTS_MAX && !stored->copy &&
+           spill->nbytes + stored->content.nbytes <= SPILL_NBYTES;
+}
+
+/* Of `stored`, and of the next results while they have to go as well. */
+static bool begin_spill(struct worker_node *node, struct stored *stored)
+{
+    struct spill *spill = memory_calloc(node->memory, sizeof(*spill));
+    if (!spill)
+        return false;
+    spill->node = node;
+    spill->epoch = node->epoch;
+    do
+        add_result(spill, stored);
+    while (should_spill(node) && (stored = worker_next_to_spill(node)) != NULL &&
+           fits_in(spill, stored));
+    return start_spill(spill);
 }
 
 void worker_watch_memory(struct worker_node *node)
@@ -308,8 +370,9 @@ void worker_watch_memory(struct worker_node *node)
     struct stored *stored;
     if (!node->options.memory_limit || node->status == WORKER_CLOSING)
         return;
+    give_up_freed(node);
     pause_or_resume(node);
-    while (should_spill(node) && (stored = oldest(node)) != NULL) {
+    while (should_spill(node) && (stored = worker_next_to_spill(node)) != NULL) {
         if (stored->copy)
             evict(node, stored);
         else if (!may_write(node, stored) || !begin_spill(node, stored))

@@ -7,9 +7,6 @@
 
 #define POLL_MS  20  /* a task notices after so long that it is cancelled */
 #define PAUSE_MS 100 /* before a task is placed again, which may be here */
-/* Smaller buffers are copied. Results may keep them, and a process has only some 65,000 mappings.
- */
-#define KEEPS_MAPPING_NBYTES ((size_t)2 << 20)
 
 struct fetch {
     struct worker_node *node;
@@ -71,7 +68,7 @@ static dk_status take_one(struct fetch *fetch, struct held *answer, const struct
     dk_status status = shared_open(fetch->node->memory, item, &shared, fetch->err);
     fetch->cannot_map = status == DK_EIO;
     DK_TRY(status);
-    bool is_large = shared.segment->nbytes >= KEEPS_MAPPING_NBYTES;
+    bool is_large = shared.segment->nbytes >= SHARE_KEPT_NBYTES;
     struct payload_owner owner =
         is_large ? shared_owner(shared.segment) : (struct payload_owner){0};
     status = give_only_frame(fetch, &shared.payload, owner, out);

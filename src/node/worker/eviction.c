@@ -1,0 +1,61 @@
+#include "node/worker/eviction.h"
+
+/* Of the memory limit, for inputs of the next tasks. */
+#define SPARED 0.25
+/* So many of the oldest results are looked at. */
+#define SEEN_MAX 512
+
+struct search {
+    struct stored *best;
+    struct stored *first_spared;
+    int64_t spared_nbytes;
+};
+
+/* Tasks that are about to run would read their inputs back at once, and mostly free them. */
+static bool spare(const struct worker_node *node, struct search *search, struct stored *stored)
+{
+    int64_t nbytes = search->spared_nbytes + stored->content.nbytes;
+    if ((double)nbytes > SPARED * (double)node->options.memory_limit ||
+        !wkr_task_is_needed_soon(node->core, stored->task))
+        return false;
+    search->spared_nbytes = nbytes;
+    if (!search->first_spared)
+        search->first_spared = stored;
+    return true;
+}
+
+/* A graph's order puts a task just before its first dependent. So of the older half of the results,
+ * the last in that order can wait on disk for longest. */
+static struct search search_oldest(const struct worker_node *node, int64_t all_nbytes)
+{
+    struct search search = {0};
+    int64_t seen_nbytes = 0;
+    uint32_t nseen = 0;
+    LIST_EACH (at, &node->store.by_use) {
+        struct stored *stored = LIST_ENTRY(at, struct stored, by_use);
+        if (stored->is_spilling)
+            continue;
+        seen_nbytes += stored->content.nbytes;
+        bool is_last = ++nseen >= SEEN_MAX;
+        if (search.best && (is_last || seen_nbytes > all_nbytes / 2))
+            break;
+        if (!is_last && spare(node, &search, stored))
+            continue;
+        if (!search.best || wkr_task_comes_after(node->core, stored->task, search.best->task))
+            search.best = stored;
+    }
+    return search;
+}
+
+/* A few results stay beside the spared ones: they are the newest, whose dependents may be on their
+ * way. */
+struct stored *worker_next_to_spill(const struct worker_node *node)
+{
+    int64_t nbytes = node->store.memory_nbytes - node->spilling_nbytes;
+    struct search search = search_oldest(node, nbytes);
+    if (node->stuck_since_ms || worker_lacks_room(node, node->spilling_nbytes))
+        return search.best ? search.best : search.first_spared;
+    bool are_few =
+        (double)(nbytes - search.spared_nbytes) <= FEW_RESULTS * (double)node->options.memory_limit;
+    return search.first_spared && are_few ? NULL : search.best;
+}

@@ -1,0 +1,13 @@
+/* Which result leaves memory next. */
+#ifndef NODE_WORKER_EVICTION_H
+#define NODE_WORKER_EVICTION_H
+
+#include "node/worker/parts.h"
+
+/* Of the memory limit: so few results are not what fills a worker. */
+#define FEW_RESULTS 0.10
+
+/* One that is in memory and is not being spilled. NULL: all that are left had better stay. */
+struct stored *worker_next_to_spill(const struct worker_node *node);
+
+#endif
