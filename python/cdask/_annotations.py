@@ -12,6 +12,7 @@ _annotations = contextvars.ContextVar("annotations", default=types.MappingProxyT
 
 _EXPECTED = {"priority": (Number, "a Number"), "retries": (Number, "a Number"), "resources": (dict, "a dict"),
              "workers": ((str, list, tuple, set), "a sequence of str, a str"), "allow_other_workers": (bool, "a bool")}
+_NO_WISHES = dict.fromkeys(("workers", "resources", "retries", "priority", "allow_other_workers"))
 
 
 @contextlib.contextmanager
@@ -122,13 +123,13 @@ class SubmitOptions:
                  as_named=True):
         if allow_other_workers not in (True, False, None):
             raise TypeError("allow_other_workers= must be True, False, or None")
-        said = {"workers": listed(workers), "resources": resources, "retries": retries, "priority": priority,
-                "allow_other_workers": allow_other_workers}
-        in_force = annotations_in_force()
-        if not (in_force or any(said.values())):
-            self.key, self.wished, self.by_key = key, dict.fromkeys(said), []
-            self._fill(as_named)
+        workers, in_force = listed(workers), annotations_in_force()
+        if not (in_force or workers or resources or retries or priority or allow_other_workers):
+            self.key, self.wished, self.by_key = key, _NO_WISHES.copy(), []
+            self._filled = _abi.dk_submit_options(key=None if key is None else str(key).encode(), as_named=as_named)
             return
+        said = {"workers": workers, "resources": resources, "retries": retries, "priority": priority,
+                "allow_other_workers": allow_other_workers}
         wished = {**in_force, **{name: wish for name, wish in said.items() if wish}}
         self.key, self.wished = key, {name: wished.get(name) for name in said}
         self.by_key = [name for name, wish in self.wished.items() if callable(wish)]
@@ -147,8 +148,7 @@ class SubmitOptions:
         return self._filled
 
     def _fill(self, as_named, **wished):
-        is_plain = all(wish is None for wish in wished.values())
-        self._annotations = _NO_ANNOTATIONS if is_plain else Annotations(**wished)
+        self._annotations = Annotations(**wished)
         self._filled = _abi.dk_submit_options(key=str(self.key).encode() if self.key is not None else None,
                                               as_named=as_named, annotations=self._annotations.filled)
 
@@ -174,6 +174,3 @@ def _count(name, number):
     if _whole(name, number) < 0:
         raise ValueError(f"{name} must not be negative, got {number!r}")
     return _whole(name, number)
-
-
-_NO_ANNOTATIONS = Annotations()

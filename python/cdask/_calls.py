@@ -12,16 +12,25 @@ import os
 import pickle
 import threading
 import types
+import zlib
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from . import _pickling
+from . import _abi, _pickling
+from ._fixed_functions import remembered
 
 MARK = b"\0"  # begins a packed call, and no pickle
 KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a thread keeps; the newest may be larger
 PLAIN = frozenset((int, float, str, bool, type(None)))  # their pickles have no buffers, and import nothing
 BY_NAME = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
 METHODS = (types.MethodType, types.BuiltinMethodType, types.MethodWrapperType)
+
+# What the pickle of each function of a script has in it, for compression.
+COMMON = b"".join(b"\x8c%c%s\x94" % (len(word), word) for word in (
+    b"_make_cell _make_empty_cell subimport __path__ cloudpickle.cloudpickle _make_function _builtin_type CodeType __package__ "
+    b"__name__ __main__ __file__ _function_setstate __qualname__ __annotations__ builtins return __kwdefaults__ __defaults__ "
+    b"__module__ __doc__ __closure__ _cloudpickle_submodules __globals__").split())
+COMPRESSED_NBYTES_MIN = 200  # a shorter pickle is little more than a name
 
 
 class Slot:
@@ -117,6 +126,14 @@ def filled(thing: Any, results: Sequence[Any]) -> Any:
 Parts = tuple[Any, ...]  # a pickle and its buffers; what is large is a PickleBuffer
 
 
+class SharedBuffers(_pickling.Buffers):
+    """Those of a pickle for many tasks. The library would copy smaller buffers into each task, so they go into the pickle, and
+    count together."""
+
+    __slots__ = ()
+    least = _abi.DK_PART_SHARED_NBYTES
+
+
 def parts_of(thing: Any, memo: dict[int, Any] | None = None, kind: type = _pickling.Buffers) -> Parts:
     data, buffers = _pickling.pickled_in_parts(thing, memo, kind)
     if not buffers and len(data) < _pickling.PART:
@@ -155,6 +172,7 @@ class Batch:
         self.prefix = os.urandom(12) if shares else None
         self.numbers = itertools.count()
         self.known: dict[Any, Pickled] = {}
+        self.sent: dict[bytes, Parts | bytes | None] = {}  # by the name of a function; None: one task has it
 
     def __enter__(self) -> Batch:
         self.token = current_batch.set(self)
@@ -163,15 +181,29 @@ class Batch:
     def __exit__(self, *problem: object) -> None:
         current_batch.reset(self.token)
         self.known.clear()
+        self.sent.clear()
 
     def pickled(self, thing: Any) -> Pickled:
         key = (id(thing.__self__), id(thing.__func__)) if type(thing) is types.MethodType else id(thing)
         if (found := self.known.get(key)) is None:
             name = self.prefix + next(self.numbers).to_bytes(4, "little") if self.prefix and not holds_arguments(thing) else None
             memo: dict[int, Any] = {}
-            parts = parts_of(dict(thing) if type(thing) is Keywords else thing, memo, _pickling.SharedBuffers)
+            plain = dict(thing) if type(thing) is Keywords else thing
+            parts = remembered(plain, lambda: parts_of(plain, memo, SharedBuffers))
             found = self.known[key] = Pickled(name, parts, with_identity(memo), thing)
         return found
+
+    def shortened(self, name: bytes, parts: Parts) -> Parts | bytes:
+        """Each task has a copy of its function's pickle, which is most of its bytes. From the second on, that is compressed."""
+        if name not in self.sent:
+            self.sent[name] = None
+            return parts
+        sent: Parts | bytes = parts
+        if type(parts[0]) is bytes and len(parts[0]) >= COMPRESSED_NBYTES_MIN:
+            compressor = zlib.compressobj(wbits=-15, zdict=COMMON)
+            sent = compressor.compress(parts[0]) + compressor.flush()
+        self.sent[name] = sent
+        return sent
 
 
 current_batch: contextvars.ContextVar[Batch | None] = contextvars.ContextVar("batch", default=None)
@@ -185,8 +217,11 @@ def pickled_apart(call: Call, of_function: dict[int, Any], batch: Batch) -> tupl
     is_flat = not kwargs and type(call.args) is tuple and FLAT.issuperset(map(type, call.args))
     memo: dict[int, Any] | None = {} if (of_function or of_keywords) and not is_flat else None
     own = parts_of((None, call.args, kwargs, call.has_slots, call.received), memo)
-    pairs = itertools.combinations((memo or {}, of_function, of_keywords), 2)
-    return (own, common.parts if common else None) if all(a.keys().isdisjoint(b.keys()) for a, b in pairs) else None
+    if memo and not (memo.keys().isdisjoint(of_function.keys()) and memo.keys().isdisjoint(of_keywords.keys())):
+        return None
+    if common is None:
+        return own, None
+    return (own, common.parts) if of_function.keys().isdisjoint(of_keywords.keys()) else None
 
 
 def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memoryview]]:
@@ -205,7 +240,19 @@ def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memory
         rest = parts_of((call.function, args, dict(kwargs), call.has_slots, call.received)), None, None
     if is_whole:
         return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
-    return MARK + pickle.dumps((name, function, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
+    sent = batch.sent.get(name) or batch.shortened(name, function) if name else function
+    return MARK + pickle.dumps((name, sent, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
+
+
+def not_serializable(call: Call, problem: Exception) -> TypeError:
+    """For a call that packed() has refused. It names the first part of a user's call that cannot be pickled alone."""
+    name = getattr(call.function, "__name__", type(call.function).__name__)
+    parts = [("the task's function", call.function)]
+    if type(call) is Call:
+        parts += [(f"argument {i + 1} of {name}()", one) for i, one in enumerate(call.args)]
+        parts += [(f"argument {key!r} of {name}()", one) for key, one in call.kwargs.items()]
+    role, thing = next((part for part in parts if not _pickling.can_pickle(part[1])), ("", call))
+    return _pickling.not_serializable(thing, problem, role)
 
 
 # Unpacking
@@ -220,16 +267,22 @@ def loaded(parts: Parts) -> Any:
 class_of = functools.lru_cache(64)(_pickling.unpickled)
 
 
-def kept_function(name: bytes, parts: Parts) -> Callable[..., Any]:
+def kept_function(name: bytes, sent: Parts | bytes) -> Callable[..., Any]:
     kept = _functions.get(thread := threading.get_ident()) or _functions.setdefault(thread, {})
     if found := kept.get(name):
         return found[0]
+    parts = (zlib.decompressobj(-15, COMMON).decompress(sent),) if isinstance(sent, bytes) else sent
     function: Callable[..., Any] = loaded(parts)
     kept[name] = function, sum(map(len, parts))
     nbytes = sum(size for _, size in kept.values())
     while len(kept) > KEPT_MAX or len(kept) > 1 and nbytes > KEPT_NBYTES_MAX:
         nbytes -= kept.pop(next(iter(kept)))[1]
     return function
+
+
+def forget_functions() -> None:
+    """Of the calling thread, which is about to end. A threading.local would not last on free-threaded Python's workers."""
+    _functions.pop(threading.get_ident(), None)
 
 
 def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call:

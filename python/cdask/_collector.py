@@ -2,8 +2,13 @@
 from __future__ import annotations
 
 import contextlib
+import ctypes
 import gc
 from collections.abc import Iterator
+
+# For an object that no reference cycle can keep alive. The collector goes through all others again and again while a program
+# makes many.
+untrack = ctypes.PYFUNCTYPE(None, ctypes.py_object)(("PyObject_GC_UnTrack", ctypes.pythonapi))
 
 
 @contextlib.contextmanager

@@ -14,7 +14,7 @@ from ._clients import newest_default
 
 CHUNKS_PER_THREAD = 4  # intermediate ones, at least
 CHUNKS_IN_MEMORY = 16  # of a thread's share
-PIECE_NBYTES = 250_000  # the task of a piece costs as much as copying these
+PIECE_NBYTES = 500_000  # the task of a piece costs as much as copying these
 PIECES_MAX = 100_000  # the client makes their tasks alone, however large the cluster is
 
 

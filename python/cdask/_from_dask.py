@@ -129,35 +129,34 @@ class Converter:
 
     def lazy(self, wanted: Any) -> Lazy:
         """Depth first, without recursion: chains may be long."""
-        made, stack, begun = self.made, [wanted], set()
+        made, stack = self.made, [wanted]
+        begun: dict[Any, Any] = {}  # the keys of their inputs
         while stack:
             key = stack[-1]
             if key in made:
                 stack.pop()
             elif (task := self.tasks.get(key)) is None:
                 made[key] = future_at(key)
-            elif key in begun or not task.dependencies:
-                made[key] = self.call(key, task)
-            elif (known := self.known(key, task)) is not None:
+            elif key in begun:
+                made[key] = self.call(key, task, begun[key])
+            elif self.shares and (known := self.known(key, task)) is not None:
                 made[key] = known
             else:
-                begun.add(key)
-                stack.extend(reversed(list(ordered(task.dependencies))))
+                begun[key] = keys = list(ordered(task.dependencies))
+                stack += keys[::-1]
         return made[wanted]
 
     def known(self, key: Any, task: Any) -> Lazy | None:
         """An alias or a value is cheaper than what may be known under its key."""
-        return shared.get(key) if self.shares and type(task) not in (Alias, DataNode) else None
+        return shared.get(key) if type(task) not in (Alias, DataNode) else None
 
-    def call(self, key: Any, task: Any) -> Lazy:
-        keys = ordered(task.dependencies)
-        if not all(map(self.made.__contains__, keys)):
-            raise RuntimeError(f"Cycle detected in Dask: {key!r} depends on itself")
-        inputs = [self.made[one] for one in keys]
+    def call(self, key: Any, task: Any, keys: Sequence[Any]) -> Lazy:
+        try:
+            inputs = [self.made[one] for one in keys]
+        except KeyError:
+            raise RuntimeError(f"Cycle detected in Dask: {key!r} depends on itself") from None
         if type(task) is Alias:
             return inputs[0]
-        if (known := self.known(key, task)) is not None:
-            return known
         if type(task).__name__ == "P2PBarrierTask":
             raise NotImplementedError("cdask does not run Dask's P2P shuffles: compute the collection with Dask's client, or "
                                       "build it with method='tasks'")

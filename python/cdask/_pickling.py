@@ -43,8 +43,19 @@ def serialized(thing, pickled=pickled):
         raise not_serializable(thing, problem) from problem
 
 
-def not_serializable(thing: Any, problem: Exception) -> TypeError:
-    return TypeError(f"Could not serialize object of type {type(thing).__name__}: {summary(problem)}")
+NOT_SERIALIZABLE = "Could not serialize object of type"
+
+
+def not_serializable(thing: Any, problem: Exception, role: str = "") -> TypeError:
+    return TypeError(f"{NOT_SERIALIZABLE} {type(thing).__name__}{role and f', {role}'}: {summary(problem)}")
+
+
+def can_pickle(thing: Any) -> bool:
+    try:
+        pickled_in_parts(thing)
+    except Exception:
+        return False
+    return True
 
 
 _imported = {"builtins"}  # modules whose pickles need not wait for the imports of others
@@ -125,14 +136,6 @@ class Buffers(list[memoryview]):
         if raw.nbytes >= self.least:
             self.append(raw)
         return raw.nbytes < self.least
-
-
-class SharedBuffers(Buffers):
-    """Those of a pickle for many tasks. The library sends a part once only from this size on (TASK_BUFFER_NBYTES), so smaller
-    buffers go into the pickle, and count together."""
-
-    __slots__ = ()
-    least = 256 << 10
 
 
 def dumped(kind: Any, thing: Any, buffers: Buffers, memo: dict[int, Any]) -> bytes:

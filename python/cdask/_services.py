@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from . import _abi, _context, _exceptions, _forked, _pickling, _stacks, _values
+from . import _abi, _calls, _context, _exceptions, _forked, _pickling, _stacks, _values
 from ._errors import call
 from ._pickled_exceptions import readable
 from ._requirements import OLDEST
@@ -150,9 +150,15 @@ def _host_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> i
     return _abi.DK_OK
 
 
+@_abi.dk_function
+def _end_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
+    _calls.forget_functions()
+    return _abi.DK_OK
+
+
 def register() -> None:
     services = {b"python.run": _run_aside, b"python.plugin": _change_plugin, b"python.frames": _tell_frames,
-                b"python.storage_error": _raise_storage_error}
+                b"python.storage_error": _raise_storage_error, b"python.thread_end": _end_thread}
     # Free-threaded Python leaves it to the thread that made an object to free it, if its state lives. An idle one never would.
     if "t" not in sys.abiflags:
         services[b"python.thread"] = _host_thread

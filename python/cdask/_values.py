@@ -14,8 +14,10 @@ import sys
 from . import _abi, _calls, _context, _exceptions, _pickling
 from ._errors import check
 
-# Function objects of our own: the attributes of ctypes.pythonapi are shared, and numba gives them other argument types.
-_incref, _decref = (ctypes.PYFUNCTYPE(None, ctypes.c_void_p)((name, ctypes.pythonapi)) for name in ("Py_IncRef", "Py_DecRef"))
+# These take an eighth of the time of a call through ctypes, and each task makes several.
+_incref, _decref = _ctypes.Py_INCREF, _ctypes.Py_DECREF
+object_at = _ctypes.PyObj_FromPtr  # the Python object at an address
+# A function object of our own: the attributes of ctypes.pythonapi are shared, and numba gives them other argument types.
 # ctypes.string_at() stops at 2 GiB.
 _bytes_at = ctypes.PYFUNCTYPE(ctypes.py_object, ctypes.c_void_p, ctypes.c_ssize_t)(("PyBytes_FromStringAndSize", ctypes.pythonapi))
 
@@ -25,14 +27,14 @@ FIELDS = dict(_abi.dk_object_type._fields_)
 
 @FIELDS["free"]
 def _free(address):
-    _decref(address)
+    _decref(object_at(address))
 
 
 def _packed_call(call, batch, is_whole):
     try:
         return _calls.packed(call, batch, is_whole)
     except Exception as problem:
-        raise _pickling.not_serializable(call, problem) from problem
+        raise _calls.not_serializable(call, problem) from problem
 
 
 @FIELDS["pack"]
@@ -208,7 +210,7 @@ def _is_of_pandas(kind):
 
 def _held_nbytes(array):
     """Of the objects that an array of NumPy's points to, estimated from a few."""
-    if not hasattr(array, "flat") or getattr(array, "dtype", None) != "object" or not array.size:
+    if getattr(getattr(array, "dtype", None), "kind", None) != "O" or not hasattr(array, "flat") or not array.size:
         return 0
     sample = array.flat[::max(array.size // SAMPLE, 1)]
     return sum(map(sizeof, sample)) * array.size // len(sample)
@@ -216,6 +218,8 @@ def _held_nbytes(array):
 
 def nbytes(thing):
     """The approximate size of an object in bytes. Of containers only some items are looked at."""
+    if type(thing) in _calls.PLAIN:
+        return sys.getsizeof(thing)
     if _is_of_pandas(type(thing)):
         import numpy as np
         columns = [thing] if thing.ndim == 1 else [thing.iloc[:, i] for i, of in enumerate(thing.dtypes) if of.kind == "O"]
@@ -227,7 +231,7 @@ def nbytes(thing):
     size = sys.getsizeof(thing)
     if type(thing) in (list, tuple, set, frozenset, dict) and thing:
         parts = list(itertools.islice(thing, SAMPLE))
-        parts += [thing[part] for part in parts] if type(thing) is dict else []
+        parts += itertools.islice(thing.values(), SAMPLE) if type(thing) is dict else ()
         size += sum(map(sizeof, parts)) * len(thing) // min(len(thing), SAMPLE)
     return size
 
@@ -237,18 +241,15 @@ sizeof = functools.singledispatch(nbytes)  # programs register their classes thr
 
 def _address(thing):
     """The address of `thing`, with a reference that belongs to whoever has the address."""
-    _incref(id(thing))
+    _incref(thing)
     return id(thing)
-
-
-object_at = _ctypes.PyObj_FromPtr  # the Python object at an address; ctypes.cast() takes 20 times as long
 
 
 def object_value(thing):
     """A value that holds a reference to `thing`."""
     value = _abi.dk_value()
     context = _context.current()
-    _incref(id(thing))
+    _incref(thing)
     if status := _abi.dk_value_object(context, _OBJECT_P, id(thing), value):
         check(status, _abi.dk_error())
     return value

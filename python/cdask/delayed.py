@@ -6,6 +6,7 @@ import types
 from . import _abi, _collections, _compute, _context, _replay, _tasks, _values
 from ._annotations import annotations_of_call
 from ._clients import is_dask_future
+from ._collector import untrack
 from ._dask_protocol import DaskDelayed
 from ._lifetime import Handle, Lazy
 from ._tasks import Call, Slot
@@ -87,18 +88,27 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     if lazies:
         lazies = [one if type(one) is Delayed else as_lazy(one) for one in lazies]
         received = {i: convert for i, one in enumerate(lazies) if (convert := one._received) is not None}
-        frames, call = [one._frame for one in lazies], Call(function, args, kwargs, True, received)
+        frames = [one._handle.frame if type(one) is Delayed else one._frame for one in lazies]
+        call = Call(function, args, kwargs, True, received)
         values = (_abi.dk_value * (len(lazies) + 1))(_values.object_value(call), *map(_abi.dk_lazy, frames))
     else:
-        values = _values.object_value(Call(function, args, kwargs))
-    task = _tasks.register(function) if name is None else _tasks.register_name(name)
+        values = _values.object_value(call := Call(function, args, kwargs))
+    task, label = _registered(_tasks.name_of(function) if name is None else name)
     if asked is None:
         frame = _abi.dk_delayed(handle, task, values, len(lazies) + 1)
     else:
         frame = _abi.dk_delayed_annotated(handle, task, values, len(lazies) + 1, asked.filled)
-    made = Delayed(frame, task.decode(), nout)
-    made._handle.has_effects = not _is_pure(function) or any(map(_replay.has_effects, lazies))
+    untrack(call)  # the library's reference hides it from the collector anyway
+    untrack(frame)
+    made = Delayed(frame, label, nout)
+    if _is_pure(function):
+        made._handle.has_effects = any(map(_replay.has_effects, lazies))
     return made
+
+
+@functools.lru_cache(1000)
+def _registered(name):
+    return _tasks.register_name(name), name
 
 
 def _is_pure(function):
@@ -124,6 +134,7 @@ class Delayed(DaskDelayed, Lazy):
     """
 
     __slots__ = ("_label", "_nout")
+    _received = None
 
     def __init__(self, frame, label, nout=None):
         handle = Handle(frame)
@@ -245,11 +256,10 @@ def _made_of(lazy):
 class DelayedFunction(Delayed):
     """A function whose calls are lazy. If it is computed itself, the result is the function."""
 
-    __slots__ = ("_function", "_name", "_call_nout", "_traverse", "_made")
+    __slots__ = ("_function", "_call_nout", "_traverse", "_made")
 
     def __init__(self, function, name, nout, traverse):
         _assign(self, "_function", function)
-        _assign(self, "_name", name)
         _assign(self, "_call_nout", nout)
         _assign(self, "_traverse", traverse)
         _assign(self, "_made", None)
@@ -266,7 +276,7 @@ class DelayedFunction(Delayed):
         return _made_of(self)._dask_graph()
 
     def __call__(self, *args, dask_key_name=None, pure=None, **kwargs):
-        return make(self._function, args, kwargs, dask_key_name or self._name, self._call_nout,
+        return make(self._function, args, kwargs, dask_key_name or self._label, self._call_nout,
                     self._traverse)
 
     @property

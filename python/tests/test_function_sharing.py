@@ -3,6 +3,7 @@ import contextvars
 import functools
 import sys
 import threading
+import time
 import types
 import uuid
 
@@ -11,7 +12,7 @@ import numpy as np
 import pytest
 
 import cdask
-from cdask.distributed import Client
+from cdask.distributed import Client, secede
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
 
@@ -180,3 +181,68 @@ def test_threads_keep_their_state_but_no_context_variables(client):
     were_set, counts = zip(*client.gather(client.map(visit, range(20))))
     assert not any(were_set)
     assert max(counts) >= 10 or "t" in sys.abiflags  # free-threaded Python gets a new state for each task
+
+
+def test_a_thread_that_ends_leaves_no_functions(client):
+    """A new thread takes the place of one whose task has seceded."""
+    def leave(_):
+        secede()
+        return threading.get_ident()
+
+    ended = set(client.gather(client.map(leave, range(2), pure=False)))
+    end = time.monotonic() + 60
+    while ended & set(*client.run(lambda: list(sys.modules["cdask._calls"]._functions)).values()):
+        assert time.monotonic() < end
+        time.sleep(0.01)
+
+
+def test_an_argument_that_cannot_be_pickled_is_named(client):
+    lock = threading.Lock()
+    with pytest.raises(TypeError, match=r"type lock, argument 'start' of sum\(\): TypeError: cannot pickle"):
+        client.submit(sum, [], start=lock)
+    with pytest.raises(TypeError, match=r"type function, the task's function: TypeError: cannot pickle '_thread.lock' object"):
+        client.map(lambda _: lock, range(3))
+    with pytest.raises(TypeError, match=r"(?s)type lock, argument 2 of max.* index 600 of map.* first 500 calls") as raised:
+        client.map(max, range(700), [*range(600), lock], key="late")
+    assert raised.tb and not [future for future in client._futures if str(future.key).startswith("late")]
+
+
+SCRIPT = """
+import math
+scale, items = 2, [1]
+def helper(x): return scale * x
+def scaled(x, shift=0, *, times=1): return times * math.floor(helper(x)) + shift
+def listed(x): return items
+def closed(n): return lambda x: n
+"""
+
+
+def test_submit_pickles_an_unchanged_function_once(client, monkeypatch):
+    script, dumps = {"__name__": "__main__"}, []
+    exec(SCRIPT, script)
+    scaled, dumped = script["scaled"], cdask._pickling.dumped
+    assert client.submit(scaled, 1).result() == 2
+    client.submit(scaled, 2).result()  # the first call may have imported modules
+    monkeypatch.setattr(cdask._pickling, "dumped", lambda *args: dumps.append(args) or dumped(*args))
+    assert client.submit(scaled, 3).result() == 6 and not dumps
+
+
+@pytest.mark.parametrize(("call", "change", "before", "after"), [
+    ("scaled", "scale = 3", 2, 3), ("scaled", "def helper(x): return 7", 2, 7), ("scaled", "scaled.__defaults__ = (5,)", 2, 7),
+    ("scaled", "scaled.__kwdefaults__['times'] = 4", 2, 8), ("scaled", "helper.__code__ = (lambda x: 9).__code__", 2, 9),
+    ("listed", "items.append(2)", [1], [1, 2]), ("closed(scale)", "scale = 2.0", 2, 2.0)])
+def test_submit_sees_what_has_changed_in_a_function(client, call, change, before, after):
+    script = {"__name__": "__main__"}
+    exec(SCRIPT, script)
+    assert [client.submit(eval(call, script), 1, pure=False).result() for _ in range(2)] == [before] * 2
+    exec(change, script)
+    assert repr(client.submit(eval(call, script), 1, pure=False).result()) == repr(after)
+
+
+def test_a_map_sends_its_function_compressed(client):
+    script = {"__name__": "__main__"}
+    exec(f"def f(x): return x + len({'ab' * 5000!r})", script)
+    with cdask._calls.Batch() as batch:
+        sizes = [len(cdask._calls.packed(cdask._calls.Call(script["f"], (i,)), batch, False)[0]) for i in range(3)]
+    assert sizes[0] > 10_000 and max(sizes[1:]) < 1000
+    assert client.gather(client.map(script["f"], range(9))) == list(range(10_000, 10_009))

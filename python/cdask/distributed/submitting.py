@@ -1,9 +1,8 @@
 """What a client submits: function calls, graphs and collections.   Source: distributed.client.Client."""
 import array
 import ctypes
-import uuid
 
-from .. import _abi, _collections, _tasks, _values, local
+from .. import _abi, _collections, _pickling, _tasks, _values, local
 from .._annotations import SubmitOptions
 from .._calls import Batch, Call, Keywords
 from .._collector import collector_paused
@@ -19,7 +18,7 @@ from .futures import Future
 from .futures_of import futures_of
 from .gathering import handle_of, handles_of
 from .map_graph import MapGraph
-from .tokens import call_tokens
+from .tokens import call_tokens, random_token
 
 # Calls in the first message of a map. The workers begin with them while the client packs the next, twice as many each time.
 FIRST_BATCH = 500
@@ -83,7 +82,7 @@ class Submitting:
                                   SubmitOptions(key, workers, resources, retries, priority, allow_other_workers))
         with Batch(shares=False) as batch:
             if key is None:
-                key = f"{_tasks.name_of(func)}-{call_tokens(batch, func, kwargs)(args) if pure else uuid.uuid4()}"
+                key = f"{_tasks.name_of(func)}-{call_tokens(batch, func, kwargs)(args) if pure else random_token()}"
             _check_task_key(key)
             options = SubmitOptions(key, workers, resources, retries, priority, allow_other_workers)
             return self._submit(func, args, kwargs, options)
@@ -93,19 +92,20 @@ class Submitting:
         args, kwargs = collect(tuple(args), remote, _is_remote), kwargs and collect(kwargs, remote, _is_remote)
         if not isinstance(options.key, str):
             return self._submit_by_name(func, args, kwargs, options, remote)
-        futures = [self._own(future) for future in self._begun_of(remote)]
-        handles = handles_of(futures)
-        values = (_abi.dk_value * (len(futures) + 1))()
-        received = {i: one._received for i, one in enumerate(futures) if one._received is not None}
-        values[0] = _values.object_value(Call(func, args, kwargs, bool(futures), received))
-        for i in range(len(futures)):
-            values[i + 1] = _abi.dk_value_task(_abi.dk_task_id(i))
+        if remote:
+            futures = [self._own(future) for future in self._begun_of(remote)]
+            handles, received = handles_of(futures), {i: one._received for i, one in enumerate(futures) if one._received is not None}
+            results = [_abi.dk_value_task(_abi.dk_task_id(i)) for i in range(len(futures))]
+            value = _values.object_value(Call(func, args, kwargs, True, received))
+            values = (_abi.dk_value * (len(futures) + 1))(value, *results)
+        else:
+            handles = None
+            values = value = _values.object_value(Call(func, args, kwargs))
         out = _abi.future_p()
         try:
-            sent(_abi.dk_client_submit, self._open(), b"python", values, len(values), handles, len(handles),
-                 ctypes.byref(options.filled), ctypes.byref(out))
+            sent(_abi.dk_client_submit, self._open(), b"python", values, len(remote) + 1, handles, len(remote), options.filled, out)
         finally:
-            _values.drop([values[0]])
+            _abi.dk_value_unref(value)
         return Future._of(self, out, options.key)
 
     def _submit_by_name(self, func, args, kwargs, options, remote):
@@ -162,7 +162,8 @@ class Submitting:
         Raises
         ------
         TypeError
-            `func` is not callable.
+            `func` is not callable, or an argument cannot be pickled. A long map is submitted in batches, so calls before that
+            argument may have run.
         """
         if not callable(func):
             raise TypeError("First input to map must be a callable function")
@@ -180,7 +181,12 @@ class Submitting:
                 return [self._submit(func, args, dict(kwargs), options.renamed(key)) for key, args in zip(keys, calls)]
             futures, size = [], FIRST_BATCH
             while (at := len(futures)) < len(calls):
-                futures += self._map(func, calls[at:at + size], kwargs, keys[at:at + size], options, begun)
+                try:
+                    futures += self._map(func, calls[at:at + size], kwargs, keys[at:at + size], options, begun)
+                except BaseException as problem:
+                    futures.clear()  # the traceback would keep their tasks running
+                    _name_call(problem, calls[at:at + size], at)
+                    raise
                 size *= 2
             return futures
 
@@ -383,7 +389,7 @@ def _keys_of_map(key, func, calls, token_of_call):
     name = key or _tasks.name_of(func)
     if token_of_call:
         return [f"{name}-{token_of_call(args)}" for args in calls]
-    prefix = f"{name}-{uuid.uuid4()}"
+    prefix = f"{name}-{random_token()}"
     return [f"{prefix}-{i}" for i in range(len(calls))]
 
 
@@ -394,6 +400,16 @@ def _with_slots(args, common):
             needed = common.copy()
             return collect(args, needed, _is_remote), needed
     return args, common
+
+
+def _name_call(problem, calls, first):
+    """Adds to the error of a map which call cannot be pickled. `calls` begin with number `first`; those before were submitted."""
+    if type(problem) is not TypeError or not str(problem).startswith(_pickling.NOT_SERIALIZABLE):
+        return
+    refused = (i for i, args in enumerate(calls, first) if not _pickling.can_pickle(_with_slots(args, [])[0]))
+    if (index := next(refused, None)) is not None:
+        earlier = f" The first {first} calls were submitted and are now released; some may have run." if first else ""
+        problem.args = (f"{problem}\nIt is at index {index} of map()'s iterables.{earlier}",)
 
 
 def _check_key(key):

@@ -2,13 +2,19 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import uuid
 from collections.abc import Callable
 from typing import Any
 
 from .. import _values
-from .._calls import Batch, Keywords, Parts, parts_of
-from .._pickling import SharedBuffers
+from .._calls import Batch, Keywords, Parts, SharedBuffers, parts_of
+
+
+def random_token() -> str:
+    """In the form of a UUID, as Dask's keys have it, and in a fifth of the time."""
+    digits = os.urandom(16).hex()
+    return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"
 
 
 def hashed(state: Any, parts: Parts) -> Any:
