@@ -27,16 +27,15 @@ DK_API const char *dk_python_entry(void);
 
 /* An external scheduler, and information about its workers for the query planner. */
 typedef struct dk_external_scheduler {
-    dk_get get;                   /* runs a graph; a join may need several */
+    dk_get get;                   /* runs a graph; a computation may need several */
     const int32_t *nthreads;      /* of each worker */
     const int64_t *memory_limits; /* of each worker, in bytes; 0: it has none */
     size_t nworkers;              /* length of both; 0: nothing is known */
     /* Not 0: all workers are Dask's, and its scheduler has the plugin of cdask's Python package.
      * Large shuffles then keep their shards in files of the workers. */
     uint64_t stores_shards;
-    /* Optional: replaces `get` for results that stay on the cluster. If it is set, dk_persist() may
-     * first call `get` with a `timeout_s` to count rows, and ignores errors other than DK_ECANCELED
-     * and DK_ENOMEM. */
+    /* Optional: replaces `get` for results that stay on the cluster.
+     * dk_compute() may use it, too, for the build side of a join. */
     dk_get persist;
     uint64_t reserved[6];
 } dk_external_scheduler;

@@ -473,13 +473,10 @@ DK_API dk_status dk_compute_values(const dk_frame *frames, size_t nframes,
  *
  * On a cluster (see <cdask/distributed.h>) each result stays where it was computed, and is computed
  * again if it is lost. Persisting an equal frame in the meantime gives the same results. What is
- * built on `out` must be computed by the same client, while it is open. A group-by result that no
- * worker could hold may get more partitions.
+ * built on `out` must be computed by the same client, while it is open.
  * Ownership: the frames in `out` are the caller's, as any frame; untouched on failure. `out` may be
  * the same array as `frames`: `dk_persist(&df, 1, NULL, &df)`.
- * Blocks: locally, until done. On a cluster only if `options->run.timeout_s` is positive. It then
- * first counts the rows of large joins and persisted inputs, so that it can split large partitions
- * (docs/joins.md). It stops counting at the first count that takes longer.
+ * Blocks: locally, until done. Not on a cluster.
  * Errors: as dk_compute(). On a cluster, errors of tasks are reported when something is computed
  * from `out`.
  * Source: dask.persist. */
@@ -487,8 +484,7 @@ DK_API dk_status dk_persist(const dk_frame *frames, size_t nframes,
                             const dk_compute_options *options, dk_frame *out) DK_NODISCARD;
 
 /* Like dk_frame_graph(), but planned for the scheduler that `options` choose, which must run it.
- * Blocks: as dk_persist() does on a cluster, to measure joins.
- * Errors: also DK_ECANCELED. They go to `options->error`. */
+ * Errors go to `options->error`. */
 DK_API dk_status dk_frame_graph_with(const dk_frame *frames, size_t nframes,
                                      const dk_compute_options *options, dk_graph **out,
                                      dk_task_id *keys) DK_NODISCARD;

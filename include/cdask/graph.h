@@ -226,8 +226,7 @@ typedef struct dk_get_options {
      * caller. */
     void *caller;
     /* On a cluster: a graph that is not finished after so many seconds fails with DK_ETIMEDOUT.
-     * 0: no limit, and dk_persist() counts no rows.
-     * Negative: no limit, and no rows are counted before a computation. */
+     * 0 or negative: no limit. */
     double timeout_s;
     uint64_t reserved[15];
 } dk_get_options;

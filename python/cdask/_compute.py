@@ -17,7 +17,6 @@ from ._clients import default_client, default_dask_client, is_dask_client, open_
 from ._errors import check, taken, tell_part, text
 from ._kept_futures import kept_futures
 from ._lifetime import as_persisted
-from ._measuring import measure_timeout
 from ._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
@@ -77,7 +76,6 @@ class Options:
         if (self.name or "distributed").lower() == "distributed":
             run.submit = ctypes.pointer(self.submit.filled)
         run.no_fuse = not optimize_graph
-        run.timeout_s = measure_timeout(None, waits=True)
         if self.is_threads:  # other local schedulers run tasks in the caller's thread, or in a copy of it
             self.filled.variables = contextvars.copy_context()  # so they live as long as what the library is given
             run.caller = id(self.filled.variables)
@@ -223,7 +221,7 @@ def persist(lazies, **options):
     once."""
     kept = (_abi.dk_frame * len(lazies))()
     with Told():
-        start(_abi.dk_persist, lazies, Options(**options), kept)
+        run_on(_abi.dk_persist, lazies, Options(**options), kept)
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
 
 
@@ -237,20 +235,14 @@ def _results(lazies, options):
     """Computes values, whose references belong to the caller."""
     values = (_abi.dk_value * len(lazies))()
     try:
-        _run(_abi.dk_compute_values, lazies, Options(**options), values)
+        run_on(_abi.dk_compute_values, lazies, Options(**options), values)
     except BaseException:
         _values.drop(values)  # a callback may have failed when all was done
         raise
     return list(values)
 
 
-def start(function: Any, lazies: Sequence[Any], options: Options, *out: Any) -> None:
-    """As _run(), for a function that does not wait for a cluster's results."""
-    options.filled.run.timeout_s = measure_timeout(options.client or options.dask_client or default_client())
-    _run(function, lazies, options, *out)
-
-
-def _run(function, lazies, options, *out):
+def run_on(function, lazies, options, *out):
     """Makes a function of the library compute into `out`, which has a place for each lazy object."""
     frames = (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies))
     perform(options, function, frames, len(lazies), ctypes.byref(options.filled), *out)

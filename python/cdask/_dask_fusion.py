@@ -16,7 +16,6 @@ from typing import NamedTuple
 
 PASS = "frame.pass"
 SLICE = "frame.slice_shards"
-MEASURE = "frame.build_size"
 COMMIT = "frame.commit"
 COMBINE = "frame.combine"
 BROADCASTS = ("frame.hash_build", "frame.key_filter")
@@ -182,7 +181,7 @@ class Fusion:
     def is_all_broadcast(self, id: int) -> bool:
         def feeds_build(one: int) -> bool:
             return self.tasks[one].is_pick and all(self.tasks[user].function in BROADCASTS for user in self.dependents[one])
-        return all(feeds_build(one) or self.tasks[one].function == MEASURE for one in self.dependents[id])
+        return all(map(feeds_build, self.dependents[id]))
 
     # ---- small operators ----
 

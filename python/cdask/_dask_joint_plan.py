@@ -8,10 +8,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import _abi, _context, _errors
-from ._dask_worker import as_table
-from ._measuring import NEVER, measure_timeout
 from ._schema import frame_description
-from ._to_dask import DaskGraph, ExternalGet, run_on_client
+from ._to_dask import DaskGraph, ExternalGet
 
 
 def first_pieces_of(kept: Any) -> list[int] | None:
@@ -36,22 +34,18 @@ def culled(graph: DaskGraph, keys: list[Any], first_pieces: list[int] | None = N
 
 def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
     """For each of the distinct frames, the graph whose keys are its partitions, or the result of a delayed call. The graphs share
-    tasks. `client` will probably run them, and measures their joins."""
+    tasks. `client` will probably run them."""
     found: list[DaskGraph] = []
 
     def keep(graph: DaskGraph) -> Sequence[Any]:
         found.append(graph)
         return [None] * len(graph.keys)
 
-    def measure(graph: DaskGraph) -> Sequence[Any]:
-        return [one if isinstance(one, int) else as_table(one) for one in run_on_client(client, {}, graph)]
-
     _context.settle_memory()  # the plan depends on both
     _context.settle_optimizer()
     error, kept = _abi.dk_error(), (_abi.dk_frame * len(frames))()
     options = _abi.dk_compute_options(error=ctypes.pointer(error))
-    options.run.timeout_s = NEVER if client is None else measure_timeout(client)
-    get = ExternalGet(options, measure, client, keep)
+    get = ExternalGet(options, keep, client, keep)
     status = _abi.dk_persist((_abi.dk_frame * len(frames))(*frames), len(frames), ctypes.byref(options), kept)
     get.check()
     _errors.check(status, error)

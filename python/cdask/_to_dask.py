@@ -9,7 +9,6 @@ import ctypes
 import functools
 import math
 import os
-import time
 import uuid
 import weakref
 from collections.abc import Callable, Sequence
@@ -26,7 +25,6 @@ from ._dask_recovery import register_by_dask_client
 from ._dask_worker import BUILD
 from ._kept_futures import future_of_value
 from ._known_call import note_export
-from ._measuring import NEVER
 from ._native_value import NativeValue
 
 KEPT = "cluster.result"  # the function of tasks that stand for persisted results
@@ -139,7 +137,6 @@ class DaskGraph:
             self.locations.update((id, (key, i if len(bundle.results) > 1 else None)) for i, id in enumerate(bundle.results))
         self.keys = [self.locations[id][0] for id in ids]
         self.first_pieces: list[int] | None = None  # of each partition that is persisted, if the keys are pieces
-        self.timeout: float | None = None  # in seconds, for its results
 
     def add_alone(self, step: Step) -> Any:
         constants, positions = _native_value.arguments_of(step.graph, step.task, Constants)
@@ -230,10 +227,8 @@ def callback_of(run: Run, suffix: str, cluster: Cluster, problems: list[BaseExce
     """A dk_get, which leaves the exception of `run` in `problems`."""
     @_abi.dk_get
     def get(context: Any, graph: Any, keys: Any, nkeys: int, options: Any, results: Any, error: Any) -> int:
-        problems.clear()  # the library plans again if a message tells it the real size of a join
         try:
             tasks = DaskGraph(graph, keys, nkeys, suffix, cluster)
-            tasks.timeout = options[0].timeout_s if options[0].timeout_s > 0 else None
             for i, result in enumerate(run(tasks)):
                 results[i] = _native_value.value_of(result)
             return _abi.DK_OK
@@ -258,7 +253,6 @@ class ExternalGet:
         cluster = cluster_of(workers)
         if client is not None and not workers:
             workers = [expected_worker()]
-            options.run.timeout_s = NEVER
         self.scheduler = _abi.dk_external_scheduler(
             callback_of(run, uuid.uuid4().hex if persist else SALT, cluster, self.problems),
             (ctypes.c_int32 * len(workers))(*(worker["nthreads"] for worker in workers)),
@@ -278,23 +272,11 @@ def run_on_client(client: Any, wishes: dict[str, Any], graph: DaskGraph, waits: 
     for future in graph.tasks.values() if is_dask_client(client) else ():
         if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
             raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
-    if waits and graph.timeout is not None:  # counts pass queued work
-        wishes = {**wishes, "priority": (wishes.get("priority") or 0) + 1}
     graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
     # Only the scheduler knows if the results of a gather are all of one run.
     direct = False if may_have_users_rows(graph) else None
-    get = functools.partial(client.get, graph.layers, graph.keys, direct=direct,
-                            **{name: wish for name, wish in wishes.items() if wish})
-    if not waits or graph.timeout is None:
-        return get(sync=waits)
-    futures, deadline = get(sync=False), time.monotonic() + graph.timeout
-    try:
-        for future in futures:
-            future.exception(timeout=max(deadline - time.monotonic(), 1e-3))
-        return client.gather(futures, direct=direct)
-    finally:
-        for future in futures:
-            future.release()
+    return client.get(graph.layers, graph.keys, direct=direct, sync=waits,
+                      **{name: wish for name, wish in wishes.items() if wish})
 
 
 def on_client(options: Any, client: Any, wishes: dict[str, Any]) -> ExternalGet:

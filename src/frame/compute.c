@@ -4,26 +4,20 @@
 #include "column/nested/type.h"
 #include "frame/expr/logical.h"
 #include "frame/optimize/partitioning.h"
-#include "frame/plan/replan.h"
+#include "frame/plan/computation.h"
 #include "frame/ops/repartition/limit.h"
 #include "frame/expr/unset.h"
 #include "graph/value.h"
 
-struct wanted_graph {
-    dk_graph **graph;
-    dk_task_id *keys;
-};
-
-static dk_status plan_graph(const struct computation *self, dk_value *unused, dk_error *err)
+static dk_status plan_graph(struct computation self, dk_graph **graph, dk_task_id *keys,
+                            dk_error *err)
 {
-    const struct wanted_graph *out = self->caller;
     struct job job;
-    (void)unused;
-    dk_status status = job_init(&job, self->frames, self->nframes, self->wanted, self->get, err);
+    dk_status status = job_init(&job, self.frames, self.nframes, self.wanted, self.get, err);
     if (status == DK_OK) {
-        for (size_t i = 0; i < self->nframes; i++)
-            out->keys[i] = job_result(&job, i);
-        *out->graph = job.graph;
+        for (size_t i = 0; i < self.nframes; i++)
+            keys[i] = job_result(&job, i);
+        *graph = job.graph;
         job.graph = NULL;
     }
     job_deinit(&job);
@@ -39,22 +33,19 @@ static dk_status check_some_frames(const dk_frame *frames, size_t nframes, dk_er
 dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph **out, dk_task_id *keys,
                          dk_error *err)
 {
-    struct wanted_graph wanted = {out, keys};
     DK_TRY(check_some_frames(frames, nframes, err));
-    return plan_graph(
-        &(struct computation){.frames = frames, .nframes = nframes, .caller = &wanted}, NULL, err);
+    return plan_graph((struct computation){.frames = frames, .nframes = nframes}, out, keys, err);
 }
 
 dk_status dk_frame_graph_with(const dk_frame *frames, size_t nframes,
                               const dk_compute_options *options, dk_graph **out, dk_task_id *keys)
 {
     dk_error *err = options ? options->error : NULL;
-    struct wanted_graph wanted = {out, keys};
     struct computation computation = {
-        frames, nframes, {.run = options ? &options->run : NULL}, NULL, &wanted};
+        frames, nframes, {.run = options ? &options->run : NULL}, NULL};
     DK_TRY(check_some_frames(frames, nframes, err));
     DK_TRY(job_get(frames[0].dk, options, &computation.get));
-    return replan_start(computation, plan_graph, err);
+    return plan_graph(computation, out, keys, err);
 }
 
 /* ---- running ---- */
@@ -92,8 +83,7 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows 
     dk_get get = NULL;
     DK_TRY(job_get(frames[0].dk, options, &get));
     wanted.run = options ? &options->run : NULL;
-    DK_TRY(replan_run((struct computation){frames, nframes, wanted, get, NULL}, computation_gather,
-                      values, err));
+    DK_TRY(computation_gather((struct computation){frames, nframes, wanted, get}, values, err));
     return annotate(frames, nframes, values, err);
 }
 

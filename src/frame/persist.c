@@ -1,7 +1,7 @@
 /* Computing frames and keeping what comes out, partition by partition. */
 #include "frame/delayed.h"
 #include "frame/ops/repartition/pieces.h"
-#include "frame/plan/replan.h"
+#include "frame/plan/job.h"
 #include "frame/exec/origin.h"
 #include "frame/persisted.h"
 #include "frame/expr/integer_keys.h"
@@ -92,30 +92,22 @@ static dk_status run(struct persisting *persisting, dk_get get, const dk_graph *
     return with_origin(graph, status, persisting->err);
 }
 
-static dk_status plan_and_run(const struct computation *self, dk_value *unused, dk_error *err)
-{
-    struct persisting *persisting = self->caller;
-    struct job job;
-    (void)unused;
-    dk_status status = job_init(&job, self->frames, self->nframes, self->wanted, self->get, err);
-    for (size_t i = 0; i < persisting->nframes && status == DK_OK; i++)
-        status = wish_for(persisting, &job, i);
-    if (status == DK_OK)
-        status = run(persisting, self->get, job.graph);
-    job_deinit(&job);
-    return status;
-}
-
 static dk_status compute(struct persisting *persisting)
 {
+    struct job job;
     dk_get get = NULL;
     DK_TRY(job_get(persisting->dk, persisting->options, &get));
     struct wanted_rows wanted = {.by_partition = true,
-                                 .may_split_groups = true,
+                                 .allows_pieces = true,
                                  .run = persisting->options ? &persisting->options->run : NULL};
-    struct computation computation = {persisting->frames, persisting->nframes, wanted, get,
-                                      persisting};
-    return replan_start(computation, plan_and_run, persisting->err);
+    dk_status status =
+        job_init(&job, persisting->frames, persisting->nframes, wanted, get, persisting->err);
+    for (size_t i = 0; i < persisting->nframes && status == DK_OK; i++)
+        status = wish_for(persisting, &job, i);
+    if (status == DK_OK)
+        status = run(persisting, get, job.graph);
+    job_deinit(&job);
+    return status;
 }
 
 /* ---- what is kept ---- */

@@ -1,7 +1,5 @@
 #include "frame/persisted.h"
 
-#include <stdatomic.h>
-
 #include <cdask/value.h>
 
 #include "column/table.h"
@@ -12,8 +10,8 @@ struct persisted_rows {
     dk_value results;
     uint64_t number;
     dk_table *divisions;
-    atomic_llong expected_nrows;
-    atomic_bool is_guess;
+    int64_t expected_nrows;
+    bool is_guess;
 };
 
 static const struct persisted_rows *results_of(const struct source *self)
@@ -48,7 +46,7 @@ static int64_t count_rows(const struct source *self)
     const dk_value *items = dk_value_items(results_of(self)->results, &count);
     for (size_t i = 0; i < count; i++)
         nrows += items[i].kind == DK_KIND_TABLE ? items[i].as.table->nrows : 0;
-    return nrows ? nrows : persisted_expected_rows(self);
+    return nrows ? nrows : results_of(self)->expected_nrows;
 }
 
 static void explain_results(const struct source *self, struct text *out)
@@ -114,24 +112,18 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->results = results;
     source->number = number;
     source->divisions = divisions;
-    atomic_init(&source->expected_nrows, 0);
-    atomic_init(&source->is_guess, false);
+    source->expected_nrows = 0;
+    source->is_guess = false;
     return &source->source;
 }
 
 void persisted_expect_rows(struct source *source, int64_t nrows, bool is_guess)
 {
-    atomic_store(&((struct persisted_rows *)source)->expected_nrows, nrows);
-    atomic_store(&((struct persisted_rows *)source)->is_guess, is_guess);
-}
-
-int64_t persisted_expected_rows(const struct source *source)
-{
-    return source->type == &persisted_results ? atomic_load(&results_of(source)->expected_nrows)
-                                              : 0;
+    ((struct persisted_rows *)source)->expected_nrows = nrows;
+    ((struct persisted_rows *)source)->is_guess = is_guess;
 }
 
 bool persisted_rows_are_guessed(const struct source *source)
 {
-    return source->type == &persisted_results && atomic_load(&results_of(source)->is_guess);
+    return source->type == &persisted_results && results_of(source)->is_guess;
 }

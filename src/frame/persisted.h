@@ -9,10 +9,9 @@
  * NULL: out of memory. */
 struct source *persisted_source(struct memory *memory, dk_value results, uint64_t number,
                                 dk_table *divisions) DK_NODISCARD;
-/* Sets the estimate for results that are on a cluster, or later their count.   Thread: any. */
+/* Sets the estimate for results that are on a cluster, before the source is shared. */
 void persisted_expect_rows(struct source *source, int64_t nrows, bool is_guess);
-/* Both take any source.   0: nothing was set. */
-int64_t persisted_expected_rows(const struct source *source);
+/* Takes any source. */
 bool persisted_rows_are_guessed(const struct source *source);
 
 #endif

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "graph/annotations.h"
+#include "graph/redefine.h"
 #include "graph/value.h"
 
 dk_status dk_graph_new(dk_context *dk, dk_graph **out)
@@ -305,6 +306,13 @@ dk_status dk_graph_add(dk_graph *graph, dk_key key, const char *function, const 
     if (out)
         *out = id;
     return DK_OK;
+}
+
+dk_status graph_redefine(dk_graph *graph, dk_task_id id, const char *function, dk_value argument,
+                         dk_error *err)
+{
+    ((struct task *)graph->tasks.data)[id.id].function = NULL;
+    return define(graph, id, function, &argument, 1, err);
 }
 
 void dk_graph_key_text(const dk_graph *graph, dk_task_id id, char out[DK_ERROR_KEY_MAX])

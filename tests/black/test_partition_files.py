@@ -11,8 +11,8 @@ import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
 from test_dataframe_shuffles import assert_same
-from test_join_slices import JOINS, Sides, joined, sides  # noqa: F401
 from test_large_groups import client, client_with_python, rows  # noqa: F401
+from test_multiplied_joins import JOINS, Sides, joined, sides  # noqa: F401
 
 import cdask.dataframe as dd
 from cdask.distributed import Client, get_task_stream
@@ -59,13 +59,14 @@ FRAMES: dict[str, Callable[[Sides], dd.DataFrame]] = {
 
 @pytest.mark.parametrize("kind", FRAMES)
 def test_joins(client: Client, sides: Sides, tmp_path: pathlib.Path, kind: str) -> None:
-    check_files(client, FRAMES[kind](sides), tmp_path, write_metadata_file=True)
+    check_files(client, FRAMES[kind](sides), tmp_path, kind != "by ranges", write_metadata_file=True)
 
 
 @pytest.mark.parametrize("kind, mode", [("empty pieces", {}), ("shuffled", {"append": True}), ("by ranges", {"overwrite": True})])
 def test_hive_folders(client: Client, sides: Sides, tmp_path: pathlib.Path, kind: str, mode: dict[str, bool]) -> None:
     pairs = FRAMES[kind](sides)
-    check_files(client, pairs.assign(band=pairs.a // 1300), tmp_path, partition_on="band", write_index=False, **mode)
+    check_files(client, pairs.assign(band=pairs.a // 1300), tmp_path, kind != "by ranges", partition_on="band",
+                write_index=False, **mode)
 
 
 def test_sorted_into_hive_folders(client: Client, sides: Sides, tmp_path: pathlib.Path) -> None:

@@ -15,7 +15,7 @@ from test_stock_dask import count_partitions, stock_cluster
 
 import cdask
 import cdask.dataframe as dd
-from cdask.distributed import Client, get_task_stream, wait
+from cdask.distributed import Client, futures_of, get_task_stream, wait
 
 NFILES, NROWS, NWORKERS = 30, 50_000, 3
 TOTAL = NFILES * NROWS
@@ -59,6 +59,7 @@ def keys_of_run(client: Client, query: Any) -> str:
     with get_task_stream(client) as stream:
         got = query.compute(scheduler=client)
     assert_same(got, query.compute(scheduler="threads"))
+    assert all(task["status"] == "OK" for task in stream.data)
     return " ".join(str(task["key"]) for task in stream.data)
 
 
@@ -83,7 +84,17 @@ def test_large_build_side_is_shuffled_after_all(client: Client, rows: dd.DataFra
 
 def test_small_build_side_is_measured_and_broadcast(client: Client, rows: dd.DataFrame) -> None:
     keys = keys_of_run(client, rows[["k"]].merge(rows[rows.rare == 10**9], left_on="k", right_on="id").sum())
-    assert "hash-join-check" in keys and "shuffle-join" not in keys
+    assert "hash-join-size" in keys and "shuffle-join" not in keys
+    assert keys.count("'read-parquet") == 2 * NFILES, "each side is read once"
+
+
+def test_error_in_a_stage(client: Client, folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    for file in folder.iterdir():
+        (tmp_path / file.name).hardlink_to(file)
+    query = misjudged(dd.read_parquet(tmp_path)).sum()
+    (tmp_path / "17.parquet").unlink()
+    with pytest.raises(OSError, match="17.parquet"):
+        query.compute(scheduler=client)
 
 
 def test_persisted_side_is_measured(client: Client, rows: dd.DataFrame) -> None:
@@ -92,7 +103,7 @@ def test_persisted_side_is_measured(client: Client, rows: dd.DataFrame) -> None:
     with get_task_stream(client) as stream:
         nrows = rows[["id"]].merge(few, on="id", how="left").x.count().compute(scheduler=client)
     keys = " ".join(str(task["key"]) for task in stream.data)
-    assert nrows == few.x.count().compute(scheduler=client) > 0 and "hash-join-check" in keys and "shuffle-join" not in keys
+    assert nrows == few.x.count().compute(scheduler=client) > 0 and "hash-join-size" in keys and "shuffle-join" not in keys
 
 
 def test_write_that_is_planned_again(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:
@@ -108,11 +119,11 @@ def test_persist_does_not_guess(client: Client, rows: dd.DataFrame) -> None:
     assert sum("shuffle-join-join" in str(task["key"]) for task in stream.data) >= 15
 
 
-def test_persisted_groups_get_more_partitions(client: Client, rows: dd.DataFrame) -> None:
+def test_persisted_groups_keep_their_partition(client: Client, rows: dd.DataFrame) -> None:
     groups = rows.groupby("id")[["x", "y"]].sum()
     kept, few = cdask.persist(groups, rows.groupby(rows.k % 7).x.sum(), scheduler=client)
     wait(kept)
-    assert kept.npartitions > 1 and few.npartitions == 1
+    assert len(futures_of(kept)) > kept.npartitions == few.npartitions == 1
     assert_same(kept.compute(scheduler=client), groups.compute(scheduler="threads"))
 
 
@@ -157,6 +168,13 @@ def keys_on_dask(clients: tuple[distributed.Client, Client], which: int, query: 
 def test_planned_again_on_dask(clients_of_dask: Any, which: int, folder: pathlib.Path) -> None:
     keys = keys_on_dask(clients_of_dask, which, misjudged(dd.read_parquet(sorted(folder.iterdir())[:5]))[["x"]].sum())
     assert any("hash-join-size" in key for key in keys) and any("shuffle-join" in key for key in keys)
+
+
+@pytest.mark.parametrize("which", [0, 1], ids=["dask", "cdask"])
+def test_small_stage_on_dask(clients_of_dask: Any, which: int, folder: pathlib.Path) -> None:
+    rows = dd.read_parquet(sorted(folder.iterdir())[:5])
+    keys = keys_on_dask(clients_of_dask, which, rows[["k"]].merge(rows[rows.rare == 10**9], left_on="k", right_on="id"))
+    assert any("hash-join-size" in key for key in keys) and not any("shuffle-join" in key for key in keys)
 
 
 @pytest.mark.parametrize("which", [0, 1], ids=["dask", "cdask"])

@@ -154,7 +154,7 @@ def test_divisions_stay_true(client: Client, orders: dd.DataFrame) -> None:
 
 
 def test_frequent_key_of_an_equally_large_side(client: Client, orders: dd.DataFrame, tmp_path: pathlib.Path) -> None:
-    """No statistic shows it. The first run does, before it joins any row."""
+    """No statistic shows it, only that the join is one-to-many."""
     query = orders[["id"]].merge(orders.assign(hot=orders.id.where(orders.hot != 7, 7)), left_on="id", right_on="hot")
     with get_task_stream(client) as stream:
         query.to_parquet(tmp_path, write_index=True, compute_kwargs={"scheduler": client})

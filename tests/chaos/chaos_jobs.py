@@ -61,7 +61,7 @@ def write_joined(inputs: Inputs) -> pd.DataFrame:
 
 
 def write_pairs(inputs: Inputs) -> pd.DataFrame:
-    """Keys repeat on both sides, so the join is measured and made in slices."""
+    """Keys repeat on both sides, so the join is made in pieces."""
     pairs = inputs.a[inputs.a.k < 15_000][["a_group", "k"]].merge(inputs.b[inputs.b.k < 15_000][["b_group", "k"]],
                                                                   left_on="a_group", right_on="b_group")
     return written(inputs, lambda path: pairs.to_parquet(path, write_index=False), pd.read_parquet)

@@ -6,7 +6,7 @@ from .. import _abi, _collections, _pickling, _tasks, _values, local
 from .._annotations import SubmitOptions
 from .._calls import Batch, Call, Keywords
 from .._collector import collector_paused
-from .._compute import Options, start
+from .._compute import Options, run_on
 from .._errors import call
 from .._lifetime import Lazy
 from .._traversal import PLAIN
@@ -287,7 +287,7 @@ class Submitting:
     def _compute(self, lazies, options):
         graph, ids = _abi.graph_p(), (_abi.dk_task_id * len(lazies))()
         try:
-            start(_abi.dk_frame_graph_with, lazies, Options(self, **options.wished), ctypes.byref(graph), ids)
+            run_on(_abi.dk_frame_graph_with, lazies, Options(self, **options.wished), ctypes.byref(graph), ids)
             with Batch():
                 return self._begun(graph, ids, None, options, lazies)
         finally:

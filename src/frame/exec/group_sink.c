@@ -364,12 +364,6 @@ dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel, dk_e
     return begin_keeping(groups, morsel, joined) == DK_OK ? DK_OK : error_nomem(err);
 }
 
-int64_t group_sink_nrows(const struct group_sink *groups)
-{
-    return groups->nkept +
-           (sink_is_holistic(groups->sink) ? groups->nfed : groups_count(groups->groups));
-}
-
 static dk_status take_kept(struct group_sink *groups, size_t i, struct column **out)
 {
     if (!groups->wholes[i])

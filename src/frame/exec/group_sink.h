@@ -16,7 +16,5 @@ dk_status group_sink_feed(struct group_sink *groups, struct morsel *morsel,
 void group_sink_feed_counts(struct group_sink *groups, const struct morsel *morsel);
 /* What partial_pack() makes of all that was fed. */
 dk_status group_sink_result(struct group_sink *groups, dk_value *out, dk_error *err) DK_NODISCARD;
-/* How many groups, rows or values it holds. */
-int64_t group_sink_nrows(const struct group_sink *groups);
 
 #endif

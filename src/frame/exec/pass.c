@@ -9,7 +9,6 @@
 #include "frame/exec/sinks.h"
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
-#include "frame/plan/noted_sizes.h"
 #include "graph/value.h"
 #include "io/remote/scope.h"
 
@@ -80,8 +79,7 @@ static dk_status check_explosion(struct walk *walk, const struct step *expand, d
 {
     const struct program *program = walk->program;
     struct selection *pairs = &walk->morsel.selections[expand->domain];
-    if (walk->counted || pairs->is_counted || program_domain(program, expand->domain)->limit.id ||
-        !is_collected(program, expand->domain))
+    if (walk->counted || pairs->is_counted || !is_collected(program, expand->domain))
         return DK_OK;
     int64_t nfeared = pairs->nbefore + EXPLOSION_MORSELS * join_probe_count(&walk->morsel, expand);
     if (joined_check_nrows(program->memory, nfeared, NULL) == DK_OK)
@@ -90,32 +88,6 @@ static dk_status check_explosion(struct walk *walk, const struct step *expand, d
     pairs->is_counted = true;
     DK_TRY(count_pairs(walk, expand, &npairs, err));
     return joined_check_nrows(program->memory, npairs, err);
-}
-
-static bool is_within(const struct program *program, int32_t domain, int32_t outer)
-{
-    while (domain && domain != outer)
-        domain = program_domain(program, domain)->parent;
-    return domain == outer;
-}
-
-/* Only what the sinks keep of the pairs counts, so a join may stream any number of them. */
-static dk_status check_limit(const struct walk *walk, const struct step *expand, dk_error *err)
-{
-    const struct program *program = walk->program;
-    const struct domain *joined = program_domain(program, expand->domain);
-    const struct selection *pairs = &walk->morsel.selections[expand->domain];
-    double nseen = (double)(pairs->nbefore + pairs->nrows), nbytes = 0;
-    int64_t nbuild = join_table_nrows(&walk->morsel.joins[expand->input].table);
-    if (walk->counted || !joined->limit.id ||
-        nseen <= join_unmultiplied_rows((double)pairs->nprobed, (double)nbuild))
-        return DK_OK;
-    for (size_t i = 0; i < program->sinks.count; i++)
-        if (is_within(program, program_sink(program, i)->domain, expand->domain))
-            nbytes += sink_nbytes(&walk->kept[i], joined->limit.width);
-    return nbytes <= (double)joined->limit.nbytes
-               ? DK_OK
-               : refuse_join_output(joined->limit.id, nbytes, err);
 }
 
 static dk_status run_join(struct walk *walk, const struct step *expand, dk_error *err)
@@ -127,7 +99,6 @@ static dk_status run_join(struct walk *walk, const struct step *expand, dk_error
         return DK_OK;
     }
     DK_TRY(check_explosion(walk, expand, err));
-    morsel->selections[expand->domain].nprobed += cursor.nrows;
     while (cursor.row < cursor.nrows && !has_enough(walk)) {
         int64_t begin_ns = task_kernel_begin(walk->task);
         if (join_probe_expand(morsel, expand, &cursor) != DK_OK)
@@ -137,7 +108,6 @@ static dk_status run_join(struct walk *walk, const struct step *expand, dk_error
         counters_add(&morsel->counters, counter_of_step(walk->program, expand),
                      morsel->selections[expand->domain].nrows, 0);
         DK_TRY(run_stage(walk, expand->domain, err));
-        DK_TRY(check_limit(walk, expand, err));
     }
     return DK_OK;
 }

@@ -12,7 +12,6 @@
 #define FRAME_EXEC_PROGRAM_H
 
 #include "base/arena.h"
-#include "frame/exec/join_limit.h"
 #include "frame/expr/expression.h"
 
 #define NO_REGISTER (-1)
@@ -52,8 +51,7 @@ struct domain {
     int32_t parent;
     int32_t first_load; /* of the program's loads */
     int32_t nloads;
-    bool is_expanded;        /* by a join */
-    struct join_limit limit; /* of what sinks keep of that */
+    bool is_expanded; /* by a join */
 };
 
 /* What is kept of a pass: rows, or the state of groups. */

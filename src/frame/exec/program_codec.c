@@ -5,7 +5,7 @@
 #include "graph/value.h"
 #include "column/nullable.h"
 
-#define MAGIC 0x36676b64u /* of this form of the bytes */
+#define MAGIC 0x37676b64u /* of this form of the bytes */
 
 /* ---- out ---- */
 
@@ -47,11 +47,6 @@ static void put_domain(struct writer *out, const struct domain *domain)
     writer_u32(out, (uint32_t)domain->first_load);
     writer_u32(out, (uint32_t)domain->nloads);
     writer_u8(out, domain->is_expanded);
-    if (!domain->is_expanded)
-        return;
-    writer_u64(out, domain->limit.id);
-    writer_u64(out, (uint64_t)domain->limit.nbytes);
-    writer_u32(out, (uint32_t)domain->limit.width);
 }
 
 static void put_aggregation(struct writer *out, const struct aggregation *aggregation)
@@ -271,11 +266,6 @@ static dk_status get_domains(struct reader *reader)
         domain.first_load = get_int(reader);
         domain.nloads = get_int(reader);
         domain.is_expanded = cursor_u8(&reader->cursor);
-        if (domain.is_expanded) {
-            domain.limit.id = cursor_u64(&reader->cursor);
-            domain.limit.nbytes = (int64_t)cursor_u64(&reader->cursor);
-            domain.limit.width = get_int(reader) & INT32_MAX;
-        }
         if (vector_append(&reader->program->domains, &domain, 1) != DK_OK)
             return nomem(reader);
     }

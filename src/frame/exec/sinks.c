@@ -210,18 +210,6 @@ dk_status sink_feed(struct kept *kept, struct morsel *morsel, const dk_task *tas
     return status;
 }
 
-double sink_nbytes(const struct kept *kept, double width)
-{
-    double nbytes = 0;
-    if (kept->groups)
-        return width * (double)group_sink_nrows(kept->groups);
-    for (size_t i = 0; i < ncollected(kept->sink); i++) {
-        const struct view view = vec_view(&kept->columns[i]);
-        nbytes += view.nrows ? (double)view_nbytes(&view) : 0;
-    }
-    return nbytes;
-}
-
 dk_status sink_result(struct kept *kept, dk_value *out, dk_error *err)
 {
     if (kept->groups)

@@ -23,8 +23,6 @@ dk_status sinks_keep_loads(struct kept *kept, struct morsel *morsel) DK_NODISCAR
 void sink_close(struct kept *kept);
 dk_status sink_feed(struct kept *kept, struct morsel *morsel, const dk_task *task,
                     dk_error *err) DK_NODISCARD;
-/* About how much it holds. `width` is a guess for the rows that groups are made of. */
-double sink_nbytes(const struct kept *kept, double width);
 /* The table, or the list of partial tables; the sink is empty after. */
 dk_status sink_result(struct kept *kept, dk_value *out, dk_error *err) DK_NODISCARD;
 

@@ -15,7 +15,6 @@ struct selection {
     bool is_counted; /* of a join: its pairs in the whole partition were found to fit */
     int32_t stage;   /* see program_stage() */
     int64_t nbefore; /* rows that it had in the partition so far */
-    int64_t nprobed; /* of a join: the same of its parent */
 };
 
 struct morsel {

@@ -28,17 +28,11 @@ enum join_labels {
 
 /* The size of a join's output on a cluster (optimize/join_sizes.c). All zero: it is not planned. */
 struct join_output {
-    uint64_t id;   /* in plan/noted_sizes.h */
-    int32_t width; /* the estimated bytes of a row */
-    /* A larger output of one task, or of all, fails the run (exec/join_limit.h); 0: none does. */
-    int64_t task_nbytes;
-    int64_t total_nbytes;
-    bool is_unmultiplied; /* counts before the run have shown that */
-    /* Of a join that multiplies rows: */
-    int64_t nrows;
-    int64_t slice_nbytes;
-    int32_t ntasks;  /* its own, which the slices follow */
-    int32_t nslices; /* of all these; 0: it has none */
+    int64_t task_nrows; /* that fill a task */
+    /* Of a join that may multiply rows: */
+    int32_t ntasks;
+    int64_t nrows;   /* 0: statistics do not show that it does */
+    bool may_spread; /* over more partitions than it was built with */
 };
 
 struct join_parameters {
@@ -49,9 +43,10 @@ struct join_parameters {
     bool is_shuffled;  /* else the build side is broadcast */
     bool is_pipelined; /* it probes in the pass of its probe side, and has no tables of its own */
     struct join_output output;
+    /* The most that a build side may take which is a stage (plan/stages.h); 0: it is none. */
+    int64_t stage_nbytes;
     /* Of a partitioned join: */
     bool keeps_order;  /* of the probe side, by a second shuffle */
-    bool checks_keys;  /* a frequent key of the build side fails the run (plan/noted_sizes.h) */
     int32_t ntasks;    /* that join */
     int32_t widths[2]; /* the estimated bytes of a left and a right row */
 };

@@ -7,8 +7,8 @@
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/explode.h"
 #include "frame/ops/index/label_pieces.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/join/restore_order.h"
 #include "frame/ops/join/shuffled_asof.h"
 #include "frame/ops/repartition/even_partitions.h"
@@ -22,8 +22,8 @@
 #include "frame/ops/shuffle/shuffle_tasks.h"
 #include "frame/ops/shuffle/staging.h"
 #include "frame/ops/window/group_carry.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/ops/tables/spread.h"
+#include "frame/plan/stages.h"
 #include "graph/shards.h"
 
 static const struct {
@@ -110,10 +110,9 @@ static const struct {
     {"frame.shard_groups", shard_groups},
     {"frame.finish_bucket", finish_bucket},
     {"frame.build_size", measure_build_side},
-    {"frame.check_build_size", check_build_size},
     {"frame.shard_join", shard_join_side},
-    {"frame.join_slice", join_slice},
-    {"frame.join_nbytes", join_nbytes},
+    {"frame.match_bounds", find_match_bounds},
+    {"frame.probe_piece", take_probe_piece},
     {"frame.join_buckets", join_buckets},
     {"frame.return_bounds", choose_return_bounds},
     {"frame.gather_and_join", gather_and_join},

@@ -65,6 +65,7 @@ struct dag {
     uint64_t nmappings;  /* each struct mapping has a tag of its own */
     bool has_carried;    /* a column is carried from the result of a function to other rows */
     bool is_edited;
+    bool expects_worst; /* estimates take each join that may multiply rows to fill its tasks */
 };
 
 enum dag_tag {
@@ -74,6 +75,8 @@ enum dag_tag {
     TAG_ROWS,       /* rowset -> double */
     TAG_ROWS_LEFT,  /* rowset -> double */
     TAG_STATISTICS, /* col -> struct column_statistics */
+    TAG_WORST_ROWS, /* the same two, with `expects_worst` */
+    TAG_WORST_STATISTICS,
     TAG_MAPPINGS
 };
 

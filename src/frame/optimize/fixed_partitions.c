@@ -3,7 +3,6 @@
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/join/restore_order.h"
 #include "frame/ops/join/shuffled_asof.h"
 #include "frame/ops/repartition/pieces.h"
@@ -172,11 +171,9 @@ static bool works_on_split_out(const struct rowset *rows)
 /* can_be_made_in_pieces() holds for `origin`. */
 static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is_written)
 {
-    if (origin->npartitions > 1 && (return_may_spread(origin) || join_may_be_sliced(origin))) {
+    if (origin->npartitions > 1 && (return_may_spread(origin) || join_may_spread(origin))) {
         const struct rowset *probe = probe_of_pieces(origin);
-        if (!probe)
-            fix_inputs(dag, origin);
-        else if (may_be_pieces(origin_of_partitions(probe)))
+        if (may_be_pieces(origin_of_partitions(probe)))
             keep_in_pieces(dag, origin_of_partitions(probe), is_written);
         else
             fix(dag, probe);
@@ -210,11 +207,8 @@ static void write_in_pieces(struct dag *dag, const struct rowset *write)
 
 static void require_partitions(struct dag *dag, struct plan_root *root)
 {
-    const struct plan_target *target = dag->target;
     const struct rowset *rows = root->frame->rows, *groups = origin_of_partitions(rows);
-    if (target->may_split_groups && groups_exceed_workers(dag, rows))
-        return;
-    root->may_have_pieces = target->may_split_groups && can_be_made_in_pieces(groups);
+    root->may_have_pieces = dag->target->allows_pieces && can_be_made_in_pieces(groups);
     if (root->may_have_pieces)
         keep_in_pieces(dag, groups, false);
     else

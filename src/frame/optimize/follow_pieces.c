@@ -12,7 +12,9 @@
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
-#include "frame/plan/noted_sizes.h"
+
+/* Of a worker's memory, for a partition that could also be made in pieces. */
+#define WHOLE_WORKER_PART 0.5
 
 static const struct rowset *replace_by_plan(struct dag *dag, struct dag_node *node)
 {

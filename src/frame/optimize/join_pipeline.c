@@ -102,8 +102,7 @@ static bool has_steps_for(const struct dag *dag, const struct dag_node *node,
     bool has_index = !has_observed_index(node) || join->labels == LABELS_NUMBERS ||
                      join->labels == (join->probe ? LABELS_RIGHT : LABELS_LEFT);
     return has_index && !join->is_shuffled && !join->has_ranges && !join->validates &&
-           !node->rows->regroup->join.output.nslices && !node->has_categories &&
-           !(dag->has_carried && node->is_pinned) &&
+           !node->has_categories && !(dag->has_carried && node->is_pinned) &&
            !(join->only_tests_keys && uses_build_columns(node, join->probe));
 }
 

@@ -1,26 +1,31 @@
-/* The output of a join whose keys repeat on both sides, on workers with memory limits. Its size is
- * measured (plan/replan.h), or estimated where that is not possible. It
- * gives the number of slices, and the statistics for all that follows the join. */
+/* How many tasks the output of a join gets on workers with memory limits. Keys that repeat on both
+ * sides multiply rows, and statistics seldom show that. So a join that may multiply rows gets a few
+ * tasks for each thread, as do the shuffles after it. These divide the real rows among them. */
 #include <math.h>
 
+#include "column/kernels/join/join_table.h"
+#include "column/nullable.h"
+#include "column/table.h"
+#include "frame/ops/distinct/distinct.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
-#include "frame/ops/join/restore_order.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/predicates.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "frame/optimize/unsized_joins.h"
-#include "frame/plan/noted_sizes.h"
+#include "frame/persisted.h"
+#include "io/table.h"
 
+#define TASKS_PER_THREAD 4
 /* A join that needs more is taken for a mistake, which its tasks refuse before they fill disks. */
-#define SLICES_MAX 65536
-/* The operators after a join bear so many times the rows that they were planned for. */
-#define TOTAL_MARGIN 4
+#define JOIN_TASKS_MAX 65536
+/* A hash table of so many keys takes about a millisecond. */
+#define FEW_KEYS 131072
+/* A primary key has at least one of so many integers in its range. */
+#define KEY_GAPS_MAX 16
 
-/* ---- estimates ---- */
+/* ---- joins that multiply rows ---- */
 
 /* A filter may leave one row of each key. */
 static bool is_unfiltered_source(const struct rowset *rows)
@@ -31,13 +36,20 @@ static bool is_unfiltered_source(const struct rowset *rows)
     return rows->kind == ROWS_SOURCE;
 }
 
-/* Needless slices cost tasks, so unlike estimate_rows() this errs on the low side. It trusts
+static bool is_of_known_size(const struct rowset *rows)
+{
+    rows = rows_before_filters(rows);
+    return rows->kind == ROWS_SOURCE && !persisted_rows_are_guessed(rows->source);
+}
+
+/* Needless pieces cost tasks, so unlike estimate_rows() this errs on the low side. It trusts
  * only the statistics of sources.   0: the statistics do not show that rows multiply. */
 static double estimate_multiplied_rows(struct dag *dag, const struct regroup *regroup)
 {
     int32_t side = join_of(regroup).probe;
     const struct dk_expression *probe = regroup->inputs[side], *build = regroup->inputs[!side];
-    if (rows_before_filters(probe->rows)->kind != ROWS_SOURCE || !is_unfiltered_source(build->rows))
+    if (!is_of_known_size(probe->rows) || !is_of_known_size(build->rows) ||
+        !is_unfiltered_source(build->rows))
         return 0;
     double nprobe = estimate_rows(dag, probe->rows), nbuild = estimate_rows(dag, build->rows);
     double nkeys = fmax(estimate_column(dag, probe->columns[0]).ndistinct,
@@ -46,28 +58,128 @@ static double estimate_multiplied_rows(struct dag *dag, const struct regroup *re
     return nrows > join_unmultiplied_rows(nprobe, nbuild) ? nrows : 0;
 }
 
-/* ---- the rule ---- */
+/* ---- joins that do not ---- */
 
-static int32_t width_of_output(const struct dag_node *node)
+static bool is_unique_in_table(struct dag *dag, const dk_table *table, int32_t column)
 {
-    double width = JOINED_PAIR_NBYTES;
-    for (int32_t i = 0; i < node->outputs.count; i++)
-        width += estimate_width(node->outputs.items[i]);
-    return (int32_t)width;
+    struct join_table keys;
+    if (table->nrows > FEW_KEYS || table->columns[column]->view.type == DK_CATEGORY)
+        return false;
+    if (join_table_build(dag->dk->memory, &table->columns[column], 1,
+                         &(struct join_build_options){0}, &keys, NULL) != DK_OK) {
+        dag->status = DK_ENOMEM;
+        return false;
+    }
+    bool is_unique = !keys.starts;
+    join_table_deinit(&keys);
+    return is_unique;
 }
 
-/* Joins that probe with the slices keep their rows together, and add columns to them. */
-static int32_t find_widest_use(const struct dag *dag, const struct dag_node *node)
+static bool is_unique(struct dag *dag, const struct col *key)
 {
-    int32_t widest = 0;
+    const struct rowset *rows = key->rows;
+    if (key->kind == COL_TAKE)
+        return is_unique(dag, key->a);
+    if (key->kind == COL_INDEX)
+        return rows->kind == ROWS_GROUP;
+    if (key->kind != COL_SOURCE || !rows)
+        return false;
+    if (rows->source && table_of_source(rows->source))
+        return is_unique_in_table(dag, table_of_source(rows->source), key->number);
+    if (rows->regroup && rows->regroup->operator== & distinct_operator)
+        return rows->regroup->nkeys == 1 && distinct_key_of(rows->regroup, key->number) == 0;
+    bool keeps_rows = operator_kind_of(rows) == OPERATOR_RESET_INDEX || is_split_out(rows);
+    const struct col *input = keeps_rows ? operator_input_of(key, 0) : NULL;
+    return input && is_unique(dag, input);
+}
+
+/* The range of a pandas column is that of a sample, so it is a little short. */
+static bool looks_like_primary_key(struct dag *dag, const struct col *key)
+{
+    struct column_statistics known = estimate_column(dag, key);
+    return type_is_integer(type_plain(key->type)) && key->rows &&
+           known.ndistinct >= 0.9 * fmax(known.nrows, estimate_rows(dag, key->rows)) &&
+           known.max - known.min < KEY_GAPS_MAX * known.nrows;
+}
+
+bool join_keys_look_unique(struct dag *dag, const struct regroup *regroup, int32_t side)
+{
+    struct join join = join_of(regroup);
+    for (int32_t i = 0; i < join.nkeys; i++)
+        if (looks_like_primary_key(dag, join.keys[side][i]) || is_unique(dag, join.keys[side][i]))
+            return true;
+    return regroup->join.is_unique[side];
+}
+
+/* ---- rows that only stream ---- */
+
+/* A key that is one column has no more values than its side has rows. */
+static bool is_small_aggregation(struct dag *dag, const struct dag_node *node)
+{
+    const struct col *key = node->rows->column;
+    for (int32_t i = 0; i < node->aggregates.count; i++)
+        if (aggregate_keeps_values(node->aggregates.items[i]))
+            return false;
+    if (node->rows->kind != ROWS_GROUP)
+        return node->rows->kind == ROWS_REDUCE;
+    struct column_statistics known = estimate_column(dag, key);
+    return key->kind != COL_CALL ||
+           known.ndistinct <
+               fmin(known.nrows, target_task_nbytes(dag->target) / estimate_width(key));
+}
+
+static bool streams_input(const struct rowset *rows, int32_t input)
+{
+    if (operator_kind_of(rows) != OPERATOR_JOIN)
+        return rows->kind == ROWS_FILTER;
+    return !rows->regroup->join.is_shuffled && input == join_of(rows->regroup).probe;
+}
+
+/* False: the rows end in small aggregations, so they take no room however many they are. */
+static bool is_held(struct dag *dag, const struct rowset *rows)
+{
+    for (size_t i = 0; i < dag->nroots; i++)
+        if (dag->roots[i].frame->rows == rows)
+            return true;
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct dag_node *user = dag_node_at(dag, i);
+        for (int32_t k = 0; k < rowset_ninputs(user->rows); k++)
+            if (rowset_input(user->rows, k) == rows &&
+                (streams_input(user->rows, k) ? is_held(dag, user->rows)
+                                              : !is_small_aggregation(dag, user)))
+                return true;
+    }
+    return false;
+}
+
+/* ---- the rule ---- */
+
+static double width_of_output(const struct dag_node *node)
+{
+    double width = sizeof(int64_t);
+    for (int32_t i = 0; i < node->outputs.count; i++)
+        width += estimate_width(node->outputs.items[i]);
+    return width;
+}
+
+/* Joins that probe with the output keep its rows together, and add columns to them. */
+static double find_widest_use(const struct dag *dag, const struct dag_node *node)
+{
+    double widest = 0;
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct rowset *rows = dag_node_at(dag, i)->rows;
         while (rows != node->rows && operator_kind_of(rows) == OPERATOR_JOIN)
             rows = rows_before_filters(rowset_input(rows, join_of(rows->regroup).probe));
-        int32_t width = rows == node->rows ? width_of_output(dag_node_at(dag, i)) : 0;
-        widest = width > widest ? width : widest;
+        if (rows == node->rows)
+            widest = fmax(widest, width_of_output(dag_node_at(dag, i)));
     }
     return widest;
+}
+
+/* Of a cross join. */
+static double count_pairs(struct dag *dag, const struct rowset *joined)
+{
+    return bound_rows(dag, rowset_input(joined, 0)) * bound_rows(dag, rowset_input(joined, 1));
 }
 
 static bool may_exceed_workers(struct dag *dag, const struct dag_node *node)
@@ -75,12 +187,35 @@ static bool may_exceed_workers(struct dag *dag, const struct dag_node *node)
     const struct rowset *rows = node->rows;
     if (operator_kind_of(rows) != OPERATOR_JOIN || !join_has_matches(rows->regroup))
         return false;
-    double most = bound_rows(dag, rowset_input(rows, 0)) * bound_rows(dag, rowset_input(rows, 1));
-    return !(most * width_of_output(node) <= SHUFFLED_TASKS_MIN * TARGET_SMALL_NBYTES) &&
+    double nbytes = count_pairs(dag, rows) * width_of_output(node);
+    return nbytes > SHUFFLED_TASKS_MIN * TARGET_SMALL_NBYTES &&
            target_shape(dag->target)->worker_nbytes;
 }
 
-/* Slices have no divisions by which partitions could be paired. */
+/* For rows that no statistic shows. */
+static double count_spare_tasks(struct dag *dag, const struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    if (!(regroup->join.is_shuffled || is_held(dag, node->rows)) ||
+        join_keys_look_unique(dag, regroup, 0) || join_keys_look_unique(dag, regroup, 1))
+        return 0;
+    return fmin((double)TASKS_PER_THREAD * target_shape(dag->target)->nthreads, SPARE_PIECES_MAX);
+}
+
+/* The partitions of a join by range end at samples of its keys, so they cannot be cut further. And
+ * counting matches takes a hash table of its own, which costs too much for a small probe side. */
+static bool can_spread(struct dag *dag, const struct rowset *joined,
+                       const struct join_output *output)
+{
+    struct join join = join_of(joined->regroup);
+    if (join.is_shuffled || join.has_ranges)
+        return join.is_shuffled && joined->npartitions == 1;
+    double nprobe = estimate_rows(dag, rowset_input(joined, join.probe));
+    double nbuild = estimate_rows(dag, rowset_input(joined, !join.probe));
+    return output->ntasks / joined->npartitions >= SHUFFLED_TASKS_MIN &&
+           (output->nrows || nbuild <= fmax(FEW_TIMES * nprobe, FEW_KEYS));
+}
+
 static const struct rowset *replace_by_sized_join(struct dag *dag, struct dag_node *node)
 {
     struct regroup regroup = *node->rows->regroup;
@@ -88,111 +223,30 @@ static const struct rowset *replace_by_sized_join(struct dag *dag, struct dag_no
                                             rewrite_input(dag, node, 1)};
     regroup.inputs = inputs;
     regroup.join.output = *(const struct join_output *)node->detail;
-    if (regroup.join.output.nrows)
-        regroup.nnumbers = 0;
     return rewrite_operator(dag, node, regroup);
 }
 
-/* A join that was measured ahead may well fit its tasks, and the operators after it. */
-static bool fits_as_planned(struct dag *dag, const struct noted_size *noted, double planned_nbytes)
-{
-    size_t count = 0;
-    const dk_value *of_tasks = dk_value_items(noted->of_tasks, &count);
-    double most = target_most_task_nbytes(dag->target);
-    for (size_t i = 0; i < count; i++)
-        if ((double)of_tasks[i].as.integer > most)
-            return false;
-    return (double)noted->nbytes <= fmax(most, planned_nbytes);
-}
-
-/* 0: the join is not known to multiply rows.   NAN: it does, but its partitions are observed. */
-static double expect_nbytes(struct dag *dag, const struct rowset *joined,
-                            const struct join_output *output, bool may_restart)
-{
-    const struct noted_size *noted = noted_sizes_find_output(dag->target->sizes, output->id);
-    enum output_state state = noted ? noted->state : OUTPUT_UNKNOWN;
-    if (state == OUTPUT_COUNTED && !may_restart &&
-        fits_as_planned(dag, noted,
-                        output->width * estimate_unmultiplied_rows(dag, joined->regroup)))
-        return 0;
-    if (state != OUTPUT_UNKNOWN)
-        return (double)noted->nbytes;
-    if (may_restart)
-        return noted ? NAN : 0;
-    double nbytes = output->width * estimate_multiplied_rows(dag, joined->regroup);
-    return nbytes > target_most_task_nbytes(dag->target) ? nbytes : 0;
-}
-
-static bool is_counted(const struct dag *dag, const struct join_output *output)
-{
-    const struct noted_size *noted = noted_sizes_find_output(dag->target->sizes, output->id);
-    return noted && noted->state == OUTPUT_COUNTED;
-}
-
-static void size_join(struct dag *dag, struct dag_node *node, bool may_restart)
+static void size_join(struct dag *dag, struct dag_node *node)
 {
     struct join_output *output = dag_alloc(dag, sizeof(*output));
-    if (!output)
+    double task_rows = ceil(target_task_nbytes(dag->target) / find_widest_use(dag, node));
+    double nrows = estimate_multiplied_rows(dag, node->rows->regroup);
+    if (!output || nrows > JOIN_TASKS_MAX * task_rows)
         return;
-    *output =
-        (struct join_output){.id = join_output_id(node->rows), .width = width_of_output(node)};
-    double nbytes = expect_nbytes(dag, node->rows, output, may_restart);
-    double slice = target_task_nbytes(dag->target), most = target_most_task_nbytes(dag->target);
-    if (!may_restart && list_unsized_join(dag, node, *output)) {
-        /* This plan never runs. It shows whether slices are possible, and of any use. */
-        output->nrows = (int64_t)fmin(fmax(estimate_rows(dag, node->rows), 1), 0x1p40);
-        output->slice_nbytes = INT64_MAX;
-    } else if (nbytes > 0 && nbytes <= SLICES_MAX * slice) {
-        output->nrows = (int64_t)ceil(nbytes / output->width);
-        output->slice_nbytes = (int64_t)fmax(slice * output->width / find_widest_use(dag, node),
-                                             ceil(nbytes / SLICES_MAX));
-    } else if (nbytes == 0 && may_restart && dag->target->sizes->count < NOTED_SIZES_MAX / 2) {
-        double planned = output->width * estimate_unmultiplied_rows(dag, node->rows->regroup);
-        output->task_nbytes = (int64_t)most;
-        output->total_nbytes = (int64_t)fmax(most, fmin(TOTAL_MARGIN * planned, 0x1p62));
-    } else if (nbytes == 0 && is_counted(dag, output)) {
-        output->is_unmultiplied = true;
-    } else {
-        return;
+    double spare = fmin(count_spare_tasks(dag, node), count_pairs(dag, node->rows) / task_rows);
+    double ntasks = ceil(fmax(nrows / task_rows, spare));
+    output->task_nrows = (int64_t)task_rows;
+    if (ntasks >= SHUFFLED_TASKS_MIN) {
+        output->nrows = (int64_t)nrows;
+        output->ntasks = (int32_t)ntasks;
+        output->may_spread = can_spread(dag, node->rows, output);
     }
     edit_replace(dag, node, replace_by_sized_join, output);
 }
 
 void rule_join_sizes(struct dag *dag)
 {
-    if (!dag->target->is_cluster)
-        return;
-    bool may_restart = may_restart_late(dag);
-    for (size_t i = 0; i < dag->nodes.count; i++)
+    for (size_t i = 0; dag->target->is_cluster && i < dag->nodes.count; i++)
         if (may_exceed_workers(dag, dag_node_at(dag, i)))
-            size_join(dag, dag_node_at(dag, i), may_restart);
-}
-
-/* ---- slices ---- */
-
-bool returns_to_order(const struct rowset *joined)
-{
-    const struct regroup *probe = rowset_input(joined, join_of(joined->regroup).probe)->regroup;
-    return probe && probe->operator== & row_positions_operator;
-}
-
-/* A join that waits to be measured has one slice a task, since only deferred joins are counted. */
-void plan_join_slices(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
-{
-    struct join_output *output = dag_alloc(dag, sizeof(*output));
-    if (!output || (plan->is_fixed && !returns_to_order(node->rows)))
-        return;
-    if (!returns_to_order(node->rows))
-        allow_slices(dag, node->rows);
-    *output = node->rows->regroup->join.output;
-    output->ntasks = plan->npartitions;
-    for (int32_t i = 0; i < output->ntasks; i++)
-        output->nslices += join_count_slices(dag->target->sizes, output, i);
-    const struct noted_size *noted = noted_sizes_find_output(dag->target->sizes, output->id);
-    if (!(noted && noted->state == OUTPUT_PENDING) && output->nslices == output->ntasks)
-        return;
-    plan->npartitions = output->nslices;
-    plan->join_output = output;
-    if (!node->replace)
-        edit_replace(dag, node, replace_count, plan);
+            size_join(dag, dag_node_at(dag, i));
 }

@@ -14,13 +14,13 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "frame/plan/noted_sizes.h"
+#include "frame/plan/stages.h"
 #include "io/table.h"
 
 /* A build side that turns out too large costs far more than a needless shuffle. */
 #define ESTIMATE_MARGIN 4
-/* Strings may be longer than estimated, and joins may multiply rows. */
-#define CERTAIN_MARGIN 4
+/* A stage that is a little larger than planned is not worth another plan. */
+#define STAGE_TOLERANCE 1.25
 
 double used_width(const struct dag *dag, const struct dk_expression *frame)
 {
@@ -63,36 +63,21 @@ static double find_most_rows(struct dag *dag, const struct rowset *rows)
         most += most_rows(dag, rowset_input(rows, i));
     if (rows->kind == ROWS_GROUP && !isnan(estimate_column(dag, rows->column).min))
         return fmin(most, estimate_column(dag, rows->column).ndistinct);
+    if (operator_kind_of(rows) == OPERATOR_JOIN && dag->target->stage_mode != STAGES_NEVER) {
+        const struct join_output *output = &rows->regroup->join.output;
+        most = fmax(most, (double)(output->ntasks * output->task_nrows));
+    }
     return fmax(most, estimate);
 }
 
-/* As bound_rows(), if every filter passes all rows. Each node's `detail` remembers it. */
+/* As bound_rows(), if every filter passes all rows. Joins multiply them only where a stage can tell
+ * whether they do. Each node's `detail` remembers it. */
 static double most_rows(struct dag *dag, const struct rowset *rows)
 {
     double *most = dag_node_of(dag, rows)->detail;
     if (!(*most > 0) && !isnan(*most))
         *most = find_most_rows(dag, rows);
     return *most;
-}
-
-/* A user's function may have side effects, so its computation cannot start over. */
-static bool runs_once(const struct dag *dag)
-{
-    for (size_t i = 0; i < dag->nodes.count; i++) {
-        const struct call *call = dag_node_at(dag, i)->rows->call;
-        if (call && !function_is_repeatable(call->function))
-            return true;
-    }
-    return dag->target->runs_once;
-}
-
-/* A file that is no part of a dataset may be a pipe, which would get the rows of both runs. */
-bool may_restart_late(const struct dag *dag)
-{
-    for (size_t i = 0; i < dag->nodes.count; i++)
-        if (stages_plain_files(dag_node_at(dag, i)->rows))
-            return false;
-    return dag->target->sizes && !runs_once(dag);
 }
 
 enum strategy { BROADCAST, BROADCAST_IF_SMALL, SHUFFLE };
@@ -116,7 +101,6 @@ static bool may_be_overestimated(const struct rowset *build, double nbytes, doub
 
 static enum strategy strategy_for_workers(struct dag *dag, const struct dk_expression *build)
 {
-    char id[BUILD_ID_NBYTES];
     double width = HASH_ENTRY_NBYTES + used_width(dag, build);
     double likely = width * bound_rows(dag, build->rows);
     double most = width * most_rows(dag, build->rows);
@@ -126,41 +110,30 @@ static enum strategy strategy_for_workers(struct dag *dag, const struct dk_expre
     if (!target_shape(dag->target)->worker_nbytes)
         return likely > TARGET_SMALL_NBYTES && exceeds_budget(dag, build) ? SHUFFLE : BROADCAST;
     double limit = BUILD_WORKER_PART * target_worker_nbytes(dag->target);
-    if (isnan(likely) && is_one_partition(build->rows))
+    if (likely <= limit ? most <= limit || is_one_partition(build->rows)
+                        : isnan(likely) && is_one_partition(build->rows))
         return BROADCAST;
-    build_id_of(build->rows, id);
-    if (noted_sizes_find(dag->target->sizes, id))
-        return SHUFFLE;
-    if (!(likely <= limit))
-        return dag->target->sizes && may_be_overestimated(build->rows, likely, limit) &&
-                       !runs_once(dag)
-                   ? BROADCAST_IF_SMALL
-                   : SHUFFLE;
-    if (CERTAIN_MARGIN * most <= limit || is_one_partition(build->rows))
-        return BROADCAST;
-    if (runs_once(dag))
-        return most <= limit ? BROADCAST : SHUFFLE;
-    return dag->target->sizes ? BROADCAST_IF_SMALL : BROADCAST;
+    bool may_fit = likely <= limit || may_be_overestimated(build->rows, likely, limit);
+    return may_fit && dag->target->stage_mode == STAGES_ALLOWED ? BROADCAST_IF_SMALL : SHUFFLE;
 }
 
-/* The operator of a join with its new inputs, and the id under which its build side is measured. */
-static struct regroup identify_join(struct dag *dag, struct dag_node *node)
+/* The operator of a join with its new inputs. */
+static struct regroup rewrite_join(struct dag *dag, struct dag_node *node)
 {
     struct regroup regroup = *node->rows->regroup;
     const struct dk_expression **inputs = dag_alloc(dag, 2 * sizeof(*inputs));
-    char *id = dag_alloc(dag, BUILD_ID_NBYTES);
     for (int32_t side = 0; inputs && side < 2; side++)
         inputs[side] = rewrite_input(dag, node, side);
-    if (id)
-        build_id_of(regroup.inputs[1 - join_of(&regroup).probe]->rows, id);
     regroup.inputs = inputs;
-    regroup.text = id;
     return regroup;
 }
 
-static const struct rowset *replace_by_checked_join(struct dag *dag, struct dag_node *node)
+static const struct rowset *replace_by_staged_join(struct dag *dag, struct dag_node *node)
 {
-    return rewrite_operator(dag, node, identify_join(dag, node));
+    struct regroup regroup = rewrite_join(dag, node);
+    double limit = STAGE_TOLERANCE * BUILD_WORKER_PART * target_worker_nbytes(dag->target);
+    regroup.join.stage_nbytes = (int64_t)ceil(limit);
+    return rewrite_operator(dag, node, regroup);
 }
 
 /* ---- the shuffle by hash ---- */
@@ -187,7 +160,7 @@ static int32_t count_least_tasks(struct dag *dag, const struct regroup *regroup)
 /* Its partitions, and more tasks, are left to rule_partitioning(). */
 static struct regroup partitioned_join_of(struct dag *dag, struct dag_node *node)
 {
-    struct regroup regroup = identify_join(dag, node);
+    struct regroup regroup = rewrite_join(dag, node);
     regroup.operator= & partitioned_join_operator;
     regroup.join.is_shuffled = true;
     regroup.join.ntasks = count_least_tasks(dag, node->rows->regroup);
@@ -199,8 +172,6 @@ static const struct rowset *replace_by_partitioned_join(struct dag *dag, struct 
     struct regroup regroup = partitioned_join_of(dag, node);
     regroup.join.keeps_order = observes_probe_order(node);
     regroup.join.is_lookup &= regroup.join.keeps_order;
-    regroup.join.checks_keys = regroup.join.keeps_order && join_has_matches(&regroup) &&
-                               target_shape(dag->target)->worker_nbytes && may_restart_late(dag);
     return rewrite_operator(dag, node, regroup);
 }
 
@@ -231,9 +202,8 @@ static const struct dk_expression *add_positions(struct dag *dag, const struct d
     return dag_frame(dag, rows, columns.items, columns.count);
 }
 
-/* The shuffle takes the keys away, so they have to be there twice. */
-static const struct dk_expression *repeat_keys(struct dag *dag, const struct dk_expression *frame,
-                                               int32_t nkeys)
+const struct dk_expression *repeat_keys(struct dag *dag, const struct dk_expression *frame,
+                                        int32_t nkeys)
 {
     struct col_list columns = {0};
     if (!frame)
@@ -357,13 +327,13 @@ static dag_replace choose_replacement(struct dag *dag, const struct dag_node *no
         return exceeds_budget(dag, build) ? replace_by_shuffle : NULL;
     enum strategy strategy = strategy_for_workers(dag, build);
     if (strategy != SHUFFLE)
-        return strategy == BROADCAST_IF_SMALL ? replace_by_checked_join : NULL;
+        return strategy == BROADCAST_IF_SMALL ? replace_by_staged_join : NULL;
     bool may_spread = observes_probe_order(node) && join_multiplies_rows(dag, node->rows);
     return has_directories(dag, node) && !may_spread ? replace_by_partitioned_join
                                                      : replace_by_shuffle;
 }
 
-/* No task measures its right side, so only one that is known to fit is broadcast. */
+/* Its right side is never a stage, so only one that is known to fit is broadcast. */
 static dag_replace choose_for_asof(struct dag *dag, const struct dag_node *node)
 {
     const struct regroup *regroup = node->rows->regroup;

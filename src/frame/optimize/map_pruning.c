@@ -48,21 +48,6 @@ static void edit_unused_maps(struct dag *dag)
             edit_replace(dag, dag_node_at(dag, i), bypass_map, NULL);
 }
 
-void remove_unused_maps(struct dag *dag)
-{
-    for (;;) {
-        required_analyze(dag);
-        edit_unused_maps(dag);
-        if (!dag->is_edited)
-            return;
-        rewrite_roots(dag);
-        if (dag->status != DK_OK)
-            return;
-        dag_deinit(dag);
-        dag_init(dag, dag->dk, dag->roots, dag->nroots);
-    }
-}
-
 /* ---- limits ---- */
 
 static bool is_row_wise(const struct rowset *rows)

@@ -1,5 +1,6 @@
 #include "frame/optimize/optimize.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -8,8 +9,7 @@
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
-#include "frame/optimize/unsized_inputs.h"
-#include "frame/optimize/unsized_joins.h"
+#include "frame/persisted.h"
 
 /* In the order in which they run. */
 static const struct {
@@ -125,36 +125,38 @@ static void split_if_cheaper(struct dag *dag, struct plan_root *others, unsigned
     begin_round(dag, dag->target, dag->roots, dag->nroots);
 }
 
+/* Each guess has a margin, so in a loop that persists its result the guesses, and the tasks with
+ * them, would grow without end. A guess that rests on another is no more than all sources. */
+static double limit_of_guesses(struct dag *dag)
+{
+    double nrows = 0;
+    bool has_guess = false;
+    if (!dag->nodes.count)
+        required_analyze(dag);
+    for (size_t i = 0; i < dag->nodes.count; i++) {
+        const struct rowset *rows = dag_node_at(dag, i)->rows;
+        nrows += rows->source ? (double)rows->nrows : 0;
+        has_guess |= rows->source && persisted_rows_are_guessed(rows->source);
+    }
+    return has_guess ? nrows : INFINITY;
+}
+
 static void bound_roots(struct dag *dag)
 {
+    double most = limit_of_guesses(dag);
     for (size_t i = 0; i < dag->nroots; i++) {
         const struct rowset *rows = dag->roots[i].frame->rows;
         double nrows = rows ? bound_rows(dag, rows) : 1;
-        dag->roots[i].nrows = nrows < 0x1p62 ? (int64_t)nrows : 0;
+        dag->roots[i].nrows = nrows < 0x1p62 ? (int64_t)fmin(nrows, most) : 0;
     }
 }
 
 static void run_all_rules(struct dag *dag, struct plan_root *others, unsigned disabled)
 {
-    const struct plan_target *target = dag->target;
-    if (target->is_cluster && target->unsized_inputs && !target->skips_logical_rules) {
-        required_analyze(dag);
-        list_unsized_inputs(dag);
-        if (target->unsized_inputs->count)
-            return;
-    }
-    if (!target->skips_logical_rules) {
-        run_rules(dag, 0, position_of(rule_split_shared), disabled);
-        split_if_cheaper(dag, others, disabled);
-        run_rules(dag, position_of(rule_unite_copies) + 1, position_of(rule_join_sizes), disabled);
-    }
-    run_rules(dag, position_of(rule_join_sizes), NRULES, disabled);
-    if (target->unsized_joins && target->unsized_joins->count && dag->status == DK_OK) {
-        if (!dag->nodes.count)
-            required_analyze(dag);
-        find_held_joins(dag);
-    }
-    if (target->is_cluster)
+    run_rules(dag, 0, position_of(rule_split_shared), disabled);
+    split_if_cheaper(dag, others, disabled);
+    run_rules(dag, position_of(rule_unite_copies) + 1, NRULES, disabled);
+    if (dag->target->is_cluster)
         bound_roots(dag);
 }
 

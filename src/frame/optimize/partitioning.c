@@ -7,7 +7,6 @@
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/join/restore_order.h"
 #include "frame/ops/repartition/even_partitions.h"
@@ -24,7 +23,6 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "frame/plan/noted_sizes.h"
 #include "io/fs/fs.h"
 
 /* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
@@ -84,8 +82,6 @@ const struct rowset *rebuild_operator(struct dag *dag, struct dag_node *node,
     for (int32_t i = 0; inputs && i < regroup.ninputs; i++)
         inputs[i] = rewrite_input(dag, node, i);
     regroup.inputs = inputs;
-    if (plan->join_output)
-        regroup.join.output = *plan->join_output;
     rows.npartitions = plan->npartitions;
     changed.rows = &rows;
     return rewrite_operator(dag, &changed, regroup);
@@ -187,23 +183,6 @@ static void plan_groups(struct dag *dag, struct dag_node *node, struct partition
     if (sorts_groups(node))
         plan->npartitions = count_sorted_groups(dag, node, ninputs);
     edit_replace(dag, node, replace_groups, plan);
-}
-
-/* Of other keys, statistics cannot tell ten groups from millions. */
-static bool has_dense_keys(struct dag *dag, const struct rowset *groups)
-{
-    struct column_statistics key = estimate_column(dag, groups->column);
-    return type_is_integer(type_plain(groups->column->type)) && key.max - key.min < key.nrows;
-}
-
-bool groups_exceed_workers(struct dag *dag, const struct rowset *rows)
-{
-    rows = rows_before_filters(rows);
-    if (rows->kind != ROWS_GROUP || !has_dense_keys(dag, rows))
-        return false;
-    double nbytes = estimate_rows(dag, rows) * width_of_groups(dag_node_of(dag, rows));
-    return nbytes > TARGET_SMALL_NBYTES && target_shape(dag->target)->worker_nbytes &&
-           nbytes > BUILD_WORKER_PART * target_worker_nbytes(dag->target);
 }
 
 /* ---- a quantile of a whole column ---- */
@@ -399,12 +378,11 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         plan->npartitions = counts[join.probe];
         return;
     }
-    double measured = (double)noted_sizes_find(dag->target->sizes, regroup->text);
-    double nbytes = nbytes_of_input(dag, regroup, join.probe) +
-                    (measured > 0 ? measured : nbytes_of_input(dag, regroup, 1 - join.probe));
+    double nbytes = nbytes_of_input(dag, regroup, 0) + nbytes_of_input(dag, regroup, 1);
+    double for_output = fmin(regroup->join.output.ntasks, TASKS_MAX);
     if (regroup->operator== & partitioned_join_operator) {
         plan->nbuckets = (int32_t)fmax(count_parallel_tasks(dag, nbytes, most),
-                                       fmin(regroup->join.ntasks, TASKS_MAX));
+                                       fmax(for_output, fmin(regroup->join.ntasks, TASKS_MAX)));
         plan->npartitions = regroup->join.keeps_order ? counts[join.probe] : plan->nbuckets;
         edit_replace(dag, node, replace_join, plan);
         return;
@@ -413,6 +391,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
     int32_t count = count_tasks(dag, nbytes, most);
     if (node->rows->numbered && returns_to_order(node->rows) && count > counts[0] + counts[1])
         count = counts[0] + counts[1]; /* estimates of a chain of merges can be far too high */
+    count = (int32_t)fmax(count, for_output);
     if (!keeps_count && count > plan->npartitions) {
         plan->npartitions = count;
         edit_replace(dag, node, replace_count, plan);
@@ -536,9 +515,10 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
     } else if (followed_rows(node->rows)) {
         plan_follower(dag, node, plan);
     }
-    if (join_may_be_sliced(node->rows))
-        plan_join_slices(dag, node, plan);
-    else if (kind != OPERATOR_SORT && !return_may_spread(node->rows) && !is_split_out(node->rows))
+    if (join_may_spread(node->rows) &&
+        (plan_probe_pieces(dag, node, plan) || node->rows->npartitions > 1))
+        return;
+    if (kind != OPERATOR_SORT && !return_may_spread(node->rows) && !is_split_out(node->rows))
         plan_refill(dag, node, plan);
 }
 
@@ -574,6 +554,8 @@ void rule_partitioning(struct dag *dag)
     for (size_t i = 0; i < dag->nodes.count; i++)
         dag_node_at(dag, i)->detail = &plans[i];
     find_fixed_partitions(dag);
+    dag->expects_worst = true;
     for (size_t i = 0; i < dag->nodes.count; i++)
         (void)plan_of(dag, dag_node_at(dag, i)->rows);
+    dag->expects_worst = false;
 }

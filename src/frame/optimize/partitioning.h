@@ -11,10 +11,6 @@ void rule_partitioning(struct dag *dag);
 /* How many tasks `nbytes` need. Of an unknown size, each of `ninputs` partitions has fitted one. */
 int32_t count_tasks(struct dag *dag, double nbytes, int32_t ninputs);
 
-/* Whether the rows are groups, perhaps filtered or with another index, that are known to be too
- * many for one partition on a worker. */
-bool groups_exceed_workers(struct dag *dag, const struct rowset *rows);
-
 /* Whether its state grows with the rows of a group. */
 bool aggregate_keeps_values(const struct col *aggregate);
 
@@ -27,8 +23,8 @@ struct partition_plan {
     int32_t npartitions;     /* 0: not planned yet */
     int32_t nbuckets;        /* of its shuffle by hash; 0: it has none */
     dag_replace make_pieces; /* for refill_pieces() */
-    const struct regroup *regroup;         /* takes the place of its operator; NULL: none */
-    const struct join_output *join_output; /* the same */
+    const struct regroup *regroup; /* takes the place of its operator; NULL: none */
+    bool uses_all_pieces;          /* of its probe side, however few its own matches are */
     /* Of each partition that it was built with, and then their number; NULL: there are no pieces,
      * or there was one partition. */
     const int64_t *first_pieces;
@@ -61,18 +57,17 @@ const struct rowset *rows_before_filters(const struct rowset *rows);
 /* The same, but of several partitions also down the probe side of joins that keep its partitions.
  */
 const struct rowset *origin_of_partitions(const struct rowset *rows);
-/* Of a join that may spread or be sliced: the rows from whose partitions it cuts its pieces; or
- * NULL. */
+/* Of a join that may spread: the rows from whose partitions it cuts its pieces. */
 const struct rowset *probe_of_pieces(const struct rowset *rows);
 /* Whether the rows are pieces, or the result of a set_index() that sorts or of a join that may
- * spread or be sliced. */
+ * spread. */
 bool may_be_pieces(const struct rowset *rows);
 /* Whether the rows are one partition of groups, counts of values, a join of those, or a sort of one
  * partition into one; or rows that may_be_pieces(), a sort of those, or a concatenation. */
 bool can_be_made_in_pieces(const struct rowset *rows);
 /* Whether the rows are one partition that follows such rows. */
 bool is_one_in_pieces(const struct rowset *rows);
-/* Whether they follow a join that may spread or be sliced, or pieces that were persisted. */
+/* Whether they follow a join that may spread, or pieces that were persisted. */
 bool is_join_in_pieces(const struct rowset *rows);
 /* For builders, which cannot know what rules will do: whether the rows are one table in any plan.
  */
@@ -87,14 +82,12 @@ const struct rowset *sort_by_first_column(struct dag *dag, const struct dk_expre
 const struct rowset *refill_pieces(struct dag *dag, struct dag_node *node);
 /* Writes the first piece of each partition of rows that the optimizer has kept in pieces, and then
  * their number. False: it cannot tell. */
-bool find_first_pieces(const struct noted_sizes *sizes, const struct rowset *built,
-                       const struct rowset *optimized, int64_t *out);
+bool find_first_pieces(const struct rowset *built, const struct rowset *optimized, int64_t *out);
 
 /* ---- writes (write_pieces.c) ---- */
 
-/* Whether the rows are those of a write of a file for each partition, and not of a dataset. */
-bool stages_plain_files(const struct rowset *rows);
-/* Whether they are those of a write of a Parquet dataset whose input can_be_made_in_pieces(). */
+/* Whether the rows are those of a write of a Parquet dataset whose input can_be_made_in_pieces().
+ */
 bool writes_pieces(const struct rowset *rows);
 /* Whether such a write has partition_on. */
 bool writes_hive_folders(struct dag *dag, const struct rowset *write);
@@ -119,9 +112,15 @@ void plan_group_windows(struct dag *dag, struct dag_node *node);
 
 /* ---- joins with many matches for a probe row (spread_joins.c) ---- */
 
+/* Of a result whose size is not known. Those that stay empty still cost a task in each later step.
+ */
+#define SPARE_PIECES_MAX 512
+
 /* Whether a probe row of the operator can give several rows. */
 bool join_has_matches(const struct regroup *regroup);
-/* Whether it probably does, or an earlier run has found a frequent key on the build side. */
+/* Whether the keys of one side are unique, or look like a primary key. (join_sizes.c) */
+bool join_keys_look_unique(struct dag *dag, const struct regroup *regroup, int32_t side);
+/* Whether a probe row probably has several matches, or the join may spread. */
 bool join_multiplies_rows(struct dag *dag, const struct rowset *joined);
 /* Of `npartitions` that are persisted or written, and need `ntasks` in all. Each gets equally many.
  */
@@ -130,8 +129,8 @@ int32_t count_kept_pieces(struct dag *dag, int32_t ntasks, int32_t npartitions);
 void plan_return(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 /* Whether an operator restores the order of the join's rows. It takes them in any partitions. */
 bool returns_to_order(const struct rowset *joined);
-/* join_may_be_sliced() holds, and the plan has the join's own tasks. (join_sizes.c) */
-void plan_join_slices(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
+/* Cuts the probe side of a join that may spread into pieces. False: it stays as it is. */
+bool plan_probe_pieces(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 
 /* ---- aggregates that need all values of a column (holistic_aggregates.c) ---- */
 
@@ -159,8 +158,9 @@ bool group_may_exceed_worker(struct dag *dag, const struct rowset *input, int32_
                              double width);
 /* The estimated bytes of a row of those columns of `frame` that are used. (join_strategy.c) */
 double used_width(const struct dag *dag, const struct dk_expression *frame);
-/* Whether the computation can start again even when some of its partitions are finished. */
-bool may_restart_late(const struct dag *dag);
+/* An input for an operator that takes its keys away, so that they have to be there twice. */
+const struct dk_expression *repeat_keys(struct dag *dag, const struct dk_expression *frame,
+                                        int32_t nkeys);
 /* How many rows there can be, or probably are at most; NAN: there is no telling. */
 double bound_rows(struct dag *dag, const struct rowset *rows);
 

@@ -47,8 +47,9 @@ static unsigned required_by_operator(const struct rowset *rows, unsigned require
     case OPERATOR_SORT: /* which is stable */
     case OPERATOR_CONCAT:
     case OPERATOR_RESET_INDEX:
-    case OPERATOR_MATERIALIZE:
         return required;
+    case OPERATOR_MATERIALIZE: /* which only counts the rows of a second input */
+        return input ? 0 : required;
     case OPERATOR_SELECT:
         return (required & REQUIRES_INDEX) | REQUIRES_ORDER;
     case OPERATOR_LIMIT:

@@ -74,7 +74,4 @@ void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
 const struct col *runtime_filter_of(struct dag *dag, const struct col *target,
                                     const struct col *keys) DK_NODISCARD;
 
-/* Takes a DAG that has not been analyzed, and leaves it analyzed. (map_pruning.c) */
-void remove_unused_maps(struct dag *dag);
-
 #endif

@@ -8,7 +8,7 @@
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
+#include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/join/restore_order.h"
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/repartition/pieces.h"
@@ -53,7 +53,7 @@ const struct rowset *rows_before_filters(const struct rowset *rows)
 
 static bool keeps_probe_partitions(const struct rowset *rows)
 {
-    return operator_kind_of(rows) == OPERATOR_JOIN && !join_may_be_sliced(rows) &&
+    return operator_kind_of(rows) == OPERATOR_JOIN && !join_may_spread(rows) &&
            (!rows->regroup->join.is_shuffled || rows->regroup->join.keeps_order);
 }
 
@@ -69,7 +69,9 @@ const struct rowset *probe_of_pieces(const struct rowset *rows)
 {
     if (return_may_spread(rows))
         return probe_of(rowset_input(rows, 0));
-    return join_may_be_sliced(rows) && !rows->regroup->join.is_shuffled ? probe_of(rows) : NULL;
+    const struct rowset *probe = probe_of(rows);
+    bool is_cut = probe->regroup && probe->regroup->operator== & probe_pieces_operator;
+    return is_cut ? rowset_input(probe, 0) : probe;
 }
 
 /* drop_duplicates() has the partitions of its input, which are too few after such a join. */
@@ -79,13 +81,13 @@ static bool is_distinct_of_pairs(const struct rowset *rows)
     if (!input || !input->regroup || input->regroup->operator!= & distinct_operator)
         return false;
     input = origin_of_partitions(rowset_input(input, 0));
-    return join_may_be_sliced(return_may_spread(input) ? rowset_input(input, 0) : input);
+    return join_may_spread(return_may_spread(input) ? rowset_input(input, 0) : input);
 }
 
 bool may_be_pieces(const struct rowset *rows)
 {
     return pieces_of(rows) || set_index_estimates(rows) || return_may_spread(rows) ||
-           join_may_be_sliced(rows);
+           join_may_spread(rows);
 }
 
 static bool is_made_like_groups(const struct rowset *rows)
@@ -112,7 +114,7 @@ bool is_one_in_pieces(const struct rowset *rows)
 bool is_join_in_pieces(const struct rowset *rows)
 {
     rows = origin_of_partitions(rows);
-    return pieces_of(rows) || join_may_be_sliced(rows) || return_may_spread(rows);
+    return pieces_of(rows) || join_may_spread(rows) || return_may_spread(rows);
 }
 
 bool is_surely_whole(const struct rowset *rows)
@@ -133,7 +135,7 @@ bool can_be_made_in_pieces(const struct rowset *rows)
             return true;
     while (rows->npartitions == 1 && operator_kind_of(rows) == OPERATOR_JOIN) {
         int32_t probe = join_of(rows->regroup).probe;
-        if (join_may_be_sliced(rows) ||
+        if (join_may_spread(rows) ||
             is_made_like_groups(rows_before_filters(rowset_input(rows, 1 - probe))))
             return true;
         rows = rows_before_filters(rowset_input(rows, probe));
@@ -141,8 +143,8 @@ bool can_be_made_in_pieces(const struct rowset *rows)
     return is_made_like_groups(rows);
 }
 
-static bool find_pieces_of_concat(const struct noted_sizes *sizes, const struct rowset *built,
-                                  const struct rowset *optimized, int64_t *out)
+static bool find_pieces_of_concat(const struct rowset *built, const struct rowset *optimized,
+                                  int64_t *out)
 {
     if (operator_kind_of(optimized) != OPERATOR_CONCAT ||
         rowset_ninputs(optimized) != rowset_ninputs(built))
@@ -151,28 +153,13 @@ static bool find_pieces_of_concat(const struct noted_sizes *sizes, const struct 
     for (int32_t i = 0; i < rowset_ninputs(built); i++) {
         int32_t count = rowset_input(built, i)->npartitions;
         int64_t nbefore = *out;
-        if (!find_first_pieces(sizes, rowset_input(built, i), rowset_input(optimized, i), out))
+        if (!find_first_pieces(rowset_input(built, i), rowset_input(optimized, i), out))
             return false;
         for (int32_t k = 0; k <= count; k++)
             out[k] += nbefore;
         out += count;
     }
     return *out == optimized->npartitions;
-}
-
-/* Turns the first task of each partition into its first slice. */
-static bool find_first_slices(const struct noted_sizes *sizes, const struct join_output *output,
-                              int32_t npartitions, int64_t *firsts)
-{
-    int64_t nslices = 0;
-    if (firsts[npartitions] != output->ntasks)
-        return false;
-    for (int32_t i = 0, task = 0; i <= npartitions; i++) {
-        for (; task < firsts[i]; task++)
-            nslices += join_count_slices(sizes, output, task);
-        firsts[i] = nslices;
-    }
-    return nslices == output->nslices;
 }
 
 static bool find_equal_pieces(int32_t npartitions, int32_t npieces, int64_t *out)
@@ -185,37 +172,31 @@ static bool find_equal_pieces(int32_t npartitions, int32_t npieces, int64_t *out
 }
 
 /* The probe side may be in pieces itself. */
-static bool find_pieces_of_join(const struct noted_sizes *sizes, const struct rowset *built,
-                                const struct rowset *optimized, int64_t *out)
+static bool find_pieces_of_join(const struct rowset *built, const struct rowset *optimized,
+                                int64_t *out)
 {
     const struct rowset *probe = probe_of_pieces(optimized);
-    int32_t count = built->npartitions, ntasks = probe ? probe->npartitions : count;
-    if (!(probe ? find_first_pieces(sizes, built, probe, out)
-                : find_equal_pieces(count, count, out)))
+    int32_t count = built->npartitions, ntasks = probe->npartitions;
+    if (!find_first_pieces(built, probe, out))
         return false;
-    if (optimized->npartitions == ntasks)
-        return true;
-    if (join_may_be_sliced(optimized))
-        return find_first_slices(sizes, &optimized->regroup->join.output, count, out);
     for (int32_t i = 0; i <= count; i++)
         out[i] *= optimized->npartitions / ntasks;
     return optimized->npartitions % ntasks == 0;
 }
 
-bool find_first_pieces(const struct noted_sizes *sizes, const struct rowset *built,
-                       const struct rowset *optimized, int64_t *out)
+bool find_first_pieces(const struct rowset *built, const struct rowset *optimized, int64_t *out)
 {
     if (built->npartitions == 1 || built->npartitions == optimized->npartitions)
         return find_equal_pieces(built->npartitions, optimized->npartitions, out);
     built = origin_of_partitions(built);
     optimized = origin_of_partitions(optimized);
-    if (join_may_be_sliced(optimized) || return_may_spread(optimized))
-        return find_pieces_of_join(sizes, built, optimized, out);
+    if (join_may_spread(optimized) || return_may_spread(optimized))
+        return find_pieces_of_join(built, optimized, out);
     if (operator_kind_of(optimized) == OPERATOR_SORT ||
         (optimized->regroup && optimized->regroup->operator== & even_partitions_operator))
         return find_equal_pieces(built->npartitions, optimized->npartitions, out);
     if (operator_kind_of(built) == OPERATOR_CONCAT)
-        return find_pieces_of_concat(sizes, built, optimized, out);
+        return find_pieces_of_concat(built, optimized, out);
     const int64_t *firsts =
         pieces_of(built) ? built->regroup->numbers : set_index_first_pieces(optimized);
     if (firsts)

@@ -6,10 +6,8 @@
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/sort/top.h"
 #include "frame/optimize/predicates.h"
-#include "frame/persisted.h"
 
 /* The usual guesses where statistics say nothing. */
 #define EQUALITY_SELECTIVITY 0.1
@@ -46,6 +44,13 @@ static struct column_statistics statistics_of_scan(struct dag *dag, const struct
     return found;
 }
 
+/* 0: the join is not expected to multiply rows. */
+static double multiplied_rows(const struct dag *dag, const struct regroup *regroup)
+{
+    const struct join_output *output = &regroup->join.output;
+    return (double)(dag->expects_worst ? output->ntasks * output->task_nrows : output->nrows);
+}
+
 static struct column_statistics statistics_of_output(struct dag *dag, const struct col *col)
 {
     enum operator_kind kind = operator_kind_of(col->rows);
@@ -56,7 +61,8 @@ static struct column_statistics statistics_of_output(struct dag *dag, const stru
         if (!input || kind == OPERATOR_CONCAT)
             continue;
         struct column_statistics found = estimate_column(dag, input);
-        if (join_may_be_sliced(col->rows)) /* it has more combinations of values than either side */
+        /* Such a join has more combinations of values than either side. */
+        if (kind == OPERATOR_JOIN && multiplied_rows(dag, col->rows->regroup) > 0)
             found.nrows = estimate_rows(dag, col->rows);
         return found;
     }
@@ -113,14 +119,15 @@ static struct column_statistics find_statistics(struct dag *dag, const struct co
 
 struct column_statistics estimate_column(struct dag *dag, const struct col *col)
 {
-    const struct column_statistics *known = node_map_get(&dag->map, col, TAG_STATISTICS);
+    enum dag_tag tag = dag->expects_worst ? TAG_WORST_STATISTICS : TAG_STATISTICS;
+    const struct column_statistics *known = node_map_get(&dag->map, col, tag);
     if (known)
         return *known;
     struct column_statistics *found = dag_alloc(dag, sizeof(*found));
     if (!found)
         return (struct column_statistics){NAN, NAN, NAN, NAN};
     *found = find_statistics(dag, col);
-    dag_remember(dag, col, TAG_STATISTICS, found);
+    dag_remember(dag, col, tag, found);
     return *found;
 }
 
@@ -282,7 +289,7 @@ static double rows_by_keys(struct dag *dag, const struct regroup *regroup)
     }
 }
 
-double estimate_unmultiplied_rows(struct dag *dag, const struct regroup *regroup)
+static double unmultiplied_rows(struct dag *dag, const struct regroup *regroup)
 {
     struct join join = join_of(regroup);
     const struct rowset *probe = regroup->inputs[join.probe]->rows;
@@ -292,14 +299,11 @@ double estimate_unmultiplied_rows(struct dag *dag, const struct regroup *regroup
                                        nbuild * (join.is_shuffled ? 1 : probe->npartitions)));
 }
 
-/* A join with a limit is measured if it multiplies rows, so nobody has to plan for a guess of that.
- */
+/* Guesses that joins multiply rows would grow along a chain, and so would the tasks after it. */
 static double rows_of_join(struct dag *dag, const struct regroup *regroup)
 {
-    if (regroup->join.output.nrows)
-        return (double)regroup->join.output.nrows;
-    return regroup->join.output.task_nbytes || regroup->join.output.is_unmultiplied
-               ? estimate_unmultiplied_rows(dag, regroup)
+    return regroup->join.output.task_nrows
+               ? fmax(multiplied_rows(dag, regroup), unmultiplied_rows(dag, regroup))
                : rows_by_keys(dag, regroup);
 }
 
@@ -317,20 +321,11 @@ static double rows_of_groups(struct dag *dag, const struct rowset *rows)
     return isnan(nrows) ? nrows : fmin(nrows, estimate_column(dag, rows->column).ndistinct);
 }
 
-/* Persisted rows may have been counted since their rowset was made. */
-static double rows_of_source(const struct rowset *rows)
-{
-    int64_t nrows = persisted_expected_rows(rows->source);
-    if (!nrows)
-        nrows = rows->nrows;
-    return nrows ? (double)nrows : NAN;
-}
-
 static double find_rows(struct dag *dag, const struct rowset *rows)
 {
     switch (rows->kind) {
     case ROWS_SOURCE:
-        return rows_of_source(rows);
+        return rows->nrows ? (double)rows->nrows : NAN;
     case ROWS_FILTER:
         return estimate_rows(dag, rows->left) * (is_call_of(rows->column, "runtime_filter")
                                                      ? 1
@@ -346,7 +341,8 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
             return rows_of_inputs(dag, rows);
         if (rows->regroup->operator->follows_partitions)
             return estimate_rows(dag, rowset_input(rows, rows->regroup->ninputs - 1));
-        if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS)
+        if (operator_kind_of(rows) == OPERATOR_DECODE_KEYS ||
+            operator_kind_of(rows) == OPERATOR_MATERIALIZE)
             return estimate_rows(dag, rowset_input(rows, 0));
         if (operator_kind_of(rows) == OPERATOR_SELECT && rows->regroup->operator== & top_operator)
             return fmin(rows_of_inputs(dag, rows), (double)rows->regroup->top_k.limit);
@@ -359,7 +355,8 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
 
 double estimate_rows(struct dag *dag, const struct rowset *rows)
 {
-    const double *known = node_map_get(&dag->map, rows, TAG_ROWS);
+    enum dag_tag tag = dag->expects_worst ? TAG_WORST_ROWS : TAG_ROWS;
+    const double *known = node_map_get(&dag->map, rows, tag);
     if (known)
         return *known;
     double *found = dag_alloc(dag, sizeof(*found));
@@ -368,6 +365,6 @@ double estimate_rows(struct dag *dag, const struct rowset *rows)
     *found = find_rows(dag, rows);
     if (*found < 1)
         *found = 1;
-    dag_remember(dag, rows, TAG_ROWS, found);
+    dag_remember(dag, rows, tag, found);
     return *found;
 }

@@ -24,7 +24,11 @@ double estimate_key_domain(struct dag *dag, const struct col *left, const struct
 double estimate_matching(struct dag *dag, const struct col *key, const struct col *other);
 /* Bytes of one value. */
 double estimate_width(const struct col *col);
-/* The rows of a join, but no more than it can give without multiplying them (exec/join_limit.h). */
-double estimate_unmultiplied_rows(struct dag *dag, const struct regroup *regroup);
+
+/* With no more rows than this, the output of a join is about as large as its inputs. */
+static inline double join_unmultiplied_rows(double nprobe, double nbuild)
+{
+    return 2 * nprobe + nbuild;
+}
 
 #endif

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "column/nullable.h"
-#include "frame/ops/join/join_slices.h"
+#include "frame/ops/join/join.h"
 #include "frame/ops/join/restore_order.h"
 #include "frame/ops/repartition/piece_dictionaries.h"
 #include "frame/ops/repartition/pieces.h"
@@ -20,14 +20,9 @@ static bool stages_files(const struct call *call)
     return call && call->function->call == stage_partition && call->nargs == NARGS;
 }
 
-bool stages_plain_files(const struct rowset *rows)
-{
-    return stages_files(rows->call) && !write_plan_can_assemble(rows->call->args[0]);
-}
-
 bool writes_pieces(const struct rowset *rows)
 {
-    return stages_files(rows->call) && !stages_plain_files(rows) &&
+    return stages_files(rows->call) && write_plan_can_assemble(rows->call->args[0]) &&
            can_be_made_in_pieces(origin_of_partitions(rowset_input(rows, 0)));
 }
 
@@ -50,7 +45,7 @@ static const int64_t *list_first_pieces(struct dag *dag, const struct rowset *bu
                                         const struct rowset *pieces)
 {
     int64_t *firsts = dag_alloc(dag, ((size_t)built->npartitions + 1) * sizeof(*firsts));
-    if (!firsts || find_first_pieces(dag->target->sizes, built, pieces, firsts))
+    if (!firsts || find_first_pieces(built, pieces, firsts))
         return firsts;
     for (int64_t i = 0; i <= built->npartitions; i++)
         firsts[i] = i * pieces->npartitions / built->npartitions;
@@ -65,7 +60,7 @@ static bool needs_united_dictionaries(const struct dk_expression *built)
     bool has_categories = false;
     for (int32_t i = 0; i < built->ncolumns; i++)
         has_categories |= type_plain(built->columns[i]->type) == DK_CATEGORY;
-    return has_categories && !join_may_be_sliced(origin) && !return_may_spread(origin);
+    return has_categories && !join_may_spread(origin) && !return_may_spread(origin);
 }
 
 /* The rows of `write` with another call over `input`. Its token is that of the old call, so `call`

@@ -1,15 +1,19 @@
 #include "frame/plan/computation.h"
 
 #include "frame/plan/gathering.h"
+#include "frame/plan/stages.h"
 
 /* `*graph` is the caller's. The job itself ends here, so that others may build meanwhile. */
 static dk_status plan_graph(const struct computation *self, struct gathering *gathering,
-                            dk_graph **graph, dk_error *err)
+                            dk_graph **graph, struct vector *stages, dk_error *err)
 {
     struct job job;
     dk_status status = job_init(&job, self->frames, self->nframes, self->wanted, self->get, err);
     if (status == DK_OK)
         status = gathering_plan(gathering, &job, err);
+    if (status == DK_OK && job.lowering.stages.count &&
+        vector_append(stages, job.lowering.stages.data, job.lowering.stages.count) != DK_OK)
+        status = error_nomem(err);
     *graph = job.graph;
     job.graph = NULL;
     job_deinit(&job);
@@ -32,16 +36,31 @@ static dk_status run_graph(dk_context *dk, dk_graph *graph, dk_get get,
     return status;
 }
 
-dk_status computation_gather(const struct computation *self, dk_value *values, dk_error *err)
+/* Gives no values if a stage changes `wanted.stage_mode`. */
+static dk_status plan_and_run(struct computation *self, dk_value *values, dk_error *err)
 {
     struct gathering gathering;
+    struct vector stages;
     dk_context *dk = self->frames[0].dk;
     dk_graph *graph = NULL;
+    enum stage_mode planned = self->wanted.stage_mode;
     gathering_init(&gathering, dk->memory);
-    dk_status status = plan_graph(self, &gathering, &graph, err);
+    vector_init(&stages, dk->memory, sizeof(struct stage));
+    dk_status status = plan_graph(self, &gathering, &graph, &stages, err);
     if (status == DK_OK)
+        status = stages_run(&stages, graph, &gathering.keys, self->get, self->wanted.run,
+                            &self->wanted.stage_mode, err);
+    if (status == DK_OK && self->wanted.stage_mode == planned)
         status = run_graph(dk, graph, self->get, &gathering, self->wanted.run, values, err);
     dk_graph_free(graph);
+    vector_deinit(&stages);
     gathering_deinit(&gathering);
     return status;
+}
+
+dk_status computation_gather(struct computation self, dk_value *values, dk_error *err)
+{
+    self.wanted.stage_mode = STAGES_ALLOWED;
+    DK_TRY(plan_and_run(&self, values, err));
+    return self.wanted.stage_mode == STAGES_ALLOWED ? DK_OK : plan_and_run(&self, values, err);
 }

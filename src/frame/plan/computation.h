@@ -9,11 +9,9 @@ struct computation {
     size_t nframes;
     struct wanted_rows wanted;
     dk_get get;
-    void *caller; /* for an attempt of replan.h */
 };
 
-/* Plans and runs it once, and gives one value a frame. */
-dk_status computation_gather(const struct computation *self, dk_value *values,
-                             dk_error *err) DK_NODISCARD;
+/* Plans and runs it, and gives one value a frame. */
+dk_status computation_gather(struct computation self, dk_value *values, dk_error *err) DK_NODISCARD;
 
 #endif

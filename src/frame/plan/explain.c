@@ -344,7 +344,8 @@ dk_status dk_explain_with(const dk_frame *frames, size_t nframes, const dk_compu
     DK_TRY(frames_check(frames, nframes, err));
     size_t ntasks = 0;
     dk_get get = NULL;
-    const struct wanted_rows wanted = {.run = options ? &options->run : NULL};
+    const struct wanted_rows wanted = {.run = options ? &options->run : NULL,
+                                       .stage_mode = STAGES_ALLOWED};
     DK_TRY(job_get(frames[0].dk, options, &get));
     DK_TRY(count_tasks(frames, nframes, wanted, get, &ntasks, err));
     struct job job;

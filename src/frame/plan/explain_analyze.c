@@ -199,7 +199,8 @@ dk_status dk_explain_analyze(const dk_frame *frames, size_t nframes,
     if (!out)
         return error_set(analysis.err, DK_EINVAL, "dk_explain_analyze: `out` is NULL");
     dk_get get = NULL;
-    const struct wanted_rows wanted = {.run = options ? &options->run : NULL};
+    const struct wanted_rows wanted = {.run = options ? &options->run : NULL,
+                                       .stage_mode = STAGES_ALLOWED};
     DK_TRY(job_get(frames[0].dk, options, &get));
     text_init(&text, frames[0].dk->memory);
     measurements_init(&analysis.measurements, frames[0].dk->memory);

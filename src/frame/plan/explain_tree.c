@@ -63,8 +63,6 @@ static void put_join(struct text *text, const struct regroup *regroup)
         text_puts(text, " = ");
         explain_column(text, join.keys[1][i]);
     }
-    if (regroup->join.output.nslices)
-        text_printf(text, ", in %d slices", regroup->join.output.nslices);
 }
 
 static void put_sort_keys(struct text *text, const struct regroup *regroup,

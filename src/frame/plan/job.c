@@ -2,13 +2,10 @@
 
 #include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/partitioning.h"
-#include "frame/optimize/unsized_inputs.h"
-#include "frame/optimize/unsized_joins.h"
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/join/restore_order.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/plan/prefetch.h"
 #include "frame/plan/task_estimates.h"
 #include "frame/write/guard.h"
@@ -96,31 +93,12 @@ static void push_limits(struct lowering *lowering)
     }
 }
 
-/* Of several results, a write may be complete when another one fails. */
-static bool are_calls_repeatable(const struct job *job)
-{
-    const struct lowered_call *calls = job->calls.data;
-    for (size_t i = 0; i < job->calls.count; i++)
-        if (job->nframes > 1 || !function_is_repeatable(calls[i].expression->call->function))
-            return false;
-    return true;
-}
-
-bool wants_measuring(const struct wanted_rows *wanted)
-{
-    return (wanted->unsized_inputs && wanted->unsized_inputs->count) ||
-           (wanted->unsized_joins && wanted->unsized_joins->count);
-}
-
 /* All roots are optimized and lowered together, so that they share their passes. */
 static dk_status lower_roots(struct job *job, struct vector *places)
 {
     DK_TRY(add_roots(job, places));
     struct plan_root *roots = job->roots.data;
-    job->lowering.target.runs_once = job->wanted.runs_once || !are_calls_repeatable(job);
     DK_TRY(optimize(&job->lowering.target, roots, job->roots.count));
-    if (wants_measuring(&job->wanted))
-        return DK_EOVERFLOW;
     for (size_t i = 0; i < job->roots.count; i++) {
         struct place *place = ((struct place **)places->data)[i];
         DK_TRY(lower_frame(&job->lowering, roots[i].frame, place));
@@ -163,11 +141,8 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
     *job = (struct job){.dk = dk, .frames = frames, .nframes = nframes, .wanted = wanted};
     lowering_init(&job->lowering, dk);
     job->lowering.target = plan_target_of(dk, get, wanted.run);
-    job->lowering.target.sizes = wanted.sizes;
-    job->lowering.target.unsized_joins = wanted.unsized_joins;
-    job->lowering.target.unsized_inputs = wanted.unsized_inputs;
-    job->lowering.target.skips_logical_rules = wanted.skips_logical_rules;
-    job->lowering.target.may_split_groups = wanted.may_split_groups;
+    job->lowering.target.stage_mode = wanted.stage_mode;
+    job->lowering.target.allows_pieces = wanted.allows_pieces;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));
@@ -217,7 +192,7 @@ bool job_has_pieces(const struct job *job, size_t i, int64_t *firsts)
     const struct rowset *built = job->frames[i].expression->rows;
     const struct plan_root *root = root_of(job, i);
     return root->may_have_pieces && job_npartitions(job, i) != built->npartitions &&
-           find_first_pieces(job->wanted.sizes, built, root->frame->rows, firsts);
+           find_first_pieces(built, root->frame->rows, firsts);
 }
 
 bool job_moves_partition_ends(const struct job *job, size_t i)

@@ -13,16 +13,9 @@ struct wanted_rows {
     bool by_partition;         /* job_partitions() is going to be called */
     const dk_get_options *run; /* with which the graph is going to run; may be NULL */
     /* As in struct plan_target: */
-    const struct noted_sizes *sizes;
-    struct unsized_joins *unsized_joins;
-    struct unsized_inputs *unsized_inputs;
-    bool skips_logical_rules;
-    bool runs_once;
-    bool may_split_groups;
+    enum stage_mode stage_mode;
+    bool allows_pieces;
 };
-
-/* Whether a plan has listed inputs or joins that have to be measured first. */
-bool wants_measuring(const struct wanted_rows *wanted);
 
 struct job {
     dk_context *dk;
@@ -38,8 +31,7 @@ struct job {
 
 /* Optimizes, lowers and emits, for the scheduler `get`, or for the default (NULL): then `graph` is
  * there, which the caller may take by setting it to NULL. To be followed by job_deinit() also when
- * it fails. Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM,
- * DK_EOVERFLOW (wants_measuring(), so the caller has to plan again). */
+ * it fails. Errors: those the expressions carry, DK_EINVAL (a groupby, a literal), DK_ENOMEM. */
 dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
                    struct wanted_rows wanted, dk_get get, dk_error *err) DK_NODISCARD;
 /* The same without emitting. */

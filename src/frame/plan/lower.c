@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "frame/plan/stages.h"
+
 void lowering_init(struct lowering *lowering, dk_context *dk)
 {
     *lowering = (struct lowering){.dk = dk, .memory = dk->memory};
@@ -9,6 +11,7 @@ void lowering_init(struct lowering *lowering, dk_context *dk)
     arena_init(&lowering->arena, dk->memory);
     vector_init(&lowering->passes, dk->memory, sizeof(struct pass));
     vector_init(&lowering->spans, dk->memory, sizeof(struct task_span));
+    vector_init(&lowering->stages, dk->memory, sizeof(struct stage));
     vector_init(&lowering->regroupings, dk->memory, sizeof(struct regrouping));
 }
 
@@ -28,6 +31,7 @@ void lowering_deinit(struct lowering *lowering)
     for (size_t i = 0; i < lowering->regroupings.count; i++)
         vector_deinit(&((struct regrouping *)lowering->regroupings.data)[i].columns);
     vector_deinit(&lowering->regroupings);
+    vector_deinit(&lowering->stages);
     vector_deinit(&lowering->spans);
     arena_deinit(&lowering->arena);
     building_end(lowering->dk);

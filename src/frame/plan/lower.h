@@ -51,13 +51,6 @@ struct task_span {
     const struct rowset *rows;
 };
 
-/* The tasks that give the bytes of a join's output (replan.h). */
-struct measured_join {
-    uint64_t id; /* 0: there are none */
-    const dk_task_id *tasks;
-    size_t ntasks;
-};
-
 struct lowering {
     dk_context *dk;
     struct memory *memory;
@@ -65,8 +58,8 @@ struct lowering {
     struct vector passes;      /* struct pass */
     struct vector regroupings; /* struct regrouping */
     struct vector spans;       /* struct task_span, once emitted; the last one is empty */
+    struct vector stages;      /* struct stage, once emitted */
     struct plan_target target;
-    struct measured_join measured; /* once emitted */
 };
 
 /* Expressions stay until lowering_deinit(); programs that went over to a graph hold theirs. */

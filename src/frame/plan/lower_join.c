@@ -2,7 +2,6 @@
  * filter of its matches are expressions, so they are compiled once a pass like all others. */
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/optimize/dag.h"
 #include "frame/plan/lower.h"
 
@@ -107,7 +106,7 @@ dk_status lower_join_domain(struct lowering *lowering, int32_t pass, const struc
 {
     const struct rowset *kept = kept_rows(lowering, rows);
     const struct col *ids = key_ids(lowering, rows);
-    struct domain added = {.rows = rows, .is_expanded = true, .limit = join_limit_of(rows)};
+    struct domain added = {.rows = rows, .is_expanded = true};
     if (!kept || !ids)
         return DK_ENOMEM;
     if (join_of(rows->regroup).only_tests_keys)

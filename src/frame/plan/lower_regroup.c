@@ -4,8 +4,8 @@
 
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/partitioned_join.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/plan/shuffle_graph.h"
+#include "frame/plan/stages.h"
 
 /* ---- lowering ---- */
 
@@ -169,20 +169,24 @@ static dk_status take_tables(struct regroup_job *job, struct place place,
         arena_alloc(&job->emission->lowering->arena, pass->tasks.count * sizeof(*tasks));
     if (!tasks)
         return DK_ENOMEM;
-    dk_value sink = dk_value_int(place.sink);
-    if (build_side_is_checked(job->regroup, (int32_t)(input - job->inputs))) {
-        dk_task_id check = {0};
-        DK_TRY(build_side_add_check(job, input, &check));
-        sink = dk_value_task(check);
-    }
     int64_t first = (int64_t)(input - job->inputs) << 32;
     for (size_t i = 0; i < pass->tasks.count; i++) {
-        DK_TRY(regroup_push(job, sink));
+        DK_TRY(regroup_push(job, dk_value_int(place.sink)));
         DK_TRY(regroup_push(job, dk_value_task(given[i])));
         DK_TRY(regroup_add(job, "input", first + (int64_t)i, "frame.concat", &tasks[i]));
     }
     input->tasks = tasks;
     return DK_OK;
+}
+
+static dk_status add_stage(const struct regroup_job *job)
+{
+    const struct regroup *regroup = job->regroup;
+    if (regroup->operator!= & join_operator || !regroup->join.stage_nbytes)
+        return DK_OK;
+    const struct regroup_input *build = &job->inputs[1 - join_of(regroup).probe];
+    const struct stage stage = {build->tasks[0], build->ntasks, regroup->join.stage_nbytes};
+    return vector_append(&job->emission->lowering->stages, &stage, 1);
 }
 
 static dk_status add_regrouping(struct regroup_job *job, const struct regrouping *self)
@@ -199,6 +203,7 @@ static dk_status add_regrouping(struct regroup_job *job, const struct regrouping
         if (i != join_pipelined_input(job->regroup))
             DK_TRY(take_tables(job, self->inputs[i], &inputs[i]));
     }
+    DK_TRY(add_stage(job));
     return job->regroup->operator->emit(job);
 }
 

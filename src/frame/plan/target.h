@@ -8,24 +8,24 @@
 /* No cluster is asked about less data than this. */
 #define TARGET_SMALL_NBYTES 262144.0
 
-struct noted_sizes;
-struct unsized_inputs;
-struct unsized_joins;
+/* Of a worker's memory, for a build side. It holds the input of a hash table beside it, and those
+ * of other joins of the pass. */
+#define BUILD_WORKER_PART (1.0 / 5)
+
+/* Whether a build side may be broadcast on condition that it turns out small (stages.h). */
+enum stage_mode {
+    STAGES_NEVER,
+    STAGES_ALLOWED,
+    STAGES_EXCEEDED /* no more, since one was too large */
+};
 
 struct plan_target {
     dk_context *dk;
     dk_get get;
     const dk_get_options *options; /* may be NULL */
     bool is_cluster; /* results travel, so that a task should get no more than it needs */
-    /* What earlier runs have measured (noted_sizes.h); NULL: this one measures nothing. */
-    const struct noted_sizes *sizes;
-    /* Gets the joins to measure before the run (optimize/unsized_joins.h); NULL: none is. */
-    struct unsized_joins *unsized_joins;
-    struct unsized_inputs *unsized_inputs; /* likewise; with any, the plan is not made */
-    bool skips_logical_rules; /* those before rule_join_sizes(), which have made the roots */
-    bool runs_once;           /* so that no plan may depend on a guess */
-    /* A result of groups that no worker can hold may get more partitions than it was built with. */
-    bool may_split_groups;
+    enum stage_mode stage_mode;
+    bool allows_pieces; /* for results whose partitions are kept */
     bool is_described;
     struct cluster_shape shape;
 };
@@ -42,7 +42,7 @@ bool target_has_directory(struct plan_target *target, int64_t nshards);
 double target_worker_nbytes(struct plan_target *target);
 /* How many bytes of input one task of a shuffle should get. */
 double target_task_nbytes(struct plan_target *target);
-/* How many it can bear. Above that it pays to plan again. */
+/* How many it can bear. Above that it pays to divide them. */
 double target_most_task_nbytes(struct plan_target *target);
 
 #endif

@@ -28,7 +28,6 @@ static void add_worker(struct cluster_shape *shape, const struct wire_value *wor
 static void add_expected_worker(struct cluster_shape *shape, int64_t budget)
 {
     bool is_less = budget > 0 && budget < EXPECTED_NBYTES;
-    shape->is_expected = true;
     cluster_shape_add(shape, 1, is_less ? budget : EXPECTED_NBYTES);
 }
 

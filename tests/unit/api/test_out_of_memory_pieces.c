@@ -149,71 +149,33 @@ static dk_status planned_matches(dk_context *dk, struct trial *trial)
     return persist_on_cluster(dk_merge(few, rows, &on_k), "frame.return_bounds", &kept);
 }
 
-/* Stands for a cluster on which each task of a join gives 1 MB. */
-static dk_status measure(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
-                         size_t nkeys, const dk_get_options *options, dk_value *out, dk_error *err)
+/* All 240 rows match each other. */
+static dk_status make_pairs(dk_context *dk, dk_frame *out)
 {
-    (void)dk, (void)err;
-    assert_true(options->timeout_s == 10);
-    for (size_t i = 0; i < nkeys; i++) {
-        assert_string_equal(dk_graph_function(graph, keys[i]), "frame.join_nbytes");
-        out[i] = dk_value_int(1000000);
-    }
+    static const int64_t keys[240];
+    const dk_array columns[] = {{"k", DK_INT64, keys, NULL}, {"x", DK_INT64, keys, NULL}};
+    dk_table *table = NULL;
+    DK_TRY(dk_table_from_arrays(dk, columns, 2, 240, &table, NULL));
+    dk_frame rows = dk_from_table(dk, table, 1);
+    dk_table_unref(table);
+    *out = dk_merge(rows, rows, NULL);
     return DK_OK;
 }
 
-static dk_status measured_ahead(dk_context *dk, struct trial *trial)
+static dk_status planned_pairs(dk_context *dk, struct trial *trial)
 {
-    const dk_merge_options on_k = {.on = {(const char *[]){"k"}, 1}};
-    dk_external_scheduler scheduler = small_cluster(measure);
-    const dk_compute_options options = {.get = dk_get_external,
-                                        .run = {.caller = &scheduler, .timeout_s = 10}};
-    dk_frame rows;
+    dk_external_scheduler scheduler = small_cluster(only_count);
+    const dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
+    dk_frame pairs;
     dk_graph *graph = NULL;
     dk_task_id key;
     (void)trial;
-    scheduler.persist = pretend;
-    DK_TRY(make_rows(dk, &rows));
-    dk_frame few = dk_filter(rows, dk_lt(dk_col(rows, "id"), dk_float(dk, 500)));
-    dk_frame pairs = dk_merge(few, few, &on_k);
+    DK_TRY(make_pairs(dk, &pairs));
     DK_TRY(dk_frame_graph_with(&pairs, 1, &options, &graph, &key));
-    wanted_function = "frame.join_slice";
+    wanted_function = "frame.probe_piece";
     count_tasks(graph);
     dk_graph_free(graph);
-    assert_true(nwanted > NPARTITIONS);
-    return DK_OK;
-}
-
-static int ncounts;
-
-/* Stands for a cluster that is too busy to count. */
-static dk_status time_out(dk_context *dk, const dk_graph *graph, const dk_task_id *keys,
-                          size_t nkeys, const dk_get_options *options, dk_value *out, dk_error *err)
-{
-    (void)dk, (void)graph, (void)keys, (void)nkeys, (void)options, (void)out, (void)err;
-    ncounts++;
-    return DK_ETIMEDOUT;
-}
-
-/* Without a timeout, dk_persist() waits for no count. */
-static dk_status counted_input(dk_context *dk, struct trial *trial)
-{
-    dk_external_scheduler scheduler = small_cluster(time_out);
-    dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
-    dk_frame rows, kept;
-    (void)trial;
-    scheduler.persist = pretend;
-    wanted_function = "";
-    ncounts = 0;
-    DK_TRY(make_rows(dk, &rows));
-    rows = dk_repartition(rows, 1);
-    DK_TRY(dk_persist(&rows, 1, &options, &rows));
-    dk_frame sums = dk_sum(dk_groupby_column(rows, "k"));
-    DK_TRY(dk_persist(&sums, 1, &options, &kept));
-    assert_int_equal(ncounts, 0);
-    options.run.timeout_s = 1;
-    DK_TRY(dk_persist(&sums, 1, &options, &kept));
-    assert_int_equal(ncounts, 1);
+    assert_true(nwanted > 2);
     return DK_OK;
 }
 
@@ -385,33 +347,28 @@ static dk_status count_and_run(dk_context *dk, const dk_graph *graph, const dk_t
     return dk_get_sync(dk, graph, keys, nkeys, NULL, out, err);
 }
 
-/* The first run is refused, the second measures the join, and the third makes its slices. */
-static dk_status sliced(dk_context *dk, struct trial *trial)
+static dk_status multiplied(dk_context *dk, struct trial *trial)
 {
-    static const int64_t keys[240];
     dk_external_scheduler scheduler = small_cluster(count_and_run);
     dk_compute_options options = {.get = dk_get_external, .run.caller = &scheduler};
-    const dk_array columns[] = {{"k", DK_INT64, keys, NULL}, {"x", DK_INT64, keys, NULL}};
+    dk_frame pairs;
     dk_table *table = NULL;
     (void)trial;
-    DK_TRY(dk_table_from_arrays(dk, columns, 2, 240, &table, NULL));
-    dk_frame rows = dk_from_table(dk, table, 1);
-    dk_table_unref(table);
-    wanted_function = "frame.join_slice";
-    DK_TRY(dk_compute(dk_merge(rows, rows, NULL), &options, &table));
+    DK_TRY(make_pairs(dk, &pairs));
+    wanted_function = "frame.probe_piece";
+    DK_TRY(dk_compute(pairs, &options, &table));
     assert_int_equal(dk_table_nrows(table), 240 * 240);
     assert_true(nwanted > 2);
     dk_table_unref(table);
     return DK_OK;
 }
 
-static const struct scenario scenarios[] = {{"sliced", sliced},
+static const struct scenario scenarios[] = {{"multiplied", multiplied},
                                             {"planned_windows", planned_windows},
                                             {"planned_alignment", planned_alignment},
                                             {"planned_index", planned_index},
                                             {"planned_matches", planned_matches},
-                                            {"measured_ahead", measured_ahead},
-                                            {"counted_input", counted_input},
+                                            {"planned_pairs", planned_pairs},
                                             {"carried", carried},
                                             {"bounded", bounded},
                                             {"returned", returned},

@@ -1,5 +1,5 @@
-/* Every allocation of a client fails once while it plans for workers with little memory, plans
- * again, concatenates the partitions of a result, and writes groups in pieces. */
+/* Every allocation of a client fails once while it plans for workers with little memory, runs
+ * stages, concatenates the partitions of a result, and writes groups in pieces. */
 #include "out_of_memory.h"
 
 enum { NROWS = 24000, NPARTITIONS = 3 };
@@ -46,22 +46,34 @@ static dk_status make_rows(dk_context *dk, dk_frame *out)
     return DK_OK;
 }
 
-static dk_status planned_again(dk_context *dk, struct trial *trial)
+/* One run keeps the stage, one measures it, and one does the rest or starts anew. */
+static dk_status run_with_stage(dk_context *dk, int64_t every)
 {
     dk_frame rows;
     dk_table *table = NULL;
-    (void)trial;
     DK_TRY(make_rows(dk, &rows));
     /* An equality is taken to pass a tenth of the rows. */
     dk_frame build =
-        dk_filter(rows, dk_eq(dk_mod(dk_col(rows, "id"), dk_int(dk, 1)), dk_int(dk, 0)));
+        dk_filter(rows, dk_eq(dk_mod(dk_col(rows, "id"), dk_int(dk, every)), dk_int(dk, 0)));
     dk_frame count =
         dk_count(dk_col(dk_merge(rows, build, &(dk_merge_options){.how = "leftsemi"}), "id"));
     DK_TRY(compute_on_small_worker(&count, 1, &table));
-    assert_int_equal(nruns, 2);
-    assert_int_equal(dk_table_int(table, 0, 0), NROWS);
+    assert_int_equal(nruns, 3);
+    assert_int_equal(dk_table_int(table, 0, 0), NROWS / every);
     dk_table_unref(table);
     return DK_OK;
+}
+
+static dk_status small_stage(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return run_with_stage(dk, 100);
+}
+
+static dk_status large_stage(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    return run_with_stage(dk, 1);
 }
 
 static dk_status gathered(dk_context *dk, struct trial *trial)
@@ -112,7 +124,8 @@ static dk_status written_in_pieces(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
-static const struct scenario scenarios[] = {{"planned_again", planned_again},
+static const struct scenario scenarios[] = {{"small_stage", small_stage},
+                                            {"large_stage", large_stage},
                                             {"gathered", gathered},
                                             {"written_in_pieces", written_in_pieces}};
 

@@ -128,6 +128,8 @@ static void test_tasks_check_their_arguments(void **state)
                                             "frame.count",
                                             "frame.number",
                                             "frame.places",
+                                            "frame.match_bounds",
+                                            "frame.probe_piece",
                                             "frame.near",
                                             "frame.shard_evenly",
                                             "frame.count_present",

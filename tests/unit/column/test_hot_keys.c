@@ -163,9 +163,9 @@ static int64_t add_joined(const struct world *world, dk_table *const sorted[2], 
     int ours = world->join.ours;
     struct joined joined;
     struct column *keys[2] = {table_index_column(sorted[0]), table_index_column(sorted[1])};
-    assert_int_equal(join_sorted(world->memory, keys[ours], keys[1 - ours], world->join.kind, NULL,
-                                 &joined, NULL),
-                     DK_OK);
+    assert_int_equal(
+        join_sorted(world->memory, keys[ours], keys[1 - ours], world->join.kind, &joined, NULL),
+        DK_OK);
     for (int64_t i = 0; i < joined.nrows; i++, pairs->count++) {
         pairs->ids[0][pairs->count] = id_at(sorted[ours], joined.ours[i]);
         pairs->ids[1][pairs->count] =

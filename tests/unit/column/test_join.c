@@ -73,29 +73,6 @@ static void check_pairs(const struct joined *found, const struct pairs *wanted)
     }
 }
 
-/* Windows of growing size, one after the other, give all pairs. `index` NULL: the sides are sorted.
- */
-static void check_windows(const struct side *ours, const struct side *theirs,
-                          const struct join_table *index, enum join_kind kind,
-                          const struct pairs *wanted)
-{
-    for (int64_t from = 0, to = 1; from <= wanted->count; from = to, to = 3 * to + 1) {
-        struct join_window window = {.from = from, .to = to, .most = wanted->count};
-        struct joined found;
-        assert_int_equal(index ? join_probe(index, &ours->keys->view, kind, &window, &found, NULL)
-                               : join_sorted(ours->keys->memory, ours->keys, theirs->keys, kind,
-                                             &window, &found, NULL),
-                         DK_OK);
-        assert_int_equal(window.total, wanted->count);
-        assert_int_equal(found.nrows, (to < wanted->count ? to : wanted->count) - from);
-        for (int64_t i = 0; i < found.nrows; i++) {
-            assert_int_equal(found.ours ? found.ours[i] : i, wanted->ours[from + i]);
-            assert_int_equal(found.theirs[i], wanted->theirs[from + i]);
-        }
-        joined_deinit(&found);
-    }
-}
-
 static void check_probe(const struct side *ours, const struct side *theirs, struct pairs *pairs)
 {
     struct join_table index;
@@ -104,11 +81,9 @@ static void check_probe(const struct side *ours, const struct side *theirs, stru
     assert_true(join_table_is_sound(&index));
     for (int kind = 0; kind < JOIN_OUTER; kind++) {
         struct joined joined;
-        assert_int_equal(
-            join_probe(&index, &ours->keys->view, (enum join_kind)kind, NULL, &joined, NULL),
-            DK_OK);
+        assert_int_equal(join_probe(&index, &ours->keys->view, (enum join_kind)kind, &joined, NULL),
+                         DK_OK);
         join_simply(ours, theirs, (enum join_kind)kind, pairs);
-        check_windows(ours, theirs, &index, (enum join_kind)kind, pairs);
         check_pairs(&joined, pairs);
         joined_deinit(&joined);
     }
@@ -200,18 +175,16 @@ static void test_sorted_sides_give_all_rows_in_order(void **state)
         draw_side(memory, type, range, &theirs, &seed);
         sort_side(&ours);
         sort_side(&theirs);
-        assert_int_equal(
-            join_sorted(memory, ours.keys, theirs.keys, JOIN_OUTER, NULL, &joined, NULL), DK_OK);
+        assert_int_equal(join_sorted(memory, ours.keys, theirs.keys, JOIN_OUTER, &joined, NULL),
+                         DK_OK);
         join_outer_simply(&ours, &theirs, range, pairs);
-        check_windows(&ours, &theirs, NULL, JOIN_OUTER, pairs);
         check_pairs(&joined, pairs);
         joined_deinit(&joined);
         for (int kind = 0; kind < JOIN_OUTER; kind++) {
-            assert_int_equal(join_sorted(memory, ours.keys, theirs.keys, (enum join_kind)kind, NULL,
-                                         &joined, NULL),
-                             DK_OK);
+            assert_int_equal(
+                join_sorted(memory, ours.keys, theirs.keys, (enum join_kind)kind, &joined, NULL),
+                DK_OK);
             join_simply(&ours, &theirs, (enum join_kind)kind, pairs);
-            check_windows(&ours, &theirs, NULL, (enum join_kind)kind, pairs);
             check_pairs(&joined, pairs);
             joined_deinit(&joined);
         }
@@ -232,12 +205,12 @@ static dk_status join_all(struct memory *memory, void *context)
     struct joined joined = {0};
     dk_status status = join_table_build(memory, &keys, 1, &defaults, &index, NULL);
     if (status == DK_OK) {
-        status = join_probe(&index, &keys->view, JOIN_INNER, NULL, &joined, NULL);
+        status = join_probe(&index, &keys->view, JOIN_INNER, &joined, NULL);
         join_table_deinit(&index);
     }
     if (status == DK_OK) {
         joined_deinit(&joined);
-        status = join_sorted(memory, keys, keys, JOIN_OUTER, NULL, &joined, NULL);
+        status = join_sorted(memory, keys, keys, JOIN_OUTER, &joined, NULL);
     }
     if (status == DK_OK)
         joined_deinit(&joined);
@@ -270,7 +243,7 @@ static void test_too_many_rows_are_counted_first(void **state)
     struct joined joined;
     dk_error err = {0};
     assert_int_equal(join_table_build(memory, &keys, 1, &defaults, &index, NULL), DK_OK);
-    assert_int_equal(join_probe(&index, &keys->view, JOIN_INNER, NULL, &joined, &err), DK_ENOMEM);
+    assert_int_equal(join_probe(&index, &keys->view, JOIN_INNER, &joined, &err), DK_ENOMEM);
     assert_non_null(strstr(err.message, "16000000000000 rows"));
     join_table_deinit(&index);
     column_unref(keys);

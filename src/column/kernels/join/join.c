@@ -56,15 +56,6 @@ void joined_deinit(struct joined *joined)
     *joined = (struct joined){.memory = joined->memory};
 }
 
-int64_t join_window_count(struct join_window *window, int64_t total)
-{
-    if (!window)
-        return total;
-    int64_t end = total < window->to ? total : window->to;
-    window->total = total;
-    return total > window->most || end < window->from ? 0 : end - window->from;
-}
-
 /* ---- a whole partition against a hash table ---- */
 
 #define PAIRS_BLOCK 1024
@@ -86,45 +77,27 @@ static int64_t count_joined(const struct join_table *table, const int32_t *ids, 
 
 /* A semi-join has the first match of a row only. */
 static void write_tested(const struct join_table *table, const int32_t *ids, int64_t nrows,
-                         enum join_kind kind, int64_t nskipped, struct joined *out)
+                         enum join_kind kind, struct joined *out)
 {
-    for (int64_t i = 0, n = 0; i < nrows && n < out->nrows; i++) {
-        if (!keeps_row(kind, ids[i]) || nskipped-- > 0)
+    for (int64_t i = 0, n = 0; i < nrows; i++) {
+        if (!keeps_row(kind, ids[i]))
             continue;
         out->ours[n] = i;
         out->theirs[n++] = join_table_first_row(table, ids[i]);
     }
 }
 
-/* The probe row of the pair after `*nskipped`, which becomes the number of that row's match. */
-static int64_t skip_pairs(const struct join_table *table, const int32_t *ids, int64_t nrows,
-                          enum join_kind kind, int64_t *nskipped)
-{
-    int64_t row = 0;
-    for (int64_t step = PAIRS_BLOCK; step; step /= PAIRS_BLOCK) {
-        for (; *nskipped && row + step <= nrows; row += step) {
-            int64_t count = count_joined(table, ids + row, step, kind);
-            if (count > *nskipped)
-                break;
-            *nskipped -= count;
-        }
-    }
-    return row;
-}
-
 /* The cursor counts rows in 32 bits, so it gets the ids block by block. */
 static void write_pairs(const struct join_table *table, const int32_t *ids, int64_t nrows,
-                        enum join_kind kind, int64_t nskipped, struct joined *out)
+                        enum join_kind kind, struct joined *out)
 {
     int32_t probe_rows[PAIRS_BLOCK], build_rows[PAIRS_BLOCK];
-    int64_t first = skip_pairs(table, ids, nrows, kind, &nskipped), end = out->nrows;
-    for (int64_t start = first, n = 0; start < nrows && n < end; start += PAIRS_BLOCK) {
-        struct join_cursor cursor = {.ids = ids + start,
-                                     .nth = start == first ? (int32_t)nskipped : 0};
+    for (int64_t start = 0, n = 0; start < nrows; start += PAIRS_BLOCK) {
+        struct join_cursor cursor = {.ids = ids + start};
         cursor.nrows = nrows - start < PAIRS_BLOCK ? nrows - start : PAIRS_BLOCK;
-        while (cursor.row < cursor.nrows && n < end) {
+        while (cursor.row < cursor.nrows) {
             int64_t count = join_table_expand(table, &cursor, PAIRS_BLOCK, probe_rows, build_rows);
-            for (int64_t i = 0; i < count && n < end; i++) {
+            for (int64_t i = 0; i < count; i++) {
                 if (!keeps_row(kind, cursor.ids[probe_rows[i]]))
                     continue;
                 out->ours[n] = start + probe_rows[i];
@@ -143,22 +116,19 @@ static bool has_each_row_once(const struct joined *joined, int64_t nrows)
 }
 
 dk_status join_probe(const struct join_table *table, const struct view *keys, enum join_kind kind,
-                     struct join_window *window, struct joined *out, dk_error *err)
+                     struct joined *out, dk_error *err)
 {
     struct memory *memory = table->directory->memory;
-    if (window && window->from >= window->to)
-        return joined_init(out, memory, 0, err);
     int64_t nrows = keys->nrows;
     int32_t *ids = memory_alloc(memory, (size_t)nrows * sizeof(*ids));
     *out = (struct joined){.memory = memory};
     if (!ids)
         return error_nomem(err);
     join_table_find(table, keys, ids);
-    int64_t count = join_window_count(window, count_joined(table, ids, nrows, kind));
-    dk_status status = joined_init(out, memory, count, err);
+    dk_status status = joined_init(out, memory, count_joined(table, ids, nrows, kind), err);
     if (status == DK_OK)
-        (kind == JOIN_SEMI || kind == JOIN_ANTI ? write_tested : write_pairs)(
-            table, ids, nrows, kind, window ? window->from : 0, out);
+        (kind == JOIN_SEMI || kind == JOIN_ANTI ? write_tested : write_pairs)(table, ids, nrows,
+                                                                              kind, out);
     memory_free(memory, ids, (size_t)nrows * sizeof(*ids));
     if (status == DK_OK && has_each_row_once(out, nrows)) {
         memory_free(memory, out->ours, (size_t)nrows * sizeof(*out->ours));

@@ -24,24 +24,13 @@ struct joined {
     int64_t *theirs;
 };
 
-/* Which rows of a join are made: [from, to), or none if it has more than `most`. NULL: all. */
-struct join_window {
-    int64_t from;
-    int64_t to;
-    int64_t most;
-    int64_t total; /* gets how many it has, unless [from, to) is empty */
-};
-
 /* Joins the rows with `keys`, which the table accepts, to those of its build side.
  * Errors: DK_ENOMEM, also for more rows than there can be; `err` says how many. */
 dk_status join_probe(const struct join_table *table, const struct view *keys, enum join_kind kind,
-                     struct join_window *window, struct joined *out, dk_error *err) DK_NODISCARD;
+                     struct joined *out, dk_error *err) DK_NODISCARD;
 /* Joins two sides whose keys ascend, missing ones last. So do those of the result. */
 dk_status join_sorted(struct memory *memory, struct column *ours, struct column *theirs,
-                      enum join_kind kind, struct join_window *window, struct joined *out,
-                      dk_error *err) DK_NODISCARD;
-/* How many of `total` rows the window has, which learns that number. */
-int64_t join_window_count(struct join_window *window, int64_t total);
+                      enum join_kind kind, struct joined *out, dk_error *err) DK_NODISCARD;
 /* Errors: DK_ENOMEM (a partition of so many joined rows is refused; `err` says why). */
 dk_status joined_check_nrows(const struct memory *memory, int64_t nrows,
                              dk_error *err) DK_NODISCARD;

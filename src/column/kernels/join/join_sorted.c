@@ -71,25 +71,20 @@ static int64_t count_sorted(struct column *ours, struct column *theirs, enum joi
 }
 
 dk_status join_sorted(struct memory *memory, struct column *ours, struct column *theirs,
-                      enum join_kind kind, struct join_window *window, struct joined *out,
-                      dk_error *err)
+                      enum join_kind kind, struct joined *out, dk_error *err)
 {
     struct meeting at = {0};
-    int64_t row = 0, n = 0, m = 0, nskipped = window ? window->from : 0;
-    bool is_empty = window && window->from >= window->to;
-    int64_t end = is_empty ? 0 : join_window_count(window, count_sorted(ours, theirs, kind));
-    DK_TRY(joined_init(out, memory, end, err));
-    while (row < end && next_key(ours, theirs, &at)) {
+    int64_t row = 0, n = 0, m = 0;
+    DK_TRY(joined_init(out, memory, count_sorted(ours, theirs, kind), err));
+    while (next_key(ours, theirs, &at)) {
         bool has_ours = at.ours < at.ours_end, has_theirs = at.theirs < at.theirs_end;
         if (!choose_rows(&at, kind, &n, &m))
             continue;
-        for (int64_t i = 0; i < n; i++) {
-            for (int64_t j = nskipped; j < m && row < end; j++) {
+        for (int64_t i = 0; i < n; i++)
+            for (int64_t j = 0; j < m; j++) {
                 out->ours[row] = has_ours ? at.ours + i : -1;
                 out->theirs[row++] = has_theirs ? at.theirs + j : -1;
             }
-            nskipped -= nskipped < m ? nskipped : m;
-        }
     }
     return DK_OK;
 }

@@ -181,9 +181,8 @@ static dk_status add_shuffle(struct regroup_job *job, const struct distinct_shuf
         DK_TRY(shuffle_graph_push(&shuffle, i, &job->args));
         DK_TRY(regroup_add(job, "reduce", i, "frame.distinct_bucket", &reducers[i]));
     }
-    return how->keeps_order
-               ? return_trip_emit(job, reducers, nbuckets, distinct->ignores_index, NULL)
-               : DK_OK;
+    return how->keeps_order ? return_trip_emit(job, reducers, nbuckets, distinct->ignores_index)
+                            : DK_OK;
 }
 
 static dk_status emit_partitioned_distinct(struct regroup_job *job)

@@ -6,7 +6,6 @@
 #include "frame/ops/index/number.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
@@ -37,6 +36,12 @@ int32_t join_pipelined_input(const struct regroup *regroup)
     bool is_pipelined =
         regroup && regroup->operator== & join_operator && regroup->join.is_pipelined;
     return is_pipelined ? is_right(regroup->join.how) : -1;
+}
+
+bool join_may_spread(const struct rowset *rows)
+{
+    const struct regroup *regroup = rows->regroup;
+    return regroup && regroup->operator->kind == OPERATOR_JOIN && regroup->join.output.may_spread;
 }
 
 struct join join_of(const struct regroup *regroup)
@@ -210,7 +215,7 @@ static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_
     return regroup_add(job, "build", i, JOIN_BUILD_TASK, index);
 }
 
-static dk_status add_joins(struct regroup_job *job, dk_value plan, dk_value *build)
+static dk_status add_joins(struct regroup_job *job, dk_value plan)
 {
     int32_t ours = is_right(job->regroup->join.how) ? 1 : 0;
     dk_task_id index = {0}, checks[2] = {{0}};
@@ -225,7 +230,6 @@ static dk_status add_joins(struct regroup_job *job, dk_value plan, dk_value *bui
             DK_TRY(regroup_push(job, dk_value_task(checks[k])));
         DK_TRY(regroup_add(job, "join", i, "frame.join", &job->out[i]));
     }
-    *build = dk_value_task(index);
     return DK_OK;
 }
 
@@ -298,9 +302,8 @@ static dk_status add_checks_of_parts(struct regroup_job *job, const struct sorte
     return DK_OK;
 }
 
-static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan, dk_value *build)
+static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
 {
-    (void)build;
     static const struct ordering by_key = {.nkeys = 1};
     struct order_text order = order_text_of(&by_key);
     enum join_labels labels = job->regroup->join.labels;
@@ -356,9 +359,13 @@ static dk_status add_build(struct regroup_job *job)
 static dk_status emit_join(struct regroup_job *job)
 {
     const struct join_parameters *join = &job->regroup->join;
+    dk_value plan = dk_value_null();
     if (join->is_pipelined)
         return add_build(job);
-    DK_TRY(join_emit_tasks(job, join->is_shuffled ? add_sorted_joins : add_joins));
+    DK_TRY(join_plan(job, &plan));
+    dk_status status = join->is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    dk_value_unref(plan);
+    DK_TRY(status);
     return join->labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
 }
 
@@ -395,10 +402,8 @@ struct token join_token(const struct regroup *regroup)
     const struct join_output *output = &join->output;
     return TOKEN_OF_FIELDS(join->how, join->labels, join->is_unique[0], join->is_unique[1],
                            join->is_shuffled, join->is_pipelined, join->keeps_order, join->ntasks,
-                           join->widths[0], join->widths[1], join->is_lookup, join->checks_keys,
-                           output->nrows, output->width, output->ntasks, output->nslices,
-                           output->slice_nbytes, (int64_t)output->id, output->task_nbytes,
-                           output->total_nbytes, output->is_unmultiplied);
+                           join->widths[0], join->widths[1], join->is_lookup, join->stage_nbytes,
+                           output->task_nrows, output->ntasks, output->nrows, output->may_spread);
 }
 
 const struct row_operator join_operator = {

@@ -30,6 +30,9 @@ struct join join_of(const struct regroup *regroup);
 /* The probe side of a pipelined join; -1 for any other operator, or for NULL. */
 int32_t join_pipelined_input(const struct regroup *regroup);
 
+/* Whether the rows are those of a join with `may_spread`. */
+bool join_may_spread(const struct rowset *rows);
+
 /* A probe side of no more partitions may be the small one; only its rows tell. It is if the build
  * side has so many rows for each of them. */
 #define FEW_PARTITIONS 4

@@ -4,14 +4,12 @@
 #include "column/kernels/join/join.h"
 #include "frame/exec/join_build.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/join/partitioned_join.h"
 #include "frame/ops/shuffle/buckets.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/shuffle/return_trip.h"
 #include "frame/ops/shuffle/shuffle_input.h"
 #include "frame/ops/tasks.h"
-#include "frame/plan/noted_sizes.h"
 #include "graph/context.h"
 #include "graph/value.h"
 
@@ -23,13 +21,12 @@ enum { PROBE, BUILD };
 struct bucket_join {
     dk_task task; /* without `arguments`: the functions that it calls get others */
     const dk_value *args;
-    struct join_request request;
     char kind; /* of the plan */
     int64_t number;
     int64_t ntasks;
     struct shuffle_input inputs[2];
     struct return_trip trip;
-    struct vector results; /* of dk_value: tables, or deferred joins */
+    struct vector results; /* of dk_value: tables */
     dk_error *err;
 };
 
@@ -64,9 +61,8 @@ static dk_status join_tables(struct bucket_join *join, dk_table *const rows[2])
     for (int side = PROBE; side <= BUILD; side++)
         DK_TRY(check_unique(join, side, rows[side]));
     DK_TRY(build_table(join, rows[BUILD], keeps, &built));
-    dk_status status =
-        join_as_requested(&join->task, join->args[BUCKETS_PLAN], dk_value_table(rows[PROBE]), built,
-                          false, &joined, join->err);
+    const dk_value args[] = {join->args[BUCKETS_PLAN], dk_value_table(rows[PROBE]), built};
+    dk_status status = join_rows(&join->task, args, 3, &joined, join->err);
     dk_value_unref(built);
     if (status == DK_OK && vector_append(&join->results, &joined, 1) != DK_OK) {
         dk_value_unref(joined);
@@ -113,7 +109,7 @@ static dk_status mark_matches(struct bucket_join *join, dk_table *probe, dk_tabl
     struct joined joined;
     DK_TRY(build_table(join, build, 0, &built));
     dk_status status = build_side_of_value(built, &side) && build_side_accepts(&side, probe, keys)
-                           ? join_probe(&side.table, keys, JOIN_SEMI, NULL, &joined, join->err)
+                           ? join_probe(&side.table, keys, JOIN_SEMI, &joined, join->err)
                            : task_wrong_arguments("frame.join_buckets", join->err);
     dk_value_unref(built);
     DK_TRY(status);
@@ -220,23 +216,9 @@ static int64_t divide_bucket(const struct bucket_join *join, int64_t bucket,
     return (int64_t)round(start);
 }
 
-/* All matches of a probe row would return to its partition. */
-static dk_status check_keys(const struct bucket_join *join)
-{
-    dk_value id = join->args[BUCKETS_CHECK_ID];
-    for (int64_t i = 0; id.kind == DK_KIND_TEXT && i < join->inputs[BUILD].nbuckets; i++) {
-        double nbytes = bytes_before(join, BUILD, i + 1) - bytes_before(join, BUILD, i);
-        if (nbytes > (double)join->args[BUCKETS_CHECK_LIMIT].as.integer)
-            return refuse_frequent_key(dk_value_data(id, NULL), (int64_t)fmin(nbytes, 0x1p62),
-                                       join->err);
-    }
-    return DK_OK;
-}
-
 static dk_status join_share(struct bucket_join *join)
 {
     int64_t from = 0, nbuckets = join->inputs[PROBE].nbuckets;
-    DK_TRY(check_keys(join));
     for (int64_t bucket = 0; bucket < nbuckets; bucket++) {
         struct bucket_piece piece;
         int64_t number = join->number - divide_bucket(join, bucket, &piece);
@@ -263,13 +245,10 @@ static dk_status join_share(struct bucket_join *join)
 static bool read_arguments(dk_task *task, const dk_value *args, struct bucket_join *join)
 {
     size_t length = 0;
-    if (!join_request_read(args[BUCKETS_PLAN], &join->request))
-        return false;
-    const char *plan = dk_value_data(join->request.plan, &length);
+    const char *plan = dk_value_data(args[BUCKETS_PLAN], &length);
     if (!length || !is_number(args[BUCKETS_NTASKS], BUCKETS_MAX) ||
         !is_number(args[BUCKETS_NUMBER], args[BUCKETS_NTASKS].as.integer) ||
         args[BUCKETS_PROBE_IS_LEFT].kind != DK_KIND_BOOL ||
-        !is_number(args[BUCKETS_CHECK_LIMIT], INT64_MAX) ||
         !return_trip_read(args + BUCKETS_TRIP, &join->trip))
         return false;
     for (int side = PROBE; side <= BUILD; side++) {
@@ -295,11 +274,6 @@ dk_status join_buckets(dk_task *task, const dk_value *args, size_t nargs, dk_val
     join.task.arguments = NULL;
     vector_init(&join.results, task->context->memory, sizeof(dk_value));
     dk_status status = join_share(&join);
-    if (status == DK_OK && join.request.defers) {
-        status = value_list(task->context->memory, join.results.data, join.results.count, result);
-        vector_deinit(&join.results);
-        return status == DK_OK ? DK_OK : error_nomem(err);
-    }
     if (status == DK_OK)
         status = concat_shards(join.results.data, join.results.count, 1, &joined, err);
     drop_values(&join.results);

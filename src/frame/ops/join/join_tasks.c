@@ -5,7 +5,6 @@
 #include "frame/exec/join_build.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/join/joined_table.h"
 #include "frame/ops/join/merge_asof.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
@@ -79,7 +78,7 @@ dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_val
         return task_wrong_arguments("frame.meeting", err);
     dk_table *table = args[1].as.table;
     if (few)
-        DK_TRY(join_probe(&side.table, keys, JOIN_SEMI, NULL, &joined, err));
+        DK_TRY(join_probe(&side.table, keys, JOIN_SEMI, &joined, err));
     dk_status status = DK_OK;
     if (!few || 2 * joined.nrows >= table->nrows)
         taken = dk_table_ref(table);
@@ -158,21 +157,57 @@ dk_status check_all_once(dk_task *task, const dk_value *args, size_t nargs, dk_v
 
 /* ---- joining ---- */
 
+static enum join_kind kind_of_plan(const struct plan *plan)
+{
+    switch (plan->kind) {
+    case PLAN_KEEP:
+        return JOIN_KEEP;
+    case PLAN_SEMI:
+        return JOIN_SEMI;
+    case PLAN_ANTI:
+        return JOIN_ANTI;
+    case PLAN_OUTER:
+        return JOIN_OUTER;
+    default:
+        return JOIN_INNER;
+    }
+}
+
 /* Behind the arguments that they name, tasks of a join may get what checks gave. */
 dk_status join_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                     dk_error *err)
 {
-    if (nargs < 3 || args[2].kind != DK_KIND_LIST)
+    struct build_side side;
+    struct view keys[JOIN_KEYS_MAX];
+    struct joined joined;
+    struct plan plan;
+    (void)task;
+    if (nargs < 3 || !are_tables(args + 1, 1) || !build_side_of_value(args[2], &side) ||
+        !build_side_accepts(&side, args[1].as.table, keys) ||
+        !plan_read(args[0], join_table_nkeys(&side.table), args[1].as.table, side.rows, &plan) ||
+        plan.kind == PLAN_OUTER)
         return task_wrong_arguments("frame.join", err);
-    return join_as_requested(task, args[0], args[1], args[2], true, result, err);
+    DK_TRY(join_probe(&side.table, keys, kind_of_plan(&plan), &joined, err));
+    dk_status status = joined_table(&plan, args[1].as.table, side.rows, &joined, result, err);
+    joined_deinit(&joined);
+    return status;
 }
 
 dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err)
 {
-    if (nargs < 3 || !are_tables(args + 1, 2))
+    struct joined joined;
+    struct plan plan;
+    (void)task;
+    if (nargs < 3 || !are_tables(args + 1, 2) ||
+        !plan_read(args[0], 1, args[1].as.table, args[2].as.table, &plan))
         return task_wrong_arguments("frame.join_sorted", err);
-    return join_as_requested(task, args[0], args[1], args[2], false, result, err);
+    dk_table *ours = args[1].as.table, *theirs = args[2].as.table;
+    DK_TRY(join_sorted(ours->memory, ours->columns[0], theirs->columns[0], kind_of_plan(&plan),
+                       &joined, err));
+    dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
+    joined_deinit(&joined);
+    return status;
 }
 
 dk_status gather_and_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

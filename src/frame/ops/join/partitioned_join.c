@@ -1,16 +1,12 @@
 /* The tasks of a partitioned join, as they are added to a graph, and its map task. */
 #include "frame/ops/join/partitioned_join.h"
 
-#include <string.h>
-
 #include "column/kernels/hash/hash_table.h"
 #include "frame/exec/join_build.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/join_slices.h"
 #include "frame/ops/shuffle/buckets.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/shuffle/return_trip.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
 
@@ -100,30 +96,6 @@ static dk_status add_side(struct regroup_job *job, int32_t side, dk_task_id *dir
     return DK_OK;
 }
 
-static dk_status push_key_check(struct regroup_job *job)
-{
-    struct lowering *lowering = job->emission->lowering;
-    dk_value text = dk_value_null();
-    int64_t limit = 0;
-    if (job->regroup->join.checks_keys) {
-        char id[BUILD_ID_NBYTES];
-        memcpy(id, job->regroup->text, sizeof(id));
-        frequent_key_id(id);
-        DK_TRY(value_text(lowering->memory, id, strlen(id), &text));
-        limit = (int64_t)(BUILD_WORKER_PART * target_worker_nbytes(&lowering->target));
-    }
-    DK_TRY(regroup_push(job, text));
-    return regroup_push(job, dk_value_int(limit));
-}
-
-/* The rows of many keys may match in one partition of the probe side. */
-static dk_status push_return_limit(struct regroup_job *job)
-{
-    const int32_t *widths = job->regroup->join.widths;
-    DK_TRY(push_key_check(job));
-    return regroup_push(job, dk_value_int((int64_t)widths[0] + widths[1]));
-}
-
 static dk_status add_join(struct regroup_job *job, dk_value plan, const dk_task_id directories[2],
                           int32_t number, dk_task_id *out)
 {
@@ -134,7 +106,6 @@ static dk_status add_join(struct regroup_job *job, dk_value plan, const dk_task_
     DK_TRY(regroup_push(job, dk_value_int(number)));
     DK_TRY(regroup_push(job, dk_value_int(parameters->ntasks)));
     DK_TRY(regroup_push(job, dk_value_bool(join.probe == 0)));
-    DK_TRY(push_key_check(job));
     for (int32_t i = 0; i < 2; i++)
         DK_TRY(regroup_push(job, dk_value_int(parameters->widths[i ^ join.probe])));
     for (int32_t i = 0; i < 2; i++)
@@ -145,9 +116,8 @@ static dk_status add_join(struct regroup_job *job, dk_value plan, const dk_task_
     return regroup_add(job, "join", number, "frame.join_buckets", out);
 }
 
-static dk_status add_joins(struct regroup_job *job, dk_value plan, dk_value *build)
+static dk_status add_joins(struct regroup_job *job, dk_value plan)
 {
-    (void)build;
     const struct join_parameters *join = &job->regroup->join;
     dk_task_id directories[2] = {{0}}, *joins = job->out;
     if (join->keeps_order)
@@ -158,14 +128,18 @@ static dk_status add_joins(struct regroup_job *job, dk_value plan, dk_value *bui
         DK_TRY(add_side(job, side, &directories[side]));
     for (int32_t i = 0; i < join->ntasks; i++)
         DK_TRY(add_join(job, plan, directories, i, &joins[i]));
-    return join->keeps_order ? return_trip_emit(job, joins, join->ntasks,
-                                                join->labels == LABELS_NUMBERS, push_return_limit)
-                             : DK_OK;
+    return join->keeps_order
+               ? return_trip_emit(job, joins, join->ntasks, join->labels == LABELS_NUMBERS)
+               : DK_OK;
 }
 
 static dk_status emit_partitioned_join(struct regroup_job *job)
 {
-    return join_emit_tasks(job, add_joins);
+    dk_value plan = dk_value_null();
+    DK_TRY(join_plan(job, &plan));
+    dk_status status = add_joins(job, plan);
+    dk_value_unref(plan);
+    return status;
 }
 
 static void explain_partitioned_join(const struct regroup *regroup, struct text *text)

@@ -32,8 +32,6 @@ enum {
     BUCKETS_NUMBER,
     BUCKETS_NTASKS,
     BUCKETS_PROBE_IS_LEFT,
-    BUCKETS_CHECK_ID,                       /* for refuse_frequent_key(), or null */
-    BUCKETS_CHECK_LIMIT,                    /* the most bytes of a bucket of the build side */
     BUCKETS_WIDTHS,                         /* a pair: bytes of a row */
     BUCKETS_IS_UNIQUE = BUCKETS_WIDTHS + 2, /* a pair: duplicate keys are an error */
     BUCKETS_TRIP = BUCKETS_IS_UNIQUE + 2,   /* a struct return_trip */

@@ -6,7 +6,6 @@
 
 #include "frame/ops/shuffle/reread.h"
 #include "frame/optimize/statistics.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/plan/shuffle_graph.h"
 #include "graph/value.h"
 

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "frame/plan/replan.h"
+#include "frame/plan/computation.h"
 #include "frame/exec/origin.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/optimize/partitioning.h"
@@ -100,9 +100,9 @@ static dk_status compute_facts(dk_frame key, const dk_compute_options *options, 
     const struct rowset *rows = key.expression->rows;
     bool is_join = operator_kind_of(rows_before_filters(rows)) == OPERATOR_JOIN;
     struct wanted_rows wanted = {.by_partition = true,
-                                 .may_split_groups = rows->npartitions == 1 || is_join,
+                                 .allows_pieces = rows->npartitions == 1 || is_join,
                                  .run = &chosen.run};
-    return replan_run((struct computation){&key, 1, wanted, get, NULL}, plan_and_run, out, err);
+    return plan_and_run(&(struct computation){&key, 1, wanted, get}, out, err);
 }
 
 static dk_status read_facts(struct frame_facts *facts, dk_error *err)

@@ -1,12 +1,8 @@
 #include "frame/ops/shuffle/return_trip.h"
 
-#include <math.h>
-
 #include "frame/ops/shuffle/buckets.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/shuffle/shuffle_input.h"
-#include "frame/ops/sort/adaptive_partitions.h"
-#include "frame/plan/noted_sizes.h"
 #include "frame/plan/shuffle_graph.h"
 
 /* The columns [0, count) of `table`, with `first` before or `last` after them unless NULL. */
@@ -106,30 +102,15 @@ dk_status return_trip_result(const struct return_trip *trip, dk_table *rows, int
 
 /* ---- arriving ---- */
 
-enum {
-    RESTORE_ID,
-    RESTORE_NBYTES,
-    RESTORE_WIDTH,
-    RESTORE_NUMBERS,
-    RESTORE_PARTITION,
-    RESTORE_SHARDS
-};
-
-static dk_status push_no_limit(struct regroup_job *job)
-{
-    DK_TRY(regroup_push(job, dk_value_null()));
-    DK_TRY(regroup_push(job, dk_value_int(0)));
-    return regroup_push(job, dk_value_int(0));
-}
+enum { RESTORE_NUMBERS, RESTORE_PARTITION, RESTORE_SHARDS };
 
 dk_status return_trip_emit(struct regroup_job *job, const dk_task_id *reducers, int32_t nreducers,
-                           bool numbers_rows, dk_status (*push_limit)(struct regroup_job *job))
+                           bool numbers_rows)
 {
     struct shuffle_graph shuffle;
     int32_t npartitions = job->rows->npartitions;
     DK_TRY(regroup_shuffle(job, job->regroup->ninputs, reducers, nreducers, npartitions, &shuffle));
     for (int32_t i = 0; i < npartitions; i++) {
-        DK_TRY((push_limit ? push_limit : push_no_limit)(job));
         DK_TRY(regroup_push(job, dk_value_bool(numbers_rows && !job->rows->numbered)));
         DK_TRY(regroup_push(job, dk_value_int(i)));
         DK_TRY(shuffle_graph_push(&shuffle, i, &job->args));
@@ -149,33 +130,17 @@ static dk_status number_from(int64_t first, dk_table **table)
     return status;
 }
 
-static dk_status check_size(const dk_value *args, const struct shuffle_input *input,
-                            int64_t partition, dk_error *err)
-{
-    if (args[RESTORE_ID].kind != DK_KIND_TEXT || !input->totals || partition >= input->nbuckets)
-        return DK_OK;
-    double nrows = (double)input->totals[partition + 1] - (double)input->totals[partition];
-    double mean = (double)input->totals[input->nbuckets] / (double)input->nbuckets;
-    double nbytes = nrows * (double)args[RESTORE_WIDTH].as.integer;
-    if (nbytes <= (double)args[RESTORE_NBYTES].as.integer || nrows <= SHUFFLED_TASKS_MIN * mean)
-        return DK_OK;
-    return refuse_frequent_key(dk_value_data(args[RESTORE_ID], NULL), (int64_t)fmin(nbytes, 0x1p62),
-                               err);
-}
-
 dk_status restore_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err)
 {
     static const struct ordering by_position = {.nkeys = 1};
     struct shuffle_input input;
     dk_table *rows = NULL, *sorted = NULL;
-    if (nargs <= RESTORE_SHARDS || !is_number(args[RESTORE_NBYTES], INT64_MAX) ||
-        !is_number(args[RESTORE_WIDTH], INT64_MAX) || args[RESTORE_NUMBERS].kind != DK_KIND_BOOL ||
+    if (nargs <= RESTORE_SHARDS || args[RESTORE_NUMBERS].kind != DK_KIND_BOOL ||
         !is_number(args[RESTORE_PARTITION], INT32_MAX) ||
         !shuffle_input_open(task, args + RESTORE_SHARDS, nargs - RESTORE_SHARDS, &input))
         return task_wrong_arguments("frame.restore", err);
     int64_t partition = args[RESTORE_PARTITION].as.integer;
-    DK_TRY(check_size(args, &input, partition, err));
     DK_TRY(
         shuffle_read_table(&input, shuffle_buckets(&input, partition, partition + 1), &rows, err));
     if (!rows->ncolumns) {

@@ -27,15 +27,11 @@ dk_status return_trip_result(const struct return_trip *trip, dk_table *rows, int
                              dk_value *out, dk_error *err) DK_NODISCARD;
 
 /* Adds the partitions of the job's result, from the map outputs of `nreducers`. With `numbers_rows`
- * their index counts the rows of all. `push_limit` adds the first three arguments of
- * frame.restore(); NULL: a partition may have any size. */
+ * their index counts the rows of all. */
 dk_status return_trip_emit(struct regroup_job *job, const dk_task_id *reducers, int32_t nreducers,
-                           bool numbers_rows,
-                           dk_status (*push_limit)(struct regroup_job *job)) DK_NODISCARD;
+                           bool numbers_rows) DK_NODISCARD;
 
-/* frame.restore(id or null, most bytes, bytes of a row, numbers_rows, partition, shards...) -> the
- * rows of that partition, in order. With an id, a partition that is larger, and far larger than the
- * others, gives the error of refuse_frequent_key(). */
+/* frame.restore(numbers_rows, partition, shards...) -> the rows of that partition, in order */
 dk_status restore_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
 

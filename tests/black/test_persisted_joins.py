@@ -1,4 +1,4 @@
-"""A computation that cannot start again measures its joins first. It calls no function twice, and persist() waits briefly."""
+"""persist() of a join that multiplies rows waits for nothing. No computation calls a function twice."""
 # ruff: noqa: F811
 import pathlib
 import sys
@@ -14,8 +14,8 @@ import pandas as pd
 import pytest
 from cluster import DASK
 from test_dataframe_shuffles import assert_same
-from test_join_slices import JOINS, STEPS, Sides, joined, sides, small_tasks  # noqa: F401
 from test_large_groups import client, client_with_python  # noqa: F401
+from test_multiplied_joins import JOINS, LIMIT, STEPS, Sides, joined, limit_of_kept, sides, small_tasks  # noqa: F401
 from test_recovery import until
 from test_spread_joins import lengths
 from test_stock_dask import CLIENTS, stock_cluster
@@ -25,19 +25,10 @@ import cdask.dataframe as dd
 from cdask.distributed import Client, futures_of, get_task_stream, wait
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
-TIMEOUT = "optimizer.measure_timeout"
-NO_FAILURE = range(1)
 
 
-@pytest.fixture(autouse=True)
-def patient() -> Iterator[None]:
-    """So that plans do not depend on the machine's load, and a needless wait fails the test."""
-    with cdask.config.set({TIMEOUT: "1 hour"}):
-        yield
-
-
-def check_persisted(client: Client, query: Any, keeps_ends: bool = True, nfailures: range = NO_FAILURE) -> Any:
-    with small_tasks(client, nfailures):
+def check_persisted(client: Client, query: Any, keeps_ends: bool = True, limit: float = LIMIT) -> Any:
+    with small_tasks(client, limit):
         kept = query.persist(scheduler=client)
         wait(kept)
     assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
@@ -45,14 +36,15 @@ def check_persisted(client: Client, query: Any, keeps_ends: bool = True, nfailur
     return kept
 
 
-def check_pieces(client: Client, query: dd.DataFrame) -> None:
-    kept = check_persisted(client, query)
-    assert kept.npartitions == query.npartitions < len(futures_of(kept))
+def check_pieces(client: Client, query: dd.DataFrame, limit: float = LIMIT) -> None:
+    kept = check_persisted(client, query, limit=limit)
+    assert kept.npartitions == query.npartitions
+    assert len(futures_of(kept)) > kept.npartitions or limit > LIMIT
 
 
 @pytest.mark.parametrize("join", JOINS)
 def test_persisted(client: Client, sides: Sides, join: str) -> None:
-    check_pieces(client, joined(sides, "sparse", **JOINS[join]))
+    check_pieces(client, joined(sides, "sparse", **JOINS[join]), limit_of_kept(join))
 
 
 INPUTS: dict[str, Callable[[dd.DataFrame], dd.DataFrame]] = {
@@ -84,15 +76,14 @@ def test_later_steps(client: Client, sides: Sides, step: str) -> None:
 @pytest.mark.parametrize("first", ["inner", "outer", "shuffled"])
 @pytest.mark.parametrize("right", ["small", "large"])
 def test_two_joins_that_multiply(client: Client, sides: Sides, first: str, right: str) -> None:
-    """Counting the keys of the second may start again, as any compute() of the first."""
     triples = sides[right].b.floordiv(3).to_frame("a")
     rows = joined(sides, "sparse", **JOINS[first])
-    check_persisted(client, rows[rows.b % 3 == 0][["a"]].merge(triples, on="a"), nfailures=range(100))
+    check_persisted(client, rows[rows.b % 3 == 0][["a"]].merge(triples, on="a"), limit=limit_of_kept(first))
 
 
 def test_persisted_inputs(client: Client, sides: Sides) -> None:
     inputs = {name: sides[name].persist(scheduler=client) for name in ("left", "small")}
-    with small_tasks(client, NO_FAILURE):
+    with small_tasks(client):
         got = joined(inputs, "sparse").persist(scheduler=client).compute(scheduler=client)
     assert_same(got, joined(sides, "sparse").compute(scheduler="threads"))
 
@@ -109,13 +100,13 @@ def test_frequent_build_key(client: Client) -> None:
     check_pieces(client, left.merge(right, on="k"))
 
 
-def test_counts_replace_a_high_estimate(client: Client, sides: Sides) -> None:
+def test_guesses_do_not_add_up(client: Client, sides: Sides) -> None:
     """The few values of `a` suggest that each join multiplies the rows by 42."""
     query = sides["left"][["a"]]
     for _ in range(3):
         query = query.merge((sides["large"].b + 0).to_frame("a"), on="a", how="right")
     with get_task_stream(client) as stream:
-        check_persisted(client, query, nfailures=range(100))
+        check_persisted(client, query)
     assert len(stream.data) < 10_000
 
 
@@ -123,8 +114,8 @@ def test_counts_replace_a_high_estimate(client: Client, sides: Sides) -> None:
 def test_concat(client: Client, sides: Sides, join: str) -> None:
     pairs, few = joined(sides, "sparse", **JOINS[join])[["sparse"]], sides["small"][["sparse"]]
     query = dd.concat([few, pairs, few])
-    check_pieces(client, query)
-    with small_tasks(client, NO_FAILURE):
+    check_pieces(client, query, limit_of_kept(join))
+    with small_tasks(client, limit_of_kept(join)):
         again = dd.concat([few, pairs.persist(scheduler=client), few]).persist(scheduler=client)
         assert_same(again.compute(scheduler=client), query.compute(scheduler="threads"))
     assert lengths(again, client) == lengths(query, "threads")
@@ -149,7 +140,7 @@ def test_tasks_of_a_loop_do_not_grow(client: Client, step: str) -> None:
 
 def test_client_compute(client: Client, sides: Sides) -> None:
     query = STEPS["median"](joined(sides, "sparse"))
-    with small_tasks(client, NO_FAILURE):
+    with small_tasks(client):
         assert_same(client.compute(query).result(), query.compute(scheduler="threads"))
 
 
@@ -162,12 +153,9 @@ def test_errors_come_with_the_result(client: Client, sides: Sides, tmp_path: pat
         kept.compute(scheduler=client)
 
 
-def test_setting(client: Client, sides: Sides) -> None:
-    query = joined(sides, "sparse")
-    with cdask.config.set({TIMEOUT: 0}):
-        assert len(futures_of(query.persist(scheduler=client))) == query.npartitions
-    with cdask.config.set({TIMEOUT: "soon"}), pytest.raises(ValueError, match=f"{TIMEOUT} is 'soon': expected a time"):
-        query.persist(scheduler=client)
+def test_former_setting_is_accepted(client: Client, sides: Sides) -> None:
+    with cdask.config.set({"optimizer.measure_timeout": 0}):
+        check_pieces(client, joined(sides, "sparse"))
 
 
 def logged(rows: Any, path: pathlib.Path) -> Any:
@@ -179,7 +167,7 @@ def logged(rows: Any, path: pathlib.Path) -> Any:
 
 def test_function_after_the_join(client_with_python: Client, sides: Sides, tmp_path: pathlib.Path) -> None:
     medians = STEPS["median"](joined(sides, "sparse"))
-    with small_tasks(client_with_python, NO_FAILURE):
+    with small_tasks(client_with_python):
         got = cdask.delayed(logged)(medians, tmp_path / "calls").compute(scheduler=client_with_python)
     assert_same(got, medians.compute(scheduler="threads"))
     assert (tmp_path / "calls").stat().st_size == 1
@@ -187,14 +175,14 @@ def test_function_after_the_join(client_with_python: Client, sides: Sides, tmp_p
 
 def test_dask_compute(client_with_python: Client, sides: Sides, tmp_path: pathlib.Path) -> None:
     query = joined(sides, "sparse")
-    with Client(client_with_python.address), small_tasks(client_with_python, NO_FAILURE):
+    with Client(client_with_python.address), small_tasks(client_with_python):
         dask.compute(query.to_parquet(tmp_path, compute=False))
     assert_same(dd.read_parquet(tmp_path).compute(scheduler="threads"), query.compute(scheduler="threads"))
 
 
 def test_function_of_another_column(client_with_python: Client, sides: Sides, tmp_path: pathlib.Path) -> None:
     left = sides["left"].assign(a=sides["left"].a.apply(logged, args=(tmp_path / "calls",), meta=("a", "int64")))
-    with small_tasks(client_with_python, NO_FAILURE):
+    with small_tasks(client_with_python):
         got = joined({**sides, "left": left}, "sparse").compute(scheduler=client_with_python)
     assert_same(got, joined(sides, "sparse").compute(scheduler="threads"))
     assert (tmp_path / "calls").stat().st_size == len(sides["left"])
@@ -262,30 +250,20 @@ def test_busy_workers(either: Any, rows: dd.DataFrame, tmp_path: pathlib.Path) -
     threads = [worker for worker, count in either.nthreads().items() for _ in range(count)]
     busy = [either.submit(occupy, i, workers=[worker], pure=False) for i, worker in enumerate(threads)]
     pairs = rows.merge(rows, on="k")
-    unmeasured = [rows.merge(pd.DataFrame({"a": np.arange(20_000), "b": 1}), on="a"),
-                  rows.merge(rows.groupby("a").k.sum().reset_index(), on="a"),
-                  rows.merge(rows.drop_duplicates("a"), on="a"),
-                  pairs[["a_x"]].map_partitions(pd.DataFrame.head),
-                  rows.merge(pd.DataFrame({"k": np.zeros(5000, int), "b": 1}), on="k").groupby("a").b.sum()]
+    queries = [pairs[pairs.a_x == pairs.a_y][["a_x"]],
+               rows.merge(pd.DataFrame({"a": np.arange(20_000), "b": 1}), on="a"),
+               rows.merge(rows.groupby("a").k.sum().reset_index(), on="a"),
+               rows.merge(rows.drop_duplicates("a"), on="a"),
+               pairs[["a_x"]].map_partitions(pd.DataFrame.head),
+               rows.merge(pd.DataFrame({"k": np.zeros(5000, int), "b": 1}), on="k").groupby("a").b.sum()]
     try:
         until(lambda: len(list(tmp_path.glob("busy-*"))) == len(busy))
-        kept = [query.persist() for query in unmeasured]
-        with cdask.config.set({TIMEOUT: 0.2}):
-            timed_out = pairs[pairs.a_x == pairs.a_y].persist()
+        kept = [query.persist() for query in queries]
+        assert not any(future.done() for future in busy)
     finally:
         (tmp_path / "free").touch()
-    for one, query in zip(kept, unmeasured, strict=True):
+    for one, query in zip(kept, queries, strict=True):
         assert_same(one.compute(), query.compute(scheduler="threads"))
-    assert len(timed_out) == len(rows)
-
-
-def test_counts_pass_queued_work(either: Any, rows: dd.DataFrame) -> None:
-    queued = either.map(time.sleep, [0.1] * 5000, pure=False)
-    until(lambda: sum(future.done() for future in queued) > 10)
-    kept = rows.merge(rows, on="a").persist()
-    assert sum(future.done() for future in queued) < 4000
-    either.cancel(queued)
-    assert len(kept) == 20_000
 
 
 @pytest.mark.parametrize("package", CLIENTS)

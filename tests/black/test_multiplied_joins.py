@@ -1,4 +1,4 @@
-"""A join whose keys repeat on both sides is made in slices, so that no task holds all matches of a partition."""
+"""A join whose keys repeat on both sides is spread over several tasks for each thread, none of which fails."""
 # ruff: noqa: F811
 import contextlib
 import pathlib
@@ -20,8 +20,8 @@ import cdask.dataframe as dd
 from cdask.distributed import Client, futures_of, get_task_stream, wait
 
 NROWS, NKEYS = 6000, 60  # 600,000 pairs
-LIMIT = 2e6  # a task is planned for a quarter of that
-BY_STATISTICS = {"optimizer.measure_timeout": 0}
+LIMIT = 2.5e6  # an eighth of the pairs
+ANY_SIZE = float("inf")
 Sides = dict[str, dd.DataFrame]
 
 
@@ -50,21 +50,26 @@ JOINS: dict[str, dict[str, Any]] = {
     "indicator": {"how": "left", "indicator": True}, "shuffled": {"right": "large", "how": "left"}}
 
 
+def limit_of_kept(join: str) -> float:
+    """Partitions that are sorted by key stay whole where they are written or persisted."""
+    return ANY_SIZE if join in ("outer", "sorted") else LIMIT
+
+
 def joined(sides: Sides, key: str, right: str = "small", **options: Any) -> dd.DataFrame:
     return sides["left"][[key, "a"]].merge(sides[right][[key, "b"]], on=key, **options)
 
 
 @contextlib.contextmanager
-def small_tasks(client: Client, nrefusals: range = range(1, 100)) -> Iterator[None]:
+def small_tasks(client: Client, limit: float = LIMIT) -> Iterator[None]:
     with get_task_stream(client) as stream:
         yield
     largest = max(stream.data, key=lambda task: task.get("nbytes") or 0)
-    assert largest["nbytes"] <= LIMIT, largest["key"]
-    assert sum(task["status"] != "OK" for task in stream.data) in nrefusals
+    assert largest["nbytes"] <= limit, largest["key"]
+    assert all(task["status"] == "OK" for task in stream.data)
 
 
-def check_computed(client: Client, query: Any) -> None:
-    with small_tasks(client):
+def check_computed(client: Client, query: Any, limit: float = LIMIT) -> None:
+    with small_tasks(client, limit):
         got = query.compute(scheduler=client)
     assert_same(got, query.compute(scheduler="threads"))
 
@@ -117,8 +122,8 @@ def test_null_keys_in_one_partition(client: Client) -> None:
     left, right = (dd.from_pandas(pd.DataFrame({"k": keys, name: np.arange(8000)}), npartitions=4) for name in "ab")
     with get_task_stream(client) as stream:
         check_computed(client, left.merge(right, on="k"))
-    slices = [task["nbytes"] for task in stream.data if "join-output" in str(task["key"])]
-    assert len(slices) > 20 and min(slices) > 2000 * 8, "only that partition has several slices, and none is empty"
+    sizes = [task["nbytes"] for task in stream.data if "probe-pieces-piece" in str(task["key"])]
+    assert sum(size > 1000 for size in sizes) < 12 < len(sizes), "only that partition fills its pieces"
 
 
 def test_many_keys_that_match_in_one_partition(client: Client) -> None:
@@ -135,7 +140,8 @@ def test_many_small_partitions(client: Client, sides: Sides) -> None:
 
 
 def test_joined_by_divisions(client: Client, sides: Sides) -> None:
-    check_computed(client, sides["left"].set_index("sparse")[["a"]].join(sides["small"].set_index("sparse")[["b"]]))
+    check_computed(client, sides["left"].set_index("sparse")[["a"]].join(sides["small"].set_index("sparse")[["b"]]),
+                   ANY_SIZE)
 
 
 def test_set_index(client: Client, sides: Sides) -> None:
@@ -148,7 +154,7 @@ def test_set_index(client: Client, sides: Sides) -> None:
 @pytest.mark.parametrize("join", JOINS)
 def test_written(client: Client, sides: Sides, tmp_path: pathlib.Path, join: str) -> None:
     query = joined(sides, "sparse", **JOINS[join])
-    with small_tasks(client):
+    with small_tasks(client, limit_of_kept(join)):
         query.to_parquet(tmp_path / "rows", write_index=True, compute_kwargs={"scheduler": client})
     assert_same(dd.read_parquet(tmp_path / "rows").compute(scheduler="threads"), query.compute(scheduler="threads"))
 
@@ -164,18 +170,32 @@ def test_csv_has_each_row_once(client: Client, sides: Sides, tmp_path: pathlib.P
 @pytest.mark.parametrize("join", ["inner", "right", "outer", "indicator"])
 def test_persisted_by_statistics(client: Client, sides: Sides, join: str) -> None:
     query = joined(sides, "dense", **JOINS[join])
-    with small_tasks(client, range(1)), cdask.config.set(BY_STATISTICS):
+    with small_tasks(client, limit_of_kept(join)):
         kept = query.persist(scheduler=client)
         wait(kept)
-    assert kept.npartitions == query.npartitions < len(futures_of(kept))
+    assert kept.npartitions == query.npartitions
     assert lengths(kept, client) == lengths(query, "threads")
     assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
 
 
-def test_pairs_that_stream_need_no_second_run(client: Client, sides: Sides) -> None:
+def test_pairs_that_stream_are_not_cut(client: Client, sides: Sides) -> None:
     query = joined(sides, "sparse").groupby("a").b.sum()
-    with small_tasks(client, range(1)):
-        assert_same(query.compute(scheduler=client), query.compute(scheduler="threads"))
+    with get_task_stream(client) as stream:
+        check_computed(client, query)
+    assert not any("probe-pieces" in str(task["key"]) for task in stream.data)
+
+
+@pytest.mark.parametrize("index", ["numbers", "strings"])
+def test_pieces_of_single_rows(client: Client, index: str) -> None:
+    """Each probe row fills a piece. Its index value, its two keys and its categories arrive as they do on threads."""
+    left = pd.DataFrame({"k": [1, 1, 2, 1, 1, 1], "name": pd.array(["a", None] * 3, "string"), "c": pd.Categorical([*"zyxzyx"])})
+    left = dd.from_pandas(left if index == "numbers" else left.set_axis([*"uvwxyz"]), npartitions=2)
+    right = pd.DataFrame({"k": 1, "name": pd.array(["a", None] * 20_000, "string"), "x": np.arange(40_000) * 0.1})
+    for query in (left.merge(right, on=["k", "name"], how="left"), left.join(right.set_index("k")[["x"]], on="k", how="inner")):
+        kept = query.persist(scheduler=client)
+        assert len(futures_of(kept)) > kept.npartitions == 2
+        assert lengths(kept, client) == lengths(query, "threads")
+        assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
 
 
 def test_observed_partitions_stay(client: Client, sides: Sides) -> None:
@@ -185,25 +205,26 @@ def test_observed_partitions_stay(client: Client, sides: Sides) -> None:
         assert_same(query.head(7), query.compute(scheduler="threads").head(7))
 
 
-def test_distinct_keys_get_no_slices(client: Client, sides: Sides) -> None:
-    query = sides["left"].merge(sides["small"].drop_duplicates("dense"), on="dense")
-    assert len(futures_of(query.persist(scheduler=client))) == query.npartitions
+def test_distinct_keys_get_no_pieces(client: Client, sides: Sides) -> None:
+    names = pd.DataFrame({"sparse": np.arange(NROWS) * 1_000_003, "c": 1})
+    for build in (sides["small"].drop_duplicates("sparse")[["sparse", "b"]], names, sides["small"].b.to_frame("sparse")):
+        query = sides["left"].merge(build, on="sparse")
+        assert len(futures_of(query.persist(scheduler=client))) == query.npartitions
 
 
-@pytest.mark.parametrize("settings", [{}, BY_STATISTICS])
-def test_few_keys_of_a_primary_key_do_not_multiply(client: Client, sides: Sides, settings: dict[str, int]) -> None:
+def test_few_keys_of_a_primary_key_do_not_multiply(client: Client, sides: Sides) -> None:
     """The operators after the join would be planned for thousands of times its rows."""
     query = sides["left"].merge(sides["large"][["b", "sparse"]], left_on="dense", right_on="b").sparse_y.median()
-    with get_task_stream(client) as stream, cdask.config.set(settings):
+    with get_task_stream(client) as stream:
         assert query.persist(scheduler=client).compute(scheduler=client) == query.compute(scheduler="threads")
     assert len(stream.data) < 200
 
 
-def test_no_tasks_for_pairs_that_are_only_guessed(client: Client, sides: Sides) -> None:
+def test_few_tasks_for_pairs_that_are_only_guessed(client: Client, sides: Sides) -> None:
     query = sides["left"][["dense"]].merge(sides["large"][["sparse", "b"]], left_on="dense", right_on="sparse", how="left")
     with get_task_stream(client) as stream:
         assert query.dense.median().compute(scheduler=client) == query.dense.median().compute(scheduler="threads")
-    assert len(stream.data) < 200
+    assert len(stream.data) < 500
 
 
 def test_join_by_mistake_is_refused(client: Client, sides: Sides) -> None:
@@ -220,5 +241,5 @@ def test_as_graphs_of_dask(sides: Sides, join: str) -> None:
         query = joined(sides, key, **JOINS[join])
         with dask.callbacks.Callback(pretask=lambda key, graph, state: names.append(str(key))):
             assert_same(compute(query), query.compute(scheduler="threads"))
-        assert sum("join-output" in name for name in names) > 10
+        assert any("probe-pieces" in name for name in names) == (join == "inner")
         names.clear()
