@@ -82,6 +82,12 @@ def test_a_meta_that_leaves_the_type_open_computes_nothing(dtype):
     assert made["size"].dtype == "int64" and made["size"].compute().tolist() == DATA.s.str.len().tolist()
 
 
+def test_apply_passes_a_whole_column_to_a_ufunc():
+    made = lazy().x.astype("float32").abs().apply(np.sqrt)
+    dd.assert_eq(made, DATA.x.astype("float32").abs().apply(np.sqrt), check_divisions=False)
+    assert "map_partitions" not in made.explain()
+
+
 def test_a_result_of_another_type_corrects_the_guess():
     made = lazy().k.apply(lambda k: "many" if k > 2 else k, meta=("k", "int64"))
     with pytest.warns(UserWarning, match="pass meta="):

@@ -5,9 +5,11 @@ import copy
 import functools
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
 from ... import _labels, _tasks
+from .._calls._native import as_declared
 from .._calls._same_rows import labelled
 from .._support._exact_results import with_exact_integers
 from .._support._light_rows import ByFields, common_type
@@ -86,6 +88,11 @@ def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], dec
     """Errors: Untranslatable."""
     function, further, named, ignores_na = arguments_of(method, rows, args, kwargs)
     name, slot = _tasks.name_of(function), _tasks.Slot(0)
+    if isinstance(function, np.ufunc) and method.__name__ == "apply" and rows.ndim == 1:  # pandas passes the whole column
+        made = function(rows, *further, **named)
+        if (made := made if declared is None else as_declared(made, declared) if declared.ndim == 1 else None) is None:
+            raise Untranslatable("meta, which has another type")
+        return made
 
     def of_column(column: Any, translation: Any, meta: Any) -> Any:
         options = {"na_action": "ignore"} if ignores_na else {"args": translation.args} if translation.args else {}
