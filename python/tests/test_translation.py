@@ -138,20 +138,31 @@ def extends_in_a_branch(x, seen=SEEN):
     return x
 
 
-def counts(x):
-    counts.calls = 1
-    return x
+def adds_to_a_set(text, bad=set()):  # noqa: B006
+    return int(text) if text.isdigit() else bad.add(text)
+
+
+def assigns(text):
+    RATES[text] = 1
+    return text
 
 
 @pytest.mark.parametrize(("function", "reason"), [
-    (appends_in_a_handler, "the attribute append"), (extends_in_a_branch, "+="), (counts, "counts"),
+    (appends_in_a_handler, "the attribute append"), (extends_in_a_branch, "+="), (adds_to_a_set, "the attribute add"),
+    (assigns, "an assignment to an item"),
     (lambda s: print(end="") or s, "a call of print"), (lambda s: zlib.crc32(b"") + len(s), "a call of zlib.crc32"),
     (lambda s: np.random.random(), "the attribute random"), (lambda s: str(pd.Timestamp("now")), "the current time"),
     (lambda s: datetime.datetime.now().year, "the attribute now"), (lambda s: len([c for c in s]), "a comprehension"),  # noqa: C416
     (lambda s: s[::-1], "a step"), (lambda s: s.split("-"), "a result of the type")])
 def test_explain_names_what_prevents_a_translation(function, reason):
     (note,) = notes(lazy().gaps.apply(function, meta=("s", "float64")))
-    assert "not translated" in note and (reason in note or function is counts and "an assignment to an attribute" in note)
+    assert "not translated" in note and reason in note
+
+
+def test_values_beyond_the_limits_of_the_library_get_pythons_results():
+    data = pd.DataFrame({"t": np.array(["2020-01-01", "9999-12-31"], "M8[us]"), "s": ["aa", "a" * 23 + "!"]})
+    assert lazy(data).t.apply(lambda t: t.year).compute().tolist() == [2020, 9999]
+    assert_translated(lambda df: df.s.apply(lambda s: re.sub(r"(a+)+$", "-", s) if re.match(r"(a+)+$", s) else s), data)
 
 
 def test_a_setting_or_an_unknown_python_turns_translation_off(monkeypatch):
@@ -195,6 +206,14 @@ def test_the_rows_that_showed_the_type_are_not_computed_again():
     df, function = lazy(MANY).reset_index(drop=True), Counted(len)
     df["size"] = df.s.apply(function, meta=("size", object))
     assert df["size"].sum().compute() == 12_000 and len(function.calls) == 3000
+
+
+def test_results_of_first_rows_are_not_used_for_other_values():
+    df, numbers = lazy(MANY), iter(range(10**6))
+    df["id"] = df.n.apply(lambda _: next(numbers), meta=("id", "int64"))
+    df["copy"] = df.id.apply(json.dumps, meta=object)
+    got = df.compute(scheduler="sync")
+    assert got["copy"].tolist() == list(map(str, got.id))
 
 
 def parsed_size(row):
@@ -242,12 +261,31 @@ OF_GROUPS = {
     "days": lambda df: df.groupby(["k", "gaps"]).t.agg(lambda s: (s.max() - s.min()).days),
     "any": lambda df: df.groupby("k", as_index=False)[["n"]].agg(lambda s: (s < 0).any()),
     "named": lambda df: df.groupby("k").agg(range=("x", lambda s: s.max() - s.min()), total=("n", "sum")),
+    "clipped": lambda df: df.groupby("k").x.transform(lambda s: s.clip(3, s.median()) - s.clip(upper=s.quantile(0.7))),
+    "pairs": lambda df: df.groupby("k").x.agg(lambda s: -len(s) * (len(s) - 1)),
     "series": lambda df: df.groupby("k")[["n", "x"]].apply(lambda g: pd.Series({"rows": len(g), "mean": g.x.mean()}))}
 
 
 @pytest.mark.parametrize("name", OF_GROUPS)
 def test_functions_of_groups_are_translated(name):
     assert_translated(OF_GROUPS[name], GROUPS)
+
+
+def centered_alias(s):
+    alias = values = s * 1.0
+    values -= values.mean()
+    return alias.sum()
+
+
+@pytest.mark.parametrize("function", [centered_alias, lambda s: s.isin(s.shift() + 1).sum(), lambda s: s.min() is np.nan])
+def test_functions_of_groups_that_depend_on_identity_or_on_other_rows(function):
+    data = pd.DataFrame({"k": [1, 1, 2, 2, 3], "x": [1, 5, 9, 2, np.nan]})
+    dd.assert_eq(lazy(data).groupby("k").x.agg(function), data.groupby("k").x.agg(function), check_divisions=False)
+
+
+def test_scores_of_equal_values_are_not_infinite():
+    df = lazy(pd.DataFrame({"k": 1, "x": [0.1] * 3}))
+    assert df.groupby("k").x.transform(lambda s: (s - s.mean()) / s.std()).compute().isna().all()
 
 
 def test_a_function_of_groups_that_may_raise_runs_in_python():

@@ -12,6 +12,9 @@
 
 enum method { CONTAINS, MATCH, FULLMATCH, COUNT, EXTRACT, REPLACE, FINDALL };
 
+/* A flag beside those of `re`: a string on which the search fails gives a missing result. */
+#define FLAG_NEVER_FAILS (INT64_C(1) << 30)
+
 enum parameter { PAT, REPL, NA, REGEX, CASE, FLAGS, GROUP, N, NPARAMETERS };
 
 static const struct {
@@ -198,7 +201,8 @@ static dk_status compile(struct search *search, bool uses_jit, dk_error *err)
     struct regex_traits traits;
     struct regex_pattern pattern = {
         .source = arguments->pat,
-        .flags = arguments->flags | (arguments->ignores_case ? REGEX_IGNORECASE : 0),
+        .flags = (arguments->flags & ~FLAG_NEVER_FAILS) |
+                 (arguments->ignores_case ? REGEX_IGNORECASE : 0),
         .anchoring = methods[arguments->method].anchoring,
         .is_literal = !arguments->is_regex,
     };
@@ -235,6 +239,7 @@ static dk_status search_new(struct memory *memory, struct arguments arguments, b
     search->kernel = (struct regex_kernel){
         .operation = methods[arguments.method].operation,
         .if_missing = arguments.na,
+        .never_fails = arguments.flags & FLAG_NEVER_FAILS && arguments.method != FINDALL,
         .group = (int32_t)arguments.group,
         .nreplaced = arguments.n < 0 ? INT64_MAX : arguments.n,
     };

@@ -7,9 +7,10 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi, _tasks
+from ..._pandas_versions import STR
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, numbered, side_by_side
-from ._untyped_results import concatenated
+from ._untyped_results import concatenated, pickled
 
 COUNT = 32
 
@@ -24,11 +25,22 @@ def with_positions(rows: Any) -> Any:
     return side_by_side([*columns, made_of("row_position", columns[0].isna(), [])], map(str, range(len(columns) + 1)))
 
 
-class AfterFirstRows:
-    """Runs a call with a partition of with_positions(rows), except for the rows whose results are `known`."""
+class RowsAndResults:
+    """Runs a call. Its one row is a pickle of the partition and of the result."""
 
-    def __init__(self, call: _tasks.Call, rows: Any, known: Any) -> None:
-        self.call, self.known, self.__name__ = call, known, _tasks.name_of(call.function)
+    def __init__(self, call: _tasks.Call) -> None:
+        self.call, self.__name__ = call, _tasks.name_of(call.function)
+
+    def __call__(self, rows: Any) -> pd.Series:
+        return pd.Series([pickled((rows.copy(), self.call.run([rows])))], dtype=STR)
+
+
+class AfterFirstRows:
+    """Runs a call with a partition of with_positions(rows), except for the first rows. Their results are known, unless the rows
+    have come out differently this time, as those of a random function or of a changed file do."""
+
+    def __init__(self, call: _tasks.Call, rows: Any, first: Any, known: Any) -> None:
+        self.call, self.first, self.known, self.__name__ = call, first, known, _tasks.name_of(call.function)
         self.columns: Any = None if rows.ndim == 1 else rows.columns
         self.name: Any = rows.name if rows.ndim == 1 else None
 
@@ -37,7 +49,13 @@ class AfterFirstRows:
         rows = numbered_rows.iloc[:, 0].rename(self.name) if self.columns is None else numbered_rows.iloc[:, :-1].set_axis(
             self.columns, axis=1)
         count = int((positions < len(self.known)).sum())
-        if not count:
+        if not count or not are_same(rows.iloc[:count], self.first.iloc[positions[:count]]):
             return self.call.run([rows])
         rest = [self.call.run([rows.iloc[count:]])] if count < len(rows) else []
-        return concatenated([self.known.iloc[positions[:count]], *rest])
+        return concatenated([self.known.iloc[positions[:count]].set_axis(rows.index[:count]), *rest])
+
+
+def are_same(left: Any, right: Any) -> bool:
+    """Whatever their dtypes: other rows of the partition may have gaps, or further categories."""
+    left, right = (pd.DataFrame(one).reset_index(allow_duplicates=True).astype(object).to_numpy() for one in (left, right))
+    return bool(pd.DataFrame(left).equals(pd.DataFrame(right)))

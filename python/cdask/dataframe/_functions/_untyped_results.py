@@ -21,6 +21,10 @@ def pickled(result: Any) -> str:
     return binascii.b2a_base64(pickle.dumps(result, 5)).decode()
 
 
+def loaded(cell: str) -> Any:
+    return _pickling.unpickled(binascii.a2b_base64(cell))
+
+
 def concatenated(results: list[Any]) -> Any:
     results = [one for one in results if len(one)] or results[:1]  # without rows, dtypes are often arbitrary
     made = pd.concat(with_types_of_others(results)) if len(results) > 1 else results[0]
@@ -43,7 +47,7 @@ def with_types_of_others(results: list[Any]) -> list[Any]:
 
 def unpickled(cells: pd.Series) -> Any:
     """The results in `cells`, under each other."""
-    return concatenated([_pickling.unpickled(binascii.a2b_base64(cell)) for cell in cells])
+    return concatenated(list(map(loaded, cells)))
 
 
 class ResultStore:

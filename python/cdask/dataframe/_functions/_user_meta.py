@@ -27,11 +27,11 @@ from .._support._typed import nullable
 from .._types._arrow_backed import with_marks_of
 from .._types._nullable import wide_types_of
 from ._deferred_schema import Calls, Plan, deferred
-from ._first_rows import AfterFirstRows, first_rows_of, with_positions
+from ._first_rows import AfterFirstRows, RowsAndResults, first_rows_of, with_positions
 from ._fitting import Fitted, are_convertible, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
 from ._guesses import corrected
 from ._meta import as_described, as_meta, example_index, example_of_schema, has_index, is_scalar_meta
-from ._untyped_results import ResultStore, Untyped, concatenated, unpickled
+from ._untyped_results import ResultStore, Untyped, concatenated, loaded, sample_of, unpickled
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
 
@@ -235,10 +235,10 @@ def first_results(mapping: Mapping, options: dict[str, Any] | None, results: lis
 
 def after_first_rows(mapping: Mapping) -> tuple[Mapping, Any]:
     """Calls a row-wise function for a few rows. Returns the mapping that has their results, and a sample of these."""
-    kept: list[Any] = []
-    (sample,) = first_results(dataclasses.replace(mapping, rows=first_rows_of(mapping.rows)), None, kept)
-    call = _tasks.Call(AfterFirstRows(mapping.call, mapping.rows, kept[0]), (_tasks.Slot(0),), {}, True)
-    return dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows), sample
+    some = dataclasses.replace(mapping, rows=first_rows_of(mapping.rows), build=_abi.dk_map_partitions, guess=None)
+    first, known = loaded(some.run_by(RowsAndResults(mapping.call), as_described(str)).compute().iloc[0])
+    call = _tasks.Call(AfterFirstRows(mapping.call, mapping.rows, first, known), (_tasks.Slot(0),), {}, True)
+    return dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows), sample_of(known)
 
 
 def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool, options: dict[str, Any] | None) -> Any:

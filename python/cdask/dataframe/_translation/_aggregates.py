@@ -14,12 +14,13 @@ import numpy as np
 import pandas as pd
 
 from ._bytecode import dict_of, dict_with_keys
-from ._numbers import ARITHMETIC, BITWISE, COMPARISONS, OF_C
+from ._conditions import native
+from ._numbers import ARITHMETIC, BITWISE, COMPARISONS, NAN, OF_C
 from ._rows import is_label
 from ._values import NUMBERS, Column, Scope, Symbol, Untranslatable, constant, kind_of, named_rules, rule
 
 OF_NUMBERS = "sum mean std var median quantile min max"
-OF_EACH_ROW = "abs round isna notna isnull notnull fillna clip between isin"
+OF_EACH_ROW = "abs round isna notna isnull notnull fillna between"
 ALONG_ROWS = "cumsum cummax cummin shift diff ffill bfill rank"
 OPTIONS = {"std": ["ddof"], "var": ["ddof"], "quantile": ["q"], "shift": ["periods"], "diff": ["periods"],
            "rank": ["method", "ascending", "pct"]}
@@ -60,6 +61,7 @@ class Aggregate(Symbol):
     lazy: Callable[[bool], Any]
     is_python: bool = False  # Python's numbers raise an exception where NumPy's give inf
     is_positive: bool = False
+    is_mutable = False
 
 
 @dataclasses.dataclass(eq=False)
@@ -104,15 +106,23 @@ def combined(function: Callable, scope: Scope, *things: Any, **options: Any) -> 
     return Aggregate(symbols[0].groups, functools.cache(lazy), is_python)  # type: ignore[attr-defined]
 
 
+def without_wrapping(function: Callable, left: Any, right: Any) -> Any:
+    """Python's integers grow, so an overflow is an error."""
+    are_integers = all(getattr(one, "dtype", type(one)) in (np.dtype(np.int64), int) for one in (left, right))
+    return native(f"checked_{ARITHMETIC[function]}", left, right) if are_integers else function(left, right)
+
+
 def operated(function: Callable, scope: Scope, left: Any, right: Any) -> Any:
     made = combined(function, scope, left, right)
+    if getattr(made, "is_python", False) and function in (operator.add, operator.sub, operator.mul):
+        made = combined(functools.partial(without_wrapping, function), scope, left, right)
     is_safe = right.is_positive if isinstance(right, Aggregate) else kind_of(right) in NUMBERS and right > 0
     if function in (operator.floordiv, operator.mod) and not is_safe:
         raise Untranslatable("a divisor that may be zero")
     if getattr(made, "is_python", False) and (function is operator.pow or function is operator.truediv and not is_safe):
         raise Untranslatable("Python's numbers, which may raise an exception")
-    if isinstance(made, Aggregate) and function in ARITHMETIC and any(
-            isinstance(one, Aggregate) and one.lazy(one.groups.is_per_row).dtype == bool for one in (left, right)):
+    lazies = [one.lazy(one.groups.is_per_row) for one in (left, right) if isinstance(one, Aggregate)]
+    if isinstance(made, Aggregate) and function in ARITHMETIC and any(one.dtype == bool for one in lazies):
         raise Untranslatable("arithmetic of bools")
     return made
 
@@ -127,7 +137,14 @@ def aggregated(name: str, scope: Scope, column: GroupColumn, *args: Any, **optio
     elif name in OF_NUMBERS.split() and kind not in ("ifmM" if name in ("min", "max") else "if"):
         raise Untranslatable(f"a column of the type {values.dtype}")
     values = values if column.mask is None else values.where(column.mask)
-    lazy = functools.partial(column.groups.aggregate, values, name, options)
+
+    def lazy(is_per_row: bool) -> Any:
+        made = column.groups.aggregate(values, name, options, is_per_row)
+        if name != "mean" or not is_per_row or kind != "f":
+            return made
+        # The mean of equal values can be a digit off, and (s - s.mean()) / s.std() would then be infinite.
+        least = column.groups.aggregate(values, "min", {}, True)
+        return made.mask(least == column.groups.aggregate(values, "max", {}, True), least)
     return Aggregate(column.groups, functools.cache(lazy), name == "nunique")
 
 
@@ -178,7 +195,7 @@ def along_rows(name: str, scope: Scope, column: GroupColumn, *args: Any, **optio
 for _function in (*ARITHMETIC, *COMPARISONS, *BITWISE):
     rule(_function, LAZY, (*LAZY, *NUMBERS, str))(functools.partial(operated, _function))
     rule(_function, NUMBERS, LAZY)(functools.partial(operated, _function))
-named_rules({one: one for one in (operator.neg, abs, np.abs, *(getattr(np, name) for name in OF_C.split()))}, combined, LAZY)
+named_rules({one: one for one in (abs, np.abs, *(getattr(np, name) for name in OF_C.split()))}, combined, LAZY)
 rule(operator.invert, GroupColumn)(functools.partial(combined, operator.invert))
 named_rules(f"{OF_NUMBERS} count nunique", aggregated, GroupColumn)
 named_rules({np.sum: "sum", np.mean: "mean", np.min: "min", np.max: "max"}, aggregated, GroupColumn)
@@ -186,6 +203,36 @@ named_rules({np.std: "std", np.var: "var"}, functools.partial(aggregated, ddof=0
 named_rules("any all", quantified, GroupColumn)
 named_rules(OF_EACH_ROW, of_each_row, GroupColumn)
 named_rules(ALONG_ROWS, along_rows, GroupColumn)
+
+
+@rule(operator.neg, LAZY)
+def negative(scope: Scope, thing: Any) -> Any:
+    lazy = thing.lazy if isinstance(thing, GroupColumn) else thing.lazy(thing.groups.is_per_row)
+    if lazy.dtype == bool:
+        raise Untranslatable("arithmetic of bools")
+    return combined(operator.neg, scope, thing)
+
+
+@rule("isin", GroupColumn, (list, tuple, set, frozenset))
+def among(scope: Scope, column: GroupColumn, values: Any) -> Any:
+    return of_each_row("isin", scope, column, values)
+
+
+@rule("clip", GroupColumn)
+def clipped(scope: Scope, column: GroupColumn, lower: Any = None, upper: Any = None) -> Any:
+    """pandas swaps single bounds that cross, and ignores a missing one."""
+    def clip(values: Any, *bounds: Any) -> Any:
+        low, high = (NAN if one is None else one * 1.0 for one in bounds)
+        if lower is not None and upper is not None:
+            are_crossed = native("gt", low, high)
+            low, high = native("case", are_crossed, high, low), native("case", are_crossed, low, high)
+        return native("case", native("lt", values, low), low, native("gt", values, high), high, values)
+
+    if not any(isinstance(one, Symbol) for one in (lower, upper)):
+        return of_each_row("clip", scope, column, lower, upper)
+    if column.lazy.dtype != "float64" or any(isinstance(one, GroupColumn) for one in (lower, upper)):
+        raise Untranslatable("anything but floats between single bounds")
+    return combined(clip, scope, column, lower, upper)
 
 
 @rule([round, np.round], LAZY, int)

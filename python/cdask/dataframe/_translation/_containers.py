@@ -132,7 +132,7 @@ def in_range(scope: Scope, needle: Column, numbers: range) -> Any:
 
 
 @rule("get", dict, KEYS)
-def found(scope: Scope, table: dict[Any, Any], needle: Any, default: Any = None) -> Any:
+def found(scope: Scope, table: dict[Any, Any], needle: Any, default: Any = None, /) -> Any:
     """There is one lookup for each class of values."""
     if not isinstance(needle, Column):
         return choose(scope, apply(scope, is_in, needle, table), apply(scope, dict.get, table, needle), default)

@@ -154,8 +154,8 @@ class Interpreter:
         if op == "apply":
             return apply(scope, arg[0], *state.pop(arg[1]))
         if op == "update":
-            if any(isinstance(case.thing, (*CONTAINERS, Items)) for case in state.stack[-2]):
-                raise Untranslatable("a change of a list, set or dict")
+            if any(isinstance(one, CONTAINERS) or isinstance(one, Symbol) and one.is_mutable for _, one in state.stack[-2]):
+                raise Untranslatable("an operator such as += that changes its object")
             return apply(scope, arg, *state.pop(2))
         if op == "build":
             return Items.of(arg[0], [restricted(value, state.path) for value in state.pop(arg[1])])

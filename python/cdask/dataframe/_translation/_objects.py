@@ -28,7 +28,8 @@ def identical(scope: Scope, left: Any, right: Any) -> Any:
     if is_nan(left) and is_nan(right):
         scope.doubt()
         return Value()
-    if not any(is_singleton(one) or is_nan(one) for one in (left, right)):
+    is_opaque = isinstance(left, Symbol) and not isinstance(left, Column)  # such as an aggregate, which may be NaT
+    if is_opaque and right is not None or not any(is_singleton(one) or is_nan(one) for one in (left, right)):
         raise Untranslatable("anything but None, a bool, a class or a missing value")
     if isinstance(left, Column) and left.kind is bool is type(right):
         return Column(left.lazy if right else native("not", left.lazy), bool)

@@ -15,6 +15,7 @@ from ._strings import doubt_beyond_ascii
 from ._values import Column, Scope, Symbol, Untranslatable, constant, rule
 
 FUNCTIONS = {"search": "str.contains", "match": "str.match", "fullmatch": "str.fullmatch"}
+NEVER_FAILS = 1 << 30  # a flag: the result is missing where a search exceeds its limit. With any flag the library follows `re`
 
 
 @dataclasses.dataclass(eq=False)
@@ -25,8 +26,7 @@ class Search(Symbol):
 
     @property
     def flags(self) -> int:
-        """With any flag the library follows `re`, and not pandas."""
-        return int(self.pattern.flags)
+        return int(self.pattern.flags) | NEVER_FAILS
 
 
 class Match(Search):
@@ -36,12 +36,12 @@ class Match(Search):
 class Matches(Search):
     """What findall() gives."""
 
-    def count(self) -> Lazy:
-        return native("str.count", self.string, self.pattern.pattern, self.flags)
+    def count(self, scope: Scope) -> Column:
+        return scope.checked(native("str.count", self.string, self.pattern.pattern, self.flags), int)
 
 
 def searched(scope: Scope, pattern: re.Pattern[str], string: Any) -> Lazy:
-    """The strings of the rows that get here: a pattern is slow, and can exceed its limit of backtracking."""
+    """The strings of only the rows that get here, because a pattern is slow."""
     if not isinstance(string, Column) or string.kind is not str or not isinstance(pattern.pattern, str):
         raise Untranslatable("anything but a constant pattern and a string")
     if pattern.flags & re.IGNORECASE or re.search(r"\\[bBdDsSwW]|\(\?[a-z]*i", pattern.pattern):
@@ -53,7 +53,8 @@ def searched(scope: Scope, pattern: re.Pattern[str], string: Any) -> Lazy:
 def search(name: str, scope: Scope, pattern: re.Pattern[str], string: Any) -> Any:
     found = Match(pattern, searched(scope, pattern, string), name)
     options = [False, True, True] if name == "search" else [False, True]
-    return scope.choice(native(FUNCTIONS[name], found.string, pattern.pattern, *options, found.flags), found, None)
+    is_found = scope.checked(native(FUNCTIONS[name], found.string, pattern.pattern, *options, found.flags), bool)
+    return scope.choice(is_found.lazy, found, None)
 
 
 def find_all(scope: Scope, pattern: re.Pattern[str], string: Any) -> Any:
@@ -64,8 +65,8 @@ def substituted(scope: Scope, pattern: re.Pattern[str], repl: Any, string: Any, 
     if constant(count, int) < 0:
         raise Untranslatable("a negative count")
     strings = searched(scope, pattern, string)
-    return Column(native("str.replace", strings, pattern.pattern, constant(repl, str), count or NAN, True, True,
-                         int(pattern.flags)), str)
+    return scope.checked(native("str.replace", strings, pattern.pattern, constant(repl, str), count or NAN, True, True,
+                                int(pattern.flags) | NEVER_FAILS), str)
 
 
 def compiling(method: Callable, count: int, scope: Scope, pattern: Any, *args: Any, flags: Any = 0, **kwargs: Any) -> Any:
@@ -99,17 +100,17 @@ def group(scope: Scope, match: Search, number: Any = 0) -> Any:
             raise Untranslatable("a group of fullmatch()")
         return Column(match.string, str)
     made = native("str.extract", match.string, match.pattern.pattern, number, match.flags)
-    return scope.choice(native("isna", made), None, Column(made, str)) if number else Column(made, str)
+    return scope.checked(made, str)  # Python gives None for a group that took no part
 
 
 @rule(len, Matches)
 def count_matches(scope: Scope, matches: Matches) -> Any:
-    return Column(matches.count(), int)
+    return matches.count(scope)
 
 
 @rule([operator.truth, bool], Matches)
 def has_matches(scope: Scope, matches: Matches) -> Any:
-    return Column(native("gt", matches.count(), 0), bool)
+    return Column(native("gt", matches.count(scope).lazy, 0), bool)
 
 
 @rule(operator.getitem, Matches, int)

@@ -24,7 +24,8 @@ MODULES = {module.__name__: module for module in (datetime, math, np, pd, re)}
 PURE = (range, re.compile, re.escape, list, tuple, set, dict, bytes, datetime.datetime, datetime.date, datetime.timedelta,
         pd.Timestamp, pd.Timedelta, np.int64, np.float64, np.bool_, np.integer, np.floating, np.number)
 IMMUTABLE = (*SCALARS, type(None), type(pd.NaT), type(pd.NA), range, re.Pattern, re.RegexFlag)
-ATTRIBUTES = {*"items keys values nan NaN NaT NA inf abs".split(), *re.RegexFlag.__members__, *(one.__name__ for one in PURE),
+READERS = ("count", "get", "index", "items", "keys", "values")  # the methods of containers that change nothing
+ATTRIBUTES = {*"nan NaN NaT NA inf".split(), *re.RegexFlag.__members__, *(one.__name__ for one in PURE),
               *(name for name in (*dir(str), *dir(math)) if not name.startswith("_"))}
 CLOCKS = ("now", "today", "utcnow")
 ITEMS_MAX = 20_000  # of all containers, which the plan then holds
@@ -45,8 +46,10 @@ def is_users(thing: Any) -> bool:
 
 @functools.lru_cache(1000)
 def is_known_attribute(name: str) -> bool:
+    if any(hasattr(kind, name) for kind in (list, set, dict)):
+        return name in READERS
     return name in ATTRIBUTES or name in RULES or f".{name}" in RULES or any(
-        getattr(key, "__name__", None) == name or getattr(pd, name, None) is key for key in RULES)
+        key is vars(module).get(name) for module in MODULES.values() for key in RULES)
 
 
 def variable(function: Any, one: Instruction) -> Any:

@@ -129,7 +129,7 @@ def contains(scope: Scope, part: Any, string: Any) -> Any:
 
 
 @rule("replace", str, str, str)
-def replaced(scope: Scope, string: Any, old: Any, new: Any, count: Any = -1) -> Any:
+def replaced(scope: Scope, string: Any, old: Any, new: Any, count: Any = -1, /) -> Any:
     if not constant(count, int):
         return string
     return Column(native("str.replace", stored(string), constant(old, str), constant(new, str), count, False), str)

@@ -56,6 +56,8 @@ def as_stored(column: Any) -> tuple[Any, type, Any]:
     dtype, (number,) = column.dtype, column._kinds()
     if number == _abi.DK_TEXT or isinstance(dtype, pd.StringDtype) and dtype.na_value is pd.NA:
         return native("astype", column, "str"), str, NAN if number == _abi.DK_TEXT else pd.NA
+    if _logical.is_wide(dtype):
+        raise Untranslatable("times outside 1677 to 2262")
     if number == _arrow.DATE:
         return native("astype", column, NANOSECONDS), datetime.date, None
     is_plain = isinstance(dtype, (np.dtype, pd.DatetimeTZDtype)) and number == _arrow.kind_of(dtype) and dtype != "uint64"

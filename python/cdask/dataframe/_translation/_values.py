@@ -44,6 +44,8 @@ def as_untranslatable() -> Iterator[None]:
 class Symbol:
     """A thing that depends on the row."""
 
+    is_mutable = True  # an operator such as += changes it, for all its names
+
     @property
     def kind(self) -> type:
         return type(self)
@@ -56,6 +58,7 @@ class Column(Symbol):
 
     lazy: Lazy
     of: type
+    is_mutable = False
 
     @property
     def kind(self) -> type:

@@ -115,6 +115,18 @@ static void put_missing(const struct regex_kernel *kernel, int64_t row, struct v
         vec_set_null(out, row);
 }
 
+static dk_status give_up(const struct regex_kernel *kernel, dk_status status, int64_t row,
+                         struct vec *out, dk_error *err)
+{
+    if (status == DK_ENOMEM)
+        return error_nomem(err);
+    if (out->type == DK_TEXT)
+        out->pool_nbytes = (size_t)out->offsets[row];
+    put_missing(kernel, row, out);
+    vec_set_null(out, row);
+    return DK_OK;
+}
+
 static bool is_all_ascii(const struct view *in)
 {
     if (in->type != DK_TEXT || !in->nrows || in->offsets[in->nrows] == in->offsets[0])
@@ -141,8 +153,12 @@ static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matc
         } else if (!is_filtered || ((uint8_t *)out->data)[row]) {
             struct word string = word_at(in, row);
             string.bytes = string.nbytes ? string.bytes : "";
-            DK_TRY(regex_begin(matcher, string, is_ascii, err));
-            DK_TRY(apply_to_string(kernel, matcher, string, row, out, err));
+            dk_error *told = kernel->never_fails ? NULL : err;
+            dk_status status = regex_begin(matcher, string, is_ascii, told);
+            if (status == DK_OK)
+                status = apply_to_string(kernel, matcher, string, row, out, told);
+            if (status != DK_OK)
+                DK_TRY(kernel->never_fails ? give_up(kernel, status, row, out, err) : status);
         }
         if (are_lists)
             out->offsets[row + 1] = vec_child(out, 0)->nrows;

@@ -19,6 +19,7 @@ struct regex_kernel {
     struct regex *regex;
     struct word required; /* a substring of every match; may be empty */
     bool if_missing;      /* the test's result for a missing string; all others are missing */
+    bool never_fails;     /* a string that exceeds a limit, or is no UTF-8, gives a missing value */
     int32_t group;        /* to extract */
     struct vector pieces; /* struct regex_piece: the replacement */
     int64_t nreplaced;    /* matches of each string, at most */
