@@ -330,6 +330,7 @@ class Step:
         self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
         if not self.is_stale or self.recorder is None:
             return
+        cancel_unfinished(self.futures)
         things = {one: snapshot(one.thing) for one in self.inputs}
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
         outer, self.names, self.notes = _running.call, [], []
@@ -353,6 +354,14 @@ class Step:
         self.inputs, self.arguments, self.guesses, self.futures = [], None, {}, []
         self.recorder = self.recorder if self.version else None  # the user may still hold the first, failed result
         _unfinished.discard(self)
+
+
+def cancel_unfinished(futures: list[Any]) -> None:
+    """A new graph shares the keys of tasks that a correction leaves alone, and would inherit their failure. Dask's scheduler
+    may lose a key that is cancelled and submitted again at once."""
+    for future in futures:
+        if type(future).__module__.startswith(__package__) and future.status != "finished":
+            future.cancel()
 
 
 def keep_persisted(last: Step) -> None:

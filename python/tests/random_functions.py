@@ -39,7 +39,7 @@ FORMS = {
           "{s}.replace('a', r'\\1', 1)", "{s}.zfill(4)", "{s}.ljust(3, '.')", "{s}.split('-')[0]", "{s}.split('-')[1]",
           "{s}.split()[-1]", "{s}.rsplit('-', 1)[0]", "{s}.partition('-')[2]", "{s}.removeprefix('a')", "' '.join({s}.split())",
           "'_'.join({s}.split('-'))", "'/'.join([{s}, {s}])", "str({n})", "str({s})", "str({b})", "str({t})",
-          "format({f}, '.2f')",
+          "format({f}, '.2f')", "format({n}, ',.4f')", "format({i}, '>9,')", "format({f}, ',.0%')", "{s}.swapcase()",
           "format({i}, '05d')", "format({f}, '08.1%')", "format({s}, '*>4.3')", "('%s:%d' % ({s}, {n}))", "('%6.2f%%' % {n})",
           "'{{}}-{{k:>3}}'.format({s}, k={i})", "re.sub('[^a-z ]', '', {s})", "re.sub(r'\\s+|b*', '_', {s})",
           "re.sub(r'(\\w)-(\\w)', r'\\2\\1', {s}, count=1)", "DIGITS.search({s}).group(1)", "re.findall(r'\\d', {s})[0]",

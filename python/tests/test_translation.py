@@ -13,6 +13,7 @@ import pytest
 import cdask
 import cdask.dataframe as dd
 from cdask.dataframe._translation import _translate
+from cdask.dataframe._translation._strings import ALPHABETS, CASELESS, CASES, CLASSES
 from cdask.distributed import Client
 
 pytestmark = pytest.mark.filterwarnings("ignore:You did not provide metadata", "ignore:`meta` is not specified")
@@ -63,6 +64,9 @@ CALLS = {
     "index": lambda df: df.assign(twice=df.index.map(lambda i: i * 2)),
     "nullable": lambda df: df.gaps.astype("string").apply(lambda s: "-" if s is pd.NA else s * 2).astype(str),
     "row": lambda df: df.apply(lambda r: f"{r.s}/{r['k']}" if r.x > 0 else None, axis=1),
+    "get": lambda df: df.apply(lambda r: r.get("x") + r.get("absent", 1), axis=1),
+    "missing bool": lambda df: df.k.apply(lambda k: None if k == 3 else k > 1).apply(lambda b: "yes" if b else str(b)),
+    "integers and None": lambda df: df.k.apply(lambda k: None if k == 2 else k).apply(str),
     "row of floats": lambda df: df[["k", "x"]].apply(lambda r: str(r.k), axis=1),
     "row passed on": lambda df: df.apply(lambda r: scaled(r.x, r["k"]), axis=1),
     "labels as arguments": lambda df: df.apply(lambda r, a, b: r[a] - r[b], axis=1, args=("x", "k")),
@@ -101,6 +105,10 @@ def test_rows_in_doubt_go_to_python_under_every_scheduler(scheduler):
 
     def check(**options):
         assert computed(lambda n: n * 8 // 16, **options).tolist() == [n * 8 // 16 for n in DATA.n]
+        df = lazy(GROUPS).assign(half=lazy(GROUPS).k.apply(lambda k: k if k < 3 else k / 2, meta=("k", "int64")))
+        with pytest.warns(UserWarning, match="pass meta="):
+            both = df.assign(z=df.groupby("k").n.transform(lambda s: s.sample(frac=1).sum(), meta=("n", "int64")))
+            assert both.persist(**options).half.sum().compute() == 8.5
         with pytest.raises(ZeroDivisionError):
             computed(lambda n: 100 // n, **options)
 
@@ -153,7 +161,8 @@ def assigns(text):
     (lambda s: print(end="") or s, "a call of print"), (lambda s: zlib.crc32(b"") + len(s), "a call of zlib.crc32"),
     (lambda s: np.random.random(), "the attribute random"), (lambda s: str(pd.Timestamp("now")), "the current time"),
     (lambda s: datetime.datetime.now().year, "the attribute now"), (lambda s: len([c for c in s]), "a comprehension"),  # noqa: C416
-    (lambda s: s[::-1], "a step"), (lambda s: s.split("-"), "a result of the type")])
+    (lambda s: json.dumps(s), "a call of json.dumps"), (lambda s: s[::-1], "a step"),
+    (lambda s: s.split("-"), "a result that is a list")])
 def test_explain_names_what_prevents_a_translation(function, reason):
     (note,) = notes(lazy().gaps.apply(function, meta=("s", "float64")))
     assert "not translated" in note and reason in note
@@ -163,6 +172,33 @@ def test_values_beyond_the_limits_of_the_library_get_pythons_results():
     data = pd.DataFrame({"t": np.array(["2020-01-01", "9999-12-31"], "M8[us]"), "s": ["aa", "a" * 23 + "!"]})
     assert lazy(data).t.apply(lambda t: t.year).compute().tolist() == [2020, 9999]
     assert_translated(lambda df: df.s.apply(lambda s: re.sub(r"(a+)+$", "-", s) if re.match(r"(a+)+$", s) else s), data)
+
+
+def test_characters_that_count_as_settled_have_pythons_case_and_classes():
+    def strings(ranges):
+        letters = [chr(code) for first, last in zip(ranges[::2], ranges[1::2], strict=True)
+                   for code in range(ord(first), min(ord(last), ord(first) + 2100) + 1)]
+        return pd.Series([*letters, *(f"aΣ{one}b" for one in letters)])
+
+    for names, ranges in ((CASES, ALPHABETS + CASELESS), (CLASSES, ALPHABETS)):
+        column = strings(ranges)
+        for method in (getattr(str, name) for name in names.split()):
+            assert lazy(column).map(method).compute().tolist() == list(map(method, column)), method
+    for pattern in (r"\w", r"\d|\s", r"\b", "(?i)[a-z]"):
+        function = functools.partial(re.compile(pattern).sub, "-")
+        assert lazy(column).map(function).compute().tolist() == list(map(function, column)), pattern
+
+
+def test_a_function_keeps_the_order_of_categories():
+    column = pd.Series(pd.Categorical(["lo", "hi", "mid"], ["lo", "mid", "hi"], ordered=True))
+    assert (lazy(column).apply(str.upper) > "LO").compute().tolist() == [False, True, True]
+
+
+def test_rows_with_nullable_columns():
+    data = pd.DataFrame({"n": pd.array([1, None, 3], "Int64"), "s": pd.array(["a", None, "c"], "string"), "t": ["x", "y", None]})
+    assert lazy(data).apply(lambda r: r.n / 2, axis=1).compute().dropna().tolist() == [0.5, 1.5]
+    strings = data[["s", "t"]].fillna({"t": np.nan})
+    assert lazy(strings).apply(lambda r: f"{r.t}", axis=1).compute().tolist() == [f"{r.t}" for _, r in strings.iterrows()]
 
 
 def test_a_setting_or_an_unknown_python_turns_translation_off(monkeypatch):

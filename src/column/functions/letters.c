@@ -2,6 +2,7 @@
  * for objects, and else Arrow. */
 #include "column/functions/text.h"
 
+#include "column/kernels/strings/characters.h"
 #include "column/kernels/strings/text.h"
 
 static enum unicode_rules rules_of(const struct view *const *inputs, int32_t ninputs)
@@ -37,6 +38,40 @@ static dk_status class_kernel(const struct column_function *function,
                             out, err);
 }
 
+static dk_status ranges_rule(struct function_use *use, dk_error *err)
+{
+    return text_call_check(use, "s", DK_BOOL, err);
+}
+
+static bool is_in_ranges(uint32_t code, struct word ranges)
+{
+    while (code >= 0x80 && ranges.nbytes) {
+        uint32_t first = take_letter(&ranges), last = ranges.nbytes ? take_letter(&ranges) : first;
+        if (code >= first && code <= last)
+            return true;
+    }
+    return code < 0x80;
+}
+
+static dk_status ranges_kernel(const struct column_function *function,
+                               const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                               dk_error *err)
+{
+    struct literals given = literals_of_kernel(inputs, ninputs);
+    struct word ranges = literal_string(&given, 1, "");
+    (void)function;
+    DK_TRY(text_class_apply(CLASS_ASCII, RULES_OF_PYTHON, inputs[0], out, err));
+    bool *results = out->data;
+    for (int64_t row = 0; row < inputs[0]->nrows; row++) {
+        if (results[row] || view_is_null(inputs[0], row))
+            continue;
+        results[row] = true;
+        for (struct word rest = word_at(inputs[0], row); results[row] && rest.nbytes;)
+            results[row] = is_in_ranges(take_letter(&rest), ranges);
+    }
+    return DK_OK;
+}
+
 #define CASE(called, to, says)     TEXT_FUNCTION(called, case, to, 1, 2, "like_python", says)
 #define CLASS(called, which, says) TEXT_FUNCTION(called, class, which, 1, 2, "like_python", says)
 
@@ -57,5 +92,8 @@ const struct column_function letter_functions[] = {
     CLASS("isupper", CLASS_UPPER, "The same for upper case."),
     CLASS("istitle", CLASS_TITLE, "Whether it has words, and all are capitalized."),
     TEXT_FUNCTION("isascii", class, CLASS_ASCII, 1, 1, NULL, "Whether it has nothing but ASCII."),
+    TEXT_FUNCTION(
+        "has_only", ranges, 0, 2, 2, "ranges",
+        "Whether all beyond ASCII is in `ranges`, pairs of a first and a last character."),
     {0},
 };

@@ -78,7 +78,7 @@ enum call_mobility call_mobility(const struct col *call)
         "eq", "ne", "lt", "le", "gt", "ge", "isin", "isin_set", "replace", "and", "or", "xor", "not", "isna", "notna",
         "missing_of", "missing_or", "missing_and", "row_key", "row_key_with_missing", "key_number",
         "lookup", "parse_int64", "parse_float64", "case", "try_add", "try_sub", "try_mul",
-        "try_floordiv", "try_mod", "try_pow", "try_trunc", "try_round", "try_format",
+        "try_floordiv", "try_mod", "try_pow", "try_trunc", "try_round", "try_format", "str.has_only",
         "str.lower", "str.upper", "str.strip", "str.lstrip", "str.rstrip", "str.startswith",
         "str.endswith", "str.len", "str.slice", "str.capitalize", "str.title", "str.swapcase",
         "str.casefold", "str.isalnum", "str.isalpha", "str.isascii", "str.isdecimal", "str.isdigit",

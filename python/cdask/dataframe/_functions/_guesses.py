@@ -64,7 +64,9 @@ def as_numbers(column: pd.Series) -> pd.Series:
         dtype = np.dtype(pa.array(column, from_pandas=True).type.to_pandas_dtype())
     except (pa.ArrowException, OverflowError):
         return column
-    return column.astype(type_with_na(dtype) if column.hasnans and dtype.kind != "f" else dtype)
+    if dtype.kind == "f":
+        return column.where(column.notna(), np.nan).astype(dtype)  # float() refuses NA
+    return column.astype(type_with_na(dtype) if column.hasnans else dtype)
 
 
 def conformed(column: pd.Series, wanted: Any, family: str, is_real: bool) -> pd.Series | None:

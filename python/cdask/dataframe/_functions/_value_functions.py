@@ -121,13 +121,14 @@ def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], dec
 
 
 def integers_of(rows: Any) -> list[str | None]:
-    """The names of the columns of whole numbers."""
+    """The names of the columns of whole numbers and of bools."""
     return [_labels.plain(name) for name, of in zip(rows._names(), rows._types())
-            if of.kind in "iu" and not isinstance(of, pd.api.extensions.ExtensionDtype)]
+            if of.kind in "biu" and not isinstance(of, pd.api.extensions.ExtensionDtype)]
 
 
 class WithIntegers:
-    """Calls a function that looks at single values. Whole numbers stay whole where others of their partition are missing."""
+    """Calls a function that looks at single values. Whole numbers stay whole where others of their partition are missing, and
+    a missing bool is None, which is false."""
 
     def __init__(self, function: Method, columns: list[str | None]) -> None:
         self.function, self.columns, self.__name__ = function, columns, function.__name__
@@ -143,6 +144,8 @@ class WithIntegers:
         return pd.DataFrame(whole, thing.index).set_axis(thing.columns, axis=1)
 
     def whole(self, column: pd.Series) -> pd.Series:
-        if column.dtype.kind in "iu" and not isinstance(column.dtype, pd.api.extensions.ExtensionDtype):
+        if column.dtype.kind in "biu" and not isinstance(column.dtype, pd.api.extensions.ExtensionDtype):
             return column
+        if column.dtype.kind in "bO":
+            return column.astype(object).where(column.notna(), None)
         return column.astype("Int64").astype(object).where(column.notna(), float("nan"))

@@ -17,6 +17,7 @@ from ..._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
 from .._calls._native import as_declared, made_of
 from .._functions._meta import as_described, example_index
+from .._functions._translated import note
 from .._functions._user_meta import mapping_of
 from .._translation._bytecode import instructions_of
 from .._translation._translate import is_enabled
@@ -115,6 +116,8 @@ def composed_of_builtins(groups: Any, parts: list[tuple[Any, Any]], method: str 
     for name, func in parts:
         column = rows if groups._is_series else rows[name]
         recipes.append(builtin_recipe(groups, column, func, method) if callable(func) else recipe_of(groups, column, func))
+    for func in (func for _, func in parts if None not in recipes and isinstance(func, types.FunctionType)):
+        note(func.__name__.strip("<>"), None)
     return None if None in recipes else Composed(groups, [recipe for recipe in recipes if recipe])
 
 

@@ -6,6 +6,7 @@ What is added to the tables here is a method, and one that the library has too (
 """
 from __future__ import annotations
 
+import contextlib
 import copy
 from collections.abc import Callable
 from typing import Any, NamedTuple
@@ -16,7 +17,7 @@ import pandas as pd
 from ... import _abi
 from ..._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
-from .._calls._gaps import as_numbers, typed_like
+from .._calls._gaps import as_numbers, has_gaps, typed_like
 from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
@@ -30,7 +31,7 @@ from .._functions._methods import Method
 from .._functions._rowwise import matched, rowwise
 from .._functions._value_functions import with_function
 from .._support._method_summaries import SUMMARIES
-from .._types._categories import as_values
+from .._types._categories import as_values, dtype_of, is_ordered
 from ._all_rows import check_lists, instead
 from ._expressions import BUILDERS
 from ._logical_methods import with_room_for
@@ -109,8 +110,8 @@ NOTES = {
     "apply": f"{OF_FUNCTIONS}\nWith ``by_row=False``, the function of a Series is called once with the lazy Series.\n",
     "map": f"""{OF_FUNCTIONS}
 If the mapping is a lazy Series, values are looked up in all of its rows, by a join if its index has the same type as the
-values. Categories stay categories, in their order, if a dict or a pandas Series maps each to another value. A function gives
-non-categorical values.
+values. Categories stay categories, in their order, if a dict or a pandas Series maps each to another value. A function
+keeps only ordered categories.
 """,
     "where": OF_CONDITIONS, "mask": OF_CONDITIONS, "clip": OF_NEW_VALUES, "fillna": OF_NEW_VALUES,
     "query": OF_EXPRESSIONS, "eval": OF_EXPRESSIONS,
@@ -167,6 +168,9 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         rows = with_room_for(rows, (args, kwargs))
     if name == "map" and meta is None and keeps_categories(rows, args):
         meta = meta_of_map(rows, *args).astype("category")  # type: ignore[union-attr]
+    if name in ("map", "apply") and meta is None and len(args) == 1 and callable(args[0]) and is_ordered(rows) and (
+            made := with_order(rows, args[0], **kwargs)) is not None:
+        return made
     if name in ("map", "apply", "where", "mask"):
         rows, meta = prepared(name, rows, meta, args, kwargs)
     if name in ("map", "apply") and callable([*args, *kwargs.values(), None][0]):
@@ -190,6 +194,19 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         called.runs_user_code = True
     called.adds_gaps = name == "map"
     return rowwise(called, rows, *args, meta=meta, **kwargs)
+
+
+def with_order(column: Any, func: Callable, na_action: Any = None, **others: Any) -> Any:
+    """Ordered categories stay so if a function gives each another value, and none for a missing one, as in pandas. Else None."""
+    categories = dtype_of(column).categories
+    try:
+        values = None if others else categories.map(func)
+    except Exception:  # perhaps only for a category without rows
+        return None
+    with contextlib.suppress(Exception):
+        values = values if na_action or not has_gaps(column) or pd.isna(func(np.nan)) else None
+    is_renaming = values is not None and values.nlevels == 1 and values.is_unique and not values.hasnans
+    return column.cat.rename_categories(values) if is_renaming else None
 
 
 def with_missing_results(made: Any, strings: Any, name: str, args: tuple, kwargs: dict[str, Any]) -> Any:

@@ -22,6 +22,9 @@ def common_type(dtypes: list[Any]) -> Any:
         return np.result_type(*dtypes)
     kinds = {of.kind for of in dtypes}
     is_mixed = all(isinstance(of, np.dtype) for of in dtypes) and kinds != {"b"}
+    strings = [of for of in dtypes if isinstance(of, (pd.StringDtype, pd.CategoricalDtype))]
+    if len(strings) == len(dtypes) and len(set(map(str, strings))) > 1 and "string" in map(str, strings):
+        return None  # "string", whose missing value then stands for all
     has_strings = any(isinstance(of, pd.StringDtype) or of == np.dtype(object) for of in dtypes)
     return np.dtype(object) if is_mixed or has_strings else None
 

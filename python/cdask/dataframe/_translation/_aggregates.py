@@ -46,11 +46,11 @@ class Selection(Symbol):
 
 
 class GroupColumn(Selection):
-    pass
+    noun = "a Series"
 
 
 class GroupFrame(Selection):
-    pass
+    noun = "a DataFrame"
 
 
 @dataclasses.dataclass(eq=False)
@@ -61,13 +61,14 @@ class Aggregate(Symbol):
     lazy: Callable[[bool], Any]
     is_python: bool = False  # Python's numbers raise an exception where NumPy's give inf
     is_positive: bool = False
-    is_mutable = False
+    is_mutable, noun = False, "an aggregate"
 
 
 @dataclasses.dataclass(eq=False)
 class Record(Symbol):
     """A dict of aggregates, or the Series of it."""
 
+    noun = "a dict or Series"
     items: dict[Any, Any]
     is_series: bool = False
 
@@ -240,6 +241,13 @@ def rounded(scope: Scope, thing: Any, digits: Any) -> Any:
     if getattr(thing, "is_python", False):
         raise Untranslatable("Python's numbers, which are rounded differently")
     return of_each_row("round", scope, thing, digits)
+
+
+@rule(float, Aggregate)
+def as_float(scope: Scope, aggregate: Aggregate) -> Any:
+    if aggregate.lazy(aggregate.groups.is_per_row).dtype.kind not in "bif":
+        raise Untranslatable("anything but a number")
+    return dataclasses.replace(combined(lambda lazy: lazy.astype("float64"), scope, aggregate), is_python=True)
 
 
 @rule(pd.isna, LAZY)

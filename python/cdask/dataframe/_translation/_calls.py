@@ -21,7 +21,7 @@ from ._values import (
     Value,
     is_missing,
     is_nan,
-    kind_of,
+    noun_of,
     restricted,
     rule_for,
     value_of,
@@ -72,7 +72,7 @@ def folded(scope: Scope, function: Callable, things: list[Any], args: Sequence[A
 
 def describe(key: Any, things: Iterable[Any]) -> str:
     name = key.lstrip(".") if isinstance(key, str) else NAMES.get(key) or getattr(key, "__name__", "a call")
-    return f"{name} of {', '.join(dict.fromkeys(kind_of(one).__name__ for one in things))}"
+    return f"{name} of {', '.join(dict.fromkeys(map(noun_of, things)))}"
 
 
 def apply_to_things(scope: Scope, function: Any, args: Sequence[Any], kwargs: dict[str, Any]) -> Any:
@@ -135,7 +135,7 @@ def attribute(scope: Scope, value: Value, name: str) -> Value:
         if (found := rule_for(".", [thing])) and (field := found(scope, thing, name)) is not None:
             return field
         if name not in RULES or isinstance(thing, Column) and not hasattr(thing.kind, name):
-            raise Untranslatable(f"the attribute {name} of {thing.kind.__name__}")
+            raise Untranslatable(f"the attribute {name} of {noun_of(thing)}")
         return Method(thing, name)
     return each_case(scope, prepared(scope, [value]), compute)
 

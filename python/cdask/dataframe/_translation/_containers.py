@@ -42,6 +42,7 @@ MEMBERS_MAX = 1000  # of a list that is part of the expression
 class Items(Symbol):
     """A tuple or list of known length."""
 
+    noun = "a list or tuple"
     values: tuple[Value, ...]
     of_class: type
 

@@ -14,7 +14,7 @@ from ._numbers import as_float
 from ._values import BOOLS, FLOATS, INTEGERS, NUMBERS, Column, Scope, Untranslatable, Value, constant, rule
 
 SPEC = re.compile(r"(?:(?P<fill>.)?(?P<align>[<>]))?(?P<zero>0)?(?P<width>[1-9][0-9]*)?"
-                  r"(?:\.(?P<digits>[0-9]+))?(?P<type>[sdf%])?", re.DOTALL)
+                  r"(?P<comma>,)?(?:\.(?P<digits>[0-9]+))?(?P<type>[sdf%])?", re.DOTALL)
 PERCENT = re.compile(r"%([-0]?)([1-9][0-9]*)?(\.[0-9]+)?(.?)", re.DOTALL)
 
 
@@ -52,8 +52,13 @@ def formatted(scope: Scope, value: Any, spec: Any) -> Any:
         made = apply(scope, str, value)
     else:
         found = None
-    if not found or found["zero"] and found["align"]:
+    is_grouped = found and found["comma"]
+    if not found or found["zero"] and found["align"] or is_grouped and (found["zero"] or value.kind is str or kind is None and (
+            value.kind in FLOATS)):
         raise Untranslatable(f"the format {spec!r}")
+    if is_grouped:
+        end = r"\." if kind in ("f", "%") and int(digits or 6) else "%?$"
+        made = apply(scope, re.sub, f"(?<=[0-9])(?=(?:[0-9]{{3}})+{end})", ",", made)
     if not found["width"]:
         return made
     if found["zero"]:

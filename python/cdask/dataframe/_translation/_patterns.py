@@ -11,7 +11,7 @@ from typing import Any
 from ..._lifetime import Lazy
 from ._conditions import native
 from ._numbers import NAN
-from ._strings import doubt_beyond_ascii
+from ._strings import ALPHABETS, doubt_characters
 from ._values import Column, Scope, Symbol, Untranslatable, constant, rule
 
 FUNCTIONS = {"search": "str.contains", "match": "str.match", "fullmatch": "str.fullmatch"}
@@ -20,6 +20,7 @@ NEVER_FAILS = 1 << 30  # a flag: the result is missing where a search exceeds it
 
 @dataclasses.dataclass(eq=False)
 class Search(Symbol):
+    noun = "a result of re"
     pattern: re.Pattern[str]
     string: Lazy
     function: str
@@ -44,8 +45,11 @@ def searched(scope: Scope, pattern: re.Pattern[str], string: Any) -> Lazy:
     """The strings of only the rows that get here, because a pattern is slow."""
     if not isinstance(string, Column) or string.kind is not str or not isinstance(pattern.pattern, str):
         raise Untranslatable("anything but a constant pattern and a string")
-    if pattern.flags & re.IGNORECASE or re.search(r"\\[bBdDsSwW]|\(\?[a-z]*i", pattern.pattern):
-        doubt_beyond_ascii(scope, string)
+    ignores_case = pattern.flags & re.IGNORECASE or re.search(r"\(\?[a-z]*i", pattern.pattern)
+    if ignores_case and not pattern.pattern.isascii():
+        raise Untranslatable("a pattern beyond ASCII that ignores case")
+    if ignores_case or re.search(r"\\[bBdDsSwW]", pattern.pattern):
+        doubt_characters(scope, string, ALPHABETS)
     is_everywhere = scope.where <= scope.conditions.of(native("isna", string.lazy), False)
     return string.lazy if is_everywhere else scope.chosen([(scope.where, string.lazy)], False)
 

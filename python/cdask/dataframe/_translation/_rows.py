@@ -20,6 +20,7 @@ REFLECTION = frozenset(("locals", "vars", "eval", "exec", "_getframe", "currentf
 
 @dataclasses.dataclass(eq=False)
 class Row(Symbol):
+    noun = "a row"
     labels: Sequence[Any]
     value_of: Callable[[Any], Value]
     read: dict[Any, Value] = dataclasses.field(default_factory=dict)
@@ -43,11 +44,16 @@ def field(scope: Scope, row: Row, label: Any) -> Any:
     return restricted(row.read[label], scope.where)
 
 
+@rule("get", Row, (str, int))
+def field_or_default(scope: Scope, row: Row, label: Any, default: Any = None) -> Any:
+    return default if type(label) is str and label not in row.labels else field(scope, row, label)
+
+
 @rule(".", Row)
 def attribute(scope: Scope, row: Row, name: str) -> Any:
-    if not is_field(name, row.labels):
+    if name != "get" and not is_field(name, row.labels):
         raise Untranslatable(f"the attribute {name} of a row")
-    return field(scope, row, name)
+    return None if name == "get" else field(scope, row, name)
 
 
 def passed_on(function: Any, instructions: Sequence[Instruction], at: int) -> tuple[Any, int] | None:

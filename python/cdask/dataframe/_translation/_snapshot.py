@@ -8,8 +8,10 @@ from __future__ import annotations
 import builtins
 import datetime
 import functools
+import itertools
 import math
 import re
+import sys
 import types
 from collections.abc import Container
 from typing import Any
@@ -52,6 +54,10 @@ def is_known_attribute(name: str) -> bool:
         key is vars(module).get(name) for module in MODULES.values() for key in RULES)
 
 
+def is_installed(function: Any) -> bool:
+    return str(function.__module__).partition(".")[0] in sys.stdlib_module_names or "-packages" in function.__code__.co_filename
+
+
 def variable(function: Any, one: Instruction) -> Any:
     """The value of a global or free variable."""
     try:
@@ -90,10 +96,12 @@ class Snapshot:
             items = [self.of(one, name, depth) for one in thing]
             return dict(zip(items, (self.of(one, name, depth) for one in thing.values()), strict=True)) if kind is dict \
                 else kind(items)
-        if kind is types.FunctionType and thing.__module__ and thing.__module__.partition(".")[0] in MODULES:
-            raise Untranslatable(f"a call of {name}")
-        if kind is types.FunctionType:
-            return self.function(thing, depth)
+        if kind is types.FunctionType and str(thing.__module__).partition(".")[0] not in MODULES:
+            try:
+                return self.function(thing, depth)
+            except Untranslatable:
+                if not is_installed(thing):  # of a library's function, only the name means anything to the user
+                    raise
         if kind is functools.partial:
             return kind(self.of(thing.func, name, depth), *self.of(thing.args, name, depth),
                         **{key: self.of(one, key, depth) for key, one in thing.keywords.items()})
@@ -115,10 +123,10 @@ class Snapshot:
             try:
                 self.check(one, instructions[i - 1])
                 if one.op in ("global", "free"):
-                    after = instructions[i + 1]
-                    name = f"{one.arg}.{after.arg}" if after.op == "attribute" and isinstance(
-                        variable(function, one), types.ModuleType) else one.arg
-                    (names if one.op == "global" else cells)[one.arg] = self.of(variable(function, one), name, depth)
+                    thing = variable(function, one)
+                    path = itertools.takewhile(lambda after: after.op == "attribute", instructions[i + 1:i + 4])
+                    name = ".".join(part.arg for part in (one, *(path if isinstance(thing, types.ModuleType) else ())))
+                    (names if one.op == "global" else cells)[one.arg] = self.of(thing, name, depth)
             except Untranslatable as problem:
                 problem.line = problem.line or one.line
                 raise

@@ -1,5 +1,4 @@
-"""Methods of strings. The case and the classes of characters beyond ASCII depend on Python's version of Unicode, so Python
-computes such rows."""
+"""Methods of strings."""
 from __future__ import annotations
 
 import dataclasses
@@ -18,6 +17,9 @@ from ._values import INTEGERS, Column, Scope, Symbol, Untranslatable, constant, 
 
 CASES = "lower upper capitalize title swapcase casefold"
 CLASSES = "isalnum isalpha isdecimal isdigit isnumeric isspace islower isupper istitle"
+# Pairs of a first and a last character: Latin, Cyrillic, Greek and punctuation; symbols, kana, Han, Hangul and emoji.
+ALPHABETS = "\u0080\u017f\u0400\u052f\u0386\u03ce\u2000\u205f"
+CASELESS = "\u20a0\u20bf\u2600\u27bf\u3000\u30ff\u4e00\u9fa5\uac00\ud7a3\ufe0f\ufe0f\U0001f300\U0001faff"
 # Of the library's functions: the class of the result, and those that each argument may have.
 SIGNATURES: dict[str, tuple[Any, ...]] = {name: signature for names, signature in (
     ("strip lstrip rstrip", (str, (str, None))), ("removeprefix removesuffix", (str, (str,))), ("zfill repeat", (str, (int,))),
@@ -30,6 +32,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {name: signature for names, signature i
 class Parts(Symbol):
     """What split() or rsplit() gives. No list is built."""
 
+    noun = "a list"
     string: Lazy
     separator: str | None
     limit: int  # of the cuts; 0: none
@@ -39,13 +42,14 @@ class Parts(Symbol):
         return native("str.count_parts", self.string, self.separator or NAN, self.limit)
 
 
-def doubt_beyond_ascii(scope: Scope, string: Column) -> None:
-    scope.doubt(native("not", native("str.isascii", string.lazy)))
+def doubt_characters(scope: Scope, string: Column, settled: str) -> None:
+    """Python computes the rows with other characters, whose properties may depend on its version of Unicode."""
+    scope.doubt(native("not", native("str.has_only", string.lazy, settled)))
 
 
 def of_characters(name: str, scope: Scope, string: Column) -> Any:
-    doubt_beyond_ascii(scope, string)
-    return Column(native(f"str.{name}", string.lazy, *[True] * (name == "isspace")), bool if name.startswith("is") else str)
+    doubt_characters(scope, string, ALPHABETS if name.startswith("is") else ALPHABETS + CASELESS)
+    return Column(native(f"str.{name}", string.lazy, *[True] * (name != "casefold")), bool if name.startswith("is") else str)
 
 
 def with_constants(name: str, scope: Scope, string: Any, *args: Any) -> Any:

@@ -31,6 +31,7 @@ from ._values import (
     as_untranslatable,
     is_missing,
     kind_of,
+    noun_of,
     stored,
     value_of,
     within,
@@ -63,7 +64,7 @@ def as_stored(column: Any) -> tuple[Any, type, Any]:
     is_plain = isinstance(dtype, (np.dtype, pd.DatetimeTZDtype)) and number == _arrow.kind_of(dtype) and dtype != "uint64"
     if is_plain and dtype.kind in "biuf":
         kind = {"b": bool, "f": float}.get(dtype.kind, int)
-        return native("astype", column, PLAIN_TYPES[kind]), kind, NAN
+        return native("astype", column, PLAIN_TYPES[kind]), kind, None if kind is bool else NAN
     if is_plain and dtype.kind == "m":
         return native("astype", native("astype", column, "timedelta64[ns]"), "int64"), pd.Timedelta, pd.NaT
     if is_plain and dtype.kind == "M":
@@ -80,9 +81,6 @@ def input_of(scope: Scope, column: Any, common: Any = None) -> Value:
         lazy, kind = native("astype", lazy, common.name), common.type
     known = Column(lazy, kind)
     if kind in FLOATS or _abi.dk_frame_column_nulls(column._frame, 0) == _abi.DK_NULLS_NONE:
-        return value_of(known)
-    if kind is bool:  # what stands for a missing one depends on the version of pandas
-        scope.doubts.append(scope.conditions.of(native("isna", lazy)))
         return value_of(known)
     return scope.choice(native("isna", lazy), missing, known)
 
@@ -120,7 +118,7 @@ class Translation:
         self.is_complete = len(self.value) == len(value)
         for case in self.value:
             if kind_of(case.thing) not in SCALARS:
-                raise Untranslatable(f"a result of the type {kind_of(case.thing).__name__}")
+                raise Untranslatable(f"a result that is {noun_of(case.thing)}")
         if not self.value:
             raise Untranslatable("a function that gives no value for any row")
 
@@ -128,7 +126,7 @@ class Translation:
     def plain_type(self) -> str | None:
         """The type of the result, if that is the same whichever branches the rows take."""
         types = {PLAIN_TYPES.get(kind_of(case.thing)) for case in self.value}
-        return types.pop() if len(types) == 1 else None
+        return types.pop() if len(types) == 1 and (self.is_complete or types <= {"str", "float64"}) else None
 
     def converted(self, thing: Any, wanted: str) -> Any:
         """A result as it is stored in a column of the type `wanted`. None: it does not fit."""

@@ -44,6 +44,7 @@ def as_untranslatable() -> Iterator[None]:
 class Symbol:
     """A thing that depends on the row."""
 
+    noun = "a value"  # for explain()
     is_mutable = True  # an operator such as += changes it, for all its names
 
     @property
@@ -82,6 +83,10 @@ def value_of(thing: Any) -> Value:
 
 def kind_of(thing: Any) -> type:
     return thing.kind if isinstance(thing, Symbol) else type(thing)
+
+
+def noun_of(thing: Any) -> str:
+    return thing.noun if isinstance(thing, Symbol) and not isinstance(thing, Column) else kind_of(thing).__name__
 
 
 def is_nan(thing: Any) -> bool:
