@@ -20,8 +20,13 @@ struct spilled {
     atomic_uint references;
     struct memory *memory;
     int64_t nbytes;
-    char path[PATH_MAX_NBYTES];
+    char path[];
 };
+
+static size_t record_nbytes(const char *path)
+{
+    return sizeof(struct spilled) + strlen(path) + 1;
+}
 
 /* ---- writing ---- */
 
@@ -69,12 +74,14 @@ static dk_status write_file(struct spilled *spilled, const struct wire_value *va
 dk_status spilled_new(struct memory *memory, const char *folder, uint64_t number,
                       const struct wire_value *value, struct spilled **out, dk_error *err)
 {
-    struct spilled *spilled = memory_alloc(memory, sizeof(*spilled));
+    char path[PATH_MAX_NBYTES];
+    snprintf(path, sizeof(path), "%s/%" PRIu64, folder, number);
+    struct spilled *spilled = memory_alloc(memory, record_nbytes(path));
     if (!spilled)
         return error_nomem(err);
     atomic_init(&spilled->references, 1);
     spilled->memory = memory;
-    snprintf(spilled->path, sizeof(spilled->path), "%s/%" PRIu64, folder, number);
+    memcpy(spilled->path, path, strlen(path) + 1);
     dk_status status = write_file(spilled, value, err);
     if (status != DK_OK)
         spilled_unref(spilled);
@@ -95,7 +102,7 @@ void spilled_unref(struct spilled *spilled)
     if (!spilled || atomic_fetch_sub_explicit(&spilled->references, 1, memory_order_acq_rel) > 1)
         return;
     unlink(spilled->path);
-    memory_free(spilled->memory, spilled, sizeof(*spilled));
+    memory_free(spilled->memory, spilled, record_nbytes(spilled->path));
 }
 
 int64_t spilled_nbytes(const struct spilled *spilled)
