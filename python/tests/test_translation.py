@@ -160,7 +160,8 @@ def assigns(text):
     (assigns, "an assignment to an item"),
     (lambda s: print(end="") or s, "a call of print"), (lambda s: zlib.crc32(b"") + len(s), "a call of zlib.crc32"),
     (lambda s: np.random.random(), "the attribute random"), (lambda s: str(pd.Timestamp("now")), "the current time"),
-    (lambda s: datetime.datetime.now().year, "the attribute now"), (lambda s: len([c for c in s]), "a comprehension"),  # noqa: C416
+    (lambda s: datetime.datetime.now().year, "the attribute now"),
+    (lambda s: len([c for c in s]), "a comprehension"),  # noqa: C416
     (lambda s: json.dumps(s), "a call of json.dumps"), (lambda s: s[::-1], "a step"),
     (lambda s: s.split("-"), "a result that is a list")])
 def test_explain_names_what_prevents_a_translation(function, reason):
@@ -198,7 +199,7 @@ def test_rows_with_nullable_columns():
     data = pd.DataFrame({"n": pd.array([1, None, 3], "Int64"), "s": pd.array(["a", None, "c"], "string"), "t": ["x", "y", None]})
     assert lazy(data).apply(lambda r: r.n / 2, axis=1).compute().dropna().tolist() == [0.5, 1.5]
     strings = data[["s", "t"]].fillna({"t": np.nan})
-    assert lazy(strings).apply(lambda r: f"{r.t}", axis=1).compute().tolist() == [f"{r.t}" for _, r in strings.iterrows()]
+    assert lazy(strings).apply(lambda r: f"{r.t}", axis=1).compute().tolist() == list(strings.apply(lambda r: f"{r.t}", axis=1))
 
 
 def test_a_setting_or_an_unknown_python_turns_translation_off(monkeypatch):
