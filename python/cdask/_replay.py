@@ -16,7 +16,7 @@ import functools
 import os
 import threading
 import weakref
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ._lifetime import Handle, Lazy
@@ -406,6 +406,12 @@ def note(text: str) -> None:
     """explain() shows it for everything that is made of the running call's result."""
     if step := running_step():
         step.notes.append(text)
+
+
+def replace_arguments(copies: Mapping[int, Any]) -> None:
+    """A replay of the running call gets these copies, by the id() of their originals, which may change meanwhile."""
+    if step := running_step():
+        step.arguments = changed(step.arguments, lambda one: copies.get(id(one), one), -1)
 
 
 def notes_behind(things: Iterable[Any]) -> list[str]:

@@ -133,6 +133,16 @@ def test_variables_are_read_when_pandas_reads_them():
     assert [one.compute().tolist() for one in made] == [[n + factor for n in DATA.n] for factor in (4, 8)]
 
 
+def test_variables_stay_as_they_were_when_a_guess_is_corrected():
+    df, terms = lazy(), [0]
+    df["half"] = df.k.apply(lambda k: k if k < 3 else k / 2, meta=("half", "int64"))
+    for term in (10, 20):
+        terms[0] = term
+        df[f"plus {term}"] = df.half.apply(lambda x, more: x + term + more[0], args=(terms,), meta=("x", "float64"))  # noqa: B023
+    with pytest.warns(UserWarning, match="pass meta="):
+        assert df[["plus 10", "plus 20"]].max().compute().tolist() == [22, 42]
+
+
 def appends_in_a_handler(x):
     try:
         return 1 / x
@@ -161,7 +171,7 @@ def assigns(text):
     (lambda s: print(end="") or s, "a call of print"), (lambda s: zlib.crc32(b"") + len(s), "a call of zlib.crc32"),
     (lambda s: np.random.random(), "the attribute random"), (lambda s: str(pd.Timestamp("now")), "the current time"),
     (lambda s: datetime.datetime.now().year, "the attribute now"),
-    (lambda s: len([c for c in s]), "a comprehension"),  # noqa: C416
+    (lambda s: len([c * 2 for c in s]), "a comprehension"),
     (lambda s: json.dumps(s), "a call of json.dumps"), (lambda s: s[::-1], "a step"),
     (lambda s: s.split("-"), "a result that is a list")])
 def test_explain_names_what_prevents_a_translation(function, reason):

@@ -96,6 +96,7 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
             pd.api.types.pandas_dtype(STR if dtype == "str" else dtype), index)
         named = rows if declared is None else declared
         meta = meta.rename(named.name if named.ndim == 1 else None) if meta.ndim == 1 else meta
+    translation.keep_copies()
     typed = on_partition(Fitted(call, meta) if is_declared else Typed(call, meta, only_missing=True))
     try:
         made = with_python(translation, rows, typed, meta, guess)

@@ -75,6 +75,7 @@ def translated(groups: Any, rows: Any, func: Callable, args: tuple, kwargs: dict
                             is_compacted=False)
     if translation.scope.doubts or translation.has_unseen("handler") or not value:
         raise Untranslatable("an exception that a group may raise")
+    translation.keep_copies()
     if len(value) > 1 or not isinstance(record := value[0].thing, Record):
         return result_of(translation, value, is_per_row)
     columns = [one.lazy(False) for one in record.items.values()]

@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _logical, config
+from ... import _abi, _arrow, _logical, _replay, config
 from ..._lifetime import Lazy
 from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
@@ -107,6 +107,10 @@ class Translation:
         if self.snapshot.has_containers and self.has_unseen("update"):
             raise Untranslatable("an operator such as += that may change a list, set or dict")
         return made
+
+    def keep_copies(self) -> None:
+        """The variables that the function has now also hold if a corrected guess has the call made again."""
+        _replay.replace_arguments({key: copy for key, (_, copy) in self.snapshot.copies.items()})
 
     def has_unseen(self, *ops: str) -> bool:
         """Whether rows in doubt may reach such an instruction, which has not been translated."""
