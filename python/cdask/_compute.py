@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from concurrent.futures import CancelledError
 from typing import Any
 
-from . import _abi, _context, _exceptions, _forked, _pickled_exceptions, _replay, _signals, _tasks, _values, config
+from . import _abi, _context, _endings, _exceptions, _forked, _pickled_exceptions, _replay, _signals, _tasks, _values, config
 from ._annotations import SubmitOptions
 from ._calls import Batch
 from ._clients import default_client, default_dask_client, is_dask_client, open_current_client
@@ -199,6 +199,8 @@ def joined(lazies, options):
 @functools.partial(_replay.recorded, has_outputs=False)
 def compute(lazies, **options):
     """Computes lazy objects and returns a list of results. Work that they share is done once."""
+    if any(map(_endings.ending_of, lazies)):
+        return _endings.computed(lazies, functools.partial(compute, **options))
     with Told():
         alone = getattr(_replay.handle_of(lazies[0]), "alone", None) if len(lazies) == 1 else None
         lazies = [alone(lazies[0], options)] if alone else joined(lazies, options)

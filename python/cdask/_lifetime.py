@@ -19,6 +19,7 @@ class Handle:
     is_persisted = False  # itself, and not only what it is made of
     has_effects = False  # computing it may change something, so that a computation with it is never repeated
     alone = None  # makes, of the lazy object and options, the expression for a computation of nothing else
+    ending: Any = None  # the call that compute() makes itself, in place of a task (_endings.py)
     origin: Any = None  # the recorded call that has built it, if it depends on a guessed type (_replay.py)
 
     def __init__(self, frame):
@@ -49,6 +50,7 @@ class Lazy:
     """A lazy object. `_frame` is its C frame."""
 
     __slots__ = ("_handle", "__weakref__")
+    _is_reduced = False  # its result is one value, or one for each column
     _whole = None  # what it is a part of: see _compute.joined()
 
     def __init__(self, frame):

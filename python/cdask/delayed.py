@@ -3,7 +3,7 @@ import functools
 import operator
 import types
 
-from . import _abi, _collections, _compute, _context, _replay, _tasks, _values
+from . import _abi, _collections, _compute, _context, _endings, _replay, _tasks, _values
 from ._annotations import annotations_of_call
 from ._clients import is_dask_future
 from ._collector import untrack
@@ -103,7 +103,18 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     made = Delayed(frame, label, nout)
     if _is_pure(function):
         made._handle.has_effects = any(map(_replay.has_effects, lazies))
+    if lazies and asked is None and (type(lazies[0])._is_reduced or _endings.ending_of(lazies[0])) and _is_of_pandas(call, label):
+        made._handle.ending = _endings.ending_after(call, lazies)
     return made
+
+
+def _is_of_pandas(call, label):
+    """Whether it is an operator or a method that neither calls a function of the user's nor writes."""
+    is_method = call.function is _call_method
+    args, kwargs = call.args[2:] if is_method else (call.args, call.kwargs)
+    is_own = is_method or call.function is getattr or str(getattr(call.function, "__module__", "")).startswith(_PURE_MODULES)
+    is_changing = label != "to_frame" and label.startswith(_CHANGING)
+    return is_own and not is_changing and not any(map(callable, (*args, *kwargs.values())))
 
 
 @functools.lru_cache(1000)

@@ -41,12 +41,14 @@ class RowBase(Kind):
     """One value for each column."""
 
     __slots__ = ()
+    _is_reduced = True
 
 
 class ScalarBase(Kind):
     """One value."""
 
     __slots__ = ()
+    _is_reduced = True
 
 
 Constructor = TypeVar("Constructor", bound=Callable[..., Any])

@@ -5,7 +5,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _compute
+from ..._calls import Call, Slot
+from ..._endings import Ending
 from ..._pandas_versions import IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._native import made_of
@@ -15,21 +16,17 @@ from ._object_keys import as_key
 class RowCounts(Delayed):
     """A delayed pandas.Series. compute() assembles it in the client, since it may be larger than a worker."""
 
-    __slots__ = ("_inputs", "_options")
+    __slots__ = ()
 
     def __init__(self, rows: Any, normalize: bool, sort: bool, ascending: bool, dropna: bool) -> None:
         if dropna and not has_categories(rows._types()):  # where these come first counts
             rows = rows.dropna()
         first, *others = (as_key(rows[name]) for name in rows._names())
         counts = made_of("row_key_with_missing", first, others).value_counts(sort=False).reset_index(drop=True)
-        self._inputs, self._options = [rows.drop_duplicates(split_out=1), counts], (normalize, sort, ascending, dropna)
-        made = delayed(counted)(*self._inputs, *self._options)
+        inputs, options = [rows.drop_duplicates(split_out=1), counts], (normalize, sort, ascending, dropna)
+        made = delayed(counted)(*inputs, *options)
+        made._handle.ending = Ending(Call(counted, (Slot(0), Slot(1), *options), {}, True), inputs)
         self._handle, self._label, self._nout = made._handle, made._label, made._nout
-
-    def compute(self, **options: Any) -> pd.Series:
-        """Computes the counts. The options are those of :func:`cdask.compute`."""
-        rows, counts = _compute.compute(self._inputs, **options)
-        return counted(rows, counts, *self._options)
 
 
 def has_categories(dtypes: Any) -> bool:
