@@ -188,7 +188,11 @@ typedef struct dk_task_event {
     /* Only in `posttask`: the result, borrowed. Null after a failure, and under the processes
      * scheduler, where results stay in their processes. */
     dk_value result;
-    uint64_t reserved[4];
+    /* Only in `posttask`, under the sync scheduler: the time of the task's steps that consist of
+     * parts which idle threads could take, and the sum of the longest part of each such step. */
+    int64_t divisible_ns;
+    int64_t longest_parts_ns;
+    uint64_t reserved[2];
 } dk_task_event;
 
 /* Functions that observe a computation, as Dask's Callback. Any of them may be NULL. They are

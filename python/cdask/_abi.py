@@ -489,7 +489,7 @@ class dk_task_event(Structure):
     _fields_ = [("graph", graph_p), ("task", dk_task_id), ("function", c_char_p),
                 ("worker", c_int32), ("start_ns", c_int64), ("end_ns", c_int64),
                 ("status", dk_status), ("result_nbytes", c_int64), ("nusers", c_uint32), ("result", dk_value),
-                ("reserved", c_uint64 * 4)]
+                ("divisible_ns", c_int64), ("longest_parts_ns", c_int64), ("reserved", c_uint64 * 2)]
 
 
 class dk_callbacks(Structure):

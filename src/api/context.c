@@ -11,6 +11,7 @@
 #include "graph/context.h"
 #include "io/remote/storage.h"
 #include "local/fork_guard.h"
+#include "local/thread_pool.h"
 #include "node/client/kept.h"
 #include "platform/machine.h"
 
@@ -72,6 +73,10 @@ static dk_status fill(dk_context *dk, const dk_options *options, dk_error *err)
     if (!dk->expressions)
         return error_nomem(err);
     dk->building_lock = &dk->expressions->nodes.lock;
+    dk->threads = memory_alloc(dk->memory, sizeof(*dk->threads));
+    if (!dk->threads)
+        return error_nomem(err);
+    thread_pool_init(dk->threads);
     DK_TRY(choose_scheduler(dk, options, err));
     DK_TRY(choose_workers(dk, options, err));
     DK_TRY(choose_fork_hooks(dk, options, err));
@@ -122,6 +127,9 @@ void dk_close(dk_context *dk)
         return;
     struct memory *memory = dk->memory;
     fork_unguard(dk);
+    if (dk->threads)
+        thread_pool_deinit(dk->threads);
+    memory_free(memory, dk->threads, sizeof(*dk->threads));
     struct run_watcher *watcher = atomic_load(&dk->watcher);
     if (watcher)
         watcher->free(watcher);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/memory_cache.h"
 #include "base/memory_hard_budget.h"
 #include "base/memory_kept.h"
 #include "base/memory_resident.h"
@@ -39,7 +40,13 @@ struct ledger {
     atomic_bool has_hard_budget;
     atomic_llong kept;
     struct resident resident;
+    struct memory_caches caches;
 };
+
+static struct memory_caches *caches_of(struct memory *memory)
+{
+    return &((struct ledger *)memory)->caches;
+}
 
 struct resident *memory_resident(struct memory *memory)
 {
@@ -73,6 +80,7 @@ struct memory *memory_new(const dk_allocator *allocator, int64_t limit)
     disk_init(&memory->disk, &memory->allocator);
     memory->has_bulk = !allocator && HAS_BULK;
     bulk_init(&memory->bulk);
+    caches_init(caches_of(memory), &memory->bulk);
     return memory;
 }
 
@@ -159,12 +167,17 @@ static bool is_bulk(const struct memory *memory, size_t size)
     return memory->has_bulk && size >= BULK_NBYTES;
 }
 
+static bool has_resident_limit(const struct memory *memory)
+{
+    return atomic_load(&((const struct ledger *)memory)->resident.limit) != 0;
+}
+
 /* What is kept for later counts towards the budget, too. */
 static void *take_block(struct memory *memory, size_t size)
 {
     if (!is_bulk(memory, size))
         return memory->allocator.resize(memory->allocator.self, NULL, 0, size);
-    void *ptr = bulk_alloc(&memory->bulk, size);
+    void *ptr = caches_alloc(caches_of(memory), size);
     long long unused = atomic_load_explicit(&memory->bulk.unused, memory_order_relaxed);
     long long budget = atomic_load_explicit(&memory->budget, memory_order_relaxed);
     if (unused > budget - atomic_load_explicit(&memory->current, memory_order_relaxed))
@@ -172,12 +185,24 @@ static void *take_block(struct memory *memory, size_t size)
     return ptr;
 }
 
+/* Under a resident limit every freed byte is counted, which those in caches are not. */
 static void give_block(struct memory *memory, void *ptr, size_t size)
 {
-    if (is_bulk(memory, size))
+    if (!is_bulk(memory, size))
+        memory->allocator.resize(memory->allocator.self, ptr, size, 0);
+    else if (has_resident_limit(memory))
         bulk_free(&memory->bulk, ptr);
     else
-        memory->allocator.resize(memory->allocator.self, ptr, size, 0);
+        caches_free(caches_of(memory), ptr);
+}
+
+/* Up to this size, copying a block into a cached one beats taking the lock to resize it. */
+#define COPIED_NBYTES ((size_t)256 << 10)
+
+static bool resize_in_place(struct memory *memory, void *ptr, size_t new_size)
+{
+    return new_size <= COPIED_NBYTES ? new_size <= bulk_capacity(ptr)
+                                     : bulk_resize(&memory->bulk, ptr, new_size);
 }
 
 /* A block that has become much smaller moves: in a row of columns that grow and are cut, the ends
@@ -188,7 +213,7 @@ static void *resize_block(struct memory *memory, void *ptr, size_t old_size, siz
     if (!was_bulk && !will_be)
         return memory->allocator.resize(memory->allocator.self, ptr, old_size, new_size);
     bool is_bulk_still = was_bulk && will_be, moves = new_size < old_size - old_size / 8;
-    if (is_bulk_still && !moves && bulk_resize(&memory->bulk, ptr, new_size))
+    if (is_bulk_still && !moves && resize_in_place(memory, ptr, new_size))
         return ptr;
     void *moved = take_block(memory, new_size);
     if (!moved)
@@ -219,11 +244,6 @@ bool memory_has_hard_budget(const struct memory *memory)
 {
     return atomic_load_explicit(&((const struct ledger *)memory)->has_hard_budget,
                                 memory_order_relaxed);
-}
-
-static bool has_resident_limit(const struct memory *memory)
-{
-    return atomic_load(&((const struct ledger *)memory)->resident.limit) != 0;
 }
 
 static bool may_spill(const struct memory *memory, size_t size)
@@ -267,25 +287,34 @@ static void *resize_in_memory(struct memory *memory, void *ptr, size_t old_size,
 
 /* Of a budget, that much may be kept. */
 #define UNUSED_PART 8
+#define CACHED_PART 32
 
 void memory_begin(struct memory *memory)
 {
     bulk_begin(&memory->bulk);
+    caches_begin(caches_of(memory));
 }
 
 void memory_end(struct memory *memory)
 {
+    caches_end(caches_of(memory));
     bulk_end(&memory->bulk);
 }
 
 bool memory_give_back(struct memory *memory)
 {
+    caches_flush(caches_of(memory));
     return bulk_give_back(&memory->bulk);
 }
 
 long long memory_kept(const struct memory *memory)
 {
     return atomic_load_explicit(&((const struct ledger *)memory)->kept, memory_order_relaxed);
+}
+
+static void limit_caches(struct memory *memory, long long budget)
+{
+    caches_set_limit(caches_of(memory), (size_t)(budget / CACHED_PART));
 }
 
 static void limit_unused(struct memory *memory)
@@ -317,6 +346,7 @@ dk_status memory_set_budget(struct memory *memory, int64_t budget, bool is_asked
     atomic_store_explicit(&memory->is_asked_for, is_asked_for, memory_order_relaxed);
     atomic_store_explicit(&memory->budget, budget, memory_order_release);
     limit_unused(memory);
+    limit_caches(memory, budget);
     return DK_OK;
 }
 
@@ -324,6 +354,7 @@ void memory_set_hard_budget(struct memory *memory, int64_t budget)
 {
     atomic_store_explicit(&memory->budget, budget, memory_order_release);
     atomic_store(&((struct ledger *)memory)->has_hard_budget, true);
+    limit_caches(memory, budget);
 }
 
 bool memory_take_disk_failure(struct memory *memory, dk_error *err)
@@ -339,6 +370,7 @@ bool memory_take_disk_failure(struct memory *memory, dk_error *err)
 
 void memory_hold(struct memory *memory)
 {
+    caches_flush(caches_of(memory));
     disk_hold(&memory->disk);
     bulk_hold(&memory->bulk);
 }
@@ -501,6 +533,7 @@ void memory_part_budget(struct memory *memory, int32_t nprocesses)
     long long part = budget > now ? (budget - now) / nprocesses : 0;
     atomic_store(&memory->budget, now + part);
     bulk_set_most_unused(&memory->bulk, (size_t)part / UNUSED_PART);
+    limit_caches(memory, part);
 }
 
 /* ---- wherever it is ---- */

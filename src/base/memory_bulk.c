@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <time.h>
 
+#include "base/memory_cache.h"
 #include "platform/pages.h"
 
 #define HEAD_NBYTES ((size_t)64)
@@ -398,6 +399,11 @@ void *bulk_alloc(struct memory_bulk *bulk, size_t nbytes)
         use(bulk, block, wanted);
     pthread_mutex_unlock(&bulk->lock);
     return block ? (char *)block + HEAD_NBYTES : NULL;
+}
+
+size_t bulk_capacity(void *ptr)
+{
+    return head_of(ptr)->nbytes - HEAD_NBYTES;
 }
 
 void bulk_prepare(void *ptr, size_t nbytes)

@@ -16,6 +16,7 @@
 struct expressions;   /* src/frame */
 struct dk_client;     /* src/node/client */
 struct cluster_shape; /* cluster_shape.h */
+struct thread_pool;   /* src/local */
 
 /* Begins what `get` would do, and gives for each key an object that stands for its result on the
  * cluster: as the argument of a task that calls CLUSTER_RESULT. */
@@ -53,6 +54,7 @@ struct dk_context {
     void (*describe_cluster)(dk_context *dk, const dk_get_options *options,
                              struct cluster_shape *out);
     int32_t num_workers;
+    struct thread_pool *threads;           /* NULL: each computation starts its own */
     _Atomic(struct run_watcher *) watcher; /* of local schedulers; NULL: nobody watches */
     _Atomic int64_t csv_blocksize;         /* of files, where none is given; 0: nobody has asked */
     dk_fork_hooks fork_hooks;              /* all NULL: none */

@@ -69,12 +69,33 @@ void dk_task_rejoin(const dk_task *task)
 #define LEAST_PARTS 4
 #define LEAST_ROWS  2048
 
+static dk_status time_parts(struct task_timing *timing, const struct task_parts *parts,
+                            dk_error *err)
+{
+    int64_t begin_ns = time_now_ns(), end_ns = begin_ns, longest_ns = 0;
+    dk_status status = DK_OK;
+    timing->is_in_part = true;
+    for (size_t i = 0; i < parts->count && status == DK_OK; i++) {
+        int64_t before_ns = end_ns;
+        status = parts->run(parts->self, i, 0, err);
+        end_ns = time_now_ns();
+        longest_ns = end_ns - before_ns > longest_ns ? end_ns - before_ns : longest_ns;
+    }
+    timing->is_in_part = false;
+    timing->divisible_ns += end_ns - begin_ns;
+    timing->longest_parts_ns += longest_ns;
+    return status;
+}
+
 dk_status task_share(const dk_task *task, const struct task_parts *parts, dk_error *err)
 {
     const struct task_helpers *helpers = task->helpers;
-    bool pays = parts->count >= LEAST_PARTS && parts->nrows >= LEAST_ROWS;
-    if (helpers && pays && (parts->is_urgent || helpers->are_there(helpers->self)))
+    bool are_long = parts->nrows == TASK_LONG_PARTS;
+    bool pays = parts->count >= (are_long ? 2 : LEAST_PARTS) && parts->nrows >= LEAST_ROWS;
+    if (helpers && pays && (are_long || parts->is_urgent || helpers->are_there(helpers->self)))
         return helpers->share(helpers->self, parts, err);
+    if (pays && task->timing && !task->timing->is_in_part)
+        return time_parts(task->timing, parts, err);
     for (size_t i = 0; i < parts->count; i++)
         DK_TRY(parts->run(parts->self, i, 0, err));
     return DK_OK;

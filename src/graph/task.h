@@ -32,14 +32,18 @@ struct task_arguments {
     void *self;
 };
 
-/* More threads than this do not work on one task. */
-#define TASK_LANES 8
+/* No context has more threads, so all of them can work on one task. */
+#define TASK_LANES 4096
+/* The `nrows` of parts that take so long that two are worth sharing, also with threads that become
+ * idle only later. */
+#define TASK_LONG_PARTS INT64_MAX
 
 /* Parts of its work that have nothing to do with each other. */
 struct task_parts {
     size_t count;
     int64_t nrows; /* that each has to do with: a few are not worth to be shared */
-    /* Runs one of them. No other thread has the same lane meanwhile; its own thread has lane 0. */
+    /* Runs one of them. Lanes are below `count`, and no other thread has the same one meanwhile.
+     * The task's own thread has lane 0. */
     dk_status (*run)(void *self, size_t part, int32_t lane, dk_error *err);
     void *self;
     /* The task frees much memory when it ends, so busy threads help before they begin new work. */
@@ -51,6 +55,13 @@ struct task_helpers {
     bool (*are_there)(void *self);
     dk_status (*share)(void *self, const struct task_parts *parts, dk_error *err);
     void *self;
+};
+
+/* The time of the parts that it has run alone, but could have shared: see dk_task_event. */
+struct task_timing {
+    int64_t divisible_ns;
+    int64_t longest_parts_ns;
+    bool is_in_part;
 };
 
 struct shard_reader; /* shards.h */
@@ -77,6 +88,8 @@ struct dk_task {
     const struct task_place *place;         /* NULL: it cannot be given up */
     const struct task_arguments *arguments; /* NULL: they stay until it ends */
     const struct task_helpers *helpers;     /* NULL: nobody helps */
+    struct task_timing *timing;             /* NULL: nobody wants to know */
+    int32_t nthreads;                       /* that its computation is planned for; 0: one */
     bool is_rescheduled;                    /* by itself */
 };
 

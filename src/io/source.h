@@ -22,9 +22,6 @@ struct column_estimate;
 struct source;
 struct source_scan; /* whatever the source's open() makes */
 
-/* No more threads than these load columns of one scan. */
-#define SOURCE_LANES 8
-
 /* What a value is compared with: less (or equal), greater (or equal), equal, or among the keys of a
  * runtime filter (column/kernels/join/key_filter.h). */
 enum source_comparison { SOURCE_LESS, SOURCE_GREATER, SOURCE_EQUAL, SOURCE_AMONG };
@@ -171,7 +168,7 @@ struct source_type {
     dk_status (*load)(struct source_scan *scan, int32_t first, int32_t ncolumns,
                       const int32_t *rows, int64_t nrows, struct vec *vecs, dk_error *err);
     /* The same for one column, in one of several threads that load others meanwhile. Each has a
-     * lane of its own, from 0 to SOURCE_LANES - 1.   NULL: one thread has to load them all. */
+     * lane of its own, below the number of columns.   NULL: one thread has to load them all. */
     dk_status (*load_beside)(struct source_scan *scan, int32_t lane, int32_t column,
                              const int32_t *rows, int64_t nrows, struct vec *vec, dk_error *err);
     /* load_beside() for a column that is no category. If the rows are stored as codes of a

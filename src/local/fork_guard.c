@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "local/interrupt.h"
+#include "local/thread_pool.h"
 
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static int refused; /* why there are no handlers, an errno */
@@ -23,6 +24,8 @@ static void hold(void)
             dk->client_guard->hold(dk);
         memory_hold(dk->memory);
         pthread_mutex_lock(&dk->untold.lock);
+        if (dk->threads)
+            thread_pool_hold(dk->threads);
     }
     interrupt_lock();
 }
@@ -31,6 +34,8 @@ static void let_go_in(bool is_child)
 {
     interrupt_unlock();
     for (dk_context *dk = guarded; dk; dk = dk->next_guarded) {
+        if (dk->threads)
+            thread_pool_let_go(dk->threads, is_child);
         pthread_mutex_unlock(&dk->untold.lock);
         memory_let_go(dk->memory);
         if (dk->client_guard)

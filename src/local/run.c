@@ -199,7 +199,7 @@ static int32_t workers_asked_for(const struct run *run)
 int32_t run_num_helpers(const struct run *run)
 {
     int32_t more = workers_asked_for(run) - run_num_workers(run);
-    return more > 0 ? more : 0;
+    return more < 0 ? 0 : more < TASK_LANES ? more : TASK_LANES;
 }
 
 int32_t run_num_workers(const struct run *run)
@@ -342,7 +342,7 @@ static void take_parts(struct worker *worker)
     worker->parts.lines.count = 0;
 }
 
-static dk_status call(struct worker *worker, uint32_t id, dk_error *err)
+static dk_status call(struct worker *worker, uint32_t id, struct task_timing *timing, dk_error *err)
 {
     struct run *run = worker->run;
     const struct task *task = graph_task(run->graph, id);
@@ -358,7 +358,9 @@ static dk_status call(struct worker *worker, uint32_t id, dk_error *err)
                        .profile = profile_of(worker),
                        .raised = run->watcher ? &worker->raised : NULL,
                        .arguments = worker->is_forked ? NULL : &arguments,
-                       .helpers = worker->helpers};
+                       .helpers = worker->helpers,
+                       .timing = worker->helpers ? NULL : timing,
+                       .nthreads = worker->is_forked ? 1 : workers_asked_for(run)};
     dk_value result = dk_value_null();
     if (memory_has_disk(run->context->memory))
         fetch_args(args, task->nargs);
@@ -389,9 +391,12 @@ static dk_status call_observed(struct worker *worker, uint32_t id, dk_error *err
                            .function = graph_task(run->graph, id)->function->name,
                            .worker = worker->number,
                            .start_ns = time_now_ns()};
+    struct task_timing timing = {0};
     run_pretask(run, &event);
-    event.status = call(worker, id, err);
+    event.status = call(worker, id, &timing, err);
     event.end_ns = time_now_ns();
+    event.divisible_ns = timing.divisible_ns;
+    event.longest_parts_ns = timing.longest_parts_ns;
     event.nusers = run->plan.users[id];
     event.result = event.status == DK_OK ? run->results[id] : dk_value_null();
     event.result_nbytes = event.status == DK_OK ? dk_value_nbytes(event.result) : 0;
@@ -413,7 +418,7 @@ dk_status worker_run(struct worker *worker, uint32_t id)
     error.key[0] = 0;
     error.message[0] = 0;
     dk_status status =
-        worker->run->observed ? call_observed(worker, id, &error) : call(worker, id, &error);
+        worker->run->observed ? call_observed(worker, id, &error) : call(worker, id, NULL, &error);
     if (status != DK_OK)
         run_fail(worker->run, id, status, &error);
     return status;

@@ -1,13 +1,12 @@
 #include "local/share.h"
 
-#include "base/thread.h"
-
-/* To start a thread pays if it gets so many parts. */
+/* To start a thread pays if it gets so many short parts. */
 #define PARTS_EACH 4
 
-void share_init(struct sharing *sharing, int32_t more)
+void share_init(struct sharing *sharing, struct thread_pool *threads, struct thread_job *jobs,
+                int32_t more)
 {
-    *sharing = (struct sharing){.most_started = more < TASK_LANES - 1 ? more : TASK_LANES - 1};
+    *sharing = (struct sharing){.most_started = more, .threads = threads, .started = jobs};
     pthread_mutex_init(&sharing->lock, NULL);
     pthread_cond_init(&sharing->opened, NULL);
     pthread_cond_init(&sharing->left, NULL);
@@ -20,7 +19,7 @@ void share_deinit(struct sharing *sharing)
     pthread_cond_broadcast(&sharing->opened);
     pthread_mutex_unlock(&sharing->lock);
     for (int i = 0; i < atomic_load(&sharing->nstarted); i++)
-        pthread_join(sharing->started[i], NULL);
+        thread_pool_join(sharing->threads, &sharing->started[i]);
     pthread_cond_destroy(&sharing->left);
     pthread_cond_destroy(&sharing->opened);
     pthread_mutex_destroy(&sharing->lock);
@@ -81,7 +80,7 @@ static bool help(struct sharing *sharing)
         return false;
     int32_t lane = ++shared->njoined;
     shared->nhelp++;
-    if (lane == TASK_LANES - 1)
+    if (lane == TASK_LANES - 1 || (size_t)lane + 1 == shared->parts->count)
         close_to_others(sharing, shared);
     run_parts(sharing, shared, lane);
     if (!--shared->nhelp)
@@ -91,7 +90,7 @@ static bool help(struct sharing *sharing)
 
 /* ---- threads that only help ---- */
 
-static void *help_all(void *self)
+static void help_all(void *self)
 {
     struct sharing *sharing = self;
     pthread_mutex_lock(&sharing->lock);
@@ -103,17 +102,16 @@ static void *help_all(void *self)
         atomic_fetch_sub(&sharing->nidle, 1);
     }
     pthread_mutex_unlock(&sharing->lock);
-    return NULL;
 }
 
 /* One that cannot be started is one helper fewer. */
-static void start_helpers(struct sharing *sharing, size_t nparts)
+static void start_helpers(struct sharing *sharing, const struct task_parts *parts)
 {
-    int wanted = (int)(nparts / PARTS_EACH < TASK_LANES ? nparts / PARTS_EACH : TASK_LANES);
-    for (wanted -= atomic_load(&sharing->nidle); wanted > 0; wanted--) {
+    size_t wanted = parts->nrows == TASK_LONG_PARTS ? parts->count - 1 : parts->count / PARTS_EACH;
+    for (size_t i = (size_t)atomic_load(&sharing->nidle); i < wanted; i++) {
         int n = atomic_load(&sharing->nstarted);
         if (n >= sharing->most_started ||
-            thread_start(&sharing->started[n], help_all, sharing) != 0)
+            !thread_pool_start(sharing->threads, &sharing->started[n], help_all, sharing))
             return;
         atomic_store(&sharing->nstarted, n + 1);
     }
@@ -129,8 +127,9 @@ void share_open(struct sharing *sharing, struct shared *shared, const struct tas
     shared->older = sharing->open;
     sharing->open = shared;
     atomic_fetch_add(&sharing->nopen, 1);
-    start_helpers(sharing, parts->count);
-    pthread_cond_broadcast(&sharing->opened);
+    start_helpers(sharing, parts);
+    for (size_t i = 1; i < parts->count && i <= (size_t)atomic_load(&sharing->nstarted); i++)
+        pthread_cond_signal(&sharing->opened);
     pthread_mutex_unlock(&sharing->lock);
 }
 

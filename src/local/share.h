@@ -10,6 +10,7 @@
 #include <stdatomic.h>
 
 #include "graph/task.h"
+#include "local/thread_pool.h"
 
 /* The parts of one task; on the stack of its thread. */
 struct shared {
@@ -33,12 +34,14 @@ struct sharing {
     atomic_int nidle;    /* threads that have nothing to do */
     atomic_int nstarted; /* those that only help */
     int32_t most_started;
-    pthread_t started[TASK_LANES - 1];
+    struct thread_pool *threads;
+    struct thread_job *started;
     bool is_over;
 };
 
-/* Up to `more` threads may be started to help. */
-void share_init(struct sharing *sharing, int32_t more);
+/* Up to `more` of `threads` may be started to help; `jobs` has room for them. */
+void share_init(struct sharing *sharing, struct thread_pool *threads, struct thread_job *jobs,
+                int32_t more);
 /* Ends them. Nothing is shared any more. */
 void share_deinit(struct sharing *sharing);
 

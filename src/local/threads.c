@@ -3,7 +3,10 @@
  * made it ready, on its deque, and the first of them runs at once. Idle workers steal, help with
  * tasks that run, look around for a moment, then park.
  */
+#include <string.h>
+
 #include "base/error.h"
+#include "local/admission.h"
 #include "local/deque.h"
 #include "local/run.h"
 #include "local/share.h"
@@ -21,6 +24,8 @@ struct pool {
     _Alignas(64) atomic_size_t next_root; /* everything before it has been handed out */
     _Alignas(64) atomic_size_t ndone;
     _Alignas(64) atomic_int nparked;
+    struct thread_pool *kept; /* where the other threads come from */
+    struct admission admission;
     struct sharing sharing;
     struct task_helpers helpers;
     pthread_mutex_t lock; /* for parking */
@@ -33,7 +38,8 @@ struct thread {
     struct pool *pool;
     struct worker worker;
     struct deque deque;
-    pthread_t handle;
+    struct thread_job job;
+    bool is_admitted;
     size_t ndone; /* not yet added to the pool's */
     uint32_t random;
 };
@@ -45,22 +51,26 @@ static inline uint32_t count_down(uint32_t *counter)
     return __atomic_sub_fetch(counter, 1, __ATOMIC_ACQ_REL);
 }
 
-static void ring_bell(struct pool *pool, bool over)
+static void end_all(struct pool *pool)
 {
     pthread_mutex_lock(&pool->lock);
-    pool->bell++;
-    if (over)
-        atomic_store(&pool->over, true);
+    atomic_store(&pool->over, true);
     pthread_cond_broadcast(&pool->wake);
     pthread_mutex_unlock(&pool->lock);
 }
 
 /* Called after a push. Adding nothing to `nparked` orders it with a thread that parks: either that
  * one's addition comes first and is seen here, or it comes later and that thread sees the push. */
-static void wake_somebody(struct pool *pool)
+static void wake_some(struct pool *pool, size_t count)
 {
-    if (atomic_fetch_add(&pool->nparked, 0) > 0)
-        ring_bell(pool, false);
+    size_t nparked = (size_t)atomic_fetch_add(&pool->nparked, 0);
+    if (!nparked)
+        return;
+    pthread_mutex_lock(&pool->lock);
+    pool->bell++;
+    for (size_t i = 0; i < count && i < nparked; i++)
+        pthread_cond_signal(&pool->wake);
+    pthread_mutex_unlock(&pool->lock);
 }
 
 /* Counts `id`'s users down. The first that is ready is returned, to run next here; the others go on
@@ -81,7 +91,7 @@ static uint32_t release_successors(struct thread *thread, uint32_t id)
             if (deque_push(&thread->deque, ready) != DK_OK) {
                 run_fail(run, TASK_NONE, DK_ENOMEM, &(dk_error){.message = "out of memory"});
             }
-            wake_somebody(thread->pool);
+            wake_some(thread->pool, 1);
         }
         ready = successor;
     }
@@ -99,7 +109,24 @@ static void report_done(struct thread *thread)
     bool all = before + thread->ndone == plan_ntasks(&pool->run->plan);
     thread->ndone = 0;
     if (all)
-        ring_bell(pool, true);
+        end_all(pool);
+}
+
+/* Waits for memory before a dataframe's task; the tasks that follow it in a chain keep its place.
+ * Other tasks never wait, because they may be waiting for each other. */
+static void admit(struct thread *thread, uint32_t id)
+{
+    struct admission *admission = &thread->pool->admission;
+    if (!admission->is_needed)
+        return;
+    const char *name =
+        id == TASK_NONE ? "" : graph_task(thread->pool->run->graph, id)->function->name;
+    bool needs_place = strncmp(name, REGISTRY_FRAME, strlen(REGISTRY_FRAME)) == 0;
+    if (needs_place && !thread->is_admitted)
+        admission_enter(admission);
+    if (!needs_place && thread->is_admitted)
+        admission_leave(admission);
+    thread->is_admitted = needs_place;
 }
 
 /* Runs `id` and then, one after the other, the task it made ready. */
@@ -107,14 +134,16 @@ static void run_chain(struct thread *thread, uint32_t id)
 {
     struct run *run = thread->pool->run;
     while (id != TASK_NONE) {
+        admit(thread, id);
         if (run_is_stopped(run) || worker_run(&thread->worker, id) != DK_OK) {
-            ring_bell(thread->pool, true);
-            return;
+            end_all(thread->pool);
+            break;
         }
         run_release_args(run, id, count_down);
         thread->ndone++;
         id = release_successors(thread, id);
     }
+    admit(thread, TASK_NONE);
 }
 
 static bool steal(struct thread *thread, uint32_t *id)
@@ -216,13 +245,13 @@ static dk_status share(void *self, const struct task_parts *parts, dk_error *err
     struct pool *pool = self;
     struct shared shared;
     share_open(&pool->sharing, &shared, parts, err);
-    wake_somebody(pool);
+    wake_some(pool, parts->count - 1);
     return share_finish(&pool->sharing, &shared);
 }
 
 /* ---- threads ---- */
 
-static void *work(void *arg)
+static void work(void *arg)
 {
     struct thread *thread = arg;
     struct pool *pool = thread->pool;
@@ -239,7 +268,6 @@ static void *work(void *arg)
             found = found || share_help(&pool->sharing);
         }
     } while (idle(thread));
-    return NULL;
 }
 
 static dk_status threads_init(struct pool *pool, dk_error *err)
@@ -271,26 +299,32 @@ static void start_and_join(struct pool *pool)
     int32_t started = 1;
     while (started < pool->nthreads) {
         struct thread *thread = &pool->threads[started];
-        if (pthread_create(&thread->handle, NULL, work, thread) != 0)
+        if (!thread_pool_start(pool->kept, &thread->job, work, thread))
             break;
         started++;
     }
     work(&pool->threads[0]);
-    for (int32_t i = 1; i < started; i++)
-        pthread_join(pool->threads[i].handle, NULL);
+    for (int32_t i = started - 1; i > 0; i--)
+        thread_pool_join(pool->kept, &pool->threads[i].job);
 }
 
 static dk_status run_pool(struct pool *pool, dk_error *err)
 {
     struct memory *memory = pool->run->context->memory;
-    size_t nbytes = (size_t)pool->nthreads * sizeof(struct thread) + 64;
+    int32_t nhelpers = run_num_helpers(pool->run);
+    size_t nbytes = (size_t)pool->nthreads * sizeof(struct thread) +
+                    (size_t)nhelpers * sizeof(struct thread_job) + 64;
     char *block = memory_calloc(memory, nbytes);
     if (!block)
         return error_nomem(err);
     pool->threads = (struct thread *)(void *)(block + (64 - (uintptr_t)block % 64));
+    share_init(&pool->sharing, pool->kept, (void *)(pool->threads + pool->nthreads), nhelpers);
+    admission_init(&pool->admission, memory, pool->nthreads);
     dk_status status = threads_init(pool, err);
     if (status == DK_OK)
         start_and_join(pool);
+    share_deinit(&pool->sharing);
+    admission_deinit(&pool->admission);
     threads_deinit(pool);
     memory_free(memory, block, nbytes);
     return status;
@@ -313,9 +347,11 @@ static dk_status find_roots(struct pool *pool, dk_error *err)
 
 static dk_status run_threads(struct run *run, int32_t nthreads, dk_error *err)
 {
-    struct pool pool = {.run = run, .nthreads = nthreads};
+    struct thread_pool own;
+    struct pool pool = {.run = run, .nthreads = nthreads, .kept = run->context->threads};
+    if (!pool.kept)
+        thread_pool_init(pool.kept = &own);
     pool.helpers = (struct task_helpers){has_helpers, share, &pool};
-    share_init(&pool.sharing, run_num_helpers(run));
     vector_init(&pool.roots, run->context->memory, sizeof(uint32_t));
     pthread_mutex_init(&pool.lock, NULL);
     pthread_cond_init(&pool.wake, NULL);
@@ -324,7 +360,8 @@ static dk_status run_threads(struct run *run, int32_t nthreads, dk_error *err)
         status = find_roots(&pool, err);
     if (status == DK_OK && pool.roots.count)
         status = run_pool(&pool, err);
-    share_deinit(&pool.sharing);
+    if (pool.kept == &own)
+        thread_pool_deinit(&own);
     pthread_cond_destroy(&pool.wake);
     pthread_mutex_destroy(&pool.lock);
     vector_deinit(&pool.roots);

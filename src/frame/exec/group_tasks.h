@@ -4,6 +4,9 @@
 
 #include "graph/task.h"
 
+/* Sorted groups are merged by a task for each thread, and by so many at least. */
+#define GROUP_SHARES_MIN 8
+
 /* frame.combine(program, sink, in_list, partials...) -> a partial, or the list of all of them where
  * merging would leave nearly as many groups */
 dk_status combine_groups(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

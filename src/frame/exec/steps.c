@@ -10,8 +10,6 @@
 #include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
 
-_Static_assert(TASK_LANES <= SOURCE_LANES, "each thread that helps has a lane of the scan");
-
 static size_t nregisters(const struct morsel *morsel)
 {
     return morsel->program->registers.count;

@@ -11,10 +11,12 @@
 #include "frame/optimize/statistics.h"
 
 /* Fewer groups are sorted in no time. */
-#define GROUPS_MIN         1000
-#define PARTITION_GROUPS   100000
+#define GROUPS_MIN       1000
+#define PARTITION_GROUPS 100000
+/* However few the threads are, more partitions need less memory each. Both grow with the threads.
+ */
 #define PARTITIONS_UNKNOWN 8
-#define PARTITIONS_MAX     32
+#define PARTITIONS_MANY    32
 
 struct strategy {
     struct aggregation aggregation;
@@ -99,7 +101,10 @@ static void choose(struct dag *dag, struct dag_node *node, struct strategy wante
 static void leave_unordered(struct dag *dag, struct dag_node *node)
 {
     double count = ceil(estimate_rows(dag, node->rows) / PARTITION_GROUPS);
-    count = isnan(count) ? PARTITIONS_UNKNOWN : fmin(count, PARTITIONS_MAX);
+    double nthreads = target_nthreads(dag->target);
+    count = isnan(count) ? fmax(PARTITIONS_UNKNOWN, nthreads)
+                         : fmin(count, fmax(PARTITIONS_MANY, 2 * nthreads));
+    count = fmin(count, GROUP_PARTS);
     choose(dag, node, (struct strategy){{.is_unordered = true}, NULL, (int32_t)count});
 }
 

@@ -2,25 +2,26 @@
  * order, they are cut into smaller ones. */
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
-#include "graph/context.h"
+#include "frame/plan/target.h"
 
 /* With so many partitions for each thread, the last ones leave little idle time. */
 #define PARTITIONS_PER_THREAD 4
 /* Each part decodes the dictionaries of its row groups again. */
 #define SPLIT_ROWS_MIN INT64_C(50000)
 
-/* Into how many parts each partition is cut. */
+/* Into how many parts each partition is cut. One part more than there are threads would take as
+ * long as twice as many, so parts fill one round of the threads exactly, or two nearly. */
 static int32_t count_parts(int32_t npartitions, int32_t nthreads)
 {
     if (npartitions < nthreads)
-        return (nthreads + npartitions - 1) / npartitions;
+        return (int32_t)((nthreads % npartitions ? 2 : 1) * (int64_t)nthreads / npartitions);
     return npartitions / PARTITIONS_PER_THREAD < nthreads && npartitions % nthreads ? 2 : 1;
 }
 
 static const struct rowset *split_scan(struct dag *dag, struct dag_node *node)
 {
     struct rowset copy = *node->rows;
-    int32_t nparts = count_parts(copy.npartitions, dag->dk->num_workers);
+    int32_t nparts = count_parts(copy.npartitions, target_nthreads(dag->target));
     copy.source = copy.source->type->split(copy.source, nparts, SPLIT_ROWS_MIN);
     if (!copy.source) {
         dag->status = DK_ENOMEM;
@@ -50,7 +51,7 @@ void rule_split_scans(struct dag *dag)
         const struct rowset *rows = node->rows;
         if (rows->kind == ROWS_SOURCE && rows->source->type->split && !node->required &&
             rows->nrows / rows->npartitions >= 2 * SPLIT_ROWS_MIN &&
-            count_parts(rows->npartitions, dag->dk->num_workers) > 1 &&
+            count_parts(rows->npartitions, target_nthreads(dag->target)) > 1 &&
             !feeds_statistics(dag, rows))
             edit_replace(dag, node, split_scan, NULL);
     }

@@ -2,13 +2,12 @@
  * a share of the groups each. */
 #include <stdio.h>
 
+#include "frame/exec/group_tasks.h"
 #include "frame/plan/shuffle_graph.h"
 #include "graph/graph.h"
 
 /* Partials are merged this many at a time. */
 #define SPLIT_EVERY 16
-/* So many tasks merge sorted groups, a share of them each. */
-#define GROUP_SHARES 8
 /* A task for each shard costs Dask more than sending all partials to so few tasks. */
 #define UNSLICED_MAX 4
 /* Results are taken out of a pass's list unless they come from a combination. */
@@ -182,14 +181,18 @@ dk_status emission_groups(struct emission *emission, struct pass *pass, dk_value
 {
     struct merging merging = {emission, pass, program, sink, partials, (int32_t)sink, args};
     const struct rowset *grouped = program_sink(pass->program, sink)->grouped;
-    dk_task_id shares[GROUP_SHARES];
+    dk_task_id shares[GROUP_PARTS];
+    int32_t nshares = target_nthreads(&emission->lowering->target);
+    nshares = nshares < GROUP_SHARES_MIN ? GROUP_SHARES_MIN
+              : nshares < GROUP_PARTS    ? nshares
+                                         : GROUP_PARTS;
     if (grouped->aggregation.is_unordered)
         return add_unordered(&merging, grouped->npartitions, out);
     DK_TRY(add_combines(&merging));
     if (!grouped->column || pass->tasks.count == 1 || emission->lowering->target.is_cluster)
         return add_finishes(&merging, 1, out);
-    DK_TRY(add_finishes(&merging, GROUP_SHARES, shares));
-    DK_TRY(push_tasks(&merging, shares, GROUP_SHARES));
+    DK_TRY(add_finishes(&merging, nshares, shares));
+    DK_TRY(push_tasks(&merging, shares, (size_t)nshares));
     const char *label = label_of_step(&merging, "unite", 0);
     return label ? emission_add(emission, dk_key_text(label), "frame.unite", args, out) : DK_ENOMEM;
 }

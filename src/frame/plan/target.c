@@ -18,6 +18,12 @@ struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_optio
     return (struct plan_target){.dk = dk, .get = get, .options = options, .is_cluster = is_cluster};
 }
 
+int32_t target_nthreads(const struct plan_target *target)
+{
+    int32_t asked = target->options && !target->is_cluster ? target->options->num_workers : 0;
+    return asked > 0 ? asked : target->dk->num_workers;
+}
+
 const struct cluster_shape *target_shape(struct plan_target *target)
 {
     if (!target->is_cluster || target->is_described)

@@ -33,6 +33,8 @@ struct plan_target {
 /* `get` NULL: the default scheduler, although any may run the graph. */
 struct plan_target plan_target_of(dk_context *dk, dk_get get, const dk_get_options *options);
 
+/* How many threads a local scheduler is going to have. */
+int32_t target_nthreads(const struct plan_target *target);
 /* The first call asks the cluster. */
 const struct cluster_shape *target_shape(struct plan_target *target);
 /* Whether a shuffle with so many shards has a directory (graph/shards.h). Else a task cuts each

@@ -30,7 +30,7 @@ struct parquet_scan {
     const int32_t *columns;
     int32_t ncolumns;
     struct parquet_reader *readers; /* one a column; those of paths and labels do nothing */
-    struct lane lanes[SOURCE_LANES];
+    struct lane *lanes;             /* as many */
     int64_t begin; /* of the partition, in rows of the file */
     int64_t end;
     int64_t batch; /* the first row of the batch, in the file, */
@@ -144,7 +144,8 @@ static dk_status start(struct parquet_scan *scan, int32_t partition, dk_error *e
                                                .file = scan->input.remote};
     go_to_begin(scan);
     scan->readers = memory_calloc(source->memory, (size_t)scan->ncolumns * sizeof(*scan->readers));
-    if (!scan->readers)
+    scan->lanes = memory_calloc(source->memory, (size_t)scan->ncolumns * sizeof(*scan->lanes));
+    if (!scan->readers || !scan->lanes)
         return error_nomem(err);
     for (int32_t i = 0; i < scan->ncolumns; i++)
         DK_TRY(open_reader(scan, i, err));
@@ -192,11 +193,12 @@ void parquet_scan_close(struct source_scan *self)
     }
     forget_pages(scan);
     memory_free(memory, scan->pages, (size_t)scan->ncolumns * sizeof(*scan->pages));
-    for (size_t i = 0; i < SOURCE_LANES; i++) {
+    for (int32_t i = 0; scan->lanes && i < scan->ncolumns; i++) {
         parquet_codecs_deinit(&scan->lanes[i].codecs);
         memory_free(memory, scan->lanes[i].room, sizeof(struct parquet_room));
         memory_free(memory, scan->lanes[i].rows, ROWS_NBYTES);
     }
+    memory_free(memory, scan->lanes, (size_t)scan->ncolumns * sizeof(*scan->lanes));
     memory_free(memory, scan->live, ROWS_NBYTES);
     vec_deinit(&scan->last);
     memory_free(memory, scan->readers, (size_t)scan->ncolumns * sizeof(*scan->readers));

@@ -101,7 +101,7 @@ static int32_t batch_size(struct regroup_job *job)
     if (target->is_cluster || !input || input->kind != ROWS_SOURCE ||
         source_is_read(input->source) || !input->nrows)
         return 1;
-    double nthreads = target->dk->num_workers;
+    double nthreads = target_nthreads(target);
     double nrows = fmin(BATCH_ROWS_MAX, target_worker_nbytes(target) / (4 * nthreads * ROW_NBYTES));
     double size = input->npartitions * fmin(nrows / (double)input->nrows, 1 / (2 * nthreads));
     return (int32_t)fmax(1, fmin(size, GROUP_TOPS_PARTS_MAX));

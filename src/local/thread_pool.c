@@ -1,0 +1,133 @@
+#include "local/thread_pool.h"
+
+#include <errno.h>
+
+#include "base/thread.h"
+#include "platform/waiting.h"
+
+#define IDLE_NS INT64_C(1000000000)
+
+void thread_pool_init(struct thread_pool *pool)
+{
+    *pool = (struct thread_pool){.jobs = NULL};
+    pthread_mutex_init(&pool->lock, NULL);
+    condition_init(&pool->queued);
+    pthread_cond_init(&pool->ended, NULL);
+}
+
+void thread_pool_deinit(struct thread_pool *pool)
+{
+    pthread_mutex_lock(&pool->lock);
+    pool->is_closing = true;
+    pthread_cond_broadcast(&pool->queued);
+    while (pool->nthreads)
+        pthread_cond_wait(&pool->ended, &pool->lock);
+    pthread_mutex_unlock(&pool->lock);
+    if (pool->has_unjoined)
+        pthread_join(pool->unjoined, NULL);
+    pthread_cond_destroy(&pool->ended);
+    pthread_cond_destroy(&pool->queued);
+    pthread_mutex_destroy(&pool->lock);
+}
+
+/* ---- with the lock held ---- */
+
+static void dequeue(struct thread_pool *pool, struct thread_job *job)
+{
+    struct thread_job **at = &pool->jobs;
+    while (*at != job)
+        at = &(*at)->next;
+    *at = job->next;
+    pool->nqueued--;
+}
+
+/* NULL: the thread should end. */
+static struct thread_job *wait_for_job(struct thread_pool *pool)
+{
+    const struct timespec until = deadline_after(IDLE_NS);
+    while (!pool->jobs && !pool->is_closing)
+        if (condition_wait_until(&pool->queued, &pool->lock, &until) == ETIMEDOUT)
+            break;
+    return pool->jobs;
+}
+
+static void run_job(struct thread_pool *pool, struct thread_job *job)
+{
+    sigset_t before;
+    dequeue(pool, job);
+    job->state = JOB_RUNNING;
+    pool->nidle--;
+    pthread_mutex_unlock(&pool->lock);
+    signals_let_go(&job->mask);
+    job->run(job->self);
+    signals_hold(&before);
+    pthread_mutex_lock(&pool->lock);
+    pool->nidle++;
+    job->state = JOB_DONE;
+    pthread_cond_broadcast(&pool->ended);
+}
+
+/* ---- calls ---- */
+
+static void *serve_jobs(void *self)
+{
+    struct thread_pool *pool = self;
+    pthread_mutex_lock(&pool->lock);
+    for (struct thread_job *job; (job = wait_for_job(pool));)
+        run_job(pool, job);
+    bool joins = pool->has_unjoined;
+    pthread_t earlier = pool->unjoined;
+    pool->has_unjoined = true;
+    pool->unjoined = pthread_self();
+    pool->nidle--;
+    pool->nthreads--;
+    pthread_cond_broadcast(&pool->ended);
+    pthread_mutex_unlock(&pool->lock);
+    if (joins)
+        pthread_join(earlier, NULL);
+    return NULL;
+}
+
+bool thread_pool_start(struct thread_pool *pool, struct thread_job *job, void (*run)(void *self),
+                       void *self)
+{
+    pthread_t handle;
+    *job = (struct thread_job){.run = run, .self = self, .state = JOB_QUEUED};
+    pthread_sigmask(SIG_SETMASK, NULL, &job->mask);
+    pthread_mutex_lock(&pool->lock);
+    if (pool->nidle <= pool->nqueued && thread_start(&handle, serve_jobs, pool) == 0) {
+        pool->nthreads++;
+        pool->nidle++;
+    }
+    bool has_thread = pool->nidle > pool->nqueued;
+    if (has_thread) {
+        job->next = pool->jobs;
+        pool->jobs = job;
+        pool->nqueued++;
+        pthread_cond_signal(&pool->queued);
+    }
+    pthread_mutex_unlock(&pool->lock);
+    return has_thread;
+}
+
+void thread_pool_join(struct thread_pool *pool, struct thread_job *job)
+{
+    pthread_mutex_lock(&pool->lock);
+    if (job->state == JOB_QUEUED)
+        dequeue(pool, job);
+    while (job->state == JOB_RUNNING)
+        pthread_cond_wait(&pool->ended, &pool->lock);
+    pthread_mutex_unlock(&pool->lock);
+}
+
+void thread_pool_hold(struct thread_pool *pool)
+{
+    pthread_mutex_lock(&pool->lock);
+}
+
+void thread_pool_let_go(struct thread_pool *pool, bool is_child)
+{
+    pthread_mutex_unlock(&pool->lock);
+    if (is_child)
+        thread_pool_init(pool);
+}
