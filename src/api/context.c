@@ -47,6 +47,7 @@ static dk_status choose_workers(dk_context *dk, const dk_options *options, dk_er
         }
         dk->num_workers = (int32_t)count;
     }
+    dk->is_num_workers_given = dk->num_workers > 0;
     if (!dk->num_workers)
         dk->num_workers = machine_ncpus();
     return DK_OK;

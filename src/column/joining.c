@@ -1,7 +1,9 @@
 #include "column/joining.h"
 
 #include <assert.h>
+#include <string.h>
 
+#include "column/bits.h"
 #include "column/children.h"
 #include "column/dictionary.h"
 
@@ -127,6 +129,56 @@ dk_status joining_add(struct joining *joining, const struct column *piece)
 {
     assert(piece->view.type == joining->vec.type);
     return joining->shared ? DK_OK : vec_append_view(&joining->vec, &piece->view);
+}
+
+bool joining_takes_any_order(const struct joining *joining)
+{
+    return joining->shared ||
+           (joining->vec.type != DK_CATEGORY && joining->vec.type != CONTAINER_TYPE);
+}
+
+/* Pieces share bytes of the bitmap, so that is copied here. It was reserved as all valid. */
+struct joining_place joining_place(struct joining *joining, const struct column *piece)
+{
+    struct vec *vec = &joining->vec;
+    const struct view *view = &piece->view;
+    struct joining_place place = {vec->nrows, vec->pool_nbytes};
+    if (joining->shared || !view->nrows)
+        return place;
+    if (view->validity && bits_count_zeros(view->validity, view->validity_offset, view->nrows)) {
+        vec->has_nulls = true;
+        bits_copy(vec->validity, vec->nrows, view->validity, view->validity_offset, view->nrows);
+    }
+    vec->nrows += view->nrows;
+    if (vec->type == DK_TEXT)
+        vec->pool_nbytes += (size_t)(view->offsets[view->nrows] - view->offsets[0]);
+    return place;
+}
+
+static void copy_strings(const struct vec *vec, const struct view *view, struct joining_place place,
+                         int64_t first, int64_t nrows)
+{
+    const int64_t *from = view->offsets + first, shift = (int64_t)place.byte - view->offsets[0];
+    int64_t *to = vec->offsets + place.row + first;
+    if (from[nrows] > from[0])
+        memcpy((char *)vec->data + (from[0] + shift), (const char *)view->data + from[0],
+               (size_t)(from[nrows] - from[0]));
+    for (int64_t i = 1; i <= nrows; i++)
+        to[i] = from[i] + shift;
+}
+
+void joining_copy(const struct joining *joining, const struct column *piece,
+                  struct joining_place place, int64_t first, int64_t nrows)
+{
+    const struct vec *vec = &joining->vec;
+    size_t width = type_nbytes(vec->type);
+    if (joining->shared || !nrows)
+        return;
+    if (vec->type == DK_TEXT)
+        copy_strings(vec, &piece->view, place, first, nrows);
+    else
+        memcpy((char *)vec->data + (size_t)(place.row + first) * width,
+               (const char *)piece->view.data + (size_t)first * width, (size_t)nrows * width);
 }
 
 dk_status joining_end(struct joining *joining, dk_status status, struct column **out, dk_error *err)

@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "column/joining.h"
-#include "column/table.h"
+#include "column/parallel_tables.h"
 
 static dk_status check_column(const dk_table *first, const dk_table *table, int32_t i,
                               dk_error *err)
@@ -39,72 +39,152 @@ dk_status table_check_alike(const dk_table *first, const dk_table *table, dk_err
     return DK_OK;
 }
 
-/* Several tables that become one. */
+/* So many rows of a table are copied at a time. */
+#define RANGE_ROWS 32768
+/* Fewer values are copied sooner than a thread wakes up. */
+#define PARALLEL_VALUES_MIN 131072
+
+struct joined_table {
+    struct column *labels; /* NULL once they are copied */
+    size_t first_range;    /* among those of all tables */
+    atomic_size_t nreaders;
+};
+
+/* Several tables that become one. Columns that have to be added in order are a part of the work
+ * each, and all others are copied by ranges of rows. */
 struct table_joining {
     struct memory *memory;
-    const struct table_owner *owner; /* NULL: the tables stay */
+    struct concat_options options;
     dk_table *const *tables;
     size_t ntables;
-    bool keeps_index;
-    struct column **labels;   /* of each table; NULL once they are copied */
-    struct column **pieces;   /* scratch: a column of each table */
-    struct joining *joinings; /* one a column, and one for the labels */
-    struct column **columns;  /* what they become */
-    size_t nbegun;            /* joinings that have to be ended */
-    size_t nbytes_let_go;     /* since the system got the memory of what was let go */
+    size_t ncolumns; /* with the labels, if they are kept */
+    size_t nvalues;  /* without them */
+    struct joined_table *joined;
+    struct column **pieces;       /* scratch: a column of each table */
+    struct joining *joinings;     /* one a column */
+    struct joining_place *places; /* of each column of each table */
+    size_t *in_order;             /* the columns that have to be added so */
+    size_t nin_order;
+    size_t nranges;
+    struct column **columns;     /* what they become */
+    size_t nbegun;               /* joinings that have to be ended */
+    atomic_size_t nbytes_let_go; /* since the system got the memory of what was let go */
 };
 
 /* What was copied gives its pages to what is still to be copied, by way of the system, each time it
  * is so much. New pages cost several times as much where a virtual machine has to ask for them. */
 #define GIVE_BACK_NBYTES ((size_t)16 << 20)
 
+static struct column *piece_of(const struct table_joining *joining, size_t table, size_t column)
+{
+    return column < joining->nvalues ? joining->tables[table]->columns[column]
+                                     : joining->joined[table].labels;
+}
+
+static dk_status write_labels(void *self, size_t table, dk_error *err)
+{
+    const struct table_joining *joining = self;
+    (void)err;
+    joining->joined[table].labels = table_index_column(joining->tables[table]);
+    return joining->joined[table].labels ? DK_OK : DK_ENOMEM;
+}
+
+static dk_status begin_column(struct table_joining *joining, size_t i)
+{
+    struct joining *column = &joining->joinings[i];
+    for (size_t t = 0; t < joining->ntables; t++)
+        joining->pieces[t] = piece_of(joining, t, i);
+    joining->nbegun++;
+    DK_TRY(joining_begin(column, joining->memory, joining->pieces, joining->ntables));
+    if (!joining_takes_any_order(column)) {
+        joining->in_order[joining->nin_order++] = i;
+        return DK_OK;
+    }
+    for (size_t t = 0; t < joining->ntables; t++)
+        joining->places[t * joining->ncolumns + i] = joining_place(column, joining->pieces[t]);
+    return DK_OK;
+}
+
 static dk_status begin_columns(struct table_joining *joining)
 {
-    size_t ncolumns = (size_t)joining->tables[0]->ncolumns;
-    for (size_t t = 0; joining->keeps_index && t < joining->ntables; t++) {
-        joining->labels[t] = table_index_column(joining->tables[t]);
-        if (!joining->labels[t])
-            return DK_ENOMEM;
-    }
-    for (; joining->nbegun < ncolumns + joining->keeps_index; joining->nbegun++) {
-        size_t i = joining->nbegun;
-        for (size_t t = 0; t < joining->ntables; t++)
-            joining->pieces[t] = i < ncolumns ? joining->tables[t]->columns[i] : joining->labels[t];
-        dk_status status = joining_begin(&joining->joinings[i], joining->memory, joining->pieces,
-                                         joining->ntables);
-        if (status != DK_OK) {
-            joining->nbegun++;
-            return status;
-        }
+    if (!joining->options.drops_index)
+        DK_TRY(parallel_run(joining->tables[0]->index ? NULL : joining->options.parallel,
+                            joining->ntables, write_labels, joining, NULL));
+    for (size_t i = 0; i < joining->ncolumns; i++)
+        DK_TRY(begin_column(joining, i));
+    for (size_t t = 0; t < joining->ntables; t++) {
+        size_t count = (size_t)(joining->tables[t]->nrows / RANGE_ROWS) + 1;
+        joining->joined[t].first_range = joining->nranges;
+        atomic_init(&joining->joined[t].nreaders, count + joining->nin_order);
+        joining->nranges += count;
     }
     return DK_OK;
 }
 
-/* The names of the result are the first table's, so that one stays. */
-static void let_go(struct table_joining *joining, size_t table)
+/* The last reader lets go of a table. The names of the result are the first table's, so that one
+ * stays. */
+static void end_reading(struct table_joining *joining, size_t table)
 {
-    column_unref(joining->labels[table]);
-    joining->labels[table] = NULL;
-    if (!joining->owner || !table)
+    const struct table_owner *owner = joining->options.owner;
+    if (atomic_fetch_sub(&joining->joined[table].nreaders, 1) > 1)
         return;
-    joining->nbytes_let_go += (size_t)dk_table_nbytes(joining->tables[table]);
-    joining->owner->let_go(joining->owner->self, table);
-    if (joining->nbytes_let_go < GIVE_BACK_NBYTES)
+    column_unref(joining->joined[table].labels);
+    joining->joined[table].labels = NULL;
+    if (!owner || !table)
         return;
+    size_t nbytes = (size_t)dk_table_nbytes(joining->tables[table]);
+    owner->let_go(owner->self, table);
+    if (atomic_fetch_add(&joining->nbytes_let_go, nbytes) + nbytes < GIVE_BACK_NBYTES)
+        return;
+    atomic_store(&joining->nbytes_let_go, 0);
     (void)memory_give_back(joining->memory);
-    joining->nbytes_let_go = 0;
 }
 
-static dk_status add_tables(struct table_joining *joining)
+static dk_status add_in_order(struct table_joining *joining, size_t column)
 {
-    size_t ncolumns = (size_t)joining->tables[0]->ncolumns;
     for (size_t t = 0; t < joining->ntables; t++) {
-        for (size_t i = 0; i < ncolumns; i++)
-            DK_TRY(joining_add(&joining->joinings[i], joining->tables[t]->columns[i]));
-        if (joining->keeps_index)
-            DK_TRY(joining_add(&joining->joinings[ncolumns], joining->labels[t]));
-        let_go(joining, t);
+        DK_TRY(joining_add(&joining->joinings[column], piece_of(joining, t, column)));
+        end_reading(joining, t);
     }
+    return DK_OK;
+}
+
+static size_t table_of_range(const struct table_joining *joining, size_t range)
+{
+    size_t low = 0, high = joining->ntables - 1;
+    while (low < high) {
+        size_t middle = high - (high - low) / 2;
+        if (joining->joined[middle].first_range <= range)
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    return low;
+}
+
+static void copy_range(struct table_joining *joining, size_t range)
+{
+    size_t t = table_of_range(joining, range);
+    int64_t first = (int64_t)(range - joining->joined[t].first_range) * RANGE_ROWS;
+    int64_t left = joining->tables[t]->nrows - first;
+    for (size_t i = 0, next = 0; i < joining->ncolumns; i++) {
+        if (next < joining->nin_order && joining->in_order[next] == i)
+            next++;
+        else
+            joining_copy(&joining->joinings[i], piece_of(joining, t, i),
+                         joining->places[t * joining->ncolumns + i], first,
+                         left < RANGE_ROWS ? left : RANGE_ROWS);
+    }
+    end_reading(joining, t);
+}
+
+static dk_status copy_part(void *self, size_t i, dk_error *err)
+{
+    struct table_joining *joining = self;
+    (void)err;
+    if (i < joining->nin_order)
+        return add_in_order(joining, joining->in_order[i]);
+    copy_range(joining, i - joining->nin_order);
     return DK_OK;
 }
 
@@ -114,29 +194,40 @@ static dk_status join_tables(struct table_joining *joining, dk_table **out, dk_e
     int64_t nrows = 0;
     for (size_t t = 0; t < joining->ntables; t++)
         nrows += joining->tables[t]->nrows;
+    if ((double)nrows * (double)joining->ncolumns < PARALLEL_VALUES_MIN)
+        joining->options.parallel = NULL;
     dk_status status = begin_columns(joining);
     if (status == DK_OK)
-        status = add_tables(joining);
+        status = parallel_run(joining->options.parallel, joining->nin_order + joining->nranges,
+                              copy_part, joining, NULL);
     for (size_t i = 0; i < joining->nbegun; i++)
         status = joining_end(&joining->joinings[i], status, &joining->columns[i], err);
     if (status != DK_OK) /* which nothing has told yet if no column was begun */
         return joining->nbegun ? status : error_nomem(err);
     status = table_new(joining->memory, nrows, first->ncolumns, (const char *const *)first->names,
-                       joining->columns, joining->keeps_index ? first->index_name : NULL,
+                       joining->columns, joining->options.drops_index ? NULL : first->index_name,
                        joining->columns[first->ncolumns], first->is_series, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
-static void free_columns(struct memory *memory, struct column **columns, size_t count)
+static void free_joining(struct table_joining *joining)
 {
-    for (size_t i = 0; columns && i < count; i++)
-        column_unref(columns[i]);
-    memory_free(memory, columns, count * sizeof(struct column *));
+    struct memory *memory = joining->memory;
+    size_t ntables = joining->ntables, ncolumns = joining->ncolumns;
+    for (size_t i = 0; joining->columns && i < ncolumns; i++)
+        column_unref(joining->columns[i]);
+    for (size_t t = 0; joining->joined && t < ntables; t++)
+        column_unref(joining->joined[t].labels);
+    memory_free(memory, joining->columns, (joining->nvalues + 1) * sizeof(struct column *));
+    memory_free(memory, joining->in_order, ncolumns * sizeof(size_t));
+    memory_free(memory, joining->places, ntables * ncolumns * sizeof(struct joining_place));
+    memory_free(memory, joining->joinings, ncolumns * sizeof(struct joining));
+    memory_free(memory, joining->pieces, ntables * sizeof(struct column *));
+    memory_free(memory, joining->joined, ntables * sizeof(struct joined_table));
 }
 
-static dk_status concat_tables(struct memory *memory, const struct table_owner *owner,
-                               dk_table *const *tables, size_t ntables, bool keeps_index,
-                               dk_table **out, dk_error *err)
+dk_status table_concat_with(struct memory *memory, struct concat_options options,
+                            dk_table *const *tables, size_t ntables, dk_table **out, dk_error *err)
 {
     if (ntables == 1) {
         *out = dk_table_ref(tables[0]);
@@ -144,39 +235,42 @@ static dk_status concat_tables(struct memory *memory, const struct table_owner *
     }
     for (size_t t = 1; t < ntables; t++)
         DK_TRY(table_check_alike(tables[0], tables[t], err));
-    size_t ncolumns = (size_t)tables[0]->ncolumns + 1;
+    size_t nvalues = (size_t)tables[0]->ncolumns, ncolumns = nvalues + !options.drops_index;
     struct table_joining joining = {
         .memory = memory,
-        .owner = owner,
+        .options = options,
         .tables = tables,
         .ntables = ntables,
-        .keeps_index = keeps_index,
-        .labels = memory_calloc(memory, ntables * sizeof(struct column *)),
+        .ncolumns = ncolumns,
+        .nvalues = nvalues,
+        .joined = memory_calloc(memory, ntables * sizeof(struct joined_table)),
         .pieces = memory_alloc(memory, ntables * sizeof(struct column *)),
         .joinings = memory_alloc(memory, ncolumns * sizeof(struct joining)),
-        .columns = memory_calloc(memory, ncolumns * sizeof(struct column *)),
+        .places = memory_alloc(memory, ntables * ncolumns * sizeof(struct joining_place)),
+        .in_order = memory_alloc(memory, ncolumns * sizeof(size_t)),
+        .columns = memory_calloc(memory, (nvalues + 1) * sizeof(struct column *)),
     };
-    dk_status status = joining.labels && joining.pieces && joining.joinings && joining.columns
+    dk_status status = joining.joined && joining.pieces && joining.joinings && joining.places &&
+                               joining.in_order && joining.columns
                            ? join_tables(&joining, out, err)
                            : error_nomem(err);
-    free_columns(memory, joining.columns, ncolumns);
-    free_columns(memory, joining.labels, ntables);
-    memory_free(memory, joining.pieces, ntables * sizeof(struct column *));
-    memory_free(memory, joining.joinings, ncolumns * sizeof(struct joining));
+    free_joining(&joining);
     return status;
 }
 
 dk_status table_concat_from(struct memory *memory, const struct table_owner *owner,
                             dk_table *const *tables, size_t ntables, dk_table **out, dk_error *err)
 {
-    return concat_tables(memory, owner, tables, ntables, true, out, err);
+    return table_concat_with(memory, (struct concat_options){.owner = owner}, tables, ntables, out,
+                             err);
 }
 
 dk_status table_concat_values(struct memory *memory, const struct table_owner *owner,
                               dk_table *const *tables, size_t ntables, dk_table **out,
                               dk_error *err)
 {
-    return concat_tables(memory, owner, tables, ntables, false, out, err);
+    return table_concat_with(memory, (struct concat_options){NULL, owner, true}, tables, ntables,
+                             out, err);
 }
 
 dk_status table_concat(struct memory *memory, dk_table *const *tables, size_t ntables,

@@ -1,7 +1,7 @@
 /* Sorted tables as one. */
 #include "column/kernels/join/align.h"
 #include "column/kernels/sort/sort_keys.h"
-#include "column/table.h"
+#include "column/parallel_tables.h"
 
 static int label_compare(const struct view *a, int64_t i, const struct view *b, int64_t j)
 {
@@ -57,4 +57,78 @@ dk_status table_unite(struct memory *memory, dk_table *const *tables, size_t nta
     dk_table_unref(all);
     memory_free(memory, starts, nbytes);
     return status;
+}
+
+/* ---- range by range ---- */
+
+#define RANGE_ROWS_MIN 8192
+
+struct uniting {
+    struct memory *memory;
+    dk_table *const *tables;
+    size_t ntables;
+    const struct view *bounds; /* the labels of the largest table */
+    int32_t nranges;
+};
+
+/* The first row of a table in a range. */
+static int64_t find_range(const struct uniting *uniting, const dk_table *table, size_t range)
+{
+    int64_t low = 0, high = table->nrows;
+    if (!range || range == (size_t)uniting->nranges)
+        return range ? high : low;
+    int64_t bound = uniting->bounds->nrows * (int64_t)range / uniting->nranges;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        if (label_compare(&table->index->view, middle, uniting->bounds, bound) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static dk_status unite_range(void *self, size_t range, dk_table **out, dk_error *err)
+{
+    const struct uniting *uniting = self;
+    size_t nbytes = uniting->ntables * sizeof(dk_table *);
+    dk_table **slices = memory_calloc(uniting->memory, nbytes);
+    dk_status status = slices ? DK_OK : DK_ENOMEM;
+    for (size_t i = 0; i < uniting->ntables && status == DK_OK; i++) {
+        dk_table *table = uniting->tables[i];
+        int64_t first = find_range(uniting, table, range);
+        status =
+            table_slice(table, first, find_range(uniting, table, range + 1) - first, &slices[i]);
+    }
+    status = status == DK_OK ? table_unite(uniting->memory, slices, uniting->ntables, out, err)
+                             : error_nomem(err);
+    for (size_t i = 0; slices && i < uniting->ntables; i++)
+        dk_table_unref(slices[i]);
+    memory_free(uniting->memory, slices, nbytes);
+    return status;
+}
+
+dk_status table_unite_in_parallel(struct memory *memory, const struct parallel *parallel,
+                                  dk_table *const *tables, size_t ntables, dk_table **out,
+                                  dk_error *err)
+{
+    struct uniting uniting = {memory, tables, ntables, NULL, 1};
+    int64_t nrows = 0;
+    if (ntables == 1 || are_in_order(tables, ntables))
+        return table_concat_with(memory, (struct concat_options){.parallel = parallel}, tables,
+                                 ntables, out, err);
+    for (size_t i = 0; i < ntables; i++)
+        nrows += tables[i]->nrows;
+    uniting.nranges = parallel_count_parts(parallel, nrows, RANGE_ROWS_MIN);
+    for (size_t i = 0; i < ntables && uniting.nranges > 1; i++) {
+        const struct view *labels = tables[i]->index ? &tables[i]->index->view : NULL;
+        if (!labels || table_has_categories(tables[i]) || view_count_missing(labels))
+            uniting.nranges = 1;
+        else if (!uniting.bounds || labels->nrows > uniting.bounds->nrows)
+            uniting.bounds = labels;
+    }
+    if (uniting.nranges == 1)
+        return table_unite(memory, tables, ntables, out, err);
+    return table_make_in_parts(memory, parallel, (size_t)uniting.nranges, unite_range, &uniting,
+                               out, err);
 }

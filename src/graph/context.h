@@ -54,6 +54,7 @@ struct dk_context {
     void (*describe_cluster)(dk_context *dk, const dk_get_options *options,
                              struct cluster_shape *out);
     int32_t num_workers;
+    bool is_num_workers_given;
     struct thread_pool *threads;           /* NULL: each computation starts its own */
     _Atomic(struct run_watcher *) watcher; /* of local schedulers; NULL: nobody watches */
     _Atomic int64_t csv_blocksize;         /* of files, where none is given; 0: nobody has asked */

@@ -42,6 +42,16 @@ struct source_request {
     int32_t nconditions;
 };
 
+/* The work of a scan that another thread can do meanwhile, such as decompression. */
+struct source_ahead {
+    /* Does a few milliseconds of it. A failure is reported when the scan gets there. */
+    void (*advance)(struct source_ahead *self);
+    /* Notes how far it has come. No other thread uses the scan meanwhile. */
+    void (*mark)(struct source_ahead *self);
+    /* Whether the next batch will probably need nothing behind the mark. */
+    bool (*is_ahead)(const struct source_ahead *self);
+};
+
 enum source_contents { SOURCE_ANY_CONTENTS, SOURCE_NO_NULLS, SOURCE_ONLY_NULLS };
 
 /* What a table's log says of a column, with a row for each file. NULL, or a null: nothing. */
@@ -155,6 +165,14 @@ struct source_type {
     dk_status (*open)(struct memory *memory, const struct source *self, int32_t partition,
                       const int32_t *columns, int32_t ncolumns, struct source_scan **out,
                       dk_error *err);
+    /* Whether a scan of a partition can be narrowed to some of the rows that rows_of() counts.
+     * NULL: none can, and the next is NULL. */
+    bool (*can_narrow)(const struct source *self, int32_t partition);
+    /* Called right after open(). */
+    void (*narrow)(struct source_scan *scan, int64_t first, int64_t nrows);
+    /* `*out` is the scan's, and stays NULL if it has no such work.   Errors: DK_ENOMEM.   NULL: no
+     * scan has. */
+    dk_status (*work_ahead)(struct source_scan *scan, struct source_ahead **out);
     /* Passes over rows, if the next ones are known not to fulfil all conditions, and returns how
      * many. Called before next().   NULL: it never knows. */
     int64_t (*skip)(struct source_scan *scan, const struct source_condition *conditions,

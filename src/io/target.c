@@ -324,40 +324,80 @@ static dk_status cut_part(const struct target *target, dk_table *table, int64_t 
     return status;
 }
 
-static dk_status put_part(struct target *target, dk_table *table, int64_t first, int64_t most,
-                          const char *precisions, dk_error *err)
+/* Parts that are encoded at once, and then written in their order. */
+struct encoding_round {
+    const struct target *target;
+    dk_table *table;
+    const char *precisions;
+    int64_t first; /* row */
+    int64_t most;  /* rows of a part */
+    struct encoded *parts;
+};
+
+/* A part without a schema has nothing to free. */
+static dk_status encode_part(void *self, size_t i, dk_error *err)
 {
+    const struct encoding_round *round = self;
+    const struct target *target = round->target;
+    int64_t first = round->first + (int64_t)i * round->most, left = round->table->nrows - first;
     dk_table *part = NULL;
     struct encoded encoded;
-    int64_t left = table->nrows - first;
-    if (cut_part(target, table, first, left < most ? left : most, &part) != DK_OK)
+    if (cut_part(target, round->table, first, left < round->most ? left : round->most, &part) !=
+        DK_OK)
         return error_nomem(err);
     dk_status status =
         target_encode(target->type, target->path, part, target->options,
-                      (struct encoding_hints){precisions, target->nullables, target->old_schema,
-                                              target->is_data_file},
+                      (struct encoding_hints){round->precisions, target->nullables,
+                                              target->old_schema, target->is_data_file},
                       &encoded, err);
     dk_table_unref(part);
-    DK_TRY(status);
-    status = target_put(target, &encoded, err);
-    encoded_deinit(&encoded);
+    if (status == DK_OK)
+        round->parts[i] = encoded;
+    return status;
+}
+
+static dk_status put_round(struct target *target, struct encoding_round *round, size_t count,
+                           dk_error *err)
+{
+    memset(round->parts, 0, count * sizeof(*round->parts));
+    dk_status status = parallel_run(target->parallel, count, encode_part, round, err);
+    for (struct encoded *part = round->parts; part < round->parts + count; part++) {
+        if (status == DK_OK)
+            status = target_put(target, part, err);
+        if (part->schema)
+            encoded_deinit(part);
+    }
+    round->first += (int64_t)count * round->most;
+    return status;
+}
+
+static dk_status put_parts(struct target *target, struct encoding_round round, dk_error *err)
+{
+    size_t nleft = round.table->nrows ? (size_t)((round.table->nrows - 1) / round.most + 1) : 1;
+    size_t width = target->parallel ? (size_t)target->parallel->nthreads : 1;
+    width = width < nleft ? width : nleft;
+    round.parts = memory_alloc(target->memory, width * sizeof(*round.parts));
+    dk_status status = round.parts ? DK_OK : error_nomem(err);
+    for (size_t count = width; nleft && status == DK_OK; nleft -= count) {
+        count = width < nleft ? width : nleft;
+        status = put_round(target, &round, count, err);
+    }
+    memory_free(target->memory, round.parts, width * sizeof(*round.parts));
     return status;
 }
 
 dk_status target_put_table(struct target *target, dk_table *table, dk_error *err)
 {
     const dk_file_options *options = target->options;
-    int64_t first = 0, most = rows_of_part(options);
+    int64_t most = rows_of_part(options);
     struct text precisions;
     text_init(&precisions, target->memory);
     bool has_parts = target->type->has_precisions && table->nrows > most;
     dk_status status =
         has_parts ? csv_find_precisions(table, options->no_index, &precisions, err) : DK_OK;
-    while (status == DK_OK) {
-        status = put_part(target, table, first, most, precisions.data, err);
-        if ((first += most) >= table->nrows)
-            break;
-    }
+    if (status == DK_OK)
+        status = put_parts(
+            target, (struct encoding_round){target, table, precisions.data, 0, most, NULL}, err);
     text_deinit(&precisions);
     return status;
 }

@@ -9,6 +9,7 @@
 
 #include <cdask/files.h>
 
+#include "base/parallel.h"
 #include "base/text.h"
 #include "base/writer.h"
 #include "column/kernels/strings/words.h"
@@ -41,12 +42,13 @@ struct upload;
 struct target {
     const struct target_type *type;
     struct memory *memory;
-    const dk_file_options *options; /* borrowed */
-    const char *path;               /* borrowed; as the user knows it */
-    const char *nullables;          /* borrowed; as of parquet_write(), set behind target_open() */
-    struct word old_schema;         /* as in encoding_hints, set behind target_open() */
-    bool is_data_file;              /* the same */
-    const char *staged;             /* borrowed; NULL: `path` is a stream */
+    const dk_file_options *options;  /* borrowed */
+    const char *path;                /* borrowed; as the user knows it */
+    const char *nullables;           /* borrowed; as of parquet_write(), set behind target_open() */
+    struct word old_schema;          /* as in encoding_hints, set behind target_open() */
+    bool is_data_file;               /* the same */
+    const struct parallel *parallel; /* the same: for target_put_table() */
+    const char *staged;              /* borrowed; NULL: `path` is a stream */
     struct fs_file file;
     struct upload *upload; /* in its place, for a URL */
     struct text_sum sum;

@@ -325,6 +325,15 @@ static void let_go_of_argument(void *self, size_t arg)
     run->results[needed] = dk_value_null();
 }
 
+/* Given a number of workers, the sync scheduler divides work as so many threads would. That is how
+ * their plans are debugged and modelled. */
+static int32_t count_threads(const struct worker *worker)
+{
+    const struct run *run = worker->run;
+    bool is_given = run->options->num_workers > 0 || run->context->is_num_workers_given;
+    return worker->helpers || (is_given && !worker->is_forked) ? workers_asked_for(run) : 1;
+}
+
 static struct profile *profile_of(struct worker *worker)
 {
     if (worker->run->watcher)
@@ -360,7 +369,7 @@ static dk_status call(struct worker *worker, uint32_t id, struct task_timing *ti
                        .arguments = worker->is_forked ? NULL : &arguments,
                        .helpers = worker->helpers,
                        .timing = worker->helpers ? NULL : timing,
-                       .nthreads = worker->is_forked ? 1 : workers_asked_for(run)};
+                       .nthreads = count_threads(worker)};
     dk_value result = dk_value_null();
     if (memory_has_disk(run->context->memory))
         fetch_args(args, task->nargs);

@@ -1,15 +1,19 @@
 #include "frame/exec/group_tasks.h"
 
 #include "base/memory_room.h"
-#include "column/table.h"
+#include "column/kernels/aggregate/nth_of_columns.h"
+#include "column/parallel_tables.h"
 #include "frame/exec/group_ranges.h"
 #include "frame/exec/hash_aggregate.h"
 #include "frame/exec/pass.h"
 #include "graph/context.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 /* Fewer rows of partials are merged by one task. */
 #define SHARED_MIN 65536
+/* Beyond GROUP_SHARES_MIN, each task gets at least so many: it has to look at all partials. */
+#define SHARE_ROWS 16384
 /* With fewer rows for each group than this, most groups are in one partial only. */
 #define APART_REPEATS 2
 /* frame.combine makes groups that are merged once more. With fewer rows for each group than this,
@@ -38,6 +42,16 @@ static dk_status open_sink(const char *what, const dk_value *args, size_t nargs,
 
 /* ---- frame.combine() ---- */
 
+/* Quantiles keep all their values, so merging them would only copy these. */
+static bool only_grows_by_quantiles(const struct sink *sink)
+{
+    const struct agg_spec *specs = sink->specs.data;
+    for (size_t i = 0; i < sink->specs.count; i++)
+        if (specs[i].agg == AGG_NUNIQUE || specs[i].agg == AGG_CONCAT)
+            return false;
+    return sink_is_holistic(sink);
+}
+
 /* Whether the partials have fewer than `nrepeats` rows for each group, which their first part
  * tells. Keeps the estimate, where it makes one. */
 static dk_status are_apart(struct hash_aggregate *aggregate, int64_t nrepeats, bool *out,
@@ -46,7 +60,7 @@ static dk_status are_apart(struct hash_aggregate *aggregate, int64_t nrepeats, b
     const struct partials *partials = aggregate->partials;
     const struct sink *sink = aggregate->sink;
     struct groups *sample = NULL;
-    *out = false;
+    *out = sink->key == NO_REGISTER && only_grows_by_quantiles(sink);
     if (sink->key == NO_REGISTER || partials->nrows < SHARED_MIN)
         return DK_OK;
     if (partials->nsorted) { /* they have no parts */
@@ -153,7 +167,7 @@ static dk_status finish_by_hash(const struct hash_aggregate *aggregate, int64_t 
 {
     dk_table *table = NULL;
     *result = dk_value_null();
-    if (aggregate->partials->nrows < SHARED_MIN &&
+    if (aggregate->partials->nrows + aggregate->partials->npairs < SHARED_MIN &&
         !aggregate->sink->grouped->aggregation.is_unordered)
         nshares = 1;
     if (number >= nshares)
@@ -190,6 +204,8 @@ static dk_status finish_reduction(const struct hash_aggregate *aggregate, struct
                                   dk_value *result, dk_error *err)
 {
     dk_table *table = NULL;
+    const struct parallel parallel = task_parallel(aggregate->task, 1);
+    groups_select_in_parallel(groups, &parallel);
     DK_TRY(partials_merge(aggregate->partials, aggregate->task, 0, GROUP_PARTS, groups, err));
     DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, groups, &table, err));
     *result = dk_value_table(table);
@@ -207,6 +223,14 @@ static dk_status should_sort(struct hash_aggregate *aggregate, const struct grou
     return are_apart(aggregate, APART_REPEATS, out, err);
 }
 
+/* How many of the tasks that finish sorted groups have work. */
+static int64_t count_used_shares(const struct partials *partials, int64_t nshares)
+{
+    int64_t count = (partials->nrows + partials->npairs) / SHARE_ROWS;
+    count = count < GROUP_SHARES_MIN ? GROUP_SHARES_MIN : count;
+    return count < nshares ? count : nshares;
+}
+
 /* `groups` is an empty state. */
 static dk_status finish_share(struct hash_aggregate *aggregate, struct partials *partials,
                               struct groups *groups, int64_t number, int64_t nshares,
@@ -214,8 +238,13 @@ static dk_status finish_share(struct hash_aggregate *aggregate, struct partials 
 {
     const struct step *row_key = sink_row_key(aggregate->program, aggregate->sink);
     bool sorts = false;
+    *result = dk_value_null();
     if (aggregate->sink->key == NO_REGISTER)
         return finish_reduction(aggregate, groups, result, err);
+    if (!aggregate->sink->grouped->aggregation.is_unordered)
+        nshares = count_used_shares(partials, nshares);
+    if (number >= nshares)
+        return DK_OK;
     DK_TRY(should_sort(aggregate, groups, &sorts, err));
     if (!sorts)
         return finish_by_hash(aggregate, number, nshares, result, err);
@@ -281,8 +310,10 @@ dk_status unite_groups(dk_task *task, const dk_value *args, size_t nargs, dk_val
     if (!tables)
         return error_nomem(err);
     list_tables(args, nargs, tables);
-    dk_status status = count ? table_unite(memory, tables, count, &table, err)
-                             : task_wrong_arguments("frame.unite", err);
+    const struct parallel parallel = task_parallel(task, 1);
+    dk_status status = count
+                           ? table_unite_in_parallel(memory, &parallel, tables, count, &table, err)
+                           : task_wrong_arguments("frame.unite", err);
     memory_free(memory, tables, count * sizeof(*tables));
     if (status == DK_OK)
         *result = dk_value_table(table);

@@ -5,7 +5,9 @@
 #include "column/kernels/hash/key_words.h"
 #include "column/kernels/join/align.h"
 #include "column/kernels/sort/top_k.h"
+#include "column/parallel_tables.h"
 #include "frame/exec/pass.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 /* About so many rows go through one hash table. */
@@ -351,7 +353,7 @@ static dk_status combine_repeating(const struct hash_aggregate *aggregate, int32
 
 static int32_t count_batches(const struct partials *partials, int32_t nparts)
 {
-    int64_t count = partials->nrows / GROUP_PARTS * nparts / BATCH_ROWS + 1;
+    int64_t count = (partials->nrows + partials->npairs) / GROUP_PARTS * nparts / BATCH_ROWS + 1;
     return count < nparts ? (int32_t)count : nparts;
 }
 
@@ -433,9 +435,10 @@ dk_status hash_aggregate_finish(const struct hash_aggregate *aggregate, int32_t 
         tables[i] = items[i].as.table;
         parts[i] = (struct table_rows){.table = tables[i], .nrows = tables[i]->nrows};
     }
+    const struct parallel parallel = task_parallel(aggregate->task, GROUP_PARTS / (to - from));
     dk_status status = aggregate->sink->grouped->aggregation.is_unordered
                            ? table_collect(memory, parts, count, out, err)
-                           : table_unite(memory, tables, count, out, err);
+                           : table_unite_in_parallel(memory, &parallel, tables, count, out, err);
     dk_value_unref(list);
     return status;
 }

@@ -1,7 +1,9 @@
 #include "frame/exec/join_build.h"
 
 #include "base/warnings.h"
+#include "column/parallel_tables.h"
 #include "graph/context.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 /* ---- the rows of all partitions ---- */
@@ -27,6 +29,7 @@ static dk_status concat_partitions(const dk_task *task, const dk_value *args, si
     struct partitions partitions = {task, memory_alloc(memory, end * sizeof(dk_table *)),
                                     memory_alloc(memory, end * sizeof(size_t)), 0};
     const struct table_owner owner = {let_go_of_partition, &partitions};
+    const struct parallel parallel = task_parallel(task, 1);
     dk_status status = partitions.tables && partitions.args ? DK_OK : error_nomem(err);
     for (size_t i = first; status == DK_OK && i < end; i++) {
         if (!args[i].as.table->nrows && (i + 1 < end || partitions.count))
@@ -35,37 +38,14 @@ static dk_status concat_partitions(const dk_task *task, const dk_value *args, si
         partitions.tables[partitions.count++] = args[i].as.table;
     }
     if (status == DK_OK)
-        status = (keeps_index ? table_concat_from : table_concat_values)(
-            memory, &owner, partitions.tables, partitions.count, out, err);
+        status = table_concat_with(memory, (struct concat_options){&parallel, &owner, !keeps_index},
+                                   partitions.tables, partitions.count, out, err);
     memory_free(memory, partitions.args, end * sizeof(size_t));
     memory_free(memory, partitions.tables, end * sizeof(dk_table *));
     return status;
 }
 
 /* ---- the hash table ---- */
-
-struct shared_part {
-    void (*part)(void *arg, size_t i);
-    void *arg;
-};
-
-static dk_status run_part(void *self, size_t i, int32_t lane, dk_error *err)
-{
-    const struct shared_part *shared = self;
-    (void)lane;
-    (void)err;
-    shared->part(shared->arg, i);
-    return DK_OK;
-}
-
-static void share_parts(const void *task, size_t nparts, void (*part)(void *arg, size_t i),
-                        void *arg)
-{
-    struct shared_part shared = {part, arg};
-    const struct task_parts parts = {nparts, INT64_MAX, run_part, &shared, false};
-    dk_status status = task_share(task, &parts, NULL);
-    (void)status; /* no part fails */
-}
 
 /* Probes read from all over the build side, which would be read from disk each time. */
 static void warn_of_large_side(const dk_task *task, dk_table *table)
@@ -110,8 +90,8 @@ dk_status build_side_of_tables(dk_task *task, const dk_value *args, size_t first
 {
     dk_table *rows = NULL;
     DK_TRY(concat_partitions(task, args, first, end, keeps & BUILD_KEEPS_INDEX, &rows, err));
-    const struct build_threads threads = {share_parts, task};
-    const struct join_build_options options = {!(keeps & BUILD_KEEPS_ROWS), &threads};
+    const struct parallel parallel = task_parallel(task, 1);
+    const struct join_build_options options = {!(keeps & BUILD_KEEPS_ROWS), &parallel};
     struct build_side side = {.rows = rows};
     warn_of_large_side(task, rows);
     dk_status status =

@@ -107,6 +107,8 @@ static bool read_all(dk_value value, struct partials *out)
     out->nnumbered += partial->lists.ncolumns > 0;
     out->nsorted += partial->is_sorted;
     out->nrows += partial->tables[0]->nrows + (partial->rows ? partial->rows->nrows : 0);
+    for (size_t i = 1; i < out->ntables; i++)
+        out->npairs += partial->tables[i]->nrows;
     out->count++;
     return true;
 }

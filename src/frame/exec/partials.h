@@ -54,6 +54,7 @@ struct partials {
     dk_table **tables;
     size_t ntables;
     int64_t nrows;    /* all that there is to merge */
+    int64_t npairs;   /* the values of holistic aggregates, besides */
     int64_t nloose;   /* those of them that are rows as they are */
     size_t nnumbered; /* partials whose keys are numbers */
     size_t nsorted;   /* partials whose rows and groups are in order */

@@ -9,6 +9,7 @@
 #include "frame/exec/sinks.h"
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 #include "io/remote/scope.h"
 
@@ -147,33 +148,72 @@ static void skip_rows(struct morsel *morsel, int64_t nrows)
     counters_add(&morsel->counters, COUNTER_SKIPPED, morsel->strip ? 0 : nrows, 0);
 }
 
+/* A scan on its way through one strip. */
+struct scanning {
+    struct walk *walk;
+    const struct source_type *type;
+    struct source_scan *scan;
+    struct source_ahead *ahead; /* NULL: the scan does all its work itself */
+    int64_t nbytes;             /* seen before this morsel */
+    struct source_condition conditions[CONDITIONS_MAX];
+    int32_t nconditions;
+    bool is_over;
+};
+
+static dk_status scan_morsel(struct scanning *scanning, dk_error *err)
+{
+    struct walk *walk = scanning->walk;
+    const struct source_type *type = scanning->type;
+    struct morsel *morsel = &walk->morsel;
+    int64_t begin_ns = task_kernel_begin(walk->task), npassed = 0;
+    DK_TRY(scan_statistics_feed(morsel, walk->kept, &npassed, err));
+    if (npassed) {
+        task_kernel_end(walk->task, type->name, begin_ns, npassed, 0);
+        skip_rows(morsel, npassed);
+        return DK_OK;
+    }
+    if (scanning->nconditions)
+        skip_rows(morsel, type->skip(scanning->scan, scanning->conditions, scanning->nconditions));
+    DK_TRY(type->next(scanning->scan, rows_wanted(walk), &morsel->nrows, err));
+    int64_t nbytes = type->nbytes(scanning->scan);
+    task_kernel_end(walk->task, type->name, begin_ns, morsel->nrows, nbytes - scanning->nbytes);
+    scanning->nbytes = nbytes;
+    if (morsel->nrows)
+        DK_TRY(run_stage(walk, 0, err));
+    morsel->first_row += morsel->nrows;
+    scanning->is_over = !morsel->nrows;
+    return DK_OK;
+}
+
+/* One round of a pipeline of two stages. */
+static dk_status scan_or_advance(void *self, size_t stage, dk_error *err)
+{
+    struct scanning *scanning = self;
+    if (!stage)
+        scanning->ahead->advance(scanning->ahead);
+    while (stage && !scanning->is_over && scanning->ahead->is_ahead(scanning->ahead))
+        DK_TRY(scan_morsel(scanning, err));
+    return DK_OK;
+}
+
 static dk_status walk_rows(struct walk *walk, const struct source_type *type,
                            struct source_scan *scan, dk_error *err)
 {
-    struct morsel *morsel = &walk->morsel;
-    /* Seen before this morsel; opening has read the first already. */
-    int64_t nbytes = morsel->strip ? type->nbytes(scan) : 0;
-    struct source_condition conditions[CONDITIONS_MAX];
-    int32_t count = skip_conditions(walk->program, morsel->input, conditions);
-    while (!has_enough(walk)) {
-        int64_t begin_ns = task_kernel_begin(walk->task), npassed = 0;
-        DK_TRY(scan_statistics_feed(morsel, walk->kept, &npassed, err));
-        if (npassed) {
-            task_kernel_end(walk->task, type->name, begin_ns, npassed, 0);
-            skip_rows(morsel, npassed);
-            continue;
-        }
-        if (count)
-            skip_rows(morsel, type->skip(scan, conditions, count));
-        DK_TRY(type->next(scan, rows_wanted(walk), &morsel->nrows, err));
-        task_kernel_end(walk->task, type->name, begin_ns, morsel->nrows,
-                        type->nbytes(scan) - nbytes);
-        nbytes = type->nbytes(scan);
-        if (!morsel->nrows)
-            return DK_OK;
-        DK_TRY(run_stage(walk, 0, err));
-        morsel->first_row += morsel->nrows;
+    const struct program *program = walk->program;
+    const struct parallel parallel = task_parallel(walk->task, program->ntasks);
+    struct scanning scanning = {.walk = walk, .type = type, .scan = scan};
+    /* Opening has read the first bytes already. */
+    scanning.nbytes = walk->morsel.strip ? type->nbytes(scan) : 0;
+    scanning.nconditions = skip_conditions(program, walk->morsel.input, scanning.conditions);
+    if (type->work_ahead && parallel.nthreads > 1 && !program->limit &&
+        type->work_ahead(scan, &scanning.ahead) != DK_OK)
+        return error_nomem(err);
+    while (scanning.ahead && !scanning.is_over) {
+        DK_TRY(parallel_run(&parallel, 2, scan_or_advance, &scanning, err));
+        scanning.ahead->mark(scanning.ahead);
     }
+    while (!scanning.is_over && !has_enough(walk))
+        DK_TRY(scan_morsel(&scanning, err));
     return DK_OK;
 }
 
@@ -202,6 +242,8 @@ static dk_status walk_source(struct walk *walk, const struct pass_input *input, 
     dk_status status = type->open(program->memory, input->source, input->partition,
                                   program->loads.data, (int32_t)program->loads.count, &scan, err);
     if (status == DK_OK) {
+        if (input->nrows)
+            type->narrow(scan, input->first_row, input->nrows);
         status = walk_scan(walk, type, scan, err);
         type->close(scan);
     }

@@ -17,6 +17,8 @@ struct pass_input {
     int32_t partition;           /* of the source */
     int64_t first_label;         /* of numbered rows of a table */
     int64_t first_position;      /* for STEP_POSITION */
+    int64_t first_row;           /* of a source's partition, only so many rows from there on */
+    int64_t nrows;               /* are read; 0: all are */
 };
 
 /* Runs `program` and gives one value a sink, as a list: a table of collected rows, or what

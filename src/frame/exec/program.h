@@ -91,6 +91,7 @@ struct program {
     struct vector registers;     /* const struct col * of each register */
     int32_t nscalars;
     int32_t njoins;
+    int32_t ntasks; /* that run it; 0: it came from another process */
 };
 
 struct program *program_new(dk_context *dk, const struct rowset *source) DK_NODISCARD;

@@ -170,6 +170,8 @@ static int64_t count_partition_rows(const struct pass_input *input)
     int64_t first_row = 0, nrows = 0;
     if (!input->source)
         return input->tables[0]->nrows;
+    if (input->nrows)
+        return input->nrows;
     if (input->source->type->rows_of)
         (void)input->source->type->rows_of(input->source, input->partition, &first_row, &nrows);
     return nrows;

@@ -1,17 +1,18 @@
 /* The task functions that graphs of frames are made of. */
 #include "column/kernels/join/align.h"
 #include "column/kernels/sort/split.h"
-#include "column/table.h"
+#include "column/parallel_tables.h"
 #include "frame/exec/conform.h"
 #include "frame/delayed.h"
 #include "frame/exec/file.h"
 #include "frame/exec/group_tasks.h"
 #include "frame/exec/join_build.h"
 #include "frame/plan/lower.h"
-#include "frame/exec/pass.h"
+#include "frame/exec/pass_parts.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
 #include "frame/write/tasks.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 static const struct program *program_of(dk_value value)
@@ -75,7 +76,7 @@ static dk_status run_pass(dk_task *task, const dk_value *args, size_t nargs, dk_
     if (program_takes(program, input.source, number, tables, count)) {
         input.scalars = tables + (count - (size_t)program->nscalars);
         input.joins = input.scalars - (size_t)program->njoins * BUILD_SIDE_TABLES;
-        status = pass_run(task, program, &input, result, err);
+        status = pass_run_in_parallel(task, program, &input, result, err);
     } else {
         status = task_wrong_arguments("frame.pass", err);
     }
@@ -118,7 +119,9 @@ static dk_status concat(dk_task *task, const dk_value *args, size_t nargs, dk_va
         tables[i] = item_of(args[i + 1], args[0].as.integer).as.table;
     dk_table *table = NULL;
     const struct table_owner owner = {let_go_of_part, task};
-    dk_status status = table_concat_from(memory, &owner, tables, count, &table, err);
+    const struct parallel parallel = task_parallel(task, 1);
+    dk_status status = table_concat_with(memory, (struct concat_options){&parallel, &owner, false},
+                                         tables, count, &table, err);
     memory_free(memory, tables, count * sizeof(*tables));
     if (status == DK_OK)
         *result = dk_value_table(table);

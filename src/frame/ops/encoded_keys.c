@@ -3,9 +3,12 @@
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/join/align.h"
 #include "column/kernels/sort/row_key.h"
+#include "column/parallel_tables.h"
 #include "frame/ops/make_table.h"
+#include "graph/task_parallel.h"
 
-#define BLOCK_ROWS 2048
+#define BLOCK_ROWS    2048
+#define PART_ROWS_MIN 4096
 
 /* ---- encoding ---- */
 
@@ -102,7 +105,9 @@ static dk_status concat_arguments(struct arguments arguments, const dk_value *ar
         return error_nomem(err);
     for (size_t i = 0; i < count; i++)
         tables[i] = args[arguments.first + i].as.table;
-    dk_status status = table_concat_values(memory, &owner, tables, count, out, err);
+    const struct parallel parallel = task_parallel(arguments.task, 1);
+    dk_status status = table_concat_with(memory, (struct concat_options){&parallel, &owner, true},
+                                         tables, count, out, err);
     memory_free(memory, tables, count * sizeof(dk_table *));
     return status;
 }
@@ -231,30 +236,74 @@ static dk_status sort_by_index(dk_table *table, dk_table **out)
     return status;
 }
 
+struct decoding {
+    dk_table *keys;
+    dk_table *groups;
+    bool keeps_missing;
+    bool is_row_key;
+    int32_t nparts;
+    dk_table **sorted; /* one a part */
+};
+
+static dk_status decode_rows(const struct decoding *decoding, dk_table *groups, dk_table **out)
+{
+    const dk_table *keys = decoding->keys;
+    const struct view *codes = &groups->columns[0]->view;
+    struct column *index = NULL;
+    dk_table *indexed = NULL;
+    dk_status status = decoding->is_row_key
+                           ? make_row_keys(keys, codes, decoding->keeps_missing, &index)
+                           : column_take(keys->memory, &keys->columns[0]->view, codes->data,
+                                         codes->nrows, &index, NULL);
+    if (status == DK_OK)
+        status = table_relabel(groups, keys->ncolumns, NULL, index, &indexed);
+    if (status == DK_OK)
+        status = sort_by_index(indexed, out);
+    column_unref(index);
+    dk_table_unref(indexed);
+    return status;
+}
+
+static dk_status decode_part(void *self, size_t i, dk_error *err)
+{
+    const struct decoding *decoding = self;
+    int64_t first = first_row_of_part(decoding->groups->nrows, (int32_t)i, decoding->nparts);
+    int64_t end = first_row_of_part(decoding->groups->nrows, (int32_t)i + 1, decoding->nparts);
+    dk_table *groups = NULL;
+    dk_status status = table_window(decoding->groups, first, end - first, &groups);
+    if (status == DK_OK)
+        status = decode_rows(decoding, groups, &decoding->sorted[i]);
+    dk_table_unref(groups);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
 dk_status decode_group_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                             dk_error *err)
 {
-    (void)task;
     if (nargs != 4 || args[0].kind != DK_KIND_BOOL || args[1].kind != DK_KIND_BOOL ||
         args[2].kind != DK_KIND_TABLE || args[3].kind != DK_KIND_TABLE ||
         !are_codes_of(args[3].as.table, args[2].as.table))
         return task_wrong_arguments("frame.decode_keys", err);
-    dk_table *keys = args[2].as.table, *groups = args[3].as.table, *indexed = NULL, *sorted = NULL;
-    const struct view *codes = &groups->columns[0]->view;
-    struct column *index = NULL;
-    dk_status status = args[1].as.boolean ? make_row_keys(keys, codes, args[0].as.boolean, &index)
-                                          : column_take(keys->memory, &keys->columns[0]->view,
-                                                        codes->data, codes->nrows, &index, NULL);
-    if (status == DK_OK)
-        status = table_relabel(groups, keys->ncolumns, NULL, index, &indexed);
-    if (status == DK_OK)
-        status = sort_by_index(indexed, &sorted);
-    column_unref(index);
-    dk_table_unref(indexed);
-    if (status != DK_OK)
+    struct memory *memory = args[2].as.table->memory;
+    const struct parallel parallel = task_parallel(task, 1);
+    struct decoding decoding = {
+        args[2].as.table, args[3].as.table, args[0].as.boolean, args[1].as.boolean, 1, NULL};
+    dk_table *united = NULL;
+    if (!table_has_categories(decoding.groups))
+        decoding.nparts = parallel_count_parts(&parallel, decoding.groups->nrows, PART_ROWS_MIN);
+    size_t count = (size_t)decoding.nparts;
+    decoding.sorted = memory_calloc(memory, count * sizeof(dk_table *));
+    if (!decoding.sorted)
         return error_nomem(err);
-    *result = dk_value_table(sorted);
-    return DK_OK;
+    dk_status status = parallel_run(&parallel, count, decode_part, &decoding, err);
+    if (status == DK_OK)
+        status = table_unite_in_parallel(memory, &parallel, decoding.sorted, count, &united, err);
+    for (size_t i = 0; i < count; i++)
+        dk_table_unref(decoding.sorted[i]);
+    memory_free(memory, decoding.sorted, count * sizeof(dk_table *));
+    if (status == DK_OK)
+        *result = dk_value_table(united);
+    return status;
 }
 
 static dk_status emit_decode_keys(struct regroup_job *job)

@@ -368,6 +368,7 @@ static dk_status emit_pass(struct emission *emission, struct pass *pass)
     dk_value program = dk_value_null();
     dk_value file = dk_value_null();
     struct program *owned = pass->program;
+    owned->ntasks = pass->npartitions;
     program_hold(owned);
     struct vector args;
     vector_init(&args, memory, sizeof(dk_value));

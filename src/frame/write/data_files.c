@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
 #include "frame/write/folders.h"
+#include "graph/task_parallel.h"
 #include "io/parquet.h"
 #include "io/parquet/dataset.h"
 #include "io/parquet/write.h"
@@ -131,6 +132,8 @@ static dk_status write_data_file(void *self, dk_table *rows, const char *folder,
         return error_errno(err, error, path.text);
     DK_TRY(target_open(&target, rows->memory, &parquet_target, path.text,
                        is_local ? path.text : NULL, &plan->file, err));
+    const struct parallel parallel = task_parallel(writer->job.task, SIBLINGS_UNKNOWN);
+    target.parallel = &parallel;
     target.nullables = plan->nullables;
     target.old_schema = plan->old_schema;
     target.is_data_file = true;

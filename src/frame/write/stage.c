@@ -4,6 +4,7 @@
 #include "frame/write/folders.h"
 #include "frame/write/tasks.h"
 #include "frame/write/written.h"
+#include "graph/task_parallel.h"
 #include "io/commit/unstaged.h"
 #include "io/parquet/dataset.h"
 
@@ -69,6 +70,8 @@ static dk_status stage_file(void *self, dk_table *rows, const char *folder, dk_e
         DK_TRY(staging_new_file(&stage->staging, &staged, err));
     DK_TRY(target_open(&target, rows->memory, type, final_path(stage, folder, &path),
                        is_staged ? staged.text : NULL, &stage->options, err));
+    const struct parallel parallel = task_parallel(stage->job.task, SIBLINGS_UNKNOWN);
+    target.parallel = &parallel;
     target.nullables = stage->nullables;
     target.old_schema = stage->job.plan.old_schema;
     DK_TRY(target_close(&target, put_rows(stage, &target, rows, err), err));

@@ -1,6 +1,6 @@
 /* CSV files as a source of rows, which is how the engine reads them. */
 #include "column/nullable.h"
-#include "io/csv/plan.h"
+#include "io/csv/read_ahead.h"
 
 static struct csv_source *csv_of(struct source *source)
 {
@@ -79,6 +79,12 @@ static struct source *source_of_file(struct source *self, int32_t number)
     return part ? &part->source : NULL;
 }
 
+static struct source *split_blocks(struct source *self, int32_t nparts, int64_t nrows_min)
+{
+    struct csv_source *split = csv_source_split(csv_of(self), nparts, nrows_min);
+    return split ? &split->source : NULL;
+}
+
 static dk_status write_source(const struct source *self, struct writer *out, dk_error *err)
 {
     return csv_source_put(read_only_csv_of(self), out, err);
@@ -101,6 +107,11 @@ static dk_status open_block(struct memory *memory, const struct source *self, in
     DK_TRY(csv_scan_open(memory, read_only_csv_of(self), partition, columns, count, &scan, err));
     *out = (struct source_scan *)scan;
     return DK_OK;
+}
+
+static dk_status decompress_ahead(struct source_scan *scan, struct source_ahead **out)
+{
+    return csv_ahead_open(csv_scan_input(csv_scan_of(scan)), out);
 }
 
 static dk_status find_rows(struct source_scan *scan, int64_t max_rows, int64_t *nrows,
@@ -141,9 +152,11 @@ const struct source_type csv_files = {
     .file_of = file_of_block,
     .path = first_path,
     .file = source_of_file,
+    .split = split_blocks,
     .put = write_source,
     .get = read_source,
     .open = open_block,
+    .work_ahead = decompress_ahead,
     .next = find_rows,
     .load = convert_columns,
     .nbytes = count_bytes_read,

@@ -1,6 +1,7 @@
 /* Blocks. */
 #include "io/csv/blocks.h"
 
+#include "io/csv/nearby_row.h"
 #include "io/remote/remote_file.h"
 
 __extension__ typedef __int128 wide;
@@ -54,8 +55,10 @@ dk_status csv_blocks_divide(struct csv_source *source, dk_error *err)
     source->blocks = arena_alloc(&source->arena, count * sizeof *source->blocks);
     source->lines = arena_alloc(&source->arena, count * sizeof *source->lines);
     source->starts = arena_alloc(&source->arena, count * sizeof *source->starts);
-    source->told = arena_calloc(&source->arena, sizeof(*source->told));
-    if (!source->blocks || !source->lines || !source->starts || !source->told)
+    source->quotes = arena_calloc(&source->arena, count * sizeof *source->quotes);
+    if (!source->told)
+        source->told = arena_calloc(&source->arena, sizeof(*source->told));
+    if (!source->blocks || !source->lines || !source->starts || !source->quotes || !source->told)
         return error_nomem(err);
     for (int32_t i = 0; i < source->nfiles; i++)
         divide_file(source, i);
@@ -70,15 +73,20 @@ dk_status csv_blocks_plan(struct csv_source *source, dk_error *err)
     return csv_blocks_divide(source, err);
 }
 
-/* Two scans may find the same start at once, and find the same. */
-static dk_status find_start(struct csv_rows *rows, struct memory *memory,
-                            const struct csv_source *source, int32_t block, dk_error *err)
+static int32_t find_known_block(const struct csv_source *source, int32_t block)
+{
+    while (atomic_load(&source->starts[block]) < 0)
+        block--;
+    return block;
+}
+
+/* Reads on from a row that starts in block `known` or just before it. Two scans may find the same
+ * start at once, and find the same. */
+static dk_status read_to_block(struct csv_rows *rows, struct memory *memory,
+                               const struct csv_source *source, int32_t known, int64_t start,
+                               int32_t block, dk_error *err)
 {
     const struct csv_file *file = &source->files[source->blocks[block].file];
-    int32_t known = block;
-    int64_t start = atomic_load(&source->starts[known]);
-    while (start < 0)
-        start = atomic_load(&source->starts[--known]);
     DK_TRY(csv_rows_open(rows, memory, source, file, start, err));
     while (known < block) {
         known++;
@@ -92,6 +100,53 @@ static dk_status find_start(struct csv_rows *rows, struct memory *memory,
         atomic_store(&source->starts[known], start);
     }
     return DK_OK;
+}
+
+/* The first of the blocks right before `block` that have no quote, as far back as a known start. */
+static dk_status find_unquoted_blocks(struct memory *memory, const struct csv_source *source,
+                                      int32_t block, int32_t *out, dk_error *err)
+{
+    for (*out = block; atomic_load(&source->starts[*out]) < 0; --*out) {
+        bool has_quotes = true;
+        DK_TRY(csv_block_has_quotes(memory, source, *out - 1, &has_quotes, err));
+        if (has_quotes)
+            break;
+    }
+    return DK_OK;
+}
+
+/* `outside` as for csv_nearby_row(). */
+static dk_status open_nearby(struct csv_rows *rows, struct memory *memory,
+                             const struct csv_source *source, int32_t block, int64_t outside,
+                             dk_error *err)
+{
+    int64_t start = -1;
+    DK_TRY(csv_nearby_row(memory, source, block, outside, &start, err));
+    int32_t known = start < 0 ? find_known_block(source, block) : block - 1;
+    return read_to_block(rows, memory, source, known,
+                         start < 0 ? atomic_load(&source->starts[known]) : start, block, err);
+}
+
+/* Scans that begin at once would each read all that is before their blocks. So the bytes nearby
+ * settle it where they can: by their quotes, or because there has been none since a known start. */
+static dk_status find_start(struct csv_rows *rows, struct memory *memory,
+                            const struct csv_source *source, int32_t block, dk_error *err)
+{
+    int32_t known = find_known_block(source, block), unquoted = block;
+    int64_t start = atomic_load(&source->starts[known]), nearby = -1;
+    if (known == block || source->files[source->blocks[block].file].remote)
+        return read_to_block(rows, memory, source, known, start, block, err);
+    DK_TRY(csv_nearby_row(memory, source, block, INT64_MAX, &nearby, err));
+    if (nearby >= 0)
+        return read_to_block(rows, memory, source, block - 1, nearby, block, err);
+    DK_TRY(find_unquoted_blocks(memory, source, block, &unquoted, err));
+    if (atomic_load(&source->starts[unquoted]) < 0) {
+        DK_TRY(open_nearby(rows, memory, source, unquoted, INT64_MAX, err));
+        if (unquoted == block)
+            return DK_OK;
+        csv_rows_close(rows);
+    }
+    return open_nearby(rows, memory, source, block, atomic_load(&source->starts[unquoted]), err);
 }
 
 dk_status csv_blocks_open(struct csv_rows *rows, struct memory *memory,

@@ -11,10 +11,9 @@ dk_status csv_blocks_plan(struct csv_source *source, dk_error *err) DK_NODISCARD
 /* The same when nblocks and those of the files are known. */
 dk_status csv_blocks_divide(struct csv_source *source, dk_error *err) DK_NODISCARD;
 
-/* Opens `rows` at the first row of block `block`, with its limit set. A block that is not its
- * file's first is found from the nearest block whose start is known, since only the bytes before it
- * tell whether a line end is inside quotes; chunks without quotes are passed over at the speed of
- * memory. */
+/* Opens `rows` at the first row of block `block`, with its limit set. Only the bytes before a line
+ * end tell whether it is inside quotes. Where those nearby do not (nearby_row.h), the file is read
+ * from the nearest block whose start is known. */
 dk_status csv_blocks_open(struct csv_rows *rows, struct memory *memory,
                           const struct csv_source *source, int32_t block,
                           dk_error *err) DK_NODISCARD;

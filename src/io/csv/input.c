@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "io/csv/dialect.h"
+#include "io/csv/read_ahead.h"
 #include "platform/files.h"
 #include "platform/libc.h"
 
@@ -83,7 +84,9 @@ dk_status csv_input_bytes(struct csv_input *input, char *out, size_t nbytes, siz
         input->nfirst -= (uint32_t)nfirst;
         memmove(input->first, input->first + nfirst, input->nfirst);
     }
-    DK_TRY(csv_decoder_read(input->decoder, input, out + nfirst, nbytes - nfirst, ngot, err));
+    DK_TRY(input->ahead
+               ? csv_ahead_read(input->ahead, out + nfirst, nbytes - nfirst, ngot, err)
+               : csv_decoder_read(input->decoder, input, out + nfirst, nbytes - nfirst, ngot, err));
     *ngot += nfirst;
     return DK_OK;
 }
@@ -147,9 +150,11 @@ dk_status csv_input_open(struct csv_input *input, struct memory *memory,
 void csv_input_close(struct csv_input *input)
 {
     fs_input_close(&input->raw);
+    csv_ahead_free(input->ahead);
     csv_decoder_free(input->decoder);
     csv_transcoder_free(input->transcoder);
     csv_dialect_free(input->dialect);
+    input->ahead = NULL;
     input->decoder = NULL;
     input->transcoder = NULL;
     input->dialect = NULL;

@@ -9,6 +9,7 @@
 #include "io/csv/plan.h"
 #include "io/csv/transcode.h"
 
+struct csv_ahead;
 struct csv_dialect;
 
 struct csv_input {
@@ -16,8 +17,9 @@ struct csv_input {
     const struct csv_file *file;
     struct fs_input raw;         /* closed for a file in memory */
     int64_t at;                  /* offset of the next byte in the file */
-    int64_t nread;               /* file bytes read so far */
+    _Atomic int64_t nread;       /* file bytes read so far */
     struct csv_decoder *decoder; /* NULL: the file is plain */
+    struct csv_ahead *ahead;     /* NULL: only the reader calls the decoder */
     /* Decompressed bytes that were looked at, but not yet given out. */
     char first[FOREIGN_NBYTES];
     uint32_t nfirst;

@@ -41,6 +41,8 @@ struct csv_block {
     int64_t nbytes;
 };
 
+enum csv_quotes { CSV_QUOTES_UNKNOWN, CSV_NO_QUOTES, CSV_HAS_QUOTES };
+
 /* How sure a column's type is decides what an error advises. */
 enum csv_origin { CSV_INFERRED, CSV_GIVEN, CSV_DATE, CSV_PATH };
 
@@ -76,10 +78,12 @@ struct csv_source {
     const dk_warnings *warnings; /* who is told; NULL: nobody, as in other processes */
     struct csv_source *whole;    /* what it is one file of, and whose arrays it uses; NULL: none */
     int32_t first_file;          /* its number there */
+    struct csv_source *unsplit;  /* whose files it has in smaller blocks; NULL: none */
     struct arena arena;          /* every string and array below */
     /* Where the first row of each block starts; -1 while nobody has looked. Atomic and no lock, so
      * that a process forked meanwhile finds none taken. */
     _Atomic int64_t *starts;
+    _Atomic uint8_t *quotes; /* enum csv_quotes of each block */
     struct csv_told *told;
     /* How many lines end before that row; -1 while nobody has counted. */
     _Atomic int64_t *lines;
@@ -110,6 +114,15 @@ dk_status csv_source_open_files(struct memory *memory, const dk_warnings *warnin
                                 const char *const *paths, size_t npaths,
                                 const dk_csv_options *options, struct csv_source **out,
                                 dk_error *err) DK_NODISCARD;
+
+/* split() of io/source.h.   (split.c) */
+struct csv_source *csv_source_split(struct csv_source *source, int32_t nparts,
+                                    int64_t nrows_min) DK_NODISCARD;
+/* A source without files that borrows the settings and columns of `source`; NULL: out of memory. */
+struct csv_source *csv_source_like(const struct csv_source *source) DK_NODISCARD;
+
+/* Its input, for work_ahead() of io/source.h.   (scan.c) */
+struct csv_input *csv_scan_input(struct csv_scan *scan);
 
 /* What csv_files.free calls. */
 void csv_source_free(struct source *self);

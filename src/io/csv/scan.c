@@ -147,6 +147,11 @@ void csv_scan_close(struct csv_scan *scan)
     memory_free(memory, scan, sizeof *scan);
 }
 
+struct csv_input *csv_scan_input(struct csv_scan *scan)
+{
+    return &scan->rows.input;
+}
+
 int64_t csv_scan_nbytes(const struct csv_scan *scan)
 {
     return scan->nread + scan->rows.input.nread;

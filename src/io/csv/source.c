@@ -264,6 +264,7 @@ void csv_source_free(struct source *self)
 {
     struct csv_source *source = (struct csv_source *)self;
     csv_source_unref(source->whole);
+    csv_source_unref(source->unsplit);
     column_unref(source->paths);
     arena_deinit(&source->arena);
     memory_free(source->memory, source, sizeof *source);
@@ -288,25 +289,34 @@ static struct csv_block *blocks_of(struct csv_source *part, const struct csv_fil
     return blocks;
 }
 
+struct csv_source *csv_source_like(const struct csv_source *source)
+{
+    struct csv_source *like = source_new(source->memory, source->tuning);
+    if (!like)
+        return NULL;
+    like->warnings = source->warnings;
+    like->told = source->told;
+    like->options = source->options;
+    like->words = source->words;
+    like->charset = source->charset;
+    like->columns = source->columns;
+    like->ncolumns = source->ncolumns;
+    like->paths = source->paths ? column_ref(source->paths) : NULL;
+    like->token = source->token;
+    return like;
+}
+
 struct csv_source *csv_source_file(struct csv_source *source, int32_t number)
 {
     const struct csv_file *file = &source->files[number];
-    struct csv_source *part = source_new(source->memory, source->tuning);
+    struct csv_source *part = csv_source_like(source);
     if (!part)
         return NULL;
     part->whole = csv_source_ref(source);
-    part->warnings = source->warnings;
     part->first_file = source->first_file + number;
     part->starts = source->starts + file->first_block;
-    part->told = source->told;
+    part->quotes = source->quotes + file->first_block;
     part->lines = source->lines + file->first_block;
-    part->options = source->options;
-    part->words = source->words;
-    part->charset = source->charset;
-    part->columns = source->columns;
-    part->ncolumns = source->ncolumns;
-    part->paths = source->paths ? column_ref(source->paths) : NULL;
-    part->token = source->token;
     part->nfiles = 1;
     part->nblocks = file->nblocks;
     part->files = arena_alloc(&part->arena, sizeof(*part->files));

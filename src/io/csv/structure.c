@@ -131,6 +131,34 @@ uint32_t csv_structure_open_quote(const char *bytes, uint32_t begin, uint32_t en
     return state == IN_QUOTES ? open : end;
 }
 
+static enum state next_state(enum state state, const char *bytes, uint32_t at, char separator,
+                             bool return_is_text)
+{
+    if (state == IN_QUOTES)
+        return bytes[at] == '"' ? QUOTE_IN_QUOTES : IN_QUOTES;
+    if (bytes[at] == separator || ends_line(bytes, at, return_is_text))
+        return FIELD_START;
+    return state_after(state, bytes[at]);
+}
+
+/* The machine runs from all its states at once. A line end that none of them finds in quotes ends a
+ * row, whatever came before. */
+uint32_t csv_structure_certain_row(const char *bytes, uint32_t end, char separator,
+                                   bool return_is_text)
+{
+    enum state states[] = {FIELD_START, IN_FIELD, IN_QUOTES, QUOTE_IN_QUOTES};
+    for (uint32_t at = 0; at < end; at++) {
+        bool ends_row = bytes[at] == '\n';
+        for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++) {
+            states[i] = next_state(states[i], bytes, at, separator, return_is_text);
+            ends_row &= states[i] == FIELD_START;
+        }
+        if (ends_row)
+            return at + 1;
+    }
+    return 0;
+}
+
 static void find_scalar(struct csv_structure *structure, const char *bytes, uint32_t begin,
                         uint32_t end, char separator)
 {

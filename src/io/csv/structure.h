@@ -61,4 +61,9 @@ static inline uint32_t csv_structure_tail(const struct csv_structure *structure)
     return structure->ends[(ptrdiff_t)nends - 1] + 1;
 }
 
+/* The start of a row among bytes that begin anywhere in a file and end with a line feed; 0: what
+ * came before them decides about each. */
+uint32_t csv_structure_certain_row(const char *bytes, uint32_t end, char separator,
+                                   bool return_is_text);
+
 #endif

@@ -91,6 +91,11 @@ void json_scan_close(struct json_scan *scan)
     memory_free(memory, scan, sizeof(*scan));
 }
 
+struct csv_input *json_scan_input(struct json_scan *scan)
+{
+    return &scan->reader.input;
+}
+
 int64_t json_scan_nbytes(const struct json_scan *scan)
 {
     return scan->reader.input.nread;

@@ -16,6 +16,7 @@ dk_status json_scan_next(struct json_scan *scan, int64_t max_rows, int64_t *nrow
 dk_status json_scan_load(struct json_scan *scan, int32_t first, int32_t ncolumns,
                          const int32_t *rows, int64_t nrows, struct vec *vecs,
                          dk_error *err) DK_NODISCARD;
+struct csv_input *json_scan_input(struct json_scan *scan);
 int64_t json_scan_nbytes(const struct json_scan *scan);
 void json_scan_close(struct json_scan *scan);
 

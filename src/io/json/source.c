@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/nullable.h"
+#include "io/csv/read_ahead.h"
 #include "io/json/scan.h"
 
 static const struct json_source *json_of(const struct source *self)
@@ -134,22 +135,38 @@ static const char *first_path(const struct source *self)
     return csv_source_path(json_of(self)->files, 0);
 }
 
-static struct source *source_of_file(struct source *self, int32_t number)
+/* A source with the columns of `whole`. Takes `files`; NULL: out of memory. */
+static struct json_source *source_with_files(struct json_source *whole, struct csv_source *files)
 {
-    struct json_source *whole = (struct json_source *)self;
-    struct json_source *part = json_new(whole->memory);
-    if (!part)
+    struct json_source *part = files ? json_new(whole->memory) : NULL;
+    if (!part) {
+        csv_source_unref(files);
         return NULL;
-    source_ref(self);
+    }
+    source_ref(&whole->source);
     part->whole = whole;
     part->columns = whole->columns;
     part->ncolumns = whole->ncolumns;
     part->token = whole->token;
-    part->files = csv_source_file(whole->files, number);
-    if (part->files)
-        return &part->source;
-    source_unref(&part->source);
-    return NULL;
+    part->files = files;
+    return part;
+}
+
+static struct source *source_of_file(struct source *self, int32_t number)
+{
+    struct json_source *whole = (struct json_source *)self;
+    struct json_source *part = source_with_files(whole, csv_source_file(whole->files, number));
+    return part ? &part->source : NULL;
+}
+
+static struct source *split_blocks(struct source *self, int32_t nparts, int64_t nrows_min)
+{
+    struct json_source *whole = (struct json_source *)self;
+    struct json_source *split =
+        source_with_files(whole, csv_source_split(whole->files, nparts, nrows_min));
+    if (split)
+        make_token(split);
+    return split ? &split->source : NULL;
 }
 
 static dk_status open_block(struct memory *memory, const struct source *self, int32_t partition,
@@ -161,6 +178,11 @@ static dk_status open_block(struct memory *memory, const struct source *self, in
     DK_TRY(json_scan_open(json_of(self), partition, columns, ncolumns, &scan, err));
     *out = (struct source_scan *)scan;
     return DK_OK;
+}
+
+static dk_status decompress_ahead(struct source_scan *scan, struct source_ahead **out)
+{
+    return csv_ahead_open(json_scan_input((struct json_scan *)scan), out);
 }
 
 static dk_status find_rows(struct source_scan *scan, int64_t max_rows, int64_t *nrows,
@@ -266,9 +288,11 @@ const struct source_type json_files = {
     .file_of = file_of_block,
     .path = first_path,
     .file = source_of_file,
+    .split = split_blocks,
     .put = write_source,
     .get = read_source,
     .open = open_block,
+    .work_ahead = decompress_ahead,
     .next = find_rows,
     .load = convert_columns,
     .nbytes = count_bytes_read,

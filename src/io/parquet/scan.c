@@ -31,7 +31,7 @@ struct parquet_scan {
     int32_t ncolumns;
     struct parquet_reader *readers; /* one a column; those of paths and labels do nothing */
     struct lane *lanes;             /* as many */
-    int64_t begin; /* of the partition, in rows of the file */
+    int64_t begin;                  /* of the partition, in rows of the file */
     int64_t end;
     int64_t batch; /* the first row of the batch, in the file, */
     int64_t row;   /* and the one behind its last */
@@ -174,6 +174,14 @@ dk_status parquet_scan_open(struct memory *memory, const struct source *self, in
     else
         parquet_scan_close((struct source_scan *)scan);
     return status;
+}
+
+void parquet_scan_narrow(struct source_scan *self, int64_t first, int64_t nrows)
+{
+    struct parquet_scan *scan = (struct parquet_scan *)self;
+    scan->begin += first;
+    scan->end = scan->begin + nrows;
+    go_to_begin(scan);
 }
 
 static void forget_pages(struct parquet_scan *scan)

@@ -1,5 +1,6 @@
 /* Opening Parquet files, sending them to other processes, and the table of what the engine asks. */
 #include "column/nullable.h"
+#include "io/fs/fs.h"
 #include "io/parquet/estimates.h"
 #include "io/parquet/nulls.h"
 #include "io/parquet/partition_keys.h"
@@ -282,6 +283,15 @@ static const char *rows_of_partition(const struct source *self, int32_t partitio
     return source->files[rows->file - source->first_file].path;
 }
 
+/* A remote partition is fetched as a whole, and the order of labels is checked from row to row. */
+static bool can_narrow(const struct source *self, int32_t partition)
+{
+    const struct parquet_source *source = parquet_of(self);
+    const struct parquet_file *file =
+        &source->files[source->partitions[partition].file - source->first_file];
+    return !fs_is_url(file->path) && !source->is_ordered && !file->deleted.count;
+}
+
 static const char *first_path(const struct source *self)
 {
     return parquet_of(self)->files[0].path;
@@ -394,6 +404,8 @@ const struct source_type parquet_files = {
     .put = parquet_source_put,
     .get = parquet_source_get,
     .open = parquet_scan_open,
+    .can_narrow = can_narrow,
+    .narrow = parquet_scan_narrow,
     .skip = parquet_scan_skip,
     .next = parquet_scan_next,
     .load = parquet_scan_load,

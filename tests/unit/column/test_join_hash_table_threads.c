@@ -1,36 +1,9 @@
 /* Each kind of directory finds the rows that a sort finds, and damaged tables do no harm. */
-#include <pthread.h>
-
 #include "column/kernels/join/join_table_layout.h"
 #include "kernels_support.h"
+#include "support/two_threads.h"
 
 #define NROWS 200000 /* several chunks and radix partitions */
-
-struct runner {
-    void (*part)(void *arg, size_t i);
-    void *arg;
-    size_t nparts;
-    atomic_size_t next;
-};
-
-static void *run_next_parts(void *self)
-{
-    struct runner *runner = self;
-    for (size_t i = runner->next++; i < runner->nparts; i = runner->next++)
-        runner->part(runner->arg, i);
-    return NULL;
-}
-
-static void run_in_two_threads(const void *self, size_t nparts, void (*part)(void *arg, size_t i),
-                               void *arg)
-{
-    struct runner runner = {part, arg, nparts, 0};
-    pthread_t other;
-    (void)self;
-    assert_int_equal(pthread_create(&other, NULL, run_next_parts, &runner), 0);
-    run_next_parts(&runner);
-    pthread_join(other, NULL);
-}
 
 /* Row i has the key number `numbers[i]`, which is below NROWS. */
 struct keys {
@@ -121,7 +94,7 @@ static void test_all_directories_find_all_matches_in_order(void **state)
                  {1, 1000003, DIRECTORY_HASHED},
                  {2, 100003, DIRECTORY_HASHED},
                  {2, INT64_C(1) << 40, DIRECTORY_HASHED}};
-    const struct build_threads threads = {run_in_two_threads, NULL};
+    const struct parallel threads = {run_in_two_threads, NULL, 8};
     struct memory *memory = memory_new(NULL, 0);
     struct keys build = {.numbers = malloc(NROWS * sizeof(int64_t))};
     struct keys probe = {.numbers = malloc(NROWS * sizeof(int64_t))};
@@ -129,7 +102,7 @@ static void test_all_directories_find_all_matches_in_order(void **state)
     (void)state;
     for (size_t n = 0; n < LAYOUTS * sizeof(cases) / sizeof(*cases); n++) {
         struct join_table table;
-        const struct join_build_options options = {.threads = n % 2 ? &threads : NULL};
+        const struct join_build_options options = {.parallel = n % 2 ? &threads : NULL};
         for (int64_t i = 0; i < NROWS; i++) {
             build.numbers[i] = draw_number((enum layout)(n % LAYOUTS), i, &seed);
             probe.numbers[i] = i;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/kernels/aggregate/groups_private.h"
+#include "column/kernels/aggregate/nth_of_columns.h"
 
 /* Feeds one state its columns of a block of partial rows. */
 static dk_status merge_state(struct groups *groups, struct group_state *state,
@@ -92,6 +93,8 @@ static dk_status merge_pairs(struct groups *groups, struct group_state *state,
                              const dk_table *table, const struct merged_rows *merged)
 {
     const struct view *values = &table->columns[groups->has_key]->view;
+    if (group_values_keep_columns(state))
+        return group_values_add_column(state, table->columns[0]);
     DK_TRY(state->ops->begin(state, values));
     for (int64_t start = 0; start < table->nrows; start += GROUP_BLOCK) {
         int64_t left = table->nrows - start, n = left < GROUP_BLOCK ? left : GROUP_BLOCK;

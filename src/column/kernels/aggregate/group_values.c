@@ -2,9 +2,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/vector.h"
 #include "column/kernels/sort/arrange.h"
-#include "column/kernels/aggregate/group_state.h"
-#include "column/kernels/aggregate/nth_value.h"
+#include "column/kernels/aggregate/groups_private.h"
+#include "column/kernels/aggregate/nth_of_columns.h"
 #include "column/kernels/sort/sort_keys.h"
 
 #define CAPACITY_MIN 64
@@ -24,6 +25,9 @@ struct values_state {
     int64_t count;
     struct block numbers; /* uint64_t, see sort_keys.h */
     struct block owners;  /* uint32_t: the group of each */
+    /* In place of these, see groups_select_in_parallel(); NULL: values are copied. */
+    const struct parallel *parallel;
+    struct vector columns; /* struct column * */
     uint32_t groups[GROUP_BLOCK];
     struct sort_key keys[GROUP_BLOCK + 1];
 };
@@ -31,6 +35,9 @@ struct values_state {
 static void values_free(struct group_state *state)
 {
     struct values_state *values = (struct values_state *)state;
+    for (size_t i = 0; i < values->columns.count; i++)
+        column_unref(((struct column **)values->columns.data)[i]);
+    vector_deinit(&values->columns);
     memory_free(state->memory, values->numbers.data, values->numbers.nbytes);
     memory_free(state->memory, values->owners.data, values->owners.nbytes);
     memory_free(state->memory, values, sizeof(*values));
@@ -79,6 +86,28 @@ static dk_status values_update(struct group_state *state, const struct group_row
         count += group != GROUP_NONE;
     }
     values->count = count;
+    return DK_OK;
+}
+
+/* ---- the columns of a reduction ---- */
+
+void groups_select_in_parallel(struct groups *groups, const struct parallel *parallel)
+{
+    for (int32_t i = 0; i < groups->nstates; i++)
+        if (groups->states[i].kind == AGG_MEDIAN)
+            ((struct values_state *)groups->states[i].state)->parallel = parallel;
+}
+
+bool group_values_keep_columns(const struct group_state *state)
+{
+    return state->ops->update == values_update && ((const struct values_state *)state)->parallel;
+}
+
+dk_status group_values_add_column(struct group_state *state, struct column *numbers)
+{
+    struct values_state *values = (struct values_state *)state;
+    DK_TRY(vector_append(&values->columns, &numbers, 1));
+    values->count += column_ref(numbers)->view.nrows;
     return DK_OK;
 }
 
@@ -205,11 +234,27 @@ static void write_value(const struct values_state *values, const struct group_qu
         ((double *)out->data)[row] = value;
 }
 
+static dk_status quantile_of_columns(const struct values_state *values,
+                                     const struct group_quantile *how, struct vec *out)
+{
+    const struct number_columns numbers = {values->head.memory, values->parallel,
+                                           values->columns.data, values->columns.count,
+                                           values->count};
+    double place = how->part * (double)(values->count - 1);
+    int64_t nth = (int64_t)place;
+    struct neighbours found;
+    DK_TRY(nth_of_columns(&numbers, nth, &found));
+    write_value(values, how, found, place - (double)nth, out, 0);
+    return DK_OK;
+}
+
 dk_status group_values_quantile(const struct group_state *state, const struct group_quantile *how,
                                 const int64_t *groups, int64_t n, struct vec *out)
 {
     const struct values_state *values = (const struct values_state *)state;
     struct arranged arranged;
+    if (values->parallel && values->count)
+        return quantile_of_columns(values, how, out);
     DK_TRY(arrange_values(values, &arranged));
     for (int64_t i = 0; i < n; i++) {
         int64_t start = arranged.starts[groups[i]];
@@ -253,6 +298,7 @@ struct group_state *group_values_new(struct memory *memory, dk_type type)
     struct view zeros = {.type = type, .nrows = 1, .data = &zero};
     values->head = (struct group_state){&values_ops, memory, DK_UINT64};
     values->type = type;
+    vector_init(&values->columns, memory, sizeof(struct column *));
     values->zero = sort_key_at(&zeros, 0);
     return &values->head;
 }

@@ -8,6 +8,7 @@
 #ifndef KERNELS_JOIN_TABLE_H
 #define KERNELS_JOIN_TABLE_H
 
+#include "base/parallel.h"
 #include "column/column.h"
 
 #define JOIN_KEYS_MAX       32
@@ -22,15 +23,9 @@ struct join_table {
     struct column *const *keys;
 };
 
-/* Threads that run independent parts of a build. */
-struct build_threads {
-    void (*run)(const void *self, size_t nparts, void (*part)(void *arg, size_t i), void *arg);
-    const void *self;
-};
-
 struct join_build_options {
-    bool only_tests_keys;                /* nobody asks for rows, as in a semi-join */
-    const struct build_threads *threads; /* NULL: the calling thread does all */
+    bool only_tests_keys; /* nobody asks for rows, as in a semi-join */
+    const struct parallel *parallel;
 };
 
 /* Errors: DK_ENOMEM, DK_EOVERFLOW (more than JOIN_BUILD_ROWS_MAX rows). */

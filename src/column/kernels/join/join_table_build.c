@@ -9,7 +9,14 @@
 
 _Static_assert(WORDS_BLOCK <= KEY_BLOCK, "hash_block() takes a whole block");
 
-#define CHUNK_ROWS 65536
+/* Chunks grow with the rows, since each has a position for each partition. */
+#define CHUNK_ROWS_MIN 16384
+#define CHUNK_ROWS_MAX 65536
+#define CHUNKS_ENOUGH  256
+/* So many words of a bitmap are cleared or counted at a time. */
+#define SPAN_WORDS 32768
+/* The rows of many ids are listed in at most so many ranges of ids. */
+#define ID_RANGES_MAX 128
 /* A bitmap takes two bits for each possible key. Slots and the key itself take 128 a row or more.
  */
 #define BITMAP_KEYS_PER_ROW 128
@@ -28,46 +35,59 @@ struct chunk {
     uint64_t first_word;
     uint64_t last_word;
     bool ascends;
+    int64_t nleaders; /* rows that are the first with their key */
 };
 
 struct build {
     struct memory *memory;
-    const struct build_threads *threads;
+    const struct parallel *parallel;
     struct join_table *table;
     struct directory *directory; /* that of the table, to be written */
     struct view keys[JOIN_KEYS_MAX];
     const struct view *measured;
     int32_t nkeys;
     int64_t nrows;
+    int64_t chunk_rows;
     size_t nchunks;
     struct chunk *chunks;
     int32_t *ids; /* of each row; NULL: not needed */
     bool ids_ascend;
     int64_t ndistinct;
-    /* ---- for slots ---- */
-    uint64_t *hashes;
+    uint64_t *span_ids; /* of a bitmap: the first id of each span */
+    uint64_t *hashes;   /* for slots */
+    int id_shift;       /* an id without so many bits is its range */
+    /* ---- for slots and ranges of ids ---- */
+    size_t npartitions;
     uint32_t *positions;   /* in `partitioned`, for each chunk and partition */
     uint32_t *partitioned; /* the rows, partition by partition */
 };
 
-static void run_parts(struct build *build, size_t nparts, void (*part)(void *arg, size_t i))
+struct build_step {
+    struct build *build;
+    void (*part)(void *arg, size_t i);
+};
+
+static dk_status run_part(void *self, size_t i, dk_error *err)
 {
-    if (build->threads) {
-        build->threads->run(build->threads->self, nparts, part, build);
-        return;
-    }
-    for (size_t i = 0; i < nparts; i++)
-        part(build, i);
+    const struct build_step *step = self;
+    (void)err;
+    step->part(step->build, i);
+    return DK_OK;
 }
 
-static int64_t chunk_begin(size_t chunk)
+static void run_parts(struct build *build, size_t nparts, void (*part)(void *arg, size_t i))
 {
-    return (int64_t)chunk * CHUNK_ROWS;
+    (void)parallel_run(build->parallel, nparts, run_part, &(struct build_step){build, part}, NULL);
+}
+
+static int64_t chunk_begin(const struct build *build, size_t chunk)
+{
+    return (int64_t)chunk * build->chunk_rows;
 }
 
 static int64_t chunk_end(const struct build *build, size_t chunk)
 {
-    return chunk + 1 < build->nchunks ? chunk_begin(chunk + 1) : build->nrows;
+    return chunk + 1 < build->nchunks ? chunk_begin(build, chunk + 1) : build->nrows;
 }
 
 static int64_t block_nrows(int64_t start, int64_t end)
@@ -98,7 +118,7 @@ static void measure_chunk(void *arg, size_t number)
     const struct view *key = build->measured;
     int64_t values[WORDS_BLOCK], min = INT64_MAX, max = INT64_MIN, end = chunk_end(build, number);
     bool has_null = false;
-    for (int64_t start = chunk_begin(number); start < end; start += WORDS_BLOCK) {
+    for (int64_t start = chunk_begin(build, number); start < end; start += WORDS_BLOCK) {
         int64_t nrows = block_nrows(start, end);
         keys_widen(key, start, nrows, values);
         for (int64_t i = 0; i < nrows; i++) {
@@ -194,10 +214,10 @@ static void mark_chunk(void *arg, size_t number)
     uint64_t words[WORDS_BLOCK], last = 0, bits = 0;
     int64_t end = chunk_end(build, number);
     bool ascends = true;
-    for (int64_t start = chunk_begin(number); start < end; start += WORDS_BLOCK) {
+    for (int64_t start = chunk_begin(build, number); start < end; start += WORDS_BLOCK) {
         int64_t nrows = block_nrows(start, end);
         keys_pack(build->directory, build->keys, start, nrows, words);
-        if (start == chunk_begin(number))
+        if (start == chunk_begin(build, number))
             chunk->first_word = words[0];
         for (int64_t i = 0; i < nrows; i++) {
             if (words[i] / BLOCK_BITS != last / BLOCK_BITS) {
@@ -214,16 +234,56 @@ static void mark_chunk(void *arg, size_t number)
     chunk->ascends = ascends;
 }
 
-static void fill_bitmap(struct build *build)
+static size_t span_nwords(const struct build *build, size_t span)
 {
-    uint64_t *blocks = entries_of(build), nids = 0;
-    memset(blocks, 0, build->directory->nentries * sizeof(*blocks));
-    run_parts(build, build->nchunks, mark_chunk);
-    for (uint64_t i = 0; i < build->directory->nentries; i++) {
+    size_t left = build->directory->nentries - span * SPAN_WORDS;
+    return left < SPAN_WORDS ? left : SPAN_WORDS;
+}
+
+static void clear_span(void *arg, size_t span)
+{
+    memset(entries_of(arg) + span * SPAN_WORDS, 0, span_nwords(arg, span) * sizeof(uint64_t));
+}
+
+/* Gives each block the count of the bits before it in its span. */
+static void count_span(void *arg, size_t span)
+{
+    const struct build *build = arg;
+    uint64_t *blocks = entries_of(build) + span * SPAN_WORDS, nids = 0;
+    for (size_t i = 0, nwords = span_nwords(build, span); i < nwords; i++) {
         uint32_t count = count_bits((uint32_t)blocks[i]);
         blocks[i] |= nids << BLOCK_BITS;
         nids += count;
     }
+    build->span_ids[span] = nids;
+}
+
+static void shift_span(void *arg, size_t span)
+{
+    const struct build *build = arg;
+    uint64_t *blocks = entries_of(build) + span * SPAN_WORDS;
+    uint64_t before = build->span_ids[span] << BLOCK_BITS;
+    for (size_t i = 0, nwords = before ? span_nwords(build, span) : 0; i < nwords; i++)
+        blocks[i] += before;
+}
+
+static dk_status fill_bitmap(struct build *build)
+{
+    size_t nspans = (build->directory->nentries - 1) / SPAN_WORDS + 1;
+    uint64_t nids = 0;
+    build->span_ids = memory_alloc(build->memory, nspans * sizeof(*build->span_ids));
+    if (!build->span_ids)
+        return DK_ENOMEM;
+    run_parts(build, nspans, clear_span);
+    run_parts(build, build->nchunks, mark_chunk);
+    run_parts(build, nspans, count_span);
+    for (size_t i = 0; i < nspans; i++) {
+        uint64_t count = build->span_ids[i];
+        build->span_ids[i] = nids;
+        nids += count;
+    }
+    run_parts(build, nspans, shift_span);
+    memory_free(build->memory, build->span_ids, nspans * sizeof(*build->span_ids));
     build->directory->nids = nids;
     build->ndistinct = (int64_t)nids;
     build->ids_ascend = true;
@@ -231,16 +291,60 @@ static void fill_bitmap(struct build *build)
         const struct chunk *chunk = &build->chunks[i];
         build->ids_ascend &= chunk->ascends && (!i || chunk[-1].last_word <= chunk->first_word);
     }
+    return DK_OK;
 }
 
 static void find_ids_of_chunk(void *arg, size_t number)
 {
     const struct build *build = arg;
     struct view keys[JOIN_KEYS_MAX];
-    int64_t begin = chunk_begin(number);
+    int64_t begin = chunk_begin(build, number);
     for (int32_t k = 0; k < build->nkeys; k++)
         keys[k] = view_slice(&build->keys[k], begin, chunk_end(build, number) - begin);
     join_table_find(build->table, keys, build->ids + begin);
+}
+
+/* ---- radix partitions ---- */
+
+static size_t positions_nbytes(const struct build *build)
+{
+    return build->nchunks * build->npartitions * sizeof(*build->positions);
+}
+
+/* To be followed by end_partitions(), also on failure. */
+static dk_status begin_partitions(struct build *build, size_t npartitions)
+{
+    build->npartitions = npartitions;
+    build->partitioned =
+        memory_alloc_bulk(build->memory, (size_t)build->nrows * sizeof(*build->partitioned));
+    build->positions = memory_calloc(build->memory, positions_nbytes(build));
+    return build->partitioned && build->positions ? DK_OK : DK_ENOMEM;
+}
+
+static void end_partitions(struct build *build)
+{
+    memory_free(build->memory, build->positions, positions_nbytes(build));
+    memory_free(build->memory, build->partitioned,
+                (size_t)build->nrows * sizeof(*build->partitioned));
+    build->partitioned = build->positions = NULL;
+}
+
+/* Turns the counts of one partition into positions from `position` on, and returns its end. */
+static uint32_t place_partition(const struct build *build, size_t partition, uint32_t position)
+{
+    for (size_t chunk = 0; chunk < build->nchunks; chunk++) {
+        uint32_t *at = &build->positions[chunk * build->npartitions + partition], count = *at;
+        *at = position;
+        position += count;
+    }
+    return position;
+}
+
+/* Once the rows are scattered, the positions of the last chunk are the ends of the partitions. */
+static uint32_t partition_begin(const struct build *build, size_t partition)
+{
+    return partition ? build->positions[(build->nchunks - 1) * build->npartitions + partition - 1]
+                     : 0;
 }
 
 /* ---- the slots ---- */
@@ -251,7 +355,7 @@ static void hash_chunk(void *arg, size_t number)
     uint32_t npartitions = (uint32_t)build->directory->npartitions;
     uint32_t *counts = build->positions + number * npartitions;
     int64_t end = chunk_end(build, number);
-    for (int64_t start = chunk_begin(number); start < end; start += WORDS_BLOCK) {
+    for (int64_t start = chunk_begin(build, number); start < end; start += WORDS_BLOCK) {
         int64_t nrows = block_nrows(start, end);
         hash_block(build->keys, build->nkeys, start, nrows, build->hashes + start);
         for (int64_t i = start; i < start + nrows; i++)
@@ -268,22 +372,17 @@ static void size_partitions(struct build *build)
     starts[build->directory->nentries - 1] = 0; /* half of it may be no slot */
     starts[0] = 0;
     for (size_t partition = 0; partition < npartitions; partition++) {
-        for (size_t chunk = 0; chunk < build->nchunks; chunk++) {
-            uint32_t *at = &build->positions[chunk * npartitions + partition], count = *at;
-            *at = position;
-            position += count;
-        }
+        position = place_partition(build, partition, position);
         starts[partition + 1] = slots_per_row(build->nrows) * position + partition + 1;
     }
 }
 
-/* Afterwards the positions of the last chunk are the ends of the partitions. */
 static void scatter_chunk(void *arg, size_t number)
 {
     const struct build *build = arg;
     uint32_t npartitions = (uint32_t)build->directory->npartitions;
     uint32_t *positions = build->positions + number * npartitions;
-    for (int64_t i = chunk_begin(number), end = chunk_end(build, number); i < end; i++)
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
         build->partitioned[positions[hash_partition_of(build->hashes[i], npartitions)]++] =
             (uint32_t)i;
 }
@@ -291,35 +390,40 @@ static void scatter_chunk(void *arg, size_t number)
 static void insert_partition(void *arg, size_t number)
 {
     const struct build *build = arg;
-    size_t npartitions = build->directory->npartitions;
-    const uint32_t *ends = build->positions + (build->nchunks - 1) * npartitions;
     uint64_t *starts = entries_of(build);
-    uint32_t *slots = (void *)(starts + npartitions + 1), first = number ? ends[number - 1] : 0;
-    hash_table_insert(build->keys, build->nkeys, build->partitioned + first, ends[number] - first,
+    uint32_t *slots = (void *)(starts + build->npartitions + 1);
+    uint32_t first = partition_begin(build, number), end = partition_begin(build, number + 1);
+    hash_table_insert(build->keys, build->nkeys, build->partitioned + first, end - first,
                       build->hashes, slots + starts[number], starts[number + 1] - starts[number],
                       (uint32_t *)build->ids);
 }
 
+static void count_leaders(void *arg, size_t number)
+{
+    const struct build *build = arg;
+    int64_t count = 0;
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
+        count += build->ids[i] == i;
+    build->chunks[number].nleaders = count;
+}
+
 static dk_status fill_slots(struct build *build)
 {
-    struct memory *memory = build->memory;
-    size_t nrows = (size_t)build->nrows, npartitions = build->directory->npartitions;
-    size_t positions_nbytes = build->nchunks * npartitions * sizeof(*build->positions);
-    build->hashes = memory_alloc_bulk(memory, nrows * sizeof(*build->hashes));
-    build->partitioned = memory_alloc_bulk(memory, nrows * sizeof(*build->partitioned));
-    build->positions = memory_calloc(memory, positions_nbytes);
-    dk_status status = build->hashes && build->partitioned && build->positions ? DK_OK : DK_ENOMEM;
+    size_t hashes_nbytes = (size_t)build->nrows * sizeof(*build->hashes);
+    build->hashes = memory_alloc_bulk(build->memory, hashes_nbytes);
+    dk_status status = begin_partitions(build, build->directory->npartitions);
+    status = build->hashes ? status : DK_ENOMEM;
     if (status == DK_OK) {
         run_parts(build, build->nchunks, hash_chunk);
         size_partitions(build);
         run_parts(build, build->nchunks, scatter_chunk);
-        run_parts(build, npartitions, insert_partition);
-        for (int64_t i = 0; i < build->nrows; i++)
-            build->ndistinct += build->ids[i] == i;
+        run_parts(build, build->npartitions, insert_partition);
+        run_parts(build, build->nchunks, count_leaders);
+        for (size_t i = 0; i < build->nchunks; i++)
+            build->ndistinct += build->chunks[i].nleaders;
     }
-    memory_free(memory, build->positions, positions_nbytes);
-    memory_free(memory, build->partitioned, nrows * sizeof(*build->partitioned));
-    memory_free(memory, build->hashes, nrows * sizeof(*build->hashes));
+    end_partitions(build);
+    memory_free(build->memory, build->hashes, hashes_nbytes);
     return status;
 }
 
@@ -329,25 +433,81 @@ static void place_unique_rows(void *arg, size_t number)
 {
     const struct build *build = arg;
     int32_t *rows = build->table->rows->data->data;
-    for (int64_t i = chunk_begin(number), end = chunk_end(build, number); i < end; i++)
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
         rows[build->ids[i]] = (int32_t)i;
 }
 
-/* A counting sort from the back, which leaves each start where its rows begin. */
-static void sort_rows_by_id(const struct build *build, int32_t *starts, int32_t *rows)
+/* Ids that ascend are those of a bitmap, so each of them has rows. */
+static void find_starts_of_chunk(void *arg, size_t number)
 {
-    size_t nids = build->directory->nids;
+    const struct build *build = arg;
+    int32_t *starts = build->table->starts->data->data;
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
+        if (!i || build->ids[i] != build->ids[i - 1])
+            starts[build->ids[i]] = (int32_t)i;
+}
+
+/* A counting sort from the back, which leaves each start where its rows begin. The ids in
+ * [from, to) get the positions [first, end), at which `partitioned` has their rows; NULL: these are
+ * all rows. */
+static inline void sort_rows_by_id(const struct build *build, size_t from, size_t to,
+                                   const uint32_t *partitioned, int64_t first, int64_t end)
+{
+    int32_t *starts = build->table->starts->data->data, *rows = build->table->rows->data->data;
     const int32_t *ids = build->ids;
-    memset(starts, 0, (nids + 1) * sizeof(*starts));
-    for (int64_t i = 0; i < build->nrows; i++)
-        starts[ids[i]]++;
-    for (size_t id = 0; id < nids; id++)
-        starts[id + 1] += starts[id];
-    for (int64_t i = build->nrows - 1; i >= 0; i--) {
-        int32_t position = --starts[ids[i]];
-        if (rows)
-            rows[position] = (int32_t)i;
+    memset(starts + from, 0, (to - from) * sizeof(*starts));
+    for (int64_t i = first; i < end; i++)
+        starts[ids[partitioned ? partitioned[i] : i]]++;
+    starts[from] += (int32_t)first;
+    for (size_t id = from + 1; id < to; id++)
+        starts[id] += starts[id - 1];
+    for (int64_t i = end - 1; i >= first; i--) {
+        int32_t row = partitioned ? (int32_t)partitioned[i] : (int32_t)i;
+        rows[--starts[ids[row]]] = row;
     }
+}
+
+static void count_id_ranges(void *arg, size_t number)
+{
+    const struct build *build = arg;
+    uint32_t *counts = build->positions + number * build->npartitions;
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
+        counts[build->ids[i] >> build->id_shift]++;
+}
+
+static void scatter_by_id(void *arg, size_t number)
+{
+    const struct build *build = arg;
+    uint32_t *positions = build->positions + number * build->npartitions;
+    for (int64_t i = chunk_begin(build, number), end = chunk_end(build, number); i < end; i++)
+        build->partitioned[positions[build->ids[i] >> build->id_shift]++] = (uint32_t)i;
+}
+
+static void sort_id_range(void *arg, size_t number)
+{
+    const struct build *build = arg;
+    size_t from = number << build->id_shift, to = (number + 1) << build->id_shift;
+    sort_rows_by_id(build, from, to < build->directory->nids ? to : build->directory->nids,
+                    build->partitioned, partition_begin(build, number),
+                    partition_begin(build, number + 1));
+}
+
+static dk_status sort_id_ranges(struct build *build, size_t most)
+{
+    size_t last_id = build->directory->nids - 1;
+    uint32_t position = 0;
+    while (last_id >> build->id_shift >= most)
+        build->id_shift++;
+    dk_status status = begin_partitions(build, (last_id >> build->id_shift) + 1);
+    if (status == DK_OK) {
+        run_parts(build, build->nchunks, count_id_ranges);
+        for (size_t i = 0; i < build->npartitions; i++)
+            position = place_partition(build, i, position);
+        run_parts(build, build->nchunks, scatter_by_id);
+        run_parts(build, build->npartitions, sort_id_range);
+    }
+    end_partitions(build);
+    return status;
 }
 
 static dk_status list_rows(struct build *build)
@@ -355,12 +515,8 @@ static dk_status list_rows(struct build *build)
     struct join_table *table = build->table;
     size_t rows_nbytes = (size_t)build->nrows * sizeof(int32_t);
     size_t starts_nbytes = (build->directory->nids + 1) * sizeof(int32_t);
-    int32_t *rows = NULL;
-    if (!build->ids_ascend) {
-        rows = new_column(build->memory, DK_INT32, rows_nbytes, &table->rows);
-        if (!rows)
-            return DK_ENOMEM;
-    }
+    if (!build->ids_ascend && !new_column(build->memory, DK_INT32, rows_nbytes, &table->rows))
+        return DK_ENOMEM;
     if (build->ndistinct == build->nrows) {
         run_parts(build, build->nchunks, place_unique_rows);
         return DK_OK;
@@ -368,7 +524,14 @@ static dk_status list_rows(struct build *build)
     int32_t *starts = new_column(build->memory, DK_INT32, starts_nbytes, &table->starts);
     if (!starts)
         return DK_ENOMEM;
-    sort_rows_by_id(build, starts, rows);
+    int32_t nranges = parallel_count_parts(build->parallel, build->nrows, CHUNK_ROWS_MIN);
+    starts[build->directory->nids] = (int32_t)build->nrows;
+    if (build->ids_ascend)
+        run_parts(build, build->nchunks, find_starts_of_chunk);
+    else if (nranges > 1)
+        return sort_id_ranges(build, nranges < ID_RANGES_MAX ? (size_t)nranges : ID_RANGES_MAX);
+    else
+        sort_rows_by_id(build, 0, build->directory->nids, NULL, 0, build->nrows);
     return DK_OK;
 }
 
@@ -389,7 +552,7 @@ static dk_status build_table(struct build *build, bool lists_rows)
         DK_TRY(fill_slots(build));
         return lists_rows && build->ndistinct < build->nrows ? list_rows(build) : DK_OK;
     }
-    fill_bitmap(build);
+    DK_TRY(fill_bitmap(build));
     if (!lists_rows || (build->ids_ascend && build->ndistinct == build->nrows))
         return DK_OK;
     DK_TRY(new_ids(build));
@@ -401,7 +564,7 @@ dk_status join_table_build(struct memory *memory, struct column *const *keys, in
                            const struct join_build_options *options, struct join_table *out,
                            dk_error *err)
 {
-    struct build build = {.memory = memory, .threads = options->threads, .table = out};
+    struct build build = {.memory = memory, .parallel = options->parallel, .table = out};
     *out = (struct join_table){.keys = keys};
     build.nkeys = nkeys;
     build.nrows = keys[0]->view.nrows;
@@ -413,7 +576,10 @@ dk_status join_table_build(struct memory *memory, struct column *const *keys, in
                          build.nrows, JOIN_BUILD_ROWS_MAX);
     for (int32_t k = 0; k < nkeys; k++)
         build.keys[k] = keys[k]->view;
-    build.nchunks = (size_t)(build.nrows / CHUNK_ROWS + (build.nrows % CHUNK_ROWS || !build.nrows));
+    build.chunk_rows = CHUNK_ROWS_MIN;
+    while (build.chunk_rows < CHUNK_ROWS_MAX && build.nrows / build.chunk_rows > CHUNKS_ENOUGH)
+        build.chunk_rows *= 2;
+    build.nchunks = build.nrows ? (size_t)((build.nrows - 1) / build.chunk_rows + 1) : 1;
     build.chunks = memory_calloc(memory, build.nchunks * sizeof(*build.chunks));
     dk_status status = build.chunks ? build_table(&build, !options->only_tests_keys) : DK_ENOMEM;
     memory_free(memory, build.ids, (size_t)build.nrows * sizeof(*build.ids));

@@ -1,4 +1,5 @@
 /* What the tasks of an exchange do to move rows: partitions are split, and parts gathered. */
+#include "column/parallel_tables.h"
 #include "column/vec.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
@@ -7,6 +8,7 @@
 #include "frame/ops/shuffle/shuffle_input.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 /* ---- frame.split() ---- */
@@ -263,8 +265,10 @@ dk_status exchange_join(dk_task *task, const dk_value *splits, size_t count, int
 struct wanted_order {
     struct ordering ordering;
     enum sorted_labels labels;
+    const dk_task *task;
 };
 
+/* A sort makes about as many partitions as it takes. */
 static dk_status sort_shares(struct memory *memory, const struct share *shares, size_t nshares,
                              const void *self, dk_value *out, dk_error *err)
 {
@@ -275,8 +279,9 @@ static dk_status sort_shares(struct memory *memory, const struct share *shares, 
     struct table_rows *rows = rows_of_shares(memory, shares, nshares);
     if (!rows)
         return error_nomem(err);
-    dk_status status =
-        sort_rows(&wanted->ordering, memory, rows, nshares, wanted->labels, &sorted, err);
+    const struct parallel parallel = task_parallel(wanted->task, (int64_t)nshares);
+    dk_status status = sort_rows_in_parallel(&wanted->ordering, &parallel, rows, nshares,
+                                             wanted->labels, &sorted, err);
     memory_free(memory, rows, nshares * sizeof(*rows));
     if (status == DK_OK)
         *out = dk_value_table(sorted);
@@ -286,7 +291,7 @@ static dk_status sort_shares(struct memory *memory, const struct share *shares, 
 dk_status gather_parts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err)
 {
-    struct wanted_order wanted;
+    struct wanted_order wanted = {.task = task};
     if (nargs < 4 || !read_order(args[0], &wanted.ordering) ||
         !read_sorted_labels(args[1], &wanted.labels) || !is_number(args[2], INT32_MAX))
         return task_wrong_arguments("frame.gather", err);

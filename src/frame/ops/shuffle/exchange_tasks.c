@@ -1,8 +1,10 @@
 /* What the tasks of an exchange do before rows move: facts, bounds; and sorting a partition. */
 #include "frame/ops/shuffle/exchange.h"
+#include "column/parallel_tables.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
+#include "graph/task_parallel.h"
 #include "graph/value.h"
 
 /* ---- frame.facts() ---- */
@@ -96,12 +98,13 @@ dk_status sort_partition(dk_task *task, const dk_value *args, size_t nargs, dk_v
 {
     struct ordering ordering;
     enum sorted_labels labels;
-    (void)task;
     if (nargs != 3 || !read_order(args[0], &ordering) || !read_sorted_labels(args[1], &labels) ||
         !has_keys(args[2], &ordering))
         return task_wrong_arguments("frame.sort", err);
     dk_table *sorted = NULL;
-    DK_TRY(sort_table(&ordering, args[2].as.table, labels, &sorted, err));
+    const struct table_rows whole = {.table = args[2].as.table, .nrows = args[2].as.table->nrows};
+    const struct parallel parallel = task_parallel(task, SIBLINGS_UNKNOWN);
+    DK_TRY(sort_rows_in_parallel(&ordering, &parallel, &whole, 1, labels, &sorted, err));
     *result = dk_value_table(sorted);
     return DK_OK;
 }

@@ -1,0 +1,207 @@
+#include "frame/exec/pass_parts.h"
+
+#include "column/nullable.h"
+#include "column/parallel_tables.h"
+#include "graph/task_parallel.h"
+#include "graph/value.h"
+
+#define TABLE_ROWS_MIN 8192
+/* Each part of a scan decodes the dictionaries of its row groups again. */
+#define SCAN_ROWS_MIN 50000
+
+struct pass_parts {
+    const dk_task *task;
+    const struct program *program;
+    const struct pass_input *input;
+    struct parallel parallel;
+    size_t ntables;
+    int64_t nrows;
+    int32_t count;
+    dk_value *results; /* one a part */
+};
+
+/* ---- where it applies ---- */
+
+/* Products are rounded as their rows are grouped. */
+static bool can_merge_parts(const struct sink *sink)
+{
+    const struct agg_spec *specs = sink->specs.data;
+    for (size_t i = 0; i < sink->specs.count; i++)
+        if (specs[i].agg == AGG_PROD || agg_takes_two(specs[i].agg))
+            return false;
+    return !sink->grouped || !sink->grouped->aggregation.uses_statistics;
+}
+
+/* Rows behind a filter are counted from the start of their partition, and so are a join's pairs. */
+static bool counts_earlier_rows(const struct step *step)
+{
+    return step->kind == STEP_EXPAND ||
+           (step->domain && (step->kind == STEP_NUMBER || step->kind == STEP_POSITION));
+}
+
+static bool can_divide(const struct program *program)
+{
+    bool can = !program->limit && !program->is_analyzed;
+    for (size_t i = 0; can && i < program->steps.count; i++)
+        can = !counts_earlier_rows(&program_steps(program)[i]);
+    for (size_t i = 0; can && i < program->registers.count; i++)
+        can = type_plain(program_type(program, (int32_t)i)) != DK_CATEGORY;
+    for (size_t i = 0; can && i < program->sinks.count; i++)
+        can = can_merge_parts(program_sink(program, i));
+    return can;
+}
+
+/* Such a pass shares the columns of its input, and looks at no row. */
+static bool only_selects_columns(const struct program *program)
+{
+    bool only = !program->is_reading;
+    for (size_t i = 0; only && i < program->steps.count; i++)
+        only = program_steps(program)[i].kind == STEP_LOAD ||
+               program_steps(program)[i].kind == STEP_LABELS;
+    for (size_t i = 0; only && i < program->sinks.count; i++)
+        only = !program_sink(program, i)->grouped;
+    return only;
+}
+
+/* 0: the rows cannot be divided. */
+static int64_t count_divisible_rows(const struct pass_input *input, size_t ntables)
+{
+    const struct source *source = input->source;
+    int64_t first_row = 0, nrows = 0;
+    if (source && source->type->can_narrow && source->type->can_narrow(source, input->partition))
+        (void)source->type->rows_of(source, input->partition, &first_row, &nrows);
+    for (size_t i = 0; !source && i < ntables; i++) {
+        if (input->tables[i]->nrows != input->tables[0]->nrows)
+            return 0;
+        nrows = input->tables[i]->nrows;
+    }
+    return nrows;
+}
+
+/* ---- the parts ---- */
+
+static dk_status run_over_windows(const struct pass_parts *parts, const dk_task *task,
+                                  struct pass_input input, dk_value *out, dk_error *err)
+{
+    size_t nbytes = parts->ntables * sizeof(dk_table *);
+    dk_table **windows = memory_calloc(parts->program->memory, nbytes);
+    dk_status status = windows ? DK_OK : DK_ENOMEM;
+    for (size_t i = 0; i < parts->ntables && status == DK_OK; i++)
+        status = table_window(input.tables[i], input.first_row, input.nrows, &windows[i]);
+    input.tables = windows;
+    status = status == DK_OK ? pass_run(task, parts->program, &input, out, err) : error_nomem(err);
+    for (size_t i = 0; windows && i < parts->ntables; i++)
+        dk_table_unref(windows[i]);
+    memory_free(parts->program->memory, windows, nbytes);
+    return status;
+}
+
+static dk_status run_pass_part(void *self, size_t i, int32_t lane, dk_error *err)
+{
+    const struct pass_parts *parts = self;
+    struct pass_input input = *parts->input;
+    dk_task task = *parts->task;
+    task.nthreads = 1;
+    if (lane) { /* these belong to the task's own thread */
+        task.profile = NULL;
+        task.raised = NULL;
+    }
+    input.first_row = first_row_of_part(parts->nrows, (int32_t)i, parts->count);
+    input.nrows = first_row_of_part(parts->nrows, (int32_t)i + 1, parts->count) - input.first_row;
+    input.first_label += input.first_row;
+    input.first_position += input.first_row;
+    return run_over_windows(parts, &task, input, &parts->results[i], err);
+}
+
+/* ---- their results as one ---- */
+
+static dk_value item_of_part(const struct pass_parts *parts, size_t i, size_t sink)
+{
+    size_t count = 0;
+    return dk_value_items(parts->results[i], &count)[sink];
+}
+
+static dk_status list_partials(const struct pass_parts *parts, size_t sink, dk_value *out,
+                               dk_error *err)
+{
+    struct memory *memory = parts->program->memory;
+    size_t count = (size_t)parts->count;
+    dk_value *items = memory_alloc(memory, count * sizeof(*items));
+    if (!items)
+        return error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        items[i] = dk_value_ref(item_of_part(parts, i, sink));
+    dk_status status = value_list(memory, items, count, out);
+    memory_free(memory, items, count * sizeof(*items));
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status concat_collected(const struct pass_parts *parts, size_t sink, dk_value *out,
+                                  dk_error *err)
+{
+    struct memory *memory = parts->program->memory;
+    size_t count = (size_t)parts->count;
+    dk_table **tables = memory_alloc(memory, count * sizeof(*tables)), *whole = NULL;
+    if (!tables)
+        return error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        tables[i] = item_of_part(parts, i, sink).as.table;
+    const struct concat_options options = {
+        &parts->parallel, NULL, program_sink(parts->program, sink)->index == NO_REGISTER};
+    dk_status status = table_concat_with(memory, options, tables, count, &whole, err);
+    memory_free(memory, tables, count * sizeof(*tables));
+    if (status == DK_OK)
+        *out = dk_value_table(whole);
+    return status;
+}
+
+static dk_status unite_results(const struct pass_parts *parts, dk_value *out, dk_error *err)
+{
+    struct memory *memory = parts->program->memory;
+    size_t nsinks = parts->program->sinks.count;
+    dk_value *values = memory_calloc(memory, nsinks * sizeof(*values));
+    dk_status status = values ? DK_OK : error_nomem(err);
+    for (size_t i = 0; i < nsinks && status == DK_OK; i++)
+        status = program_sink(parts->program, i)->grouped
+                     ? list_partials(parts, i, &values[i], err)
+                     : concat_collected(parts, i, &values[i], err);
+    for (size_t i = 0; values && status != DK_OK && i < nsinks; i++)
+        dk_value_unref(values[i]);
+    if (status == DK_OK && value_list(memory, values, nsinks, out) != DK_OK)
+        status = error_nomem(err);
+    memory_free(memory, values, nsinks * sizeof(*values));
+    return status;
+}
+
+static dk_status run_pass_parts(struct pass_parts *parts, dk_value *out, dk_error *err)
+{
+    size_t count = (size_t)parts->count;
+    const struct task_parts shared = {count, TASK_LONG_PARTS, run_pass_part, parts, false};
+    parts->results = memory_calloc(parts->program->memory, count * sizeof(dk_value));
+    if (!parts->results)
+        return error_nomem(err);
+    dk_status status = task_share(parts->task, &shared, err);
+    if (status == DK_OK)
+        status = unite_results(parts, out, err);
+    for (size_t i = 0; i < count; i++)
+        dk_value_unref(parts->results[i]);
+    memory_free(parts->program->memory, parts->results, count * sizeof(dk_value));
+    return status;
+}
+
+dk_status pass_run_in_parallel(const dk_task *task, const struct program *program,
+                               const struct pass_input *input, dk_value *out, dk_error *err)
+{
+    struct pass_parts parts = {.task = task,
+                               .program = program,
+                               .input = input,
+                               .parallel = task_parallel(task, program->ntasks),
+                               .ntables =
+                                   input->source ? 0 : (size_t)(input->joins - input->tables)};
+    parts.nrows = count_divisible_rows(input, parts.ntables);
+    parts.count = parallel_count_parts(&parts.parallel, parts.nrows,
+                                       input->source ? SCAN_ROWS_MIN : TABLE_ROWS_MIN);
+    if (parts.count == 1 || !can_divide(program) || only_selects_columns(program))
+        return pass_run(task, program, input, out, err);
+    return run_pass_parts(&parts, out, err);
+}

@@ -1,0 +1,13 @@
+/* A pass over fewer partitions than there are threads divides each into ranges of rows. That shows
+ * in no result, so it also applies where partitions are observed. */
+#ifndef FRAME_EXEC_PASS_PARTS_H
+#define FRAME_EXEC_PASS_PARTS_H
+
+#include "frame/exec/pass.h"
+
+/* As pass_run(), but the value of a grouped sink may be a list of partials. */
+dk_status pass_run_in_parallel(const dk_task *task, const struct program *program,
+                               const struct pass_input *input, dk_value *out,
+                               dk_error *err) DK_NODISCARD;
+
+#endif
