@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #define ARROW_C_DATA_INTERFACE
+#define ARROW_C_STREAM_INTERFACE
 #define ARROW_FLAG_DICTIONARY_ORDERED 1
 #define ARROW_FLAG_MAP_KEYS_SORTED 4
 #define ARROW_FLAG_NULLABLE 2
@@ -323,11 +324,6 @@ dk_value dk_value_find(dk_value map, const char *key);
 void *dk_value_as_object(dk_value value, const dk_object_type *type);
 int64_t dk_value_nbytes(dk_value value);
 const char *dk_kind_name(dk_kind kind);
-dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
-dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
-void dk_digest(const void *data, size_t nbytes, char out[33]);
-void dk_thread_run(dk_value work);
-int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_file_options {
     const char *format;
     const char *compression;
@@ -397,7 +393,9 @@ typedef struct dk_task_event {
     int64_t result_nbytes;
     uint32_t nusers;
     dk_value result;
-    uint64_t reserved[4];
+    int64_t divisible_ns;
+    int64_t longest_parts_ns;
+    uint64_t reserved[2];
 } dk_task_event;
 typedef struct dk_callbacks {
     void (*start)(void *self, const dk_graph *graph, size_t ntasks);
@@ -663,6 +661,20 @@ typedef struct dk_resample_options {
     uint64_t reserved[16];
 } dk_resample_options;
 dk_frame dk_resample(dk_frame frame, const char *rule, const dk_resample_options *options);
+struct ArrowArrayStream {
+    int (*get_schema)(struct ArrowArrayStream *, struct ArrowSchema *out);
+    int (*get_next)(struct ArrowArrayStream *, struct ArrowArray *out);
+    const char *(*get_last_error)(struct ArrowArrayStream *);
+    void (*release)(struct ArrowArrayStream *);
+    void *private_data;
+};
+dk_status dk_to_arrow_stream(dk_frame frame, const dk_compute_options *options, struct ArrowArrayStream *out);
+bool dk_arrow_is_writable(const struct ArrowArray *column);
+dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
+dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
+void dk_digest(const void *data, size_t nbytes, char out[33]);
+void dk_thread_run(dk_value work);
+int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_random_column {
     const char *name;
     dk_type type;

@@ -10,6 +10,7 @@
 #include <cdask/arrays.h>
 #include <cdask/arrow.h>
 #include <cdask/arrow_files.h>
+#include <cdask/arrow_stream.h>
 #include <cdask/binding.h>
 #include <cdask/command.h>
 #include <cdask/context.h>

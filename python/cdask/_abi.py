@@ -777,6 +777,22 @@ functions(
     dk_commit_file=(dk_status, context_p, c_char_p, c_char_p, c_bool, error_p),
 )
 
+# arrow_stream.h
+
+
+class ArrowArrayStream(Structure):
+    pass
+
+
+ArrowArrayStream._fields_ = [("get_schema", CFUNCTYPE(c_int, POINTER(ArrowArrayStream), POINTER(ArrowSchema))),
+                             ("get_next", CFUNCTYPE(c_int, POINTER(ArrowArrayStream), POINTER(ArrowArray))),
+                             ("get_last_error", CFUNCTYPE(c_char_p, POINTER(ArrowArrayStream))),
+                             ("release", CFUNCTYPE(None, POINTER(ArrowArrayStream))),
+                             ("private_data", c_void_p)]
+
+functions(release, dk_to_arrow_stream=(dk_status, dk_frame, compute_options_p, POINTER(ArrowArrayStream)))
+functions(keep, dk_arrow_is_writable=(c_bool, POINTER(ArrowArray)))
+
 # file_metadata.h
 
 functions(

@@ -1,6 +1,6 @@
 """Converts between the library's tables and pandas objects, through the Arrow C data interface.
 
-A table becomes the DataFrame or Series it stands for, with its index. Values are copied, so that users may change them.
+A table becomes the DataFrame or Series it stands for, with its index. Users may change the values, so shared ones are copied.
 Object columns of pandas must hold strings.
 """
 import functools
@@ -11,7 +11,7 @@ import pandas as pd
 import pyarrow as pa
 
 from . import _abi, _carried, _labels, _logical, _nested, _words, _zones
-from ._batches import batch_of, import_batch, plain_values
+from ._batches import batch_of, import_batch, plain_values, taken_batch
 from ._pandas_versions import STR
 from ._uuids import UUID
 
@@ -148,14 +148,22 @@ def categorical(column):
 
 def pandas(handle):
     """Converts a table to the DataFrame or Series it stands for."""
-    batch = batch_of(handle)
+    return pandas_of_batch(batch_of(handle), {})
+
+
+def taken_pandas(handle: Any) -> Any:
+    """The same, and drops the caller's reference. If that was the last one, pandas gets the table's buffers."""
+    return pandas_of_batch(*taken_batch(handle))
+
+
+def pandas_of_batch(batch: pa.RecordBatch, adopted: dict[int, np.ndarray]) -> Any:
     metadata = batch.schema.metadata or {}
     names = list(batch.schema.names)
-    columns = list(map(values_of_table, batch.columns, names))
+    columns = [adopted[i] if i in adopted else values_of_table(column, names[i]) for i, column in enumerate(batch.columns)]
     index = pd.RangeIndex(batch.num_rows)
     if b"cdask.index" in metadata:
         name = names.pop()
-        index = pd.Index(columns.pop(), name=None if name == UNNAMED else _labels.label_of(name))
+        index = pd.Index(columns.pop(), name=None if name == UNNAMED else _labels.label_of(name), copy=False)
     elif b"cdask.levels" in metadata:
         start = len(names) - int(metadata[b"cdask.levels"])
         levels = [np.array(batch.column(i).to_pylist(), object) if batch.column(i).type == UUID else columns[i]

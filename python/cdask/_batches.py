@@ -37,6 +37,51 @@ def batch_of(handle: Any) -> pa.RecordBatch:
     return with_uuids(pa.RecordBatch._import_from_c(ctypes.addressof(array), ctypes.addressof(schema)))
 
 
+# Below this, copying a table's values is as fast as asking whether that is necessary.
+ADOPTED_ROWS_MIN = 100_000
+
+
+class WritableValues:
+    """The values of an Arrow array, for numpy. Nothing else refers to them."""
+
+    def __init__(self, column: pa.Array) -> None:
+        dtype = np.dtype(column.type.to_pandas_dtype())
+        self.column = column
+        self.__array_interface__ = {"version": 3, "shape": (len(column),), "typestr": dtype.str,
+                                    "data": (column.buffers()[1].address + column.offset * dtype.itemsize, False)}
+
+
+def has_numpy_layout(column: pa.Array) -> bool:
+    """Missing floats are NaN beneath their marks."""
+    kind = column.type
+    if pa.types.is_timestamp(kind) or pa.types.is_duration(kind):
+        return not column.null_count and not getattr(kind, "tz", None) and np.dtype(kind.to_pandas_dtype()).name.endswith(
+            f"[{kind.unit}]")
+    return bool(pa.types.is_floating(kind) or pa.types.is_integer(kind) and not column.null_count)
+
+
+def taken_batch(handle: Any) -> tuple[pa.RecordBatch, dict[int, np.ndarray]]:
+    """As batch_of(), and drops the caller's reference. Also returns, by position, the columns that numpy can have
+    without a copy."""
+    schema, array = _abi.ArrowSchema(), _abi.ArrowArray()
+    try:
+        if _abi.dk_table_nrows(handle) < ADOPTED_ROWS_MIN or not _abi.dk_table_ncolumns(handle):
+            return batch_of(handle), {}
+        call(_abi.dk_table_to_arrow, handle, ctypes.byref(schema), ctypes.byref(array))
+    finally:
+        _abi.dk_table_unref(handle)
+    try:  # one by one, so that a column does not keep the others alive
+        fields = pa.Schema._import_from_c(ctypes.addressof(schema))
+        children = array.children[:array.n_children]
+        writable = [i for i, child in enumerate(children) if _abi.dk_arrow_is_writable(child)]
+        columns = [pa.Array._import_from_c(ctypes.addressof(child.contents), field.type)
+                   for child, field in zip(children, fields, strict=True)]
+    finally:
+        array.release(ctypes.byref(array))
+    adopted = {i: np.asarray(WritableValues(columns[i])) for i in writable if has_numpy_layout(columns[i])}
+    return with_uuids(pa.RecordBatch.from_arrays(columns, schema=fields)), adopted
+
+
 NULLABLE = {pa.int64(): pd.Int64Dtype(), pa.uint64(): pd.UInt64Dtype()}
 
 

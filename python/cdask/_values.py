@@ -397,9 +397,15 @@ def python_of(value):
 def taken(values):
     """The Python objects of values. The values' references are dropped."""
     try:
-        return [python_of(value) for value in values]
+        return [_taken_pandas(value) if value.kind == _abi.DK_KIND_TABLE else python_of(value) for value in values]
     finally:
         drop(values)
+
+
+def _taken_pandas(value):
+    from . import _arrow
+    table, value.kind = value.as_.table, _abi.DK_KIND_NULL
+    return _arrow.taken_pandas(table)
 
 
 def drop(values):

@@ -30,6 +30,7 @@ from ._functions._rowwise import matched, rowwise
 from ._operations import _outputs
 from ._operations._aggregate import Aggregating
 from ._operations._aligned import Aligning
+from ._operations._arrow_stream import stream_of
 from ._operations._axes import Axes, FrameAxes
 from ._operations._by_pandas import copied
 from ._operations._categorical import Categories
@@ -273,11 +274,11 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
                 _abi.dk_table_unref(table)
 
     def __arrow_c_stream__(self, requested_schema=None):
-        """Computes the result for any Arrow library: what :meth:`to_arrow` gives, without an index that only counts the rows.
+        """Streams the rows to any Arrow library: what :meth:`to_arrow` gives, without an index that only counts the rows.
 
-        Any other index is the last column. After a filter, ``reset_index(drop=True)`` leaves it out. A Series is a table of
-        one column."""
-        return _arrow.without_row_numbers(self.to_arrow(), len(self._names())).__arrow_c_stream__(requested_schema)
+        Partitions are computed as the reader asks for them. Any other index is the last column. After a filter,
+        ``reset_index(drop=True)`` leaves it out. A Series is a table of one column."""
+        return stream_of(self, requested_schema)
 
 
 @constructs("series")

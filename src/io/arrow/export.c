@@ -2,6 +2,8 @@
  * out), so each has private data of its own. */
 #include <string.h>
 
+#include <cdask/arrow_stream.h>
+
 #include "column/bits.h"
 #include "column/kernels/cast/category.h"
 #include "column/kernels/temporal/datetime.h"
@@ -50,7 +52,13 @@ static dk_status pack_values(struct exported_array *exported, const struct view 
     return DK_OK;
 }
 
-/* Inside, times are nanoseconds. */
+static inline void divide_times(const int64_t *values, int64_t nrows, int64_t unit, int64_t *out)
+{
+    for (int64_t i = 0; i < nrows; i++)
+        out[i] = values[i] / unit - (values[i] % unit < 0);
+}
+
+/* Inside, times are nanoseconds. To divide by a constant takes a fraction of the time. */
 static dk_status count_units(struct exported_array *exported, const struct view *view)
 {
     const int64_t *values = view->data;
@@ -60,8 +68,12 @@ static dk_status count_units(struct exported_array *exported, const struct view 
     if (!exported->packed)
         return DK_ENOMEM;
     int64_t *counts = exported->packed->data;
-    for (int64_t i = 0; i < nrows; i++)
-        counts[i] = values[i] / unit - (values[i] % unit < 0);
+    if (unit == 1000)
+        divide_times(values, nrows, 1000, counts);
+    else if (unit == 1000000)
+        divide_times(values, nrows, 1000000, counts);
+    else
+        divide_times(values, nrows, unit, counts);
     exported->buffers[1] = counts;
     return DK_OK;
 }
@@ -195,6 +207,20 @@ static dk_status export_column(struct memory *memory, struct column *column,
     if (status != DK_OK)
         release_child(array);
     return status;
+}
+
+bool dk_arrow_is_writable(const struct ArrowArray *column)
+{
+    if (!column || column->release != release_child || column->n_buffers != 2)
+        return false;
+    const struct exported_array *exported = column->private_data;
+    const struct buffer *data = exported->column->data;
+    if (!memory_is_plenty(exported->memory) || memory_has_disk(exported->memory))
+        return false;
+    /* A short slice would keep all of its buffer alive. */
+    return atomic_load(&exported->column->refs) == 1 && data && !data->release &&
+           atomic_load(&data->refs) == 1 &&
+           (size_t)view_nbytes(&exported->column->view) >= data->nbytes / 2;
 }
 
 struct exported_table {

@@ -1,5 +1,7 @@
 /* Every allocation fails once of tables: coming in, being looked at, printed, written, going out.
  */
+#include <errno.h>
+
 #include "foreign_table.h"
 #include "print_support.h"
 
@@ -76,6 +78,75 @@ static dk_status exchanging(dk_context *dk, struct trial *trial)
         look_at(again);
     dk_table_unref(again);
     return status;
+}
+
+/* Reads at most `nbatches`. */
+static dk_status read_stream(dk_frame frame, int nbatches, int64_t *nrows)
+{
+    struct ArrowArrayStream stream;
+    struct ArrowSchema schema;
+    dk_error err = {0};
+    const dk_compute_options options = {.scheduler = "sync", .error = &err};
+    DK_TRY(dk_to_arrow_stream(frame, &options, &stream));
+    int code = stream.get_schema(&stream, &schema);
+    if (!code)
+        schema.release(&schema);
+    for (int i = 0; !code && i < nbatches; i++) {
+        struct ArrowArray batch;
+        code = stream.get_next(&stream, &batch);
+        if (!batch.release)
+            break;
+        *nrows += batch.length;
+        batch.release(&batch);
+    }
+    assert_int_equal(code, err.status == DK_OK ? 0 : ENOMEM);
+    assert_int_equal(stream.get_last_error(&stream) != NULL, code != 0);
+    stream.release(&stream);
+    return err.status;
+}
+
+/* All partitions need the same mean, which is kept between the batches. */
+static dk_status streaming(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame frame;
+    int64_t nrows = 0;
+    DK_TRY(foreign_frame(dk, NULL, 4, &frame));
+    dk_frame count = dk_col(frame, "count");
+    DK_TRY(read_stream(dk_sub(count, dk_mean(count)), 9, &nrows));
+    assert_int_equal(nrows, FOREIGN_NROWS);
+    return DK_OK;
+}
+
+static dk_status streaming_categories(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame frame;
+    int64_t nrows = 0;
+    DK_TRY(foreign_frame(dk, "at", 2, &frame));
+    DK_TRY(read_stream(dk_col(frame, "code"), 1, &nrows));
+    assert_int_equal(nrows, FOREIGN_NROWS / 2);
+    return DK_OK;
+}
+
+/* Exported values may be written once the table is gone. */
+static dk_status handing_over(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    static const double prices[] = {1.5, 2.5};
+    struct ArrowSchema schema;
+    struct ArrowArray array;
+    dk_table *table = NULL;
+    DK_TRY(dk_table_from_arrays(dk, &(dk_array){"price", DK_FLOAT64, prices, NULL}, 1, 2, &table,
+                                NULL));
+    dk_status status = dk_table_to_arrow(table, &schema, &array, NULL);
+    assert_false(status == DK_OK && dk_arrow_is_writable(array.children[0]));
+    dk_table_unref(table);
+    DK_TRY(status);
+    assert_true(dk_arrow_is_writable(array.children[0]));
+    array.release(&array);
+    schema.release(&schema);
+    return DK_OK;
 }
 
 static dk_status print(const dk_table *table, const dk_print_options *options, const char *wanted)
@@ -220,11 +291,19 @@ static dk_status computing_and_drawing(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"reading", reading},       {"reading_badly", reading_badly},
-    {"exchanging", exchanging}, {"printing", printing},
-    {"writing", writing},       {"series", series},
-    {"arrays", arrays},         {"showing", showing},
-    {"drawing", drawing},       {"computing_and_drawing", computing_and_drawing},
+    {"reading", reading},
+    {"reading_badly", reading_badly},
+    {"exchanging", exchanging},
+    {"printing", printing},
+    {"writing", writing},
+    {"series", series},
+    {"arrays", arrays},
+    {"showing", showing},
+    {"drawing", drawing},
+    {"computing_and_drawing", computing_and_drawing},
+    {"streaming", streaming},
+    {"streaming_categories", streaming_categories},
+    {"handing_over", handing_over},
 };
 
 int main(void)

@@ -1,0 +1,81 @@
+"""Dataframes as lazy Arrow streams, for DuckDB, Polars, pyarrow and others."""
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Iterator
+from typing import Any
+
+import pyarrow as pa
+
+from ... import _abi, _arrow, _carried, _compute, _context, _logical, _nested, _replay, _words
+from ..._uuids import with_uuids
+from ..._warnings import Told
+from .._types._nullable import arrow_of, types_with_labels
+
+
+class Stream:
+    """The library's stream of lazy rows. Its calls are computations like any other, with the settings of its creation."""
+
+    def __init__(self, rows: Any) -> None:
+        self.native = _abi.ArrowArrayStream()
+        self.rows, self.options = _replay.snapshot(rows), _compute.Options()
+        self.options.fail(_abi.dk_to_arrow_stream(rows._frame, ctypes.byref(self.options.filled), ctypes.byref(self.native)))
+        schema = _abi.ArrowSchema()
+        self.perform(self.native.get_schema, schema)
+        self.native_schema = pa.Schema._import_from_c(ctypes.addressof(schema))
+
+    def __del__(self, is_open: Any = _context.is_open) -> None:
+        if self.native.release and is_open():
+            self.native.release(ctypes.byref(self.native))
+
+    def perform(self, function: Any, out: Any) -> None:
+        def status() -> int:
+            return self.options.error.status if function(ctypes.byref(self.native), ctypes.byref(out)) else _abi.DK_OK
+
+        with Told():
+            _compute.perform(self.options, status)
+
+    def converted(self, batch: pa.RecordBatch) -> pa.Table:
+        return arrow_of(self.rows, pa.Table.from_batches([_words.readable(with_uuids(batch))]))
+
+    def schema(self) -> pa.Schema:
+        columns = [pa.nulls(0, field.type) for field in self.native_schema]
+        return self.converted(pa.RecordBatch.from_arrays(columns, schema=self.native_schema)).schema
+
+    def __iter__(self) -> Iterator[pa.RecordBatch]:
+        while (batch := self.next_batch()) is not None:
+            yield batch
+            del batch  # before the next one is computed
+
+    def next_batch(self) -> pa.RecordBatch | None:
+        array = _abi.ArrowArray()
+        self.perform(self.native.get_next, array)
+        if not array.release:
+            return None
+        return self.converted(pa.RecordBatch._import_from_c(ctypes.addressof(array), self.native_schema)).to_batches()[0]
+
+
+def has_objects(rows: Any) -> bool:
+    """Whether a column holds Python objects, whose values decide their Arrow type."""
+    return any(_carried.is_carried(of) and not _logical.name_of(of) and not _nested.name_of(of) for of in types_with_labels(rows))
+
+
+def has_guessed_types(rows: Any) -> bool:
+    """Whether a function without `meta` comes before. A partition may then correct its types, which a stream cannot follow."""
+    origin = _replay.origin_of(rows)
+    steps, seen = [origin.step] if origin else [], set()
+    while steps:
+        step = steps.pop()
+        if step.guesses and (not step.arguments or step.arguments[1].get("meta") is None):
+            return True
+        seen.add(step)
+        steps += {one.origin.step for one in step.inputs if one.origin} - seen
+    return False
+
+
+def stream_of(rows: Any, requested_schema: Any) -> Any:
+    """The PyCapsule of Arrow's stream interface."""
+    if has_objects(rows) or has_guessed_types(rows) or not rows._names():
+        return _arrow.without_row_numbers(rows.to_arrow(), len(rows._names())).__arrow_c_stream__(requested_schema)
+    stream = Stream(rows)
+    return pa.RecordBatchReader.from_batches(stream.schema(), stream).__arrow_c_stream__(requested_schema)

@@ -1,0 +1,193 @@
+#include "frame/batches.h"
+
+#include "column/nullable.h"
+#include "frame/expr/logical.h"
+#include "frame/plan/job.h"
+
+/* A window has a partition for each thread. Small partitions come in larger windows, which double
+ * up to these limits, so that a reader who stops has caused at most about twice the work. */
+#define WINDOW_NBYTES         (INT64_C(64) << 20)
+#define WINDOW_BUDGET_PART    8
+#define PARTITIONS_PER_THREAD 16
+
+void batches_init(struct batches *batches, dk_frame frame)
+{
+    *batches = (struct batches){.frame = frame};
+    vector_init(&batches->ready, frame.dk->memory, sizeof(dk_value));
+    frame_hold(frame);
+}
+
+void batches_deinit(struct batches *batches)
+{
+    for (size_t i = batches->ntaken; i < batches->ready.count; i++)
+        dk_value_unref(((dk_value *)batches->ready.data)[i]);
+    vector_deinit(&batches->ready);
+    graph_cursor_deinit(&batches->cursor);
+    if (batches->persisted.dk)
+        dk_forget(batches->persisted);
+    dk_forget(batches->frame);
+}
+
+/* ---- planning ---- */
+
+static dk_status plan_partitions(struct batches *batches, const dk_get_options *run, dk_error *err)
+{
+    struct job job;
+    dk_status status =
+        job_init(&job, &batches->frame, 1, (struct wanted_rows){.run = run}, batches->get, err);
+    if (status == DK_OK) {
+        const struct pass *pass = lowering_pass(&job.lowering, job.places[0].pass);
+        batches->sink = job.places[0].sink;
+        batches->npartitions = pass->tasks.count;
+        status = graph_cursor_init(&batches->cursor, job.graph, pass->tasks.data, pass->tasks.count,
+                                   err);
+        job.graph = NULL;
+    }
+    job_deinit(&job);
+    return status;
+}
+
+/* What later partitions share has to stay on a cluster, so there the frame is persisted. */
+static dk_status begin_batches(struct batches *batches, const dk_compute_options *options)
+{
+    const dk_get_options *run = options ? &options->run : NULL;
+    DK_TRY(job_get(batches->frame.dk, options, &batches->get));
+    const struct plan_target target = plan_target_of(batches->frame.dk, batches->get, run);
+    batches->has_begun = true;
+    batches->nthreads = batches->get == dk_get_sync ? 1 : target_nthreads(&target);
+    batches->window = (size_t)batches->nthreads;
+    if (!target.is_cluster)
+        return plan_partitions(batches, run, options ? options->error : NULL);
+    DK_TRY(dk_persist(&batches->frame, 1, options, &batches->persisted));
+    batches->npartitions = (size_t)dk_frame_npartitions(batches->persisted);
+    return DK_OK;
+}
+
+/* ---- windows ---- */
+
+/* All `count` partitions come as one table. */
+static dk_status fetch_partitions(struct batches *batches, size_t count,
+                                  const dk_compute_options *options)
+{
+    struct memory *memory = batches->frame.dk->memory;
+    int32_t *numbers = memory_alloc(memory, count * sizeof(*numbers));
+    dk_table *table = NULL;
+    if (!numbers)
+        return error_nomem(options ? options->error : NULL);
+    for (size_t i = 0; i < count; i++)
+        numbers[i] = (int32_t)(batches->ncomputed + i);
+    dk_frame some = dk_partitions(batches->persisted, numbers, count);
+    memory_free(memory, numbers, count * sizeof(*numbers));
+    dk_status status = dk_compute(some, options, &table);
+    dk_forget(some);
+    if (status == DK_OK)
+        ((dk_value *)batches->ready.data)[batches->ready.count++] = dk_value_table(table);
+    return status;
+}
+
+static dk_status compute_partitions(struct batches *batches, size_t count,
+                                    const dk_compute_options *options)
+{
+    dk_value *values = batches->ready.data;
+    dk_error *err = options ? options->error : NULL;
+    DK_TRY(graph_cursor_advance(&batches->cursor, count, batches->get,
+                                options ? &options->run : NULL, values, err));
+    batches->ready.count = count;
+    for (size_t i = 0; i < count; i++) {
+        size_t nitems = 0;
+        const dk_value *items = dk_value_items(values[i], &nitems);
+        dk_table *table = NULL;
+        if ((size_t)batches->sink >= nitems || items[batches->sink].kind != DK_KIND_TABLE)
+            return error_set(err, DK_ETYPE, "the scheduler's result for a partition is no table");
+        if (logical_result(batches->frame, items[batches->sink].as.table, &table) != DK_OK)
+            return error_nomem(err);
+        dk_value_unref(values[i]);
+        values[i] = dk_value_table(table);
+    }
+    return DK_OK;
+}
+
+static void choose_window(struct batches *batches)
+{
+    int64_t nbytes = 0, budget = memory_use(batches->frame.dk->memory).budget / WINDOW_BUDGET_PART;
+    int64_t most = budget && budget < WINDOW_NBYTES ? budget : WINDOW_NBYTES;
+    size_t nthreads = (size_t)batches->nthreads;
+    for (size_t i = 0; i < batches->ready.count; i++)
+        nbytes += dk_value_nbytes(((const dk_value *)batches->ready.data)[i]);
+    if (nbytes <= most / 2 && batches->window < PARTITIONS_PER_THREAD * nthreads)
+        batches->window *= 2;
+    else if (nbytes > most)
+        batches->window = nthreads;
+}
+
+static dk_status compute_window(struct batches *batches, const dk_compute_options *options)
+{
+    size_t left = batches->npartitions - batches->ncomputed;
+    size_t count = left < batches->window ? left : batches->window;
+    batches->ready.count = batches->ntaken = 0;
+    if (vector_reserve(&batches->ready, count) != DK_OK)
+        return error_nomem(options ? options->error : NULL);
+    DK_TRY(batches->persisted.dk ? fetch_partitions(batches, count, options)
+                                 : compute_partitions(batches, count, options));
+    batches->ncomputed += count;
+    choose_window(batches);
+    return DK_OK;
+}
+
+dk_status batches_next(struct batches *batches, const dk_compute_options *options, dk_table **out)
+{
+    *out = NULL;
+    if (!batches->has_begun)
+        DK_TRY(begin_batches(batches, options));
+    while (batches->ntaken < batches->ready.count || batches->ncomputed < batches->npartitions) {
+        if (batches->ntaken == batches->ready.count)
+            DK_TRY(compute_window(batches, options));
+        dk_table *table = ((dk_value *)batches->ready.data)[batches->ntaken++].as.table;
+        if (table->nrows) {
+            *out = table;
+            return DK_OK;
+        }
+        dk_table_unref(table);
+    }
+    return DK_OK;
+}
+
+/* ---- the schema ---- */
+
+static dk_status empty_column(struct memory *memory, dk_type type, struct column **out)
+{
+    struct vec vec;
+    vec_init(&vec, memory, type_plain(type));
+    dk_status status = vec_freeze(&vec, out);
+    vec_deinit(&vec);
+    return status;
+}
+
+/* columns[ncolumns] is the index. */
+static dk_status empty_table(dk_frame frame, struct column **columns, dk_table **out)
+{
+    const struct dk_expression *rows = frame.expression;
+    struct memory *memory = frame.dk->memory;
+    for (int32_t i = 0; i < rows->ncolumns; i++)
+        DK_TRY(empty_column(memory, rows->columns[i]->type, &columns[i]));
+    DK_TRY(empty_column(memory, rows->rows->index_type, &columns[rows->ncolumns]));
+    return table_new(memory, 0, rows->ncolumns, rows->names, columns, rows->rows->index_name,
+                     columns[rows->ncolumns], rows->shape == SHAPE_SERIES, out);
+}
+
+dk_status batches_schema(dk_frame frame, dk_table **out)
+{
+    size_t count = (size_t)frame.expression->ncolumns + 1;
+    struct column **columns = memory_calloc(frame.dk->memory, count * sizeof(*columns));
+    dk_table *plain = NULL;
+    if (!columns)
+        return DK_ENOMEM;
+    dk_status status = empty_table(frame, columns, &plain);
+    if (status == DK_OK)
+        status = logical_result(frame, plain, out);
+    dk_table_unref(plain);
+    for (size_t i = 0; i < count; i++)
+        column_unref(columns[i]);
+    memory_free(frame.dk->memory, columns, count * sizeof(*columns));
+    return status;
+}
