@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, functions, lakehouse, nested, python_tasks, questions, remote, shuffles
+from rows import cluster, functions, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -95,6 +95,11 @@ def user_functions(results: Results) -> str:
     return markdown_table(["function", *functions.LIBRARIES], [
         [words, *figures(medians(results[f"functions {name}"], "seconds"), functions.LIBRARIES)]
         for name, words in functions.PROGRAMS.items()])
+
+
+@table
+def modelled_speedup(results: Results) -> str:
+    return markdown_table(["case", *parallelism.LABELS], parallelism.summary(results["parallelism"]))
 
 
 @table

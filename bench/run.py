@@ -16,8 +16,9 @@ from pathlib import Path
 
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
-from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, lakehouse, metg, nested, page,
-                  parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated, sorting, tasks)
+from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, lakehouse, metg, nested,
+                  page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated, sorting,
+                  tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -29,6 +30,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
         "page_views": queries.measure_page_views, "remote": remote.measure_remote,
+        "parallelism": parallelism.measure_parallelism,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "python_tasks": python_tasks.measure_python_tasks,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
@@ -38,12 +40,12 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
 # The rows of docs/performance.md.
-DEFAULT_ROWS = ("example,spread,memory,filter,questions,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,processes,"
-                "python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated")
+DEFAULT_ROWS = ("example,spread,memory,filter,questions,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
+                "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
-                    "python_tasks": 3, "array_memory": 1}
+                    "python_tasks": 3, "array_memory": 1, "parallelism": 1}
 
 
 def machine():
@@ -67,7 +69,8 @@ def parse_arguments():
                         help='which of the questions about groups the row "large" asks (default: %(default)s)')
     parser.add_argument("--scale", type=float, default=10,
                         help='the scale factor of "tpch", and the millions of rows of "page_views" (default: %(default)s)')
-    parser.add_argument("--queries", metavar="NAME,...", help='only these of "tpch" and "page_views", such as q1,q6')
+    parser.add_argument("--queries", metavar="NAME,...",
+                        help='only these of "tpch", "page_views" and "parallelism", such as q1,q6')
     parser.add_argument("--json", type=Path, metavar="FILE", default=RESULTS,
                         help="every single run, for other tools (default: %(default)s)")
     settings = parser.parse_args()
