@@ -71,27 +71,29 @@ static void *take_fitting(struct thread_cache *cache, size_t nbytes)
 
 void *caches_alloc(struct memory_caches *caches, size_t nbytes)
 {
+    struct memory_bulk *bulk = caches->bulk;
     struct thread_cache *cache = nbytes <= CACHED_NBYTES ? acquire_own_cache(caches) : NULL;
     void *ptr = NULL;
     if (cache) {
         ptr = take_fitting(cache, nbytes);
         release_cache(cache);
     }
-    return ptr ? ptr : bulk_alloc(caches->bulk, nbytes);
+    return ptr ? ptr : bulk_alloc(bulk, nbytes);
 }
 
 void caches_free(struct memory_caches *caches, void *ptr)
 {
+    struct memory_bulk *bulk = caches->bulk;
     size_t capacity = bulk_capacity(ptr);
     size_t most = atomic_load_explicit(&caches->most_nbytes, memory_order_relaxed);
     bool fits = capacity <= CACHED_NBYTES && capacity <= most;
     struct thread_cache *cache = fits ? acquire_own_cache(caches) : NULL;
     if (!cache) {
-        bulk_free(caches->bulk, ptr);
+        bulk_free(bulk, ptr);
         return;
     }
     while (count_blocks(cache) == CACHE_NBLOCKS || cache->nbytes + capacity > most)
-        bulk_free(caches->bulk, remove_block(cache, 0));
+        bulk_free(bulk, remove_block(cache, 0));
     int count = count_blocks(cache);
     cache->blocks[count].ptr = ptr;
     cache->blocks[count].capacity = capacity;

@@ -378,7 +378,7 @@ static dk_status put_parts(struct target *target, struct encoding_round round, d
     width = width < nleft ? width : nleft;
     round.parts = memory_alloc(target->memory, width * sizeof(*round.parts));
     dk_status status = round.parts ? DK_OK : error_nomem(err);
-    for (size_t count = width; nleft && status == DK_OK; nleft -= count) {
+    for (size_t count; nleft && status == DK_OK; nleft -= count) {
         count = width < nleft ? width : nleft;
         status = put_round(target, &round, count, err);
     }
