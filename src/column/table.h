@@ -39,10 +39,6 @@ struct table_owner {
 dk_status table_concat_from(struct memory *memory, const struct table_owner *owner,
                             dk_table *const *tables, size_t ntables, dk_table **out,
                             dk_error *err) DK_NODISCARD;
-/* The same for a caller that does not read the index, which is not copied. */
-dk_status table_concat_values(struct memory *memory, const struct table_owner *owner,
-                              dk_table *const *tables, size_t ntables, dk_table **out,
-                              dk_error *err) DK_NODISCARD;
 /* The same with the rows of all in the order of their labels. Each table is sorted by them, and
  * none is missing. */
 dk_status table_unite(struct memory *memory, dk_table *const *tables, size_t ntables,

@@ -265,14 +265,6 @@ dk_status table_concat_from(struct memory *memory, const struct table_owner *own
                              err);
 }
 
-dk_status table_concat_values(struct memory *memory, const struct table_owner *owner,
-                              dk_table *const *tables, size_t ntables, dk_table **out,
-                              dk_error *err)
-{
-    return table_concat_with(memory, (struct concat_options){NULL, owner, true}, tables, ntables,
-                             out, err);
-}
-
 dk_status table_concat(struct memory *memory, dk_table *const *tables, size_t ntables,
                        dk_table **out, dk_error *err)
 {
