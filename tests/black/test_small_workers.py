@@ -88,6 +88,15 @@ def test_small_build_side_is_measured_and_broadcast(client: Client, rows: dd.Dat
     assert keys.count("'read-parquet") == 2 * NFILES, "each side is read once"
 
 
+def test_stages_of_other_queries_have_other_keys(clients_of_dask: Any, folder: pathlib.Path) -> None:
+    """Else computations that run at the same time would read each other's sizes."""
+    rows = dd.read_parquet(sorted(folder.iterdir())[:5])
+    first, second = (keys_on_dask(clients_of_dask, 0, rows[["k"]].merge(rows[rows.rare == value], left_on="k", right_on="id"))
+                     for value in (10**9, 10**9 - 1))
+    sizes = {key for key in first if "hash-join-size" in key}
+    assert sizes and sizes.isdisjoint(second)
+
+
 def test_error_in_a_stage(client: Client, folder: pathlib.Path, tmp_path: pathlib.Path) -> None:
     for file in folder.iterdir():
         (tmp_path / file.name).hardlink_to(file)

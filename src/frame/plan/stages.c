@@ -1,5 +1,6 @@
 #include "frame/plan/stages.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "column/table.h"
@@ -85,6 +86,18 @@ static dk_status keep_shared(struct stage_run *run, const struct plan *stage)
     return count ? keep_results(run, shared, count) : DK_OK;
 }
 
+/* Computations that run at the same time share tasks by their keys. So this one has the token with
+ * which the name of the table ends. */
+static dk_status add_measure(struct stage_run *run, dk_task_id table, dk_task_id *out)
+{
+    const struct task *task = graph_task(run->graph, table.id);
+    const dk_value argument = dk_value_task(table);
+    char name[64];
+    snprintf(name, sizeof(name), "hash-join-size%.40s", strrchr(graph_name(run->graph, task), '-'));
+    return dk_graph_add(run->graph, dk_key_at(name, task->index), "frame.build_size", &argument, 1,
+                        out, run->err);
+}
+
 /* Replaces `tables` by the tasks that measure them. */
 static dk_status check_size(struct stage_run *run, const struct stage *stage, dk_task_id *tables,
                             enum stage_mode *outcome)
@@ -94,11 +107,8 @@ static dk_status check_size(struct stage_run *run, const struct stage *stage, dk
     dk_value *sizes = arena_calloc(&run->arena, count * sizeof(*sizes));
     if (!sizes)
         return error_nomem(run->err);
-    for (size_t i = 0; i < count; i++) {
-        const dk_value table = dk_value_task(tables[i]);
-        DK_TRY(dk_graph_add(run->graph, dk_key_at("hash-join-size", tables[i].id),
-                            "frame.build_size", &table, 1, &tables[i], run->err));
-    }
+    for (size_t i = 0; i < count; i++)
+        DK_TRY(add_measure(run, tables[i], &tables[i]));
     DK_TRY(run->get(run->graph->context, run->graph, tables, count, run->options, sizes, run->err));
     for (size_t i = 0; i < count; i++) {
         nbytes += sizes[i].kind == DK_KIND_INT ? (double)sizes[i].as.integer : 0;
