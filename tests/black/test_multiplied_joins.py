@@ -21,7 +21,6 @@ from cdask.distributed import Client, futures_of, get_task_stream, wait
 
 NROWS, NKEYS = 6000, 60  # 600,000 pairs
 LIMIT = 2.5e6  # an eighth of the pairs
-ANY_SIZE = float("inf")
 Sides = dict[str, dd.DataFrame]
 
 
@@ -50,26 +49,21 @@ JOINS: dict[str, dict[str, Any]] = {
     "indicator": {"how": "left", "indicator": True}, "shuffled": {"right": "large", "how": "left"}}
 
 
-def limit_of_kept(join: str) -> float:
-    """Partitions that are sorted by key stay whole where they are written or persisted."""
-    return ANY_SIZE if join in ("outer", "sorted") else LIMIT
-
-
 def joined(sides: Sides, key: str, right: str = "small", **options: Any) -> dd.DataFrame:
     return sides["left"][[key, "a"]].merge(sides[right][[key, "b"]], on=key, **options)
 
 
 @contextlib.contextmanager
-def small_tasks(client: Client, limit: float = LIMIT) -> Iterator[None]:
+def small_tasks(client: Client) -> Iterator[None]:
     with get_task_stream(client) as stream:
         yield
     largest = max(stream.data, key=lambda task: task.get("nbytes") or 0)
-    assert largest["nbytes"] <= limit, largest["key"]
+    assert largest["nbytes"] <= LIMIT, largest["key"]
     assert all(task["status"] == "OK" for task in stream.data)
 
 
-def check_computed(client: Client, query: Any, limit: float = LIMIT) -> None:
-    with small_tasks(client, limit):
+def check_computed(client: Client, query: Any) -> None:
+    with small_tasks(client):
         got = query.compute(scheduler=client)
     assert_same(got, query.compute(scheduler="threads"))
 
@@ -139,9 +133,15 @@ def test_many_small_partitions(client: Client, sides: Sides) -> None:
     check_computed(client, STEPS["groups"](rows))
 
 
-def test_joined_by_divisions(client: Client, sides: Sides) -> None:
-    check_computed(client, sides["left"].set_index("sparse")[["a"]].join(sides["small"].set_index("sparse")[["b"]]),
-                   ANY_SIZE)
+@pytest.mark.parametrize("how", ["left", "right", "outer"])
+def test_joined_by_divisions(client: Client, sides: Sides, how: str) -> None:
+    query = sides["left"].set_index("sparse")[["a"]].join(sides["small"].set_index("sparse")[["b"]], how=how)
+    check_computed(client, query)
+    with small_tasks(client):
+        kept = query.persist(scheduler=client)
+        wait(kept)
+    assert kept.divisions == query.divisions and lengths(kept, client) == lengths(query, "threads")
+    assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
 
 
 def test_set_index(client: Client, sides: Sides) -> None:
@@ -154,7 +154,7 @@ def test_set_index(client: Client, sides: Sides) -> None:
 @pytest.mark.parametrize("join", JOINS)
 def test_written(client: Client, sides: Sides, tmp_path: pathlib.Path, join: str) -> None:
     query = joined(sides, "sparse", **JOINS[join])
-    with small_tasks(client, limit_of_kept(join)):
+    with small_tasks(client):
         query.to_parquet(tmp_path / "rows", write_index=True, compute_kwargs={"scheduler": client})
     assert_same(dd.read_parquet(tmp_path / "rows").compute(scheduler="threads"), query.compute(scheduler="threads"))
 
@@ -170,10 +170,10 @@ def test_csv_has_each_row_once(client: Client, sides: Sides, tmp_path: pathlib.P
 @pytest.mark.parametrize("join", ["inner", "right", "outer", "indicator"])
 def test_persisted_by_statistics(client: Client, sides: Sides, join: str) -> None:
     query = joined(sides, "dense", **JOINS[join])
-    with small_tasks(client, limit_of_kept(join)):
+    with small_tasks(client):
         kept = query.persist(scheduler=client)
         wait(kept)
-    assert kept.npartitions == query.npartitions
+    assert kept.npartitions == query.npartitions < len(futures_of(kept))
     assert lengths(kept, client) == lengths(query, "threads")
     assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
 

@@ -59,14 +59,13 @@ FRAMES: dict[str, Callable[[Sides], dd.DataFrame]] = {
 
 @pytest.mark.parametrize("kind", FRAMES)
 def test_joins(client: Client, sides: Sides, tmp_path: pathlib.Path, kind: str) -> None:
-    check_files(client, FRAMES[kind](sides), tmp_path, kind != "by ranges", write_metadata_file=True)
+    check_files(client, FRAMES[kind](sides), tmp_path, write_metadata_file=True)
 
 
 @pytest.mark.parametrize("kind, mode", [("empty pieces", {}), ("shuffled", {"append": True}), ("by ranges", {"overwrite": True})])
 def test_hive_folders(client: Client, sides: Sides, tmp_path: pathlib.Path, kind: str, mode: dict[str, bool]) -> None:
     pairs = FRAMES[kind](sides)
-    check_files(client, pairs.assign(band=pairs.a // 1300), tmp_path, kind != "by ranges", partition_on="band",
-                write_index=False, **mode)
+    check_files(client, pairs.assign(band=pairs.a // 1300), tmp_path, partition_on="band", write_index=False, **mode)
 
 
 def test_sorted_into_hive_folders(client: Client, sides: Sides, tmp_path: pathlib.Path) -> None:

@@ -15,7 +15,7 @@ import pytest
 from cluster import DASK
 from test_dataframe_shuffles import assert_same
 from test_large_groups import client, client_with_python  # noqa: F401
-from test_multiplied_joins import JOINS, LIMIT, STEPS, Sides, joined, limit_of_kept, sides, small_tasks  # noqa: F401
+from test_multiplied_joins import JOINS, STEPS, Sides, joined, sides, small_tasks  # noqa: F401
 from test_recovery import until
 from test_spread_joins import lengths
 from test_stock_dask import CLIENTS, stock_cluster
@@ -27,8 +27,8 @@ from cdask.distributed import Client, futures_of, get_task_stream, wait
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
 
 
-def check_persisted(client: Client, query: Any, keeps_ends: bool = True, limit: float = LIMIT) -> Any:
-    with small_tasks(client, limit):
+def check_persisted(client: Client, query: Any, keeps_ends: bool = True) -> Any:
+    with small_tasks(client):
         kept = query.persist(scheduler=client)
         wait(kept)
     assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
@@ -36,15 +36,14 @@ def check_persisted(client: Client, query: Any, keeps_ends: bool = True, limit: 
     return kept
 
 
-def check_pieces(client: Client, query: dd.DataFrame, limit: float = LIMIT) -> None:
-    kept = check_persisted(client, query, limit=limit)
-    assert kept.npartitions == query.npartitions
-    assert len(futures_of(kept)) > kept.npartitions or limit > LIMIT
+def check_pieces(client: Client, query: dd.DataFrame) -> None:
+    kept = check_persisted(client, query)
+    assert kept.npartitions == query.npartitions < len(futures_of(kept))
 
 
 @pytest.mark.parametrize("join", JOINS)
 def test_persisted(client: Client, sides: Sides, join: str) -> None:
-    check_pieces(client, joined(sides, "sparse", **JOINS[join]), limit_of_kept(join))
+    check_pieces(client, joined(sides, "sparse", **JOINS[join]))
 
 
 INPUTS: dict[str, Callable[[dd.DataFrame], dd.DataFrame]] = {
@@ -78,7 +77,7 @@ def test_later_steps(client: Client, sides: Sides, step: str) -> None:
 def test_two_joins_that_multiply(client: Client, sides: Sides, first: str, right: str) -> None:
     triples = sides[right].b.floordiv(3).to_frame("a")
     rows = joined(sides, "sparse", **JOINS[first])
-    check_persisted(client, rows[rows.b % 3 == 0][["a"]].merge(triples, on="a"), limit=limit_of_kept(first))
+    check_persisted(client, rows[rows.b % 3 == 0][["a"]].merge(triples, on="a"))
 
 
 def test_persisted_inputs(client: Client, sides: Sides) -> None:
@@ -114,8 +113,8 @@ def test_guesses_do_not_add_up(client: Client, sides: Sides) -> None:
 def test_concat(client: Client, sides: Sides, join: str) -> None:
     pairs, few = joined(sides, "sparse", **JOINS[join])[["sparse"]], sides["small"][["sparse"]]
     query = dd.concat([few, pairs, few])
-    check_pieces(client, query, limit_of_kept(join))
-    with small_tasks(client, limit_of_kept(join)):
+    check_pieces(client, query)
+    with small_tasks(client):
         again = dd.concat([few, pairs.persist(scheduler=client), few]).persist(scheduler=client)
         assert_same(again.compute(scheduler=client), query.compute(scheduler="threads"))
     assert lengths(again, client) == lengths(query, "threads")

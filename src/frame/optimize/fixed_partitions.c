@@ -173,7 +173,9 @@ static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is
 {
     if (origin->npartitions > 1 && (return_may_spread(origin) || join_may_spread(origin))) {
         const struct rowset *probe = probe_of_pieces(origin);
-        if (may_be_pieces(origin_of_partitions(probe)))
+        if (!probe)
+            fix_inputs(dag, origin);
+        else if (may_be_pieces(origin_of_partitions(probe)))
             keep_in_pieces(dag, origin_of_partitions(probe), is_written);
         else
             fix(dag, probe);

@@ -202,18 +202,18 @@ static double count_spare_tasks(struct dag *dag, const struct dag_node *node)
     return fmin((double)TASKS_PER_THREAD * target_shape(dag->target)->nthreads, SPARE_PIECES_MAX);
 }
 
-/* The partitions of a join by range end at samples of its keys, so they cannot be cut further. And
- * counting matches takes a hash table of its own, which costs too much for a small probe side. */
+/* A broadcast join counts matches in a hash table of its own, which costs too much for a small
+ * probe side. */
 static bool can_spread(struct dag *dag, const struct rowset *joined,
                        const struct join_output *output)
 {
     struct join join = join_of(joined->regroup);
+    bool has_pieces = output->ntasks / joined->npartitions >= SHUFFLED_TASKS_MIN;
     if (join.is_shuffled || join.has_ranges)
-        return join.is_shuffled && joined->npartitions == 1;
+        return has_pieces;
     double nprobe = estimate_rows(dag, rowset_input(joined, join.probe));
     double nbuild = estimate_rows(dag, rowset_input(joined, !join.probe));
-    return output->ntasks / joined->npartitions >= SHUFFLED_TASKS_MIN &&
-           (output->nrows || nbuild <= fmax(FEW_TIMES * nprobe, FEW_KEYS));
+    return has_pieces && (output->nrows || nbuild <= fmax(FEW_TIMES * nprobe, FEW_KEYS));
 }
 
 static const struct rowset *replace_by_sized_join(struct dag *dag, struct dag_node *node)

@@ -360,11 +360,12 @@ static bool has_many_small_partitions(struct dag *dag, const struct regroup *reg
     return npartitions >= MANY_PARTITIONS;
 }
 
-static const struct rowset *replace_by_rereading_join(struct dag *dag, struct dag_node *node)
+static void plan_rereading(struct dag *dag, struct dag_node *node)
 {
-    struct regroup regroup = *node->rows->regroup;
-    regroup.text = JOIN_REREADS;
-    return rebuild_operator(dag, node, regroup);
+    int64_t *numbers;
+    struct regroup *regroup = change_operator(dag, node, 0, 0, &numbers);
+    if (regroup)
+        regroup->text = JOIN_REREADS;
 }
 
 static void plan_join(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -397,7 +398,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         edit_replace(dag, node, replace_count, plan);
     }
     if (is_worth_rereading(dag, regroup) || has_many_small_partitions(dag, regroup))
-        edit_replace(dag, node, replace_by_rereading_join, plan);
+        plan_rereading(dag, node);
 }
 
 /* ---- what follows them ---- */
@@ -516,7 +517,7 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
         plan_follower(dag, node, plan);
     }
     if (join_may_spread(node->rows) &&
-        (plan_probe_pieces(dag, node, plan) || node->rows->npartitions > 1))
+        (plan_join_pieces(dag, node, plan) || node->rows->npartitions > 1))
         return;
     if (kind != OPERATOR_SORT && !return_may_spread(node->rows) && !is_split_out(node->rows))
         plan_refill(dag, node, plan);

@@ -57,7 +57,8 @@ const struct rowset *rows_before_filters(const struct rowset *rows);
 /* The same, but of several partitions also down the probe side of joins that keep its partitions.
  */
 const struct rowset *origin_of_partitions(const struct rowset *rows);
-/* Of a join that may spread: the rows from whose partitions it cuts its pieces. */
+/* Of a join that may spread: the rows from whose partitions it cuts its pieces; NULL: it cuts the
+ * partitions that it was built with. */
 const struct rowset *probe_of_pieces(const struct rowset *rows);
 /* Whether the rows are pieces, or the result of a set_index() that sorts or of a join that may
  * spread. */
@@ -129,8 +130,8 @@ int32_t count_kept_pieces(struct dag *dag, int32_t ntasks, int32_t npartitions);
 void plan_return(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 /* Whether an operator restores the order of the join's rows. It takes them in any partitions. */
 bool returns_to_order(const struct rowset *joined);
-/* Cuts the probe side of a join that may spread into pieces. False: it stays as it is. */
-bool plan_probe_pieces(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
+/* Cuts the partitions of a join that may spread into pieces. False: they stay as they are. */
+bool plan_join_pieces(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 
 /* ---- aggregates that need all values of a column (holistic_aggregates.c) ---- */
 

@@ -169,8 +169,9 @@ static int32_t count_partitions(const struct rowset *rows, const struct regroup 
     switch (regroup->operator->kind) {
     case OPERATOR_JOIN: {
         struct join join = join_of(regroup);
-        return join.is_shuffled ? rows->npartitions
-                                : regroup->inputs[join.probe]->rows->npartitions;
+        return join.is_shuffled
+                   ? rows->npartitions
+                   : regroup->inputs[join.probe]->rows->npartitions * join_pieces_each(regroup);
     }
     case OPERATOR_CONCAT:
     case OPERATOR_RESET_INDEX:

@@ -69,6 +69,8 @@ const struct rowset *probe_of_pieces(const struct rowset *rows)
 {
     if (return_may_spread(rows))
         return probe_of(rowset_input(rows, 0));
+    if (join_of(rows->regroup).is_shuffled || join_of(rows->regroup).has_ranges)
+        return NULL;
     const struct rowset *probe = probe_of(rows);
     bool is_cut = probe->regroup && probe->regroup->operator== & probe_pieces_operator;
     return is_cut ? rowset_input(probe, 0) : probe;
@@ -176,6 +178,8 @@ static bool find_pieces_of_join(const struct rowset *built, const struct rowset 
                                 int64_t *out)
 {
     const struct rowset *probe = probe_of_pieces(optimized);
+    if (!probe)
+        return find_equal_pieces(built->npartitions, optimized->npartitions, out);
     int32_t count = built->npartitions, ntasks = probe->npartitions;
     if (!find_first_pieces(built, probe, out))
         return false;

@@ -1,6 +1,6 @@
 /* A probe row may have many matches, so a partition of a join may be far larger than that of its
  * probe side. The rows of a shuffled join then return to as many partitions or pieces as they need.
- * A broadcast join gets its probe side in pieces. */
+ * A broadcast join gets its probe side in pieces, and the other joins cut their own partitions. */
 #include <math.h>
 
 #include "frame/ops/join/join.h"
@@ -145,17 +145,43 @@ static const struct rowset *replace_by_join_of_pieces(struct dag *dag, struct da
     return rewrite_operator(dag, node, regroup);
 }
 
+/* ---- joins by divisions, and sorted joins ---- */
+
+static const struct rowset *replace_by_cutting_join(struct dag *dag, struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    struct regroup regroup = plan->regroup ? *plan->regroup : *node->rows->regroup;
+    regroup.table = node->rows->table;
+    regroup.join.ntasks = plan->npartitions / node->rows->npartitions;
+    if (plan->uses_all_pieces)
+        regroup.join.output.task_nrows = 1;
+    return rebuild_operator(dag, node, regroup);
+}
+
+/* ---- all joins ---- */
+
+/* Otherwise a shuffled join gets as many partitions as it needs. */
+static bool keeps_sorted_partitions(const struct rowset *joined, const struct partition_plan *plan)
+{
+    return joined->regroup->operator== & exchange_join_operator && plan->is_kept &&
+        joined->npartitions> 1;
+}
+
 /* Pieces are not cut again. So if they are those of an earlier join, none of them may stay empty.
  */
-bool plan_probe_pieces(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+bool plan_join_pieces(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
-    if (plan->is_fixed || regroup->join.is_shuffled)
+    struct join join = join_of(regroup);
+    if (plan->is_fixed || (join.is_shuffled && !keeps_sorted_partitions(node->rows, plan)))
         return false;
     int32_t each = regroup->join.output.ntasks / plan->npartitions;
     if (each >= SHUFFLED_TASKS_MIN) {
         plan->npartitions *= each;
-        edit_replace(dag, node, replace_by_join_of_pieces, plan);
+        edit_replace(dag, node,
+                     join.is_shuffled || join.has_ranges ? replace_by_cutting_join
+                                                         : replace_by_join_of_pieces,
+                     plan);
         return true;
     }
     for (const struct rowset *rows = node->rows; operator_kind_of(rows) == OPERATOR_JOIN;) {

@@ -363,7 +363,47 @@ static dk_status multiplied(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+static dk_status planned_sorted_pieces(dk_context *dk, struct trial *trial)
+{
+    static const int64_t keys[360];
+    const dk_array columns[] = {{"k", DK_INT64, keys, NULL}};
+    dk_table *table = NULL;
+    dk_frame kept;
+    (void)trial;
+    DK_TRY(dk_table_from_arrays(dk, columns, 1, 360, &table, NULL));
+    dk_frame rows = dk_from_table(dk, table, 2);
+    dk_table_unref(table);
+    return persist_on_cluster(dk_merge(rows, rows, &(dk_merge_options){.how = "outer"}),
+                              "frame.sorted_piece", &kept);
+}
+
+/* The second of four pieces of 6 * 6 pairs begins within the matches of a row. */
+static dk_status sorted_piece(dk_context *dk, struct trial *trial)
+{
+    static const int64_t keys[6];
+    const dk_array columns[] = {{"k", DK_INT64, keys, NULL}, {"x", DK_INT64, keys, NULL}};
+    dk_table *table = NULL;
+    dk_value args[] = {dk_value_int(4), dk_value_int(0), dk_value_int(1), dk_value_int(36),
+                       dk_value_null(), dk_value_null(), dk_value_null()};
+    dk_value piece;
+    (void)trial;
+    DK_TRY(dk_table_from_arrays(dk, columns, 2, 6, &table, NULL));
+    dk_status status = dk_value_text(dk, "o-b", 3, &args[4]);
+    if (status != DK_OK) {
+        dk_table_unref(table);
+        return status;
+    }
+    args[5] = dk_value_table(dk_table_ref(table));
+    args[6] = dk_value_table(table);
+    DK_TRY(run(dk, "frame.sorted_piece", args, 7, &piece));
+    assert_int_equal(dk_table_nrows(piece.as.table), 9);
+    dk_value_unref(piece);
+    return DK_OK;
+}
+
 static const struct scenario scenarios[] = {{"multiplied", multiplied},
+                                            {"planned_sorted_pieces", planned_sorted_pieces},
+                                            {"sorted_piece", sorted_piece},
                                             {"planned_windows", planned_windows},
                                             {"planned_alignment", planned_alignment},
                                             {"planned_index", planned_index},

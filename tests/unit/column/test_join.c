@@ -160,6 +160,24 @@ static void join_outer_simply(const struct side *ours, const struct side *theirs
     }
 }
 
+/* Any range of an outer join has the rows that the whole has there. */
+static void check_range(struct column *ours, struct column *theirs, const struct joined *whole,
+                        uint64_t *seed)
+{
+    struct joined part;
+    int64_t first = random_below(seed, whole->nrows + 1), nleft = whole->nrows - first;
+    assert_int_equal(join_sorted_range(whole->memory, ours, theirs, JOIN_OUTER, first,
+                                       random_below(seed, nleft + 1), &part, NULL),
+                     DK_OK);
+    for (int64_t i = 0; i < part.nrows; i++)
+        assert_true(part.ours[i] == whole->ours[first + i] &&
+                    part.theirs[i] == whole->theirs[first + i]);
+    joined_deinit(&part);
+    assert_int_equal(
+        join_sorted_range(whole->memory, ours, theirs, JOIN_OUTER, first, nleft + 1, &part, NULL),
+        DK_EINVAL);
+}
+
 static void test_sorted_sides_give_all_rows_in_order(void **state)
 {
     (void)state;
@@ -179,6 +197,7 @@ static void test_sorted_sides_give_all_rows_in_order(void **state)
                          DK_OK);
         join_outer_simply(&ours, &theirs, range, pairs);
         check_pairs(&joined, pairs);
+        check_range(ours.keys, theirs.keys, &joined, &seed);
         joined_deinit(&joined);
         for (int kind = 0; kind < JOIN_OUTER; kind++) {
             assert_int_equal(

@@ -31,6 +31,12 @@ dk_status join_probe(const struct join_table *table, const struct view *keys, en
 /* Joins two sides whose keys ascend, missing ones last. So do those of the result. */
 dk_status join_sorted(struct memory *memory, struct column *ours, struct column *theirs,
                       enum join_kind kind, struct joined *out, dk_error *err) DK_NODISCARD;
+/* How many rows that gives; INT64_MAX: more. */
+int64_t join_sorted_count(struct column *ours, struct column *theirs, enum join_kind kind);
+/* Only `nrows` of them, from `first` on.   Errors: also DK_EINVAL (there are fewer). */
+dk_status join_sorted_range(struct memory *memory, struct column *ours, struct column *theirs,
+                            enum join_kind kind, int64_t first, int64_t nrows, struct joined *out,
+                            dk_error *err) DK_NODISCARD;
 /* Errors: DK_ENOMEM (a partition of so many joined rows is refused; `err` says why). */
 dk_status joined_check_nrows(const struct memory *memory, int64_t nrows,
                              dk_error *err) DK_NODISCARD;

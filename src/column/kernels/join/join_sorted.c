@@ -56,7 +56,7 @@ static bool choose_rows(const struct meeting *at, enum join_kind kind, int64_t *
     return n > 0 && m > 0;
 }
 
-static int64_t count_sorted(struct column *ours, struct column *theirs, enum join_kind kind)
+int64_t join_sorted_count(struct column *ours, struct column *theirs, enum join_kind kind)
 {
     struct meeting at = {0};
     int64_t total = 0;
@@ -70,21 +70,48 @@ static int64_t count_sorted(struct column *ours, struct column *theirs, enum joi
     return total;
 }
 
+/* Appends the n * m pairs of one key after the first `skip`, while there is room. Returns the next
+ * row. */
+static int64_t append_pairs(const struct meeting *at, int64_t n, int64_t m, int64_t skip,
+                            int64_t row, const struct joined *out)
+{
+    bool has_ours = at->ours < at->ours_end, has_theirs = at->theirs < at->theirs_end;
+    int64_t i = skip ? skip / m : 0, end = out->nrows;
+    for (int64_t j = skip - i * m; i < n && row < end; i++, j = 0)
+        for (; j < m && row < end; j++) {
+            out->ours[row] = has_ours ? at->ours + i : -1;
+            out->theirs[row++] = has_theirs ? at->theirs + j : -1;
+        }
+    return row;
+}
+
+dk_status join_sorted_range(struct memory *memory, struct column *ours, struct column *theirs,
+                            enum join_kind kind, int64_t first, int64_t nrows, struct joined *out,
+                            dk_error *err)
+{
+    struct meeting at = {0};
+    int64_t row = 0, skip = first;
+    DK_TRY(joined_init(out, memory, nrows, err));
+    while (row < nrows && next_key(ours, theirs, &at)) {
+        int64_t n = 0, m = 0, count = 0;
+        if (!choose_rows(&at, kind, &n, &m))
+            continue;
+        if (!__builtin_mul_overflow(n, m, &count) && count <= skip) {
+            skip -= count;
+            continue;
+        }
+        row = append_pairs(&at, n, m, skip, row, out);
+        skip = 0;
+    }
+    if (row == nrows)
+        return DK_OK;
+    joined_deinit(out);
+    return error_set(err, DK_EINVAL, "the join has fewer rows than were counted");
+}
+
 dk_status join_sorted(struct memory *memory, struct column *ours, struct column *theirs,
                       enum join_kind kind, struct joined *out, dk_error *err)
 {
-    struct meeting at = {0};
-    int64_t row = 0, n = 0, m = 0;
-    DK_TRY(joined_init(out, memory, count_sorted(ours, theirs, kind), err));
-    while (next_key(ours, theirs, &at)) {
-        bool has_ours = at.ours < at.ours_end, has_theirs = at.theirs < at.theirs_end;
-        if (!choose_rows(&at, kind, &n, &m))
-            continue;
-        for (int64_t i = 0; i < n; i++)
-            for (int64_t j = 0; j < m; j++) {
-                out->ours[row] = has_ours ? at.ours + i : -1;
-                out->theirs[row++] = has_theirs ? at.theirs + j : -1;
-            }
-    }
-    return DK_OK;
+    return join_sorted_range(memory, ours, theirs, kind, 0, join_sorted_count(ours, theirs, kind),
+                             out, err);
 }

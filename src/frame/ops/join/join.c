@@ -44,6 +44,13 @@ bool join_may_spread(const struct rowset *rows)
     return regroup && regroup->operator->kind == OPERATOR_JOIN && regroup->join.output.may_spread;
 }
 
+int32_t join_pieces_each(const struct regroup *regroup)
+{
+    bool may_cut =
+        regroup->operator== & join_operator || regroup->operator== & exchange_join_operator;
+    return may_cut && regroup->join.ntasks ? regroup->join.ntasks : 1;
+}
+
 struct join join_of(const struct regroup *regroup)
 {
     enum join_how how = regroup->join.how;
@@ -215,6 +222,35 @@ static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_
     return regroup_add(job, "build", i, JOIN_BUILD_TASK, index);
 }
 
+/* The numbers of probe_pieces.h. */
+static dk_status push_piece_sizes(struct regroup_job *job)
+{
+    DK_TRY(regroup_push(job, dk_value_int(join_pieces_each(job->regroup))));
+    return regroup_push(job, dk_value_int(job->regroup->join.output.task_nrows));
+}
+
+/* `inputs` are the probe side's partition `i` and its hash table. */
+static dk_status add_probe_pieces(struct regroup_job *job, dk_value plan, int32_t i,
+                                  const dk_task_id inputs[2], const dk_task_id *checks,
+                                  size_t nchecks)
+{
+    int64_t each = join_pieces_each(job->regroup);
+    dk_task_id bounds = {0};
+    DK_TRY(push_piece_sizes(job));
+    DK_TRY(regroup_push_tasks(job, inputs, 2));
+    DK_TRY(regroup_add(job, "bounds", i, "frame.match_bounds", &bounds));
+    for (int64_t piece = 0, at = i * each; piece < each; piece++, at++) {
+        DK_TRY(regroup_push(job, dk_value_int(piece)));
+        DK_TRY(regroup_push(job, dk_value_task(bounds)));
+        DK_TRY(regroup_push(job, dk_value_task(inputs[0])));
+        DK_TRY(regroup_push(job, dk_value_ref(plan)));
+        DK_TRY(regroup_push(job, dk_value_task(inputs[1])));
+        DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
+        DK_TRY(regroup_add(job, "join", at, "frame.join_piece", &job->out[at]));
+    }
+    return DK_OK;
+}
+
 static dk_status add_joins(struct regroup_job *job, dk_value plan)
 {
     int32_t ours = is_right(job->regroup->join.how) ? 1 : 0;
@@ -223,11 +259,14 @@ static dk_status add_joins(struct regroup_job *job, dk_value plan)
     DK_TRY(add_checks(job, checks, &nchecks));
     for (int32_t i = 0; i < job->rows->npartitions; i++) {
         DK_TRY(add_index(job, ours, i, &index));
+        const dk_task_id inputs[] = {job->inputs[ours].tasks[i], index};
+        if (join_pieces_each(job->regroup) > 1) {
+            DK_TRY(add_probe_pieces(job, plan, i, inputs, checks, nchecks));
+            continue;
+        }
         DK_TRY(regroup_push(job, dk_value_ref(plan)));
-        DK_TRY(regroup_push(job, dk_value_task(job->inputs[ours].tasks[i])));
-        DK_TRY(regroup_push(job, dk_value_task(index)));
-        for (size_t k = 0; k < nchecks; k++)
-            DK_TRY(regroup_push(job, dk_value_task(checks[k])));
+        DK_TRY(regroup_push_tasks(job, inputs, 2));
+        DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
         DK_TRY(regroup_add(job, "join", i, "frame.join", &job->out[i]));
     }
     return DK_OK;
@@ -302,6 +341,46 @@ static dk_status add_checks_of_parts(struct regroup_job *job, const struct sorte
     return DK_OK;
 }
 
+/* `inputs` are part `i` of ours and of theirs. */
+static dk_status add_sorted_pieces(struct regroup_job *job, dk_value plan, int32_t i,
+                                   const dk_task_id inputs[2], const dk_task_id *checks,
+                                   size_t nchecks)
+{
+    int64_t each = join_pieces_each(job->regroup);
+    dk_task_id total = {0};
+    DK_TRY(regroup_push(job, dk_value_ref(plan)));
+    DK_TRY(regroup_push_tasks(job, inputs, 2));
+    DK_TRY(regroup_add(job, "matches", i, "frame.count_sorted", &total));
+    for (int64_t piece = 0, at = i * each; piece < each; piece++, at++) {
+        DK_TRY(push_piece_sizes(job));
+        DK_TRY(regroup_push(job, dk_value_int(piece)));
+        DK_TRY(regroup_push(job, dk_value_task(total)));
+        DK_TRY(regroup_push(job, dk_value_ref(plan)));
+        DK_TRY(regroup_push_tasks(job, inputs, 2));
+        DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
+        DK_TRY(regroup_add(job, "join", at, "frame.sorted_piece", &job->out[at]));
+    }
+    return DK_OK;
+}
+
+static dk_status add_join_of_part(struct regroup_job *job, dk_value plan,
+                                  const struct sorted_sides *sides, int32_t i,
+                                  const dk_task_id *checks, size_t nchecks)
+{
+    int32_t nparts = job->rows->npartitions, ours = is_right(job->regroup->join.how) ? nparts : 0;
+    const dk_task_id inputs[] = {sides->parts[ours + i], sides->parts[nparts - ours + i]};
+    if (join_pieces_each(job->regroup) > 1)
+        return add_sorted_pieces(job, plan, i, inputs, checks, nchecks);
+    if (sides->gathers)
+        DK_TRY(exchange_push_part(job, sides->order, sides->labels, i));
+    DK_TRY(regroup_push(job, dk_value_ref(plan)));
+    DK_TRY(regroup_push_tasks(job, inputs, 2));
+    DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
+    return regroup_add(job, "join", i,
+                       sides->gathers ? "frame.gather_and_join" : "frame.join_sorted",
+                       &job->out[i]);
+}
+
 static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
 {
     static const struct ordering by_key = {.nkeys = 1};
@@ -310,11 +389,11 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
     enum sorted_labels kept =
         labels == LABELS_LEFT || labels == LABELS_RIGHT ? SORTED_LABELS : SORTED_NUMBERED;
     bool is_cluster = job->emission->lowering->target.is_cluster;
-    /* Two tasks that gather a side each might run on different workers. */
-    bool gathers = is_cluster && regroup_has_directories(job);
+    /* Two tasks that gather a side each might run on different workers. But pieces share theirs. */
+    bool gathers =
+        is_cluster && regroup_has_directories(job) && join_pieces_each(job->regroup) == 1;
     int32_t nparts = job->rows->npartitions;
     enum join_how how = job->regroup->join.how;
-    int32_t ours = is_right(how) ? nparts : 0;
     dk_task_id bounds = {0}, checks[2] = {{0}};
     dk_task_id *parts =
         arena_alloc(&job->emission->lowering->arena, 2 * (size_t)nparts * sizeof(*parts));
@@ -325,24 +404,15 @@ static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
         .order = order.text, .labels = kept, .gathers = gathers, .parts = parts};
     if (!is_cluster)
         DK_TRY(add_checks(job, checks, &nchecks));
-    DK_TRY(hot_keys_choose(job, order.text, kind_of(how), ours ? 1 : 0, &bounds, &sides.tallies));
+    DK_TRY(hot_keys_choose(job, order.text, kind_of(how), is_right(how), &bounds, &sides.tallies));
     for (int32_t side = 0; side < 2; side++)
         DK_TRY(gathers ? exchange_split(job, side, order.text, kept, bounds, parts + side * nparts)
                        : exchange_emit(job, side, order.text, kept, dk_value_task(bounds),
                                        parts + side * nparts));
     if (is_cluster)
         DK_TRY(add_checks_of_parts(job, &sides, checks, &nchecks));
-    for (int32_t i = 0; i < nparts; i++) {
-        if (gathers)
-            DK_TRY(exchange_push_part(job, order.text, kept, i));
-        DK_TRY(regroup_push(job, dk_value_ref(plan)));
-        DK_TRY(regroup_push(job, dk_value_task(parts[ours + i])));
-        DK_TRY(regroup_push(job, dk_value_task(parts[nparts - ours + i])));
-        for (size_t k = 0; k < nchecks; k++)
-            DK_TRY(regroup_push(job, dk_value_task(checks[k])));
-        DK_TRY(regroup_add(job, "join", i, gathers ? "frame.gather_and_join" : "frame.join_sorted",
-                           &job->out[i]));
-    }
+    for (int32_t i = 0; i < nparts; i++)
+        DK_TRY(add_join_of_part(job, plan, &sides, i, checks, nchecks));
     return DK_OK;
 }
 
@@ -356,6 +426,23 @@ static dk_status add_build(struct regroup_job *job)
     return regroup_add(job, "build", 0, JOIN_BUILD_TASK, &job->out[0]);
 }
 
+/* Shuffles and divisions know only the partitions that the join was built with. */
+static dk_status add_partitions(struct regroup_job *job, dk_value plan)
+{
+    const struct rowset *rows = job->rows;
+    struct rowset built = *rows;
+    int32_t each = join_pieces_each(job->regroup);
+    if (each > 1) {
+        built.npartitions /= each;
+        built.table = job->regroup->table;
+        job->rows = &built;
+    }
+    dk_status status =
+        job->regroup->join.is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    job->rows = rows;
+    return status;
+}
+
 static dk_status emit_join(struct regroup_job *job)
 {
     const struct join_parameters *join = &job->regroup->join;
@@ -363,7 +450,7 @@ static dk_status emit_join(struct regroup_job *job)
     if (join->is_pipelined)
         return add_build(job);
     DK_TRY(join_plan(job, &plan));
-    dk_status status = join->is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    dk_status status = add_partitions(job, plan);
     dk_value_unref(plan);
     DK_TRY(status);
     return join->labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;

@@ -32,6 +32,9 @@ int32_t join_pipelined_input(const struct regroup *regroup);
 
 /* Whether the rows are those of a join with `may_spread`. */
 bool join_may_spread(const struct rowset *rows);
+/* How many pieces a join by divisions or a sorted join makes of each partition that it was built
+ * with. They are its `ntasks`, and the divisions are then its `table`. 1 for all other joins. */
+int32_t join_pieces_each(const struct regroup *regroup);
 
 /* A probe side of no more partitions may be the small one; only its rows tell. It is if the build
  * side has so many rows for each of them. */

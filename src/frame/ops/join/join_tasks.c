@@ -7,6 +7,7 @@
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/joined_table.h"
 #include "frame/ops/join/merge_asof.h"
+#include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
 #include "graph/context.h"
@@ -193,18 +194,62 @@ dk_status join_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value 
     return status;
 }
 
+/* `args` are the plan and both sides. */
+static bool read_sorted_join(const dk_value *args, struct plan *out)
+{
+    return are_tables(args + 1, 2) &&
+           plan_read(args[0], 1, args[1].as.table, args[2].as.table, out);
+}
+
 dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err)
 {
     struct joined joined;
     struct plan plan;
     (void)task;
-    if (nargs < 3 || !are_tables(args + 1, 2) ||
-        !plan_read(args[0], 1, args[1].as.table, args[2].as.table, &plan))
+    if (nargs < 3 || !read_sorted_join(args, &plan))
         return task_wrong_arguments("frame.join_sorted", err);
     dk_table *ours = args[1].as.table, *theirs = args[2].as.table;
     DK_TRY(join_sorted(ours->memory, ours->columns[0], theirs->columns[0], kind_of_plan(&plan),
                        &joined, err));
+    dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
+    joined_deinit(&joined);
+    return status;
+}
+
+dk_status count_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    struct plan plan;
+    (void)task;
+    if (nargs != 3 || !read_sorted_join(args, &plan))
+        return task_wrong_arguments("frame.count_sorted", err);
+    *result = dk_value_int(join_sorted_count(args[1].as.table->columns[0],
+                                             args[2].as.table->columns[0], kind_of_plan(&plan)));
+    return DK_OK;
+}
+
+dk_status join_sorted_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err)
+{
+    enum { PIECE = PROBE_NNUMBERS, TOTAL, PLAN, OURS, THEIRS, NARGS };
+    struct joined joined;
+    struct plan plan;
+    (void)task;
+    if (nargs < NARGS || !count_used_pieces(args, 0) || !is_number(args[PIECE], INT32_MAX) ||
+        args[TOTAL].kind != DK_KIND_INT || args[TOTAL].as.integer < 0 ||
+        !read_sorted_join(args + PLAN, &plan))
+        return task_wrong_arguments("frame.sorted_piece", err);
+    dk_table *ours = args[OURS].as.table, *theirs = args[THEIRS].as.table;
+    int64_t total = args[TOTAL].as.integer, first = 0, nrows = 0;
+    int32_t piece = (int32_t)args[PIECE].as.integer;
+    int32_t nused = (int32_t)count_used_pieces(args, (double)total);
+    if (piece < nused) {
+        first = first_row_of_part(total, piece, nused);
+        nrows = first_row_of_part(total, piece + 1, nused) - first;
+    }
+    DK_TRY(join_sorted_range(ours->memory, ours->columns[0], theirs->columns[0],
+                             kind_of_plan(&plan), first, nrows, &joined, err));
     dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
     joined_deinit(&joined);
     return status;

@@ -6,13 +6,17 @@
 #include "frame/exec/join_build.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/sort/adaptive_partitions.h"
+#include "frame/ops/tasks.h"
 
 /* ---- frame.match_bounds() ---- */
 
 enum { BOUNDS_TABLE = PROBE_NNUMBERS, BOUNDS_BUILD, BOUNDS_NARGS };
 
-static int64_t count_used_pieces(const dk_value *args, double nmatches)
+int64_t count_used_pieces(const dk_value *args, double nmatches)
 {
+    if (!is_number(args[PROBE_NPIECES], INT32_MAX) || !args[PROBE_NPIECES].as.integer ||
+        !is_number(args[PROBE_PIECE_MATCHES], INT64_MAX))
+        return 0;
     int64_t npieces = args[PROBE_NPIECES].as.integer, full = args[PROBE_PIECE_MATCHES].as.integer;
     if (!full)
         return npieces;
@@ -57,8 +61,7 @@ dk_status find_match_bounds(dk_task *task, const dk_value *args, size_t nargs, d
     struct vec bounds;
     struct column *column = NULL;
     dk_table *table = NULL;
-    if (nargs != BOUNDS_NARGS || !is_number(args[PROBE_NPIECES], INT32_MAX) ||
-        !args[PROBE_NPIECES].as.integer || !is_number(args[PROBE_PIECE_MATCHES], INT64_MAX) ||
+    if (nargs != BOUNDS_NARGS || !count_used_pieces(args, 0) ||
         args[BOUNDS_TABLE].kind != DK_KIND_TABLE ||
         !build_side_of_value(args[BOUNDS_BUILD], &side) ||
         !build_side_accepts(&side, args[BOUNDS_TABLE].as.table, keys))
@@ -77,7 +80,7 @@ dk_status find_match_bounds(dk_task *task, const dk_value *args, size_t nargs, d
     return DK_OK;
 }
 
-/* ---- frame.probe_piece() ---- */
+/* ---- frame.probe_piece() and frame.join_piece() ---- */
 
 enum { PIECE_NUMBER, PIECE_BOUNDS, PIECE_TABLE, PIECE_NARGS };
 
@@ -96,16 +99,18 @@ static const int64_t *bounds_of_piece(const dk_value *args)
 }
 
 /* A slice would keep all rows of the partition in memory, and count as that large. */
-static dk_status copy_piece(dk_table *table, int64_t first, int64_t nrows, dk_table **out,
-                            dk_error *err)
+static dk_status copy_piece(dk_table *table, int32_t first_column, const int64_t *bounds,
+                            dk_table **out, dk_error *err)
 {
+    int64_t first = bounds[0], nrows = bounds[1] - first;
     if (nrows == table->nrows)
-        return table_relabel(table, 1, table->index_name, table->index, out) == DK_OK
+        return table_relabel(table, first_column, table->index_name, table->index, out) == DK_OK
                    ? DK_OK
                    : error_nomem(err);
     struct column *rows = column_range(table->memory, first, nrows);
     dk_status status =
-        rows ? table_take(table, 1, rows->view.data, nrows, false, out, err) : error_nomem(err);
+        rows ? table_take(table, first_column, rows->view.data, nrows, false, out, err)
+             : error_nomem(err);
     column_unref(rows);
     return status;
 }
@@ -118,9 +123,24 @@ dk_status take_probe_piece(dk_task *task, const dk_value *args, size_t nargs, dk
     (void)task;
     if (!bounds)
         return task_wrong_arguments("frame.probe_piece", err);
-    DK_TRY(copy_piece(args[PIECE_TABLE].as.table, bounds[0], bounds[1] - bounds[0], &piece, err));
+    DK_TRY(copy_piece(args[PIECE_TABLE].as.table, 1, bounds, &piece, err));
     *result = dk_value_table(piece);
     return DK_OK;
+}
+
+dk_status join_probe_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    enum { PLAN = PIECE_NARGS, BUILD, NARGS };
+    const int64_t *bounds = nargs >= NARGS ? bounds_of_piece(args) : NULL;
+    dk_table *piece = NULL;
+    if (!bounds)
+        return task_wrong_arguments("frame.join_piece", err);
+    DK_TRY(copy_piece(args[PIECE_TABLE].as.table, 0, bounds, &piece, err));
+    const dk_value joined[] = {args[PLAN], dk_value_table(piece), args[BUILD]};
+    dk_status status = join_rows(task, joined, 3, result, err);
+    dk_table_unref(piece);
+    return status;
 }
 
 /* ---- the operator ---- */

@@ -1,5 +1,7 @@
 /* Cuts each partition of a join's probe side into pieces that have about equally many matches. The
- * number of pieces is planned, and the rows fill as few of them as their real matches need. */
+ * number of pieces is planned, and the rows fill as few of them as their real matches need.
+ *
+ * Joins by divisions and sorted joins make such pieces in their own tasks (join_pieces_each()). */
 #ifndef FRAME_OPS_JOIN_PROBE_PIECES_H
 #define FRAME_OPS_JOIN_PROBE_PIECES_H
 
@@ -16,6 +18,9 @@ enum {
     PROBE_NNUMBERS
 };
 
+/* How many pieces so many matches fill. `args` begin with those numbers.   0: they do not. */
+int64_t count_used_pieces(const dk_value *args, double nmatches);
+
 /* frame.match_bounds(numbers..., table, build side) -> a table of the first row of each piece, and
  * the number of rows */
 dk_status find_match_bounds(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
@@ -23,5 +28,18 @@ dk_status find_match_bounds(dk_task *task, const dk_value *args, size_t nargs, d
 /* frame.probe_piece(piece, bounds, table) -> its rows, without the key */
 dk_status take_probe_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err) DK_NODISCARD;
+/* frame.join_piece(piece, bounds, table, plan, build side, ...) -> frame.join() of its rows */
+dk_status join_probe_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err) DK_NODISCARD;
+
+/* ---- of sorted joins, which can also end a piece within the matches of a row (join_tasks.c) ----
+ */
+
+/* frame.count_sorted(plan, table, others) -> how many rows frame.join_sorted() gives */
+dk_status count_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err) DK_NODISCARD;
+/* frame.sorted_piece(numbers..., piece, that count, plan, table, others, ...) -> its rows */
+dk_status join_sorted_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                            dk_error *err) DK_NODISCARD;
 
 #endif
