@@ -128,11 +128,12 @@ def test_persist_does_not_guess(client: Client, rows: dd.DataFrame) -> None:
     assert sum("shuffle-join-join" in str(task["key"]) for task in stream.data) >= 15
 
 
-def test_persisted_groups_keep_their_partition(client: Client, rows: dd.DataFrame) -> None:
+def test_persisted_groups_get_more_partitions(client: Client, rows: dd.DataFrame) -> None:
+    """A function of one partition with all these groups would not fit a worker."""
     groups = rows.groupby("id")[["x", "y"]].sum()
     kept, few = cdask.persist(groups, rows.groupby(rows.k % 7).x.sum(), scheduler=client)
     wait(kept)
-    assert len(futures_of(kept)) > kept.npartitions == few.npartitions == 1
+    assert len(futures_of(kept)) == kept.npartitions > few.npartitions == 1
     assert_same(kept.compute(scheduler=client), groups.compute(scheduler="threads"))
 
 

@@ -207,9 +207,13 @@ static void write_in_pieces(struct dag *dag, const struct rowset *write)
         keep_in_pieces(dag, origin, true);
 }
 
+/* A user's function gets a whole partition, and cannot spill. So the pieces of persisted groups
+ * that are known to be too many for it become partitions. */
 static void require_partitions(struct dag *dag, struct plan_root *root)
 {
     const struct rowset *rows = root->frame->rows, *groups = origin_of_partitions(rows);
+    if (dag->target->allows_pieces && groups_exceed_workers(dag, rows))
+        return;
     root->may_have_pieces = dag->target->allows_pieces && can_be_made_in_pieces(groups);
     if (root->may_have_pieces)
         keep_in_pieces(dag, groups, false);

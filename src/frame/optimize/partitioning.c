@@ -185,6 +185,23 @@ static void plan_groups(struct dag *dag, struct dag_node *node, struct partition
     edit_replace(dag, node, replace_groups, plan);
 }
 
+/* Of other keys, statistics cannot tell ten groups from millions. */
+static bool has_dense_keys(struct dag *dag, const struct rowset *groups)
+{
+    struct column_statistics key = estimate_column(dag, groups->column);
+    return type_is_integer(type_plain(groups->column->type)) && key.max - key.min < key.nrows;
+}
+
+bool groups_exceed_workers(struct dag *dag, const struct rowset *rows)
+{
+    rows = rows_before_filters(rows);
+    if (rows->kind != ROWS_GROUP || !has_dense_keys(dag, rows))
+        return false;
+    double nbytes = estimate_rows(dag, rows) * width_of_groups(dag_node_of(dag, rows));
+    return nbytes > TARGET_SMALL_NBYTES && target_shape(dag->target)->worker_nbytes &&
+           nbytes > BUILD_WORKER_PART * target_worker_nbytes(dag->target);
+}
+
 /* ---- a quantile of a whole column ---- */
 
 /* The row with the quantile `wanted` of `values`. */

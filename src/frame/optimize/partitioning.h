@@ -39,6 +39,8 @@ const struct rowset *rebuild_operator(struct dag *dag, struct dag_node *node,
 const struct rowset *replace_count(struct dag *dag, struct dag_node *node);
 /* Whether one partition whose rows need so many tasks is made in pieces. */
 bool needs_pieces(struct dag *dag, int32_t ntasks);
+/* Whether statistics show that the rows are more groups than a user's function could take. */
+bool groups_exceed_workers(struct dag *dag, const struct rowset *rows);
 
 /* Fills `is_fixed` and `required` of all nodes. (fixed_partitions.c) */
 void find_fixed_partitions(struct dag *dag);
