@@ -20,6 +20,7 @@ import pandas as pd
 import psutil
 import pytest
 from cluster import DASK
+from test_dataframe_shuffles import connected
 from test_recovery import until
 from test_shard_store import rows  # noqa: F401
 from test_stock_dask import CLIENTS, stock_cluster
@@ -93,6 +94,14 @@ def test_pairs_beyond_the_budget_of_an_own_worker(tmp_path: pathlib.Path) -> Non
     with cdask.distributed.Client(n_workers=1, threads_per_worker=1, memory_limit="250MB", local_directory=str(tmp_path),
                                   dashboard_address=None):
         assert side.merge(side[side.key > 0]).persist().key.count().compute() == 4000 * 4000
+
+
+def test_own_worker_without_a_nanny(tmp_path: pathlib.Path) -> None:
+    """The inputs of one task are twice its limit."""
+    with connected(tmp_path, lambda cluster: cluster.start_native_worker("--memory-limit", "40MB", "--no-nanny"), 2) as client:
+        rows = widened(numbers(40))[["id", "x1", "x2", "x3", "x4"]]
+        whole = rows.repartition(npartitions=1).persist(scheduler=client)
+        assert whole.x4.sum().compute(scheduler=client) == ID_SUM + 4 * NROWS
 
 
 def test_result_is_written_once_and_moves(tmp_path: pathlib.Path) -> None:

@@ -71,7 +71,7 @@ bool sched_fail_if_too_large(struct sched *sched, struct sched_task *task)
         needed += sched_task_nbytes(e->from);
     const struct sched_worker *worker = task->run->worker;
     /* See node/worker/budget.h. */
-    bool spills = task->language == SCHED_NATIVE && worker->has_native && worker->nanny;
+    bool spills = task->language == SCHED_NATIVE && worker->has_native;
     if (!worker->memory_limit || needed <= worker->memory_limit || spills || sched_is_barrier(task))
         return false;
     char text[TEXT_NBYTES], key[KEY_NBYTES];

@@ -89,6 +89,7 @@ static dk_status choose(dk_context *dk, const dk_worker_options *options, struct
         .name = options->name,
         .host = options->host ? options->host : "127.0.0.1",
         .ports = {(uint16_t)options->port, (uint16_t)options->port},
+        .shares_process = true,
         .nthreads = (uint32_t)(options->nthreads ? options->nthreads : machine_ncpus()),
         .memory_limit = options->memory_limit > 0   ? options->memory_limit
                         : options->memory_limit < 0 ? 0

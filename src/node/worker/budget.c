@@ -27,7 +27,7 @@ static bool has_nanny(const struct worker_node *node)
 
 bool worker_has_budget(const struct worker_node *node)
 {
-    return has_nanny(node) && node->options.memory_limit && node->marks.spill <= 1;
+    return !node->options.shares_process && node->options.memory_limit && node->marks.spill <= 1;
 }
 
 static int64_t choose_budget(const struct worker_node *node)

@@ -6,7 +6,7 @@
 
 #include "node/worker/parts.h"
 
-/* A worker without a nanny may share its process, whose budget is not its to set. */
+/* The tasks of a worker that shares its process spill by the budget of that. */
 bool worker_has_budget(const struct worker_node *node);
 /* Once its spill folder is there. Neither does anything without a budget.   Errors: DK_ENOMEM. */
 dk_status worker_open_budget(struct worker_node *node, dk_error *err) DK_NODISCARD;

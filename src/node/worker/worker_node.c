@@ -356,8 +356,8 @@ static dk_status open_parts(struct worker_node *node, dk_error *err)
         return error_set(err, DK_EIO, "%s: cannot make a spill folder there",
                          node->options.local_directory);
     DK_TRY(worker_open_budget(node, err));
-    if (worker_has_budget(node)) /* the results that it fetches spill as they arrive */
-        pool.comm.limits.nbytes = INT64_MAX;
+    if (worker_has_budget(node) || node->options.shares_process)
+        pool.comm.limits.nbytes = INT64_MAX; /* the results that it fetches spill */
     DK_TRY(make_resources(node, err));
     DK_TRY(worker_serve(node, err));
     node->nopen++;

@@ -34,7 +34,8 @@ struct worker_node_options {
      * listens. */
     const struct node_address *contact;
     const struct dashboard_place *dashboard; /* NULL: none. Read at once, its prefix stays */
-    const char *nanny; /* its address, which the scheduler is told; NULL or "": none */
+    const char *nanny;   /* its address, which the scheduler is told; NULL or "": none */
+    bool shares_process; /* with its host, whose memory budget is not the worker's to set */
     uint32_t nthreads;
     int64_t memory_limit;             /* 0: none */
     const struct memory_marks *marks; /* NULL: the usual ones; read at once */
