@@ -7,6 +7,7 @@ import errno
 import logging
 import os
 import pickle
+import sys
 import threading
 import time
 import weakref
@@ -127,16 +128,18 @@ async def inform_nanny(worker: Any) -> None:
 
 
 def start_spilling(worker: Any) -> None:
-    """Only a worker with a nanny is sure to have a process to itself."""
+    """A worker has its process to itself under a nanny, or if one of Dask's commands has started it. The tasks of any other spill
+    by the budget of its process."""
     limit, fraction = worker.memory_manager.memory_limit, dask.config.get("distributed.worker.memory.terminate")
-    if not (worker.nanny and limit and fraction):
+    if not ((worker.nanny or "distributed.cli" in sys.modules) and limit and fraction):
         return
     call(_abi.dk_set_resident_limit, int(limit * fraction * (1 - HEADROOM)), os.fsencode(worker.local_directory))
     if isinstance(worker.data, SpillBuffer):
         _patches.replace(_patches.SPILL_STORE, lambda slow: SpillStore(slow, limit * LARGE_PART), worker)
     pool_receive_buffers()  # first, so that the pool is asked only while there is room
     _patches.wrap(_patches.RECEIVE_BUFFER, host_array)
-    worker.loop.add_callback(inform_nanny, worker)
+    if worker.nanny:
+        worker.loop.add_callback(inform_nanny, worker)
     threading.Thread(target=keep_trimming, args=[worker], name="cdask-spill", daemon=True).start()
 
 

@@ -53,9 +53,9 @@ class DispatchPlugin(SchedulerPlugin):
         return is_on and all(_patches.fits(one, self.scheduler) for one in (_patches.MOVE_TASK, _patches.MOVING_TASKS))
 
     def assign(self, assign_if_fits: Any, task: Any, worker: Any, *args: Any, **kwargs: Any) -> Any:
-        """Dask refuses a task whose inputs exceed the worker's limit. Under a nanny, those of a native task spill."""
+        """Dask refuses a task whose inputs exceed the worker's limit. Those of a native task spill."""
         limit = worker.memory_limit
-        if worker.nanny and limit and task.get_nbytes_deps() > limit and is_native(task):
+        if limit and task.get_nbytes_deps() > limit and is_native(task):
             worker.memory_limit = 0
         try:
             return assign_if_fits(task, worker, *args, **kwargs)

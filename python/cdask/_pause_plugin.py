@@ -89,7 +89,7 @@ class PausePlugin(WorkerPlugin):
 
     def transition(self, key: Any, start: str, finish: str, **kwargs: Any) -> None:
         """The inputs of a worker's first task may already exceed its memory."""
-        if finish != "waiting" or not self.worker.nanny or hasattr(self.worker, "cdask_spills"):
+        if finish != "waiting" or hasattr(self.worker, "cdask_spills"):
             return
         arguments = getattr(self.worker.state.tasks[key].run_spec, "args", ())
         if arguments and getattr(arguments[0], "func", None) is eval:  # dk_python_entry()

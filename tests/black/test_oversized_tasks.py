@@ -96,6 +96,13 @@ def test_pairs_beyond_the_budget_of_an_own_worker(tmp_path: pathlib.Path) -> Non
         assert side.merge(side[side.key > 0]).persist().key.count().compute() == 4000 * 4000
 
 
+def test_dasks_worker_without_a_nanny(tmp_path: pathlib.Path) -> None:
+    with stock_cluster(tmp_path, [DASK], limit=LIMIT) as address, distributed.Client(address) as client:
+        whole = widened(numbers(20)).repartition(npartitions=1).persist()
+        assert whole.x9.sum().compute() == ID_SUM + 9 * NROWS
+        assert spilled_nbytes(client, "put_on_disk")
+
+
 def test_own_worker_without_a_nanny(tmp_path: pathlib.Path) -> None:
     """The inputs of one task are twice its limit."""
     with connected(tmp_path, lambda cluster: cluster.start_native_worker("--memory-limit", "40MB", "--no-nanny"), 2) as client:
