@@ -69,6 +69,10 @@ RUN_ON_SCHEDULER = Internal(
 GATHER = Internal(
     "Scheduler", "handlers.gather", "keys, ...",
     "the results of one computation all come from the same run of a function, also after a worker is lost")
+ADD_KEYS = Internal(
+    "Scheduler", "stream_handlers.add-keys", "worker, keys, ...",
+    "rows from two runs of a function never mix when a worker's messages are delayed")
+STEAL_RESPONSE = Internal("Scheduler", "stream_handlers.steal-response", "key, ...", ADD_KEYS.guarantee)
 CHECK_QUEUE = Internal(
     "Scheduler", "stimulus_queue_slots_maybe_opened", "stimulus_id",
     "queued tasks start after a worker is lost")

@@ -6,6 +6,7 @@ The scheduler may have neither cdask nor the client's Python. So it gets the sou
 from __future__ import annotations
 
 import asyncio
+import inspect
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -89,6 +90,39 @@ def is_abandoned(task: Any) -> bool:
     return True
 
 
+class Purges:
+    """A worker's report of a copy may come after that result was released and computed again. So its reports of released keys are
+    ignored until it answers a question that followed the order to free them (src/core/scheduler/purges.h)."""
+
+    def __init__(self, scheduler: Any) -> None:
+        self.key = f"cdask-confirm-purge-{id(self)}"  # another release of cdask may ask, too
+        self.unconfirmed: dict[str, list[set[Any]]] = {}  # keys, by worker
+        scheduler.stream_handlers.setdefault("steal-response", lambda key, **message: None)  # stealing may be off
+        self.confirm_steal = _patches.find(_patches.STEAL_RESPONSE, scheduler)
+        if self.confirm_steal is not _patches.MISSING:
+            _patches.replace(_patches.STEAL_RESPONSE, lambda original: self.confirm, scheduler)
+            _patches.wrap(_patches.ADD_KEYS, self.add_keys, scheduler)
+
+    def begin(self, worker: str, keys: list[Any]) -> list[dict[str, Any]]:
+        """Returns the messages for the worker."""
+        free = {"op": "free-keys", "keys": keys, "stimulus_id": RECOVERY}
+        if not keys or self.confirm_steal is _patches.MISSING:
+            return [free] if keys else []
+        self.unconfirmed.setdefault(worker, []).append(set(keys))
+        return [free, {"op": "steal-request", "key": self.key, "stimulus_id": RECOVERY}]
+
+    async def confirm(self, *, key: Any, worker: str, **message: Any) -> None:
+        if key == self.key:
+            del self.unconfirmed.get(worker, [])[:1]
+        elif inspect.isawaitable(answer := self.confirm_steal(key=key, worker=worker, **message)):
+            await answer  # in some versions of Dask
+
+    def add_keys(self, unchecked: Any, worker: str, keys: Iterable[Any] = (), **message: Any) -> Any:
+        for stale in self.unconfirmed.get(worker, ()):
+            keys = [key for key in keys if key not in stale]
+        return unchecked(worker=worker, keys=keys, **message)
+
+
 class RecoveryPlugin(SchedulerPlugin):
     """Dask recomputes only the results that were lost. But a user's function may give other rows the second time, or another
     order, and shards of both runs would then lose or double rows. So results of two runs never meet:
@@ -106,7 +140,7 @@ class RecoveryPlugin(SchedulerPlugin):
         self.installations: set[asyncio.Future[Any]] = set()
         _patches.wrap(_patches.GATHER, self.gather, scheduler)
         self.can_check_queue = _patches.fits(_patches.CHECK_QUEUE, scheduler)
-        self.files = ShardFiles()
+        self.files, self.purges = ShardFiles(), Purges(scheduler)
         self.ask_other_version = scheduler.handlers.get("cdask_live_shards", lambda ids: [])
         scheduler.handlers["cdask_live_shards"] = self.live_shards
         for worker in scheduler.workers:
@@ -193,6 +227,7 @@ class RecoveryPlugin(SchedulerPlugin):
             self.recover()
 
     def remove_worker(self, scheduler: Any, worker: str, **kwargs: Any) -> None:
+        self.purges.unconfirmed.pop(worker, None)
         self.release(with_descendants(self.find(self.files.lose(worker))))
         self.recover()
 
@@ -215,15 +250,16 @@ class RecoveryPlugin(SchedulerPlugin):
             self.release(tasks)
         self.repeated.clear()
         if self.has_stale_work or released:
-            self.warn_workers([task.key for task in released if task.nbytes >= 0 and task.state in ("waiting", "released")])
+            self.warn_workers([task for task in released if task.nbytes >= 0 and task.state not in ("memory", "erred")])
         self.has_stale_work = False
         # Removing a worker frees the slots of the tasks that needed its results, but Dask does not look at its queue then
         # (distributed 2026.8). If no task is left running, the queued ones would wait forever.
         if self.can_check_queue:
             self.scheduler.stimulus_queue_slots_maybe_opened(stimulus_id=RECOVERY)
 
-    def warn_workers(self, keys: list[Any]) -> None:
-        """A worker may have copies of the released `keys` that it has not reported yet."""
-        messages = [{"op": "free-keys", "keys": keys, "stimulus_id": RECOVERY}] if keys else []
-        messages.append({"op": "free-keys", "keys": [], "stimulus_id": DISCARD})
-        self.scheduler.send_all({}, dict.fromkeys(self.scheduler.workers, messages))
+    def warn_workers(self, tasks: list[Any]) -> None:
+        """A worker may have copies of the released `tasks` that it has not reported yet."""
+        discard = {"op": "free-keys", "keys": [], "stimulus_id": DISCARD}
+        for address, worker in list(self.scheduler.workers.items()):
+            keys = [task.key for task in tasks if task.processing_on is not worker]
+            self.scheduler.send_all({}, {address: [*self.purges.begin(address, keys), discard]})

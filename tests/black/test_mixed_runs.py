@@ -232,6 +232,47 @@ def test_cancelled_run_of_own_worker(tmp_path: pathlib.Path) -> None:
             resume_cancelled_work(client, folder, "run", second_worker)
 
 
+def delay_messages(dask_worker: Any) -> None:
+    """To the scheduler and from it. Peers and clients still reach the worker."""
+    handlers, sent, received = dict(dask_worker.stream_handlers), [], []
+    send = dask_worker.batched_stream.send
+    dask_worker.batched_stream.send = lambda *messages: sent.extend(messages)
+    for op in ("free-keys", "remove-replicas", "steal-request"):
+        dask_worker.stream_handlers[op] = lambda op=op, **message: received.append((op, message))
+
+    def deliver_sent() -> None:
+        del dask_worker.batched_stream.send
+        send(*sent)
+
+    def deliver_received() -> None:
+        dask_worker.stream_handlers.update(handlers)
+        for op, message in received:
+            handlers[op](**message)
+    dask_worker.deliveries = deliver_sent, deliver_received
+
+
+def test_report_of_a_copy_comes_late(client: Any) -> None:
+    """Worker 1 has fetched the rows of the first run. The scheduler hears of it when those of the second are there."""
+    graph = Graph(client)
+    graph.add("reader", "rows")
+    slow = graph.workers[1]
+    [rows] = graph.submit("rows", "rows", 0)
+    first = rows.result(TIMEOUT)
+    client.run(delay_messages, workers=[slow])
+    try:
+        [reader] = graph.submit("rows reader", "reader", 1)
+        until(lambda: client.run(lambda key, dask_worker: key in dask_worker.data, reader.key)[slow])
+        client.run(drop_result, rows.key, workers=graph.workers[:1])
+        until(lambda: rows.result(TIMEOUT) != first)
+        client.run(lambda dask_worker: dask_worker.deliveries[0](), workers=[slow])
+        client.submit(int, workers=[slow], pure=False).result(TIMEOUT)  # its report follows the delayed ones
+        holders = client.who_has([rows])[rows.key]
+    finally:
+        client.run(lambda dask_worker: dask_worker.deliveries[1](), workers=[slow])
+    assert slow not in holders
+    assert_one_run(client, [rows, reader])
+
+
 def hold_first_request(folder: pathlib.Path, dask_worker: Any) -> None:
     serve = dask_worker.handlers["get_data"]
 

@@ -4,6 +4,7 @@
 
 #include "core/scheduler/barriers.h"
 #include "core/scheduler/messages.h"
+#include "core/scheduler/purges.h"
 #include "core/scheduler/recovery.h"
 #include "core/scheduler/relations.h"
 #include "core/scheduler/tasks.h"
@@ -118,8 +119,14 @@ static void release_all(struct sched *sched, const struct vector *found)
     }
 }
 
+static void purge_all(struct sched *sched, const struct vector *found)
+{
+    for (size_t i = 0; i < found->count; i++)
+        sched_purge(sched, task_at(found, i));
+}
+
 /* A task that has not run may be running, but none of its dependents has a result. */
-static void release_descendants(struct sched *sched, const struct sched_task *task, bool is_barrier)
+static void release_descendants(struct sched *sched, struct sched_task *task, bool is_barrier)
 {
     struct vector found;
     vector_init(&found, sched->memory, sizeof(struct sched_task *));
@@ -127,6 +134,8 @@ static void release_descendants(struct sched *sched, const struct sched_task *ta
     for (size_t i = 0; i < found.count; i++)
         if (is_barrier || has_run(task_at(&found, i)))
             add_dependents(sched, task_at(&found, i), &found);
+    sched_purge(sched, task);
+    purge_all(sched, &found);
     release_all(sched, &found);
     sched->nrepeats++;
     vector_deinit(&found);
@@ -138,6 +147,7 @@ static void release_relatives(struct sched *sched, struct vector *found)
     add_ancestors(sched, found);
     keep_if(sched, found, takes_user_rows);
     add_descendants(sched, found);
+    purge_all(sched, found);
     release_all(sched, found);
     sched->nrepeats++;
     sched->has_stale_work = true;
@@ -181,6 +191,8 @@ void sched_release_recovered_results(struct sched *sched, const struct sched_tas
         if (descendant->is_recovered || has_run(descendant))
             add_dependents(sched, descendant, &found);
     }
+    if (has_results)
+        purge_all(sched, &found);
     release_all(sched, &found);
     sched->nrepeats += has_results;
     sched->has_stale_work |= has_results;
@@ -247,4 +259,5 @@ void sched_discard_cancelled(struct sched *sched)
         if (sched_worker_at(sched, id))
             sched_tell_discard_cancelled(sched, id);
     sched->has_stale_work = false;
+    sched_announce_purge(sched);
 }

@@ -7,6 +7,7 @@
  *   graph would reuse one, or one has to be recomputed.
  * - Workers cannot stop a run or a transfer, and resume it if its key is wanted again. They are
  *   told to discard those that are cancelled.
+ * - Copies of an earlier run whose reports come late are dropped (purges.h).
  * - A gather during which results were released begins again (sched_nrepeats()).
  *
  * python/cdask/_scheduler_plugin.py does the same on Dask's scheduler. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "core/scheduler/barriers.h"
+#include "core/scheduler/purges.h"
 #include "core/scheduler/shuffles.h"
 #include "core/scheduler/tasks.h"
 #include "core/stale.h"
@@ -116,6 +117,9 @@ static struct wire_value annotations_of(struct sched *sched, const struct sched_
 /* Dask's workers require every field; cdask's take a missing one for empty. */
 void sched_tell_compute(struct sched *sched, struct sched_task *task)
 {
+    task->run->is_withheld = sched_must_withhold(sched, task);
+    if (task->run->is_withheld)
+        return;
     bool is_dasks = !task->run->worker->has_native;
     struct draft draft = begin(sched, "compute-task");
     put(&draft, "key", sched_outbox_key(sched->out, sched_key(sched, task)));
@@ -178,6 +182,14 @@ void sched_tell_discard_cancelled(struct sched *sched, uint32_t worker)
     struct draft draft = begin_with(sched, "free-keys", 2);
     put(&draft, "keys", wire_array(NULL, 0));
     put(&draft, "stimulus_id", wire_text(STALE_STIMULUS));
+    send(&draft, SCHED_TO_WORKER, worker);
+}
+
+void sched_tell_purge(struct sched *sched, uint32_t worker)
+{
+    struct draft draft = begin_with(sched, "steal-request", 2);
+    put(&draft, "key", wire_text(PURGE_STIMULUS));
+    put(&draft, "stimulus_id", wire_text(PURGE_STIMULUS));
     send(&draft, SCHED_TO_WORKER, worker);
 }
 

@@ -11,6 +11,7 @@ void sched_tell_successor(struct sched *sched, uint32_t worker, const struct sch
 /* "free-keys", "remove-replicas", "steal-request" ...: an operation on one key. */
 void sched_tell_free(struct sched *sched, uint32_t worker, struct wire_bytes key);
 void sched_tell_discard_cancelled(struct sched *sched, uint32_t worker);
+void sched_tell_purge(struct sched *sched, uint32_t worker);
 void sched_tell_remove_replica(struct sched *sched, uint32_t worker, struct wire_bytes key);
 void sched_tell_steal(struct sched *sched, struct sched_task *task, const char *stimulus);
 /* Who holds these keys: in answer to a worker that cannot find them. */

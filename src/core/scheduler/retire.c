@@ -25,6 +25,7 @@ static void rescue(struct sched *sched, struct sched_worker *worker)
         struct sched_worker *to = is_rescued(r->task) ? NULL : sched_find_recipient(sched, r->task);
         if (!to)
             continue;
+        r->task->is_copied = true;
         sched_tell_acquire(sched, to->id, r->task);
         to->promised_nbytes += sched_task_nbytes(r->task);
     }

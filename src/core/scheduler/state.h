@@ -86,6 +86,7 @@ struct sched_task {
     bool has_failed : 1;   /* and did not run again */
     bool is_recovered : 1; /* from before a restart, and not computed since */
     bool is_outdated : 1;  /* made from an earlier run of a user's function: lineage.h */
+    bool is_copied : 1;    /* a worker was asked to fetch it from one that retires */
     uint16_t retries;
     uint16_t suspicious; /* how many workers died of it, perhaps */
     uint32_t erred_on;   /* the worker on which it has failed: others are tried first */
@@ -100,6 +101,7 @@ struct sched_task {
     uint32_t mark;             /* while an operation counts something of it */
     uint32_t replicated_place; /* 1 + its index among those with several copies; 0: it has not */
     uint32_t recommendation;   /* 1 + its place on the stack; 0: none */
+    uint32_t purge;            /* the last that has made its copies stale: purges.h */
     struct sched_priority priority;
     struct sched_edge *dependencies;
     struct sched_edge *first_dependent;
@@ -129,6 +131,7 @@ struct sched_run {
     uint32_t steal;       /* number of the open question to the worker; 0: none */
     bool is_long_running; /* seceded: takes no slot of its worker */
     bool has_begun;       /* the worker has said so, and did not give it up */
+    bool is_withheld;     /* the worker has not been told yet: purges.h */
 };
 
 struct sched_prefix {
@@ -198,6 +201,8 @@ struct sched_worker {
     uint32_t nlong_running;
     uint32_t nsuccessors; /* waiting tasks that were sent ahead */
     uint32_t nactors;
+    uint32_t confirmed_purge; /* the last that it has confirmed: purges.h */
+    uint32_t nunconfirmed;
     struct sched_replica *replicas;
     uint32_t nreplicas;
     int64_t nbytes;
@@ -281,7 +286,9 @@ struct sched {
     bool has_stale_work; /* lineage.h: workers are to discard what is cancelled, after this step */
     bool is_separating;  /* tasks begin to wait because a new graph would have mixed two runs */
     bool has_outdated;   /* a task was outdated, ever */
-    uint64_t nrepeats;   /* how often the results of a run were released, ever */
+    bool is_purging;     /* purges.h: the step at hand has one */
+    uint32_t npurges;
+    uint64_t nrepeats; /* how often the results of a run were released, ever */
     struct vector recommendations;
     struct vector unneeded;       /* of uint32_t: released tasks that are forgotten later */
     uint32_t nforgotten;          /* with others, in the step at hand */

@@ -9,6 +9,7 @@
 #include "core/scheduler/messages.h"
 #include "core/scheduler/placement.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/purges.h"
 #include "core/scheduler/runs.h"
 #include "core/scheduler/tasks.h"
 #include "core/scheduler/transitions.h"
@@ -242,6 +243,10 @@ void sched_steal_answered(struct sched *sched, struct sched_worker *victim,
                           const struct sched_event *event)
 {
     char expected[32];
+    if (strcmp(sched->stimulus, PURGE_STIMULUS) == 0) {
+        sched_confirm_purge(sched, victim);
+        return;
+    }
     struct sched_task *task = sched_find_task(sched, event->as.steal.key);
     if (!task || sched_task_worker(task) != victim)
         return;

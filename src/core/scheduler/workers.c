@@ -11,6 +11,7 @@
 #include "core/scheduler/patience.h"
 #include "core/scheduler/placement.h"
 #include "core/scheduler/processing.h"
+#include "core/scheduler/purges.h"
 #include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
 #include "core/scheduler/speculation.h"
@@ -106,6 +107,7 @@ static struct sched_worker *make_worker(struct sched *sched, const struct sched_
     worker->takes_successors = added->takes_successors;
     worker->has_python = added->has_python;
     worker->has_dask = added->has_dask;
+    worker->confirmed_purge = sched->npurges;
     worker->last_seen_us = sched->now_us;
     if (copy_worker(sched, worker, added) == DK_OK)
         return worker;
@@ -541,12 +543,19 @@ void sched_worker_released_data(struct sched *sched, struct sched_worker *worker
     sched_drain(sched);
 }
 
+/* Such a copy goes even if a cancelled run uses it. */
+static bool is_stale_copy(struct sched_task *task, const struct sched_worker *worker)
+{
+    return sched_task_is(task, SCHED_WAITING) ||
+           (sched_copy_may_be_stale(task, worker) && !sched_find_replica(task, worker));
+}
+
 void sched_worker_added_keys(struct sched *sched, struct sched_worker *worker,
                              const struct key_list *keys)
 {
     for (size_t i = 0; i < keys->count; i++) {
         struct sched_task *task = sched_find_task(sched, keys->list[i]);
-        if (task && sched_task_is(task, SCHED_WAITING)) /* stale, even if a cancelled run uses it */
+        if (task && is_stale_copy(task, worker))
             sched_tell_free(sched, worker->id, keys->list[i]);
         else if (!task || !sched_task_is(task, SCHED_MEMORY))
             sched_tell_remove_replica(sched, worker->id, keys->list[i]);
