@@ -1,6 +1,8 @@
 /* Functions of a program's own over every partition, mixed with other operations. */
 #include "api_support.h"
 
+#include <math.h>
+
 static dk_status count_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                             dk_error *err)
 {
@@ -323,7 +325,7 @@ static void test_only_needed_rows(void **state)
                          dk_text(dk, ""), high};
     double mixed = value_of(dk_sum(dk_call("call_where", inputs, 5)));
     assert_in_range(nrows, 4, 10);
-    assert_float_equal(mixed, 2 * most * (double)(nrows - 3) - sum, 1e-3);
+    assert_true(fabs(mixed - (2 * most * (double)(nrows - 3) - sum)) < 1e-3);
     inputs[2] = dk_text(dk, "count_rows");
     inputs[1] = dk_notna(high);
     assert_fails(dk_call("call_where", inputs, 5), DK_EALIGN, "returned 1 rows");
