@@ -340,3 +340,14 @@ def test_a_function_of_groups_that_may_raise_runs_in_python():
     assert "not translated" in notes(made)[0]
     with pytest.raises(ZeroDivisionError):
         made.compute()
+
+
+def test_complex_number_for_a_made_up_row():
+    flags = dd.from_pandas(pd.Series([True, True, False]), npartitions=1)
+
+    def root(flag):
+        return 2.0 if flag else (-4.0) ** 0.5
+
+    reals = flags[flags].apply(root).compute()
+    assert reals.tolist() == [2.0, 2.0] and reals.dtype == "float64"
+    assert flags.apply(root).compute().tolist() == [2.0, 2.0, (-4.0) ** 0.5]

@@ -121,6 +121,8 @@ def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any]) -> Any:
 
 def or_of_real_rows(made: Any, function: Callable, rows: Any) -> Any:
     """What a function made of made-up rows, or of the first real ones of `rows`, if these tell more and are at hand."""
+    if isinstance(made, pd.Series) and made.dtype.kind == "c":  # no column is complex: such results widen floats to objects
+        return made.abs()
     is_nothing = isinstance(made, pd.Series) and made.isna().all()
     if isinstance(made, pd.Series) and (made.dtype.kind in "iO" or is_nothing) and is_near(rows):
         with contextlib.suppress(Exception):  # which come again with the results
