@@ -50,6 +50,7 @@ def test_cpp_program_uses_everything() -> None:
     text = CPP_PROGRAM.read_text()
     defined = {name for header in HEADERS for name in re.findall(r"^ *#define (\w+)", header.read_text(), re.MULTILINE)}
     macros = {name for name in defined if not name.startswith("CDASK_")} - {
-        "ARROW_C_DATA_INTERFACE", "DK_TYPE_ENUM", "DK_STATUS_ENUM"}  # guards, and two that are undefined again
+        "ARROW_C_DATA_INTERFACE", "ARROW_C_STREAM_INTERFACE",  # guards
+        "DK_TYPE_ENUM", "DK_STATUS_ENUM"}  # undefined again
     assert [name for name in sorted(macros) if not re.search(rf"\b{name}\b", text)] == []
     assert [header.name for header in HEADERS if f"#include <cdask/{header.name}>" not in text] == []

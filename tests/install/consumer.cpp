@@ -3,6 +3,7 @@
 #include <cdask/arrays.h>
 #include <cdask/arrow.h>
 #include <cdask/arrow_files.h>
+#include <cdask/arrow_stream.h>
 #include <cdask/binding.h>
 #include <cdask/cdask.h>
 #include <cdask/command.h>
@@ -142,6 +143,7 @@ int main()
     static_assert(sizeof(err.message) == DK_ERROR_MESSAGE_MAX, "");
     static_assert(sizeof(err.key) == DK_ERROR_KEY_MAX, "");
     static_assert(DK_PARQUET_KEYS_MAX >= 64, "");
+    static_assert(DK_PART_SHARED_NBYTES > 0, "");
     static_assert(DK_DECIMAL_TEXT_MAX >= sizeof("-0.") + 38, "");
     CHECK(dk_key_text("sum").index == DK_NO_INDEX);
     CHECK(complain("%s!", "no") == 3 && !std::strcmp(name_of(DK_EPARSE), "DK_EPARSE"));
