@@ -3,7 +3,7 @@ import atexit
 import ctypes
 import threading
 
-from . import _abi, _forked, _warnings, config
+from . import _abi, _forked, _signals, _warnings, config
 from ._errors import call
 
 _lock = _forked.guarded(threading.Lock())
@@ -91,7 +91,7 @@ def _close():
     """Closes the context when the interpreter ends, unless threads are left that may still be
     computing."""
     global _handle, _has_ended
-    if threading.active_count() == 1:
+    if threading.active_count() == 1 and not _signals.has_abandoned_calls():
         handle, _handle, _has_ended = _handle, None, True
         _abi.dk_close(handle)
 

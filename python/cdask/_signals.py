@@ -20,10 +20,21 @@ CLEANS_UP_WITHIN = 1.0
 OTHERS = [int(number) for number in signal.valid_signals() if number != signal.SIGINT]
 
 _interrupted = ctypes.c_int()  # of interruptible(); the library may keep its address if Ctrl-C prevents the end of a block
+_abandoned: list[threading.Lock] = []  # each is held until a call that went on in the background has ended
 
 
 def is_main_thread() -> bool:
     return threading.current_thread() is threading.main_thread()
+
+
+def has_abandoned_calls() -> bool:
+    """Whether an interrupted call still runs. `threading` does not know its thread."""
+    return any(running.locked() for running in _abandoned)
+
+
+def wait_for_clean_up(running: threading.Lock) -> None:
+    if running.acquire(timeout=CLEANS_UP_WITHIN):
+        running.release()
 
 
 def has_handlers() -> bool:
@@ -96,7 +107,8 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
         if has_begun and ends_soon():
             wait()
         elif has_begun and not has_ended:
-            atexit.register(running.acquire, timeout=CLEANS_UP_WITHIN)  # so that a write can remove what it has staged
+            _abandoned.append(running)
+            atexit.register(wait_for_clean_up, running)  # so that a write can remove what it has staged
         raise
     if problems:
         raise problems.pop()

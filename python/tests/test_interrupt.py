@@ -134,6 +134,25 @@ tell("right")
 '''
 
 
+ENDLESS = '''
+both = threading.Barrier(2, action=lambda: tell("running"))
+
+def sleep():
+    both.wait()
+    threading.Event().wait()
+
+with cdask.config.set(num_workers=2):
+    interrupted(lazy())
+tell("right")
+'''
+
+
+def test_exit_leaves_interrupted_functions_behind():
+    program = Program(ENDLESS, "partitions", "threads")
+    program.interrupt(os.killpg)
+    program.end()
+
+
 @pytest.mark.parametrize("how", SCHEDULERS)
 def test_interrupt(how):
     """KeyboardInterrupt comes soon, whatever runs: below 0.1 s on a quiet machine. Nobody is left behind."""
