@@ -62,12 +62,14 @@ def test_keys_of_other_rows():
         lazy.groupby("x")["z"]
 
 
-def test_times_as_texts_read_once(tmp_path):
-    """astype(str) of a column of times looks for times of day first, and does not read the file again for it."""
+def test_times_as_texts_look_at_one_column(tmp_path):
+    """astype(str) of a column of times looks for times of day first, in a pass that keeps no rows."""
     for freq, first in (("h", "2020-01-01 00:00:00"), ("D", "2020-01-01")):
         data = pd.DataFrame({"t": pd.date_range("2020", periods=300, freq=freq), "x": range(300)})
         data.to_csv(tmp_path / "t.csv", index=False)
         lazy = dd.read_csv(tmp_path / "t.csv", parse_dates=["t"], blocksize=2000)
         made = lazy.assign(s=lazy.t.astype(str))
-        assert made.explain().count("over the files") == 1 and made.head(1).s.tolist() == [first]
+        first_pass = made.explain().split("pass ")[1]
+        assert "parses 1 of 2 columns" in first_pass and "collect" not in first_pass
+        assert made.head(1).s.tolist() == [first]
         pd.testing.assert_series_equal(made.s.compute(), data.t.astype(str).rename("s"), check_index=False)

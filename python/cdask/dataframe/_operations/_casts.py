@@ -41,7 +41,7 @@ def times_as_texts(rows):
         return made
     days = rows.dt.strftime("%Y-%m-%d")
     has_times = (rows.dt.floor("D") < rows).any()
-    is_long = days.to_frame("0").assign(is_long=has_times)["is_long"]  # of rows that are there, so that no file is read again
+    is_long = days.to_frame("0").assign(is_long=has_times)["is_long"]
     return days.mask(is_long, made).rename(rows.name)
 
 
