@@ -174,8 +174,9 @@ static void read_file(struct memory *memory, int fd)
     struct source *source = NULL;
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
     compare_and_summarize(memory, path);
-    if (parquet_source_open(memory, NULL, paths, 1, &(dk_parquet_options){.logical_types = true},
-                            1000, &source, NULL) != DK_OK)
+    if (parquet_source_open(memory, NULL, NULL, paths, 1,
+                            &(dk_parquet_options){.logical_types = true}, 1000, &source,
+                            NULL) != DK_OK)
         return;
     for (int32_t i = 0; i < source->type->npartitions(source) && i < 8; i++) {
         read_partition(memory, source, i, false);

@@ -17,13 +17,14 @@
 
 extern const struct source_type parquet_files;
 
-/* Copies what it needs of `options` (NULL: defaults). `warnings` is told of columns that are left
- * out, as the first file does not have them; NULL: nobody is. `blocksize` is that of partitions
- * where the options have none; groups of rows that are much larger are cut then. Errors:
- * DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN (columns, index, categories), DK_EINVAL, DK_ENOTSUP,
- * DK_ENOMEM. */
-dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings,
-                              const char *const *paths, size_t npaths,
+struct footer_cache;
+/* Copies what it needs of `options` (NULL: defaults). `footers` may be NULL. `warnings` is told of
+ * columns that are left out, as the first file does not have them; NULL: nobody is. `blocksize` is
+ * that of partitions where the options have none; groups of rows that are much larger are cut then.
+ * Errors: DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN (columns, index, categories), DK_EINVAL,
+ * DK_ENOTSUP, DK_ENOMEM. */
+dk_status parquet_source_open(struct memory *memory, struct footer_cache *footers,
+                              const dk_warnings *warnings, const char *const *paths, size_t npaths,
                               const dk_parquet_options *options, int64_t blocksize,
                               struct source **out, dk_error *err) DK_NODISCARD;
 

@@ -267,8 +267,9 @@ dk_frame dk_read_parquet(dk_context *dk, dk_names paths, const dk_parquet_option
     struct source *source = NULL;
     dk_status status = check_parquet_arguments(paths, options, &err);
     if (status == DK_OK)
-        status = parquet_source_open(dk->memory, &dk->warnings, paths.names, paths.count, options,
-                                     find_blocksize(dk, 0), &source, &err);
+        status =
+            parquet_source_open(dk->memory, dk->expressions->footers, &dk->warnings, paths.names,
+                                paths.count, options, find_blocksize(dk, 0), &source, &err);
     int32_t njoined = status == DK_OK && options && options->aggregate_files
                           ? parquet_source_count_joined(source, options, find_blocksize(dk, 0))
                           : 0;

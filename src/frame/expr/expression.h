@@ -188,7 +188,8 @@ struct expressions {
     struct vector nested_types;           /* (nested_types.c), under the lock of the nodes, */
     struct arena nested_arena;            /* and their names and trees */
     struct sample_cache samples;
-    struct dk_expression nomem; /* for when there is no memory to say so */
+    struct footer_cache *footers; /* of Parquet files, under the lock of the nodes */
+    struct dk_expression nomem;   /* for when there is no memory to say so */
 };
 
 struct expressions *expressions_new(struct memory *memory) DK_NODISCARD;

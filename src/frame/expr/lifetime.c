@@ -1,5 +1,6 @@
 /* How long expressions live: from the call that builds them until they are forgotten. */
 #include "frame/expr/expression.h"
+#include "io/parquet/footer_cache.h"
 
 struct expressions *expressions_new(struct memory *memory)
 {
@@ -7,6 +8,11 @@ struct expressions *expressions_new(struct memory *memory)
     struct expressions *expressions = memory_calloc(memory, sizeof(*expressions));
     if (!expressions)
         return NULL;
+    expressions->footers = footer_cache_new(memory, &expressions->nodes.lock);
+    if (!expressions->footers) {
+        memory_free(memory, expressions, sizeof(*expressions));
+        return NULL;
+    }
     expressions->memory = memory;
     expressions->nomem.error = &nomem;
     expressions->nomem.node.refs = 1;
@@ -25,6 +31,7 @@ void expressions_free(struct expressions *expressions)
         dk_value_unref(expressions->facts[i].value);
     for (int i = 0; i < SAMPLES_KEPT; i++)
         column_unref(expressions->samples.columns[i]);
+    footer_cache_free(expressions->footers);
     nodes_deinit(&expressions->nodes);
     vector_deinit(&expressions->nested_types);
     arena_deinit(&expressions->nested_arena);

@@ -19,7 +19,7 @@ dk_status parquet_read_footers(struct parquet_source *source, dk_error *err)
             continue;
         dk_status status = parquet_file_open(&source->files[i], &input, err);
         if (status == DK_OK)
-            status = parquet_file_footer(source->memory, &source->files[i], input, &footer, err);
+            status = parquet_file_footer(source, &source->files[i], input, &footer, err);
         fs_input_close(&input);
         DK_TRY(status);
     }

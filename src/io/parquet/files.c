@@ -200,14 +200,15 @@ static dk_status check_footer(const struct parquet_file *file, struct parquet_fo
     return file->snapshot ? snapshot_conform_footer(file, footer, err) : DK_OK;
 }
 
-dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file,
+dk_status parquet_file_footer(const struct parquet_source *source, struct parquet_file *file,
                               struct fs_input input, const struct parquet_footer **out,
                               dk_error *err)
 {
     struct parquet_footer *known = atomic_load_explicit(&file->footer, memory_order_acquire);
     struct parquet_footer *read = NULL;
     if (!known) {
-        dk_status status = parquet_footer_read(memory, input, input.nbytes, file->path, &read, err);
+        dk_status status = parquet_footer_read_cached(source->memory, source->footers, input,
+                                                      input.nbytes, file->path, &read, err);
         if (status == DK_OK && (status = check_footer(file, read, err)) != DK_OK)
             parquet_footer_free(read);
         DK_TRY(snapshot_explain_missing(file, status, err));

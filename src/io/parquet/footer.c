@@ -4,6 +4,7 @@
 
 #include "io/foreign.h"
 #include "io/parquet/elements.h"
+#include "io/parquet/footer_cache.h"
 #include "io/parquet/nested.h"
 #include "io/parquet/statistics_trust.h"
 
@@ -146,29 +147,41 @@ static dk_status check_end(const char *end, struct fs_input input, int64_t nbyte
     return DK_OK;
 }
 
-/* The footer's bytes, in its arena. */
-static dk_status read_bytes(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
-                            const char *path, struct parquet_bytes *out, dk_error *err)
+/* Copies the footer's bytes into its arena. `tail` has room for the last `ntail` of the file. */
+static dk_status copy_bytes(struct parquet_footer *footer, struct fs_input input, char *tail,
+                            size_t ntail, const char *path, dk_error *err)
 {
+    int64_t nbytes = footer->file_nbytes;
     uint32_t length = 0;
+    DK_TRY(parquet_read_at(input, nbytes - (int64_t)ntail, tail, ntail, path, err));
+    DK_TRY(check_end(tail + ntail - END_NBYTES, input, nbytes, path, &length, err));
+    char *bytes = arena_alloc(&footer->arena, (size_t)length + 1);
+    if (!bytes)
+        return error_nomem(err);
+    footer->begin = nbytes - END_NBYTES - length;
+    footer->bytes = (struct parquet_bytes){bytes, length};
+    if (length > ntail - END_NBYTES)
+        return parquet_read_at(input, footer->begin, bytes, length, path, err);
+    memcpy(bytes, tail + ntail - END_NBYTES - length, length);
+    return DK_OK;
+}
+
+static dk_status read_bytes(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
+                            const char *path, dk_error *err)
+{
     size_t ntail = nbytes < TAIL_NBYTES ? (size_t)nbytes : TAIL_NBYTES;
     if (nbytes < END_NBYTES + MARK_NBYTES)
         return refuse_end(input, nbytes, path, err);
-    char *tail = arena_alloc(&footer->arena, ntail);
+    char *tail = memory_alloc(footer->arena.memory, ntail);
     if (!tail)
         return error_nomem(err);
-    DK_TRY(parquet_read_at(input, nbytes - (int64_t)ntail, tail, ntail, path, err));
-    DK_TRY(check_end(tail + ntail - END_NBYTES, input, nbytes, path, &length, err));
     footer->file_nbytes = nbytes;
-    footer->begin = nbytes - END_NBYTES - length;
-    *out = (struct parquet_bytes){tail + ntail - END_NBYTES - length, length};
-    if (length <= ntail - END_NBYTES)
-        return DK_OK;
-    char *whole = arena_alloc(&footer->arena, length);
-    if (!whole)
-        return error_nomem(err);
-    out->data = whole;
-    return parquet_read_at(input, footer->begin, whole, length, path, err);
+    dk_status status = copy_bytes(footer, input, tail, ntail, path, err);
+    memory_free(footer->arena.memory, tail, ntail);
+    DK_TRY(status);
+    footer->token = token_mix(token_of(footer->bytes.data, footer->bytes.nbytes),
+                              token_of(&nbytes, sizeof(nbytes)));
+    return DK_OK;
 }
 
 static dk_status parse_footer(struct parquet_footer *footer, struct parquet_bytes bytes,
@@ -215,17 +228,31 @@ static dk_status hand_over(struct parquet_footer *footer, dk_status status,
     return status;
 }
 
-dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
-                              const char *path, struct parquet_footer **out, dk_error *err)
+dk_status parquet_footer_read_cached(struct memory *memory, struct footer_cache *cache,
+                                     struct fs_input input, int64_t nbytes, const char *path,
+                                     struct parquet_footer **out, dk_error *err)
 {
-    struct parquet_bytes bytes = {0};
     struct parquet_footer *footer = new_footer(memory);
     if (!footer)
         return error_nomem(err);
-    dk_status status = read_bytes(footer, input, nbytes, path, &bytes, err);
+    dk_status status = read_bytes(footer, input, nbytes, path, err);
+    struct parquet_footer *known =
+        status == DK_OK && cache ? footer_cache_get(cache, footer->token) : NULL;
+    if (known) {
+        parquet_footer_free(footer);
+        return hand_over(known, DK_OK, out);
+    }
     if (status == DK_OK)
-        status = parse_footer(footer, bytes, path, err);
+        status = parse_footer(footer, footer->bytes, path, err);
+    if (status == DK_OK && cache)
+        footer_cache_put(cache, footer);
     return hand_over(footer, status, out);
+}
+
+dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
+                              const char *path, struct parquet_footer **out, dk_error *err)
+{
+    return parquet_footer_read_cached(memory, NULL, input, nbytes, path, out, err);
 }
 
 dk_status parquet_footer_parse(struct memory *memory, struct parquet_bytes bytes, const char *path,
@@ -238,7 +265,7 @@ dk_status parquet_footer_parse(struct memory *memory, struct parquet_bytes bytes
 
 void parquet_footer_free(struct parquet_footer *footer)
 {
-    if (!footer)
+    if (!footer || atomic_fetch_sub(&footer->nsharers, 1) > 0)
         return;
     struct memory *memory = footer->arena.memory;
     arena_deinit(&footer->arena);

@@ -4,8 +4,11 @@
 #ifndef IO_PARQUET_FOOTER_H
 #define IO_PARQUET_FOOTER_H
 
+#include <stdatomic.h>
+
 #include "base/arena.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "io/fs/input.h"
 
 #define PARQUET_ROWS_MAX (INT64_MAX / 16) /* of a file */
@@ -144,6 +147,8 @@ struct parquet_labels {
 
 struct parquet_footer {
     struct arena arena;
+    atomic_int nsharers;        /* its owners but one */
+    struct token token;         /* of its bytes and the size of its file, if it was read from one */
     int64_t file_nbytes;        /* 0: it was not read from a file */
     int64_t begin;              /* in the file: values lie before it */
     struct parquet_bytes bytes; /* its own, as in the file */
@@ -167,11 +172,16 @@ struct parquet_footer {
 dk_status parquet_footer_read(struct memory *memory, struct fs_input input, int64_t nbytes,
                               const char *path, struct parquet_footer **out,
                               dk_error *err) DK_NODISCARD;
+struct footer_cache;
+/* The same, but the footer may be shared through `cache` (NULL: none), and must not be changed. */
+dk_status parquet_footer_read_cached(struct memory *memory, struct footer_cache *cache,
+                                     struct fs_input input, int64_t nbytes, const char *path,
+                                     struct parquet_footer **out, dk_error *err) DK_NODISCARD;
 /* The same for the bytes of a footer, which have to stay.   Errors: DK_EPARSE, DK_ENOTSUP,
  * DK_ENOMEM. */
 dk_status parquet_footer_parse(struct memory *memory, struct parquet_bytes bytes, const char *path,
                                struct parquet_footer **out, dk_error *err) DK_NODISCARD;
-/* NULL is ignored. */
+/* Drops a reference. NULL is ignored. */
 void parquet_footer_free(struct parquet_footer *footer);
 
 /* The field called `name`; NULL: there is none. `place` is where it probably is. */

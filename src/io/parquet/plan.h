@@ -74,6 +74,7 @@ struct parquet_source {
     struct source
         *unsplit; /* the same files in larger partitions, which owns the columns; or NULL */
     const struct parquet_snapshot *snapshot; /* NULL: the files were listed */
+    struct footer_cache *footers;            /* borrowed; NULL: its footers are its own */
     struct arena arena;                      /* of every array below */
     struct parquet_file *files;
     const char *first_skipped;    /* of the Parquet files with another ending than the usual ones */
@@ -127,7 +128,7 @@ struct parquet_source *parquet_source_new(struct memory *memory) DK_NODISCARD;
 dk_status parquet_file_open(const struct parquet_file *file, struct fs_input *input,
                             dk_error *err) DK_NODISCARD;
 /* Its footer, which the file keeps.   Errors: those of parquet_footer_read(). */
-dk_status parquet_file_footer(struct memory *memory, struct parquet_file *file,
+dk_status parquet_file_footer(const struct parquet_source *source, struct parquet_file *file,
                               struct fs_input input, const struct parquet_footer **out,
                               dk_error *err) DK_NODISCARD;
 

@@ -120,7 +120,7 @@ static void go_to_begin(struct parquet_scan *scan)
 static dk_status open_file(struct parquet_scan *scan, int64_t end, dk_error *err)
 {
     DK_TRY(parquet_file_open(scan->file, &scan->input, err));
-    DK_TRY(parquet_file_footer(scan->source->memory, scan->file, scan->input, &scan->footer, err));
+    DK_TRY(parquet_file_footer(scan->source, scan->file, scan->input, &scan->footer, err));
     if (end > scan->footer->nrows || scan->input.nbytes != scan->footer->file_nbytes)
         return error_set(err, DK_EIO, "%s: the file has changed", scan->file->path);
     return DK_OK;

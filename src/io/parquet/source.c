@@ -82,6 +82,10 @@ static void make_token(struct parquet_source *source)
                                   file->first_label, file->label_step};
         token = token_mix(token, token_of_text(file->path));
         token = remote_object_mix(token, file->remote);
+        /* Another file may have the same size and time. A snapshot's files never change, and their
+         * footers come later. */
+        const struct parquet_footer *footer = source->snapshot ? NULL : atomic_load(&file->footer);
+        token = footer ? token_mix(token, footer->token) : token;
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     for (int32_t i = 0; i < source->npartitions; i++) {
@@ -134,8 +138,8 @@ dk_status parquet_keys_read(struct memory *memory, dk_names paths,
     return status;
 }
 
-dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings,
-                              const char *const *paths, size_t npaths,
+dk_status parquet_source_open(struct memory *memory, struct footer_cache *footers,
+                              const dk_warnings *warnings, const char *const *paths, size_t npaths,
                               const dk_parquet_options *options, int64_t blocksize,
                               struct source **out, dk_error *err)
 {
@@ -143,6 +147,7 @@ dk_status parquet_source_open(struct memory *memory, const dk_warnings *warnings
     if (!source)
         return error_nomem(err);
     options = options ? options : &defaults;
+    source->footers = footers;
     dk_status status =
         parquet_find_dataset(source, (dk_names){paths, npaths}, warnings, options, err);
     if (status == DK_OK)
