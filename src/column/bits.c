@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "column/column.h"
+#include "column/kernels/cpu.h"
 
 /* The eight bits from bit `start` on; the last of them must lie inside the bitmap. */
 static uint8_t byte_at(const uint8_t *bits, int64_t start)
@@ -54,7 +55,7 @@ void bits_set(uint8_t *bits, int64_t start, int64_t nbits)
         bit_set(bits, start + i);
 }
 
-int64_t bits_count_zeros(const uint8_t *bits, int64_t start, int64_t nbits)
+static CPU_INLINE int64_t count_zeros(const uint8_t *bits, int64_t start, int64_t nbits)
 {
     int64_t i = 0;
     int64_t ones = 0;
@@ -68,6 +69,22 @@ int64_t bits_count_zeros(const uint8_t *bits, int64_t start, int64_t nbits)
     for (; i < nbits; i++)
         ones += bit_get(bits, start + i);
     return nbits - ones;
+}
+
+#if CPU_X86
+CPU_AVX2 static int64_t count_zeros_avx2(const uint8_t *bits, int64_t start, int64_t nbits)
+{
+    return count_zeros(bits, start, nbits);
+}
+#endif
+
+int64_t bits_count_zeros(const uint8_t *bits, int64_t start, int64_t nbits)
+{
+#if CPU_X86
+    if (cpu_has_avx2())
+        return count_zeros_avx2(bits, start, nbits);
+#endif
+    return count_zeros(bits, start, nbits);
 }
 
 void bits_unpack(uint8_t *to, const uint8_t *bits, int64_t start, int64_t nbits)

@@ -174,22 +174,26 @@ static void forget_column(struct parquet_dictionary *dictionary)
     dictionary->column = NULL;
 }
 
-dk_status parquet_dictionary_make_column(struct parquet_reader *reader)
+dk_status parquet_dictionary_make_column(struct parquet_reader *reader, bool with_null)
 {
     struct parquet_dictionary *dictionary = &reader->dictionary;
     const struct word *words = (const struct word *)(const void *)dictionary->words.data;
-    struct vec strings;
-    if (dictionary->column)
-        return DK_OK;
-    struct view numbers = {
+    const struct view numbers = {
         .type = reader->stored, .nrows = dictionary->count, .data = dictionary->fixed.data};
-    if (reader->stored != DK_TEXT)
-        return column_copy(reader->memory, &numbers, &dictionary->column, NULL);
-    vec_init(&strings, reader->memory, DK_TEXT);
-    dk_status status = parquet_fill_words(&strings, dictionary->count, NULL, words, NULL);
+    struct vec entries;
+    if (dictionary->column &&
+        dictionary->column->view.nrows >= (int64_t)dictionary->count + with_null)
+        return DK_OK;
+    forget_column(dictionary);
+    vec_init(&entries, reader->memory, reader->stored);
+    dk_status status = reader->stored == DK_TEXT
+                           ? parquet_fill_words(&entries, dictionary->count, NULL, words, NULL)
+                           : vec_append_view(&entries, &numbers);
+    if (status == DK_OK && with_null)
+        status = vec_append_null(&entries);
     if (status == DK_OK)
-        status = vec_freeze(&strings, &dictionary->column);
-    vec_deinit(&strings);
+        status = vec_freeze(&entries, &dictionary->column);
+    vec_deinit(&entries);
     return status;
 }
 

@@ -6,8 +6,10 @@
 
 /* Reads the dictionary, if that was not done.   Errors: as parquet_reader_load(). */
 dk_status parquet_dictionary_read(struct parquet_reader *reader, dk_error *err) DK_NODISCARD;
-/* Makes `column` of a dictionary that has been read.   Errors: DK_ENOMEM. */
-dk_status parquet_dictionary_make_column(struct parquet_reader *reader) DK_NODISCARD;
+/* Makes `column` of a dictionary that has been read; `with_null`: with a null as entry `count`.
+ * Errors: DK_ENOMEM. */
+dk_status parquet_dictionary_make_column(struct parquet_reader *reader,
+                                         bool with_null) DK_NODISCARD;
 void parquet_dictionary_deinit(struct parquet_reader *reader);
 
 /* Numbers `words` among the categories of the column, which learn those that they lack, and gives

@@ -4,45 +4,99 @@
 
 #include "base/text.h"
 #include "column/bits.h"
+#include "column/kernels/cpu.h"
+
+#if CPU_X86
+#include <immintrin.h>
+#endif
 
 /* Most texts are short: so many bytes are copied of each without a look at its length. */
 #define SHORT_NBYTES 16
 
-#define FILL_PASTE(a, b) a##_##b
-#define FILL_NAME(a, b)  FILL_PASTE(a, b)
+/* Rows from `first` on get the next of `values`, or `missing`. With a constant width the copies are
+ * single instructions. */
+static CPU_INLINE void spread_rows(char *restrict out, const char *restrict values, size_t width,
+                                   const uint8_t *there, int64_t first, int64_t n,
+                                   const char *missing)
+{
+    for (int64_t i = first; i < n; i++) {
+        size_t is_there = bit_get(there, i);
+        memcpy(out + (size_t)i * width, is_there ? values : missing, width);
+        values += is_there * width;
+    }
+}
 
-struct halves {
-    uint64_t words[2];
-};
+#if CPU_X86
+/* For each 4 bits of a bitmap, which of the next values each of their rows gets; -1: none. */
+#define RANK(bits, i) ((bits) >> (i)&1 ? __builtin_popcount((bits) & ((1 << (i)) - 1)) : -1)
+#define RANKS(bits)                                                                                \
+    {                                                                                              \
+        RANK(bits, 0), RANK(bits, 1), RANK(bits, 2), RANK(bits, 3)                                 \
+    }
+#define HALVES(bits, i) 2 * RANK(bits, i), 2 * RANK(bits, i) + 1
+#define WIDE_RANKS(bits)                                                                           \
+    {                                                                                              \
+        HALVES(bits, 0), HALVES(bits, 1), HALVES(bits, 2), HALVES(bits, 3)                         \
+    }
+#define EACH_NIBBLE(F)                                                                             \
+    {                                                                                              \
+        F(0), F(1), F(2), F(3), F(4), F(5), F(6), F(7), F(8), F(9), F(10), F(11), F(12), F(13),    \
+            F(14), F(15)                                                                           \
+    }
+static const int32_t RANKS_4[16][4] = EACH_NIBBLE(RANKS);
+static const int32_t RANKS_8[16][8] = EACH_NIBBLE(WIDE_RANKS);
 
-#define VALUE_T uint8_t
-#define WIDTH   1
-#define MISSING 0
-#include "io/parquet/fill.inc.h"
-#define VALUE_T uint16_t
-#define WIDTH   2
-#define MISSING 0
-#include "io/parquet/fill.inc.h"
-#define VALUE_T uint32_t
-#define WIDTH   4
-#define MISSING 0
-#include "io/parquet/fill.inc.h"
-#define VALUE_T uint64_t
-#define WIDTH   8
-#define MISSING 0
-#include "io/parquet/fill.inc.h"
-#define VALUE_T struct halves
-#define WIDTH   16
-#define MISSING ((struct halves){{0, 0}})
-#include "io/parquet/fill.inc.h"
-#define VALUE_T float
-#define WIDTH   float32
-#define MISSING NAN
-#include "io/parquet/fill.inc.h"
-#define VALUE_T double
-#define WIDTH   float64
-#define MISSING NAN
-#include "io/parquet/fill.inc.h"
+/* Spreads `nbytes` * 8 rows of 4 or 8 bytes, and returns the values that are left. */
+CPU_AVX2 static const char *spread_avx2(char *out, const char *values, size_t width,
+                                        const uint8_t *there, int64_t nbytes, uint64_t missing)
+{
+    __m256 wide_missing = _mm256_castsi256_ps(_mm256_set1_epi64x((long long)missing));
+    __m128 narrow_missing = _mm_castsi128_ps(_mm_set1_epi32((int)(uint32_t)missing));
+    for (int64_t i = 0; width == 8 && i < nbytes; i++) {
+        for (unsigned half = 0, bits = there[i]; half < 2; half++, bits >>= 4, out += 32) {
+            __m256i ranks = _mm256_loadu_si256((const void *)RANKS_8[bits & 15]);
+            __m256 rows = _mm256_permutevar8x32_ps(_mm256_loadu_ps((const void *)values), ranks);
+            _mm256_storeu_ps((void *)out,
+                             _mm256_blendv_ps(rows, wide_missing, _mm256_castsi256_ps(ranks)));
+            values += (size_t)__builtin_popcount(bits & 15) * 8;
+        }
+    }
+    for (int64_t i = 0; width == 4 && i < nbytes; i++) {
+        for (unsigned half = 0, bits = there[i]; half < 2; half++, bits >>= 4, out += 16) {
+            __m128i ranks = _mm_loadu_si128((const void *)RANKS_4[bits & 15]);
+            __m128 rows = _mm_permutevar_ps(_mm_loadu_ps((const void *)values), ranks);
+            _mm_storeu_ps((void *)out,
+                          _mm_blendv_ps(rows, narrow_missing, _mm_castsi128_ps(ranks)));
+            values += (size_t)__builtin_popcount(bits & 15) * 4;
+        }
+    }
+    return values;
+}
+#endif
+
+/* `missing` has the low bytes of what stands in rows without a value. */
+static void spread(char *out, const char *values, size_t width, const uint8_t *there, int64_t n,
+                   uint64_t missing)
+{
+    const uint64_t bytes[2] = {missing, 0};
+    int64_t done = 0;
+#if CPU_X86
+    if ((width == 4 || width == 8) && cpu_has_avx2()) {
+        values = spread_avx2(out, values, width, there, n / 8, missing);
+        done = n / 8 * 8;
+    }
+#endif
+    if (width == 8)
+        spread_rows(out, values, 8, there, done, n, (const char *)bytes);
+    else if (width == 4)
+        spread_rows(out, values, 4, there, done, n, (const char *)bytes);
+    else if (width == 16)
+        spread_rows(out, values, 16, there, done, n, (const char *)bytes);
+    else if (width == 2)
+        spread_rows(out, values, 2, there, done, n, (const char *)bytes);
+    else
+        spread_rows(out, values, 1, there, done, n, (const char *)bytes);
+}
 
 static void mark_missing(struct vec *vec, int64_t at, int64_t n, const uint8_t *there)
 {
@@ -55,27 +109,25 @@ static void mark_missing(struct vec *vec, int64_t at, int64_t n, const uint8_t *
 void parquet_fill_spread(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
                          const void *values)
 {
+    const double nan = NAN;
+    const float narrow_nan = NAN;
     size_t width = type_nbytes(vec->type);
-    char *out = (char *)vec->data + (size_t)at * width;
-    if (vec->type == DK_FLOAT64) {
-        spread_float64(out, values, there, n);
-        return;
-    }
-    if (vec->type == DK_FLOAT32) {
-        spread_float32(out, values, there, n);
-        return;
-    }
-    if (width == 8)
-        spread_8(out, values, there, n);
-    else if (width == 4)
-        spread_4(out, values, there, n);
-    else if (width == 16)
-        spread_16(out, values, there, n);
-    else if (width == 2)
-        spread_2(out, values, there, n);
+    uint64_t missing = 0;
+    if (vec->type == DK_FLOAT64)
+        memcpy(&missing, &nan, sizeof(nan));
+    else if (vec->type == DK_FLOAT32)
+        memcpy(&missing, &narrow_nan, sizeof(narrow_nan));
     else
-        spread_1(out, values, there, n);
+        mark_missing(vec, at, n, there);
+    spread((char *)vec->data + (size_t)at * width, values, width, there, n, missing);
+}
+
+void parquet_fill_spread_codes(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
+                               const uint32_t *codes, uint32_t null_code)
+{
     mark_missing(vec, at, n, there);
+    spread((char *)((uint32_t *)vec->data + at), (const char *)codes, sizeof(*codes), there, n,
+           null_code);
 }
 
 void parquet_fill_take(void *out, const void *values, size_t width, const uint32_t *places,

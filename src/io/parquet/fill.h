@@ -5,9 +5,13 @@
 #include "column/kernels/strings/words.h"
 
 /* Rows `at` to `at + n - 1` of `vec`, which has them: the bits of `there` tell those that have a
- * value, and `values` are these, one after another, with one more readable behind them. */
+ * value, and `values` are these, one after another, with PARQUET_SLACK readable bytes behind them.
+ */
 void parquet_fill_spread(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
                          const void *values);
+/* The same for dictionary codes. Rows without one get `null_code`. */
+void parquet_fill_spread_codes(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
+                               const uint32_t *codes, uint32_t null_code);
 
 /* Values by their places: `out[i] = values[places[i]]`, of `width` bytes. `out` may be
  * `values` if the places ascend. */

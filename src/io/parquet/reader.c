@@ -1,6 +1,7 @@
 #include "io/parquet/reader.h"
 
 #include "column/bits.h"
+#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/logical/date32.h"
 #include "io/parquet/convert.h"
@@ -147,8 +148,7 @@ static dk_status take_level_bytes(struct parquet_room *room, struct parquet_runs
 }
 
 /* take_levels() for a field of a struct. */
-static dk_status take_deep_levels(struct parquet_reader *reader, int64_t n, int64_t *nthere,
-                                  dk_error *err)
+static dk_status take_deep_levels(struct parquet_reader *reader, int64_t n, dk_error *err)
 {
     struct parquet_room *room = reader->room;
     uint8_t *flags = (uint8_t *)room->spread, max = reader->max_definition;
@@ -156,21 +156,24 @@ static dk_status take_deep_levels(struct parquet_reader *reader, int64_t n, int6
     for (int64_t i = 0; i < n; i++)
         flags[i] = flags[i] == max;
     bits_pack(room->there, flags, n);
-    *nthere = n - bits_count_zeros(room->there, 0, n);
     return DK_OK;
 }
 
-/* Which of the next `n` rows of the page have a value, and how many. */
+/* Which of the next `n` rows of the page have a value, and how many. `room->there` is only written
+ * if some may have none. */
 static dk_status take_levels(struct parquet_reader *reader, int64_t n, int64_t *nthere,
                              dk_error *err)
 {
     *nthere = n;
-    if (!reader->has_levels)
+    if (!reader->has_levels ||
+        parquet_runs_skip_repeated(&reader->levels, reader->max_definition, n))
         return DK_OK;
     if (reader->max_definition > 1)
-        return take_deep_levels(reader, n, nthere, err);
-    bool has_all = parquet_runs_take_bits(&reader->levels, reader->room->there, 0, n, nthere);
-    return has_all ? DK_OK : too_short(err);
+        DK_TRY(take_deep_levels(reader, n, err));
+    else if (parquet_runs_take_bits(&reader->levels, reader->room->there, n) < n)
+        return too_short(err);
+    *nthere = n - bits_count_zeros(reader->room->there, 0, n);
+    return DK_OK;
 }
 
 /* Passes over rows; pages that are not open yet stay closed. */
@@ -218,21 +221,49 @@ static void choose_all_there(struct parquet_room *room, struct part *part)
 }
 
 /* The values of chosen rows are counted among those that are there. */
-static void choose_some_there(struct parquet_room *room, struct part *part)
+static CPU_INLINE void rank_chosen_rows(struct parquet_room *room, struct part *part)
 {
-    int64_t row = 0, nbefore = 0, count = 0;
-    memset(room->chosen, 0, sizeof(room->chosen));
-    for (int64_t i = 0; i < part->nrows; i++) {
-        int64_t wanted = part->rows[i] - part->shift;
-        nbefore += wanted - row - bits_count_zeros(room->there, row, wanted - row);
-        row = wanted;
-        if (!bit_get(room->there, wanted))
-            continue;
-        bit_set(room->chosen, i);
-        room->places[count++] = (uint32_t)nbefore;
+    uint32_t nbefore[PARQUET_BATCH / 64], total = 0;
+    uint64_t word, chosen = 0;
+    int64_t count = 0;
+    for (int64_t i = 0; i * 64 < part->n; i++) {
+        memcpy(&word, room->there + i * 8, sizeof(word));
+        nbefore[i] = total;
+        total += (uint32_t)__builtin_popcountll(word);
+    }
+    const int32_t *rows = part->rows;
+    for (int64_t first = 0, n = part->nrows, shift = part->shift; first < n; first += 64) {
+        for (int64_t i = first, end = n - first < 64 ? n : first + 64; i < end; i++) {
+            uint64_t row = (uint64_t)(rows[i] - shift);
+            memcpy(&word, room->there + row / 64 * 8, sizeof(word));
+            word <<= 63 - row % 64;
+            room->places[count] = nbefore[row / 64] + (uint32_t)__builtin_popcountll(word) - 1;
+            count += (int64_t)(word >> 63);
+            chosen |= word >> 63 << i % 64;
+        }
+        memcpy(room->chosen + first / 8, &chosen, sizeof(chosen));
+        chosen = 0;
     }
     part->nthere = count;
     part->there = count < part->nrows ? room->chosen : NULL;
+}
+
+#if CPU_X86
+CPU_AVX2 static void rank_chosen_rows_avx2(struct parquet_room *room, struct part *part)
+{
+    rank_chosen_rows(room, part);
+}
+#endif
+
+static void choose_some_there(struct parquet_room *room, struct part *part)
+{
+#if CPU_X86
+    if (cpu_has_avx2()) {
+        rank_chosen_rows_avx2(room, part);
+        return;
+    }
+#endif
+    rank_chosen_rows(room, part);
 }
 
 static void choose(struct parquet_room *room, struct part *part, int64_t nthere)
@@ -393,6 +424,16 @@ static dk_status fill_values(struct parquet_reader *reader, const struct part *p
                                      : fill_numbers(reader, part, nthere, out, at, err);
 }
 
+/* Writes the values of the first `nrows` codes. */
+static dk_status decode_codes(struct parquet_reader *reader, int64_t nrows, struct vec *out)
+{
+    int64_t nwanted = out->nrows;
+    DK_TRY(parquet_dictionary_make_column(reader, reader->codes->has_nulls));
+    DK_TRY(take_rows(&reader->dictionary.column->view, reader->codes->data, nrows, out));
+    out->nrows = reader->stored == DK_TEXT ? nrows : nwanted;
+    return DK_OK;
+}
+
 /* Appends to `reader->codes`. At the first part that cannot be given so, the rows before it are
  * decoded, and all others are loaded as values. */
 static dk_status fill_codes(struct parquet_reader *reader, const struct part *part, int64_t nthere,
@@ -400,14 +441,16 @@ static dk_status fill_codes(struct parquet_reader *reader, const struct part *pa
 {
     const struct parquet_dictionary *dictionary = &reader->dictionary;
     struct vec *codes = reader->codes;
-    if (reader->values.is_coded && !part->there && !dictionary->has_far_times &&
-        dictionary->count <= codes->nrows / ROWS_PER_ENTRY)
-        return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
-    const struct word *words = (const struct word *)(const void *)dictionary->words.data;
-    if (reader->stored != DK_TEXT)
-        parquet_fill_take(out->data, dictionary->fixed.data, type_nbytes(reader->stored),
-                          codes->data, at);
-    else if (at && parquet_fill_words(out, at, NULL, words, codes->data) != DK_OK)
+    if (reader->values.is_coded && !dictionary->has_far_times &&
+        dictionary->count < codes->nrows / ROWS_PER_ENTRY) {
+        if (!part->there)
+            return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
+        DK_TRY(take_codes(reader, part, nthere, err));
+        parquet_fill_spread_codes(codes, at, part->nrows, part->there, reader->room->codes,
+                                  dictionary->count);
+        return DK_OK;
+    }
+    if (at && decode_codes(reader, at, out) != DK_OK)
         return error_nomem(err);
     codes->nrows = 0;
     reader->codes = NULL;
@@ -555,7 +598,7 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
     reader->codes = NULL;
     if (status != DK_OK || !codes->nrows)
         return status;
-    if (parquet_dictionary_make_column(reader) != DK_OK)
+    if (parquet_dictionary_make_column(reader, codes->has_nulls) != DK_OK)
         return error_nomem(err);
     column_unref(codes->dictionary);
     codes->dictionary = column_ref(reader->dictionary.column);

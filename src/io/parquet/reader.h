@@ -13,7 +13,7 @@
 struct parquet_room {
     uint8_t there[PARQUET_BATCH / 8 + 8];  /* which rows have a value */
     uint8_t chosen[PARQUET_BATCH / 8 + 8]; /* the same of those that are wanted */
-    uint32_t codes[PARQUET_BATCH];
+    uint32_t codes[PARQUET_BATCH + PARQUET_SLACK / 4];
     uint32_t places[PARQUET_BATCH];
     char fixed[PARQUET_BATCH * 16 + PARQUET_SLACK];
     char gathered[PARQUET_BATCH * 16 + PARQUET_SLACK];

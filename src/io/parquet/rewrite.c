@@ -58,7 +58,6 @@ static dk_status rewrite_bools(struct rewriting *self)
 {
     struct parquet_runs runs;
     uint32_t nbytes = cursor_u32(&self->in);
-    int64_t nones, done = 0;
     const char *bytes = cursor_skip(&self->in, nbytes);
     if (!bytes || self->element->physical != PARQUET_BOOL)
         return DK_EPARSE;
@@ -66,16 +65,7 @@ static dk_status rewrite_bools(struct rewriting *self)
     DK_TRY(parquet_buffer_reserve(self->to, self->memory, self->nbytes));
     memset(self->to->data, 0, self->nbytes);
     parquet_runs_open(&runs, bytes, nbytes, 1);
-    for (int64_t step = 1024; done < self->nvalues && step;) {
-        struct parquet_runs before = runs;
-        int64_t n = self->nvalues - done < step ? self->nvalues - done : step;
-        if (parquet_runs_take_bits(&runs, (uint8_t *)self->to->data, done, n, &nones)) {
-            done += n;
-            continue;
-        }
-        runs = before; /* fewer are left */
-        step = n / 2;
-    }
+    (void)parquet_runs_take_bits(&runs, (uint8_t *)self->to->data, self->nvalues);
     return DK_OK;
 }
 

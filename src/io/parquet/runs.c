@@ -1,6 +1,5 @@
 #include "io/parquet/runs.h"
 
-#include "column/bits.h"
 #include "column/kernels/cpu.h"
 
 #if CPU_X86
@@ -37,8 +36,8 @@ static bool begin_run(struct parquet_runs *runs)
     }
     runs->packed = NULL;
     runs->value = 0;
-    runs->left = (int64_t)(head >> 1);
     cursor_take(&runs->in, &runs->value, (size_t)(runs->width + 7) / 8);
+    runs->left = runs->in.overrun ? 0 : (int64_t)(head >> 1);
     return !runs->in.overrun;
 }
 
@@ -240,32 +239,83 @@ bool parquet_runs_skip(struct parquet_runs *runs, int64_t n)
     return true;
 }
 
-static void clear_bits(uint8_t *bits, int64_t start, int64_t n)
+bool parquet_runs_skip_repeated(struct parquet_runs *runs, uint32_t value, int64_t n)
 {
-    static const uint8_t zeros[64];
-    for (int64_t i = 0; i < n; i += 512)
-        bits_copy(bits, start + i, zeros, 0, n - i < 512 ? n - i : 512);
+    if (next_part(runs, n) < n || runs->packed || runs->value != value)
+        return false;
+    pass(runs, n);
+    return true;
 }
 
-bool parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t start, int64_t n,
-                            int64_t *nones)
+/* Appends bits without a branch. Each append stores a whole word. */
+struct bit_writer {
+    uint8_t *at;
+    uint64_t pending; /* the bits of the byte at `at` */
+    unsigned npending;
+};
+
+#define APPEND_BITS_MAX 56
+
+static inline void append_bits(struct bit_writer *writer, uint64_t bits, unsigned count)
 {
-    *nones = 0;
-    for (int64_t end = start + n; start < end;) {
-        int64_t part = next_part(runs, end - start);
-        if (!part)
-            return false;
+    writer->pending |= (bits & ((UINT64_C(1) << count) - 1)) << writer->npending;
+    writer->npending += count;
+    memcpy(writer->at, &writer->pending, sizeof(writer->pending));
+    writer->at += writer->npending / 8;
+    writer->pending >>= writer->npending & ~7U;
+    writer->npending %= 8;
+}
+
+/* Scattered nulls make runs of a few bytes, so what counts is the cost of each run. */
+static inline void append_run(struct bit_writer *writer, const struct parquet_runs *runs, int64_t n)
+{
+    uint64_t bits = 0 - (uint64_t)(runs->value & 1);
+    for (int64_t bit = runs->bit; n > 0; n -= APPEND_BITS_MAX, bit += APPEND_BITS_MAX) {
         if (runs->packed) {
-            bits_copy(bits, start, runs->packed, runs->bit, part);
-            *nones += part - bits_count_zeros(runs->packed, runs->bit, part);
-        } else if (runs->value & 1) {
-            bits_set(bits, start, part);
-            *nones += part;
-        } else {
-            clear_bits(bits, start, part);
+            memcpy(&bits, runs->packed + bit / 8, sizeof(bits));
+            bits >>= bit % 8;
         }
-        pass(runs, part);
-        start += part;
+        append_bits(writer, bits, n < APPEND_BITS_MAX ? (unsigned)n : APPEND_BITS_MAX);
     }
+}
+
+/* begin_run() for the usual run of levels, whose head is one byte. False: it is another. */
+static inline bool begin_short_run(struct parquet_runs *runs)
+{
+    const uint8_t *at = (const uint8_t *)runs->in.at;
+    size_t left = cursor_left(&runs->in);
+    if (left < 2 || at[0] >= 0x80)
+        return false;
+    size_t count = at[0] >> 1, is_packed = at[0] & 1, nbytes = 1 + (is_packed ? count : 1);
+    if (!count || nbytes > left)
+        return false;
+    runs->packed = is_packed ? at + 1 : NULL;
+    runs->value = at[1];
+    runs->bit = 0;
+    runs->left = (int64_t)(is_packed ? count * 8 : count);
+    runs->in.at += nbytes;
     return true;
+}
+
+int64_t parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t n)
+{
+    struct bit_writer writer = {.pending = 0};
+    struct parquet_runs own = *runs; /* which the bits cannot alias */
+    int64_t done = 0;
+    writer.at = bits;
+    while (done < n) {
+        if (!own.left && !begin_short_run(&own)) {
+            *runs = own;
+            if (!next_part(runs, n))
+                return done;
+            own = *runs;
+        }
+        int64_t part = own.left < n - done ? own.left : n - done;
+        append_run(&writer, &own, part);
+        own.left -= part;
+        own.bit += part;
+        done += part;
+    }
+    *runs = own;
+    return done;
 }

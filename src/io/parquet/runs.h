@@ -26,9 +26,10 @@ bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n);
 bool parquet_runs_pick(struct parquet_runs *runs, int64_t n, const uint32_t *positions,
                        int64_t count, uint32_t *out);
 bool parquet_runs_skip(struct parquet_runs *runs, int64_t n);
-/* The same of numbers of one bit, as bits `start` to `start + n - 1` of `bits`; `*nones` is how
- * many of them are set. */
-bool parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t start, int64_t n,
-                            int64_t *nones);
+/* Skips the next `n` numbers if one run repeats `value` for all of them. False: it does not. */
+bool parquet_runs_skip_repeated(struct parquet_runs *runs, uint32_t value, int64_t n);
+/* Takes numbers of one bit as a bitmap, which has room for 8 more bytes. Returns how many there
+ * were, at most `n`. */
+int64_t parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t n);
 
 #endif

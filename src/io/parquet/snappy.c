@@ -131,8 +131,8 @@ static void decode_run(struct decoder *decoder)
 
 #if CPU_X86
 /* decode_fast() waits for two dependent loads to find each next tag. Here a literal and the copy
- * after it are parsed beforehand at every position of a window of the input, 64 at a time, which
- * leaves one load and half the instructions. */
+ * after it are parsed beforehand at every position of a window of the input, 32 or 64 at a time,
+ * which leaves one load and half the instructions. */
 #define WINDOW 1024
 /* No element gives more output for each byte of input. */
 #define EXPANSION_MAX 22
@@ -188,8 +188,7 @@ CPU_AVX512_VBMI static inline void parse_positions(struct window *window, size_t
                        _mm512_maskz_add_epi8(is_simple, copy_at, _mm512_add_epi8(kind, one)));
 }
 
-/* `in` has more than MARGIN bytes. */
-CPU_AVX512_VBMI static void parse_window(struct window *window, const struct cursor *in)
+CPU_AVX512_VBMI static void parse_window_avx512(struct window *window, size_t nbytes)
 {
     /* Not from arrays: GCC's address sanitizer misaligns those that it loads as one vector. */
     const __m512i positions = _mm512_add_epi8(
@@ -200,12 +199,80 @@ CPU_AVX512_VBMI static void parse_window(struct window *window, const struct cur
     const __m512i interleaving =
         _mm512_add_epi16(/* 0, 64, 1, 65, ... */
                          _mm512_mullo_epi16(lower, BYTES(1)), _mm512_set1_epi16(64 << 8));
+    for (size_t at = 0; at < nbytes; at += 64)
+        parse_positions(window, at, positions, interleaving);
+}
+
+#define BYTES_AVX2(x) _mm256_set1_epi8(x)
+
+/* Byte `index`, from 0 to 31, counted from the start of each half of the 32 bytes at `from`. */
+CPU_AVX2 static inline __m256i pick_bytes(const char *from, __m256i index)
+{
+    __m256i near = _mm256_loadu_si256((const void *)from),
+            far = _mm256_loadu_si256((const void *)(from + 16));
+    return _mm256_or_si256(_mm256_shuffle_epi8(near, _mm256_add_epi8(index, BYTES_AVX2(0x70))),
+                           _mm256_shuffle_epi8(far, _mm256_sub_epi8(index, BYTES_AVX2(16))));
+}
+
+CPU_AVX2 static inline __m256i field_of(__m256i bytes, int shift, char mask)
+{
+    return _mm256_and_si256(_mm256_srli_epi16(bytes, shift), BYTES_AVX2(mask));
+}
+
+/* As parse_positions(), for 32 positions. A shuffle reaches past a literal of up to 15 bytes. */
+CPU_AVX2 static inline void parse_positions_avx2(struct window *window, size_t at)
+{
+    const __m256i zero = _mm256_setzero_si256(), one = BYTES_AVX2(1);
+    const __m256i positions = _mm256_set_epi64x(0x0f0e0d0c0b0a0908, 0x0706050403020100,
+                                                0x0f0e0d0c0b0a0908, 0x0706050403020100);
+    const char *from = window->begin + at;
+    __m256i first = _mm256_loadu_si256((const void *)from), size = field_of(first, 2, 63);
+    __m256i has_literal = _mm256_and_si256(_mm256_cmpeq_epi8(field_of(first, 0, 3), zero),
+                                           _mm256_cmpgt_epi8(BYTES_AVX2(BLOCK - 1), size));
+    __m256i copy_at = _mm256_and_si256(has_literal, _mm256_add_epi8(size, BYTES_AVX2(2)));
+    __m256i index = _mm256_add_epi8(positions, copy_at);
+    __m256i tag = pick_bytes(from, index), low = pick_bytes(from + 1, index);
+    __m256i kind = field_of(tag, 0, 3), is_copy_1 = _mm256_cmpeq_epi8(kind, one);
+    __m256i length =
+        _mm256_blendv_epi8(_mm256_add_epi8(field_of(tag, 2, 63), one),
+                           _mm256_add_epi8(field_of(tag, 2, 7), BYTES_AVX2(4)), is_copy_1);
+    __m256i high = _mm256_blendv_epi8(pick_bytes(from + 2, index), field_of(tag, 5, 7), is_copy_1);
+    __m256i least = _mm256_blendv_epi8(_mm256_min_epu8(length, BYTES_AVX2(BLOCK)), BYTES_AVX2(9),
+                                       _mm256_cmpeq_epi8(tag, BYTES_AVX2(RUN_TAG)));
+    __m256i is_near = _mm256_andnot_si256(_mm256_cmpeq_epi8(_mm256_max_epu8(low, least), low),
+                                          _mm256_cmpeq_epi8(high, zero));
+    __m256i is_simple = _mm256_andnot_si256(
+        is_near, _mm256_or_si256(is_copy_1, _mm256_cmpeq_epi8(kind, BYTES_AVX2(COPY_2))));
+    __m256i lower = _mm256_unpacklo_epi8(low, high), upper = _mm256_unpackhi_epi8(low, high);
+    _mm256_store_si256((void *)(window->literal + at),
+                       _mm256_and_si256(has_literal, _mm256_add_epi8(size, one)));
+    _mm256_store_si256((void *)(window->length + at), length);
+    _mm256_store_si256((void *)(window->offset + at),
+                       _mm256_permute2x128_si256(lower, upper, 0x20));
+    _mm256_store_si256((void *)(window->offset + at + 16),
+                       _mm256_permute2x128_si256(lower, upper, 0x31));
+    _mm256_store_si256(
+        (void *)(window->step + at),
+        _mm256_and_si256(is_simple, _mm256_add_epi8(copy_at, _mm256_add_epi8(kind, one))));
+}
+
+CPU_AVX2 static void parse_window_avx2(struct window *window, size_t nbytes)
+{
+    for (size_t at = 0; at < nbytes; at += 32)
+        parse_positions_avx2(window, at);
+}
+
+/* `in` has more than MARGIN bytes. */
+static void parse_window(struct window *window, const struct cursor *in)
+{
     size_t nbytes = (cursor_left(in) - 64) / 64 * 64;
     nbytes = nbytes < WINDOW ? nbytes : WINDOW;
     window->begin = in->at;
     window->end = in->at + nbytes;
-    for (size_t at = 0; at < nbytes; at += 64)
-        parse_positions(window, at, positions, interleaving);
+    if (cpu_has_avx512_vbmi())
+        parse_window_avx512(window, nbytes);
+    else
+        parse_window_avx2(window, nbytes);
 }
 
 /* Decodes what begins before position `end`. False: it stopped at an element that it cannot. */
@@ -325,7 +392,7 @@ bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t 
 #endif
     while (cursor_left(&decoder.in)) {
 #if CPU_X86
-        if (cpu_has_avx512_vbmi())
+        if (cpu_has_avx2())
             decode_windows(&decoder, &window);
         else
 #endif

@@ -92,3 +92,15 @@ void validity_bytes(const struct view *view, int64_t start, int64_t nrows, uint8
         memcpy(bytes + i, &word, (size_t)n);
     }
 }
+
+int64_t validity_list_nulls(const struct view *view, int64_t start, int64_t nrows, int32_t *rows)
+{
+    int64_t at = view->validity_offset + start, count = 0, i = 0;
+    for (; i + 64 <= nrows; i += 64)
+        for (uint64_t nulls = ~load_64(view->validity, at + i); nulls; nulls &= nulls - 1)
+            rows[count++] = (int32_t)i + __builtin_ctzll(nulls);
+    for (; i < nrows; i++)
+        if (!bit_get(view->validity, at + i))
+            rows[count++] = (int32_t)i;
+    return count;
+}

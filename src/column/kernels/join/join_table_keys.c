@@ -1,4 +1,5 @@
 /* Packing the integer keys of a join into words, column by column. */
+#include "column/kernels/elementwise/validity.h"
 #include "column/kernels/join/join_table_layout.h"
 
 bool key_is_packable(dk_type type)
@@ -39,10 +40,10 @@ static void pack_column(struct packed_range range, const struct view *key, int64
         uint64_t offset = (uint64_t)values[i] - range.min;
         offsets[i] = offset < range.count ? offset : NO_WORD;
     }
-    for (int64_t i = 0; key->validity && i < nrows; i++) {
-        if (view_is_null(key, start + i))
-            offsets[i] = range.radix > range.count ? range.count : NO_WORD;
-    }
+    int32_t nulls[WORDS_BLOCK];
+    int64_t nnulls = key->validity ? validity_list_nulls(key, start, nrows, nulls) : 0;
+    for (int64_t i = 0; i < nnulls; i++)
+        offsets[nulls[i]] = range.radix > range.count ? range.count : NO_WORD;
 }
 
 void keys_pack(const struct directory *directory, const struct view *keys, int64_t start,

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/cpu.h"
+#include "column/kernels/elementwise/validity.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
@@ -284,8 +285,8 @@ static inline uint8_t has_key(const struct header *header, const uint8_t *bits, 
 #if CPU_X86
 /* `n` is a multiple of 8. A lane loads the four bytes that end with its own, since the header lies
  * before the bitmap and nothing after it. */
-CPU_AVX512_VBMI static void test_int64_avx512(struct header header, const uint8_t *bits,
-                                              const int64_t *keys, int64_t n, uint8_t *passes)
+CPU_AVX512 static void test_int64_avx512(struct header header, const uint8_t *bits,
+                                         const int64_t *keys, int64_t n, uint8_t *passes)
 {
     __m512i min = _mm512_set1_epi64((long long)header.min),
             span = _mm512_set1_epi64((long long)header.span);
@@ -314,7 +315,7 @@ static void test_int64(struct header header, const uint8_t *bits, const int64_t 
     header.min ^= UINT64_C(1) << 63; /* as sort keys are to their integers */
     int64_t done = 0;
 #if CPU_X86
-    if (cpu_has_avx512_vbmi()) {
+    if (cpu_has_avx512()) {
         done = n / 8 * 8;
         test_int64_avx512(header, bits, keys, done, passes);
     }
@@ -322,6 +323,18 @@ static void test_int64(struct header header, const uint8_t *bits, const int64_t 
 #pragma GCC unroll 4
     for (int64_t i = done; i < n; i++)
         passes[i] = has_key(&header, bits, (uint64_t)keys[i]);
+}
+
+static void decide_nulls(const struct view *keys, bool pass, uint8_t *passes)
+{
+    int32_t nulls[BLOCK_ROWS];
+    for (int64_t start = 0; start < keys->nrows; start += BLOCK_ROWS) {
+        int64_t left = keys->nrows - start;
+        int64_t count =
+            validity_list_nulls(keys, start, left < BLOCK_ROWS ? left : BLOCK_ROWS, nulls);
+        for (int64_t i = 0; i < count; i++)
+            passes[start + nulls[i]] = pass;
+    }
 }
 
 dk_status key_filter_apply(const struct view *keys, const struct view *filter, struct vec *out,
@@ -335,8 +348,10 @@ dk_status key_filter_apply(const struct view *keys, const struct view *filter, s
                          "runtime_filter: invalid filter; only the optimizer can create one");
     if (vec_reset(out, keys->nrows) != DK_OK)
         return error_nomem(err);
-    if (storage_type(keys->type) == DK_INT64 && !keys->validity) {
+    if (storage_type(keys->type) == DK_INT64) {
         test_int64(header, bits, keys->data, keys->nrows, out->data);
+        if (keys->validity)
+            decide_nulls(keys, header.has_null != 0, out->data);
         return DK_OK;
     }
     if (keys->nrows)

@@ -24,8 +24,8 @@ static int64_t choose(const uint8_t *mask, int64_t start, int64_t n, int32_t *ro
 }
 
 #if CPU_X86
-CPU_AVX512_VBMI static int64_t choose_avx512(const uint8_t *mask, int64_t start, int64_t n,
-                                             int32_t *rows, int64_t count)
+CPU_AVX512 static int64_t choose_avx512(const uint8_t *mask, int64_t start, int64_t n,
+                                        int32_t *rows, int64_t count)
 {
     __m512i positions =
         _mm512_add_epi32(_mm512_set1_epi32((int32_t)start),
@@ -50,7 +50,7 @@ static int64_t choose_block(const uint8_t *mask, int64_t start, int64_t n, int32
                             int64_t count)
 {
 #if CPU_X86
-    if (cpu_has_avx512_vbmi())
+    if (cpu_has_avx512())
         return choose_avx512(mask, start, n, rows, count);
 #endif
     int64_t i = 0;
@@ -88,8 +88,8 @@ int64_t filter_rows(const struct view *mask, int32_t *rows)
 
 #if CPU_X86
 /* The bitmap lies in eight registers. Chooses among `n` rows, a multiple of 16. */
-CPU_AVX512_VBMI static int64_t choose_codes_avx512(const uint32_t *bits, const int32_t *codes,
-                                                   int64_t n, int32_t *rows)
+CPU_AVX512 static int64_t choose_codes_avx512(const uint32_t *bits, const int32_t *codes, int64_t n,
+                                              int32_t *rows)
 {
     __m512i positions = _mm512_setr_epi32(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15),
             table[8];
@@ -130,7 +130,7 @@ int64_t filter_codes(const struct view *mask, const struct view *codes, int32_t 
         bits_pack((uint8_t *)bits, mask->data, mask->nrows);
     }
 #if CPU_X86
-    if (cpu_has_avx512_vbmi()) {
+    if (cpu_has_avx512()) {
         done = codes->nrows / 16 * 16;
         count = choose_codes_avx512(bits, numbers, done, rows);
     }
@@ -245,6 +245,19 @@ static dk_status take_containers(const struct view *in, const int32_t *rows, int
     return status;
 }
 
+/* 64 rows at a time, so that only the nulls cost a branch. */
+void take_nulls(const struct view *in, const int32_t *rows, int64_t nrows, struct vec *out)
+{
+    const uint8_t *validity = in->validity;
+    for (int64_t first = 0, offset = in->validity_offset; first < nrows; first += 64) {
+        uint64_t nulls = 0;
+        for (int64_t i = (nrows - first < 64 ? nrows : first + 64) - 1; i >= first; i--)
+            nulls = 2 * nulls + !bit_get(validity, offset + rows[i]);
+        for (; nulls; nulls &= nulls - 1)
+            vec_set_null(out, first + __builtin_ctzll(nulls));
+    }
+}
+
 dk_status take_rows(const struct view *in, const int32_t *rows, int64_t nrows, struct vec *out)
 {
     if (in->type == CONTAINER_TYPE)
@@ -257,8 +270,6 @@ dk_status take_rows(const struct view *in, const int32_t *rows, int64_t nrows, s
     else
         take_values(in, rows, nrows, out->data);
     if (in->validity)
-        for (int64_t i = 0; i < nrows; i++)
-            if (!bit_get(in->validity, in->validity_offset + rows[i]))
-                vec_set_null(out, i);
+        take_nulls(in, rows, nrows, out);
     return DK_OK;
 }
