@@ -63,3 +63,26 @@ def test_only_entries_in_use_can_fail(file):
     assert lazy[lazy.n > 0].digits.astype("int64").sum().compute() == df[df.n > 0].digits.astype("int64").sum()
     with pytest.raises(ValueError, match="none"):
         lazy.digits.astype("int64").sum().compute()
+
+
+@pytest.mark.parametrize("how", ["inner", "left"])
+@pytest.mark.parametrize("name", QUERIES)
+def test_strings_of_a_build_side(file, name, how):
+    """They are codes of the build side's own column, which has duplicates and nulls. Some keys have no match."""
+    path, df = file
+    side = pd.DataFrame({"n": np.arange(990), "label": np.resize(np.array(["ab", None, "a", "", "ü", "ab", "c"], dtype=object), 990)})
+    side = side.astype({"label": df.few.dtype})
+    found = QUERIES[name](dd.read_parquet(path).merge(side, on="n", how=how), "label").compute()
+    same(found.reset_index(drop=True), QUERIES[name](df.merge(side, on="n", how=how), "label").reset_index(drop=True))
+
+
+@pytest.mark.parametrize("share", [0.001, 0.04, 0.5, 0.99])
+@pytest.mark.parametrize("dtype", ["int8", "int16", "int32", "int64", "float32", "float64"])
+def test_numbers_with_scattered_nulls(tmp_path, dtype, share):
+    """Filters run on the dictionary, where null has an entry. Other columns are read for few rows and for most."""
+    random = np.random.default_rng(1)
+    columns = {name: pa.array(random.integers(0, 100, 40_003).astype(dtype), mask=random.random(40_003) < share) for name in "abc"}
+    pq.write_table(pa.table(columns), tmp_path / "a.parquet", use_dictionary=["a", "b"], data_page_size=3000, write_batch_size=777)
+    df, lazy = pd.read_parquet(tmp_path / "a.parquet"), dd.read_parquet(tmp_path / "a.parquet")
+    for query in (lambda df: df, lambda df: df[df.a == 7], lambda df: df[df.a != 7], lambda df: df[~(df.a > 50)][["b", "c"]]):
+        same(query(lazy).compute().astype("float64"), query(df).astype("float64"))

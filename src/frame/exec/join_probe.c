@@ -5,19 +5,18 @@
 _Static_assert(FUNCTION_INPUTS_MAX <= JOIN_KEYS_MAX, "each input of a step can be a key");
 
 /* The keys are only there if the hash table compares them. NULL: there is no such column. */
-static const struct view *build_column(const struct build_side *side, int32_t number)
+static struct column *build_column(const struct build_side *side, int32_t number)
 {
     int32_t first = join_table_compares_keys(&side->table) ? join_table_nkeys(&side->table) : 0;
-    return number < side->rows->ncolumns - first ? &side->rows->columns[first + number]->view
-                                                 : NULL;
+    return number < side->rows->ncolumns - first ? side->rows->columns[first + number] : NULL;
 }
 
 static bool step_fits(const struct morsel *morsel, const struct step *step)
 {
     dk_type types[FUNCTION_INPUTS_MAX];
     if (step->kind == STEP_GATHER) {
-        const struct view *column = build_column(&morsel->joins[step->input], step->number);
-        return column && column->type == program_type(morsel->program, step->out);
+        const struct column *column = build_column(&morsel->joins[step->input], step->number);
+        return column && column->view.type == program_type(morsel->program, step->out);
     }
     if (step->kind != STEP_PROBE)
         return true;
@@ -90,12 +89,25 @@ dk_status join_probe_expand(struct morsel *morsel, const struct step *step,
     return DK_OK;
 }
 
+/* The codes of more rows than these are looked up in no cache. */
+#define DICTIONARY_ROWS_MAX (1 << 18)
+
+struct column *join_probe_dictionary(const struct morsel *morsel, const struct step *step)
+{
+    const struct view *rows = morsel_view(morsel, step->inputs[0]);
+    struct column *column = build_column(&morsel->joins[step->input], step->number);
+    int32_t signs = 0;
+    for (int64_t i = 0; i < rows->nrows; i++)
+        signs |= ((const int32_t *)rows->data)[i];
+    return signs >= 0 && column->view.nrows <= DICTIONARY_ROWS_MAX ? column : NULL;
+}
+
 dk_status join_probe_gather(const struct morsel *morsel, const struct step *step, struct vec *out)
 {
     const struct view *rows = morsel_view(morsel, step->inputs[0]);
-    const struct view *column = build_column(&morsel->joins[step->input], step->number);
+    const struct column *column = build_column(&morsel->joins[step->input], step->number);
     const int32_t *narrow = rows->data;
     for (int64_t i = 0; i < rows->nrows; i++)
         morsel->gathered[i] = narrow[i];
-    return vec_take(out, column, morsel->gathered, rows->nrows);
+    return vec_take(out, &column->view, morsel->gathered, rows->nrows);
 }

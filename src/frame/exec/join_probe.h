@@ -26,5 +26,8 @@ int64_t join_probe_count(const struct morsel *morsel, const struct step *step);
 /* Makes the next batch of pairs the rows of the step's domain.   Errors: DK_ENOMEM. */
 dk_status join_probe_expand(struct morsel *morsel, const struct step *step,
                             struct join_cursor *cursor) DK_NODISCARD;
+/* The column of a STEP_GATHER, if the rows at hand can serve as codes of it: it is small, and each
+ * row has a match. Else NULL. */
+struct column *join_probe_dictionary(const struct morsel *morsel, const struct step *step);
 
 #endif

@@ -115,7 +115,7 @@ static dk_status init_codes(struct morsel *morsel)
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
         if (step->kind == STEP_LOAD && !morsel->filtered[step->out] &&
-            !codes_suit(morsel, step->out))
+            !morsel->suits_codes[step->out])
             morsel->codes[step->number] = (struct vec){0};
     }
     return DK_OK;
@@ -134,16 +134,22 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
     morsel->seen = memory_calloc(memory, program->loads.count * sizeof(*morsel->seen));
     morsel->joined = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->joined));
     bool *ones = memory_calloc(memory, nregisters(morsel) * sizeof(*ones));
-    if (morsel->joined && ones)
+    morsel->suits_codes = memory_calloc(memory, nregisters(morsel) * sizeof(bool));
+    morsel->coded = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->coded));
+    if (morsel->joined && ones && morsel->suits_codes) {
         find_joined(morsel, ones);
+        codes_find_suited(morsel, ones, morsel->suits_codes);
+    }
     memory_free(memory, ones, nregisters(morsel) * sizeof(*ones));
     if (!morsel->views || !morsel->wholes || !morsel->vecs || !morsel->loads || !morsel->seen ||
-        !morsel->keepers || !morsel->joined || !ones || init_codes(morsel) != DK_OK ||
+        !morsel->keepers || !morsel->joined || !ones || !morsel->suits_codes || !morsel->coded ||
+        init_codes(morsel) != DK_OK ||
         strips_find(program, input->source, &morsel->strips) != DK_OK)
         return error_nomem(err);
     find_wholes(morsel);
     for (size_t i = 0; i < nregisters(morsel); i++) {
         vec_init(&morsel->vecs[i], memory, program_type(program, (int32_t)i));
+        vec_init(&morsel->coded[i], memory, DK_CATEGORY);
     }
     for (size_t i = 0; i < program->loads.count; i++) {
         const struct source *source = input->source;
@@ -163,6 +169,8 @@ void morsel_deinit(struct morsel *morsel)
     size_t ndomains = morsel->program->domains.count;
     for (size_t i = 0; morsel->vecs && i < nregisters(morsel); i++)
         vec_deinit(&morsel->vecs[i]);
+    for (size_t i = 0; morsel->coded && i < nregisters(morsel); i++)
+        vec_deinit(&morsel->coded[i]);
     for (size_t i = 0; morsel->loads && i < nloads; i++)
         vec_deinit(&morsel->loads[i]);
     for (size_t i = 0; morsel->codes && i < nloads; i++)
@@ -177,6 +185,8 @@ void morsel_deinit(struct morsel *morsel)
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
     memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
     memory_free(memory, morsel->codes, nloads * sizeof(*morsel->codes));
+    memory_free(memory, morsel->suits_codes, nregisters(morsel) * sizeof(bool));
+    memory_free(memory, morsel->coded, nregisters(morsel) * sizeof(*morsel->coded));
     memory_free(memory, morsel->filtered, nregisters(morsel) * sizeof(int32_t));
     memory_free(memory, morsel->keepers, nloads * sizeof(struct vec *));
     memory_free(memory, morsel->seen, nloads * sizeof(*morsel->seen));
@@ -368,13 +378,28 @@ static const struct view *codes_of(const struct morsel *morsel, int32_t reg)
                                      : dictionary_filter_codes(morsel, reg);
 }
 
-static dk_status take(struct morsel *morsel, const struct step *step, struct vec *out)
+/* Sets `*out`, the register's vec, to its codes if these are taken. */
+static dk_status take(struct morsel *morsel, const struct step *step, struct vec **out)
 {
     const struct selection *selection = &morsel->selections[step->domain];
     const struct view *codes = codes_of(morsel, step->inputs[0]);
-    if (codes)
-        return codes_take(codes, selection->rows, selection->nrows, out);
-    return take_rows(morsel_view(morsel, step->inputs[0]), selection->rows, selection->nrows, out);
+    if (codes && !codes_are_wanted(morsel, step->out))
+        return codes_take(codes, selection->rows, selection->nrows, *out);
+    *out = codes ? &morsel->coded[step->out] : *out;
+    return take_rows(codes ? codes : morsel_view(morsel, step->inputs[0]), selection->rows,
+                     selection->nrows, *out);
+}
+
+/* The same for a column of a build side. */
+static dk_status gather(struct morsel *morsel, const struct step *step, struct vec **out)
+{
+    const struct view *rows = morsel_view(morsel, step->inputs[0]);
+    struct column *strings =
+        codes_are_wanted(morsel, step->out) ? join_probe_dictionary(morsel, step) : NULL;
+    if (!strings)
+        return join_probe_gather(morsel, step, *out);
+    *out = &morsel->coded[step->out];
+    return codes_of_rows(strings, rows->data, rows->nrows, *out);
 }
 
 dk_status morsel_call(const struct morsel *morsel, const struct step *step,
@@ -446,14 +471,14 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, const 
         status = join_probe_keys(morsel, step, out);
         break;
     case STEP_GATHER:
-        status = join_probe_gather(morsel, step, out);
+        status = gather(morsel, step, &out);
         break;
     case STEP_TAKE:
         if (morsel->selections[step->domain].is_all && !codes_of(morsel, step->inputs[0])) {
             *view = *morsel_view(morsel, step->inputs[0]);
             return DK_OK;
         }
-        status = take(morsel, step, out);
+        status = take(morsel, step, &out);
         break;
     case STEP_CALL:
         if (step->function->window && show_call(morsel, step, view))

@@ -38,6 +38,8 @@ struct morsel {
                                    * it and all its rows; NULL: it is read for the morsel */
     struct vec *codes;            /* one a column that is read, for dictionary_codes.h; zeros: it is
                                    * always read as strings */
+    bool *suits_codes;            /* one a register, for dictionary_codes.h, */
+    struct vec *coded;            /* and its codes, if they are computed */
     int32_t *filtered;            /* one a register, for dictionary_filter.h */
     bool wants_strings;           /* a sink takes no more codes */
     struct view *seen;            /* one a column that is read: its rows, there or in the source */

@@ -28,6 +28,7 @@ void group_index_deinit(struct group_index *index)
     memory_free(index->memory, index->words, index->words_capacity * sizeof *index->words);
     memory_free(index->memory, index->codes, index->codes_capacity * sizeof *index->codes);
     memory_free(index->memory, index->direct, index->ndirect * sizeof *index->direct);
+    column_unref(index->dictionary);
     if (has_texts(index->type))
         text_index_deinit(&index->texts);
 }
@@ -402,9 +403,10 @@ static dk_status scatter_codes(struct group_index *index, const struct view *key
     const struct view *words = &keys->dictionary->view;
     const int32_t *codes = keys->data;
     const uint32_t *known = index->codes;
-    uint64_t nknown = keep || keys->validity ? 0 : (uint64_t)words->nrows;
+    uint64_t nknown = keep ? 0 : (uint64_t)words->nrows;
     for (int64_t i = 0, nrows = keys->nrows; i < nrows; i++) {
-        if ((uint32_t)codes[i] < nknown && known[codes[i]] != CODE_UNSEEN) {
+        if ((uint32_t)codes[i] < nknown && known[codes[i]] != CODE_UNSEEN &&
+            !view_is_null(keys, i)) {
             groups[i] = known[codes[i]];
             continue;
         }
@@ -429,7 +431,7 @@ static const struct numbering numberings[DK_TYPE_COUNT] = {
 
 dk_status group_index_begin(struct group_index *index, const struct view *keys)
 {
-    if (keys->type != DK_CATEGORY)
+    if (keys->type != DK_CATEGORY || keys->dictionary == index->dictionary)
         return DK_OK;
     size_t ncodes = (size_t)keys->dictionary->view.nrows;
     if (ncodes > index->codes_capacity) {
@@ -443,6 +445,8 @@ dk_status group_index_begin(struct group_index *index, const struct view *keys)
     }
     for (size_t i = 0; i < ncodes; i++)
         index->codes[i] = CODE_UNSEEN;
+    column_unref(index->dictionary);
+    index->dictionary = column_ref(keys->dictionary);
     return DK_OK;
 }
 

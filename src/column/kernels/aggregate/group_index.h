@@ -31,6 +31,7 @@ struct group_index {
     uint64_t ndirect;
     struct text_index texts; /* text and category, which have neither slots nor words */
     /* Category: number of each code of the dictionary that is being read. */
+    struct column *dictionary;
     uint32_t *codes;
     size_t codes_capacity;
 };
