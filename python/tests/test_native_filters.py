@@ -1,8 +1,11 @@
 """isin, dropna and replace are native expressions with pandas' results."""
 import itertools
+from decimal import Decimal
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 from native_plans import assert_same, mixed_rows, natively, pandas_calls, with_damaged_column
 from versions import PANDAS
@@ -60,6 +63,40 @@ def test_isin_by_bitmaps_and_hash_tables(step, count):
     check(lambda df: df.n.isin(members.tolist()), rows=rows)
     check(lambda df: df.x.isin(members / 4), rows=rows)
     check(lambda df: df.s.isin(members.astype(str).tolist()), rows=rows)
+
+
+GAPS = {"int64": [1, None, 5], "int8": [1, None, 5], "double": [1, None, 5], "bool": [True, None, False], "string": ["a", None, "b"],
+        "timestamp[us]": [1, None, 5], "duration[us]": [1, None, 5], "date32": [1, None, 5], "binary": [b"a", None, b"b"]}
+
+
+def read_column(path, values, **options):
+    pq.write_table(pa.table({"x": values}), path / "x.parquet", **options)
+    return dd.read_parquet(path / "x.parquet", split_row_groups=True).x
+
+
+@pytest.mark.parametrize("values", [*(pa.array(values, name) for name, values in GAPS.items()), pa.array([Decimal(1), None])],
+                         ids=lambda values: str(values.type))
+def test_isin_with_missing_members(tmp_path, values):
+    lazy = read_column(tmp_path, values)
+    column = lazy.compute()
+    for missing in (None, np.nan, pd.NA, pd.NaT):
+        for members in ([missing], [column[0], missing], pd.Series([column[0], missing], dtype=object)):
+            assert lazy.isin(members).compute().tolist() == column.isin(members).tolist(), members
+
+
+@pytest.mark.parametrize("row_group_size", [2, 3])
+@pytest.mark.parametrize("dtype", ["int64", "uint64"])
+def test_isin_finds_the_gaps_of_long_integers(tmp_path, dtype, row_group_size):
+    big = 2**60
+    lazy = read_column(tmp_path, pa.array([1, None, big, big + 1], dtype), row_group_size=row_group_size)
+    nullable = lazy.astype(dtype.replace("u", "U").replace("i", "I"))
+    for column, missing, other in ((lazy, np.nan, pd.NA), (nullable, pd.NA, np.nan)):
+        for form in (list, lambda values: pd.Series(values, dtype=object)):
+            assert column.isin(form([1, missing])).compute().tolist() == [True, True, False, False]
+            assert column.isin(form([big, missing])).compute().tolist() == [False, True, True, False]
+            assert column.isin(form([missing])).compute().tolist() == [False, True, False, False]
+            assert column.isin(form([big, other, None, pd.NaT])).compute().tolist() == [False, False, True, False]
+        assert column.to_frame().isin([big, missing]).x.compute().tolist() == [False, True, True, False]
 
 
 def test_isin_compares_long_integers_with_floats_exactly():

@@ -24,7 +24,7 @@ from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._types._arrow_backed import among_arrow_values
 from .._types._categories import dtype_of, is_ordered
-from .._types._integers import exact_members, has_long_integers, numpy_dtype, with_na
+from .._types._integers import exact_members, has_long_integers, is_missing_integer, numpy_dtype, with_na
 from ._by_column import by_column
 from ._object_keys import as_objects
 from ._query import queried
@@ -112,16 +112,18 @@ def without_missing(rows: Any, *, axis: Any = 0, ignore_index: bool = False, **k
 
 
 def among_integers(rows: Any, values: Any = None, **kwargs: Any) -> Any:
-    """isin() of integers in a list that mixes long ones with floats or with other signs, of which pandas makes floats."""
+    """isin() of integers in a list with missing values, or that mixes long ones with floats or with other signs."""
     integers = [of for of in rows._types() if of.kind in "iu"]
-    if not integers or kwargs or not isinstance(values, (list, tuple, set, frozenset)):
+    has_objects = isinstance(values, (np.ndarray, pd.Index, pd.Series)) and values.dtype == object and values.ndim == rows.ndim == 1
+    if not integers or kwargs or not (has_objects or isinstance(values, (list, tuple, set, frozenset))):
         return None
-    members = exact_members(values, integers[0])
+    members = exact_members(list(values), integers[0])
     if members is None:
         return None
     if hasattr(rows, "columns"):
         return rows._assigned({name: rows[name].isin(values) for name in rows._names()})
-    return rows.isin(np.array(members, numpy_dtype(rows.dtype)))
+    found = rows.isin(np.array(members, numpy_dtype(rows.dtype)))
+    return found | rows.isna() if any(is_missing_integer(value, rows.dtype) for value in values) else found
 
 
 def looked_up(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:

@@ -116,7 +116,7 @@ keeps only ordered categories.
     "where": OF_CONDITIONS, "mask": OF_CONDITIONS, "clip": OF_NEW_VALUES, "fillna": OF_NEW_VALUES,
     "query": OF_EXPRESSIONS, "eval": OF_EXPRESSIONS,
     "isin": """If the argument is a lazy Series, all of its rows are searched, and its distinct values must fit in memory.
-Integers are compared exactly, whatever their types.
+Integers are compared exactly, whatever their types. NaN matches the missing values of plain integers and bools.
 """,
     "replace": "A fraction turns an integer column into floats, and a mix of strings and numbers gives objects.\n"}
 

@@ -61,6 +61,9 @@ def isin(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     members = values if isinstance(values, SeriesBase) else as_series(values)
     if members is None:
         return None
+    if members is not values and members.dtype.kind == "f" and any(of == np.dtype(object) for of in rows._types()) and any(
+            map(pd.isna, values)):
+        return None  # NaN does not match the None of decimals
 
     def among(column: Any) -> Series:
         return new_series(_abi.dk_isin(column._frame, members._frame))

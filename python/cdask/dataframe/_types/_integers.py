@@ -1,7 +1,6 @@
 """Chooses types that hold every digit of integers, where the type that pandas takes or the type known in advance would round."""
 from __future__ import annotations
 
-from collections.abc import Iterable
 from numbers import Real
 from typing import Any
 
@@ -82,14 +81,18 @@ def with_exact_indexes(frames: list[Any]) -> list[Any]:
     return frames if dtype is None else [with_labels(one, lambda labels: labels.astype(dtype)) for one in frames]
 
 
-def exact_members(values: Iterable[Any], dtype: Any) -> list[Any] | None:
-    """The values for isin() of an integer column, of which pandas would make floats: those that the column can hold, as integers.
-    None: they are no such list."""
-    values = list(values)
-    numbers: list[Any] = [value for value in values if isinstance(value, Real) and not pd.isna(value)]
-    if not any(abs(value) > EXACT_IN_FLOAT for value in numbers) or any(
-            not isinstance(value, Real) and value is not None and value is not pd.NA for value in values):
+def exact_members(values: list[Any], dtype: Any) -> list[Any] | None:
+    """The values for isin() of an integer column, of which pandas would make floats or objects: those that the column can hold, as
+    integers. None: they are no such list."""
+    known = [value for value in values if pd.isna(value) is not True]
+    if not all(isinstance(value, Real) for value in known) or (
+            len(known) == len(values) and not any(abs(value) > EXACT_IN_FLOAT for value in known)):
         return None
     limits = np.iinfo(numpy_dtype(dtype))
-    return [int(value) for value in numbers if abs(value) != np.inf and value == int(value)
+    return [int(value) for value in known if abs(value) != np.inf and value == int(value)
             and limits.min <= int(value) <= limits.max]
+
+
+def is_missing_integer(value: Any, dtype: Any) -> bool:
+    """Whether it matches the missing values of an integer column. Those of a plain one are NaN, however long its other values are."""
+    return isinstance(value, (float, np.floating)) and value != value if isinstance(dtype, np.dtype) else value is pd.NA
