@@ -5,14 +5,16 @@
 #include "base/error.h"
 #include "column/functions/nested.h"
 #include "column/functions/text.h"
+#include "column/functions/top_candidates.h"
 #include "column/functions/translated.h"
 
 static const struct column_function *const tables[] = {
-    arithmetic_functions, comparison_functions, logic_functions,      number_functions,
-    text_functions,       time_functions,       choice_functions,     missing_functions,
-    conversion_functions, pattern_functions,    membership_functions, replacement_functions,
-    logical_functions,    nested_functions,     letter_functions,     split_functions,
-    edit_functions,       time_text_functions,  checked_functions,    case_functions,
+    arithmetic_functions,     comparison_functions, logic_functions,      number_functions,
+    text_functions,           time_functions,       choice_functions,     missing_functions,
+    conversion_functions,     pattern_functions,    membership_functions, replacement_functions,
+    logical_functions,        nested_functions,     letter_functions,     split_functions,
+    edit_functions,           time_text_functions,  checked_functions,    case_functions,
+    top_candidates_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

@@ -170,10 +170,12 @@ static dk_status update_groups(const struct batch *batch, struct view *values, d
     return DK_OK;
 }
 
-static dk_status aggregate_batch(struct batch *batch, dk_error *err)
+static dk_status aggregate_batch(struct batch *batch, bool only_ranks, dk_error *err)
 {
     const struct hash_aggregate *aggregate = batch->aggregate;
     DK_TRY(pass_groups(aggregate->program, aggregate->sink, &batch->groups, err));
+    if (only_ranks)
+        groups_drop_other_specs(batch->groups);
     DK_TRY(groups_begin_numbered(batch->groups, batch->firsts, err));
     size_t nbytes = aggregate->sink->registers.count * sizeof(struct view);
     struct view *values = memory_alloc(batch->memory, nbytes);
@@ -184,9 +186,10 @@ static dk_status aggregate_batch(struct batch *batch, dk_error *err)
     return status;
 }
 
-/* Keeps only the keys of some groups, whose first rows are `firsts`. */
-static dk_status keep_keys(struct batch *batch, const struct view *firsts, dk_error *err)
+/* Keeps one row of keys for each group. */
+static dk_status keep_keys(struct batch *batch, dk_error *err)
 {
+    const struct view *firsts = &batch->firsts->view;
     for (int32_t i = 0; i < batch->keys.count; i++) {
         struct column *taken = NULL;
         DK_TRY(
@@ -199,29 +202,114 @@ static dk_status keep_keys(struct batch *batch, const struct view *firsts, dk_er
     return DK_OK;
 }
 
-/* ---- results ---- */
+/* ---- a limit ---- */
+
+static dk_status take_candidates(const struct top_k *top, dk_table **table, dk_error *err)
+{
+    dk_table *all = *table;
+    size_t nbytes = ((size_t)top->ncandidates + 1) * sizeof(int64_t);
+    int64_t *rows = memory_alloc(all->memory, nbytes);
+    if (!rows)
+        return error_nomem(err);
+    top_k_rows(top, rows);
+    dk_table *taken = NULL;
+    dk_status status = table_take(all, 0, rows, top->ncandidates, false, &taken, err);
+    memory_free(all->memory, rows, nbytes);
+    DK_TRY(status);
+    dk_table_unref(all);
+    *table = taken;
+    return DK_OK;
+}
+
+/* To be followed by top_k_deinit(), also on failure. */
+static dk_status rank_aggregates(const struct aggregation *aggregation, const dk_table *table,
+                                 struct top_k *top, dk_error *err)
+{
+    if (top_k_init(top, table->memory, table->nrows, aggregation->limit) != DK_OK)
+        return error_nomem(err);
+    top_k_add_key(top, &table->columns[0]->view, aggregation->descends, aggregation->missing_first);
+    return DK_OK;
+}
 
 dk_status aggregates_keep_top(const struct aggregation *aggregation, dk_table **table,
                               dk_error *err)
 {
-    dk_table *all = *table;
-    if (!aggregation->limit || all->nrows <= aggregation->limit)
+    struct top_k top;
+    if (!aggregation->limit || (*table)->nrows <= aggregation->limit)
         return DK_OK;
-    struct ordering ordering = {.nkeys = 1, .missing_first = aggregation->missing_first};
-    ordering.descends[0] = aggregation->descends;
-    size_t nbytes = ((size_t)all->nrows + 1) * sizeof(int64_t);
-    int64_t *rows = memory_alloc_bulk(all->memory, nbytes);
-    if (!rows)
-        return error_nomem(err);
-    dk_table *top = NULL;
-    int64_t count = top_k_candidates(&ordering, &all->columns[0]->view, aggregation->limit, rows);
-    dk_status status = table_take(all, 0, rows, count, false, &top, err);
-    memory_free(all->memory, rows, nbytes);
-    DK_TRY(status);
-    dk_table_unref(all);
-    *table = top;
+    dk_status status = rank_aggregates(aggregation, *table, &top, err);
+    if (status == DK_OK && aggregation->keeps_first)
+        top_k_add_key(&top, &(*table)->index->view, false, false);
+    if (status == DK_OK)
+        status = take_candidates(&top, table, err);
+    top_k_deinit(&top);
+    return status;
+}
+
+static dk_status break_ties_by_keys(const struct batch *batch, struct top_k *top, dk_error *err)
+{
+    const struct view *firsts = &batch->firsts->view;
+    for (int32_t i = 0; i < batch->keys.count && top_k_wants_key(top); i++) {
+        struct column *key = NULL;
+        DK_TRY(
+            column_take(batch->memory, &batch->views[i], firsts->data, firsts->nrows, &key, err));
+        top_k_add_key(top, &key->view, false, false);
+        column_unref(key);
+    }
     return DK_OK;
 }
+
+/* The candidates are all groups from now on, and other rows belong to none. */
+static dk_status renumber_candidates(struct batch *batch, const struct top_k *top,
+                                     struct vec *firsts)
+{
+    const int64_t *before = batch->firsts->view.data;
+    DK_TRY(vec_reset(firsts, top->ncandidates));
+    int64_t *after = firsts->data;
+    uint32_t *numbers = batch->numbers, count = 0;
+    for (int64_t i = 0; i < batch->nrows; i++) {
+        uint32_t group = numbers[i];
+        if (group == UINT32_MAX || !top->marks[group]) {
+            numbers[i] = UINT32_MAX;
+        } else if (before[group] < i) {
+            numbers[i] = numbers[before[group]];
+        } else {
+            after[count] = i;
+            numbers[i] = count++;
+        }
+    }
+    column_unref(batch->firsts);
+    batch->firsts = NULL;
+    return vec_freeze(firsts, &batch->firsts);
+}
+
+/* Computes only the aggregate that ranks the groups, and drops those that the limit leaves out. */
+static dk_status drop_beyond_limit(struct batch *batch, dk_error *err)
+{
+    const struct hash_aggregate *aggregate = batch->aggregate;
+    const struct aggregation *aggregation = &aggregate->sink->grouped->aggregation;
+    dk_table *ranked = NULL;
+    struct top_k top;
+    struct vec firsts;
+    if (!aggregation->limit || batch->nrows <= aggregation->limit)
+        return DK_OK;
+    DK_TRY(aggregate_batch(batch, true, err));
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, &ranked, err));
+    groups_free(batch->groups);
+    batch->groups = NULL;
+    vec_init(&firsts, batch->memory, DK_INT64);
+    dk_status status = rank_aggregates(aggregation, ranked, &top, err);
+    dk_table_unref(ranked);
+    if (status == DK_OK && aggregation->keeps_first)
+        status = break_ties_by_keys(batch, &top, err);
+    if (status == DK_OK && renumber_candidates(batch, &top, &firsts) != DK_OK)
+        status = error_nomem(err);
+    vec_deinit(&firsts);
+    top_k_deinit(&top);
+    return status;
+}
+
+/* ---- results ---- */
 
 /* The only key, or the row key of several. */
 static dk_status make_index(const struct batch *batch, struct column **out)
@@ -274,16 +362,14 @@ static dk_status add_keys(const struct batch *batch, dk_table *aggregates, dk_ta
     return status;
 }
 
-/* Keys are copied last, for the groups that a limit leaves. */
 static dk_status finish_batch(struct batch *batch, dk_value *out, dk_error *err)
 {
     const struct hash_aggregate *aggregate = batch->aggregate;
     dk_table *aggregates = NULL, *table = NULL;
+    DK_TRY(drop_beyond_limit(batch, err));
+    DK_TRY(aggregate_batch(batch, false, err));
     DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, &aggregates, err));
-    dk_status status =
-        aggregates_keep_top(&aggregate->sink->grouped->aggregation, &aggregates, err);
-    if (status == DK_OK)
-        status = keep_keys(batch, &aggregates->index->view, err);
+    dk_status status = keep_keys(batch, err);
     if (status == DK_OK && add_keys(batch, aggregates, &table) != DK_OK)
         status = error_nomem(err);
     dk_table_unref(aggregates);
@@ -294,7 +380,8 @@ static dk_status finish_batch(struct batch *batch, dk_value *out, dk_error *err)
 
 static dk_status combine_batch(struct batch *batch, dk_value *out, dk_error *err)
 {
-    DK_TRY(keep_keys(batch, &batch->firsts->view, err));
+    DK_TRY(aggregate_batch(batch, false, err));
+    DK_TRY(keep_keys(batch, err));
     struct partial_input input = {
         .groups = batch->groups, .nkeys = batch->keys.count, .group_keys = batch->views};
     return partial_pack(batch->memory, &input, out, err);
@@ -306,15 +393,13 @@ static dk_status combine_batch(struct batch *batch, dk_value *out, dk_error *err
 typedef dk_status batch_function(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                                  dk_value *out, dk_error *err);
 
-/* Aggregates them by a hash table of their rows, and has `conclude` make the value. */
+/* Groups them by a hash table of their rows, and has `conclude` aggregate them into the value. */
 static dk_status hash_parts(const struct hash_aggregate *aggregate, int32_t from, int32_t to,
                             dk_status (*conclude)(struct batch *, dk_value *, dk_error *),
                             dk_value *out, dk_error *err)
 {
     struct batch batch;
     dk_status status = batch_open(aggregate, from, to, &batch, err);
-    if (status == DK_OK)
-        status = aggregate_batch(&batch, err);
     if (status == DK_OK)
         status = conclude(&batch, out, err);
     batch_close(&batch);

@@ -55,6 +55,7 @@ static void put_aggregation(struct writer *out, const struct aggregation *aggreg
     writer_u8(out, aggregation->is_unordered);
     writer_u8(out, aggregation->descends);
     writer_u8(out, aggregation->missing_first);
+    writer_u8(out, aggregation->keeps_first);
     writer_u8(out, aggregation->uses_statistics);
 }
 
@@ -282,6 +283,7 @@ static dk_status get_grouped(struct reader *reader, struct sink *sink, const cha
     grouped->aggregation.is_unordered = cursor_u8(&reader->cursor);
     grouped->aggregation.descends = cursor_u8(&reader->cursor);
     grouped->aggregation.missing_first = cursor_u8(&reader->cursor);
+    grouped->aggregation.keeps_first = cursor_u8(&reader->cursor);
     grouped->aggregation.uses_statistics = cursor_u8(&reader->cursor);
     sink->grouped = grouped;
     return DK_OK;

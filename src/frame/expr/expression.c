@@ -42,7 +42,8 @@ static struct token rowset_token(const struct rowset *rows)
         struct token left, right, column, source, table, index_name, regroup, ranked;
         uint64_t call;
         int64_t kind, npartitions, copy, is_rewritten, is_numbered;
-        int64_t is_unordered, limit, descends, missing_first, values_depth, uses_statistics;
+        int64_t is_unordered, limit, descends, missing_first, keeps_first;
+        int64_t values_depth, uses_statistics;
     } parts = {
         .left = rows->left ? rows->left->node.token : token_none(),
         .right = rows->right ? rows->right->node.token : token_none(),
@@ -63,6 +64,7 @@ static struct token rowset_token(const struct rowset *rows)
         .values_depth = rows->values_depth,
         .descends = rows->aggregation.descends,
         .missing_first = rows->aggregation.missing_first,
+        .keeps_first = rows->aggregation.keeps_first,
         .uses_statistics = rows->aggregation.uses_statistics,
     };
     struct token token = token_of(&parts, sizeof(parts));

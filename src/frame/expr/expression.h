@@ -54,6 +54,7 @@ struct aggregation {
     int64_t limit;
     bool descends;
     bool missing_first;
+    bool keeps_first;     /* of the groups that tie, only those with the least keys are needed */
     bool uses_statistics; /* a reduction may take aggregates from the statistics of its scan */
 };
 

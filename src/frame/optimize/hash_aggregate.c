@@ -120,7 +120,9 @@ static void push_limit(struct dag *dag, const struct regroup *top)
     struct dag_node *node = dag_node_of(dag, top->inputs[0]->rows);
     struct aggregation limited = {.limit = top->top_k.limit,
                                   .descends = top->top_k.ordering.descends[0],
-                                  .missing_first = top->top_k.ordering.missing_first};
+                                  .missing_first = top->top_k.ordering.missing_first,
+                                  .keeps_first =
+                                      top->nkeys == 1 && top->top_k.keep == DK_KEEP_FIRST};
     if (limited.limit > 0 && key->kind == COL_AGGREGATE && node->nconsumers == 1 &&
         !node->is_pinned && is_candidate(dag, node))
         choose(dag, node, (struct strategy){limited, key, 1});

@@ -4,6 +4,8 @@
 
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/sort/top.h"
+#include "frame/plan/lower_top.h"
 #include "frame/plan/shuffle_graph.h"
 #include "frame/plan/stages.h"
 
@@ -55,15 +57,18 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
         if (number != NOT_OF_INPUT)
             columns[count++] = frame->columns[regroup->nkeys + number];
     }
-    int32_t depth = frame->rows->depth;
+    const struct rowset *rows = frame->rows;
+    if (regroup->operator== & top_operator)
+        DK_TRY(lower_top_input(lowering, regroup, columns, count, &rows));
+    int32_t depth = rows->depth;
     for (int32_t i = 0; i < count; i++) {
         if (columns[i]->depth > depth)
             depth = columns[i]->depth;
     }
     if ((regroup->drops_index || join_pipelined_input(regroup) >= 0) &&
         count) /* without columns, the index counts the rows */
-        return lower_collect_values(lowering, frame->rows, columns, count, depth, place);
-    return lower_collect(lowering, frame->rows, columns, NULL, count, depth, place);
+        return lower_collect_values(lowering, rows, columns, count, depth, place);
+    return lower_collect(lowering, rows, columns, NULL, count, depth, place);
 }
 
 dk_status lower_regroup_inputs(struct lowering *lowering, int32_t regrouping)

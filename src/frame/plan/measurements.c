@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "frame/plan/lower_top.h"
+
 /* The results of an operator's tasks with one function, such as the partials of an aggregation. */
 struct stage {
     const char *function;
@@ -68,10 +70,13 @@ dk_status measurements_add_task(struct measurements *measurements, const struct 
 
 /* ---- passes ---- */
 
-/* The filter that drops probe rows without a match is part of its join. */
+/* The filter that drops probe rows without a match is part of its join, and that before a top-k
+ * of its input. */
 static const struct rowset *operator_of_domain(const struct program *program, int32_t domain)
 {
     const struct rowset *rows = domain ? program_domain(program, domain)->rows : program->source;
+    if (domain && is_top_filter(rows))
+        return operator_of_domain(program, program_domain(program, domain)->parent);
     const struct col *mask = rows->kind == ROWS_FILTER ? rows->column : NULL;
     return mask && mask->ninputs && mask->inputs[0]->kind == COL_PROBE ? mask->inputs[0]->a->rows
                                                                        : rows;

@@ -22,7 +22,7 @@ static dk_status merge_states(struct groups *groups, const dk_table *table, int6
                               const struct group_rows *rows)
 {
     int32_t column = table->ncolumns - groups_state_columns(groups);
-    for (int32_t i = 0; i < groups->nstates; i++) {
+    for (int32_t i = 0; i < groups_used_states(groups); i++) {
         struct group_state *state = groups->states[i].state;
         if (state->ops->ncolumns)
             DK_TRY(merge_state(groups, state, rows, table->columns + column, start));
@@ -151,7 +151,7 @@ static dk_status merge_all_pairs(struct groups *groups, dk_table *const *partial
                                  const uint32_t *numbers)
 {
     struct merged_rows merged = {first, partial[0]->nrows, numbers};
-    for (int32_t i = 0; i < groups->nstates; i++) {
+    for (int32_t i = 0; i < groups_used_states(groups); i++) {
         struct group_state *state = groups->states[i].state;
         if (state->ops->pairs)
             DK_TRY(merge_pairs(groups, state, *++partial, &merged));

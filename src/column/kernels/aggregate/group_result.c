@@ -59,10 +59,15 @@ static dk_status refuse_overflow(enum agg agg, dk_error *err)
                      "nanoseconds (292 years): divide the durations first");
 }
 
+static int32_t count_columns(const struct groups *groups)
+{
+    return groups->has_first_only ? 1 : groups->nspecs;
+}
+
 static dk_status make_columns(const struct groups *groups, const int64_t *order, int64_t n,
                               struct column **columns, dk_error *err)
 {
-    for (int32_t i = 0; i < groups->nspecs; i++) {
+    for (int32_t i = 0; i < count_columns(groups); i++) {
         dk_status status = make_column(groups, &groups->specs[i], order, n, &columns[i]);
         DK_TRY(status == DK_EOVERFLOW ? refuse_overflow(groups->specs[i].agg, err) : status);
     }
@@ -84,7 +89,7 @@ dk_status groups_result(const struct groups *groups, const char *const *names, c
     if (status == DK_OK)
         status = make_columns(groups, order, n, columns, err);
     if (status == DK_OK)
-        status = table_new(memory, n, groups->nspecs, names, columns,
+        status = table_new(memory, n, count_columns(groups), names, columns,
                            groups->has_key ? key_name : NULL, index, is_series, out);
     for (int32_t i = 0; columns && i < groups->nspecs; i++)
         column_unref(columns[i]);

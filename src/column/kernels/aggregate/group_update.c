@@ -51,7 +51,7 @@ static dk_status begin(struct groups *groups, const struct fed *fed)
 {
     DK_TRY(fed->nkeys > 1 ? row_index_begin(groups->rows, fed->keys)
                           : groups_begin(groups, fed->nkeys ? fed->keys : NULL));
-    for (int32_t i = 0; i < groups->nstates; i++) {
+    for (int32_t i = 0; i < groups_used_states(groups); i++) {
         const struct group_input *input = &groups->states[i];
         if (input->state->ops->begin)
             DK_TRY(input->state->ops->begin(input->state, &fed->values[input->input]));
@@ -89,7 +89,7 @@ static dk_status feed_state(struct groups *groups, const struct group_input *inp
 static dk_status feed_states(struct groups *groups, const struct view *values,
                              const struct group_rows *rows, int64_t start)
 {
-    for (int32_t i = 0; i < groups->nstates; i++)
+    for (int32_t i = 0; i < groups_used_states(groups); i++)
         DK_TRY(feed_state(groups, &groups->states[i], values, rows, start));
     return DK_OK;
 }

@@ -125,7 +125,7 @@ static dk_status allocate(struct groups *groups, const dk_type *value_types)
 
 dk_status groups_reserve_states(struct groups *groups)
 {
-    for (int32_t i = 0; i < groups->nstates; i++) {
+    for (int32_t i = 0; i < groups_used_states(groups); i++) {
         struct group_state *state = groups->states[i].state;
         DK_TRY(state->ops->reserve(state, groups_count(groups)));
     }
@@ -178,6 +178,11 @@ void groups_free(struct groups *groups)
     memory_free(memory, groups->specs, nspecs * sizeof *groups->specs);
     memory_free(memory, groups->value_types, nvalues * sizeof *groups->value_types);
     memory_free(memory, groups, sizeof *groups);
+}
+
+void groups_drop_other_specs(struct groups *groups)
+{
+    groups->has_first_only = groups->nspecs > 0;
 }
 
 dk_status groups_error(dk_status status, dk_error *err)

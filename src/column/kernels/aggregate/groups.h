@@ -79,6 +79,9 @@ dk_status groups_new(struct memory *memory, bool has_key, dk_type key_type,
                      const dk_type *value_types, int32_t nvalues, const struct agg_spec *specs,
                      int32_t nspecs, struct groups **out, dk_error *err) DK_NODISCARD;
 void groups_free(struct groups *groups);
+/* From now on it computes only its first spec, but takes the same values and partial tables. It
+ * writes no partial tables then. */
+void groups_drop_other_specs(struct groups *groups);
 
 /* Feeds rows. `key` is NULL without a key; values[i] has the rows of `key` (or `nrows`). String
  * keys may come as categories. */

@@ -33,6 +33,7 @@ struct groups {
     struct group_spec *specs;
     int32_t nstates;
     struct group_input *states; /* room for nspecs */
+    bool has_first_only;        /* see groups_drop_other_specs() */
     struct group_index index;
     struct row_index *rows; /* of keys that come as several columns; NULL: none have */
     struct vec row_keys;    /* those keys, by group; `index` is empty then */
@@ -41,6 +42,12 @@ struct groups {
     struct group_scratch key_rows;
     struct group_scratch value_rows;
 };
+
+/* How many states are fed. The first spec has the first one. */
+static inline int32_t groups_used_states(const struct groups *groups)
+{
+    return groups->has_first_only ? 1 : groups->nstates;
+}
 
 /* Numbers the groups of a block of keys (NULL: all rows are of the one group) and makes their
  * states. */

@@ -3,22 +3,94 @@
 #include "column/kernels/sort/sort_keys.h"
 
 #define BLOCK_ROWS 512
+/* Strings that are equal in so many bytes are left to the sort. */
+#define DEPTH_MAX 256
+/* In place of a depth: strings are ranked by their length. */
+#define BY_LENGTH (-1)
 
-/* A number for each row of a block that never contradicts the order. Returns how many. */
-static int64_t rank_block(const struct ordering *ordering, const struct view *view, int64_t start,
-                          uint64_t ranks[BLOCK_ROWS])
+enum { BEYOND, TIED, WITHIN };
+
+/* How a key gives each row a rank: a number that never contradicts the order. */
+struct ranking {
+    const struct view *key;
+    uint64_t flip;
+    uint64_t missing;
+    int64_t depth; /* strings are ranked by the eight bytes after so many */
+};
+
+dk_status top_k_init(struct top_k *top, struct memory *memory, int64_t nrows, int64_t k)
+{
+    k = k < nrows ? k : nrows;
+    *top = (struct top_k){.memory = memory, .nrows = nrows, .nwanted = k, .is_exact = true, .k = k};
+    top->ncandidates = top->ntied = k ? nrows : 0;
+    top->marks = memory_alloc(memory, (size_t)nrows);
+    top->heap = memory_alloc(memory, (size_t)k * sizeof(*top->heap));
+    if (!top->marks || !top->heap)
+        return DK_ENOMEM;
+    memset(top->marks, k ? TIED : BEYOND, (size_t)nrows);
+    return DK_OK;
+}
+
+void top_k_deinit(struct top_k *top)
+{
+    memory_free(top->memory, top->marks, (size_t)top->nrows);
+    memory_free(top->memory, top->heap, (size_t)top->k * sizeof(*top->heap));
+}
+
+bool top_k_wants_key(const struct top_k *top)
+{
+    return top->is_exact && top->ntied > 4 * top->k; /* else sorting them is as fast */
+}
+
+/* ---- ranks ---- */
+
+static void rank_strings(const struct ranking *ranking, const struct view *block,
+                         const uint8_t *marks, uint64_t *ranks)
+{
+    for (int64_t i = 0; i < block->nrows; i++) {
+        if (marks[i] != TIED || view_is_null(block, i))
+            ranks[i] = ranking->missing;
+        else if (ranking->depth == BY_LENGTH)
+            ranks[i] = (uint64_t)(block->offsets[i + 1] - block->offsets[i]) ^ ranking->flip;
+        else
+            ranks[i] = text_word_at(block, i, ranking->depth) ^ ranking->flip;
+    }
+}
+
+static void rank_values(const struct ranking *ranking, const struct view *block, uint64_t *ranks)
 {
     struct sort_key keys[BLOCK_ROWS + 1];
-    int64_t nrows = view->nrows - start < BLOCK_ROWS ? view->nrows - start : BLOCK_ROWS;
-    struct view block = view_slice(view, start, nrows);
-    int64_t nvalid = sort_keys_of(&block, NULL, keys);
-    uint64_t flip = ordering->descends[0] ? UINT64_MAX : 0;
-    for (int64_t i = 0; nvalid < nrows && i < nrows; i++)
-        ranks[i] = ordering->missing_first ? 0 : UINT64_MAX;
+    int64_t nvalid = sort_keys_of(block, NULL, keys);
+    for (int64_t i = 0; nvalid < block->nrows && i < block->nrows; i++)
+        ranks[i] = ranking->missing;
     for (int64_t i = 0; i < nvalid; i++)
-        ranks[keys[i].row] = keys[i].key ^ flip;
+        ranks[keys[i].row] = keys[i].key ^ ranking->flip;
+}
+
+static void rank_integers(const int64_t *values, int64_t nrows, uint64_t flip, uint64_t *ranks)
+{
+    for (int64_t i = 0; i < nrows; i++)
+        ranks[i] = (uint64_t)values[i] ^ UINT64_C(1) << 63 ^ flip;
+}
+
+/* Ranks at least the tied rows of a block. Returns how many rows it has; 0: none is tied. */
+static int64_t rank_block(const struct top_k *top, const struct ranking *ranking, int64_t start,
+                          uint64_t ranks[BLOCK_ROWS])
+{
+    int64_t nrows = top->nrows - start < BLOCK_ROWS ? top->nrows - start : BLOCK_ROWS;
+    if (!memchr(top->marks + start, TIED, (size_t)nrows))
+        return 0;
+    struct view block = view_slice(ranking->key, start, nrows);
+    if (block.type == DK_TEXT)
+        rank_strings(ranking, &block, top->marks + start, ranks);
+    else if (!block.validity && (block.type == DK_INT64 || type_base(block.type) == DK_TIMESTAMP))
+        rank_integers(block.data, nrows, ranking->flip, ranks);
+    else
+        rank_values(ranking, &block, ranks);
     return nrows;
 }
+
+/* ---- one round ---- */
 
 /* Replaces the greatest of a max-heap. */
 static void replace_greatest(uint64_t *heap, int64_t count, uint64_t rank)
@@ -34,37 +106,100 @@ static void replace_greatest(uint64_t *heap, int64_t count, uint64_t rank)
     heap[at] = rank;
 }
 
-/* The k-th least rank. */
-static uint64_t find_threshold(const struct ordering *ordering, const struct view *view, int64_t k,
-                               uint64_t *heap)
-{
-    uint64_t ranks[BLOCK_ROWS] = {0};
-    memset(heap, 0xff, (size_t)k * sizeof(*heap));
-    for (int64_t start = 0; start < view->nrows; start += BLOCK_ROWS) {
-        int64_t nrows = rank_block(ordering, view, start, ranks);
-        for (int64_t i = 0; i < nrows; i++) {
-            if (ranks[i] < heap[0])
-                replace_greatest(heap, k, ranks[i]);
-        }
-    }
-    return heap[0];
-}
-
-int64_t top_k_candidates(const struct ordering *ordering, const struct view *first_key, int64_t k,
-                         int64_t *rows)
+/* The rank of the last tied row that is wanted. The last block goes first, so that rows in reverse
+ * order do not all pass through the heap. */
+static uint64_t find_threshold(const struct top_k *top, const struct ranking *ranking)
 {
     uint64_t ranks[BLOCK_ROWS] = {0}, threshold = UINT64_MAX;
-    int64_t count = 0;
-    if (!k)
-        return 0;
-    if (k < first_key->nrows / 4) /* else sorting all is as fast */
-        threshold = find_threshold(ordering, first_key, k, (uint64_t *)rows);
-    for (int64_t start = 0; start < first_key->nrows; start += BLOCK_ROWS) {
-        int64_t nrows = rank_block(ordering, first_key, start, ranks);
-        for (int64_t i = 0; i < nrows; i++) {
-            rows[count] = start + i;
-            count += ranks[i] <= threshold;
+    int64_t nblocks = (top->nrows + BLOCK_ROWS - 1) / BLOCK_ROWS;
+    memset(top->heap, 0xff, (size_t)top->nwanted * sizeof(*top->heap));
+    for (int64_t block = 0; block < nblocks; block++) {
+        int64_t start = ((block ? block : nblocks) - 1) * BLOCK_ROWS;
+        for (int64_t i = 0, n = rank_block(top, ranking, start, ranks); i < n; i++) {
+            if (ranks[i] >= threshold || top->marks[start + i] != TIED)
+                continue;
+            replace_greatest(top->heap, top->nwanted, ranks[i]);
+            threshold = top->heap[0];
         }
     }
+    return threshold;
+}
+
+static void mark_block(const uint64_t *restrict ranks, int64_t nrows, uint64_t threshold,
+                       uint8_t *restrict marks)
+{
+    uint8_t found[BLOCK_ROWS];
+    for (int64_t i = 0; i < nrows; i++)
+        found[i] = (uint8_t)((ranks[i] < threshold) + (ranks[i] <= threshold));
+    for (int64_t i = 0; i < nrows; i++)
+        marks[i] = marks[i] == TIED ? found[i] : marks[i];
+}
+
+static int64_t count_marks(const struct top_k *top, uint8_t mark)
+{
+    int64_t count = 0;
+    for (int64_t start = 0; start < top->nrows; start += 128) {
+        int64_t end = top->nrows - start < 128 ? top->nrows : start + 128;
+        uint8_t some = 0; /* bytes are counted many at a time */
+        for (int64_t i = start; i < end; i++)
+            some = (uint8_t)(some + (top->marks[i] == mark));
+        count += some;
+    }
     return count;
+}
+
+static void break_ties(struct top_k *top, const struct ranking *ranking)
+{
+    uint64_t ranks[BLOCK_ROWS] = {0}, threshold = find_threshold(top, ranking);
+    for (int64_t start = 0; start < top->nrows; start += BLOCK_ROWS)
+        mark_block(ranks, rank_block(top, ranking, start, ranks), threshold, top->marks + start);
+    int64_t nwithin = count_marks(top, WITHIN);
+    top->ntied = count_marks(top, TIED);
+    top->ncandidates = nwithin + top->ntied;
+    top->nwanted = top->k - nwithin;
+    /* A value may have the rank of the missing ones. */
+    top->is_exact = !ranking->key->validity || threshold != ranking->missing;
+}
+
+/* ---- keys ---- */
+
+static bool has_longer_ties(const struct top_k *top, const int64_t *offsets, int64_t nbytes)
+{
+    for (int64_t i = 0; i < top->nrows; i++)
+        if (top->marks[i] == TIED && offsets[i + 1] - offsets[i] > nbytes)
+            return true;
+    return false;
+}
+
+/* After their first eight bytes. Zeros pad the ranks, so only lengths tell "a" from "a\0". */
+static void break_ties_of_strings(struct top_k *top, struct ranking ranking)
+{
+    while (ranking.depth != BY_LENGTH && top_k_wants_key(top)) {
+        ranking.depth += 8;
+        if (!has_longer_ties(top, ranking.key->offsets, ranking.depth))
+            ranking.depth = BY_LENGTH;
+        break_ties(top, &ranking);
+        top->is_exact &= ranking.depth < DEPTH_MAX;
+    }
+}
+
+void top_k_add_key(struct top_k *top, const struct view *key, bool descends, bool missing_first)
+{
+    const struct ranking ranking = {key, descends ? UINT64_MAX : 0, missing_first ? 0 : UINT64_MAX,
+                                    0};
+    if (!top_k_wants_key(top))
+        return;
+    break_ties(top, &ranking);
+    if (key->type == DK_TEXT)
+        break_ties_of_strings(top, ranking);
+    else if (type_is_fixed16(key->type) || key->type == CONTAINER_TYPE)
+        top->is_exact = false;
+}
+
+void top_k_rows(const struct top_k *top, int64_t *rows)
+{
+    for (int64_t i = 0, count = 0; i < top->nrows; i++) {
+        rows[count] = i;
+        count += top->marks[i] != BEYOND;
+    }
 }

@@ -1,13 +1,35 @@
-/* Which rows can be among the first few of a sort, found by a heap. */
+/* Which rows can be among the first few of a sort. A heap finds the k-th value of the first key.
+ * Only rows that tie with it are looked at in the next key, and so on. */
 #ifndef KERNELS_TOP_K_H
 #define KERNELS_TOP_K_H
 
-#include "column/kernels/sort/ordering.h"
+#include "column/column.h"
 
-/* Writes, in ascending order, a superset of the rows that `ordering` puts among the first `k` or
- * ties with one of these, and returns how many. It looks at `first_key` only, and at the first
- * eight bytes of strings. `rows` has room for all rows. */
-int64_t top_k_candidates(const struct ordering *ordering, const struct view *first_key, int64_t k,
-                         int64_t *rows);
+/* The candidates are a superset of the rows that are among the first `k` by the keys so far, or
+ * tie with one of these. Leaving out the others changes no top-k by these and further keys. */
+struct top_k {
+    struct memory *memory;
+    int64_t nrows;
+    uint8_t *marks; /* one a row: nonzero for a candidate */
+    int64_t ncandidates;
+    int64_t ntied;   /* candidates that the next key decides */
+    int64_t nwanted; /* of these */
+    bool is_exact;   /* they are equal in all keys so far */
+    int64_t k;
+    uint64_t *heap;
+};
+
+/* All rows are candidates at first. To be followed by top_k_deinit(), also on failure. */
+dk_status top_k_init(struct top_k *top, struct memory *memory, int64_t nrows,
+                     int64_t k) DK_NODISCARD;
+void top_k_deinit(struct top_k *top);
+
+/* Whether another key may leave out enough candidates to be worth its while. */
+bool top_k_wants_key(const struct top_k *top);
+/* Does nothing unless it is wanted. Categories are in the order of their codes. */
+void top_k_add_key(struct top_k *top, const struct view *key, bool descends, bool missing_first);
+
+/* Writes the `ncandidates` candidates in ascending order. `rows` has room for one more. */
+void top_k_rows(const struct top_k *top, int64_t *rows);
 
 #endif

@@ -93,13 +93,29 @@ static dk_status take_top(dk_table *table, const int64_t *numbers, bool is_last,
                       is_last && numbers[TOP_RENUMBERS], out, err);
 }
 
+static dk_status find_candidates(const dk_table *table, const int64_t *numbers, int64_t *rows,
+                                 int64_t *count)
+{
+    struct ordering ordering = ordering_of_top(numbers);
+    struct top_k top;
+    dk_status status = top_k_init(&top, table->memory, table->nrows, numbers[TOP_N]);
+    for (int32_t i = 0; status == DK_OK && i < ordering.nkeys; i++)
+        top_k_add_key(&top, &table->columns[i]->view, ordering.descends[i], ordering.missing_first);
+    if (status == DK_OK)
+        top_k_rows(&top, rows);
+    *count = top.ncandidates;
+    top_k_deinit(&top);
+    return status;
+}
+
 /* Only the rows that a heap leaves are sorted. */
 static dk_status take_top_of_candidates(dk_table *table, const int64_t *numbers, bool is_last,
                                         int64_t *rows, dk_table **out, dk_error *err)
 {
-    struct ordering ordering = ordering_of_top(numbers);
     dk_table *candidates = NULL;
-    int64_t count = top_k_candidates(&ordering, &table->columns[0]->view, numbers[TOP_N], rows);
+    int64_t count = 0;
+    if (find_candidates(table, numbers, rows, &count) != DK_OK)
+        return error_nomem(err);
     if (count > table->nrows / 2)
         return take_top(table, numbers, is_last, rows, out, err);
     DK_TRY(table_take(table, 0, rows, count, false, &candidates, err));
