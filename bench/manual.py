@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, functions, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles
+from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -123,6 +123,12 @@ def db_benchmark(results: Results) -> str:
     return markdown_table(["question", *ENGINES], [
         [f"{kind} {number}: {words}", *figures(medians(results[f"questions {kind}"], "seconds", number), ENGINES)]
         for kind, of_kind in questions.WORDS.items() for number, words in of_kind.items()])
+
+
+@table
+def single_kernels(results: Results) -> str:
+    return markdown_table(["query", *ENGINES], [[words, *figures(medians(results["kernels"], "seconds", name), ENGINES)]
+                                                for name, words in kernels.WORDS.items()])
 
 
 @table

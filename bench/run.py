@@ -16,9 +16,9 @@ from pathlib import Path
 
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
-from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, lakehouse, metg, nested,
-                  page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated, sorting,
-                  tasks)
+from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse, metg,
+                  nested, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated,
+                  sorting, tasks)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -27,7 +27,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "everyday": everyday.measure_everyday,
         "files": files.measure_files, "functions": functions.measure_functions,
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
-        "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
+        "kernels": kernels.measure_kernels, "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
         "page_views": queries.measure_page_views, "remote": remote.measure_remote,
         "parallelism": parallelism.measure_parallelism,
@@ -40,7 +40,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
 # The rows of docs/performance.md.
-DEFAULT_ROWS = ("example,spread,memory,filter,questions,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
+DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
