@@ -48,6 +48,7 @@ static const struct {
     {NULL, rule_join_sizes, false},
     {NULL, rule_join_strategy, false},
     {"encode_group_keys", rule_encode_group_keys, false},
+    {"linear_sums", rule_linear_sums, false},
     {"nunique_to_min_max", rule_nunique_to_min_max, false},
     {"distinct_aggregate", rule_distinct_aggregate, false},
     {NULL, rule_dependent_groups, true},

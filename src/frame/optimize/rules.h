@@ -36,6 +36,7 @@ void rule_join_strategy(struct dag *dag);
 void rule_join_pipeline(struct dag *dag);
 void rule_number_after_filters(struct dag *dag); /* row_numbering.c */
 void rule_encode_group_keys(struct dag *dag);    /* encode_group_keys.c */
+void rule_linear_sums(struct dag *dag);          /* linear_sums.c */
 void rule_nunique_to_min_max(struct dag *dag);   /* nunique_to_min_max.c */
 void rule_distinct_aggregate(struct dag *dag);   /* distinct_aggregate.c */
 void rule_hash_aggregate(struct dag *dag);       /* hash_aggregate.c */
