@@ -1,4 +1,5 @@
 /* Rows of a column in any order. */
+#include <math.h>
 #include <string.h>
 
 #include "column/children.h"
@@ -7,6 +8,12 @@
 /* Values that lie anywhere are asked for so many rows before their turn: the processor by itself
  * waits for memory about twice as long. */
 #define FETCH_AHEAD 32
+
+/* A row that can be read, if there is any. */
+static inline int64_t row_or_first(int64_t row)
+{
+    return row & ~(row >> 63);
+}
 
 #define TAKE take_8
 #define TYPE uint8_t
@@ -42,38 +49,62 @@ static bool any_negative(const int64_t *rows, int64_t nrows)
     return signs < 0;
 }
 
-static bool is_missing(const struct view *view, int64_t row)
+/* Bit 0 says whether the value is there. No branch, which would be mispredicted for each null. */
+static inline uint64_t is_there(const struct view *view, int64_t row)
 {
-    return row < 0 || view_is_null(view, row);
+    if (!view->validity || !view->nrows)
+        return row >= 0;
+    return (row >= 0) & bit_get(view->validity, view->validity_offset + row_or_first(row));
 }
 
-static void take_validity(struct vec *vec, const struct view *view, const int64_t *rows,
+/* Floats have their NaN already. */
+static void take_validity(struct vec *vec, const struct view *from, const int64_t *rows,
                           int64_t nrows)
 {
-    for (int64_t i = 0; i < nrows; i++) {
-        if (is_missing(view, rows[i]))
-            vec_set_null(vec, i);
+    const struct view view = *from; /* which the bytes written cannot change */
+    uint8_t *bits = vec->validity, all = UINT8_MAX;
+    memset(bits, 0xff, (size_t)(vec->capacity + 7) / 8);
+    for (int64_t start = 0; start < nrows; start += 8) {
+        int64_t count = nrows - start < 8 ? nrows - start : 8;
+        uint64_t byte = UINT64_MAX << count;
+        for (int64_t i = 0; i < count; i++)
+            byte |= is_there(&view, rows[start + i]) << i;
+        all &= bits[start / 8] = (uint8_t)byte;
     }
+    vec->has_nulls = all != UINT8_MAX;
+}
+
+/* The bits of what stands at a hole. */
+static uint64_t filling_of(dk_type type)
+{
+    const float narrow = NAN;
+    const double wide = (double)NAN;
+    uint32_t narrow_bits;
+    uint64_t wide_bits;
+    memcpy(&narrow_bits, &narrow, sizeof(narrow));
+    memcpy(&wide_bits, &wide, sizeof(wide));
+    return type == DK_FLOAT64 ? wide_bits : type == DK_FLOAT32 ? narrow_bits : 0;
 }
 
 static void take_values(const struct view *view, const int64_t *rows, int64_t nrows, bool holes,
                         void *to)
 {
+    uint64_t filling = filling_of(view->type);
     switch (type_nbytes(view->type)) {
     case 1:
-        take_8(to, view->data, rows, nrows, holes);
+        take_8(to, view->data, rows, nrows, holes, filling);
         break;
     case 2:
-        take_16(to, view->data, rows, nrows, holes);
+        take_16(to, view->data, rows, nrows, holes, filling);
         break;
     case 4:
-        take_32(to, view->data, rows, nrows, holes);
+        take_32(to, view->data, rows, nrows, holes, filling);
         break;
     case 16:
         take_128(to, view->data, rows, nrows);
         break;
     default:
-        take_64(to, view->data, rows, nrows, holes);
+        take_64(to, view->data, rows, nrows, holes, filling);
     }
 }
 
@@ -105,10 +136,10 @@ static void take_offsets(struct vec *vec, const struct view *view, const int64_t
             to[i + 1] = end += from[rows[i] + 1] - from[rows[i]];
         return;
     }
+    const struct view strings = *view; /* which the offsets written cannot change */
     for (int64_t i = 0; i < nrows; i++) {
-        if (!is_missing(view, rows[i]))
-            end += from[rows[i] + 1] - from[rows[i]];
-        to[i + 1] = end;
+        int64_t row = row_or_first(rows[i]);
+        to[i + 1] = end += (from[row + 1] - from[row]) & -(int64_t)is_there(&strings, rows[i]);
     }
 }
 
@@ -124,17 +155,29 @@ static dk_status take_text(struct vec *vec, const struct view *view, const int64
     DK_TRY(vec_reserve_text(vec, (size_t)ends[nrows]));
     vec->pool_nbytes = (size_t)ends[nrows];
     vec->nrows = nrows;
+    const struct view strings = *view; /* which the bytes written cannot change */
     const char *pool = view->data;
     char *to = vec->data;
-    for (int64_t i = 0; i < nrows; i++) {
-        size_t nbytes = (size_t)(ends[i + 1] - ends[i]);
-        if (!nulls && i + TEXTS_AHEAD < nrows)
-            __builtin_prefetch(pool + view->offsets[rows[i + TEXTS_AHEAD]]);
-        if (nbytes)
-            word_copy(to + ends[i], (size_t)(ends[nrows] - ends[i]),
-                      (struct word){pool + view->offsets[rows[i]], nbytes},
-                      word_nreadable(view, rows[i]));
+    for (int64_t i = 0, total = ends[nrows]; total && i < nrows; i++) {
+        int64_t row = row_or_first(rows[i]);
+        if (i + TEXTS_AHEAD < nrows)
+            __builtin_prefetch(pool + strings.offsets[row_or_first(rows[i + TEXTS_AHEAD])]);
+        word_copy(to + ends[i], (size_t)(total - ends[i]),
+                  (struct word){pool + strings.offsets[row], (size_t)(ends[i + 1] - ends[i])},
+                  word_nreadable(&strings, row));
     }
+    return DK_OK;
+}
+
+/* Of a view without rows, which are all holes. */
+static dk_status take_holes(struct vec *vec, const struct view *view, int64_t nrows)
+{
+    DK_TRY(vec_reset(vec, 0));
+    DK_TRY(vec_reserve(vec, nrows));
+    column_unref(vec->dictionary);
+    vec->dictionary = column_ref(view->dictionary);
+    for (int64_t i = 0; i < nrows; i++)
+        DK_TRY(vec_append_null(vec));
     return DK_OK;
 }
 
@@ -142,12 +185,14 @@ dk_status vec_take(struct vec *vec, const struct view *view, const int64_t *rows
 {
     bool holes = any_negative(rows, nrows);
     bool nulls = holes || view->validity;
+    if (holes && !view->nrows && view->type != CONTAINER_TYPE)
+        return take_holes(vec, view, nrows);
     if (view->type == CONTAINER_TYPE)
         DK_TRY(children_take(vec, view, rows, nrows));
     else
         DK_TRY(view->type == DK_TEXT ? take_text(vec, view, rows, nrows, nulls)
                                      : take_fixed(vec, view, rows, nrows, holes));
-    if (nulls)
+    if (nulls && !type_is_float(view->type))
         take_validity(vec, view, rows, nrows);
     return DK_OK;
 }

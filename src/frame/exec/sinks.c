@@ -15,20 +15,51 @@ static int32_t collected_register(const struct sink *sink, size_t i)
     return i < sink->registers.count ? vector_int(&sink->registers, i) : sink->index;
 }
 
-/* All rows of a column that is there already are that column: nothing is copied. */
+/* The column of the input that a register shows as long as filters and joins keep each row once;
+ * NULL: none. */
+static struct column *find_whole(const struct morsel *morsel, int32_t reg)
+{
+    const struct step *steps = program_steps(morsel->program);
+    for (size_t i = morsel->program->steps.count; !morsel->wholes[reg] && i-- > 0;)
+        if (steps[i].kind == STEP_TAKE && steps[i].out == reg)
+            reg = steps[i].inputs[0];
+    return morsel->wholes[reg];
+}
+
+/* All rows of a column that is there already are that column: nothing is copied. After a filter or
+ * a join that holds until a row is dropped or repeated. */
 static void share_columns(struct kept *kept, const struct morsel *morsel)
 {
     size_t nshared = 0;
-    if (kept->sink->domain || kept->program->limit)
+    if (kept->program->limit || kept->program->is_reading)
         return;
     for (size_t i = 0; i < ncollected(kept->sink); i++) {
-        struct column *whole = morsel->wholes[collected_register(kept->sink, i)];
-        if (!whole)
+        struct column *whole = find_whole(morsel, collected_register(kept->sink, i));
+        if (!whole || (kept->sink->domain && whole->view.type == DK_CATEGORY))
             continue;
         kept->shared[i] = column_ref(whole);
         nshared++;
     }
-    kept->is_shared = nshared == ncollected(kept->sink);
+    kept->is_shared = !kept->sink->domain && nshared == ncollected(kept->sink);
+}
+
+/* Whether the rows at hand are the next ones of the input. */
+static bool continues_input(const struct kept *kept, const struct morsel *morsel)
+{
+    for (int32_t i = kept->sink->domain; i; i = program_domain(kept->program, i)->parent)
+        if (!morsel->selections[i].is_all)
+            return false;
+    return kept->nrows == morsel->first_row;
+}
+
+/* Copies the rows of a shared column that have been collected. */
+static dk_status stop_sharing(struct kept *kept, size_t i)
+{
+    const struct view rows = view_slice(&kept->shared[i]->view, 0, kept->nrows);
+    DK_TRY(kept->nrows ? vec_append_view(&kept->columns[i], &rows) : DK_OK);
+    column_unref(kept->shared[i]);
+    kept->shared[i] = NULL;
+    return DK_OK;
 }
 
 static dk_status open_collection(struct kept *kept, const struct morsel *morsel, dk_error *err)
@@ -50,6 +81,7 @@ static dk_status open_collection(struct kept *kept, const struct morsel *morsel,
 struct collecting {
     struct kept *kept;
     const struct morsel *morsel;
+    bool continues_input;
 };
 
 static dk_status collect_column(void *self, size_t i, int32_t lane, dk_error *err)
@@ -58,6 +90,8 @@ static dk_status collect_column(void *self, size_t i, int32_t lane, dk_error *er
     struct kept *kept = collecting->kept;
     int32_t reg = collected_register(kept->sink, i);
     (void)lane;
+    if (kept->shared[i] && !collecting->continues_input && stop_sharing(kept, i) != DK_OK)
+        return error_nomem(err);
     if (kept->shared[i] || !morsel_keeps(collecting->morsel, reg))
         return DK_OK;
     dk_status status = vec_append_view(&kept->columns[i], morsel_view(collecting->morsel, reg));
@@ -69,7 +103,7 @@ static dk_status collect_rows(struct kept *kept, const struct morsel *morsel, co
 {
     const struct sink *sink = kept->sink;
     int64_t nrows = sink->domain ? morsel->selections[sink->domain].nrows : morsel->nrows;
-    struct collecting collecting = {kept, morsel};
+    struct collecting collecting = {kept, morsel, continues_input(kept, morsel)};
     /* Of a strip only a few are collected. */
     const struct task_parts parts = {.count = ncollected(sink),
                                      .nrows = morsel->strips.of_loads ? 0 : nrows,
@@ -134,6 +168,8 @@ static dk_status freeze_into(struct kept *kept, struct column **columns, dk_tabl
     const struct sink *sink = kept->sink;
     size_t count = ncollected(sink);
     for (size_t i = 0; i < count; i++) {
+        if (kept->shared[i] && kept->nrows < kept->shared[i]->view.nrows)
+            DK_TRY(stop_sharing(kept, i));
         if (kept->shared[i])
             columns[i] = column_ref(kept->shared[i]);
         else

@@ -58,6 +58,13 @@ static void compare_rows(enum binary_op op, const struct view *a, const struct v
     }
 }
 
+static void compare_with_empty(bool is_equal, const int64_t *restrict offsets, int64_t nrows,
+                               uint8_t *restrict result)
+{
+    for (int64_t i = 0; i < nrows; i++) /* the sign of a difference needs no 64-bit comparison */
+        result[i] = (uint8_t)((uint64_t)(offsets[i] - offsets[i + 1]) >> 63 ^ is_equal);
+}
+
 /* Texts that are, or are not, one word: their lengths and first bytes settle nearly all. */
 static void compare_texts(bool is_equal, const struct view *texts, struct word word,
                           uint8_t *result)
@@ -68,17 +75,21 @@ static void compare_texts(bool is_equal, const struct view *texts, struct word w
     int64_t last = offsets[texts->nrows] - (int64_t)sizeof(uint64_t);
     uint64_t first = 0, mask = 0;
     memset(&mask, 0xff, nfirst);
-    if (nfirst)
-        memcpy(&first, word.bytes, nfirst);
-    for (int64_t i = 0; i < texts->nrows; i++) {
+    if (!nfirst) {
+        compare_with_empty(is_equal, offsets, texts->nrows, result);
+        return;
+    }
+    memcpy(&first, word.bytes, nfirst);
+    for (int64_t i = 0, n = texts->nrows; i < n; i++) {
         size_t nbytes = (size_t)(offsets[i + 1] - offsets[i]);
         uint64_t bytes = first;
         if (offsets[i] <= last)
             memcpy(&bytes, pool + offsets[i], sizeof(bytes));
         bool may_be = (nbytes == word.nbytes) & ((bytes & mask) == first);
-        result[i] = !is_equal;
-        if (may_be && (!nbytes || memcmp(pool + offsets[i], word.bytes, nbytes) == 0))
-            result[i] = is_equal;
+        /* The eight bytes settle a short word, so that no branch depends on the row. */
+        if ((word.nbytes > sizeof(bytes) || offsets[i] > last) && may_be)
+            may_be = memcmp(pool + offsets[i], word.bytes, nbytes) == 0;
+        result[i] = may_be == is_equal;
     }
 }
 
