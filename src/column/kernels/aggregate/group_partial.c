@@ -4,6 +4,7 @@
 #include "column/kernels/sort/arrange.h"
 #include "column/kernels/aggregate/groups_private.h"
 #include "column/kernels/hash/hash_table.h"
+#include "column/kernels/hash/radix_partition.h"
 
 #define NAME_MAX_BYTES 32
 
@@ -209,61 +210,47 @@ static dk_status write_groups(const struct groups *groups, const struct row_plan
     return status;
 }
 
-/* A state's distinct pairs of group and value. */
-struct pairs {
-    int64_t count;
-    int64_t *groups;
-    struct column *values;
-};
-
-/* Brings the pairs into the order of their parts. */
-static dk_status arrange_pairs(const struct row_plan *plan, struct pairs *pairs, int64_t *starts)
+/* Replaces the pairs by columns in the order of their parts. */
+static dk_status partition_pairs(const struct row_plan *plan, struct value_pairs *pairs,
+                                 int64_t *starts)
 {
-    struct memory *memory = plan->memory;
-    size_t count = (size_t)pairs->count;
-    uint32_t *owners = memory_alloc(memory, count * sizeof(*owners));
-    int64_t *order = memory_alloc_bulk(memory, count * sizeof(*order));
-    int64_t *groups = memory_alloc_bulk(memory, count * sizeof(*groups));
-    struct column *values = NULL;
-    dk_status status = owners && order && groups ? DK_OK : DK_ENOMEM;
-    if (status == DK_OK) {
-        for (size_t i = 0; i < count; i++)
-            owners[i] = plan->parts[pairs->groups[i]];
-        arrange(owners, pairs->count, GROUP_PARTS, NULL, starts, (uint64_t *)order);
-        for (size_t i = 0; i < count; i++)
-            groups[i] = pairs->groups[order[i]];
-        status = column_take(memory, &pairs->values->view, order, pairs->count, &values, NULL);
-    }
-    memory_free(memory, owners, count * sizeof(*owners));
-    memory_free(memory, order, count * sizeof(*order));
-    if (status != DK_OK) {
-        memory_free(memory, groups, count * sizeof(*groups));
-        return status;
-    }
-    memory_free(memory, pairs->groups, count * sizeof(*groups));
-    column_unref(pairs->values);
-    pairs->groups = groups;
-    pairs->values = values;
+    const struct view views[] = {pairs->groups, pairs->values};
+    const uint32_t *groups = pairs->groups.data;
+    struct column *columns[] = {NULL, NULL};
+    size_t nbytes = (size_t)views->nrows * sizeof(uint32_t);
+    uint32_t *parts = memory_alloc_bulk(plan->memory, nbytes);
+    if (!parts)
+        return DK_ENOMEM;
+    for (int64_t i = 0; i < views->nrows; i++)
+        parts[i] = plan->parts[groups[i]];
+    dk_status status =
+        radix_partition_views(plan->memory, views, 2, parts, GROUP_PARTS, starts, columns);
+    memory_free(plan->memory, parts, nbytes);
+    column_unref(pairs->made_groups);
+    column_unref(pairs->made_values);
+    *pairs = (struct value_pairs){.made_groups = columns[0], .made_values = columns[1]};
+    DK_TRY(status);
+    pairs->groups = columns[0]->view;
+    pairs->values = columns[1]->view;
     return DK_OK;
 }
 
-/* Which row of the groups' table each pair belongs to. Takes the groups. */
-static dk_status add_pair_rows(const struct row_plan *plan, struct pairs *pairs,
+/* Which row of the groups' table each pair belongs to. */
+static dk_status add_pair_rows(const struct row_plan *plan, const struct view *groups,
                                struct parts *parts)
 {
-    int64_t *rows = pairs->groups;
-    for (int64_t i = 0; i < pairs->count; i++)
-        rows[i] = plan->first[rows[i]];
-    pairs->groups = NULL;
-    struct buffer *buffer = buffer_adopt(plan->memory, rows, (size_t)pairs->count * sizeof(*rows));
-    if (!buffer)
-        return DK_ENOMEM;
-    struct column *column =
-        column_new(plan->memory, DK_INT64, pairs->count, buffer, NULL, NULL, NULL);
-    if (!column)
-        return DK_ENOMEM;
-    add_column(parts, column, -1, "row");
-    return DK_OK;
+    struct column *column = NULL;
+    struct vec rows;
+    vec_init(&rows, plan->memory, DK_INT64);
+    dk_status status = vec_reset(&rows, groups->nrows);
+    for (int64_t i = 0, n = rows.nrows; status == DK_OK && i < n; i++)
+        ((int64_t *)rows.data)[i] = plan->first[((const uint32_t *)groups->data)[i]];
+    if (status == DK_OK)
+        status = vec_freeze(&rows, &column);
+    if (status == DK_OK)
+        add_column(parts, column, -1, "row");
+    vec_deinit(&rows);
+    return status;
 }
 
 /* The table of a state's pairs: the groups' rows and the values. */
@@ -272,20 +259,22 @@ static dk_status write_pairs(const struct groups *groups, int32_t i, const struc
 {
     const struct group_state *state = groups->states[i].state;
     struct parts parts;
-    struct pairs pairs = {0};
+    struct value_pairs pairs = {0};
     dk_status status;
     DK_TRY_OUT(parts_init(&parts, groups->memory, 1 + groups->has_key));
-    DK_TRY_OUT(state->ops->pairs(state, &pairs.groups, &pairs.count, &pairs.values));
+    DK_TRY_OUT(state->ops->pairs(state, &pairs));
     if (plan->parts)
-        DK_TRY_OUT(arrange_pairs(plan, &pairs, starts));
+        DK_TRY_OUT(partition_pairs(plan, &pairs, starts));
+    if (!pairs.made_values)
+        DK_TRY_OUT(column_copy(groups->memory, &pairs.values, &pairs.made_values, NULL));
     if (groups->has_key)
-        DK_TRY_OUT(add_pair_rows(plan, &pairs, &parts));
-    add_column(&parts, column_ref(pairs.values), i, "distinct");
-    status = make_table(&parts, pairs.count, out);
+        DK_TRY_OUT(add_pair_rows(plan, &pairs.groups, &parts));
+    add_column(&parts, column_ref(pairs.made_values), i, "distinct");
+    status = make_table(&parts, pairs.values.nrows, out);
 out:
     parts_free(&parts);
-    column_unref(pairs.values);
-    memory_free(groups->memory, pairs.groups, (size_t)pairs.count * sizeof *pairs.groups);
+    column_unref(pairs.made_groups);
+    column_unref(pairs.made_values);
     return status;
 }
 

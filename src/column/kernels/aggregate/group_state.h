@@ -16,6 +16,15 @@ struct partial_rows {
     const int32_t *rounds;
 };
 
+/* Pairs of group and value. The views show the state, or the columns here. These are NULL at first,
+ * and the caller's afterwards, also on failure. */
+struct value_pairs {
+    struct view groups; /* uint32 */
+    struct view values;
+    struct column *made_groups;
+    struct column *made_values;
+};
+
 /*  ncolumns, suffixes  columns of the partial table and the ends of their names
  *  column_type         type of column i
  *  begin               announces the view whose blocks update() gets next; NULL: need not know
@@ -24,9 +33,9 @@ struct partial_rows {
  *  nrounds             rows the partial table needs for a group; NULL: one
  *  partial             writes columns of rows->nrows rows
  *  merge               adds partial columns; NULL: the column is fed to update without its nulls
- *  pairs               the distinct pairs of group and value it has met, which go into a table of
- * their own that is merged by update(); NULL: none. Ownership: `*groups` (*npairs) and `*values`
- * are the caller's result              the function's value for each group in `groups` */
+ *  pairs               the pairs of group and value that it keeps, which go into a table of their
+ *                      own that is merged by update(); NULL: none
+ *  result              the function's value for each group in `groups` */
 struct group_state_ops {
     int32_t ncolumns;
     const char *const *suffixes;
@@ -41,8 +50,7 @@ struct group_state_ops {
                          struct vec *columns);
     dk_status (*merge)(struct group_state *state, const struct group_rows *rows,
                        const struct view *columns);
-    dk_status (*pairs)(const struct group_state *state, int64_t **groups, int64_t *npairs,
-                       struct column **values);
+    dk_status (*pairs)(const struct group_state *state, struct value_pairs *out);
     dk_status (*result)(const struct group_state *state, enum agg agg, const int64_t *groups,
                         int64_t n, struct vec *out);
 };

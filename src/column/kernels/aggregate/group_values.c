@@ -73,19 +73,37 @@ static dk_status values_update(struct group_state *state, const struct group_row
 {
     struct values_state *values = (struct values_state *)state;
     const uint32_t *groups = group_rows_scatter(rows, values->groups);
-    int64_t n = sort_keys_of(view, NULL, values->keys), count = values->count;
-    size_t room = (size_t)(count + n);
+    int64_t count = values->count;
+    size_t room = (size_t)(count + view->nrows);
     DK_TRY(block_reserve(&values->numbers, state->memory, room * sizeof(uint64_t)));
     DK_TRY(block_reserve(&values->owners, state->memory, room * sizeof(uint32_t)));
     uint64_t *numbers = values->numbers.data;
     uint32_t *owners = values->owners.data;
-    for (int64_t i = 0; i < n; i++) {
-        uint32_t group = groups[values->keys[i].row];
-        numbers[count] = values->keys[i].key;
-        owners[count] = group;
-        count += group != GROUP_NONE;
+    if (view->type == DK_UINT64) { /* as in partial tables; nulls have no group */
+        for (int64_t i = 0, n = view->nrows; i < n; i++) {
+            numbers[count] = ((const uint64_t *)view->data)[i];
+            owners[count] = groups[i];
+            count += groups[i] != GROUP_NONE;
+        }
+    } else {
+        for (int64_t i = 0, n = sort_keys_of(view, NULL, values->keys); i < n; i++) {
+            uint32_t group = groups[values->keys[i].row];
+            numbers[count] = values->keys[i].key;
+            owners[count] = group;
+            count += group != GROUP_NONE;
+        }
     }
     values->count = count;
+    return DK_OK;
+}
+
+static dk_status values_pairs(const struct group_state *state, struct value_pairs *out)
+{
+    const struct values_state *values = (const struct values_state *)state;
+    out->groups =
+        (struct view){.type = DK_UINT32, .nrows = values->count, .data = values->owners.data};
+    out->values =
+        (struct view){.type = DK_UINT64, .nrows = values->count, .data = values->numbers.data};
     return DK_OK;
 }
 
@@ -138,36 +156,6 @@ static dk_status arrange_values(const struct values_state *values, struct arrang
     }
     arrange(values->owners.data, values->count, values->ngroups, values->numbers.data, out->starts,
             out->numbers);
-    return DK_OK;
-}
-
-/* Values of one group stand together, so that its key is looked up once where they are merged. */
-static dk_status values_pairs(const struct group_state *state, int64_t **groups, int64_t *npairs,
-                              struct column **out)
-{
-    const struct values_state *values = (const struct values_state *)state;
-    struct arranged arranged;
-    size_t nbytes = (size_t)values->count * sizeof(int64_t);
-    int64_t *list = memory_alloc_bulk(state->memory, nbytes);
-    if (!list)
-        return DK_ENOMEM;
-    dk_status status = arrange_values(values, &arranged);
-    if (status != DK_OK) {
-        memory_free(state->memory, list, nbytes);
-        return status;
-    }
-    for (int64_t group = 0; group < values->ngroups; group++)
-        for (int64_t i = arranged.starts[group]; i < arranged.starts[group + 1]; i++)
-            list[i] = group;
-    struct view numbers = {.type = DK_UINT64, .nrows = values->count, .data = arranged.numbers};
-    status = column_copy(state->memory, &numbers, out, NULL);
-    arranged_free(values, &arranged);
-    if (status != DK_OK) {
-        memory_free(state->memory, list, nbytes);
-        return status;
-    }
-    *groups = list;
-    *npairs = values->count;
     return DK_OK;
 }
 

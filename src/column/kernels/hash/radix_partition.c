@@ -134,16 +134,33 @@ static dk_status scatter_column(struct memory *memory, const struct view *view,
     return status;
 }
 
+static struct cursors find_starts(const uint32_t *parts, int64_t nrows, int32_t nparts,
+                                  int64_t *starts)
+{
+    struct cursors rows = {{0}};
+    assert(nparts <= RADIX_PARTS_MAX);
+    for (int64_t i = 0; i < nrows; i++)
+        rows.at[parts[i] + 1]++;
+    sizes_to_starts(&rows);
+    memcpy(starts, rows.at, ((size_t)nparts + 1) * sizeof(*starts));
+    return rows;
+}
+
+dk_status radix_partition_views(struct memory *memory, const struct view *views, int32_t count,
+                                const uint32_t *parts, int32_t nparts, int64_t *starts,
+                                struct column **out)
+{
+    const struct cursors rows = find_starts(parts, views->nrows, nparts, starts);
+    for (int32_t i = 0; i < count; i++)
+        DK_TRY(scatter_column(memory, &views[i], parts, &rows, &out[i]));
+    return DK_OK;
+}
+
 dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t nparts,
                           int64_t *starts, dk_table **out)
 {
     struct memory *memory = table->memory;
-    struct cursors rows = {{0}};
-    assert(nparts <= RADIX_PARTS_MAX);
-    for (int64_t i = 0; i < table->nrows; i++)
-        rows.at[parts[i] + 1]++;
-    sizes_to_starts(&rows);
-    memcpy(starts, rows.at, ((size_t)nparts + 1) * sizeof(*starts));
+    const struct cursors rows = find_starts(parts, table->nrows, nparts, starts);
     size_t nbytes = (size_t)table->ncolumns * sizeof(struct column *);
     struct column **columns = memory_calloc(memory, nbytes);
     if (!columns)

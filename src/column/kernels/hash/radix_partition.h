@@ -13,7 +13,11 @@
  * The result has no names, and an index if `table` has one.   Errors: DK_ENOMEM. */
 dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t nparts,
                           int64_t *starts, dk_table **out) DK_NODISCARD;
-/* The same by the hash of its first `nkeys` columns (hash_table.h). */
+/* The same of `count` views, one at least. Their columns are the caller's, also on failure. */
+dk_status radix_partition_views(struct memory *memory, const struct view *views, int32_t count,
+                                const uint32_t *parts, int32_t nparts, int64_t *starts,
+                                struct column **out) DK_NODISCARD;
+/* radix_partition() by the hash of its first `nkeys` columns (hash_table.h). */
 dk_status radix_partition_by_keys(const dk_table *table, int32_t nkeys, int32_t nparts,
                                   int64_t *starts, dk_table **out) DK_NODISCARD;
 
