@@ -1,7 +1,7 @@
 """Single kernels: table_kernels.py cdask|polars|duckdb FOLDER THREADS [QUERY ...]
 
-One line for each query, with the time and the processor time of all threads. The tables are in memory before, and the results stay
-there in the library's own form. The column `checked` of each result is summed afterwards.
+One line for each query, with the time and the processor time of all threads. The tables are in memory before, and the results
+stay there in the library's own form. The column `checked` of each result is summed afterwards.
 """
 from __future__ import annotations
 
@@ -25,14 +25,15 @@ NSUMS = 90
 
 
 def of_cdask() -> Queries:
+    import pandas as pd
+
     import cdask
     import cdask.dataframe as dd
-    import pandas as pd
     visits, sites = (dd.read_parquet(FOLDER / f"{name}.parquet").persist() for name in NAMES)
 
     def first(*keys: str) -> Any:
-        return visits[visits.phrase != ""].sort_values(list(keys)).head(10, npartitions=-1, compute=False)[["phrase", "seconds"]].rename(
-            columns={"seconds": "checked"}).compute()
+        rows = visits[visits.phrase != ""].sort_values(list(keys)).head(10, npartitions=-1, compute=False)
+        return rows[["phrase", "seconds"]].rename(columns={"seconds": "checked"}).compute()
     return {
         "unique_groups": lambda: visits.groupby(["visit", "ip"]).agg(
             checked=("width", "size"), total=("seconds", "sum"), mean=("width", "mean")).nlargest(10, "checked").compute(),
@@ -76,7 +77,8 @@ def of_duckdb() -> Queries:
                          "ORDER BY checked DESC LIMIT 10",
         "first_by_time": first.format("time"),
         "first_by_string": first.format("phrase, time"),
-        "nunique": "SELECT region, sum(seconds), count(*), avg(width), count(DISTINCT user) AS checked FROM visits GROUP BY region",
+        "nunique": "SELECT region, sum(seconds), count(*), avg(width), count(DISTINCT user) AS checked FROM visits "
+                   "GROUP BY region",
         "many_sums": f"SELECT unnest([{', '.join(f'sum(width + {i})' for i in range(NSUMS))}]) AS checked FROM visits",
         "medians": "SELECT site, median(seconds) AS checked, stddev(seconds) FROM visits GROUP BY site",
         "left_join": "SELECT * RENAME (rating AS checked) FROM visits LEFT JOIN sites USING (site)"}

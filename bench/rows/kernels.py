@@ -17,9 +17,11 @@ from tables import print_table
 from .frames import check_agreement
 from .questions import NROWS, PEERS
 
-WORDS = {"unique_groups": "top 10 of nearly unique groups by two integers", "first_by_time": "first 10 by time, after a string filter",
+WORDS = {"unique_groups": "top 10 of nearly unique groups by two integers",
+         "first_by_time": "first 10 by time, after a string filter",
          "first_by_string": "first 10 by a string, after a string filter", "nunique": "`nunique` beside three aggregates",
-         "many_sums": "90 sums over one column", "medians": "median, std of 10,000 groups", "left_join": "left join with 10,000 rows"}
+         "many_sums": "90 sums over one column", "medians": "median, std of 10,000 groups",
+         "left_join": "left join with 10,000 rows"}
 NSITES = 10_000
 
 

@@ -316,9 +316,11 @@ class RuleQuery(Query):
         rows = self.maybe(self.filter, self.source())
         key, value = self.nth(rows, "i", 0), self.nth(rows, "i", 1)
         functions = [operator.add, operator.sub, operator.mul, lambda column, number: number - column]
-        terms = {self.name("i"): (self.random.choice(functions), self.random.randint(-9, 9)) for _ in range(self.random.randint(2, 5))}
+        terms = {self.name("i"): (self.random.choice(functions), self.random.randint(-9, 9))
+                 for _ in range(self.random.randint(2, 5))}
         rows = self.both(rows, lambda df: df.assign(**{name: function(df[value].astype("int64"), number)
-                                                       for name, (function, number) in terms.items()}), f"linear in {value}: {terms}")
+                                                       for name, (function, number) in terms.items()}),
+                         f"linear in {value}: {terms}")
         return self.grouped(rows, [key], list(terms), ["sum"])
 
     def nunique_to_min_max(self):

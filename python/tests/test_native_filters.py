@@ -65,8 +65,9 @@ def test_isin_by_bitmaps_and_hash_tables(step, count):
     check(lambda df: df.s.isin(members.astype(str).tolist()), rows=rows)
 
 
-GAPS = {"int64": [1, None, 5], "int8": [1, None, 5], "double": [1, None, 5], "bool": [True, None, False], "string": ["a", None, "b"],
-        "timestamp[us]": [1, None, 5], "duration[us]": [1, None, 5], "date32": [1, None, 5], "binary": [b"a", None, b"b"]}
+GAPS = {"int64": [1, None, 5], "int8": [1, None, 5], "double": [1, None, 5], "bool": [True, None, False],
+        "string": ["a", None, "b"], "timestamp[us]": [1, None, 5], "duration[us]": [1, None, 5], "date32": [1, None, 5],
+        "binary": [b"a", None, b"b"]}
 
 
 def read_column(path, values, **options):

@@ -114,7 +114,8 @@ def without_missing(rows: Any, *, axis: Any = 0, ignore_index: bool = False, **k
 def among_integers(rows: Any, values: Any = None, **kwargs: Any) -> Any:
     """isin() of integers in a list with missing values, or that mixes long ones with floats or with other signs."""
     integers = [of for of in rows._types() if of.kind in "iu"]
-    has_objects = isinstance(values, (np.ndarray, pd.Index, pd.Series)) and values.dtype == object and values.ndim == rows.ndim == 1
+    has_objects = isinstance(values, (np.ndarray, pd.Index, pd.Series)) and values.dtype == object and (
+        values.ndim == rows.ndim == 1)
     if not integers or kwargs or not (has_objects or isinstance(values, (list, tuple, set, frozenset))):
         return None
     members = exact_members(list(values), integers[0])

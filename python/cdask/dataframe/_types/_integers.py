@@ -82,8 +82,8 @@ def with_exact_indexes(frames: list[Any]) -> list[Any]:
 
 
 def exact_members(values: list[Any], dtype: Any) -> list[Any] | None:
-    """The values for isin() of an integer column, of which pandas would make floats or objects: those that the column can hold, as
-    integers. None: they are no such list."""
+    """The values for isin() of an integer column, of which pandas would make floats or objects: those that the column can
+    hold, as integers. None: they are no such list."""
     known = [value for value in values if pd.isna(value) is not True]
     if not all(isinstance(value, Real) for value in known) or (
             len(known) == len(values) and not any(abs(value) > EXACT_IN_FLOAT for value in known)):
@@ -94,5 +94,5 @@ def exact_members(values: list[Any], dtype: Any) -> list[Any] | None:
 
 
 def is_missing_integer(value: Any, dtype: Any) -> bool:
-    """Whether it matches the missing values of an integer column. Those of a plain one are NaN, however long its other values are."""
+    """Whether it matches the missing values of an integer column. Those of a plain one are NaN, also beside long integers."""
     return isinstance(value, (float, np.floating)) and value != value if isinstance(dtype, np.dtype) else value is pd.NA
