@@ -39,6 +39,12 @@ DK_API dk_frame dk_repartition_by(dk_frame frame, const dk_repartition_options *
  * Source: dask.dataframe.from_map with `divisions`. */
 DK_API dk_frame dk_with_divisions(dk_frame frame, dk_table *divisions);
 
+/* The same for divisions that come from an earlier computation of `frame`, whose index may differ
+ * from run to run. Rows may lie before the first division and after the last. A computation that
+ * relies on the other divisions fails with DK_EINVAL if a partition has a row on their wrong side.
+ * Source: dask.dataframe DataFrame.compute_current_divisions. */
+DK_API dk_frame dk_with_checked_divisions(dk_frame frame, dk_table *divisions);
+
 /* How many bytes each column takes, and the index, as column "Index": a frame with a row for each
  * partition.   Source: pandas DataFrame.memory_usage. */
 DK_API dk_frame dk_memory_usage(dk_frame frame, bool with_index);

@@ -847,6 +847,7 @@ functions(
 functions(
     keep,
     dk_with_divisions=(dk_frame, dk_frame, table_p),
+    dk_with_checked_divisions=(dk_frame, dk_frame, table_p),
     dk_memory_usage=(dk_frame, dk_frame, c_bool),
     dk_memory_usage_per_partition=(dk_frame, dk_frame, c_bool),
     dk_sample=(dk_frame, dk_frame, c_double, c_double, c_uint64),

@@ -52,3 +52,63 @@ def test_missing_keys_are_not_after_the_divisions() -> None:
 def test_partitions_that_are_no_longer_in_order_are_an_error() -> None:
     with pytest.raises(ValueError, match="keys have changed.*persist"):
         indexed(ROWS.i, ROWS.i + 100).compute()
+
+
+def with_current_divisions(before: pd.Series, after: pd.Series) -> Any:
+    keys = [before]
+    rows = dd.from_pandas(ROWS, npartitions=4)
+    rows = rows.map_partitions(lambda part: part.set_index(keys[0][part.index].rename("key")), meta=ROWS.rename_axis("key")[:0])
+    rows = rows.compute_current_divisions(set_divisions=True)
+    keys[0] = after
+    return rows
+
+
+def constant(first: int) -> Any:
+    return dd.from_pandas(ROWS.set_index(ROWS.i.rename("key") + first), npartitions=2)
+
+
+MAKERS = [indexed, with_current_divisions]
+GROWN = ROWS.i.where(ROWS.i < 39, 110)
+
+
+@pytest.mark.parametrize("make", MAKERS)
+@pytest.mark.parametrize("is_persisted", [False, True])
+def test_rows_that_cross_into_another_input_of_a_concat_are_an_error(make: Any, is_persisted: bool) -> None:
+    for after, labels in ((GROWN, slice(35, 50)), (ROWS.i.where(ROWS.i > 0, -70), slice(-10, 5))):
+        rows = make(ROWS.i, after)
+        rows = rows.persist() if is_persisted else rows
+        at_once = dd.concat([constant(-100), rows, constant(100)])
+        for whole in (at_once, dd.concat([dd.concat([constant(-100), rows]), constant(100)])):
+            assert whole.known_divisions
+            assert whole.compute().index.tolist() == [*range(-100, -60), *after, *range(100, 140)]
+            with pytest.raises(ValueError, match="keys have changed.*persist"):
+                whole.loc[labels].compute()
+
+
+@pytest.mark.parametrize("make", MAKERS)
+def test_persisted_rows_are_not_skipped_by_a_loc_after_a_concat(make: Any) -> None:
+    whole = dd.concat([make(ROWS.i, GROWN).persist() + 1, constant(100)])
+    with pytest.raises(ValueError, match="keys have changed.*persist"):
+        whole.loc[105:115].compute()
+
+
+@pytest.mark.parametrize("make", MAKERS)
+def test_rows_between_the_inputs_of_a_concat_are_found(make: Any) -> None:
+    whole = dd.concat([make(ROWS.i, GROWN).persist(), constant(200), make(ROWS.i + 300, GROWN + 300)])
+    assert whole.loc[100:201].compute().index.tolist() == [110, 200, 201]
+    assert whole.loc[400:].compute().index.tolist() == [410]
+
+
+def test_current_divisions_that_no_longer_hold_are_an_error() -> None:
+    rows = with_current_divisions(ROWS.i, ROWS.i.where(ROWS.i != 13, 25))
+    assert len(rows.compute()) == 40
+    with pytest.raises(ValueError, match="keys have changed.*persist"):
+        rows.loc[12:28].compute()
+
+
+def test_current_divisions_are_those_of_the_last_run() -> None:
+    shift = [0]
+    rows = dd.from_pandas(ROWS, npartitions=2).map_partitions(lambda part: part.set_index(part.index + shift[0]), meta=ROWS[:0])
+    first = rows.compute_current_divisions(set_divisions=True)
+    shift[0] = 5
+    assert (first.divisions, rows.compute_current_divisions(set_divisions=True).divisions) == ((0, 20, 39), (5, 25, 44))

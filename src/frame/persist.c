@@ -1,5 +1,6 @@
 /* Computing frames and keeping what comes out, partition by partition. */
 #include "frame/delayed.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/plan/job.h"
 #include "frame/exec/origin.h"
@@ -146,6 +147,8 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     wanted.source = persisted_source(dk->memory, results, next_call(dk->expressions), divisions);
     if (!wanted.source)
         return frame_nomem(dk);
+    if (!may_exceed_divisions(from))
+        persisted_trust_divisions(wanted.source);
     const struct source *read = rowset_source(from)->source;
     if (persisting->results[wish->first].kind != DK_KIND_TABLE) {
         persisted_expect_rows(wanted.source, wish->nrows,

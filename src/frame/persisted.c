@@ -13,6 +13,7 @@ struct persisted_rows {
     int64_t expected_nrows;
     bool is_guess;
     bool index_counts_rows;
+    bool may_exceed_divisions;
 };
 
 static const struct persisted_rows *results_of(const struct source *self)
@@ -116,6 +117,7 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->expected_nrows = 0;
     source->is_guess = false;
     source->index_counts_rows = false;
+    source->may_exceed_divisions = true;
     return &source->source;
 }
 
@@ -143,4 +145,14 @@ void persisted_expect_row_numbers(struct source *source, bool counts_rows)
 bool persisted_index_counts_rows(const struct source *source)
 {
     return source->type == &persisted_results && results_of(source)->index_counts_rows;
+}
+
+void persisted_trust_divisions(struct source *source)
+{
+    ((struct persisted_rows *)source)->may_exceed_divisions = false;
+}
+
+bool persisted_may_exceed_divisions(const struct source *source)
+{
+    return source_is_persisted(source) && results_of(source)->may_exceed_divisions;
 }

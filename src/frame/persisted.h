@@ -19,5 +19,9 @@ bool persisted_rows_are_guessed(const struct source *source);
 void persisted_expect_row_numbers(struct source *source, bool counts_rows);
 /* Takes any source. */
 bool persisted_index_counts_rows(const struct source *source);
+/* Records that no row is outside the divisions, before the source is shared. */
+void persisted_trust_divisions(struct source *source);
+/* Takes any source. */
+bool persisted_may_exceed_divisions(const struct source *source);
 
 #endif

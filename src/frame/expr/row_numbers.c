@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/dag.h"
 #include "frame/optimize/required.h"
@@ -114,7 +115,7 @@ static bool operator_keeps_labels(const struct rowset *rows)
         return false;
     if (chooses_partitions(rows))
         return selects_first_partitions(rows->regroup, rows->npartitions);
-    return rows->is_beside || kind == OPERATOR_CONCAT || kind == OPERATOR_MATERIALIZE ||
+    return rows->is_beside || checks_divisions(rows) || kind == OPERATOR_CONCAT || kind == OPERATOR_MATERIALIZE ||
            kind == OPERATOR_LIMIT || strcmp(name, "repartition") == 0 ||
            strcmp(name, "pieces") == 0;
 }

@@ -16,6 +16,7 @@
 #include "frame/ops/cast.h"
 #include "frame/ops/date32.h"
 #include "frame/ops/join/merge.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
 #include "column/logical/types.h"
@@ -223,6 +224,8 @@ static const struct regroup *joined_before(const struct dk_expression *frame)
     if (frame->rows->kind != ROWS_REGROUPED)
         return NULL;
     const struct regroup *regroup = frame->rows->regroup;
+    if (checks_concat_divisions(frame->rows))
+        regroup = regroup->inputs[0]->rows->regroup;
     const struct row_operator *how = regroup->operator;
     if (how != &concat_operator || regroup->concat.ignores_index ||
         regroup->concat.has_index_column)
@@ -346,6 +349,22 @@ static const char *name_of_index(const struct concat *concat)
     return concat->options->ignore_index ? NULL : name;
 }
 
+/* Replaces the divisions of a frame by a series that fits those of the others. */
+static dk_status trim_divisions(dk_table **divisions, const char *name, bool drops_last)
+{
+    dk_table *all = *divisions, *trimmed = NULL;
+    int64_t nrows = all->nrows - drops_last;
+    struct column *column = column_slice(all->columns[0], 0, nrows);
+    dk_status status =
+        column ? table_new(all->memory, nrows, 1, &name, &column, NULL, NULL, true, &trimmed)
+               : DK_ENOMEM;
+    column_unref(column);
+    DK_TRY(status);
+    dk_table_unref(all);
+    *divisions = trimmed;
+    return DK_OK;
+}
+
 /* `tables` are the divisions of all frames, which are dropped. They are known of the result if each
  * frame begins behind the one before it. */
 static dk_status join_divisions(struct memory *memory, dk_table **tables, int32_t count,
@@ -359,13 +378,8 @@ static dk_status join_divisions(struct memory *memory, dk_table **tables, int32_
         are_known = ordering_compare(&ascending, tables[i - 1]->columns, tables[i - 1]->nrows - 1,
                                      tables[i]->columns, 0) < 0;
     dk_status status = DK_OK;
-    for (int32_t i = 0; i + 1 < count && are_known && status == DK_OK; i++) {
-        dk_table *all = tables[i];
-        status = table_window(all, 0, all->nrows - 1, &tables[i]);
-        dk_table_unref(all);
-        if (status != DK_OK)
-            tables[i] = NULL;
-    }
+    for (int32_t i = 0; i < count && are_known && status == DK_OK; i++)
+        status = trim_divisions(&tables[i], tables[0]->names[0], i + 1 < count);
     if (are_known && status == DK_OK)
         status = table_concat(memory, tables, (size_t)count, out, NULL);
     for (int32_t i = 0; i < count; i++)
@@ -413,8 +427,8 @@ static dk_frame concat_inputs(struct concat *concat, const struct dk_expression 
     const struct rowset *rows = rowset_intern(concat->dk->expressions, &wanted);
     if (!rows)
         return frame_nomem(concat->dk);
-    return regroup_with_date32(frame_of_schema(concat->dk, rows, !concat->are_series,
-                                               concat->ncolumns, concat->names, concat->types));
+    return check_concat_divisions(regroup_with_date32(frame_of_schema(
+        concat->dk, rows, !concat->are_series, concat->ncolumns, concat->names, concat->types)));
 }
 
 /* The inputs that a frame becomes. */

@@ -1,6 +1,10 @@
 #include "frame/ops/operator.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "column/table.h"
+#include "column/table_codec.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/date32.h"
 
@@ -159,5 +163,16 @@ dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int6
     dk_status status =
         table_new(divisions->memory, count, 1, &name, &picked, NULL, NULL, true, out);
     column_unref(picked);
+    return status;
+}
+
+dk_status name_divisions(const dk_table *divisions, struct divisions_name *out)
+{
+    struct writer bytes;
+    writer_init(&bytes, divisions->memory);
+    dk_status status = table_put_whole(&bytes, divisions);
+    struct token token = token_of(bytes.bytes.data, bytes.bytes.count);
+    snprintf(out->text, sizeof(out->text), "%016" PRIx64 "%016" PRIx64, token.hi, token.lo);
+    writer_deinit(&bytes);
     return status;
 }

@@ -133,6 +133,13 @@ dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const 
 dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int64_t count,
                          dk_table **out) DK_NODISCARD;
 
+/* The divisions are no part of a rowset's token. So an operator whose inputs do not determine them
+ * takes this as its `text`. */
+struct divisions_name {
+    char text[2 * sizeof(struct token) + 1];
+};
+dk_status name_divisions(const dk_table *divisions, struct divisions_name *out) DK_NODISCARD;
+
 /* ---- emitting ---- */
 
 struct regroup_input {

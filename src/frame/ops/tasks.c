@@ -7,6 +7,7 @@
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/explode.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/label_pieces.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/join/partitioned_join.h"
@@ -64,6 +65,8 @@ static const struct {
     {"frame.gather_numbered", gather_numbered_parts},
     {"frame.sort", sort_partition},
     {"frame.sort_in_place", sort_in_place},
+    {"frame.check_divisions", check_partition},
+    {"frame.checked", pass_checked},
     {"frame.carried", compute_carried},
     {"frame.carry", next_carry},
     {"frame.rolling", compute_rolling},

@@ -1,4 +1,5 @@
 /* Work whose effect nobody observes: sorts, repartitioning, and making or carrying an index. */
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/required.h"
@@ -37,15 +38,26 @@ static bool is_over_groups(const struct dag *dag, const struct dag_node *node)
            (!node->required && input->nconsumers == 1 && is_set_of_keys(input));
 }
 
+/* Whoever relies on divisions observes both the index and the partitions. */
+static bool is_unused_check(const struct dag_node *node)
+{
+    return checks_divisions(node->rows) && node->required != REQUIRES_ALL;
+}
+
 /* `split_out=` repartitions groups. Unordered groups come in as many partitions as they need. */
+static bool is_unused_split_out(const struct dag *dag, const struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    return regroup &&
+           regroup->operator== & repartition_into_operator && !(node->required & REQUIRES_ORDER) &&
+           is_over_groups(dag, node);
+}
+
 void rule_unused_repartition(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count && !dag->has_carried; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        const struct regroup *regroup = node->rows->regroup;
-        if (regroup &&
-            regroup->operator== & repartition_into_operator && !(node->required & REQUIRES_ORDER) &&
-            is_over_groups(dag, node))
+        if (is_unused_check(node) || is_unused_split_out(dag, node))
             edit_replace(dag, node, bypass_operator, NULL);
     }
 }

@@ -52,8 +52,13 @@ static dk_status other_divisions(dk_context *dk, struct trial *trial)
     DK_TRY(dk_frame_divisions(df, &labels, NULL));
     dk_frame moved = dk_repartition_by(df, &(dk_repartition_options){.divisions = labels});
     dk_frame told = dk_with_divisions(df, labels);
+    dk_frame checked = dk_with_checked_divisions(df, labels);
     dk_table_unref(labels);
     DK_TRY(compute_rows(told, 4));
+    DK_TRY(compute_rows(dk_repartition(checked, 1), 4));
+    const dk_frame halves[] = {dk_partitions(checked, &(int32_t){0}, 1),
+                               dk_partitions(checked, &(int32_t){1}, 1)};
+    DK_TRY(compute_rows(dk_repartition(dk_concat(halves, 2, NULL), 1), 4));
     DK_TRY(compute_rows(dk_repartition(moved, 3), 4));
     dk_repartition_options size = {.partition_size = "100 B", .compute = NULL};
     return compute_rows(dk_repartition_by(df, &size), 4);

@@ -125,6 +125,8 @@ static void test_tasks_check_their_arguments(void **state)
                                             "frame.gather",
                                             "frame.sort",
                                             "frame.sort_in_place",
+                                            "frame.check_divisions",
+                                            "frame.checked",
                                             "frame.label",
                                             "frame.count",
                                             "frame.digest",

@@ -64,7 +64,7 @@ def compute_current_divisions(self: Any, col: str | None = None, set_divisions: 
                "`divisions` brings rows with equal index values together")
     least = found.least.reindex(range(self.npartitions)).bfill().fillna(found.greatest.iloc[-1]).astype(found.least.dtype)
     divisions = (*least.tolist(), found.greatest.tolist()[-1])
-    return divided(self, divisions) if set_divisions else divisions
+    return divided(self, divisions, are_computed=True) if set_divisions else divisions
 
 
 def labelled_again(rows: Any) -> Any:

@@ -6,8 +6,8 @@
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/plan/emission.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/loc.h"
-#include "frame/ops/index/set_index.h"
 #include "frame/expr/unset.h"
 #include "graph/value.h"
 

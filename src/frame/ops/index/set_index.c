@@ -5,12 +5,12 @@
 
 #include <string.h>
 
-#include "column/table_codec.h"
-#include "frame/persisted.h"
+#include "column/table.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/ops/shuffle/exchange.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/label_pieces.h"
 #include "frame/ops/index/label_plan.h"
 #include "frame/ops/tasks.h"
@@ -31,21 +31,10 @@ dk_status label_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value
     return DK_OK;
 }
 
-/* The outer divisions bind no row. */
-static dk_status push_division(struct regroup_job *job, int32_t i)
-{
-    dk_table *division = NULL;
-    if (i == 0 || i == job->rows->npartitions || !job->rows->table)
-        return regroup_push(job, dk_value_null());
-    DK_TRY(table_window(job->rows->table, i, 1, &division));
-    return regroup_push(job, dk_value_table(division));
-}
-
 static dk_status add_sort_in_place(struct regroup_job *job, int32_t i)
 {
     int64_t input = job->regroup->numbers[i + 1];
-    DK_TRY(push_division(job, i));
-    DK_TRY(push_division(job, i + 1));
+    DK_TRY(push_index_range(job, i));
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[input])));
     return regroup_add(job, "sort", input, "frame.sort_in_place", &job->out[i]);
 }
@@ -103,6 +92,11 @@ static const struct row_operator set_index_operator = {
     .explain = explain_set_index,
 };
 
+bool sets_index(const struct regroup *regroup)
+{
+    return regroup->operator== & set_index_operator;
+}
+
 bool only_sets_index(const struct regroup *regroup)
 {
     return regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_ONLY;
@@ -127,58 +121,27 @@ const int64_t *set_index_first_pieces(const struct rowset *rows)
     return has_pieces ? regroup->numbers + 1 : NULL;
 }
 
-/* Persisted rows and operators of several inputs may come from a set_index(), too. */
-bool may_exceed_divisions(const struct rowset *rows)
-{
-    while (rows->kind != ROWS_SOURCE) {
-        const struct regroup *regroup = rows->regroup;
-        if (regroup && (regroup->operator== & set_index_operator || regroup->ninputs != 1))
-            return true;
-        rows = regroup ? regroup->inputs[0]->rows : rows->left;
-        if (!rows)
-            return false;
-    }
-    return source_is_persisted(rows->source);
-}
-
 /* ---- building ---- */
 
-static dk_status hash_divisions(const dk_table *divisions, int64_t *out)
+/* The mode, then the partitions that stay, and then the estimated rows of each partition.
+ * `numbers` has room for two a partition and one more. */
+static size_t number_plan(const struct label_plan *plan, int64_t *numbers)
 {
-    struct writer bytes;
-    writer_init(&bytes, divisions->memory);
-    dk_status status = table_put_whole(&bytes, divisions);
-    struct token token = token_of(bytes.bytes.data, bytes.bytes.count);
-    out[0] = (int64_t)token.hi;
-    out[1] = (int64_t)token.lo;
-    writer_deinit(&bytes);
-    return status;
-}
-
-/* Tells the operator's uses apart: the mode, then the partitions that stay, or a hash of the
- * divisions, which those that were given need, and then the estimated rows of each partition.
- * `numbers` has room for two a partition and three more. */
-static dk_status number_plan(const struct label_plan *plan, int64_t *numbers, size_t *count)
-{
-    *count = 0;
-    numbers[(*count)++] = plan->mode;
+    size_t count = 0;
+    numbers[count++] = plan->mode;
     for (int32_t i = 0; plan->mode == LABEL_IN_PLACE && i < plan->npartitions; i++)
-        numbers[(*count)++] = plan->kept[i];
-    if (plan->mode == LABEL_EXCHANGE) {
-        DK_TRY(hash_divisions(plan->divisions, numbers + *count));
-        *count += 2;
-    }
+        numbers[count++] = plan->kept[i];
     for (int32_t i = 0; plan->nrows && i < plan->npartitions; i++)
-        numbers[(*count)++] = plan->nrows[i];
-    return DK_OK;
+        numbers[count++] = plan->nrows[i];
+    return count;
 }
 
 /* `left`: the rows that the result is beside, or NULL. */
 static dk_frame labelled(dk_frame frame, const struct col *labels, const char *name,
                          const struct label_plan *plan, const struct rowset *left, int64_t *numbers)
 {
-    size_t nnumbers = 0;
-    if (number_plan(plan, numbers, &nnumbers) != DK_OK)
+    struct divisions_name divisions;
+    if (plan->divisions && name_divisions(plan->divisions, &divisions) != DK_OK)
         return frame_nomem(frame.dk);
     dk_frame input = regroup_input(frame, &labels, 1);
     if (input.expression->error)
@@ -189,7 +152,8 @@ static dk_frame labelled(dk_frame frame, const struct col *labels, const char *n
         .ninputs = 1,
         .nkeys = 1,
         .numbers = numbers,
-        .nnumbers = nnumbers,
+        .nnumbers = number_plan(plan, numbers),
+        .text = plan->divisions ? divisions.text : NULL,
     };
     struct rowset wanted = {
         .npartitions = plan->npartitions,
@@ -207,7 +171,7 @@ dk_frame relabel_rows(dk_frame frame, dk_frame labels)
 {
     struct label_plan plan = {.mode = LABEL_ONLY,
                               .npartitions = frame.expression->rows->npartitions};
-    int64_t numbers[3];
+    int64_t numbers[1];
     if (labels.expression->error)
         return labels;
     return labelled(frame, labels.expression->columns[0], labels.expression->names[0], &plan,
@@ -242,7 +206,7 @@ static dk_frame set_index(dk_frame frame, dk_frame labels, const dk_set_index_op
     struct label_plan plan = {.kept = memory_alloc(memory, n * sizeof(int32_t))};
     dk_error err = {0};
     dk_status status = plan.kept ? make_plan(labels, options, &plan, &err) : error_nomem(&err);
-    size_t nbytes = (2 * (size_t)plan.npartitions + 3) * sizeof(int64_t);
+    size_t nbytes = (2 * (size_t)plan.npartitions + 1) * sizeof(int64_t);
     int64_t *numbers = status == DK_OK ? memory_alloc(memory, nbytes) : NULL;
     if (status == DK_OK && !numbers)
         status = error_nomem(&err);

@@ -14,17 +14,13 @@ enum label_mode {
     LABEL_PIECES
 };
 
-/* Whether the operator is a set_index() that moves no row. */
+/* Whether the operator is a set_index(), and one that moves no row. */
+bool sets_index(const struct regroup *regroup);
 bool only_sets_index(const struct regroup *regroup);
 /* About how many rows each partition has, if `rows` are those of a set_index() that does not depend
  * on the partitions of its input; else NULL. */
 const int64_t *set_index_estimates(const struct rowset *rows);
 /* Those numbers of LABEL_PIECES; NULL: the rows are something else. */
 const int64_t *set_index_first_pieces(const struct rowset *rows);
-
-/* Whether the first partition may have index values before the first division, or the last one
- * after the last. set_index() takes its divisions from an earlier run, and its keys may differ from
- * run to run. */
-bool may_exceed_divisions(const struct rowset *rows);
 
 #endif

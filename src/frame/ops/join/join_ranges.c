@@ -3,8 +3,8 @@
 #include "column/kernels/sort/ordering.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/loc.h"
-#include "frame/ops/index/set_index.h"
 #include "frame/ops/join/merge.h"
 #include "frame/ops/tasks.h"
 

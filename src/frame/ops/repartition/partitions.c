@@ -9,7 +9,7 @@
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
-#include "frame/ops/operator.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/expr/unset.h"
 
 static dk_status take_partitions(struct regroup_job *job)
@@ -85,11 +85,15 @@ static dk_frame partitions_of(dk_frame frame, const int32_t *numbers, size_t cou
         .index_name = expression->rows->index_name,
         .regroup = &regroup,
     };
+    struct divisions_name name;
     dk_status status = DK_OK;
-    if (divisions)
-        wanted.table = dk_table_ref(divisions);
-    else
+    if (divisions) {
+        status = name_divisions(divisions, &name);
+        regroup.text = name.text;
+        wanted.table = status == DK_OK ? dk_table_ref(divisions) : NULL;
+    } else {
         status = find_divisions(frame, wide, count, &wanted.table);
+    }
     dk_frame result =
         status == DK_OK ? regroup_frame(frame.dk, &wanted, expression) : frame_nomem(frame.dk);
     memory_free(frame.dk->memory, wide, nbytes);
@@ -126,26 +130,36 @@ static dk_frame divided(dk_frame frame, dk_table *divisions)
     return result;
 }
 
+static dk_frame with_divisions(dk_frame frame, dk_table *divisions, bool checks)
+{
+    const struct dk_expression *expression = frame.expression;
+    if (expression->error)
+        return frame;
+    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
+        return frame_fail(frame.dk, DK_EINVAL, "only frames and series have divisions");
+    int32_t count = expression->rows->npartitions;
+    if (divisions->ncolumns != 1 || divisions->nrows != (int64_t)count + 1)
+        return frame_fail(frame.dk, DK_EINVAL, "divisions: %d partitions need %d values, not %lld",
+                          count, count + 1, (long long)divisions->nrows);
+    const struct view *labels = &divisions->columns[0]->view;
+    if (labels->type != type_plain(expression->rows->index_type))
+        return frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the index is %s",
+                       dk_type_name(labels->type), dk_type_name(expression->rows->index_type));
+    if (view_count_missing(labels) || !view_ascends(labels))
+        return frame_fail(frame.dk, DK_EINVAL, "divisions must be in ascending order");
+    return checks ? check_divisions(frame, divisions) : divided(frame, divisions);
+}
+
 dk_frame dk_with_divisions(dk_frame frame, dk_table *divisions)
 {
     NEED_FRAMES(frame);
-    const struct dk_expression *expression = frame.expression;
     building_begin(frame.dk);
-    if (expression->error)
-        return hand_out(frame);
-    if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
-        return hand_out(frame_fail(frame.dk, DK_EINVAL, "only frames and series have divisions"));
-    if (divisions->ncolumns != 1 || divisions->nrows != (int64_t)expression->rows->npartitions + 1)
-        return hand_out(frame_fail(frame.dk, DK_EINVAL,
-                                   "divisions: %d partitions need %d values, not %lld",
-                                   expression->rows->npartitions, expression->rows->npartitions + 1,
-                                   (long long)divisions->nrows));
-    const struct view *labels = &divisions->columns[0]->view;
-    if (labels->type != type_plain(expression->rows->index_type))
-        return hand_out(
-            frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the index is %s",
-                       dk_type_name(labels->type), dk_type_name(expression->rows->index_type)));
-    if (view_count_missing(labels) || !view_ascends(labels))
-        return hand_out(frame_fail(frame.dk, DK_EINVAL, "divisions must be in ascending order"));
-    return hand_out(divided(frame, divisions));
+    return hand_out(with_divisions(frame, divisions, false));
+}
+
+dk_frame dk_with_checked_divisions(dk_frame frame, dk_table *divisions)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    return hand_out(with_divisions(frame, divisions, true));
 }

@@ -1,6 +1,7 @@
 /* What the tasks of an exchange do before rows move: facts, bounds; and sorting a partition. */
 #include "frame/ops/shuffle/exchange.h"
 #include "column/parallel_tables.h"
+#include "frame/ops/index/check_divisions.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/shuffle/facts.h"
 #include "frame/ops/tasks.h"
@@ -112,46 +113,19 @@ dk_status sort_partition(dk_task *task, const dk_value *args, size_t nargs, dk_v
 
 /* ---- frame.sort_in_place() ---- */
 
-static bool is_division(dk_value value)
-{
-    return value.kind == DK_KIND_NULL ||
-           (has_keys(value, &label_ordering) && value.as.table->nrows == 1);
-}
-
-/* 0 if they cannot be compared: the codes of categories differ from partition to partition. */
-static int compare_with_division(struct column *index, int64_t row, dk_value division)
-{
-    if (division.kind == DK_KIND_NULL || index->dictionary ||
-        division.as.table->columns[0]->view.type != index->view.type)
-        return 0;
-    return ordering_compare(&label_ordering, &index, row, division.as.table->columns, 0);
-}
-
-/* Missing values are last. */
-static bool is_between(const dk_table *sorted, dk_value lower, dk_value upper)
-{
-    int64_t count = sorted->index ? sorted->nrows - view_count_missing(&sorted->index->view) : 0;
-    return !count || (compare_with_division(sorted->index, 0, lower) >= 0 &&
-                      compare_with_division(sorted->index, count - 1, upper) <= 0);
-}
-
 dk_status sort_in_place(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err)
 {
     dk_table *sorted = NULL;
-    if (nargs != 3 || !is_division(args[0]) || !is_division(args[1]) ||
-        !has_keys(args[2], &label_ordering))
+    if (nargs != 3 || !is_index_range(args) || !has_keys(args[2], &label_ordering))
         return task_wrong_arguments("frame.sort_in_place", err);
     const struct table_rows whole = {.table = args[2].as.table, .nrows = args[2].as.table->nrows};
     const struct parallel parallel = task_parallel(task, SIBLINGS_UNKNOWN);
     DK_TRY(sort_rows_in_parallel(&label_ordering, &parallel, &whole, 1, SORTED_KEY, &sorted, err));
-    if (!is_between(sorted, args[0], args[1])) {
+    dk_status status = check_index_range(args, sorted, err);
+    if (status == DK_OK)
+        *result = dk_value_table(sorted);
+    else
         dk_table_unref(sorted);
-        return error_set(err, DK_EINVAL,
-                         "set_index: the keys have changed since the divisions were computed, as "
-                         "timestamps, random numbers or rewritten files do: call persist() before "
-                         "set_index()");
-    }
-    *result = dk_value_table(sorted);
-    return DK_OK;
+    return status;
 }
