@@ -23,7 +23,8 @@ struct ArrowArrayStream {
 #endif
 
 /* Exports a frame or series as a stream. Its batches are the partitions that have rows, in their
- * order, as dk_table_to_arrow() exports them. An unnamed integer index that only counts the rows is
+ * order, as dk_table_to_arrow() exports them. A partition of more than 64 MB, or than a 64th of the
+ * memory budget, comes in several batches. An unnamed integer index that only counts the rows is
  * left out. To find that out, the beginning of an index that files store is read here. If a
  * function or a later file then gives other index values, `get_next` warns that they are left out.
  *

@@ -1,6 +1,9 @@
 #include "frame/batches.h"
 
+#include <math.h>
+
 #include "column/nullable.h"
+#include "column/table.h"
 #include "frame/digest.h"
 #include "frame/expr/logical.h"
 #include "frame/persisted.h"
@@ -11,6 +14,10 @@
 #define WINDOW_NBYTES         (INT64_C(64) << 20)
 #define WINDOW_BUDGET_PART    8
 #define PARTITIONS_PER_THREAD 16
+/* Pieces may be empty or full in any order, so their window allows for full ones. */
+#define PIECES_BUDGET_PART 4
+/* The size of a table includes its dictionaries, which slices share. */
+#define BATCH_ROWS_MIN 1024
 
 void batches_init(struct batches *batches, dk_frame frame)
 {
@@ -34,15 +41,24 @@ void batches_deinit(struct batches *batches)
 
 /* ---- planning ---- */
 
+static void limit_window_of_pieces(struct batches *batches, struct plan_target *target)
+{
+    double most = target_worker_nbytes(target) / PIECES_BUDGET_PART / target_task_nbytes(target);
+    batches->most_window = (size_t)fmin((double)batches->most_window, ceil(most));
+}
+
 static dk_status plan_partitions(struct batches *batches, const dk_get_options *run, dk_error *err)
 {
     struct job job;
     dk_status status =
-        job_init(&job, &batches->frame, 1, (struct wanted_rows){.run = run}, batches->get, err);
+        job_init(&job, &batches->frame, 1, (struct wanted_rows){.run = run, .is_streamed = true},
+                 batches->get, err);
     if (status == DK_OK) {
         const struct pass *pass = lowering_pass(&job.lowering, job.places[0].pass);
         batches->sink = job.places[0].sink;
         batches->npartitions = pass->tasks.count;
+        if (job_npartitions(&job, 0) > batches->frame.expression->rows->npartitions)
+            limit_window_of_pieces(batches, &job.lowering.target);
         status = graph_cursor_init(&batches->cursor, job.graph, pass->tasks.data, pass->tasks.count,
                                    err);
         job.graph = NULL;
@@ -77,10 +93,13 @@ static dk_status begin_batches(struct batches *batches, const dk_compute_options
 {
     const dk_get_options *run = options ? &options->run : NULL;
     DK_TRY(job_get(batches->frame.dk, options, &batches->get));
-    const struct plan_target target = plan_target_of(batches->frame.dk, batches->get, run);
+    struct plan_target target = plan_target_of(batches->frame.dk, batches->get, run);
+    target.is_streamed = true;
+    batches->batch_nbytes = (int64_t)target_task_nbytes(&target);
     batches->has_begun = true;
     batches->nthreads = batches->get == dk_get_sync ? 1 : target_nthreads(&target);
     batches->window = (size_t)batches->nthreads;
+    batches->most_window = PARTITIONS_PER_THREAD * batches->window;
     if (!target.is_cluster)
         return plan_partitions(batches, run, options ? options->error : NULL);
     DK_TRY(dk_persist(&batches->frame, 1, options, &batches->persisted));
@@ -152,7 +171,7 @@ static void choose_window(struct batches *batches)
     size_t nthreads = (size_t)batches->nthreads;
     for (size_t i = 0; i < batches->ready.count; i++)
         nbytes += dk_value_nbytes(((const dk_value *)batches->ready.data)[i]);
-    if (nbytes <= most / 2 && batches->window < PARTITIONS_PER_THREAD * nthreads)
+    if (nbytes <= most / 2 && batches->window < batches->most_window)
         batches->window *= 2;
     else if (nbytes > most)
         batches->window = nthreads;
@@ -161,7 +180,8 @@ static void choose_window(struct batches *batches)
 static dk_status compute_window(struct batches *batches, const dk_compute_options *options)
 {
     size_t left = batches->npartitions - batches->ncomputed;
-    size_t count = left < batches->window ? left : batches->window;
+    size_t count = batches->window < batches->most_window ? batches->window : batches->most_window;
+    count = left < count ? left : count;
     batches->ready.count = batches->ntaken = 0;
     if (vector_reserve(&batches->ready, count) != DK_OK)
         return error_nomem(options ? options->error : NULL);
@@ -172,20 +192,39 @@ static dk_status compute_window(struct batches *batches, const dk_compute_option
     return DK_OK;
 }
 
+/* The next rows of the partition whose turn it is. */
+static dk_status take_batch(struct batches *batches, dk_table **out)
+{
+    dk_value value = ((dk_value *)batches->ready.data)[batches->ntaken];
+    dk_table *table = value.as.table;
+    int64_t nbatches = dk_value_nbytes(value) / batches->batch_nbytes + 1;
+    int64_t nrows = table->nrows / nbatches + 1, left = table->nrows - batches->next_row;
+    nrows = nrows < BATCH_ROWS_MIN ? BATCH_ROWS_MIN : nrows;
+    nrows = left < nrows ? left : nrows;
+    if (nrows && nrows == table->nrows)
+        *out = dk_table_ref(table);
+    else if (nrows)
+        DK_TRY(table_slice(table, batches->next_row, nrows, out));
+    batches->next_row += nrows;
+    if (nrows == left) {
+        dk_table_unref(table);
+        batches->ntaken++;
+        batches->next_row = 0;
+    }
+    return DK_OK;
+}
+
 dk_status batches_next(struct batches *batches, const dk_compute_options *options, dk_table **out)
 {
     *out = NULL;
     if (!batches->has_begun)
         DK_TRY(begin_batches(batches, options));
-    while (batches->ntaken < batches->ready.count || batches->ncomputed < batches->npartitions) {
+    while (!*out &&
+           (batches->ntaken < batches->ready.count || batches->ncomputed < batches->npartitions)) {
         if (batches->ntaken == batches->ready.count)
             DK_TRY(compute_window(batches, options));
-        dk_table *table = ((dk_value *)batches->ready.data)[batches->ntaken++].as.table;
-        if (table->nrows) {
-            *out = table;
-            return DK_OK;
-        }
-        dk_table_unref(table);
+        if (take_batch(batches, out) != DK_OK)
+            return error_nomem(options ? options->error : NULL);
     }
     return DK_OK;
 }

@@ -1,4 +1,5 @@
-/* The rows of a frame as a sequence of tables, which are computed when they are asked for. */
+/* The rows of a frame as a sequence of tables of bounded size, which are computed when they are
+ * asked for. */
 #ifndef FRAME_BATCHES_H
 #define FRAME_BATCHES_H
 
@@ -18,9 +19,12 @@ struct batches {
     int64_t first_digest;
     size_t npartitions;
     size_t ncomputed;
-    size_t window;       /* how many partitions to compute next */
-    struct vector ready; /* dk_value: those of the last window */
-    size_t ntaken;       /* of these */
+    size_t window; /* how many partitions to compute next */
+    size_t most_window;
+    int64_t batch_nbytes; /* a larger partition is handed out in slices */
+    struct vector ready;  /* dk_value: those of the last window */
+    size_t ntaken;        /* of these */
+    int64_t next_row;     /* of the next one */
 };
 
 /* Holds the frame, which is a good frame or series. */

@@ -98,26 +98,17 @@ static bool partitions_count_rows(const struct source *source)
     return counts;
 }
 
-/* Later partitions would not begin with 0. */
-static bool selects_first_partitions(const struct regroup *regroup, int32_t npartitions)
-{
-    for (int32_t i = 0; i < npartitions; i++)
-        if ((size_t)i >= regroup->nnumbers || regroup->numbers[i] != i)
-            return false;
-    return true;
-}
-
 static bool operator_keeps_labels(const struct rowset *rows)
 {
     enum operator_kind kind = operator_kind_of(rows);
     const char *name = rows->regroup->operator->name;
     if (strcmp(name, "set_index") == 0)
         return false;
-    if (chooses_partitions(rows))
-        return selects_first_partitions(rows->regroup, rows->npartitions);
-    return rows->is_beside || checks_divisions(rows) || kind == OPERATOR_CONCAT || kind == OPERATOR_MATERIALIZE ||
-           kind == OPERATOR_LIMIT || strcmp(name, "repartition") == 0 ||
-           strcmp(name, "pieces") == 0;
+    if (chooses_partitions(rows)) /* later ones would not begin with 0 */
+        return chooses_first_partitions(rows);
+    return rows->is_beside || checks_divisions(rows) || kind == OPERATOR_CONCAT ||
+           kind == OPERATOR_MATERIALIZE || kind == OPERATOR_LIMIT ||
+           strcmp(name, "repartition") == 0 || strcmp(name, "pieces") == 0;
 }
 
 /* from_map() and from_delayed() map partitions of one row each. Without `meta`, their example is

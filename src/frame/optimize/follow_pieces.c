@@ -102,7 +102,7 @@ void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_pla
 
 /* ---- joins by divisions ---- */
 
-static bool has_large_partition(struct dag *dag, const struct rowset *rows)
+bool has_large_partition(struct dag *dag, const struct rowset *rows)
 {
     rows = rows_before_filters(rows);
     const int64_t *nrows = set_index_estimates(rows);

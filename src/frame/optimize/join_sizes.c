@@ -1,6 +1,7 @@
-/* How many tasks the output of a join gets on workers with memory limits. Keys that repeat on both
- * sides multiply rows, and statistics seldom show that. So a join that may multiply rows gets a few
- * tasks for each thread, as do the shuffles after it. These divide the real rows among them. */
+/* How many tasks the output of a join gets. Keys that repeat on both sides multiply rows, and
+ * statistics seldom show that. So on workers with memory limits and in a stream, a join that may
+ * multiply rows gets spare tasks, as do the shuffles after it. These divide the real rows among
+ * them. */
 #include <math.h>
 
 #include "column/kernels/join/join_table.h"
@@ -19,7 +20,8 @@
 
 #define TASKS_PER_THREAD 4
 /* A join that needs more is taken for a mistake, which its tasks refuse before they fill disks. */
-#define JOIN_TASKS_MAX 65536
+#define JOIN_TASKS_MAX       65536
+#define LOCAL_JOIN_TASKS_MAX 1024
 /* A hash table of so many keys takes about a millisecond. */
 #define FEW_KEYS 131072
 /* A primary key has at least one of so many integers in its range. */
@@ -152,6 +154,37 @@ static bool is_held(struct dag *dag, const struct rowset *rows)
     return false;
 }
 
+/* ---- rows that end in one table ---- */
+
+static bool has_all_rows_of(const struct rowset *rows, const struct rowset *joined)
+{
+    while (rows && rows != joined && rows->kind != ROWS_FILTER) {
+        enum operator_kind kind = operator_kind_of(rows);
+        for (int32_t i = 1; kind == OPERATOR_CONCAT && i < rowset_ninputs(rows); i++)
+            if (has_all_rows_of(rowset_input(rows, i), joined))
+                return true;
+        if (kind == OPERATOR_JOIN)
+            rows = rowset_input(rows, join_of(rows->regroup).probe);
+        else
+            rows = kind == OPERATOR_SORT || kind == OPERATOR_CONCAT ? rowset_input(rows, 0)
+                                                                    : followed_rows(rows);
+    }
+    return rows == joined;
+}
+
+/* Pieces save nothing then, and would hide from the join that its rows cannot fit. */
+static bool is_gathered_locally(const struct dag *dag, const struct rowset *joined)
+{
+    for (size_t i = 0; i < dag->nroots && !dag->target->is_cluster && !dag->target->is_streamed;
+         i++) {
+        const struct plan_root *root = &dag->roots[i];
+        if (!(root->required & REQUIRES_PARTITIONS) && !root->limit &&
+            has_all_rows_of(root->frame->rows, joined))
+            return true;
+    }
+    return false;
+}
+
 /* ---- the rule ---- */
 
 static double width_of_output(const struct dag_node *node)
@@ -182,24 +215,29 @@ static double count_pairs(struct dag *dag, const struct rowset *joined)
     return bound_rows(dag, rowset_input(joined, 0)) * bound_rows(dag, rowset_input(joined, 1));
 }
 
-static bool may_exceed_workers(struct dag *dag, const struct dag_node *node)
+static bool may_need_pieces(struct dag *dag, const struct dag_node *node)
 {
     const struct rowset *rows = node->rows;
     if (operator_kind_of(rows) != OPERATOR_JOIN || !join_has_matches(rows->regroup))
         return false;
+    if (!dag->target->is_cluster && (is_gathered_locally(dag, rows) || !is_held(dag, rows)))
+        return false;
     double nbytes = count_pairs(dag, rows) * width_of_output(node);
-    return nbytes > SHUFFLED_TASKS_MIN * TARGET_SMALL_NBYTES &&
-           target_shape(dag->target)->worker_nbytes;
+    return nbytes > SHUFFLED_TASKS_MIN * TARGET_SMALL_NBYTES && target_makes_pieces(dag->target);
 }
 
-/* For rows that no statistic shows. */
+/* For rows that no statistic shows. Counting matches takes a second hash table, so a local plan
+ * lets its partitions spill instead, unless it is a stream. */
 static double count_spare_tasks(struct dag *dag, const struct dag_node *node)
 {
     const struct regroup *regroup = node->rows->regroup;
-    if (!(regroup->join.is_shuffled || is_held(dag, node->rows)) ||
+    double count = dag->target->is_streamed
+                       ? SPARE_PIECES_MAX
+                       : (double)TASKS_PER_THREAD * target_shape(dag->target)->nthreads;
+    if (count < 1 || !(regroup->join.is_shuffled || is_held(dag, node->rows)) ||
         join_keys_look_unique(dag, regroup, 0) || join_keys_look_unique(dag, regroup, 1))
         return 0;
-    return fmin((double)TASKS_PER_THREAD * target_shape(dag->target)->nthreads, SPARE_PIECES_MAX);
+    return fmin(count, SPARE_PIECES_MAX);
 }
 
 /* A broadcast join counts matches in a hash table of its own, which costs too much for a small
@@ -231,7 +269,8 @@ static void size_join(struct dag *dag, struct dag_node *node)
     struct join_output *output = dag_alloc(dag, sizeof(*output));
     double task_rows = ceil(target_task_nbytes(dag->target) / find_widest_use(dag, node));
     double nrows = estimate_multiplied_rows(dag, node->rows->regroup);
-    if (!output || nrows > JOIN_TASKS_MAX * task_rows)
+    bool has_one_disk = !dag->target->is_cluster && !dag->target->is_streamed;
+    if (!output || nrows > (has_one_disk ? LOCAL_JOIN_TASKS_MAX : JOIN_TASKS_MAX) * task_rows)
         return;
     double spare = fmin(count_spare_tasks(dag, node), count_pairs(dag, node->rows) / task_rows);
     double ntasks = ceil(fmax(nrows / task_rows, spare));
@@ -241,12 +280,13 @@ static void size_join(struct dag *dag, struct dag_node *node)
         output->ntasks = (int32_t)ntasks;
         output->may_spread = can_spread(dag, node->rows, output);
     }
-    edit_replace(dag, node, replace_by_sized_join, output);
+    if (dag->target->is_cluster || output->may_spread)
+        edit_replace(dag, node, replace_by_sized_join, output);
 }
 
 void rule_join_sizes(struct dag *dag)
 {
-    for (size_t i = 0; dag->target->is_cluster && i < dag->nodes.count; i++)
-        if (may_exceed_workers(dag, dag_node_at(dag, i)))
+    for (size_t i = 0; i < dag->nodes.count; i++)
+        if (may_need_pieces(dag, dag_node_at(dag, i)))
             size_join(dag, dag_node_at(dag, i));
 }

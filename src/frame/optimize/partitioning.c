@@ -156,7 +156,7 @@ static const struct rowset *replace_groups(struct dag *dag, struct dag_node *nod
 
 bool needs_pieces(struct dag *dag, int32_t ntasks)
 {
-    return ntasks >= SHUFFLED_TASKS_MIN && target_shape(dag->target)->worker_nbytes;
+    return ntasks >= SHUFFLED_TASKS_MIN && target_makes_pieces(dag->target);
 }
 
 static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node, int32_t ninputs)
@@ -172,7 +172,7 @@ static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node,
 static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     int32_t ninputs = count_planned_partitions(dag, node, 0);
-    if (!groups_can_be_shuffled(dag, node))
+    if (!dag->target->is_cluster || !groups_can_be_shuffled(dag, node))
         return;
     double nbytes = nbytes_of_partials(dag, node, ninputs);
     bool is_large = ninputs > 1 && count_tasks(dag, nbytes, ninputs) >= SHUFFLED_TASKS_MIN;
@@ -267,7 +267,7 @@ static void plan_reduction(struct dag *dag, struct dag_node *node, struct partit
     bool has_quantile = false;
     for (int32_t i = 0; i < node->aggregates.count; i++)
         has_quantile |= is_sortable_quantile(dag, node->aggregates.items[i]);
-    if (has_quantile)
+    if (has_quantile && dag->target->is_cluster)
         plan->nbuckets =
             count_tasks_for_values(dag, node->rows->left, count_planned_partitions(dag, node, 0));
     if (plan->nbuckets)
@@ -295,7 +295,7 @@ static int32_t count_distinct_buckets(struct dag *dag, const struct dag_node *no
     double ndistinct = ninputs;
     for (int32_t i = 0; i < regroup->nkeys; i++)
         ndistinct *= estimate_column(dag, input->columns[i]).ndistinct;
-    if (has_one_categorical_key(regroup))
+    if (!dag->target->is_cluster || has_one_categorical_key(regroup))
         return 0;
     double width = used_width(dag, input) + 2 * sizeof(int64_t);
     double nbytes = width * at_most(estimate_rows(dag, input->rows), ndistinct);
@@ -374,7 +374,7 @@ static bool has_many_small_partitions(struct dag *dag, const struct regroup *reg
             return false;
         npartitions += scan->npartitions;
     }
-    return npartitions >= MANY_PARTITIONS;
+    return dag->target->is_cluster && npartitions >= MANY_PARTITIONS;
 }
 
 static void plan_rereading(struct dag *dag, struct dag_node *node)
@@ -498,7 +498,8 @@ static void plan_follower(struct dag *dag, struct dag_node *node, struct partiti
         edit_replace(dag, node, replace_count, plan);
     if (operator== & duplicated_operator)
         plan_duplicated(dag, node, plan);
-    else if (operator== & gather_windows_operator || operator== & by_group_operator)
+    else if (dag->target->is_cluster &&
+             (operator== & gather_windows_operator || operator== & by_group_operator))
         plan_group_windows(dag, node);
 }
 
@@ -563,10 +564,21 @@ static struct partition_plan *plan_of(struct dag *dag, const struct rowset *rows
     return plan;
 }
 
+/* A local plan keeps its partitions unless one of its operators can begin pieces. */
+static bool may_change_partitions(struct dag *dag)
+{
+    bool may = dag->target->is_cluster;
+    for (size_t i = 0; i < dag->nodes.count && !may; i++) {
+        const struct rowset *rows = dag_node_at(dag, i)->rows;
+        may = join_may_spread(rows) || (may_be_pieces(rows) && has_large_partition(dag, rows));
+    }
+    return may;
+}
+
 void rule_partitioning(struct dag *dag)
 {
     struct partition_plan *plans =
-        dag->target->is_cluster ? dag_alloc(dag, dag->nodes.count * sizeof(*plans)) : NULL;
+        may_change_partitions(dag) ? dag_alloc(dag, dag->nodes.count * sizeof(*plans)) : NULL;
     if (!plans)
         return;
     for (size_t i = 0; i < dag->nodes.count; i++)

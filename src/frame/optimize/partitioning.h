@@ -1,11 +1,12 @@
-/* How the operators of a plan for a cluster are spread over tasks. */
+/* How the operators of a plan are spread over tasks. */
 #ifndef FRAME_OPTIMIZE_PARTITIONING_H
 #define FRAME_OPTIMIZE_PARTITIONING_H
 
 #include "frame/optimize/dag.h"
 
-/* Shuffles groups and distinct rows that are too many for one task, and gives results as many
- * partitions as they need, where nobody observes how many they have. (partitioning.c) */
+/* Gives results as many partitions or pieces as they need, where nobody observes how many they
+ * have. On a cluster it also shuffles groups and distinct rows that are too many for one task; the
+ * local operators for those divide their work themselves. (partitioning.c) */
 void rule_partitioning(struct dag *dag);
 
 /* How many tasks `nbytes` need. Of an unknown size, each of `ninputs` partitions has fitted one. */
@@ -105,6 +106,8 @@ const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
  * `count` numbers, and keeps the first `nkept`. */
 struct regroup *change_operator(struct dag *dag, struct dag_node *node, size_t nkept, size_t count,
                                 int64_t **numbers);
+/* Whether the rows follow persisted pieces, or a set_index() with a partition that needs some. */
+bool has_large_partition(struct dag *dag, const struct rowset *rows);
 /* The rows have set_index_estimates(). */
 void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 /* Whether each partition of the rows is still some partitions after this rule. */

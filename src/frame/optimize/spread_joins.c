@@ -25,8 +25,9 @@ bool join_has_matches(const struct regroup *regroup)
 
 bool join_multiplies_rows(struct dag *dag, const struct rowset *joined)
 {
-    if (!dag->target->is_cluster || !target_shape(dag->target)->worker_nbytes ||
-        !join_has_matches(joined->regroup))
+    if (!dag->target->is_cluster)
+        return join_may_spread(joined);
+    if (!target_makes_pieces(dag->target) || !join_has_matches(joined->regroup))
         return false;
     int32_t side = join_of(joined->regroup).probe;
     const struct rowset *probe = rowset_input(joined, side), *build = rowset_input(joined, !side);

@@ -1,11 +1,11 @@
 #include "frame/plan/job.h"
 
-#include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/shuffle/restore_order.h"
+#include "frame/plan/limits.h"
 #include "frame/plan/prefetch.h"
 #include "frame/plan/task_estimates.h"
 #include "frame/write/guard.h"
@@ -54,43 +54,6 @@ static dk_status add_roots(struct job *job, struct vector *places)
                 add_root(job, places, call->lazy[k], (struct wanted_rows){0}, &calls[i].places[k]));
     }
     return DK_OK;
-}
-
-static void limit_pass(struct pass *pass, int64_t nrows, int32_t npartitions)
-{
-    pass->program->limit = nrows ? (int32_t)nrows : 1;
-    if (npartitions < pass->npartitions)
-        pass->npartitions = npartitions;
-}
-
-/* A limit of some partitions also ends the pass that yields all of them. */
-static void limit_chosen_partitions(struct lowering *lowering, const struct rowset *rows,
-                                    int64_t nrows)
-{
-    const struct regrouping *regroupings = lowering->regroupings.data;
-    for (size_t i = 0; chooses_partitions(rows) && i < lowering->regroupings.count; i++) {
-        if (regroupings[i].rows != rows)
-            continue;
-        struct pass *pass = lowering_pass(lowering, regroupings[i].inputs[0].pass);
-        if (pass->program->sinks.count == 1)
-            limit_pass(pass, nrows, INT32_MAX);
-    }
-}
-
-/* A pass that has other sinks, too, goes on to its end. */
-static void push_limits(struct lowering *lowering)
-{
-    const struct regrouping *regroupings = lowering->regroupings.data;
-    for (size_t i = 0; i < lowering->regroupings.count; i++) {
-        const struct regroup *regroup = regroupings[i].rows->regroup;
-        if (regroup->operator->kind != OPERATOR_LIMIT || !regroup->limit.stops_early)
-            continue;
-        struct pass *pass = lowering_pass(lowering, regroupings[i].inputs[0].pass);
-        if (pass->program->sinks.count != 1)
-            continue;
-        limit_pass(pass, regroup->limit.nrows, regroup->limit.npartitions);
-        limit_chosen_partitions(lowering, regroup->inputs[0]->rows, regroup->limit.nrows);
-    }
 }
 
 /* All roots are optimized and lowered together, so that they share their passes. */
@@ -143,6 +106,7 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
     job->lowering.target = plan_target_of(dk, get, wanted.run);
     job->lowering.target.stage_mode = wanted.stage_mode;
     job->lowering.target.allows_pieces = wanted.allows_pieces;
+    job->lowering.target.is_streamed = wanted.is_streamed;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));

@@ -15,6 +15,7 @@ struct wanted_rows {
     /* As in struct plan_target: */
     enum stage_mode stage_mode;
     bool allows_pieces;
+    bool is_streamed;
 };
 
 struct job {

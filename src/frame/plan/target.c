@@ -8,6 +8,8 @@
 /* A reducer holds its input in up to four forms, beside the results that its worker keeps. */
 #define TASK_PART       (1.0 / 16)
 #define TASK_NBYTES_MAX 256e6
+/* The pieces of a stream are smaller, as it holds several, and its reader waits for them. */
+#define STREAMED_PART (1.0 / 4)
 /* So few shards move as results of Dask's, which need no files and are recomputed one by one. */
 #define UNSTORED_SHARDS_MAX (16 * 16)
 
@@ -51,6 +53,11 @@ double target_worker_nbytes(struct plan_target *target)
     return nbytes ? (double)nbytes : INFINITY;
 }
 
+bool target_makes_pieces(struct plan_target *target)
+{
+    return !target->is_cluster || target_shape(target)->worker_nbytes;
+}
+
 static double share_of_task(struct plan_target *target)
 {
     int64_t nbytes = target_shape(target)->thread_nbytes;
@@ -60,7 +67,8 @@ static double share_of_task(struct plan_target *target)
 
 double target_task_nbytes(struct plan_target *target)
 {
-    return fmin(share_of_task(target), TASK_NBYTES_MAX);
+    double nbytes = fmin(share_of_task(target), TASK_NBYTES_MAX);
+    return target->is_streamed ? STREAMED_PART * nbytes : nbytes;
 }
 
 double target_most_task_nbytes(struct plan_target *target)

@@ -26,6 +26,7 @@ struct plan_target {
     bool is_cluster; /* results travel, so that a task should get no more than it needs */
     enum stage_mode stage_mode;
     bool allows_pieces; /* for results whose partitions are kept */
+    bool is_streamed;   /* the result is read a few partitions at a time (batches.h) */
     bool is_described;
     struct cluster_shape shape;
 };
@@ -42,7 +43,10 @@ const struct cluster_shape *target_shape(struct plan_target *target);
 bool target_has_directory(struct plan_target *target, int64_t nshards);
 /* The memory of the smallest worker, or else the local budget; INFINITY: there is no limit. */
 double target_worker_nbytes(struct plan_target *target);
-/* How many bytes of input one task of a shuffle should get. */
+/* Whether large partitions are made in pieces. They are not on workers without a limit. */
+bool target_makes_pieces(struct plan_target *target);
+/* How many bytes one task of a shuffle, or one piece, should get. Under a local scheduler that does
+ * not depend on the threads, so neither do the pieces. */
 double target_task_nbytes(struct plan_target *target);
 /* How many it can bear. Above that it pays to divide them. */
 double target_most_task_nbytes(struct plan_target *target);

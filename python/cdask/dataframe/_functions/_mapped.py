@@ -90,7 +90,7 @@ def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str
 
 @_replay.recorded
 def divided(rows: Any, divisions: Any, are_computed: bool = False) -> Any:
-    """The same rows with these divisions. Those that were computed from the rows are checked in later runs.   Errors: ValueError, TypeError."""
+    """The same rows with these divisions, which later runs check if they `are_computed`.   Errors: ValueError, TypeError."""
     table = _arrow.table(plain_labels(pd.Series(list(divisions)).astype(rows._index_type), rows._index_type))
     try:
         return rows._like((_abi.dk_with_checked_divisions if are_computed else _abi.dk_with_divisions)(rows._frame, table))

@@ -83,6 +83,7 @@ static dk_status emit_number_filtered(struct regroup_job *job)
 
 const struct row_operator number_filtered_operator = {
     .name = "number-filtered",
+    .follows_partitions = true,
     .emit = emit_number_filtered,
 };
 

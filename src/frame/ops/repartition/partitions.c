@@ -39,6 +39,14 @@ bool chooses_partitions(const struct rowset *rows)
     return rows->regroup && rows->regroup->operator== & partitions_operator;
 }
 
+bool chooses_first_partitions(const struct rowset *rows)
+{
+    bool chooses = chooses_partitions(rows);
+    for (int32_t i = 0; chooses && i < rows->npartitions; i++)
+        chooses = rows->regroup->numbers[i] == i;
+    return chooses;
+}
+
 /* They are known if the partitions are in order. `numbers` has room for one more. */
 static dk_status find_divisions(dk_frame frame, int64_t *numbers, size_t count, dk_table **out)
 {
@@ -144,7 +152,7 @@ static dk_frame with_divisions(dk_frame frame, dk_table *divisions, bool checks)
     const struct view *labels = &divisions->columns[0]->view;
     if (labels->type != type_plain(expression->rows->index_type))
         return frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the index is %s",
-                       dk_type_name(labels->type), dk_type_name(expression->rows->index_type));
+                          dk_type_name(labels->type), dk_type_name(expression->rows->index_type));
     if (view_count_missing(labels) || !view_ascends(labels))
         return frame_fail(frame.dk, DK_EINVAL, "divisions must be in ascending order");
     return checks ? check_divisions(frame, divisions) : divided(frame, divisions);

@@ -6,5 +6,7 @@
 
 /* Whether the partitions of `rows` are partitions of its input, as they are. */
 bool chooses_partitions(const struct rowset *rows);
+/* Whether they are its first ones, in their order. */
+bool chooses_first_partitions(const struct rowset *rows);
 
 #endif
