@@ -16,7 +16,7 @@ from statistics import geometric_mean
 from typing import Any
 
 from contenders import RESULTS, ROOT, medians
-from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles
+from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles, tpcds
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -88,6 +88,11 @@ def means(results: Results) -> str:
 def tpch(results: Results) -> str:
     return markdown_table(["query", *ENGINES], [[name[1:], *(seconds_and_peak(turns, label) for label in ENGINES)]
                                                 for name, turns in results["tpch"].items()])
+
+
+@table
+def tpcds_means(results: Results) -> str:
+    return markdown_table(tpcds.HEADS, [row for scale in results["tpcds"].items() for row in tpcds.summary(*scale)])
 
 
 @table

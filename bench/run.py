@@ -18,7 +18,7 @@ import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
 from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse, metg,
                   nested, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated,
-                  sorting, tasks)
+                  sorting, tasks, tpcds)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -29,7 +29,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
         "kernels": kernels.measure_kernels, "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
-        "page_views": queries.measure_page_views, "remote": remote.measure_remote,
+        "tpcds": tpcds.measure_tpcds, "page_views": queries.measure_page_views, "remote": remote.measure_remote,
         "parallelism": parallelism.measure_parallelism,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "python_tasks": python_tasks.measure_python_tasks,
@@ -41,7 +41,8 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
-                "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism")
+                "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
+                "tpcds")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
@@ -69,8 +70,9 @@ def parse_arguments():
                         help='which of the questions about groups the row "large" asks (default: %(default)s)')
     parser.add_argument("--scale", type=float, default=10,
                         help='the scale factor of "tpch", and the millions of rows of "page_views" (default: %(default)s)')
+    parser.add_argument("--tpcds-scales", default="1", metavar="N,...", help='of "tpcds" (default: %(default)s)')
     parser.add_argument("--queries", metavar="NAME,...",
-                        help='only these of "tpch", "page_views" and "parallelism", such as q1,q6')
+                        help='only these of "tpch", "page_views" and "parallelism", such as q1,q6, or of "tpcds", such as 14a')
     parser.add_argument("--json", type=Path, metavar="FILE", default=RESULTS,
                         help="every single run, for other tools (default: %(default)s)")
     settings = parser.parse_args()

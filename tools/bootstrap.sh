@@ -154,7 +154,11 @@ docs)
     ;;
 bench)
     install_python bench/requirements-ray.txt build/venv-ray "benchmarks beside Ray are skipped"
+    stamp=build/benchbox/$(sha256sum bench/requirements-tpcds.txt | cut -c1-16).installed
+    [ -e "$stamp" ] || { rm -rf build/benchbox &&
+        install_into build/venv --no-deps --target build/benchbox -r bench/requirements-tpcds.txt && touch "$stamp"; } ||
+        echo "bootstrap: BenchBox could not be installed (build/pip.log): TPC-DS is skipped"
     # So that no peer is timed while Python compiles it. Some packages have files that are no Python.
-    build/venv/bin/python -m compileall -qq -j 0 build/venv build/venv-ray || true
+    build/venv/bin/python -m compileall -qq -j 0 build/venv build/venv-ray build/benchbox || true
     ;;
 esac
