@@ -87,7 +87,7 @@ def has_extension(of: pa.DataType) -> bool:
     """Whether pyarrow makes objects of its own of some values, such as intervals. The library has what they are stored as."""
     if isinstance(of, pa.BaseExtensionType):
         return bool(of.extension_name != "arrow.uuid")
-    return any(has_extension(of.field(i).type) for i in range(of.num_fields))
+    return of.num_fields > 0 and any(has_extension(of.field(i).type) for i in range(of.num_fields))
 
 
 def has_arrow_values(dtype: Any) -> bool:

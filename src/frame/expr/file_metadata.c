@@ -15,7 +15,7 @@ dk_status dk_parquet_schema(dk_context *dk, const char *path, struct ArrowSchema
     if (!dk || !path || !out || !nrows)
         return error_set(err, DK_EINVAL,
                          "parquet_schema: the context, the path, `out` or `nrows` is NULL");
-    DK_TRY(parquet_footer_as_opened(dk->memory, path, &footer, err));
+    DK_TRY(parquet_footer_as_opened(dk->memory, dk->expressions->footers, path, &footer, err));
     *nrows = footer->nrows;
     dk_status status = parquet_export_schema(footer, out);
     parquet_footer_free(footer);

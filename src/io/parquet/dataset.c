@@ -176,8 +176,8 @@ const struct dataset_file *parquet_dataset_last(const struct vector *files, int6
     return last;
 }
 
-static dk_status read_footer(struct memory *memory, const char *path, bool as_opened,
-                             struct parquet_footer **out, dk_error *err)
+static dk_status read_footer(struct memory *memory, struct footer_cache *cache, const char *path,
+                             bool as_opened, struct parquet_footer **out, dk_error *err)
 {
     struct arena arena;
     struct data_file file;
@@ -188,7 +188,7 @@ static dk_status read_footer(struct memory *memory, const char *path, bool as_op
     if (status == DK_OK)
         status = data_file_open(&file, &input, err);
     if (status == DK_OK)
-        status = parquet_footer_read(memory, input, file.nbytes, path, out, err);
+        status = parquet_footer_read_cached(memory, cache, input, file.nbytes, path, out, err);
     fs_input_close(&input);
     arena_deinit(&arena);
     return status;
@@ -197,13 +197,13 @@ static dk_status read_footer(struct memory *memory, const char *path, bool as_op
 dk_status parquet_footer_of(struct memory *memory, const char *path, struct parquet_footer **out,
                             dk_error *err)
 {
-    return read_footer(memory, path, false, out, err);
+    return read_footer(memory, NULL, path, false, out, err);
 }
 
-dk_status parquet_footer_as_opened(struct memory *memory, const char *path,
-                                   struct parquet_footer **out, dk_error *err)
+dk_status parquet_footer_as_opened(struct memory *memory, struct footer_cache *cache,
+                                   const char *path, struct parquet_footer **out, dk_error *err)
 {
-    return read_footer(memory, path, true, out, err);
+    return read_footer(memory, cache, path, true, out, err);
 }
 
 dk_status parquet_find_footer(struct word file, struct word *out, dk_error *err)

@@ -47,9 +47,10 @@ const struct dataset_file *parquet_dataset_last(const struct vector *files, int6
 /* Errors: those of parquet_footer_read(). */
 dk_status parquet_footer_of(struct memory *memory, const char *path, struct parquet_footer **out,
                             dk_error *err) DK_NODISCARD;
-/* The same for the file that data_file_stat_as_opened() finds. */
-dk_status parquet_footer_as_opened(struct memory *memory, const char *path,
-                                   struct parquet_footer **out, dk_error *err) DK_NODISCARD;
+/* The same for the file that data_file_stat_as_opened() finds, through `cache`. */
+dk_status parquet_footer_as_opened(struct memory *memory, struct footer_cache *cache,
+                                   const char *path, struct parquet_footer **out,
+                                   dk_error *err) DK_NODISCARD;
 
 /* The footer in the bytes of a whole file.   Errors: DK_EPARSE. */
 dk_status parquet_find_footer(struct word file, struct word *out, dk_error *err) DK_NODISCARD;

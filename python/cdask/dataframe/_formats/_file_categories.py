@@ -79,10 +79,12 @@ def common_dtype(name: str, batches: dict[str, pa.RecordBatch]) -> pd.Categorica
 
 def with_one_order(rows: Any, schema: pa.Schema, index: list[str], files: list[str], read_first: ReadFirst) -> Any:
     """`rows` of `files`, with the same categories in all partitions where they are ordered."""
+    if len(files) < 2 or not any(map(pa.types.is_dictionary, schema.types)):
+        return rows
     types = {**dict.fromkeys(index[:1], rows._index_type), **dict(zip(rows._names(), rows._types()))}
     names = [field.name for field in schema
              if pa.types.is_dictionary(field.type) and field.type.ordered and types.get(field.name) == "category"]
-    if not names or len(files) < 2:
+    if not names:
         return rows
     batches = {path: batch for path in files if (batch := read_first(path, names)) is not None}
     dtypes = {name: dtype for name in names if (dtype := common_dtype(name, batches)) is not None}

@@ -13,12 +13,19 @@ from .._operations._nested_columns import with_suffix
 from ._file_types import is_foreign
 
 
+def is_complete(schema: pa.Schema, asked: Sequence[str]) -> bool:
+    names = set(schema.names)
+    return len(names) == len(schema) and names.issuperset(asked) and not any(map(pa.types.is_null, schema.types))
+
+
 def united_schema(schemas: Iterable[pa.Schema], asked: Sequence[str] = ()) -> pa.Schema:
     """The columns of the first file, and those in `asked` that only later ones have. `schemas` is consumed only while a
     column is missing or has no type."""
     fields: dict[str, pa.Field] = {}
     notes = None
     for number, schema in enumerate(schemas):
+        if number == 0 and is_complete(schema, asked):
+            return schema
         notes = notes or schema.metadata
         for field in schema:
             if field.name in fields or number == 0 or field.name in asked:
@@ -53,6 +60,8 @@ def extension_objects(stored: pd.Series, of: pa.DataType) -> pd.Series:
 
 def foreign_fields(rows: Any, schema: pa.Schema) -> list[pa.Field]:
     """The columns that are nested, or of an extension type that the library lacks, such as intervals."""
+    if not any(map(_nested.is_kind, rows._kinds())) and not any(map(_nested.has_extension, schema.types)):
+        return []
     types = dict(zip(rows._names(), rows._types()))
     return [field for field in schema if field.name in types and
             (_nested.name_of(types[field.name]) or _nested.has_extension(field.type) and is_foreign(field.type))]

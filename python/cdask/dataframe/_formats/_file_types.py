@@ -94,6 +94,8 @@ def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
     backed = {noted.get("field_name") for noted in notes_of(schema, "columns") if isinstance(noted, dict)
               and isinstance(noted.get("field_name"), str) and str(noted.get("numpy_type")).endswith("[pyarrow]")}
     backed |= set((schema.metadata or {}).get(ARROW_KEYS.encode(), b"").decode(errors="replace").splitlines())
+    if not backed and not any(map(period_of, schema.types)):
+        return rows
     rows = with_marks(rows, [name for name, dtype in zip(rows._names(), rows._types())
                              if name in backed and dtype != "category" and not _logical.is_bytes(dtype)])
     if len(index) == 1 and index[0] in backed and index[0] not in rows.columns:

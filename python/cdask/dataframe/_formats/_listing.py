@@ -37,3 +37,10 @@ def rows_of_partitions(frame: Any) -> list[Rows]:
         path = _abi.dk_frame_partition_file(frame._frame, partition, ctypes.byref(first), ctypes.byref(nrows))
         found.append(Rows(located(os.fsdecode(path)), first.value, nrows.value))
     return found
+
+
+def files_of_partitions(frame: Any) -> list[str]:
+    """The paths of rows_of_partitions(), each once."""
+    unused, handle = ctypes.byref(ctypes.c_int64()), frame._frame
+    paths = dict.fromkeys(_abi.dk_frame_partition_file(handle, i, unused, unused) for i in range(frame.npartitions))
+    return [located(os.fsdecode(path)) for path in paths]

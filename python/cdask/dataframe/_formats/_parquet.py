@@ -28,7 +28,7 @@ from ._file_types import index_columns, levels_made_here, with_noted_types
 from ._filters import Groups, columns_of, groups_of, mask_of
 from ._folder_filter import FolderFilter
 from ._key_conditions import prune
-from ._listing import PARQUET_ENDINGS, rows_of_partitions
+from ._listing import PARQUET_ENDINGS, files_of_partitions
 from ._parquet_by_pyarrow import read_by_pyarrow
 from ._parquet_keys import key_options, keys_of
 from ._parquet_options import (
@@ -103,7 +103,7 @@ class Dataset:
     def open_early(self, names: list[str] | None) -> None:
         """Opens the files as read() will most likely do. That shows which there are, so that they are listed only once."""
         with contextlib.suppress(KeyError, NotImplementedError, TypeError):  # which other options of the index may avoid
-            self.files = list(dict.fromkeys(rows.path for rows in rows_of_partitions(self.open_columns(names))))
+            self.files = files_of_partitions(self.open_columns(names))
 
     def open_columns(self, names: list[str] | None) -> Any:
         self.options.columns = name_list(names or ())
