@@ -14,9 +14,10 @@ void parquet_runs_open(struct parquet_runs *runs, const char *bytes, size_t nbyt
 /* The last group of a page may be cut short: only its values have to be there. */
 static void begin_packed(struct parquet_runs *runs, uint64_t ngroups)
 {
+    ngroups = ngroups < INT32_MAX ? ngroups : INT32_MAX; /* more than a page has */
     uint64_t nbytes = ngroups * (uint64_t)runs->width;
     size_t left = cursor_left(&runs->in);
-    bool is_cut = ngroups > INT32_MAX || nbytes > left;
+    bool is_cut = nbytes > left;
     if (is_cut)
         nbytes = left;
     runs->packed = (const uint8_t *)runs->in.at;
@@ -41,14 +42,42 @@ static bool begin_run(struct parquet_runs *runs)
     return !runs->in.overrun;
 }
 
-/* What the run at hand has of the next `n`, at least one; 0: there are no more. An empty run takes
- * bytes, too, so this ends. */
-static int64_t next_part(struct parquet_runs *runs, int64_t n)
+/* begin_run() for a run whose head is one byte. Scattered nulls and values that repeat a few times
+ * make such runs, so what counts is the cost of each. False: it is another run. */
+static inline bool begin_short_run(struct parquet_runs *runs)
 {
-    while (!runs->left) {
-        if (!begin_run(runs))
-            return 0;
-    }
+    const uint8_t *at = (const uint8_t *)runs->in.at;
+    size_t left = cursor_left(&runs->in), width = (size_t)runs->width;
+    if (!left || at[0] >= 0x80)
+        return false;
+    size_t count = at[0] >> 1, is_packed = at[0] & 1;
+    size_t nbytes = is_packed ? count * width : (width + 7) / 8;
+    if (!count || nbytes >= left)
+        return false;
+    uint32_t value;
+    memcpy(&value, at + 1, sizeof(value));
+    runs->packed = is_packed ? at + 1 : NULL;
+    runs->value = value & (uint32_t)((UINT64_C(1) << (width + 7) / 8 * 8) - 1);
+    runs->bit = 0;
+    runs->left = (int64_t)(is_packed ? count * 8 : count);
+    runs->in.at += 1 + nbytes;
+    return true;
+}
+
+/* It works on a copy, so that the loops of its callers can keep theirs in registers. An empty run
+ * takes bytes, too, so this ends. */
+static struct parquet_runs with_next_run(struct parquet_runs runs)
+{
+    while (!runs.left && begin_run(&runs))
+        continue;
+    return runs;
+}
+
+/* What the run at hand has of the next `n`, at least one; 0: there are no more. */
+static CPU_INLINE int64_t next_part(struct parquet_runs *runs, int64_t n)
+{
+    if (!runs->left && !begin_short_run(runs))
+        *runs = with_next_run(*runs);
     return runs->left < n ? runs->left : n;
 }
 
@@ -116,67 +145,21 @@ static uint32_t greater_of(uint32_t a, uint32_t b)
     return a > b ? a : b;
 }
 
-#if CPU_X86
-/* With its shift of up to 7 bits, a number has to fit into a lane. */
-#define LANE_WIDTH_MAX 25
-
-/* As unpack_groups(), and returns the greatest number. Each half of a vector takes four. */
-CPU_AVX2 static uint32_t unpack_groups_avx2(const uint8_t *from, int width, uint32_t *out,
-                                            int64_t ngroups)
-{
-    int half = width / 2, odd = width % 2 * 4;
-    __m256i bits = _mm256_setr_epi32(0, width, 2 * width, 3 * width, odd, odd + width,
-                                     odd + 2 * width, odd + 3 * width);
-    __m256i shifts = _mm256_and_si256(bits, _mm256_set1_epi32(7));
-    __m256i bytes = _mm256_add_epi32(
-        _mm256_mullo_epi32(_mm256_srli_epi32(bits, 3), _mm256_set1_epi32(0x01010101)),
-        _mm256_set1_epi32(0x03020100));
-    __m256i mask = _mm256_set1_epi32((1 << width) - 1), greatest = _mm256_setzero_si256();
-    for (int64_t i = 0; i < ngroups; i++, from += width, out += 8) {
-        __m256i group =
-            _mm256_inserti128_si256(_mm256_castsi128_si256(_mm_loadu_si128((const void *)from)),
-                                    _mm_loadu_si128((const void *)(from + half)), 1);
-        group =
-            _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(group, bytes), shifts), mask);
-        greatest = _mm256_max_epu32(greatest, group);
-        _mm256_storeu_si256((void *)out, group);
-    }
-    uint32_t lanes[8], found = 0;
-    _mm256_storeu_si256((void *)lanes, greatest);
-    for (int i = 0; i < 8; i++)
-        found = greater_of(found, lanes[i]);
-    return found;
-}
-#endif
-
-/* Returns the greatest number. */
-static uint32_t unpack_whole_groups(const uint8_t *from, int width, uint32_t *out, int64_t ngroups)
-{
-    uint32_t greatest = 0;
-#if CPU_X86
-    if (width <= LANE_WIDTH_MAX && cpu_has_avx2())
-        return unpack_groups_avx2(from, width, out, ngroups);
-#endif
-    if (!unpack_quickly(from, width, out, ngroups))
-        unpack_groups(from, width, out, ngroups);
-    for (int64_t i = 0; i < ngroups * 8; i++)
-        greatest = greater_of(greatest, out[i]);
-    return greatest;
-}
-
 /* The next `n` numbers of a packed run. */
 static void unpack(struct parquet_runs *runs, uint32_t *out, int64_t n)
 {
     int width = runs->width;
     int64_t bit = runs->bit, i = 0;
-    uint32_t greatest = runs->greatest;
     for (; i < n && bit & 7; i++, bit += width)
-        greatest = greater_of(greatest, out[i] = unpack_one(runs->packed, bit, width));
+        out[i] = unpack_one(runs->packed, bit, width);
     int64_t ngroups = (n - i) / 8;
-    greatest =
-        greater_of(greatest, unpack_whole_groups(runs->packed + bit / 8, width, out + i, ngroups));
+    if (!unpack_quickly(runs->packed + bit / 8, width, out + i, ngroups))
+        unpack_groups(runs->packed + bit / 8, width, out + i, ngroups);
     for (i += ngroups * 8, bit += ngroups * 8 * width; i < n; i++, bit += width)
-        greatest = greater_of(greatest, out[i] = unpack_one(runs->packed, bit, width));
+        out[i] = unpack_one(runs->packed, bit, width);
+    uint32_t greatest = runs->greatest;
+    for (i = 0; i < n; i++)
+        greatest = greater_of(greatest, out[i]);
     runs->greatest = greatest;
 }
 
@@ -188,10 +171,71 @@ static void repeat(struct parquet_runs *runs, uint32_t *out, int64_t n)
     runs->greatest = greater_of(runs->greatest, value);
 }
 
+#if CPU_X86
+/* With its shift of up to 7 bits, a number has to fit into a lane. */
+#define LANE_WIDTH_MAX 25
+
+/* Takes numbers eight at a time, and returns how many. It stops before the last few, and inside a
+ * group that does not begin at a byte. Each half of a vector unpacks four. */
+CPU_AVX2 static int64_t take_groups_avx2(struct parquet_runs *runs, uint32_t *out, int64_t n)
+{
+    struct parquet_runs own = *runs;
+    int width = own.width, half = width / 2, odd = width % 2 * 4;
+    __m256i bits = _mm256_setr_epi32(0, width, 2 * width, 3 * width, odd, odd + width,
+                                     odd + 2 * width, odd + 3 * width);
+    __m256i shifts = _mm256_and_si256(bits, _mm256_set1_epi32(7));
+    __m256i bytes = _mm256_add_epi32(
+        _mm256_mullo_epi32(_mm256_srli_epi32(bits, 3), _mm256_set1_epi32(0x01010101)),
+        _mm256_set1_epi32(0x03020100));
+    __m256i mask = _mm256_set1_epi32((1 << width) - 1), greatest = _mm256_setzero_si256();
+    int64_t done = 0;
+    for (int64_t part; n - done >= 8 && (part = next_part(&own, (n - done) & ~7)); done += part) {
+        if (!own.packed) {
+            __m256i group = _mm256_set1_epi32((int)own.value);
+            greatest = _mm256_max_epu32(greatest, group);
+            for (int64_t i = 0; i < part; i += 8)
+                _mm256_storeu_si256((void *)(out + done + i), group);
+        } else if (own.bit % 8 || part < 8) {
+            break;
+        } else {
+            const uint8_t *from = own.packed + own.bit / 8;
+            part &= ~7;
+            for (int64_t i = 0; i < part; i += 8, from += width) {
+                __m256i group =
+                    _mm256_loadu2_m128i((const void *)(from + half), (const void *)from);
+                group = _mm256_and_si256(
+                    _mm256_srlv_epi32(_mm256_shuffle_epi8(group, bytes), shifts), mask);
+                greatest = _mm256_max_epu32(greatest, group);
+                _mm256_storeu_si256((void *)(out + done + i), group);
+            }
+        }
+        pass(&own, part);
+    }
+    uint32_t lanes[8];
+    _mm256_storeu_si256((void *)lanes, greatest);
+    for (int i = 0; i < 8; i++)
+        own.greatest = greater_of(own.greatest, lanes[i]);
+    *runs = own;
+    return done;
+}
+#endif
+
 bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n)
 {
     while (n) {
-        int64_t part = next_part(runs, n);
+        int64_t most = n;
+#if CPU_X86
+        if (runs->width <= LANE_WIDTH_MAX && n >= 8 && cpu_has_avx2()) {
+            int64_t done = take_groups_avx2(runs, out, n);
+            out += done;
+            n -= done;
+            if (!n)
+                break;
+            most =
+                runs->left % 8 && runs->left % 8 < n ? runs->left % 8 : n; /* to the next group */
+        }
+#endif
+        int64_t part = next_part(runs, most);
         if (!part)
             return false;
         if (runs->packed)
@@ -208,34 +252,33 @@ bool parquet_runs_take(struct parquet_runs *runs, uint32_t *out, int64_t n)
 bool parquet_runs_pick(struct parquet_runs *runs, int64_t n, const uint32_t *positions,
                        int64_t count, uint32_t *out)
 {
+    struct parquet_runs own = *runs; /* which `out` cannot alias */
     for (int64_t done = 0, i = 0; done < n;) {
-        int64_t part = next_part(runs, n - done);
+        int64_t part = next_part(&own, n - done);
         if (!part)
             return false;
-        const struct parquet_runs run = *runs;
-        int64_t bit = run.bit - done * run.width;
-        uint32_t greatest = run.greatest;
+        int64_t bit = own.bit - done * own.width;
         for (done += part; i < count && positions[i] < done; i++) {
-            out[i] = run.packed ? unpack_one(run.packed, bit + (int64_t)positions[i] * run.width,
-                                             run.width)
-                                : run.value;
-            greatest = greater_of(greatest, out[i]);
+            out[i] = own.packed ? unpack_one(own.packed, bit + (int64_t)positions[i] * own.width,
+                                             own.width)
+                                : own.value;
+            own.greatest = greater_of(own.greatest, out[i]);
         }
-        runs->greatest = greatest;
-        pass(runs, part);
+        pass(&own, part);
     }
+    *runs = own;
     return true;
 }
 
 bool parquet_runs_skip(struct parquet_runs *runs, int64_t n)
 {
-    while (n) {
-        int64_t part = next_part(runs, n);
-        if (!part)
+    struct parquet_runs own = *runs;
+    for (int64_t part; n; n -= part) {
+        if (!(part = next_part(&own, n)))
             return false;
-        pass(runs, part);
-        n -= part;
+        pass(&own, part);
     }
+    *runs = own;
     return true;
 }
 
@@ -266,7 +309,6 @@ static inline void append_bits(struct bit_writer *writer, uint64_t bits, unsigne
     writer->npending %= 8;
 }
 
-/* Scattered nulls make runs of a few bytes, so what counts is the cost of each run. */
 static inline void append_run(struct bit_writer *writer, const struct parquet_runs *runs, int64_t n)
 {
     uint64_t bits = 0 - (uint64_t)(runs->value & 1);
@@ -279,42 +321,15 @@ static inline void append_run(struct bit_writer *writer, const struct parquet_ru
     }
 }
 
-/* begin_run() for the usual run of levels, whose head is one byte. False: it is another. */
-static inline bool begin_short_run(struct parquet_runs *runs)
-{
-    const uint8_t *at = (const uint8_t *)runs->in.at;
-    size_t left = cursor_left(&runs->in);
-    if (left < 2 || at[0] >= 0x80)
-        return false;
-    size_t count = at[0] >> 1, is_packed = at[0] & 1, nbytes = 1 + (is_packed ? count : 1);
-    if (!count || nbytes > left)
-        return false;
-    runs->packed = is_packed ? at + 1 : NULL;
-    runs->value = at[1];
-    runs->bit = 0;
-    runs->left = (int64_t)(is_packed ? count * 8 : count);
-    runs->in.at += nbytes;
-    return true;
-}
-
 int64_t parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t n)
 {
     struct bit_writer writer = {.pending = 0};
     struct parquet_runs own = *runs; /* which the bits cannot alias */
     int64_t done = 0;
     writer.at = bits;
-    while (done < n) {
-        if (!own.left && !begin_short_run(&own)) {
-            *runs = own;
-            if (!next_part(runs, n))
-                return done;
-            own = *runs;
-        }
-        int64_t part = own.left < n - done ? own.left : n - done;
+    for (int64_t part; done < n && (part = next_part(&own, n - done)); done += part) {
         append_run(&writer, &own, part);
-        own.left -= part;
-        own.bit += part;
-        done += part;
+        pass(&own, part);
     }
     *runs = own;
     return done;
