@@ -70,8 +70,8 @@ def test_only_entries_in_use_can_fail(file):
 def test_strings_of_a_build_side(file, name, how):
     """They are codes of the build side's own column, which has duplicates and nulls. Some keys have no match."""
     path, df = file
-    side = pd.DataFrame({"n": np.arange(990), "label": np.resize(np.array(["ab", None, "a", "", "ü", "ab", "c"], dtype=object), 990)})
-    side = side.astype({"label": df.few.dtype})
+    labels = np.resize(np.array(["ab", None, "a", "", "ü", "ab", "c"], dtype=object), 990)
+    side = pd.DataFrame({"n": np.arange(990), "label": labels}).astype({"label": df.few.dtype})
     found = QUERIES[name](dd.read_parquet(path).merge(side, on="n", how=how), "label").compute()
     same(found.reset_index(drop=True), QUERIES[name](df.merge(side, on="n", how=how), "label").reset_index(drop=True))
 
@@ -80,9 +80,21 @@ def test_strings_of_a_build_side(file, name, how):
 @pytest.mark.parametrize("dtype", ["int8", "int16", "int32", "int64", "float32", "float64"])
 def test_numbers_with_scattered_nulls(tmp_path, dtype, share):
     """Filters run on the dictionary, where null has an entry. Other columns are read for few rows and for most."""
-    random = np.random.default_rng(1)
-    columns = {name: pa.array(random.integers(0, 100, 40_003).astype(dtype), mask=random.random(40_003) < share) for name in "abc"}
-    pq.write_table(pa.table(columns), tmp_path / "a.parquet", use_dictionary=["a", "b"], data_page_size=3000, write_batch_size=777)
-    df, lazy = pd.read_parquet(tmp_path / "a.parquet"), dd.read_parquet(tmp_path / "a.parquet")
+    random, path = np.random.default_rng(1), tmp_path / "a.parquet"
+    columns = [pa.array(random.integers(0, 100, 40_003).astype(dtype), mask=random.random(40_003) < share) for _ in range(3)]
+    pq.write_table(pa.table(columns, list("abc")), path, use_dictionary=["a", "b"], data_page_size=3000, write_batch_size=777)
+    df, lazy = pd.read_parquet(path), dd.read_parquet(path)
     for query in (lambda df: df, lambda df: df[df.a == 7], lambda df: df[df.a != 7], lambda df: df[~(df.a > 50)][["b", "c"]]):
         same(query(lazy).compute().astype("float64"), query(df).astype("float64"))
+
+
+@pytest.mark.parametrize("nvalues", [1, 2, 200, 300, 70_000])
+def test_codes_in_short_runs(tmp_path, nvalues):
+    """Repeated and packed runs take turns, at several widths, and batches end inside both."""
+    random, path = np.random.default_rng(2), tmp_path / "a.parquet"
+    lengths = random.choice([1, 2, 9, 14, 70], 90_000, p=[0.85, 0.04, 0.05, 0.05, 0.01])
+    values = np.repeat(random.integers(0, nvalues, 90_000), lengths)
+    df = pd.DataFrame({"a": values, "b": random.integers(0, 100, len(values))})
+    df.to_parquet(path, data_page_size=2000, write_batch_size=333)
+    for query in (lambda df: df, lambda df: df[df.b == 7], lambda df: df[df.b > 7]):
+        same(query(dd.read_parquet(path)).compute(), query(df))
