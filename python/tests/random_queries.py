@@ -56,6 +56,8 @@ def make_sources(folder):
 
 
 class Query:
+    CATEGORIES, OWN_CATEGORIES = 0.3, 0.2  # the chances that a query has categories, and that a table's are unknown
+
     def __init__(self, seed, sources):
         self.random = random.Random(seed)
         self.sources = sources
@@ -63,10 +65,10 @@ class Query:
         self.nnames = 0
         self.steps = []
         self.has_rows = True  # a total has no head()
-        # A shuffled join has another order than pandas' join, and categories may depend on partitions.
-        self.is_like_pandas = True
+        self.is_like_pandas = True  # a shuffled join has another order than pandas' join
         self.takes_small_budget = True
-        self.has_categories = self.random.random() < 0.3
+        self.has_categories = self.random.random() < self.CATEGORIES
+        self.has_own_categories = False
 
     def build(self):
         """Yields queries of 2 to 8 operators: a chain grows by one operator at a time, and gets another last one each time."""
@@ -105,11 +107,12 @@ class Query:
         number = self.random.choice([i for i, rows in enumerate(self.sources) if least <= len(rows.eager) <= most])
         self.steps.append(f"source {number}")
         rows = self.renamed(self.table(number))
-        return self.with_own_categories(rows) if self.has_categories and self.random.random() < 0.2 else rows
+        return self.with_own_categories(rows) if self.has_categories and self.random.random() < self.OWN_CATEGORIES else rows
 
     def with_own_categories(self, rows):
-        """Each partition gets other categories, and a result lacks those of the partitions without rows."""
-        self.is_like_pandas = self.takes_small_budget = False  # a shuffle leaves other partitions empty
+        """Each partition gets other categories. A result has them all, whichever partitions have rows left."""
+        self.has_own_categories = True
+        self.is_like_pandas = False  # which makes strings of different categories, and keeps those that head() does not reach
         name, numbers = rows.eager.columns[-1], rows.eager.columns[1]
         self.steps.append(f"{name} has the categories of {numbers}")
         return Rows(*(df.assign(**{name: df[numbers].astype("str").astype("category")}) for df in rows))
@@ -136,7 +139,7 @@ class Query:
             return (lambda df: df[name].isna() | compare(df[name], some[0])), f"{name} isna or {compare.__name__} {some[0]}"
         if choice == 2 and name[0] != "t":
             return (lambda df: df[name].isin(some)), f"{name} in {some}"
-        if choice == 3 and other != name and (name[0] != "c" or self.is_like_pandas):  # pandas wants equal categories
+        if choice == 3 and other != name and (name[0] != "c" or not self.has_own_categories):  # pandas wants equal categories
             return (lambda df: compare(df[name], df[other])), f"{name} {compare.__name__} {other}"
         return (lambda df: compare(df[name], some[0])), f"{name} {compare.__name__} {some[0]}"
 
@@ -273,6 +276,23 @@ class Query:
         options = {"subset": self.columns(rows, "infstc", 2), "keep": self.random.choice(["first", "last"]),
                    "ignore_index": self.random.random() < 0.3}
         return self.both(rows, operator.methodcaller("drop_duplicates", **options), f"distinct {options}")
+
+
+class CategoryQuery(Query):
+    """Most tables have unknown categories, filters often leave partitions empty, and mostly rows are returned."""
+
+    CATEGORIES, OWN_CATEGORIES = 1, 0.7
+
+    def filter(self, rows, _):
+        names = [name for name in rows.eager.columns if name[0] == "i"]
+        if len(names) < 2 or self.random.random() < 0.5:
+            return super().filter(rows, _)
+        bound, compare = self.random.randint(-3, 40), self.random.choice([operator.lt, operator.gt])
+        return self.both(rows, lambda df: df[compare(df[names[1]], bound)], f"filter {names[1]} {compare.__name__} {bound}")
+
+    def finished(self, rows):
+        self.has_rows = True
+        return self.random.choice([self.reset, self.reset, self.sort, self.filter, self.group])(rows, False)
 
 
 def count_keys(rows, names):

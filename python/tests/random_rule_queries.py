@@ -202,6 +202,15 @@ class RuleQuery(Query):
         parts = [self.filtered_by(rows, names) for _ in range(self.random.choice([1, 1, 2, 3]))]
         return self.unordered(Rows(pd.concat([part.eager for part in parts]), dd.concat([part.lazy for part in parts])))
 
+    def merge_filters(self):
+        rows = self.maybe(self.join, self.source(least=45))
+        for _ in range(self.random.randint(9, 16)):
+            [name], value = self.columns(rows, "i"), self.random.randint(0, 40)
+            step = self.random.choice([None] * 6 + [self.assign, self.above_mean, self.filter])
+            rows = step(rows, False) if step else self.both(rows, lambda df, a=name, b=value: df[df[a] != b],
+                                                            f"{name} ne {value}")
+        return self.maybe(lambda rows, _: self.finished(rows), rows)
+
     def row_numbering(self):
         rows = self.source()
         names = list(rows.eager.columns)
@@ -227,12 +236,36 @@ class RuleQuery(Query):
         rows = self.source(most=45)
         for _ in range(self.random.randint(1, 2)):
             other = self.source(most=45 if len(rows.eager) <= 45 else 9)
-            kinds = "infstc" if self.is_like_pandas else "infst"
+            kinds = "infst" if self.has_own_categories else "infstc"
             pairs = [(name, *self.columns(other, name[0])) for name in self.columns(rows, kinds, 2)]
             self.steps.append(f"cross join where {pairs} are equal")
             rows = Rows(*(df[functools.reduce(operator.and_, [df[a] == df[b] for a, b in pairs])]
                           for df in (left.merge(right, how="cross") for left, right in zip(rows, other))))
         return self.reset(rows, False) if self.random.random() < 0.4 else self.unordered(self.maybe(self.filter, rows))
+
+    def bound(self, rows, kind):
+        """A column, or an expression of it."""
+        [name], offset = self.columns(rows, kind), self.random.choice([0, 0, 1, 5])
+        self.steps.append(f"bound {name} + {offset}")
+        return lambda df: df[name] + (pd.Timedelta(days=20 * offset) if kind == "t" else offset) if offset else df[name]
+
+    def range_join(self):
+        sides = [self.maybe(self.filter, self.source(most=most), 0.3) for most in self.random.sample([45, 160], 2)]
+        if self.random.random() < 0.3:
+            self.steps.append("join on a constant")
+            rows = Rows(*(a.assign(one=1).merge(b.assign(one=1), on="one").drop(columns="one") for a, b in zip(*sides)))
+        else:
+            self.steps.append("cross join")
+            rows = Rows(*(a.merge(b, how="cross") for a, b in zip(*sides)))
+        self.random.shuffle(sides)
+        kind = self.random.choice(["i", "inf", "t"])
+        values = [self.bound(sides[0], kind)] * 2 if self.random.random() < 0.7 else [self.bound(sides[0], kind) for _ in "ab"]
+        compares = [self.random.choice([operator.gt, operator.ge]), self.random.choice([operator.lt, operator.le])]
+        bounds = [self.bound(sides[1], kind) for _ in "ab"]
+        tests = self.random.sample(list(zip(compares, values, bounds)), self.random.choice([1, 2, 2]))
+        rows = self.both(rows, lambda df: df[functools.reduce(operator.and_, [compare(a(df), b(df)) for compare, a, b in tests])],
+                         f"filter {[compare.__name__ for compare, _, _ in tests]}")
+        return self.maybe(lambda rows, _: self.finished(rows), self.maybe(self.filter, rows, 0.3), 0.6)
 
     def join_elimination(self):
         rows = self.source()

@@ -487,3 +487,52 @@ def test_a_filter_on_groups_makes_their_semi_join_selective():
     large = orders.merge(totals[totals.n > 3900][["k"]], on="k", how="leftsemi")
     checked(large.price.sum())
     assert int(re.search(r"HashJoin semi .*~(\d+) rows", large.price.sum().explain())[1]) < len(orders) / 2
+
+
+# ---- categories ----
+
+@pytest.mark.filterwarnings("ignore:.*memory budget")
+@pytest.mark.parametrize("settings", [{}, {"memory_budget": "20kB"}, {"optimizer.disabled_rules": "all"}])
+@pytest.mark.parametrize("query", [
+    lambda sales, items: sales.merge(items[items["item"] < 3], on="item"),
+    lambda sales, items: items.merge(sales, on="item").query("item < 3").reset_index(drop=True),
+    lambda sales, items: sales.merge(items, on="item").query("day < 0").reset_index(drop=True),
+    lambda sales, items: items[items["item"] < 3].sort_values("colour"),
+    lambda sales, items: items.sort_values("colour").query("item > 197"),
+    lambda sales, items: items[items["item"] < 0].merge(sales, on="item", how="outer"),
+])
+def test_partitions_without_rows_pass_their_categories_on(sales, query, settings):
+    items = dd.from_pandas(ITEMS, npartitions=8).astype({"code": "category"})
+    with cdask.config.set(settings):
+        assert list(query(sales, items).compute().code.cat.categories) == sorted(set(ITEMS.code))
+
+
+def test_row_groups_that_a_filter_excludes_give_their_categories(tmp_path, sales):
+    ITEMS.to_parquet(tmp_path / "items.parquet", row_group_size=20)
+    items = dd.read_parquet(tmp_path / "items.parquet", split_row_groups=False)
+    rows = items.astype({"code": "category"}).merge(sales, on="item").query("item < 3").reset_index(drop=True)
+    assert list(rows.compute().code.cat.categories) == sorted(set(ITEMS.code))
+    rows = items.merge(ITEMS.astype({"colour": "category"}), on="item").query("item < 0").reset_index(drop=True)
+    assert list(rows.compute().colour_y.cat.categories) == sorted(set(ITEMS.colour))
+
+
+def test_unknown_categories_stop_neither_filters_nor_a_top_k(sales):
+    rows = sales.merge(dd.from_pandas(ITEMS, npartitions=8).astype({"code": "category"}), on="item")
+    assert "Filter (day < 9)" in inputs_of(checked(rows[rows.day < 9].reset_index(drop=True)), "HashJoin")
+    assert any("TopK" in line for line in checked(rows.sort_values("price").head(3, npartitions=-1, compute=False)))
+
+
+# ---- loops ----
+
+def test_a_long_chain_of_filters_takes_few_steps(sales):
+    for day in range(100):
+        sales = sales[sales.day != day]
+    assert sum("Filter" in line for line in checked(sales)) < 10
+
+
+def test_self_joins_in_a_loop_have_a_plan_of_linear_size(sales):
+    for i in range(18):
+        sales = sales.merge(sales.groupby("item").agg(**{f"most{i}": ("price", "max")}).reset_index(), on="item")
+    text = sales.explain()
+    assert len(text.split("\nplan\n")[0].splitlines()) < 18 * 16
+    assert max(map(int, re.findall(r"~(\d+) rows", text))) == len(SALES)

@@ -10,7 +10,7 @@ import re
 import numpy as np
 import pandas as pd
 import pytest
-from random_queries import Query, make_sources
+from random_queries import CategoryQuery, Query, make_sources
 from random_rule_queries import RuleQuery, SpecialSources
 
 import cdask
@@ -50,6 +50,8 @@ def assert_identical(got, want):
     is_indexed_alike = type(got.index) is type(want.index) and got.index.identical(want.index)
     if not (is_indexed_alike and got.equals(want)):
         pd.testing.assert_frame_equal(got, want, check_exact=True, check_index_type=True)
+    for name in want.select_dtypes("category"):  # equal dtypes may have another order
+        pd.testing.assert_index_equal(got[name].cat.categories, want[name].cat.categories)
     for name in [name for name, dtype in want.dtypes.items() if dtype == "float64"]:
         values, wanted = got[name].to_numpy(), want[name].to_numpy()
         assert np.array_equal(np.signbit(values[values == 0]), np.signbit(wanted[wanted == 0]))
@@ -71,15 +73,16 @@ def check_query(query, eager, lazy, chance):
     plain = run(lazy, limit, "all")
     assert_identical(run(lazy, limit, ""), plain)
     assert_identical(run(lazy, limit, chance.sample(RULES, chance.randint(1, 3))), plain)
-    if chance.random() < 1 / 8 and query.takes_small_budget:  # joins with a build side of some hundred rows are shuffled
+    budget_chance = 1 / 2 if query.has_own_categories else 1 / 8
+    if chance.random() < budget_chance and query.takes_small_budget:  # build sides of some hundred rows are shuffled
         assert_identical(run(lazy, limit, "", memory_budget="40kB"), plain)
     if query.is_like_pandas:
         assert_like_pandas(plain, eager.head(limit) if limit else eager)
 
 
-def check(seed, sources):
+def check(seed, sources, kind=Query):
     """Returns the number of queries."""
-    query, chance = Query(seed, sources), random.Random(-seed)
+    query, chance = kind(seed, sources), random.Random(-seed)
     try:
         for eager, lazy in query.build():
             check_query(query, eager, lazy, chance)
@@ -93,6 +96,12 @@ def check(seed, sources):
 def test_rules_change_no_result(batch, sources):
     for seed in SEEDS[batch::NBATCHES]:
         check(seed, sources)
+
+
+@pytest.mark.filterwarnings("ignore:.*memory budget")
+def test_rules_change_no_categories(sources):
+    for seed in SEEDS[::NBATCHES]:
+        check(seed, sources, CategoryQuery)
 
 
 def optimized_plan(lazy, rule, is_on):

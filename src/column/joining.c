@@ -105,6 +105,10 @@ static struct column *join_slices(struct column *const *columns, size_t ncolumns
     if (!first || (first->dictionary && first->dictionary->is_unsorted) ||
         !are_most_rows(first, nrows))
         return NULL;
+    for (size_t i = 0; first->dictionary && i < ncolumns; i++) {
+        if (columns[i]->dictionary != first->dictionary) /* a column without rows adds its own */
+            return NULL;
+    }
     struct column *joined = column_slice(first, 0, first->view.nrows);
     if (joined)
         joined->view.nrows = nrows;

@@ -1,6 +1,7 @@
 #include "frame/exec/join_build.h"
 
 #include "base/warnings.h"
+#include "column/kernels/join/range_table.h"
 #include "column/parallel_tables.h"
 #include "graph/context.h"
 #include "graph/task_parallel.h"
@@ -8,7 +9,7 @@
 
 /* ---- the rows of all partitions ---- */
 
-/* Those that have rows, so that what comes from one alone is not copied. */
+/* Those that have rows or categories, so that what comes from one alone is not copied. */
 struct partitions {
     const dk_task *task;
     dk_table **tables;
@@ -32,7 +33,8 @@ static dk_status concat_partitions(const dk_task *task, const dk_value *args, si
     const struct parallel parallel = task_parallel(task, 1);
     dk_status status = partitions.tables && partitions.args ? DK_OK : error_nomem(err);
     for (size_t i = first; status == DK_OK && i < end; i++) {
-        if (!args[i].as.table->nrows && (i + 1 < end || partitions.count))
+        if (!args[i].as.table->nrows && !table_has_categories(args[i].as.table) &&
+            (i + 1 < end || partitions.count))
             continue;
         partitions.args[partitions.count] = i;
         partitions.tables[partitions.count++] = args[i].as.table;
@@ -97,8 +99,11 @@ dk_status build_side_of_tables(dk_task *task, const dk_value *args, size_t first
     const struct join_build_options options = {!(keeps & BUILD_KEEPS_ROWS), &parallel};
     struct build_side side = {.rows = rows};
     warn_of_large_side(task, rows);
+    unsigned conditions = keeps >> BUILD_RANGE_SHIFT;
     dk_status status =
-        join_table_build(rows->memory, rows->columns, nkeys, &options, &side.table, err);
+        conditions
+            ? range_table_build(rows->memory, rows->columns, nkeys, conditions, &side.table, err)
+            : join_table_build(rows->memory, rows->columns, nkeys, &options, &side.table, err);
     if (status == DK_OK) {
         bool keeps_keys = keeps & BUILD_KEEPS_KEYS || join_table_compares_keys(&side.table);
         if (pack_side(&side, keeps_keys ? 0 : nkeys, keeps & BUILD_KEEPS_INDEX, result) != DK_OK)
@@ -130,7 +135,9 @@ dk_status build_hash_join(dk_task *task, const dk_value *args, size_t nargs, dk_
     if (nargs < 2 || args[1].kind != DK_KIND_INT || !are_join_inputs(args[0], args + 2, nargs - 2))
         return task_wrong_arguments(JOIN_BUILD_TASK, err);
     return build_side_of_tables(task, args, 2, nargs, (int32_t)args[0].as.integer,
-                                (unsigned)(args[1].as.integer & BUILD_KEEPS_MASK), result, err);
+                                (unsigned)args[1].as.integer &
+                                    (BUILD_KEEPS_MASK | RANGE_MASK << BUILD_RANGE_SHIFT),
+                                result, err);
 }
 
 /* ---- reading it ---- */

@@ -13,7 +13,8 @@ enum {
     BUILD_KEEPS_ROWS = 1,  /* which rows have a key; a semi-join does not ask */
     BUILD_KEEPS_KEYS = 2,  /* the key columns, even if the hash table does without */
     BUILD_KEEPS_INDEX = 4, /* of the tables */
-    BUILD_KEEPS_MASK = 7
+    BUILD_KEEPS_MASK = 7,
+    BUILD_RANGE_SHIFT = 3 /* the bits from there on are the conditions of a range join */
 };
 
 /* The result is a list of so many tables: the rows, and the parts of the hash table. */

@@ -20,6 +20,9 @@ struct walk {
     struct morsel morsel;
     struct kept *kept; /* one a sink */
     int64_t limit;     /* rows still wanted; INT64_MAX: all */
+    /* Sinks learn categories from the rows that they are fed, so they get empty batches, too. */
+    bool has_categories;
+    bool has_run;
     /* A walk that feeds no sinks, but counts the pairs of this STEP_EXPAND; or NULL. */
     const struct step *counted;
     int64_t npairs;
@@ -100,7 +103,9 @@ static dk_status run_join(struct walk *walk, const struct step *expand, dk_error
         return DK_OK;
     }
     DK_TRY(check_explosion(walk, expand, err));
-    while (cursor.row < cursor.nrows && !has_enough(walk)) {
+    if (!cursor.nrows && !walk->has_categories)
+        return DK_OK;
+    do {
         int64_t begin_ns = task_kernel_begin(walk->task);
         if (join_probe_expand(morsel, expand, &cursor) != DK_OK)
             return error_nomem(err);
@@ -109,26 +114,23 @@ static dk_status run_join(struct walk *walk, const struct step *expand, dk_error
         counters_add(&morsel->counters, counter_of_step(walk->program, expand),
                      morsel->selections[expand->domain].nrows, 0);
         DK_TRY(run_stage(walk, expand->domain, err));
-    }
+    } while (cursor.row < cursor.nrows && !has_enough(walk));
     return DK_OK;
 }
 
 /* Runs the steps of a stage, its sinks, and the stages of the joins that it probes. */
 static dk_status run_stage(struct walk *walk, int32_t stage, dk_error *err)
 {
-    const struct program *program = walk->program;
     if (dk_task_is_cancelled(walk->task))
         return error_set(err, DK_ECANCELED, "the computation was cancelled");
+    walk->has_run = true;
     DK_TRY(morsel_run(&walk->morsel, stage, walk->task, err));
     counters_add(&walk->morsel.counters, COUNTER_INPUT,
                  stage || walk->morsel.strip ? 0 : walk->morsel.nrows, 0);
     DK_TRY(feed_sinks(walk, stage, err));
-    for (size_t i = 0; program->njoins && i < program->steps.count; i++) {
-        const struct step *step = &program_steps(program)[i];
-        if (step->kind == STEP_EXPAND &&
-            walk->morsel.selections[program_domain(program, step->domain)->parent].stage == stage)
-            DK_TRY(run_join(walk, step, err));
-    }
+    for (const struct step *join = walk->morsel.selections[stage].first_join; join;
+         join = morsel_next_step(&walk->morsel, join))
+        DK_TRY(run_join(walk, join, err));
     return DK_OK;
 }
 
@@ -224,6 +226,8 @@ static dk_status walk_scan(struct walk *walk, const struct source_type *type,
     struct morsel *morsel = &walk->morsel;
     morsel->scan = scan;
     DK_TRY(walk_rows(walk, type, scan, err));
+    if (walk->has_categories && !walk->has_run)
+        DK_TRY(run_stage(walk, 0, err));
     for (morsel->strip = 1; morsel->strip < morsel->strips.count; morsel->strip++) {
         morsel->first_row = 0;
         type->again(scan);
@@ -265,24 +269,14 @@ static bool share_all(struct walk *walk, int64_t nrows)
     return true;
 }
 
-static bool has_categories(const dk_table *table)
-{
-    for (int32_t i = 0; i < table->ncolumns; i++) {
-        if (type_plain(table->columns[i]->view.type) == DK_CATEGORY)
-            return true;
-    }
-    return false;
-}
-
-/* The tables are those of one partition. Sinks learn categories from morsels, so they get an empty
- * one of a table without rows. */
+/* The tables are those of one partition. */
 static dk_status walk_table(struct walk *walk, const struct pass_input *input, dk_error *err)
 {
     int64_t nrows = input->tables[0]->nrows;
     if (!walk->counted && share_all(walk, nrows))
         return DK_OK;
     struct morsel *morsel = &walk->morsel;
-    if (!nrows && has_categories(input->tables[0]))
+    if (!nrows && walk->has_categories)
         return run_stage(walk, 0, err);
     int64_t row = 0;
     while (row < nrows && !has_enough(walk)) {
@@ -345,11 +339,28 @@ static dk_status walk_partition(struct walk *walk, const struct pass_input *inpu
     return collect_results(walk, out, err);
 }
 
+static bool collects_categories(const struct program *program)
+{
+    for (size_t i = 0; i < program->sinks.count; i++) {
+        const struct sink *sink = program_sink(program, i);
+        if (sink->index != NO_REGISTER && program_type(program, sink->index) == DK_CATEGORY)
+            return true;
+        for (size_t k = 0; k < sink->registers.count; k++) {
+            if (program_type(program, vector_int(&sink->registers, k)) == DK_CATEGORY)
+                return true;
+        }
+    }
+    return false;
+}
+
 dk_status pass_run(const dk_task *task, const struct program *program,
                    const struct pass_input *input, dk_value *out, dk_error *err)
 {
     struct walk walk = {.task = task, .program = program};
-    walk.limit = program->limit > 0 ? program->limit : INT64_MAX;
+    walk.has_categories = collects_categories(program);
+    /* A join has the categories of its whole probe partition, in a pass as elsewhere. */
+    bool stops = program->limit > 0 && !(program->njoins && walk.has_categories);
+    walk.limit = stops ? program->limit : INT64_MAX;
     size_t count = program->sinks.count;
     walk.kept = memory_calloc(program->memory, count * sizeof(*walk.kept));
     if (!walk.kept)

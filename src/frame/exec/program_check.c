@@ -125,8 +125,7 @@ static bool join_step_is_sound(const struct check *check, const struct step *ste
     if (step->kind == STEP_PROBE)
         return type_of(check, step->out) == DK_INT32;
     const struct step *rows = check->registers[step->inputs[0]].step;
-    return rows->kind == STEP_EXPAND && rows->input == step->input && step->number >= 0 &&
-           type_of(check, step->out) != DK_CATEGORY;
+    return rows->kind == STEP_EXPAND && rows->input == step->input && step->number >= 0;
 }
 
 static bool step_is_sound(const struct check *check, const struct step *step)

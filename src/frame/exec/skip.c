@@ -127,6 +127,17 @@ static bool has_only_predicates_before(const struct program *program, int32_t do
     return true;
 }
 
+static bool makes_categories_before(const struct program *program, int32_t domain)
+{
+    for (size_t i = 0; i < program->steps.count; i++) {
+        const struct step *step = &program_steps(program)[i];
+        if (step->kind == STEP_CALL && program_type(program, step->out) == DK_CATEGORY &&
+            !is_within(program, step->domain, domain))
+            return true;
+    }
+    return false;
+}
+
 /* The words of a category are those of all rows. */
 static bool has_categories(const struct program *program, const struct source *source)
 {
@@ -147,7 +158,8 @@ int32_t skip_conditions(const struct program *program, const struct pass_input *
         return 0;
     /* A filter is only left after a join if the join has to see all rows. */
     for (size_t i = 0; i < program->steps.count && steps[i].kind != STEP_PROBE; i++) {
-        if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain)) {
+        if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain) &&
+            !makes_categories_before(program, steps[i].domain)) {
             search.takes_runtime_filters = has_only_predicates_before(program, steps[i].domain);
             add_conditions(&search, steps[i].inputs[0], 0);
         }

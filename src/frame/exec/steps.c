@@ -45,6 +45,25 @@ static dk_status new_selections(struct morsel *morsel, dk_error *err)
     return morsel->chosen ? DK_OK : error_nomem(err);
 }
 
+/* A chain of joins has a stage for each, and none of them looks at the steps of the others. */
+static dk_status link_steps(struct morsel *morsel, dk_error *err)
+{
+    const struct program *program = morsel->program;
+    morsel->next = memory_calloc(program->memory, program->steps.count * sizeof(*morsel->next));
+    if (!morsel->next)
+        return error_nomem(err);
+    for (size_t i = program->steps.count; i-- > 0;) {
+        const struct step *step = &program_steps(program)[i];
+        bool is_join = step->kind == STEP_EXPAND;
+        int32_t domain = is_join ? program_domain(program, step->domain)->parent : step->domain;
+        struct selection *stage = &morsel->selections[morsel->selections[domain].stage];
+        const struct step **first = is_join ? &stage->first_join : &stage->first_step;
+        morsel->next[i] = *first;
+        *first = step;
+    }
+    return DK_OK;
+}
+
 /* Tables are given as a whole: registers are windows on their columns, which others may share. */
 static void find_wholes(struct morsel *morsel)
 {
@@ -157,7 +176,8 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
         vec_init(&morsel->loads[i], memory, source->type->column(source, column, NULL));
     }
     DK_TRY(join_probe_open(morsel, err));
-    return new_selections(morsel, err);
+    DK_TRY(new_selections(morsel, err));
+    return link_steps(morsel, err);
 }
 
 void morsel_deinit(struct morsel *morsel)
@@ -181,6 +201,7 @@ void morsel_deinit(struct morsel *morsel)
     }
     join_probe_close(morsel);
     strips_free(&morsel->strips);
+    memory_free(memory, morsel->next, morsel->program->steps.count * sizeof(*morsel->next));
     memory_free(memory, morsel->chosen, MORSEL_ROWS * sizeof(int32_t));
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
     memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
@@ -324,6 +345,17 @@ static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_ta
     return DK_OK;
 }
 
+/* A scan that has no rows has nothing to read them from. */
+static dk_status show_no_rows(struct morsel *morsel, const struct domain *domain, dk_error *err)
+{
+    for (int32_t i = domain->first_load; i < domain->first_load + domain->nloads; i++) {
+        if (vec_reset(&morsel->loads[i], 0) != DK_OK)
+            return error_nomem(err);
+        morsel->seen[i] = vec_view(&morsel->loads[i]);
+    }
+    return DK_OK;
+}
+
 /* Reads the columns of a domain. The rows have been counted when they were found. */
 static dk_status read_columns(struct morsel *morsel, int32_t domain, const dk_task *task,
                               dk_error *err)
@@ -331,6 +363,8 @@ static dk_status read_columns(struct morsel *morsel, int32_t domain, const dk_ta
     const struct domain *wanted = program_domain(morsel->program, domain);
     if (!wanted->nloads)
         return DK_OK;
+    if (!morsel->nrows)
+        return show_no_rows(morsel, wanted, err);
     if (morsel->strips.of_loads)
         return read_strip(morsel, task, err);
     const struct source_type *type = morsel->input->source->type;
@@ -527,16 +561,15 @@ static bool is_left_out(const struct morsel *morsel, const struct step *step)
 
 dk_status morsel_run(struct morsel *morsel, int32_t stage, const dk_task *task, dk_error *err)
 {
-    const struct step *steps = program_steps(morsel->program);
     if (!stage)
         DK_TRY(read_columns(morsel, 0, task, err));
-    for (size_t i = 0; i < morsel->program->steps.count; i++) {
-        if (morsel->selections[steps[i].domain].stage != stage || steps[i].kind == STEP_EXPAND ||
-            !is_wanted(morsel, &steps[i]) || is_left_out(morsel, &steps[i]))
+    for (const struct step *step = morsel->selections[stage].first_step; step;
+         step = morsel_next_step(morsel, step)) {
+        if (!is_wanted(morsel, step) || is_left_out(morsel, step))
             continue;
-        DK_TRY(run_timed(morsel, &steps[i], task, err));
-        if (steps[i].kind == STEP_SELECT)
-            DK_TRY(read_columns(morsel, steps[i].domain, task, err));
+        DK_TRY(run_timed(morsel, step, task, err));
+        if (step->kind == STEP_SELECT)
+            DK_TRY(read_columns(morsel, step->domain, task, err));
     }
     return DK_OK;
 }

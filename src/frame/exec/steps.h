@@ -15,6 +15,9 @@ struct selection {
     bool is_counted; /* of a join: its pairs in the whole partition were found to fit */
     int32_t stage;   /* see program_stage() */
     int64_t nbefore; /* rows that it had in the partition so far */
+    /* Of a domain that begins a stage: its first step, and the first STEP_EXPAND over its rows. */
+    const struct step *first_step;
+    const struct step *first_join;
 };
 
 struct morsel {
@@ -44,6 +47,7 @@ struct morsel {
     bool wants_strings;           /* a sink takes no more codes */
     struct view *seen;            /* one a column that is read: its rows, there or in the source */
     struct selection *selections; /* one a domain */
+    const struct step **next;     /* one a step: what follows it in those lists, or NULL */
     int32_t *chosen;              /* scratch: rows of a domain as rows of the morsel */
     struct build_side *joins;     /* one a join */
     int64_t *gathered;            /* scratch: rows of a build side; NULL without joins */
@@ -60,6 +64,12 @@ dk_status morsel_run(struct morsel *morsel, int32_t stage, const dk_task *task,
 /* Runs the function of a call, with `first` in place of its first input. */
 dk_status morsel_call(const struct morsel *morsel, const struct step *step,
                       const struct view *first, struct vec *out, dk_error *err) DK_NODISCARD;
+
+static inline const struct step *morsel_next_step(const struct morsel *morsel,
+                                                  const struct step *step)
+{
+    return morsel->next[step - program_steps(morsel->program)];
+}
 
 static inline const struct view *morsel_view(const struct morsel *morsel, int32_t reg)
 {

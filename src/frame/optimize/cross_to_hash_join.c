@@ -5,8 +5,8 @@
 #include "column/nullable.h"
 #include "frame/expr/operate.h"
 #include "frame/ops/join/join.h"
+#include "frame/optimize/cross_joins.h"
 #include "frame/optimize/predicates.h"
-#include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
@@ -16,37 +16,10 @@ struct new_keys {
     struct col_list sides[2];
 };
 
-static bool is_same_constant(const struct col *a, const struct col *b)
-{
-    return a->kind == COL_SPREAD && b->kind == COL_SPREAD && a->a == b->a && !a->a->rows;
-}
-
-static const struct dk_expression *input_with_keys(struct dag *dag, struct dag_node *node,
-                                                   int32_t side)
-{
-    const struct col_list *keys = &((const struct new_keys *)node->detail)->sides[side];
-    const struct dk_expression *input = rewrite_input(dag, node, side);
-    struct col_list parts = {0}, columns = {0};
-    for (int32_t i = 0; input && i < keys->count; i++)
-        dag_append(dag, &parts, rewrite_over(dag, keys->items[i], input->rows));
-    if (!input || !parts.count)
-        return NULL;
-    dag_append(dag, &columns,
-               parts.count > 1
-                   ? dag_call(dag, "row_key_with_missing", DK_TEXT, parts.items, parts.count)
-                   : parts.items[0]);
-    for (int32_t i = 1; i < input->ncolumns; i++)
-        dag_append(dag, &columns, input->columns[i]);
-    return dag_frame(dag, input->rows, columns.items, columns.count);
-}
-
 static const struct rowset *replace_keys(struct dag *dag, struct dag_node *node)
 {
-    struct regroup regroup = *node->rows->regroup;
-    const struct dk_expression *inputs[] = {input_with_keys(dag, node, 0),
-                                            input_with_keys(dag, node, 1)};
-    regroup.inputs = inputs;
-    return rewrite_operator(dag, node, regroup);
+    const struct new_keys *keys = node->detail;
+    return join_on_keys(dag, node, *node->rows->regroup, keys->sides);
 }
 
 /* The keys that the join has, without the constant of a cross join. */
@@ -63,22 +36,11 @@ static struct new_keys *old_keys(struct dag *dag, const struct rowset *rows)
     return keys;
 }
 
-static const struct col *leaf_in_input(struct mapping *mapping, const struct col *col)
-{
-    if (col->kind == COL_TAKE)
-        return mapping_apply(mapping, col->a);
-    const struct col *input =
-        col->kind == COL_SOURCE ? operator_input_of(col, mapping->input) : NULL;
-    return input && type_plain(input->type) == type_plain(col->type) ? input : NULL;
-}
-
 /* `col` over a side of the join; NULL: it needs the other side, or cannot be a key. */
 static const struct col *key_of_side(struct dag *dag, const struct rowset *join, int32_t side,
                                      const struct col *col)
 {
-    struct mapping mapping = {
-        .dag = dag, .rows = rowset_input(join, side), .leaf = leaf_in_input, .input = side};
-    const struct col *key = mapping_apply(&mapping, col);
+    const struct col *key = over_side(dag, join, side, col);
     dk_type type = type_plain(col->type);
     bool is_key =
         type_is_number(type) || type_is_temporal(type) || type == DK_TEXT || type == DK_BOOL;
@@ -122,33 +84,17 @@ static void add_equality(struct dag *dag, struct dag_node *node, const struct co
 /* A lookup by fewer keys is faster, if it leaves few rows to test. */
 static bool multiplies_rows(struct dag *dag, const struct rowset *rows)
 {
-    struct join join = join_of(rows->regroup);
     double nleft = estimate_rows(dag, rowset_input(rows, 0));
     double nright = estimate_rows(dag, rowset_input(rows, 1));
-    return is_same_constant(join.keys[0][0], join.keys[1][0]) ||
+    return is_cross_join(rows) ||
            estimate_rows(dag, rows) > 2 * join_unmultiplied_rows(nleft, nright);
-}
-
-/* The join whose rows only `filter` sees; NULL: there is none that could take more keys. */
-static struct dag_node *join_below(struct dag *dag, const struct rowset *filter)
-{
-    struct dag_node *node = dag_node_of(dag, filter->left);
-    while (node->rows->kind == ROWS_FILTER && may_lose_rows(node))
-        node = dag_node_of(dag, node->rows->left);
-    if (operator_kind_of(node->rows) != OPERATOR_JOIN || !may_lose_rows(node))
-        return NULL;
-    struct join join = join_of(node->rows->regroup);
-    return join.how == HOW_INNER && join.labels == LABELS_NUMBERS && !join.is_shuffled &&
-                   join_may_lose_rows(node)
-               ? node
-               : NULL;
 }
 
 void rule_cross_to_hash_join(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count; i++) {
         const struct rowset *rows = dag_node_at(dag, i)->rows;
-        struct dag_node *join = rows->kind == ROWS_FILTER ? join_below(dag, rows) : NULL;
+        struct dag_node *join = filtered_join(dag, rows);
         struct col_list conjuncts = {0};
         if (!join || !multiplies_rows(dag, join->rows))
             continue;

@@ -38,7 +38,9 @@ struct dag_node {
     int32_t nexact_counts;      /* uses of its `nunique` aggregates that can tell 2 from more */
     /* An expression over the rows may fail or comes from other rows, so it must see them all. */
     bool is_pinned;
-    bool may_fail; /* the first of these reasons */
+    bool may_fail;                 /* the first of these reasons */
+    struct col_list failing_calls; /* those that may */
+    bool has_staying_calls;        /* which must not see more rows */
     /* Dictionaries are results, too, and depend on all rows and their partitions. */
     bool has_categories;
     bool has_own_dictionaries; /* not all of them ignore partitions (dictionaries.h) */
@@ -46,9 +48,11 @@ struct dag_node {
     /* ---- edits of a rule ---- */
     struct col_list *input_filters; /* for each input, predicates that it has to pass; or NULL */
     struct col_list *conjuncts;     /* of a filter: they take the place of its mask; or NULL */
-    dag_replace replace;            /* or NULL */
-    void *detail;                   /* for `replace` */
-    bool is_copied;                 /* even if its inputs stay */
+    /* Of a filter: rows further down its chain, which it filters in place of its input; or NULL. */
+    const struct rowset *chain_base;
+    dag_replace replace; /* or NULL */
+    void *detail;        /* for `replace` */
+    bool is_copied;      /* even if its inputs stay */
 
     const struct rowset *rewritten;
 };
@@ -79,6 +83,7 @@ enum dag_tag {
     TAG_WORST_STATISTICS,
     TAG_DICTIONARY, /* col whose dictionary is observed -> itself */
     TAG_DEMANDS,    /* shared rowset -> what its consumers keep (filter_pushdown.c) */
+    TAG_CHAIN_BASE, /* col over a chain of filters -> the same over its `chain_base` */
     TAG_MAPPINGS
 };
 

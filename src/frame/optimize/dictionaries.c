@@ -3,10 +3,8 @@
 #include "column/nullable.h"
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
-#include "frame/ops/join/join.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/predicates.h"
-#include "io/table.h"
 
 static bool keeps_all_rows(const struct rowset *rows)
 {
@@ -98,21 +96,7 @@ bool passes_dictionary_on(const struct col *col)
     if (kind == OPERATOR_JOIN) /* its indicator comes from neither side */
         return operator_input_of(col, 0) || operator_input_of(col, 1);
     return col->kind == COL_TAKE || kind == OPERATOR_SORT || kind == OPERATOR_CONCAT ||
-           kind == OPERATOR_RESET_INDEX || kind == OPERATOR_MATERIALIZE;
-}
-
-/* A join by divisions or by a shuffle reads only parts of a side. */
-bool has_fixed_dictionary(const struct col *col)
-{
-    for (; passes_dictionary_on(col); col = col->kind == COL_TAKE ? col->a : only_input_of(col)) {
-        enum operator_kind kind = operator_kind_of(col->rows);
-        if (kind == OPERATOR_CONCAT || kind == OPERATOR_SORT ||
-            (kind == OPERATOR_JOIN &&
-             (col->rows->regroup->join.is_shuffled || join_of(col->rows->regroup).has_ranges)))
-            return false;
-    }
-    const struct source *source = col->kind == COL_SOURCE ? col->rows->source : NULL;
-    return !col->rows || col->rows->npartitions == 1 || (source && table_of_source(source));
+           kind == OPERATOR_MATERIALIZE || keeps_all_rows(col->rows);
 }
 
 static bool is_string_or_category(const struct col *col)

@@ -10,11 +10,9 @@
 bool dictionary_ignores_partitions(const struct col *col);
 
 /* Whether `col` is categorical, and a filter or a relational operator only takes its values and
- * dictionary from an input. */
+ * dictionary from an input. The dictionary then does not depend on which rows are left: also
+ * partitions and shards without rows pass theirs on. */
 bool passes_dictionary_on(const struct col *col);
-/* Whether all partitions of such a column have one dictionary. Otherwise the categories of a result
- * depend on which partitions a filter leaves empty. */
-bool has_fixed_dictionary(const struct col *col);
 /* Whether the values of `col` depend only on the values of its categorical inputs. */
 bool ignores_dictionaries(const struct col *col);
 

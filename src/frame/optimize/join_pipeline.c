@@ -2,7 +2,6 @@
  * the result is materialized. The others join whole partitions. */
 #include <math.h>
 
-#include "column/nullable.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/materialize.h"
 #include "frame/optimize/required.h"
@@ -91,32 +90,24 @@ static bool uses_build_columns(const struct dag_node *node, int32_t probe)
     return false;
 }
 
-/* A program that is sent to a worker must not gather them (exec/program_check.c). */
-static bool uses_build_categories(const struct dag_node *node, int32_t probe)
-{
-    for (int32_t i = 0; i < node->outputs.count; i++) {
-        const struct col *output = node->outputs.items[i];
-        if (output->kind == COL_SOURCE && type_plain(output->type) == DK_CATEGORY &&
-            !operator_input_of(output, probe))
-            return true;
-    }
-    return false;
-}
-
 static bool has_observed_index(const struct dag_node *node)
 {
     return !node->rows->numbered && node->required & REQUIRES_INDEX;
 }
 
-/* Dictionaries depend on whole partitions, and carried columns are matched with them. */
+static bool has_new_dictionary(const struct dag_node *node)
+{
+    return node->has_categories && node->is_pinned;
+}
+
+/* New dictionaries depend on whole partitions, and carried columns are matched with them. */
 static bool has_steps_for(const struct dag *dag, const struct dag_node *node,
                           const struct join *join)
 {
     bool has_index = !has_observed_index(node) || join->labels == LABELS_NUMBERS ||
                      join->labels == (join->probe ? LABELS_RIGHT : LABELS_LEFT);
     return has_index && !join->is_shuffled && !join->has_ranges && !join->validates &&
-           !node->has_categories && !uses_build_categories(node, join->probe) &&
-           !(dag->has_carried && node->is_pinned) &&
+           !has_new_dictionary(node) && !(dag->has_carried && node->is_pinned) &&
            !(join->only_tests_keys && uses_build_columns(node, join->probe));
 }
 
@@ -200,7 +191,7 @@ void rule_join_pipeline(struct dag *dag)
         struct join join = join_of(node->rows->regroup);
         const struct rowset *probe = rowset_input(node->rows, join.probe);
         if (has_steps_for(dag, node, &join) && !should_keep_probe_side(dag, probe) &&
-            !may_thin_build_side(dag, node->rows->regroup, join.probe))
+            (join.inequalities || !may_thin_build_side(dag, node->rows->regroup, join.probe)))
             edit_replace(dag, node, replace_by_pipeline, node->detail);
     }
 }

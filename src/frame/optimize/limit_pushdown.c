@@ -90,6 +90,12 @@ static const struct rowset *stop_early(struct dag *dag, struct dag_node *node)
     return rows;
 }
 
+static bool sees_all_rows(const struct dag *dag, const struct rowset *rows)
+{
+    const struct dag_node *node = dag_node_of(dag, rows);
+    return node->is_pinned || node->has_categories;
+}
+
 /* Whether a pass yields `rows` for one consumer, and nothing in it has to see all rows. */
 static bool may_stop(const struct dag *dag, const struct rowset *rows)
 {
@@ -97,9 +103,9 @@ static bool may_stop(const struct dag *dag, const struct rowset *rows)
         return false;
     if (chooses_partitions(rows) && !may_stop(dag, rowset_input(rows, 0)))
         return false;
-    while (!dag_node_of(dag, rows)->is_pinned && rows->kind == ROWS_FILTER)
+    while (!sees_all_rows(dag, rows) && rows->kind == ROWS_FILTER)
         rows = rows->left;
-    return !dag_node_of(dag, rows)->is_pinned;
+    return !sees_all_rows(dag, rows);
 }
 
 void rule_limit_pushdown(struct dag *dag)

@@ -24,6 +24,8 @@ static const struct {
     {"unused_index", rule_unused_index, false},
     {"join_elimination", rule_unused_join, true},
     {"simplify_filters", rule_simplify_filters, false},
+    {"range_join", rule_calls_below_cross_joins, false},
+    {"row_numbering", rule_number_cross_joins, false},
     {"row_numbering", rule_number_below_joins, false},
     {"outer_to_inner", rule_outer_to_inner, false},
     {"unordered_distinct", rule_unordered_distinct, false},
@@ -57,8 +59,10 @@ static const struct {
     {NULL, rule_partitioning, false},
     {"partition_pruning", rule_partition_pruning, false},
     {"map_pushdown", rule_map_pushdown, false},
+    {"range_join", rule_range_join, false},
     {"join_pipeline", rule_join_pipeline, false},
     {"row_numbering", rule_number_after_filters, false},
+    {"merge_filters", rule_merge_filters, false},
 };
 #define NRULES (sizeof(rules) / sizeof(rules[0]))
 _Static_assert(NRULES <= 64, "a rule is a bit of a uint64_t");

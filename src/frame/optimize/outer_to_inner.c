@@ -253,12 +253,14 @@ static const struct rowset *replace_outer_join(struct dag *dag, struct dag_node 
                         has_index ? node->rows : NULL);
 }
 
-/* Equal floats can differ in the sign of zero, so the right side's key cannot stand for both. */
-static bool has_float_of_both_sides(const struct dag_node *node)
+/* Whether a key of both sides is not that of `side` alone. It has the categories of both. And equal
+ * floats can differ in the sign of zero, of which it has the left side's. */
+static bool needs_key_of_both_sides(const struct dag_node *node, int32_t side)
 {
     for (int32_t i = 0; i < node->outputs.count; i++) {
         const struct col *output = node->outputs.items[i];
-        if (output->kind == COL_SOURCE && type_is_float(type_plain(output->type)) &&
+        dk_type type = type_plain(output->type);
+        if (output->kind == COL_SOURCE && (type == DK_CATEGORY || (side && type_is_float(type))) &&
             operator_input_of(output, 0) && operator_input_of(output, 1))
             return true;
     }
@@ -269,7 +271,7 @@ static void unpad_side(struct dag *dag, struct padded_side padded)
 {
     struct dag_node *node = padded.join;
     struct unpadded *unpadded = node->detail ? node->detail : dag_alloc(dag, sizeof(*unpadded));
-    if (!unpadded || (padded.side && has_float_of_both_sides(node)))
+    if (!unpadded || needs_key_of_both_sides(node, padded.side))
         return;
     unpadded->sides[padded.side] = true;
     edit_replace(dag, node, replace_outer_join, unpadded);

@@ -4,6 +4,7 @@
 
 #include "column/estimates.h"
 #include "column/nullable.h"
+#include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/sort/group_quantiles.h"
 #include "frame/optimize/dictionaries.h"
@@ -63,6 +64,8 @@ static unsigned required_by_operator(const struct rowset *rows, unsigned require
     case OPERATOR_BARRIER:
         break;
     }
+    if (only_sets_index(rows->regroup))
+        return REQUIRES_LAYOUT;
     /* The sort that it reads is made after unused ones are removed, and ties are equal rows. */
     return rows->regroup->operator== & group_quantiles_operator ? 0 : REQUIRES_ALL;
 }
@@ -139,24 +142,24 @@ static void require(struct dag *dag, const struct rowset *rows, unsigned require
         require(dag, rowset_input(rows, i), required_of_input(rows, node->required, i));
 }
 
-static void note_categories(struct dag *dag, struct dag_node *node, bool are_own, bool pins)
+/* A dictionary depends on all rows that it is made of, and on their partitions. */
+static void note_new_dictionary(struct dag *dag, struct dag_node *node, bool is_own)
 {
-    node->has_categories = true;
-    node->is_pinned |= pins;
-    node->has_own_dictionaries |= are_own;
+    node->has_categories = node->is_pinned = true;
+    node->has_own_dictionaries |= is_own;
     require(dag, node->rows, REQUIRES_LAYOUT);
 }
 
-/* The node that makes a dictionary always keeps its rows. Those that pass it on only care if it
- * reaches a consumer that can see it. */
+/* A node that passes a dictionary on keeps its entries whichever rows are left. */
 static void observe_dictionary(struct dag *dag, const struct col *col)
 {
     if (dag->status != DK_OK || !passes_dictionary_on(col) ||
         node_map_get(&dag->map, col, TAG_DICTIONARY))
         return;
     dag_remember(dag, col, TAG_DICTIONARY, col);
-    note_categories(dag, dag_node_of(dag, col->rows), !dictionary_ignores_partitions(col),
-                    !has_fixed_dictionary(col));
+    struct dag_node *node = dag_node_of(dag, col->rows);
+    node->has_categories = true;
+    node->has_own_dictionaries |= !dictionary_ignores_partitions(col);
     if (col->kind == COL_TAKE)
         observe_dictionary(dag, col->a);
     for (int32_t i = 0; col->kind == COL_SOURCE && i < rowset_ninputs(col->rows); i++) {
@@ -192,7 +195,7 @@ static void visit_inputs(struct dag *dag, struct dag_node *node)
     if (rows->column)
         use_values(dag, rows->column); /* groups are indexed by the strings of categories */
     if (type_plain(rows->index_type) == DK_CATEGORY)
-        note_categories(dag, node, true, true);
+        note_new_dictionary(dag, node, true);
 }
 
 static void add_consumer(struct dag *dag, const struct rowset *rows, unsigned required)
@@ -250,11 +253,24 @@ static void note_carried(struct dag *dag, struct dag_node *node, const struct co
     add_consumer(dag, col->a->rows, REQUIRES_ALL);
 }
 
+static void note_call(struct dag *dag, struct dag_node *node, const struct col *call)
+{
+    enum call_mobility mobility = call_mobility(call);
+    if (mobility == CALL_MAY_FAIL) {
+        node->may_fail = node->is_pinned = true;
+        dag_append(dag, &node->failing_calls, call);
+    }
+    node->has_staying_calls |= mobility == CALL_STAYS;
+    if (call->function->gives_positions)
+        require(dag, call->rows, REQUIRES_ORDER);
+    node->nexact_counts -= tests_for_several(call); /* use_values() counts every use */
+}
+
 /* Notes what `col` means for its own rows and for those that it takes values from. */
 static void note_column(struct dag *dag, struct dag_node *node, const struct col *col)
 {
     if (type_plain(col->type) == DK_CATEGORY && !passes_dictionary_on(col))
-        note_categories(dag, node, !dictionary_ignores_partitions(col), true);
+        note_new_dictionary(dag, node, !dictionary_ignores_partitions(col));
     switch (col->kind) {
     case COL_SOURCE:
     case COL_INDEX:
@@ -264,11 +280,7 @@ static void note_column(struct dag *dag, struct dag_node *node, const struct col
         dag_append(dag, &node->outputs, col);
         break;
     case COL_CALL:
-        node->may_fail |= call_mobility(col) == CALL_MAY_FAIL;
-        node->is_pinned |= node->may_fail;
-        if (col->function->gives_positions)
-            require(dag, col->rows, REQUIRES_ORDER);
-        node->nexact_counts -= tests_for_several(col); /* use_values() counts every use */
+        note_call(dag, node, col);
         break;
     case COL_AGGREGATE:
         dag_append(dag, &node->aggregates, col);

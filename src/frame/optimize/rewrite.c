@@ -75,6 +75,19 @@ const struct col *rewrite_aggregate(struct dag *dag, const struct col *col,
     return groups ? copy_column(dag, col, groups) : NULL;
 }
 
+static const struct col *in_chain_base(struct mapping *mapping, const struct col *col)
+{
+    return col->a->rows == mapping->rows ? col->a : mapping_apply(mapping, col->a);
+}
+
+/* Each filter has one base, so all chains can share the tag. */
+const struct col *over_chain_base(struct dag *dag, const struct col *col, const struct rowset *base)
+{
+    struct mapping mapping = {
+        .dag = dag, .rows = base, .leaf = in_chain_base, .tag = TAG_CHAIN_BASE};
+    return mapping_apply(&mapping, col);
+}
+
 const struct col *rewrite_column(struct dag *dag, const struct col *col)
 {
     if (dag->status != DK_OK)
@@ -85,7 +98,10 @@ const struct col *rewrite_column(struct dag *dag, const struct col *col)
     const struct col *rewritten = node_map_get(&dag->map, col, TAG_REWRITTEN);
     if (rewritten || !rows)
         return rewritten;
-    if (col->kind == COL_TAKE && dag_node_of(dag, col->rows)->conjuncts)
+    const struct dag_node *filter = col->kind == COL_TAKE ? dag_node_of(dag, col->rows) : NULL;
+    if (filter && filter->chain_base)
+        rewritten = rewrite_over(dag, over_chain_base(dag, col->a, filter->chain_base), rows);
+    else if (filter && filter->conjuncts)
         rewritten = rewrite_over(dag, col->a, rows);
     else
         rewritten = copy_column(dag, col, rows);

@@ -19,6 +19,9 @@ void edit_replace(struct dag *dag, struct dag_node *node, dag_replace replace, v
 
 const struct rowset *rewrite_rows(struct dag *dag, const struct rowset *rows) DK_NODISCARD;
 const struct col *rewrite_column(struct dag *dag, const struct col *col) DK_NODISCARD;
+/* `col`, which is over a filter, over its `chain_base` in the old DAG. */
+const struct col *over_chain_base(struct dag *dag, const struct col *col,
+                                  const struct rowset *base) DK_NODISCARD;
 /* The new rows of an input, with the filters that edits have added. */
 const struct rowset *rewrite_input_rows(struct dag *dag, const struct dag_node *node,
                                         int32_t input) DK_NODISCARD;

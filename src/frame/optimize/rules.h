@@ -4,32 +4,36 @@
 
 #include "frame/optimize/dag.h"
 
-void rule_field_pushdown(struct dag *dag);       /* field_pushdown.c */
-void rule_unused_repartition(struct dag *dag);   /* remove_unused.c */
-void rule_split_shared(struct dag *dag);         /* split_shared.c */
-void rule_unite_copies(struct dag *dag);         /* split_shared.c */
-void rule_unused_sort(struct dag *dag);          /* remove_unused.c */
-void rule_unused_index(struct dag *dag);         /* remove_unused.c */
-void rule_filter_pushdown(struct dag *dag);      /* filter_pushdown.c */
-void rule_simplify_filters(struct dag *dag);     /* simplify_filters.c */
-void rule_drop_empty_inputs(struct dag *dag);    /* simplify_filters.c */
-void rule_unused_join(struct dag *dag);          /* join_elimination.c */
-void rule_number_below_joins(struct dag *dag);   /* row_numbering.c */
-void rule_outer_to_inner(struct dag *dag);       /* outer_to_inner.c */
-void rule_cross_to_hash_join(struct dag *dag);   /* cross_to_hash_join.c */
-void rule_join_order(struct dag *dag);           /* join_order.c */
-void rule_join_elimination(struct dag *dag);     /* join_elimination.c */
-void rule_runtime_filters(struct dag *dag);      /* runtime_filters.c */
-void rule_partial_aggregation(struct dag *dag);  /* partial_aggregation.c */
-void rule_file_skipping(struct dag *dag);        /* file_skipping.c */
-void rule_top_k(struct dag *dag);                /* limit_pushdown.c */
-void rule_limit_pushdown(struct dag *dag);       /* limit_pushdown.c */
-void rule_late_materialization(struct dag *dag); /* late_materialization.c */
-void rule_aggregate_pushdown(struct dag *dag);   /* aggregate_pushdown.c */
-void rule_split_scans(struct dag *dag);          /* split_scans.c */
-void rule_partition_pruning(struct dag *dag);    /* partition_pruning.c */
-void rule_map_pushdown(struct dag *dag);         /* map_pushdown.c */
-void rule_map_pruning(struct dag *dag);          /* map_pruning.c */
+void rule_field_pushdown(struct dag *dag);          /* field_pushdown.c */
+void rule_unused_repartition(struct dag *dag);      /* remove_unused.c */
+void rule_split_shared(struct dag *dag);            /* split_shared.c */
+void rule_unite_copies(struct dag *dag);            /* split_shared.c */
+void rule_unused_sort(struct dag *dag);             /* remove_unused.c */
+void rule_unused_index(struct dag *dag);            /* remove_unused.c */
+void rule_filter_pushdown(struct dag *dag);         /* filter_pushdown.c */
+void rule_simplify_filters(struct dag *dag);        /* simplify_filters.c */
+void rule_drop_empty_inputs(struct dag *dag);       /* simplify_filters.c */
+void rule_merge_filters(struct dag *dag);           /* merge_filters.c */
+void rule_unused_join(struct dag *dag);             /* join_elimination.c */
+void rule_number_below_joins(struct dag *dag);      /* row_numbering.c */
+void rule_outer_to_inner(struct dag *dag);          /* outer_to_inner.c */
+void rule_cross_to_hash_join(struct dag *dag);      /* cross_to_hash_join.c */
+void rule_calls_below_cross_joins(struct dag *dag); /* cross_join_sides.c */
+void rule_number_cross_joins(struct dag *dag);      /* cross_join_sides.c */
+void rule_range_join(struct dag *dag);              /* range_join.c */
+void rule_join_order(struct dag *dag);              /* join_order.c */
+void rule_join_elimination(struct dag *dag);        /* join_elimination.c */
+void rule_runtime_filters(struct dag *dag);         /* runtime_filters.c */
+void rule_partial_aggregation(struct dag *dag);     /* partial_aggregation.c */
+void rule_file_skipping(struct dag *dag);           /* file_skipping.c */
+void rule_top_k(struct dag *dag);                   /* limit_pushdown.c */
+void rule_limit_pushdown(struct dag *dag);          /* limit_pushdown.c */
+void rule_late_materialization(struct dag *dag);    /* late_materialization.c */
+void rule_aggregate_pushdown(struct dag *dag);      /* aggregate_pushdown.c */
+void rule_split_scans(struct dag *dag);             /* split_scans.c */
+void rule_partition_pruning(struct dag *dag);       /* partition_pruning.c */
+void rule_map_pushdown(struct dag *dag);            /* map_pushdown.c */
+void rule_map_pruning(struct dag *dag);             /* map_pruning.c */
 /* No optimization but the planner's choice, so it cannot be disabled. (join_strategy.c) */
 void rule_join_strategy(struct dag *dag);
 /* No earlier rule knows pipelined joins. (join_pipeline.c) */

@@ -133,8 +133,7 @@ static void add_runtime_filters(struct dag *dag, struct dag_node *node)
     double nrows[2] = {estimate_rows(dag, rowset_input(node->rows, 0)),
                        estimate_rows(dag, rowset_input(node->rows, 1))};
     int32_t side = nrows[1] <= nrows[0], target = 1 - side;
-    if (join.validates || join.is_shuffled || join.has_ranges ||
-        (node->has_categories && node->is_pinned) || !may_filter(node, &join, target) ||
+    if (join.validates || join.is_shuffled || join.has_ranges || !may_filter(node, &join, target) ||
         isnan(nrows[target]) || !(nrows[side] <= SOURCE_ROWS_MAX) ||
         would_parse_twice(dag, rowset_input(node->rows, target)))
         return;

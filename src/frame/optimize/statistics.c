@@ -15,6 +15,8 @@
 #define RANGE_SELECTIVITY    0.33
 #define OTHER_SELECTIVITY    0.2
 #define STRING_NBYTES        24
+/* Counts of distinct values may be off by this part. */
+#define SAMPLING_ERROR 0.1
 
 double estimate_width(const struct col *col)
 {
@@ -255,12 +257,20 @@ static double selectivity_of_both(struct dag *dag, const struct col *const *oper
     return is_range ? fmax(a + b - 1, 0.001) : a * b;
 }
 
+/* A comparison of such values keeps all rows or none, and a plan has to suit the first case. */
+static bool is_same_in_all_rows(const struct col *col)
+{
+    return col->kind == COL_SPREAD || col->kind == COL_SCALAR;
+}
+
 static double selectivity_of_call(struct dag *dag, const struct col *mask, int levels)
 {
     const struct col *const *inputs = mask->inputs;
     bool is_ne = is_call_of(mask, "ne");
     if (is_call_of(mask, "not"))
         return 1 - find_selectivity(dag, inputs[0], levels);
+    if (is_comparison(mask) && is_same_in_all_rows(inputs[0]) && is_same_in_all_rows(inputs[1]))
+        return 1;
     if (is_call_of(mask, "missing_of"))
         return find_selectivity(dag, inputs[0], levels);
     if (is_call_of(mask, "isin") && inputs[1]->literal)
@@ -307,17 +317,24 @@ double estimate_selectivity(struct dag *dag, const struct col *mask)
 
 /* ---- rows ---- */
 
+/* The groups whose keys are the values of `col`, each at most once; NULL: there are none. */
+static const struct rowset *groups_of_key(const struct col *col)
+{
+    while (col && col->rows && col->kind != COL_INDEX) {
+        bool is_renumbered =
+            col->kind == COL_SOURCE && operator_kind_of(col->rows) == OPERATOR_RESET_INDEX;
+        col = is_renumbered ? operator_input_of(col, 0) : col->kind == COL_TAKE ? col->a : NULL;
+    }
+    return col && col->rows && col->rows->kind == ROWS_GROUP ? col->rows : NULL;
+}
+
 /* Groups are often fewer than estimated. But their keys are unique, so that no larger part of the
  * probe rows matches than filters leave of the groups. */
 static double domain_of_join(struct dag *dag, const struct col *probe, const struct col *build)
 {
     double domain = estimate_key_domain(dag, probe, build);
-    const struct col *origin = build;
-    while (origin->kind == COL_TAKE)
-        origin = origin->a;
-    if (origin->kind == COL_INDEX && origin->rows->kind == ROWS_GROUP)
-        domain = fmax(domain, estimate_rows(dag, origin->rows));
-    return domain;
+    const struct rowset *groups = groups_of_key(build);
+    return groups ? fmax(domain, estimate_rows(dag, groups)) : domain;
 }
 
 static double rows_by_keys(struct dag *dag, const struct regroup *regroup)
@@ -327,8 +344,10 @@ static double rows_by_keys(struct dag *dag, const struct regroup *regroup)
     const struct dk_expression *build = regroup->inputs[1 - join.probe];
     double nprobe = estimate_rows(dag, probe->rows), nbuild = estimate_rows(dag, build->rows);
     double matches = nbuild / domain_of_join(dag, probe->columns[0], build->columns[0]);
-    if (isnan(nprobe + nbuild))
-        return NAN;
+    if (isnan(nprobe + nbuild) || join.inequalities) /* which its filter accounts for */
+        return nprobe * nbuild;
+    if (matches > 1 && matches < 1 + SAMPLING_ERROR) /* which would compound along a chain */
+        matches = 1;
     switch (join.how) {
     case HOW_INNER:
         return nprobe * matches;

@@ -7,11 +7,10 @@
 #include "frame/expr/unset.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/operator.h"
+#include "frame/optimize/dag.h"
 #include "frame/plan/job.h"
 
 /* ---- as written ---- */
-
-static void put_rows(struct text *text, const struct rowset *rows, int depth);
 
 /* What lies deeper than that is left out: parts that are used again and again fill the page. */
 #define LEVELS_MAX 8
@@ -111,16 +110,6 @@ static void indent(struct text *text, int depth)
     text_repeat(text, ' ', (size_t)depth * 2);
 }
 
-static void put_regrouped(struct text *text, const struct regroup *regroup, int depth)
-{
-    text_puts(text, regroup->operator->name);
-    if (regroup->operator->explain)
-        regroup->operator->explain(regroup, text);
-    text_putc(text, '\n');
-    for (int32_t i = 0; i < regroup->ninputs; i++)
-        put_rows(text, regroup->inputs[i]->rows, depth + 1);
-}
-
 /* Its path may be a URL with a password or a signature. */
 static void put_source(struct text *text, const struct source *source)
 {
@@ -130,18 +119,18 @@ static void put_source(struct text *text, const struct source *source)
         text->length = begin + redact_urls(text->data + begin, text->length - begin);
 }
 
-static void put_rows(struct text *text, const struct rowset *rows, int depth)
+static void put_label(struct text *text, const struct rowset *rows)
 {
-    indent(text, depth);
     switch (rows->kind) {
     case ROWS_SOURCE:
         text_printf(text, "%s: ", rows->source->type->name);
         put_source(text, rows->source);
-        text_putc(text, '\n');
-        return;
+        break;
     case ROWS_REGROUPED:
-        put_regrouped(text, rows->regroup, depth);
-        return;
+        text_puts(text, rows->regroup->operator->name);
+        if (rows->regroup->operator->explain)
+            rows->regroup->operator->explain(rows->regroup, text);
+        break;
     case ROWS_FILTER:
         text_puts(text, "filter: ");
         break;
@@ -160,13 +149,51 @@ static void put_rows(struct text *text, const struct rowset *rows, int depth)
     }
     if (rows->column)
         explain_column(text, rows->column);
-    text_putc(text, '\n');
-    put_rows(text, rows->left, depth + 1);
-    if (rows->right)
-        put_rows(text, rows->right, depth + 1);
 }
 
-static void put_frame(struct text *text, const struct dk_expression *frame)
+/* The rowsets of the expressions. The `detail` of one that was printed points to its number. */
+struct listing {
+    struct dag dag;
+    int nshared;
+};
+
+/* The further arguments of a function are not shown. */
+static int32_t count_shown_inputs(const struct rowset *rows)
+{
+    return rows->call ? 1 : rowset_ninputs(rows);
+}
+
+static void count_consumers(struct dag *dag, const struct rowset *rows)
+{
+    struct dag_node *node = dag_node_of(dag, rows);
+    node = node ? node : dag_add_node(dag, rows);
+    if (!node || node->nconsumers++)
+        return;
+    for (int32_t i = 0; i < count_shown_inputs(rows); i++)
+        count_consumers(dag, rowset_input(rows, i));
+}
+
+/* Shared rows are printed once, with a number that later uses refer to. */
+static void put_rows(struct text *text, struct listing *listing, const struct rowset *rows,
+                     int depth)
+{
+    struct dag_node *node = dag_node_of(&listing->dag, rows);
+    int *number = node->detail;
+    indent(text, depth);
+    if (number) {
+        text_printf(text, "see [%d]\n", *number);
+        return;
+    }
+    if (node->nconsumers > 1 && !rows->source &&
+        (node->detail = number = dag_alloc(&listing->dag, sizeof(*number))))
+        text_printf(text, "[%d] ", *number = ++listing->nshared);
+    put_label(text, rows);
+    text_putc(text, '\n');
+    for (int32_t i = 0; listing->dag.status == DK_OK && i < count_shown_inputs(rows); i++)
+        put_rows(text, listing, rowset_input(rows, i), depth + 1);
+}
+
+static void put_frame(struct text *text, struct listing *listing, const struct dk_expression *frame)
 {
     if (frame->shape == SHAPE_DELAYED) {
         text_printf(text, "  delayed %s: %zu arguments\n", frame->call->function->name,
@@ -180,7 +207,22 @@ static void put_frame(struct text *text, const struct dk_expression *frame)
         explain_column(text, frame->columns[i]);
         text_putc(text, '\n');
     }
-    put_rows(text, frame->rows, 2);
+    put_rows(text, listing, frame->rows, 2);
+}
+
+static dk_status put_frames(struct text *text, const struct job *job)
+{
+    struct listing listing = {.nshared = 0};
+    dag_init(&listing.dag, job->dk, NULL, 0);
+    for (size_t i = 0; i < job->nframes; i++) {
+        if (job->frames[i].expression->shape != SHAPE_DELAYED)
+            count_consumers(&listing.dag, job->frames[i].expression->rows);
+    }
+    for (size_t i = 0; i < job->nframes && listing.dag.status == DK_OK; i++)
+        put_frame(text, &listing, job->frames[i].expression);
+    dk_status status = listing.dag.status;
+    dag_deinit(&listing.dag);
+    return status;
 }
 
 /* ---- as run ---- */
@@ -320,8 +362,7 @@ static dk_status count_tasks(const dk_frame *frames, size_t nframes, struct want
 static dk_status put_job(struct text *text, struct job *job, size_t ntasks)
 {
     text_puts(text, "expression\n");
-    for (size_t i = 0; i < job->nframes; i++)
-        put_frame(text, job->frames[i].expression);
+    DK_TRY(put_frames(text, job));
     text_puts(text, "optimized\n");
     DK_TRY(explain_tree(job->dk, job->roots.data, job->roots.count, NULL, text));
     text_puts(text, "plan\n");

@@ -2,6 +2,7 @@
 #include <math.h>
 
 #include "base/redact.h"
+#include "column/kernels/join/range_table.h"
 #include "diagnostics/human.h"
 #include "frame/ops/encoded_keys.h"
 #include "frame/ops/join/join.h"
@@ -56,11 +57,14 @@ static void put_join(struct text *text, const struct regroup *regroup)
         [HOW_OUTER] = "outer",          [HOW_LEFT_SEMI] = "semi", [HOW_LEFT_ANTI] = "anti",
         [HOW_RIGHT_ANTI] = "right anti"};
     struct join join = join_of(regroup);
-    text_printf(text, "%s %s on ", join.is_shuffled ? "ShuffleJoin" : "HashJoin", names[join.how]);
+    const char *broadcast = join.inequalities ? "RangeJoin" : "HashJoin";
+    text_printf(text, "%s %s on ", join.is_shuffled ? "ShuffleJoin" : broadcast, names[join.how]);
     for (int32_t i = 0; i < join.nkeys; i++) {
         text_puts(text, i ? ", " : "");
         explain_column(text, join.keys[0][i]);
-        text_puts(text, " = ");
+        text_puts(text, !join.inequalities                      ? " = "
+                        : !i && join.inequalities & RANGE_ABOVE ? " >= "
+                                                                : " <= ");
         explain_column(text, join.keys[1][i]);
     }
 }

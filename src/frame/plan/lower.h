@@ -60,7 +60,7 @@ struct lowering {
     struct vector regroupings; /* struct regrouping */
     struct vector spans;       /* struct task_span, once emitted; the last one is empty */
     struct vector stages;      /* struct stage, once emitted */
-    struct node_map registers; /* by column expression and pass: 1 + its register */
+    struct node_map registers; /* by column or rowset, and pass: 1 + its register or domain */
     struct plan_target target;
 };
 

@@ -36,28 +36,33 @@ dk_status lower_step(struct lowering *lowering, int32_t pass, struct step step, 
     return vector_append(&program->steps, &step, 1);
 }
 
-dk_status lower_domain(struct lowering *lowering, int32_t pass, const struct rowset *rows,
-                       int32_t *domain)
+static dk_status add_domain(struct lowering *lowering, int32_t pass, const struct rowset *rows,
+                            int32_t *domain)
 {
-    struct program *program = program_of(lowering, pass);
-    for (size_t i = 0; i < program->domains.count; i++) {
-        if (program_domain(program, (int32_t)i)->rows != rows)
-            continue;
-        *domain = (int32_t)i;
-        return DK_OK;
-    }
     if (rows->kind != ROWS_FILTER)
         return lower_join_domain(lowering, pass, rows, domain);
     struct domain added = {.rows = rows};
     int32_t mask = NO_REGISTER;
     DK_TRY(lower_domain(lowering, pass, rows->left, &added.parent));
     DK_TRY(lower_column(lowering, pass, rows->column, &mask));
-    program = program_of(lowering, pass);
+    struct program *program = program_of(lowering, pass);
     *domain = (int32_t)program->domains.count;
     DK_TRY(vector_append(&program->domains, &added, 1));
     struct step select = {.kind = STEP_SELECT, .domain = *domain, .out = NO_REGISTER};
     select.inputs[select.ninputs++] = mask;
     return vector_append(&program->steps, &select, 1);
+}
+
+dk_status lower_domain(struct lowering *lowering, int32_t pass, const struct rowset *rows,
+                       int32_t *domain)
+{
+    uintptr_t known = (uintptr_t)node_map_get(&lowering->registers, rows, (uint64_t)pass);
+    *domain = known ? (int32_t)(known - 1) : 0;
+    if (known || rows == program_domain(program_of(lowering, pass), 0)->rows)
+        return DK_OK;
+    DK_TRY(add_domain(lowering, pass, rows, domain));
+    return node_map_put(&lowering->registers, rows, (uint64_t)pass,
+                        (const void *)((uintptr_t)*domain + 1));
 }
 
 /* The position of `place` among `places`, where it is added if need be. */

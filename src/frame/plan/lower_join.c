@@ -126,7 +126,7 @@ dk_status lower_join_domain(struct lowering *lowering, int32_t pass, const struc
  * Equal floats can differ, in the sign of zero. */
 static const struct col *equal_probe_key(const struct join *join, const struct col *col)
 {
-    for (int32_t i = 0; join->how == HOW_INNER && i < join->nkeys; i++) {
+    for (int32_t i = 0; join->how == HOW_INNER && !join->inequalities && i < join->nkeys; i++) {
         if (join->keys[1 - join->probe][i] == col && !type_is_float(type_plain(col->type)))
             return join->keys[join->probe][i];
     }

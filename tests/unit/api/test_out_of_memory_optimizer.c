@@ -150,6 +150,35 @@ static dk_status cross_join(dk_context *dk, struct trial *trial)
                            &(int64_t){6});
 }
 
+/* The index is observed, and the cast of a bound may fail. */
+static dk_status range_join(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "ka", "a", 6, 3, &status), b = numbers(dk, "kb", "b", 4, 4, &status);
+    char *text = NULL;
+    (void)trial;
+    DK_TRY(status);
+    dk_frame rows = join_on(dk_assign(a, "one", dk_int(dk, 1)), dk_assign(b, "same", dk_int(dk, 1)),
+                            "one", "same");
+    rows = dk_filter(rows, dk_and(dk_ge(dk_col(rows, "a"), dk_astype(dk_col(rows, "b"), DK_INT32)),
+                                  dk_le(dk_col(rows, "ka"), dk_col(rows, "b"))));
+    DK_TRY(dk_explain(&rows, 1, &text, NULL));
+    assert_non_null(strstr(text, "RangeJoin"));
+    dk_text_free(text);
+    return compute_rows(rows, 12);
+}
+
+static dk_status chain_of_filters(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame rows = numbers(dk, "key", "value", 20, 7, &status);
+    (void)trial;
+    DK_TRY(status);
+    for (int64_t i = 0; i < 10; i++)
+        rows = dk_filter(rows, dk_ne(dk_col(rows, "value"), dk_int(dk, i)));
+    return compute_rows(rows, 10);
+}
+
 /* The index is observed, of a join that keeps each row and of one that does not. */
 static dk_status numbered_rows(dk_context *dk, struct trial *trial)
 {
@@ -276,6 +305,8 @@ static const struct scenario scenarios[] = {
     {"repeated_test", repeated_test},
     {"outer_joins", outer_joins},
     {"cross_join", cross_join},
+    {"range_join", range_join},
+    {"chain_of_filters", chain_of_filters},
     {"numbered_rows", numbered_rows},
     {"categories_before_join", categories_before_join},
     {"partial_groups", partial_groups},

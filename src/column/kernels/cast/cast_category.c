@@ -120,6 +120,7 @@ static dk_status encode(struct dictionary *dictionary, const struct view *in, st
     validity_merge(out, in, NULL);
     struct column *words;
     DK_TRY(make_column(dictionary, &words));
+    words->is_unsorted = true; /* other rows may add other words */
     column_unref(out->dictionary);
     out->dictionary = words;
     return DK_OK;

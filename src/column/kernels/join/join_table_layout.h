@@ -5,13 +5,15 @@
  * its own. Sorted probes read that front to back.
  *
  * Other keys are in the partitioned table of hash/hash_table.h, and their id is their first row.
- * The entries are then the starts of its partitions, followed by its slots. */
+ * The entries are then the starts of its partitions, followed by its slots.
+ *
+ * The entries of a range join are the doubles at which its windows begin (range_table.c). */
 #ifndef KERNELS_JOIN_TABLE_LAYOUT_H
 #define KERNELS_JOIN_TABLE_LAYOUT_H
 
 #include "column/kernels/join/join_table.h"
 
-enum directory_kind { DIRECTORY_HASHED, DIRECTORY_BITMAP, DIRECTORY_KINDS };
+enum directory_kind { DIRECTORY_HASHED, DIRECTORY_BITMAP, DIRECTORY_RANGES, DIRECTORY_KINDS };
 
 /* A packed key is `value - min` if that is below `count`. A null is `count`. */
 struct packed_range {
@@ -24,8 +26,11 @@ struct directory {
     uint64_t kind;
     uint64_t nrows;
     uint64_t nids;
-    uint64_t nentries;    /* of 64 bits each */
-    uint64_t npartitions; /* of slots */
+    uint64_t nentries; /* of 64 bits each */
+    union {
+        uint64_t npartitions; /* of slots */
+        uint64_t conditions;  /* of a range join */
+    };
     uint64_t nkeys;
     struct packed_range ranges[];
 };

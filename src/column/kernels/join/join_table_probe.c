@@ -1,6 +1,7 @@
 /* Looking keys up in the hash table of a join, and walking over their matches. */
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/join/join_table_layout.h"
+#include "column/kernels/join/range_table.h"
 
 /* ---- what came from another process ---- */
 
@@ -31,9 +32,12 @@ static bool directory_is_sound(const struct column *column)
     if (!is_column_of(column, DK_INT64, nwords) || nwords * sizeof(uint64_t) < sizeof(*directory))
         return false;
     if (directory->kind >= DIRECTORY_KINDS || directory->nkeys - 1 >= JOIN_KEYS_MAX ||
-        directory->nrows > JOIN_BUILD_ROWS_MAX || directory->nids > directory->nrows ||
-        directory->nentries - 1 >= nwords ||
+        directory->nrows > JOIN_BUILD_ROWS_MAX || directory->nentries - 1 >= nwords ||
         directory_nbytes(directory) != nwords * sizeof(uint64_t))
+        return false;
+    if (directory->kind == DIRECTORY_RANGES)
+        return directory->nids < INT32_MAX && directory->nentries <= directory->nids;
+    if (directory->nids > directory->nrows)
         return false;
     return directory->kind == DIRECTORY_BITMAP || partitions_are_sound(directory);
 }
@@ -43,6 +47,10 @@ bool join_table_is_sound(const struct join_table *table)
     if (!table->directory || !directory_is_sound(table->directory))
         return false;
     const struct directory *directory = directory_of(table);
+    if (directory->kind == DIRECTORY_RANGES) /* whose ids share rows */
+        return table->starts && is_column_of(table->starts, DK_INT32, directory->nids + 1) &&
+               table->rows && table->rows->view.nrows <= (directory->nrows ? INT32_MAX : 0) &&
+               is_column_of(table->rows, DK_INT32, (uint64_t)table->rows->view.nrows);
     return (!table->starts || is_column_of(table->starts, DK_INT32, directory->nids + 1)) &&
            (!table->rows || is_column_of(table->rows, DK_INT32, directory->nrows));
 }
@@ -52,6 +60,8 @@ bool join_table_accepts(const struct join_table *table, const dk_type *types, in
     bool compares = join_table_compares_keys(table);
     if (nkeys != join_table_nkeys(table) || (compares && !table->keys))
         return false;
+    if (directory_of(table)->kind == DIRECTORY_RANGES)
+        return range_keys_fit((unsigned)directory_of(table)->conditions, types, nkeys);
     for (int32_t k = 0; k < nkeys; k++) {
         const struct view *key = compares ? &table->keys[k]->view : NULL;
         if (key ? key->type != types[k] || key->type == DK_CATEGORY ||
@@ -110,8 +120,8 @@ void join_table_find(const struct join_table *table, const struct view *keys, in
 {
     const struct directory *directory = directory_of(table);
     uint64_t words[WORDS_BLOCK];
-    if (directory->kind == DIRECTORY_HASHED) {
-        find_in_slots(table, keys, ids);
+    if (directory->kind != DIRECTORY_BITMAP) {
+        (directory->kind == DIRECTORY_HASHED ? find_in_slots : range_table_find)(table, keys, ids);
         return;
     }
     for (int64_t start = 0; start < keys->nrows; start += WORDS_BLOCK) {
@@ -129,6 +139,7 @@ struct matches {
     const int32_t *rows;
     uint32_t nids;
     uint32_t nrows;
+    uint32_t npositions;
 };
 
 static struct matches matches_of(const struct join_table *table)
@@ -136,7 +147,9 @@ static struct matches matches_of(const struct join_table *table)
     const struct directory *directory = directory_of(table);
     return (struct matches){table->starts ? table->starts->view.data : NULL,
                             table->rows ? table->rows->view.data : NULL, (uint32_t)directory->nids,
-                            (uint32_t)directory->nrows};
+                            (uint32_t)directory->nrows,
+                            table->rows ? (uint32_t)table->rows->view.nrows
+                                        : (uint32_t)directory->nrows};
 }
 
 static inline struct match_range range_of(const struct matches *matches, int32_t id)
@@ -147,7 +160,7 @@ static inline struct match_range range_of(const struct matches *matches, int32_t
         return (struct match_range){id, id + 1};
     struct match_range range = {matches->starts[id], matches->starts[id + 1]};
     bool fits =
-        (uint32_t)range.begin <= (uint32_t)range.end && (uint32_t)range.end <= matches->nrows;
+        (uint32_t)range.begin <= (uint32_t)range.end && (uint32_t)range.end <= matches->npositions;
     return fits ? range : (struct match_range){0, 0};
 }
 

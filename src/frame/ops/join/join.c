@@ -60,7 +60,8 @@ struct join join_of(const struct regroup *regroup)
         .probe = is_right(how),
         .validates = regroup->join.is_unique[0] || regroup->join.is_unique[1],
         .is_shuffled = regroup->join.is_shuffled,
-        .has_ranges = regroup->nnumbers > 0,
+        .has_ranges = regroup->nnumbers > 1,
+        .inequalities = regroup->nnumbers == 1 ? (unsigned)regroup->numbers[0] : 0,
         .only_tests_keys = how == HOW_LEFT_SEMI || how == HOW_LEFT_ANTI || how == HOW_RIGHT_ANTI,
         .nkeys = 1,
         .keys = {regroup->inputs[0]->columns, regroup->inputs[1]->columns},
@@ -139,7 +140,8 @@ static dk_status push_build_options(struct regroup_job *job)
     bool has_index = join.labels == (join.probe ? LABELS_LEFT : LABELS_RIGHT);
     DK_TRY(push_nkeys(job));
     return regroup_push(job, dk_value_int(BUILD_KEEPS_ROWS | BUILD_KEEPS_KEYS |
-                                          (has_index ? BUILD_KEEPS_INDEX : 0)));
+                                          (has_index ? BUILD_KEEPS_INDEX : 0) |
+                                          join.inequalities << BUILD_RANGE_SHIFT));
 }
 
 /* Adds a task for each side whose keys have to differ, which fails if they do not. */
@@ -163,7 +165,7 @@ static dk_status push_theirs(struct regroup_job *job, int32_t ours)
 {
     const struct regroup_input *theirs = &job->inputs[1 - ours];
     dk_task_id few = {0};
-    if (job->inputs[ours].ntasks > FEW_PARTITIONS) {
+    if (job->inputs[ours].ntasks > FEW_PARTITIONS || join_of(job->regroup).inequalities) {
         DK_TRY(push_build_options(job));
         return push_tables(job, 1 - ours);
     }
@@ -212,7 +214,7 @@ static dk_status push_range(struct regroup_job *job, int32_t ours, int32_t i)
 /* Makes the index in which our partition `i` finds its rows: one for all, or each has its own. */
 static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_task_id *index)
 {
-    bool has_ranges = job->regroup->nnumbers > 0;
+    bool has_ranges = join_of(job->regroup).has_ranges;
     if (i > 0 && !has_ranges)
         return DK_OK;
     DK_TRY(has_ranges ? push_range(job, ours, i) : push_theirs(job, ours));
@@ -418,7 +420,8 @@ static dk_status add_build(struct regroup_job *job)
 {
     struct join join = join_of(job->regroup);
     DK_TRY(push_nkeys(job));
-    DK_TRY(regroup_push(job, dk_value_int(join.only_tests_keys ? 0 : BUILD_KEEPS_ROWS)));
+    DK_TRY(regroup_push(job, dk_value_int((join.only_tests_keys ? 0 : BUILD_KEEPS_ROWS) |
+                                          join.inequalities << BUILD_RANGE_SHIFT)));
     DK_TRY(push_tables(job, 1 - join.probe));
     return regroup_add(job, "build", 0, JOIN_BUILD_TASK, &job->out[0]);
 }
@@ -465,7 +468,7 @@ static void explain_join(const struct regroup *regroup, struct text *text)
         [HOW_RIGHT_ANTI] = "anti, the keys of the left side are broadcast",
     };
     const char *word = words[regroup->join.how];
-    if (regroup->nnumbers > 0)
+    if (join_of(regroup).has_ranges)
         text_printf(text, ": %.*s, partitions are matched by index range", (int)strcspn(word, ","),
                     word);
     else if (!regroup->join.is_shuffled)

@@ -10,17 +10,19 @@
 
 /* The inputs of the operator are the left and the right side; places that are NOT_OF_INPUT for both
  * are the indicator column. Where partitions are paired by their divisions, its `numbers` are the
- * first and last partition of the build side that each one of the probe side can match. */
+ * first and last partition of the build side that each one of the probe side can match. A range
+ * join has one number instead, the conditions on its keys (column/kernels/join/range_table.h). */
 
 /* A join as the optimizer sees it. */
 struct join {
     enum join_how how;
     enum join_labels labels;
-    int32_t probe;        /* the input whose order the rows keep; the other is the build side */
-    bool validates;       /* duplicate keys are an error */
-    bool is_shuffled;     /* else the build side is broadcast */
-    bool has_ranges;      /* partitions are paired by their divisions */
-    bool only_tests_keys; /* a semi-join or an anti-join */
+    int32_t probe;         /* the input whose order the rows keep; the other is the build side */
+    bool validates;        /* duplicate keys are an error */
+    bool is_shuffled;      /* else the build side is broadcast */
+    bool has_ranges;       /* partitions are paired by their divisions */
+    bool only_tests_keys;  /* a semi-join or an anti-join */
+    unsigned inequalities; /* the conditions of a range join; 0: its keys are equal */
     int32_t nkeys;
     const struct col *const *keys[2]; /* of each input; pairs have the same type */
 };

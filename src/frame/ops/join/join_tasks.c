@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/kernels/join/join_asof.h"
+#include "column/parallel_tables.h"
 #include "frame/exec/join_build.h"
 #include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
@@ -22,7 +23,8 @@ static bool are_tables(const dk_value *args, size_t nargs)
     return nargs > 0;
 }
 
-/* Partitions without rows are left out, so that what comes from one alone is not copied. */
+/* Partitions without rows and categories are left out, so that what comes from one alone is not
+ * copied. */
 static dk_status concat_tables(struct memory *memory, const dk_value *args, size_t nargs,
                                dk_table **out, dk_error *err)
 {
@@ -31,7 +33,8 @@ static dk_status concat_tables(struct memory *memory, const dk_value *args, size
     if (!tables)
         return error_nomem(err);
     for (size_t i = 0; i < nargs; i++) {
-        if (args[i].as.table->nrows || (i + 1 == nargs && !count))
+        if (args[i].as.table->nrows || table_has_categories(args[i].as.table) ||
+            (i + 1 == nargs && !count))
             tables[count++] = args[i].as.table;
     }
     dk_status status = table_concat(memory, tables, count, out, err);

@@ -1,5 +1,6 @@
 #include "frame/ops/shuffle/shard_codec.h"
 
+#include "column/parallel_tables.h"
 #include "column/table_codec.h"
 #include "graph/shards.h"
 #include "graph/value.h"
@@ -132,12 +133,12 @@ static int64_t rows_in(const struct bucketed *tables, size_t ntables, int64_t bu
 
 /* Counts the shards. The home is the smallest, as other reducers fetch its rows, too. */
 static void choose_home(struct layout *layout, const struct bucketed *tables, size_t ntables,
-                        int64_t nbuckets, bool is_first)
+                        int64_t nbuckets, bool keeps_empty)
 {
     int64_t fewest = INT64_MAX;
     for (int64_t bucket = 0; bucket < nbuckets; bucket++) {
         int64_t nrows = rows_in(tables, ntables, bucket);
-        if (!nrows && !is_first)
+        if (!nrows && !keeps_empty)
             continue;
         layout->nshards++;
         if (nrows < fewest) {
@@ -176,17 +177,17 @@ static dk_status describe_dictionaries(struct layout *layout, const struct bucke
 
 /* `rows` has room for each table. */
 static dk_status describe_shards(struct layout *layout, const struct bucketed *tables,
-                                 size_t ntables, int64_t nbuckets, bool is_first,
+                                 size_t ntables, int64_t nbuckets, bool keeps_empty,
                                  struct unrepeated *rows)
 {
     for (size_t i = 0; i < ntables; i++)
         DK_TRY(drop_repeats(&layout->arena, tables[i].table, &rows[i]));
-    choose_home(layout, tables, ntables, nbuckets, is_first);
+    choose_home(layout, tables, ntables, nbuckets, keeps_empty);
     if (shares_dictionaries(tables, ntables, layout->nshards))
         DK_TRY(describe_dictionaries(layout, tables, ntables, rows));
     for (int64_t bucket = 0; bucket < nbuckets; bucket++) {
         bool has_rows = rows_in(tables, ntables, bucket) > 0;
-        for (size_t i = 0; i < ntables && (has_rows || is_first); i++)
+        for (size_t i = 0; i < ntables && (has_rows || keeps_empty); i++)
             DK_TRY(describe_rows(layout, &rows[i], tables[i].starts[bucket],
                                  tables[i].starts[bucket + 1], bucket));
     }
@@ -245,13 +246,16 @@ dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t n
     struct memory *memory = tables->table->memory;
     struct layout layout = {.header = {.mark = SHARD_HEADER_MARK}};
     struct map_output_writer writer;
+    bool keeps_empty = is_first;
+    for (size_t i = 0; i < ntables; i++)
+        keeps_empty |= table_has_categories(tables[i].table);
     arena_init(&layout.arena, memory);
     writer_init(&layout.schemas, memory);
     pieces_init(&layout.pieces, memory);
     vector_init(&layout.records, memory, sizeof(struct record));
     struct unrepeated *rows = arena_calloc(&layout.arena, ntables * sizeof(*rows));
     dk_status status =
-        rows ? describe_shards(&layout, tables, ntables, nbuckets, is_first, rows) : DK_ENOMEM;
+        rows ? describe_shards(&layout, tables, ntables, nbuckets, keeps_empty, rows) : DK_ENOMEM;
     size_t headers_nbytes = layout.header.ntables ? layout.nshards * sizeof(layout.header) : 0;
     if (status == DK_OK)
         status =

@@ -19,8 +19,8 @@ struct bucketed {
 };
 
 /* Each shard gets its rows of all `ntables` tables. A shard without rows is left empty, unless the
- * output `is_first` of its shuffle: reducers learn the schema from that one.   Errors: DK_ENOMEM.
- */
+ * tables have categories or the output `is_first` of its shuffle: reducers learn the schema from
+ * that one.   Errors: DK_ENOMEM. */
 dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
                         bool is_first, dk_value *out, dk_error *err) DK_NODISCARD;
 

@@ -1,5 +1,6 @@
 #include "frame/ops/shuffle/shares.h"
 
+#include "column/parallel_tables.h"
 #include "column/vec.h"
 #include "frame/ops/shuffle/shard_codec.h"
 #include "graph/value.h"
@@ -202,15 +203,19 @@ static bool is_known_empty(dk_value value, int64_t number)
 dk_status shares_take(const dk_value *values, size_t count, int64_t number, bool is_wide,
                       struct share *out, size_t *nshares, dk_error *err)
 {
+    bool keeps_empty = false; /* for their categories */
     *nshares = 0;
     for (size_t i = 0; i < count; i++) {
         struct share *share = &out[*nshares];
-        if (*nshares && is_known_empty(values[i], number))
+        if (*nshares && !keeps_empty && is_known_empty(values[i], number))
             continue;
         DK_TRY(share_take(values[i], number, is_wide, share, err));
         ++*nshares;
+        keeps_empty = table_has_categories(out->rows.table);
         if (*nshares > 1) {
             DK_TRY(table_check_alike(out->rows.table, share->rows.table, err));
+            if (keeps_empty)
+                continue;
             if (!share->rows.nrows) {
                 share_drop(share);
                 --*nshares;

@@ -1,6 +1,7 @@
 #include "frame/ops/shuffle/shuffle_input.h"
 
 #include "column/collect.h"
+#include "column/parallel_tables.h"
 #include "frame/ops/shuffle/shard_codec.h"
 #include "frame/ops/shuffle/shard_store.h"
 #include "graph/context.h"
@@ -175,11 +176,14 @@ static dk_status read_range(const struct shuffle_input *input, const struct shar
     return status;
 }
 
-/* The first map output has a shard for every bucket. */
+/* The first map output has a shard for every bucket, and so have all that have categories. */
 static dk_status read_schema(const struct shuffle_input *input, int64_t bucket,
                              struct vector *tables, dk_error *err)
 {
+    const struct shard_range others = {bucket, bucket + 1, 1, input->nmaps - 1, 1};
     DK_TRY(read_range(input, &(struct shard_range){bucket, bucket + 1, 0, 1, 1}, tables, err));
+    if (tables->count && others.nmaps && table_has_categories(((dk_value *)tables->data)->as.table))
+        DK_TRY(read_range(input, &others, tables, err));
     dk_value *values = tables->data;
     for (size_t i = 0; i < tables->count; i++) {
         dk_table *none = NULL;
@@ -212,7 +216,7 @@ dk_status concat_shards(const dk_value *tables, size_t count, size_t step, dk_ta
     for (size_t i = 0; i < count && status == DK_OK; i += step) {
         dk_table *table = tables[i].as.table;
         status = table_check_alike(first, table, err);
-        if (table->nrows)
+        if (table->nrows || table_has_categories(table))
             parts[nparts++] = (struct table_rows){.table = table, .nrows = table->nrows};
     }
     if (status == DK_OK && nparts)

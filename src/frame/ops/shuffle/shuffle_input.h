@@ -38,8 +38,8 @@ dk_status shuffle_read(const struct shuffle_input *input, struct shard_range ran
 dk_status shuffle_read_table(const struct shuffle_input *input, struct shard_range range,
                              dk_table **out, dk_error *err) DK_NODISCARD;
 
-/* Every `step`-th of `count` tables from the first on, as one. Only tables with rows count, unless
- * none has any.   Errors: DK_ETYPE (they are not alike), DK_ENOMEM. */
+/* Every `step`-th of `count` tables from the first on, as one. Only tables with rows or categories
+ * count, unless none has any.   Errors: DK_ETYPE (they are not alike), DK_ENOMEM. */
 dk_status concat_shards(const dk_value *tables, size_t count, size_t step, dk_table **out,
                         dk_error *err) DK_NODISCARD;
 /* Frees a vector of dk_value. */
