@@ -4,6 +4,7 @@ from __future__ import annotations
 import pickle
 import tempfile
 from argparse import Namespace
+from collections.abc import Iterable
 from pathlib import Path
 from statistics import geometric_mean
 from typing import Any
@@ -93,25 +94,43 @@ def measure_tpch(settings: Namespace) -> tuple[dict[str, Any], bool]:
     return measure_suite("tpch", f"Queries derived from TPC-H, scale {settings.scale:g}", folder, settings)
 
 
+def compare_tpch_files(title: str, names: Iterable[str], folder: Path, usual: Path, target: float,
+                       settings: Namespace) -> list[float]:
+    """cdask's time on the files in `folder` divided by its time on the `usual` ones, for each query."""
+    ratios = []
+    fill_page_cache(folder)
+    fill_page_cache(usual)
+    with tempfile.TemporaryDirectory() as temporary:
+        for name in names:
+            scripts = [script(label, "pandas", "table_queries", "tpch", "cdask", name, files, settings.scale, settings.threads,
+                              Path(temporary, label)) for label, files in (("other", folder), ("usual", usual))]
+            seconds = medians(take_turns(scripts, settings.rounds), "seconds")
+            ratios.append(seconds["other"] / seconds["usual"])
+    if ratios:
+        mean = geometric_mean(ratios)
+        print_table(title, ["time", "time, worst query", "target", "met"],
+                    [[f"{mean:.2f}", f"{max(ratios):.2f}", *at_most(mean, target, "x")]])
+    return ratios
+
+
 def measure_tpch_types(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "tpch_types" prints: the queries on decimals and dates, and cdask's time against its time on floats."""
     exact = tpch.dataset.generate(DATA / f"tpch-types-{settings.scale:g}", settings.scale, exact=True)
     floats = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
     title = f"Queries derived from TPC-H on decimals and dates, scale {settings.scale:g}"
     found, ok = measure_suite("tpch", title, exact, settings, DECIMAL_TOLERANCES)
-    ratios = []
-    fill_page_cache(floats)
-    with tempfile.TemporaryDirectory() as temporary:
-        for name in found["tpch"]:
-            scripts = [script(label, "pandas", "table_queries", "tpch", "cdask", name, folder, settings.scale, settings.threads,
-                              Path(temporary, label)) for label, folder in (("decimals", exact), ("floats", floats))]
-            seconds = medians(take_turns(scripts, settings.rounds), "seconds")
-            ratios.append(seconds["decimals"] / seconds["floats"])
-    if ratios:
-        mean = geometric_mean(ratios)
-        print_table("cdask on decimals and dates / on floats and timestamps", ["time", "time, worst query", "target", "met"],
-                    [[f"{mean:.2f}", f"{max(ratios):.2f}", *at_most(mean, 1.2, "x")]])
+    ratios = compare_tpch_files("cdask on decimals and dates / on floats and timestamps", found["tpch"], exact, floats,
+                                1.2, settings)
     return {"tpch_types": found["tpch"], "tpch_types / floats": ratios}, ok
+
+
+def measure_tpch_categories(settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """What the row "tpch_categories" prints: cdask's time if short strings are categorical, against its time on strings."""
+    strings = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
+    categories = tpch.dataset.with_categories(strings, DATA / f"tpch-categories-{settings.scale:g}")
+    names = [name for name in queries_of("tpch", "cdask") if not settings.queries or name in settings.queries.split(",")]
+    ratios = compare_tpch_files("cdask on categories / on strings", names, categories, strings, 1.1, settings)
+    return {"tpch_categories / strings": ratios}, bool(ratios)
 
 
 def measure_page_views(settings: Namespace) -> tuple[dict[str, Any], bool]:

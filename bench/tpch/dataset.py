@@ -15,6 +15,8 @@ import pyarrow.parquet as pq
 GENERATOR = Path(sysconfig.get_path("scripts"), "tpchgen-cli")
 ROWS_AT_SCALE_1 = {"lineitem": 6_000_000, "orders": 1_500_000, "partsupp": 800_000, "part": 200_000, "customer": 150_000,
                    "supplier": 10_000, "nation": 0, "region": 0}  # the last two do not grow
+SHORT_STRINGS = {"l_returnflag", "l_linestatus", "l_shipinstruct", "l_shipmode", "o_orderstatus", "o_orderpriority",
+                 "p_mfgr", "p_brand", "p_type", "p_container", "c_mktsegment", "n_name", "r_name"}
 
 
 def with_pandas_type(column: pa.ChunkedArray) -> pa.ChunkedArray:
@@ -45,5 +47,23 @@ def generate(folder: Path, scale: float, *, file_rows: int = 3_000_000, row_grou
                 pq.write_table(table, converted / name / f"part-{part:04}.parquet", row_group_size=row_group_rows,
                                store_decimal_as_integer=True)
             shutil.rmtree(generated)
+        converted.rename(folder)
+    return folder
+
+
+def with_categories(source: Path, folder: Path) -> Path:
+    """Copies the tables of `source` to `folder`, unless it exists. Short strings become categories."""
+    if folder.exists():
+        return folder
+    with tempfile.TemporaryDirectory(dir=folder.parent) as temporary:
+        converted = Path(temporary, "converted")
+        for path in source.rglob("*.parquet"):
+            file, target = pq.ParquetFile(path), converted / path.relative_to(source)
+            table = file.read()
+            for name in SHORT_STRINGS.intersection(table.column_names):
+                categories = pa.array(table[name].to_pandas().astype("category"))
+                table = table.set_column(table.column_names.index(name), name, categories)
+            target.parent.mkdir(parents=True, exist_ok=True)
+            pq.write_table(table, target, row_group_size=file.metadata.row_group(0).num_rows)
         converted.rename(folder)
     return folder
