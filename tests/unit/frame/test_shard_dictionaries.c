@@ -6,7 +6,8 @@
 #include "column/vec.h"
 #include "frame/ops/shuffle/shard_codec.h"
 
-enum { NROWS = 10, NBUCKETS = 4, HOME = 2, NCATEGORIES = 300, CATEGORY_NBYTES = 12 };
+/* The bucket without rows has a shard, too, which is the smallest. */
+enum { NROWS = 10, NBUCKETS = 4, HOME = 1, NCATEGORIES = 300, CATEGORY_NBYTES = 12 };
 static const int64_t starts[NBUCKETS + 1] = {0, 4, 4, 5, NROWS};
 
 static dk_status make_dictionary(struct memory *memory, struct column **out)
@@ -95,11 +96,11 @@ static dk_status decode(struct source *source, int64_t from, bool can_fetch)
         const struct view *view = &table->columns[0]->view;
         assert_int_equal(view->dictionary->view.nrows, NCATEGORIES);
         assert_true(view->dictionary->is_ordered);
-        assert_int_equal(*(const int32_t *)view->data, row);
+        assert_true(!table->nrows || *(const int32_t *)view->data == row);
         row += table->nrows;
         dk_table_unref(table);
     }
-    assert_true(status != DK_OK || row == NROWS);
+    assert_true(status != DK_OK || (row == NROWS && (int64_t)tables.count == NBUCKETS - from));
     vector_deinit(&tables);
     dk_value_unref(shards);
     return status;
