@@ -1,4 +1,5 @@
 """Memory stays flat, whatever is computed and however often."""
+import ctypes
 import gc
 import os
 
@@ -145,7 +146,16 @@ def repeat(numbers, df, path):
                 one(i, df, path)
 
 
-def test_memory_is_flat(df, path):
+@pytest.fixture
+def small_pages():
+    """Else the kernel may fill up the huge pages that earlier tests have begun, at any time, and the process grows."""
+    set_thp_disable, prctl = 41, ctypes.CDLL(None).prctl
+    assert prctl(set_thp_disable, *map(ctypes.c_ulong, (1, 0, 0, 0))) == 0
+    yield
+    prctl(set_thp_disable, *map(ctypes.c_ulong, (0, 0, 0, 0)))
+
+
+def test_memory_is_flat(df, path, small_pages):
     """10,000 computations of all kinds leave not a byte in the ledger, nor in the process."""
     repeat(range(50), df, path)
     *before, megabytes = held()
