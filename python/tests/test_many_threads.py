@@ -172,16 +172,19 @@ rows = dd.read_parquet([sys.argv[1]] * 64)
 rows.head()
 seen = [used()]
 threading.Thread(target=watch, daemon=True).start()
-print(len(rows.assign(twice=rows.value * 2).repartition(npartitions=40).persist()), max(seen) - seen[0])
+rows = rows.assign(twice=rows.value * 2)
+rows = rows.sort_values("value") if sys.argv[2] == "sort" else rows.repartition(npartitions=40)
+print(len(rows.persist()), max(seen) - seen[0])
 """
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
-def test_the_budget_holds_with_64_threads(frame, tmp_path):
-    """The rows take over 600 MB."""
+@pytest.mark.parametrize("step", ["repartition", "sort"])
+def test_the_budget_holds_with_64_threads(frame, tmp_path, step):
+    """The rows take over 600 MB. A sort frees blocks of many sizes, and the gaps between the others count too."""
     frame.drop(columns="text").to_parquet(tmp_path / "a.parquet")
     settings = {"CDASK_NUM_WORKERS": "64", "CDASK_MEMORY_BUDGET": "500MB"}
-    printed = subprocess.check_output([sys.executable, "-c", BUDGET_PROGRAM, tmp_path / "a.parquet"], timeout=300,
+    printed = subprocess.check_output([sys.executable, "-c", BUDGET_PROGRAM, tmp_path / "a.parquet", step], timeout=300,
                                       env={**os.environ, **settings})
     nrows, nbytes = map(int, printed.split())
     assert nrows == 64 * NROWS and nbytes < 550e6

@@ -427,6 +427,9 @@ static bool exceeds_resident_limit(struct memory *memory, size_t size)
     return count_gaps(memory, left - (long long)size) > left - (long long)size;
 }
 
+/* A smaller budget could be used up by the gaps from before it was set. */
+#define GAPS_BUDGET_MIN (INT64_C(256) << 20)
+
 /* Whether `more` bytes in a block of `size` are better put on disk. Of what is left of a budget
  * that was asked for, a block gets half at most, so that large ones leave room for the many smaller
  * ones of tasks. */
@@ -436,10 +439,11 @@ static bool is_for_disk(struct memory *memory, size_t size, size_t more)
         return false;
     long long budget = atomic_load_explicit(&memory->budget, memory_order_acquire);
     long long now = atomic_load_explicit(&memory->current, memory_order_relaxed);
-    if (memory_has_hard_budget(memory))
+    bool is_asked_for = atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed);
+    if (memory_has_hard_budget(memory) || (is_asked_for && budget >= GAPS_BUDGET_MIN))
         now += count_gaps(memory, budget - now - (long long)more);
     long long left = budget > now ? budget - now : 0;
-    if (atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed))
+    if (is_asked_for)
         left /= 2;
     return !left || (long long)more > left;
 }
