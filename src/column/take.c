@@ -194,6 +194,10 @@ dk_status vec_take(struct vec *vec, const struct view *view, const int64_t *rows
                                      : take_fixed(vec, view, rows, nrows, holes));
     if (nulls && !type_is_float(view->type))
         take_validity(vec, view, rows, nrows);
+    /* The floats inside lists and structs have a bitmap, and any value where they are null. */
+    for (int64_t i = 0; view->validity && type_is_float(view->type) && i < nrows; i++)
+        if (!is_there(view, rows[i]))
+            vec_set_null(vec, i);
     return DK_OK;
 }
 
