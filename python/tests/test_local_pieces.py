@@ -1,6 +1,9 @@
 """Local schedulers make large partitions in pieces. That bounds memory, and shows in no result."""
 import pickle
 from collections.abc import Callable, Iterator
+import os
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -175,8 +178,12 @@ def test_a_join_by_divisions_streams() -> None:
 
 def test_a_join_streams_if_no_statistic_shows_its_size(tmp_path: Path) -> None:
     pd.DataFrame({"k": "a", "x": range(2000)}).to_csv(tmp_path / "a.csv", index=False)
-    side = dd.read_csv(tmp_path / "a.csv")
-    assert stream_within_budget(side.merge(side[side.x >= 0], on="k"), "x_y") == (2000 * sum(range(2000)), 0)
+    # In a new process: what earlier tests have left in the caches would take a part of so small a budget.
+    program = ("import sys, test_local_pieces as tests; side = tests.dd.read_csv(sys.argv[1]); "
+               "print(*tests.stream_within_budget(side.merge(side[side.x >= 0], on='k'), 'x_y'))")
+    printed = subprocess.check_output([sys.executable, "-c", program, tmp_path / "a.csv"], timeout=280,
+                                      env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)})
+    assert tuple(map(int, printed.split())) == (2000 * sum(range(2000)), 0)
 
 
 def test_groups_of_five_times_the_budget_stream() -> None:
