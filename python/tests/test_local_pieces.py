@@ -1,9 +1,9 @@
 """Local schedulers make large partitions in pieces. That bounds memory, and shows in no result."""
-import pickle
-from collections.abc import Callable, Iterator
 import os
+import pickle
 import subprocess
 import sys
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
