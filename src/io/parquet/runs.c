@@ -290,47 +290,64 @@ bool parquet_runs_skip_repeated(struct parquet_runs *runs, uint32_t value, int64
     return true;
 }
 
-/* Appends bits without a branch. Each append stores a whole word. */
-struct bit_writer {
-    uint8_t *at;
-    uint64_t pending; /* the bits of the byte at `at` */
-    unsigned npending;
-};
+/* One load has so many bits, wherever in a byte they begin. */
+#define WORD_BITS_MAX 56
 
-#define APPEND_BITS_MAX 56
-
-static inline void append_bits(struct bit_writer *writer, uint64_t bits, unsigned count)
+/* Clears the bits from `at` on that are zero among the next `n` of the run. */
+static inline void clear_zeros(uint8_t *bits, int64_t at, const struct parquet_runs *runs,
+                               int64_t n)
 {
-    writer->pending |= (bits & ((UINT64_C(1) << count) - 1)) << writer->npending;
-    writer->npending += count;
-    memcpy(writer->at, &writer->pending, sizeof(writer->pending));
-    writer->at += writer->npending / 8;
-    writer->pending >>= writer->npending & ~7U;
-    writer->npending %= 8;
+    for (int64_t i = 0; (runs->packed || !(runs->value & 1)) && i < n; i += WORD_BITS_MAX) {
+        int64_t count = n - i < WORD_BITS_MAX ? n - i : WORD_BITS_MAX, bit = runs->bit + i;
+        uint64_t ones = 0;
+        if (runs->packed)
+            memcpy(&ones, runs->packed + bit / 8, sizeof(ones));
+        uint64_t zeros = ~(ones >> bit % 8) & ((UINT64_C(1) << count) - 1);
+        uint64_t word = (UINT64_MAX << 8 | bits[(at + i) / 8]) & ~(zeros << (at + i) % 8);
+        memcpy(bits + (at + i) / 8, &word, sizeof(word));
+    }
 }
 
-static inline void append_run(struct bit_writer *writer, const struct parquet_runs *runs, int64_t n)
+/* Scattered nulls make a run of ones and a short packed run in turns. Takes such pairs, with no
+ * branch on their lengths, and returns the new `done`. Eight ones keep the stores of two packed
+ * runs out of each other's bytes. */
+static inline int64_t take_pairs_of_runs(struct cursor *in, uint8_t *bits, int64_t done, int64_t n)
 {
-    uint64_t bits = 0 - (uint64_t)(runs->value & 1);
-    for (int64_t bit = runs->bit; n > 0; n -= APPEND_BITS_MAX, bit += APPEND_BITS_MAX) {
-        if (runs->packed) {
-            memcpy(&bits, runs->packed + bit / 8, sizeof(bits));
-            bits >>= bit % 8;
-        }
-        append_bits(writer, bits, n < APPEND_BITS_MAX ? (unsigned)n : APPEND_BITS_MAX);
+    while (cursor_left(in) >= 4 + sizeof(uint64_t)) {
+        uint32_t heads;
+        uint64_t ones;
+        memcpy(&heads, in->at, sizeof(heads));
+        uint32_t is_long = heads >> 7 & 1, rest = heads >> (8 + 8 * is_long);
+        uint32_t head = (heads & 0x7f) | (heads >> 1 & 0x7f80 & (0 - is_long));
+        uint32_t nbytes = rest >> 9 & 7;
+        uint64_t at = (uint64_t)done + head / 2;
+        /* A head of at most two bytes for a repeated 1, then one for at most seven packed bytes. */
+        if (head & 0x4001 || head < 2 * 8 || (rest & 0xf1ff) != 0x0101 ||
+            at + 8 * nbytes > (uint64_t)n)
+            break;
+        memcpy(&ones, in->at + 3 + is_long, sizeof(ones));
+        ones = ~((~ones & ((UINT64_C(1) << 8 * nbytes) - 1)) << at % 8);
+        memcpy(bits + at / 8, &ones, sizeof(ones));
+        in->at += 3 + is_long + nbytes;
+        done = (int64_t)(at + 8 * nbytes);
     }
+    return done;
 }
 
 int64_t parquet_runs_take_bits(struct parquet_runs *runs, uint8_t *bits, int64_t n)
 {
-    struct bit_writer writer = {.pending = 0};
     struct parquet_runs own = *runs; /* which the bits cannot alias */
     int64_t done = 0;
-    writer.at = bits;
-    for (int64_t part; done < n && (part = next_part(&own, n - done)); done += part) {
-        append_run(&writer, &own, part);
+    memset(bits, 0xff, (size_t)(n + 7) / 8);
+    for (int64_t part; done < n && (part = next_part(&own, n - done));) {
+        clear_zeros(bits, done, &own, part);
         pass(&own, part);
+        done += part;
+        if (!own.left)
+            done = take_pairs_of_runs(&own.in, bits, done, n);
     }
+    bits[done / 8] &= (uint8_t)((1U << done % 8) - 1);
+    memset(bits + done / 8 + 1, 0, (size_t)(n / 8 - done / 8) + 7);
     *runs = own;
     return done;
 }
