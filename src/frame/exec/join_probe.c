@@ -1,5 +1,6 @@
 #include "frame/exec/join_probe.h"
 
+#include "column/kernels/elementwise/elementwise.h"
 #include "frame/exec/join_build.h"
 
 _Static_assert(FUNCTION_INPUTS_MAX <= JOIN_KEYS_MAX, "each input of a step can be a key");
@@ -107,6 +108,8 @@ dk_status join_probe_gather(const struct morsel *morsel, const struct step *step
     const struct view *rows = morsel_view(morsel, step->inputs[0]);
     const struct column *column = build_column(&morsel->joins[step->input], step->number);
     const int32_t *narrow = rows->data;
+    if (join_probe_dictionary(morsel, step)) /* no row is padding, and none needs a prefetch */
+        return take_rows(&column->view, narrow, rows->nrows, out);
     for (int64_t i = 0; i < rows->nrows; i++)
         morsel->gathered[i] = narrow[i];
     return vec_take(out, &column->view, morsel->gathered, rows->nrows);

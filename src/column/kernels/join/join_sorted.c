@@ -1,6 +1,7 @@
 /* Joining sides that are sorted by their keys. */
 #include "column/kernels/join/join.h"
 #include "column/kernels/sort/ordering.h"
+#include "column/kernels/sort/sort_keys.h"
 
 /* Rows of both sides with one key: [ours, ours_end) and [theirs, theirs_end), one of them maybe
  * empty. */
@@ -11,10 +12,26 @@ struct meeting {
 
 static const struct ordering ascending = {.nkeys = 1};
 
+/* Integers and row keys, the usual keys, are mostly told apart without a call. */
+static inline int compare_keys(struct column *left, int64_t i, struct column *right, int64_t j)
+{
+    const struct view *a = &left->view, *b = &right->view;
+    bool are_plain = a->type == b->type && !view_is_null(a, i) && !view_is_null(b, j);
+    if (are_plain && a->type == DK_INT64) {
+        int64_t x = ((const int64_t *)a->data)[i], y = ((const int64_t *)b->data)[j];
+        return (x > y) - (x < y);
+    }
+    if (are_plain && a->type == DK_TEXT) {
+        uint64_t x = text_word_at(a, i, 0), y = text_word_at(b, j, 0);
+        return x == y ? text_compare(a, i, b, j) : (x > y) - (x < y);
+    }
+    return ordering_compare(&ascending, &left, i, &right, j);
+}
+
 static int64_t end_of_key(struct column *keys, int64_t start)
 {
     int64_t end = start + 1;
-    while (end < keys->view.nrows && ordering_compare(&ascending, &keys, start, &keys, end) == 0)
+    while (end < keys->view.nrows && compare_keys(keys, start, keys, end) == 0)
         end++;
     return end;
 }
@@ -28,7 +45,7 @@ static bool next_key(struct column *ours, struct column *theirs, struct meeting 
     if (!has_ours && !has_theirs)
         return false;
     if (has_ours && has_theirs)
-        order = ordering_compare(&ascending, &ours, i, &theirs, j);
+        order = compare_keys(ours, i, theirs, j);
     *at = (struct meeting){i, order <= 0 ? end_of_key(ours, i) : i, j,
                            order >= 0 ? end_of_key(theirs, j) : j};
     return true;

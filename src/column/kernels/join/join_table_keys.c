@@ -1,4 +1,5 @@
 /* Packing the integer keys of a join into words, column by column. */
+#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/join/join_table_layout.h"
 
@@ -28,6 +29,23 @@ void keys_widen(const struct view *key, int64_t start, int64_t nrows, int64_t *v
     }
 }
 
+static CPU_INLINE void find_offsets(struct packed_range range, const int64_t *values, int64_t nrows,
+                                    uint64_t *offsets)
+{
+    for (int64_t i = 0; i < nrows; i++) {
+        uint64_t offset = (uint64_t)values[i] - range.min;
+        offsets[i] = offset < range.count ? offset : NO_WORD;
+    }
+}
+
+#if CPU_X86
+CPU_AVX2 static void find_offsets_avx2(struct packed_range range, const int64_t *values,
+                                       int64_t nrows, uint64_t *offsets)
+{
+    find_offsets(range, values, nrows, offsets);
+}
+#endif
+
 static void pack_column(struct packed_range range, const struct view *key, int64_t start,
                         int64_t nrows, uint64_t *offsets)
 {
@@ -36,10 +54,12 @@ static void pack_column(struct packed_range range, const struct view *key, int64
         values = (const int64_t *)key->data + start;
     else
         keys_widen(key, start, nrows, (int64_t *)offsets);
-    for (int64_t i = 0; i < nrows; i++) {
-        uint64_t offset = (uint64_t)values[i] - range.min;
-        offsets[i] = offset < range.count ? offset : NO_WORD;
-    }
+#if CPU_X86
+    if (cpu_has_avx2())
+        find_offsets_avx2(range, values, nrows, offsets);
+    else
+#endif
+        find_offsets(range, values, nrows, offsets);
     int32_t nulls[WORDS_BLOCK];
     int64_t nnulls = key->validity ? validity_list_nulls(key, start, nrows, nulls) : 0;
     for (int64_t i = 0; i < nnulls; i++)

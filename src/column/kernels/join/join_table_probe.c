@@ -1,4 +1,5 @@
 /* Looking keys up in the hash table of a join, and walking over their matches. */
+#include "column/kernels/cpu.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/join/join_table_layout.h"
 #include "column/kernels/join/range_table.h"
@@ -89,8 +90,8 @@ bool join_table_compares_keys(const struct join_table *table)
 
 /* ---- from keys to ids ---- */
 
-static void find_in_bitmap(const struct directory *directory, const uint64_t *words, int64_t nrows,
-                           int32_t *ids)
+static CPU_INLINE void rank_words(const struct directory *directory, const uint64_t *words,
+                                  int64_t nrows, int32_t *ids)
 {
     const uint64_t *blocks = directory_entries(directory);
     uint64_t nblocks = directory->nentries, nids = directory->nids;
@@ -101,6 +102,32 @@ static void find_in_bitmap(const struct directory *directory, const uint64_t *wo
         uint64_t is_found = (uint64_t)(at < nblocks) & ((block & bit) != 0) & (id < nids);
         ids[i] = (int32_t)(uint32_t)(id | (is_found - 1)); /* no branch to mispredict */
     }
+}
+
+#if CPU_X86
+CPU_AVX2 static void rank_words_avx2(const struct directory *directory, const uint64_t *words,
+                                     int64_t nrows, int32_t *ids)
+{
+    rank_words(directory, words, nrows, ids);
+}
+#endif
+
+static void find_in_bitmap(const struct directory *directory, const uint64_t *words, int64_t nrows,
+                           int32_t *ids)
+{
+    const struct packed_range *range = directory->ranges;
+    if (directory->nkeys == 1 && directory->nids == range->radix && range->count <= range->radix) {
+        for (int64_t i = 0; i < nrows; i++) /* no key is absent, as of a serial primary key */
+            ids[i] = (int32_t)(uint32_t)words[i];
+        return;
+    }
+#if CPU_X86
+    if (cpu_has_avx2()) {
+        rank_words_avx2(directory, words, nrows, ids);
+        return;
+    }
+#endif
+    rank_words(directory, words, nrows, ids);
 }
 
 static void find_in_slots(const struct join_table *table, const struct view *keys, int32_t *ids)
@@ -205,11 +232,15 @@ static int64_t expand_unique(const struct matches *matches, struct join_cursor *
 {
     int64_t first = cursor->row, count = cursor->nrows - first;
     count = count < capacity ? count : capacity;
-    for (int64_t i = 0; i < count; i++) {
-        int32_t id = cursor->ids[first + i];
-        probe_rows[i] = (int32_t)(first + i);
-        build_rows[i] = (uint32_t)id < matches->nids ? row_at(matches, id) : NO_MATCH;
-    }
+    const struct matches own = *matches; /* which the rows written cannot change */
+    const int32_t *ids = cursor->ids;
+    for (int32_t i = 0; i < (int32_t)count; i++)
+        probe_rows[i] = (int32_t)first + i;
+    for (int64_t i = 0; !own.rows && i < count; i++)
+        build_rows[i] = (uint32_t)ids[first + i] < own.nids ? ids[first + i] : NO_MATCH;
+    for (int64_t i = 0; own.rows && i < count; i++)
+        build_rows[i] =
+            (uint32_t)ids[first + i] < own.nids ? row_at(&own, ids[first + i]) : NO_MATCH;
     cursor->row += count;
     return count;
 }
