@@ -135,13 +135,20 @@ dk_status exact_sum_add_product(struct exact_sum *sum, double a, double b, struc
 static dk_status add_each(struct exact_sum *sum, const double *values, int64_t n, bool skip_nan,
                           int64_t *added, struct memory *memory)
 {
+    struct exact_sum own = *sum; /* which stays in registers */
+    int64_t count = 0;
     for (int64_t i = 0; i < n; i++) {
         if (skip_nan && isnan(values[i]))
             continue;
-        if (!exact_sum_add_quick(sum, values[i]))
-            DK_TRY(exact_sum_add(sum, values[i], memory));
-        ++*added;
+        count++;
+        if (exact_sum_add_quick(&own, values[i]))
+            continue;
+        *sum = own;
+        DK_TRY(exact_sum_add(sum, values[i], memory));
+        own = *sum;
     }
+    *sum = own;
+    *added += count;
     return DK_OK;
 }
 

@@ -2,6 +2,7 @@
 
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/aggregate/group_index.h"
+#include "column/kernels/hash/equal_runs.h"
 #include "column/kernels/sort/row_key.h"
 
 struct row_index {
@@ -96,7 +97,7 @@ static void pair_up(const uint32_t *numbers, const uint32_t *next, uint32_t more
     }
 }
 
-dk_status row_index_scatter(struct row_index *index, const struct view *columns, uint32_t *numbers)
+static dk_status number_rows(struct row_index *index, const struct view *columns, uint32_t *numbers)
 {
     int64_t nrows = columns->nrows;
     struct view pairs = {.type = DK_UINT64, .nrows = nrows, .data = index->words};
@@ -110,6 +111,52 @@ dk_status row_index_scatter(struct row_index *index, const struct view *columns,
                                    numbers));
     }
     return DK_OK;
+}
+
+/* Some rows of all columns. */
+struct taken_rows {
+    struct vec vecs[ROW_KEY_MAX];
+    struct view views[ROW_KEY_MAX];
+};
+
+/* Also on failure `out` is for free_taken(). */
+static dk_status take_columns(const struct row_index *index, const struct view *columns,
+                              const int32_t *rows, int64_t nrows, struct taken_rows *out)
+{
+    dk_status status = DK_OK;
+    for (int32_t i = 0; i < index->ncolumns; i++) {
+        vec_init(&out->vecs[i], index->memory, columns[i].type);
+        if (status == DK_OK)
+            status = take_rows(&columns[i], rows, nrows, &out->vecs[i]);
+        out->views[i] = vec_view(&out->vecs[i]);
+    }
+    return status;
+}
+
+static void free_taken(const struct row_index *index, struct taken_rows *taken)
+{
+    for (int32_t i = 0; i < index->ncolumns; i++)
+        vec_deinit(&taken->vecs[i]);
+}
+
+/* Only the first row of each run is looked up. The lines of an order, say, share most keys. */
+dk_status row_index_scatter(struct row_index *index, const struct view *columns, uint32_t *numbers)
+{
+    uint8_t begins[GROUP_BLOCK];
+    int32_t rows[GROUP_BLOCK];
+    if (index->ncolumns > ROW_KEY_MAX || !equal_runs_find(columns, index->ncolumns, begins))
+        return number_rows(index, columns, numbers);
+    struct taken_rows firsts = {0};
+    int64_t nruns =
+        filter_rows(&(struct view){.type = DK_BOOL, .nrows = columns->nrows, .data = begins}, rows);
+    dk_status status = take_columns(index, columns, rows, nruns, &firsts);
+    if (status == DK_OK)
+        status = number_rows(index, firsts.views, numbers);
+    for (int64_t i = columns->nrows - 1, run = nruns - 1; status == DK_OK && i >= 0;
+         run -= begins[i--])
+        numbers[i] = numbers[run];
+    free_taken(index, &firsts);
+    return status;
 }
 
 uint32_t row_index_count(const struct row_index *index)
@@ -140,20 +187,13 @@ dk_status row_index_keys(const struct row_index *index, const struct view *colum
 {
     int32_t rows[GROUP_BLOCK + 1];
     int32_t count = find_new(numbers, columns->nrows, first, rows);
-    struct vec taken[ROW_KEY_MAX];
-    struct view views[ROW_KEY_MAX];
+    struct taken_rows taken;
     const struct view *parts[ROW_KEY_MAX];
-    dk_status status = DK_OK;
-    for (int32_t i = 0; i < index->ncolumns; i++) {
-        vec_init(&taken[i], index->memory, columns[i].type);
-        if (status == DK_OK)
-            status = take_rows(&columns[i], rows, count, &taken[i]);
-        views[i] = vec_view(&taken[i]);
-        parts[i] = &views[i];
-    }
+    dk_status status = take_columns(index, columns, rows, count, &taken);
+    for (int32_t i = 0; i < index->ncolumns; i++)
+        parts[i] = &taken.views[i];
     if (status == DK_OK)
         status = row_key_append(parts, index->ncolumns, index->keeps_missing, out, NULL);
-    for (int32_t i = 0; i < index->ncolumns; i++)
-        vec_deinit(&taken[i]);
+    free_taken(index, &taken);
     return status;
 }

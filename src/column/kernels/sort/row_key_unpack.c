@@ -7,6 +7,10 @@
 static void store_whole(struct vec *out, int64_t row, int64_t value)
 {
     size_t width = type_nbytes(out->type);
+    if (width == sizeof(value)) {
+        ((int64_t *)out->data)[row] = value;
+        return;
+    }
     value = out->type == DK_BOOL ? value != 0 : value;
     memcpy((char *)out->data + (size_t)row * width, &value, width); /* little end first */
 }
