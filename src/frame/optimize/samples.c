@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "column/estimates.h"
+#include "column/kernels/cast/convert.h"
 #include "column/nullable.h"
 #include "frame/optimize/evaluate.h"
 #include "io/fs/fs.h"
@@ -152,7 +152,8 @@ double sample_selectivity(struct dag *dag, const struct col *mask)
     if (!sample)
         return NAN;
     bool pass[SAMPLE_ROWS];
-    double count = (double)sample->view.nrows, ntrue = 0, nbefore = 0, nafter = 0;
+    double count = (double)sample->view.nrows;
+    int32_t ntrue = 0, nbefore = 0, nafter = 0;
     mark_passing(dag, mask->rows, sample->view.nrows, pass);
     for (int64_t i = 0; i < sample->view.nrows; i++) {
         ntrue += is_true(&sample->view, i);
@@ -161,7 +162,7 @@ double sample_selectivity(struct dag *dag, const struct col *mask)
     }
     column_unref(sample);
     if (nafter > 0)
-        return nafter / nbefore;
+        return (double)nafter / nbefore;
     return count > 0 ? fmin(fmax(ntrue, 0.5) / count, 0.5 / nbefore) : NAN;
 }
 
@@ -171,15 +172,19 @@ double sample_concentration(struct dag *dag, const struct col *key, double min, 
     const struct col *column = key;
     while (column->kind == COL_TAKE)
         column = column->a;
-    struct column *sample = is_filtered ? sample_of(dag, column) : NULL;
+    dk_type type = type_plain(key->type);
+    bool has_numbers = type_is_number(type) || type_is_temporal(type);
+    struct column *sample = is_filtered && has_numbers ? sample_of(dag, column) : NULL;
     if (!sample)
         return NAN;
+    double values[SAMPLE_ROWS];
+    convert_find(type, DK_FLOAT64)(sample->view.data, values, sample->view.nrows);
     bool pass[SAMPLE_ROWS];
-    double count = (double)sample->view.nrows, nwithin = 0, npassing = 0, nboth = 0;
+    double count = (double)sample->view.nrows;
+    int32_t nwithin = 0, npassing = 0, nboth = 0;
     mark_passing(dag, key->rows, sample->view.nrows, pass);
     for (int64_t i = 0; i < sample->view.nrows; i++) {
-        double value = estimate_value(&sample->view, i);
-        bool is_within = value >= min && value <= max;
+        bool is_within = values[i] >= min && values[i] <= max && !view_is_null(&sample->view, i);
         nwithin += is_within;
         npassing += pass[i];
         nboth += is_within && pass[i];
