@@ -34,6 +34,8 @@ QUERIES = {
     "after a filter": lambda df, c: df[df.n % 3 > 0][c].str.len(),
     "missing": lambda df, c: df[c].isna(),
     "to strings": lambda df, c: df[c].str.upper(),
+    "strings of strings": lambda df, c: df[df[c].str.upper().str[:1] != "A"][c].str.upper() + "!",
+    "key of a function": lambda df, c: df.assign(k=df[c].str[:1]).groupby(["k", "one"], dropna=False).n.sum().reset_index(),
     "with a column": lambda df, c: (df[c] == df.few) & (df[c] != ""),
     "one key": lambda df, c: df.groupby(c).n.sum(),
     "two keys": lambda df, c: df[df.n > 10].groupby([c, "digits"], dropna=False).n.max().reset_index(),
@@ -98,3 +100,32 @@ def test_codes_in_short_runs(tmp_path, nvalues):
     df.to_parquet(path, data_page_size=2000, write_batch_size=333)
     for query in (lambda df: df, lambda df: df[df.b == 7], lambda df: df[df.b > 7]):
         same(query(dd.read_parquet(path)).compute(), query(df))
+
+
+@pytest.mark.parametrize("kind", [int, str])
+def test_dictionaries_larger_than_a_batch(tmp_path, kind):
+    """A mask or a function is computed once for a row group. Its first null comes late, and gives it another dictionary."""
+    random, path, row = np.random.default_rng(3), tmp_path / "a.parquet", np.arange(400_000)
+    values = random.integers(0, 20_000, len(row)) + row // 200_000 * 5_000
+    column = pa.array(values.astype(kind), mask=(row % 200_000 > 70_000) & (row % 31 == 0))
+    pq.write_table(pa.table({"a": column, "row": row}), path, row_group_size=200_000)
+    df, lazy = pd.read_parquet(path), dd.read_parquet(path)
+    queries = [lambda df: df[df.a > kind(9_000)], lambda df: df[(df.a != kind(7_000)) & ~df.a.isin([kind(3), kind(24_000)])]]
+    if kind is str:
+        queries += [lambda df: df[df.a.str[1:3] == "23"], lambda df: df.groupby(df.a.str[:2]).sum(numeric_only=True)]
+    for query in queries:
+        assert query(lazy).row.compute().tolist() == query(df).row.tolist()
+
+
+@pytest.mark.parametrize("dropna", [True, False])
+@pytest.mark.parametrize("dtype", ["Int8", "Int16", "Int32", "Int64", "float64", "string"])
+def test_groups_of_keys_in_runs(tmp_path, dtype, dropna):
+    """Each key has runs of its own. Nulls lie beside zeros, which are stored alike."""
+    random, path = np.random.default_rng(4), tmp_path / "a.parquet"
+    df = pd.DataFrame({name: np.repeat(random.integers(-1, 3, 4000), random.integers(1, 40, 4000))[:50_000] for name in "abc"})
+    df = df.astype("Int64").mask(df < 0).astype(dtype).assign(x=np.where(random.random(50_000) < 0.3, np.nan, df.index / 4))
+    df.to_parquet(path)
+    for lazy in (dd.read_parquet(path), dd.from_pandas(df, npartitions=3)):
+        for query in (lambda df: df.groupby(list("abc"), dropna=dropna).x.agg(["sum", "count"]).reset_index(drop=True),
+                      lambda df: df.drop_duplicates(list("abc")).x):
+            same(query(lazy).compute(), query(df))

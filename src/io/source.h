@@ -190,7 +190,7 @@ struct source_type {
     dk_status (*load_beside)(struct source_scan *scan, int32_t lane, int32_t column,
                              const int32_t *rows, int64_t nrows, struct vec *vec, dk_error *err);
     /* load_beside() for a column that is no category. If the rows are stored as codes of a
-     * dictionary that is much smaller than they are (FILTER_CODES_MAX entries at most), it fills
+     * dictionary that is much smaller than all rows that it will serve, it fills
      * `codes`, a category, instead of `vec`. A null row has the code of a null entry. Otherwise
      * `codes` has no rows.   NULL: they never are. */
     dk_status (*load_codes)(struct source_scan *scan, int32_t lane, int32_t column,

@@ -71,36 +71,57 @@ dk_status codes_of_rows(struct column *strings, const int32_t *rows, int64_t nro
     return DK_OK;
 }
 
-static dk_status call_on_dictionary(const struct morsel *morsel, const struct step *step,
-                                    const struct view *codes, struct vec *out, dk_error *err)
+void dictionary_call_begin(struct dictionary_call *call, struct column *dictionary)
 {
-    struct vec results;
-    vec_init(&results, out->memory, out->type);
-    dk_status status = morsel_call(morsel, step, &codes->dictionary->view, &results, err);
-    struct view view = vec_view(&results);
-    if (status == DK_OK)
-        status = take_rows(&view, codes->data, codes->nrows, out);
-    vec_deinit(&results);
-    return status;
+    if (call->dictionary == dictionary)
+        return;
+    column_unref(call->dictionary);
+    column_unref(call->results);
+    *call = (struct dictionary_call){.dictionary = column_ref(dictionary)};
 }
 
-dk_status codes_call(const struct morsel *morsel, const struct step *step, struct vec *out,
-                     dk_error *err)
+/* An entry that fails may be in no row, so that only leaves the call without results. */
+static dk_status call_on_dictionary(const struct morsel *morsel, const struct step *step,
+                                    struct dictionary_call *call)
 {
-    const struct view *codes = morsel_view(morsel, step->inputs[0]);
+    struct vec results;
     dk_error ignored = {0};
-    bool has_few_entries = codes->dictionary->view.nrows <= codes->nrows;
-    dk_status status =
-        has_few_entries ? call_on_dictionary(morsel, step, codes, out, &ignored) : DK_ENOTSUP;
-    if (status == DK_OK || status == DK_ENOMEM)
-        return status;
-    /* An entry that failed may be in none of these rows. */
+    vec_init(&results, morsel->program->memory, morsel->vecs[step->out].type);
+    dk_status status = morsel_call(morsel, step, &call->dictionary->view, &results, &ignored);
+    if (status == DK_OK)
+        status = vec_freeze(&results, &call->results);
+    vec_deinit(&results);
+    return status == DK_ENOMEM ? status : DK_OK;
+}
+
+static dk_status call_on_strings(const struct morsel *morsel, const struct step *step,
+                                 const struct view *codes, struct vec *out, dk_error *err)
+{
     struct vec strings;
     vec_init(&strings, out->memory, DK_TEXT);
-    status = take_rows(&codes->dictionary->view, codes->data, codes->nrows, &strings);
+    dk_status status = take_rows(&codes->dictionary->view, codes->data, codes->nrows, &strings);
     struct view view = vec_view(&strings);
     if (status == DK_OK)
         status = morsel_call(morsel, step, &view, out, err);
     vec_deinit(&strings);
     return status;
+}
+
+/* The dictionary is tried once, when the rows have cost as much as its entries will. */
+dk_status codes_call(struct morsel *morsel, const struct step *step, struct vec **out,
+                     dk_error *err)
+{
+    const struct view *codes = morsel_view(morsel, step->inputs[0]);
+    struct dictionary_call *call = &morsel->calls[step->out];
+    dictionary_call_begin(call, codes->dictionary);
+    int64_t nmissing = codes->dictionary->view.nrows - call->nrows;
+    call->nrows += codes->nrows;
+    if (nmissing > 0 && nmissing <= codes->nrows)
+        DK_TRY(call_on_dictionary(morsel, step, call));
+    if (!call->results)
+        return call_on_strings(morsel, step, codes, *out, err);
+    if (!codes_are_wanted(morsel, step->out))
+        return take_rows(&call->results->view, codes->data, codes->nrows, *out);
+    *out = &morsel->coded[step->out];
+    return codes_of_rows(call->results, codes->data, codes->nrows, *out);
 }

@@ -32,8 +32,11 @@ dk_status codes_take(const struct view *codes, const int32_t *rows, int64_t nrow
 /* Makes the category `out` stand for `rows[0 .. nrows)` of `strings`.   Errors: DK_ENOMEM. */
 dk_status codes_of_rows(struct column *strings, const int32_t *rows, int64_t nrows,
                         struct vec *out) DK_NODISCARD;
-/* Runs a call whose first input shows codes. The result and the errors are those of the strings. */
-dk_status codes_call(const struct morsel *morsel, const struct step *step, struct vec *out,
+/* Runs a call whose first input shows codes. The result and the errors are those of the strings.
+ * Sets `*out`, the register's vec, to its codes if the result stays encoded. */
+dk_status codes_call(struct morsel *morsel, const struct step *step, struct vec **out,
                      dk_error *err) DK_NODISCARD;
+/* Forgets what `call` has made of any other dictionary than this one, which may be NULL. */
+void dictionary_call_begin(struct dictionary_call *call, struct column *dictionary);
 
 #endif

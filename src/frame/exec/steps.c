@@ -124,7 +124,8 @@ static dk_status init_codes(struct morsel *morsel)
     const struct program *program = morsel->program;
     morsel->codes = memory_calloc(program->memory, program->loads.count * sizeof(*morsel->codes));
     morsel->filtered = memory_calloc(program->memory, nregisters(morsel) * sizeof(int32_t));
-    if (!morsel->codes || !morsel->filtered)
+    morsel->calls = memory_calloc(program->memory, nregisters(morsel) * sizeof(*morsel->calls));
+    if (!morsel->codes || !morsel->filtered || !morsel->calls)
         return DK_ENOMEM;
     if (!program->is_reading || !morsel->input->source->type->load_codes)
         return DK_OK;
@@ -191,6 +192,8 @@ void morsel_deinit(struct morsel *morsel)
         vec_deinit(&morsel->vecs[i]);
     for (size_t i = 0; morsel->coded && i < nregisters(morsel); i++)
         vec_deinit(&morsel->coded[i]);
+    for (size_t i = 0; morsel->calls && i < nregisters(morsel); i++)
+        dictionary_call_begin(&morsel->calls[i], NULL);
     for (size_t i = 0; morsel->loads && i < nloads; i++)
         vec_deinit(&morsel->loads[i]);
     for (size_t i = 0; morsel->codes && i < nloads; i++)
@@ -209,6 +212,7 @@ void morsel_deinit(struct morsel *morsel)
     memory_free(memory, morsel->suits_codes, nregisters(morsel) * sizeof(bool));
     memory_free(memory, morsel->coded, nregisters(morsel) * sizeof(*morsel->coded));
     memory_free(memory, morsel->filtered, nregisters(morsel) * sizeof(int32_t));
+    memory_free(memory, morsel->calls, nregisters(morsel) * sizeof(*morsel->calls));
     memory_free(memory, morsel->keepers, nloads * sizeof(struct vec *));
     memory_free(memory, morsel->seen, nloads * sizeof(*morsel->seen));
     memory_free(memory, morsel->joined, nregisters(morsel) * sizeof(*morsel->joined));
@@ -396,13 +400,9 @@ static void select_rows(struct morsel *morsel, const struct step *step)
 
 static dk_status spread(struct morsel *morsel, const struct step *step, struct vec *out)
 {
-    int64_t nrows = domain_nrows(morsel, step->domain);
-    DK_TRY(vec_reset(out, 0));
-    DK_TRY(vec_reserve(out, nrows));
-    for (int64_t i = 0; i < nrows; i++) {
-        DK_TRY(vec_append_view(out, morsel_view(morsel, step->inputs[0])));
-    }
-    return DK_OK;
+    static const int32_t first_row[MORSEL_ROWS];
+    return take_rows(morsel_view(morsel, step->inputs[0]), first_row,
+                     domain_nrows(morsel, step->domain), out);
 }
 
 /* NULL: the register has the values of its rows. */
@@ -447,14 +447,19 @@ dk_status morsel_call(const struct morsel *morsel, const struct step *step,
     return step->function->kernel(step->function, inputs, step->ninputs, out, err);
 }
 
-static dk_status call(const struct morsel *morsel, const struct step *step, const dk_task *task,
-                      struct vec *out, dk_error *err)
+/* Sets `*out` as take() does. The mask of a dictionary stays in its vec from morsel to morsel. */
+static dk_status call(struct morsel *morsel, const struct step *step, const dk_task *task,
+                      struct vec **out, dk_error *err)
 {
     if (function_is_call_where(step->function))
-        return call_where(morsel, step, task, out, err);
+        return call_where(morsel, step, task, *out, err);
     if (codes_are_in(morsel, step->inputs[0]))
         return codes_call(morsel, step, out, err);
-    return morsel_call(morsel, step, morsel_view(morsel, step->inputs[0]), out, err);
+    const struct view *codes = dictionary_filter_codes(morsel, step->out);
+    if (codes && morsel->calls[step->out].dictionary == codes->dictionary)
+        return DK_OK;
+    dictionary_call_begin(&morsel->calls[step->out], codes ? codes->dictionary : NULL);
+    return morsel_call(morsel, step, morsel_view(morsel, step->inputs[0]), *out, err);
 }
 
 /* Whether the result of a call is a part of its inputs, which `view` then shows. */
@@ -517,7 +522,7 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, const 
     case STEP_CALL:
         if (step->function->window && show_call(morsel, step, view))
             return DK_OK;
-        status = call(morsel, step, task, out, err);
+        status = call(morsel, step, task, &out, err);
         break;
     case STEP_SELECT:
     case STEP_EXPAND:

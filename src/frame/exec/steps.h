@@ -20,6 +20,13 @@ struct selection {
     const struct step *first_join;
 };
 
+/* What a call has made of a dictionary, which many morsels share. */
+struct dictionary_call {
+    struct column *dictionary; /* NULL: none */
+    struct column *results;    /* one an entry; NULL: none yet, or they are in the register */
+    int64_t nrows;             /* that have had this dictionary */
+};
+
 struct morsel {
     const struct program *program;
     const struct pass_input *input;
@@ -36,21 +43,22 @@ struct morsel {
      * want it. They take the columns instead, and morsel_run() leaves it out. NULL: it is no such
      * key. */
     const struct step **joined;
-    struct vec *loads;            /* one a column that is read, in the order of program->loads */
-    struct vec **keepers;         /* one a column that is read: the sink's vec, if that alone wants
-                                   * it and all its rows; NULL: it is read for the morsel */
-    struct vec *codes;            /* one a column that is read, for dictionary_codes.h; zeros: it is
-                                   * always read as strings */
-    bool *suits_codes;            /* one a register, for dictionary_codes.h, */
-    struct vec *coded;            /* and its codes, if they are computed */
-    int32_t *filtered;            /* one a register, for dictionary_filter.h */
-    bool wants_strings;           /* a sink takes no more codes */
-    struct view *seen;            /* one a column that is read: its rows, there or in the source */
-    struct selection *selections; /* one a domain */
-    const struct step **next;     /* one a step: what follows it in those lists, or NULL */
-    int32_t *chosen;              /* scratch: rows of a domain as rows of the morsel */
-    struct build_side *joins;     /* one a join */
-    int64_t *gathered;            /* scratch: rows of a build side; NULL without joins */
+    struct vec *loads;    /* one a column that is read, in the order of program->loads */
+    struct vec **keepers; /* one a column that is read: the sink's vec, if that alone wants
+                           * it and all its rows; NULL: it is read for the morsel */
+    struct vec *codes;    /* one a column that is read, for dictionary_codes.h; zeros: it is
+                           * always read as strings */
+    bool *suits_codes;    /* one a register, for dictionary_codes.h, */
+    struct vec *coded;    /* and its codes, if they are computed */
+    int32_t *filtered;    /* one a register, for dictionary_filter.h */
+    struct dictionary_call *calls; /* one a register, for both */
+    bool wants_strings;            /* a sink takes no more codes */
+    struct view *seen;             /* one a column that is read: its rows, there or in the source */
+    struct selection *selections;  /* one a domain */
+    const struct step **next;      /* one a step: what follows it in those lists, or NULL */
+    int32_t *chosen;               /* scratch: rows of a domain as rows of the morsel */
+    struct build_side *joins;      /* one a join */
+    int64_t *gathered;             /* scratch: rows of a build side; NULL without joins */
 };
 
 dk_status morsel_init(struct morsel *morsel, const struct program *program,

@@ -11,7 +11,6 @@
 
 /* With fewer rows for each entry of the dictionary, codes save no work. */
 #define ROWS_PER_ENTRY 4
-_Static_assert(PARQUET_BATCH / ROWS_PER_ENTRY <= FILTER_CODES_MAX, "filters take any codes");
 /* Where fewer than one in so many rows are chosen, their codes are unpacked one by one. */
 #define SPARSE_RATIO 6
 
@@ -434,6 +433,15 @@ static dk_status decode_codes(struct parquet_reader *reader, int64_t nrows, stru
     return DK_OK;
 }
 
+/* The later batches of the row group are expected to want as many rows as this one. A dictionary
+ * that was handed out has been paid for. */
+static bool dictionary_is_small(const struct parquet_reader *reader, int64_t nrows)
+{
+    int64_t nbatches = 1 + (reader->nrows - reader->row) / PARQUET_BATCH;
+    return reader->dictionary.column ||
+           reader->dictionary.count / nbatches < nrows / ROWS_PER_ENTRY;
+}
+
 /* Appends to `reader->codes`. At the first part that cannot be given so, the rows before it are
  * decoded, and all others are loaded as values. */
 static dk_status fill_codes(struct parquet_reader *reader, const struct part *part, int64_t nthere,
@@ -442,7 +450,7 @@ static dk_status fill_codes(struct parquet_reader *reader, const struct part *pa
     const struct parquet_dictionary *dictionary = &reader->dictionary;
     struct vec *codes = reader->codes;
     if (reader->values.is_coded && !dictionary->has_far_times &&
-        dictionary->count < codes->nrows / ROWS_PER_ENTRY) {
+        dictionary_is_small(reader, codes->nrows)) {
         if (!part->there)
             return take_codes_to(reader, part, nthere, (uint32_t *)codes->data + at, err);
         DK_TRY(take_codes(reader, part, nthere, err));

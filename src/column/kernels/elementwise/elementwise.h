@@ -88,9 +88,7 @@ dk_status cast_apply(const struct view *in, struct vec *out, dk_error *err) DK_N
 /* Writes the positions of the true rows of a bool view (missing: false) and returns how many;
  * `rows` has room for mask->nrows. */
 int64_t filter_rows(const struct view *mask, int32_t *rows);
-/* The same for the rows whose `codes`, of which none is missing, are true rows of `mask`. That has
- * at most FILTER_CODES_MAX rows. */
-#define FILTER_CODES_MAX 4096
+/* The same for the rows whose `codes` are true rows of `mask`. Null rows have a code, too. */
 int64_t filter_codes(const struct view *mask, const struct view *codes, int32_t *rows);
 /* out = the values of `in` at `rows`. */
 dk_status take_rows(const struct view *in, const int32_t *rows, int64_t nrows,

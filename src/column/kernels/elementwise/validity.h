@@ -15,7 +15,8 @@ void validity_bytes(const struct view *view, int64_t start, int64_t nrows, uint8
 /* Lists the nulls among rows `start` to `start + nrows - 1` of a view with a bitmap, counted from
  * `start`, and returns how many there are. */
 int64_t validity_list_nulls(const struct view *view, int64_t start, int64_t nrows, int32_t *rows);
-/* Marks the rows of `out` missing whose `rows` are null in `in`, which has a bitmap. (select.c) */
+/* Marks the rows of `out` (no nulls yet) missing whose `rows` are null in `in`, which has a bitmap.
+ * (select.c) */
 void take_nulls(const struct view *in, const int32_t *rows, int64_t nrows, struct vec *out);
 
 #endif

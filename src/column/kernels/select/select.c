@@ -1,5 +1,4 @@
 /* Choosing rows: the positions a mask selects, and the values at positions. */
-#include <assert.h>
 #include <string.h>
 
 #include "column/bits.h"
@@ -24,6 +23,42 @@ static int64_t choose(const uint8_t *mask, int64_t start, int64_t n, int32_t *ro
 }
 
 #if CPU_X86
+/* The positions of the set bits of each nibble, a byte each. */
+static const uint32_t SET_BITS[16] = {0,      0,        0x01,     0x0100,    0x02,   0x0200,
+                                      0x0201, 0x020100, 0x03,     0x0300,    0x0301, 0x030100,
+                                      0x0302, 0x030200, 0x030201, 0x03020100};
+
+/* Appends those of the 32 rows from `start` on whose bits are set. It writes up to 32. */
+CPU_AVX2 static inline int32_t *append_chosen(uint32_t bits, int64_t start, int32_t *rows)
+{
+    if (__builtin_popcount(bits) <= 2) {
+        uint64_t wide = bits | UINT64_C(3) << 32;
+        rows[0] = (int32_t)(start + __builtin_ctzll(wide));
+        rows[1] = (int32_t)(start + __builtin_ctzll(wide & (wide - 1)));
+        return rows + __builtin_popcount(bits);
+    }
+    __m128i first = _mm_set1_epi32((int32_t)start);
+    for (int nibble = 0; nibble < 8; nibble++, bits >>= 4) {
+        __m128i offsets = _mm_cvtepu8_epi32(_mm_cvtsi32_si128((int)SET_BITS[bits & 15]));
+        _mm_storeu_si128((void *)rows, _mm_add_epi32(first, offsets));
+        rows += __builtin_popcount(bits & 15);
+        first = _mm_add_epi32(first, _mm_set1_epi32(4));
+    }
+    return rows;
+}
+
+CPU_AVX2 static int64_t choose_avx2(const uint8_t *mask, int64_t start, int64_t n, int32_t *rows,
+                                    int64_t count)
+{
+    int64_t i = 0;
+    for (; i + 32 <= n; i += 32) {
+        __m256i signs = _mm256_slli_epi16(_mm256_loadu_si256((const void *)(mask + i)), 7);
+        count =
+            append_chosen((uint32_t)_mm256_movemask_epi8(signs), start + i, rows + count) - rows;
+    }
+    return choose(mask + i, start + i, n - i, rows, count);
+}
+
 CPU_AVX512 static int64_t choose_avx512(const uint8_t *mask, int64_t start, int64_t n,
                                         int32_t *rows, int64_t count)
 {
@@ -52,6 +87,8 @@ static int64_t choose_block(const uint8_t *mask, int64_t start, int64_t n, int32
 #if CPU_X86
     if (cpu_has_avx512())
         return choose_avx512(mask, start, n, rows, count);
+    if (cpu_has_avx2())
+        return choose_avx2(mask, start, n, rows, count);
 #endif
     int64_t i = 0;
     for (; i + 8 <= n; i += 8) {
@@ -87,7 +124,10 @@ int64_t filter_rows(const struct view *mask, int32_t *rows)
 }
 
 #if CPU_X86
-/* The bitmap lies in eight registers. Chooses among `n` rows, a multiple of 16. */
+/* The bitmap of so many entries fits into eight registers. */
+#define REGISTER_CODES_MAX 4096
+
+/* Chooses among `n` rows, a multiple of 16. */
 CPU_AVX512 static int64_t choose_codes_avx512(const uint32_t *bits, const int32_t *codes, int64_t n,
                                               int32_t *rows)
 {
@@ -114,31 +154,55 @@ CPU_AVX512 static int64_t choose_codes_avx512(const uint32_t *bits, const int32_
     }
     return count;
 }
+
+/* The same for a multiple of 32, and a mask of any size. */
+CPU_AVX2 static int64_t choose_codes_avx2(const uint8_t *mask, const int32_t *codes, int64_t n,
+                                          int32_t *rows)
+{
+    int64_t count = 0;
+    for (int64_t i = 0; i < n; i += 32) {
+        uint32_t bits = 0;
+#pragma GCC unroll 16
+        for (int k = 30; k >= 0; k -= 2)
+            bits = 4 * bits + (2U * mask[codes[i + k + 1]] + mask[codes[i + k]]);
+        count = append_chosen(bits, i, rows + count) - rows;
+    }
+    return count;
+}
 #endif
+
+static int64_t choose_codes(const struct view *mask, const int32_t *codes, int64_t n, int32_t *rows)
+{
+    const uint8_t *passes = mask->data;
+    int64_t count = 0, done = 0;
+#if CPU_X86
+    if (cpu_has_avx512() && mask->nrows <= REGISTER_CODES_MAX) {
+        uint32_t bits[REGISTER_CODES_MAX / 32] = {0};
+        bits_pack((uint8_t *)bits, passes, mask->nrows);
+        done = n / 16 * 16;
+        count = choose_codes_avx512(bits, codes, done, rows);
+    } else if (cpu_has_avx2()) {
+        done = n / 32 * 32;
+        count = choose_codes_avx2(passes, codes, done, rows);
+    }
+#endif
+    for (int64_t i = done; i < n; i++) {
+        rows[count] = (int32_t)i;
+        count += passes[codes[i]];
+    }
+    return count;
+}
 
 int64_t filter_codes(const struct view *mask, const struct view *codes, int32_t *rows)
 {
-    uint32_t bits[FILTER_CODES_MAX / 32] = {0};
     const int32_t *numbers = codes->data;
-    int64_t count = 0, done = 0;
-    assert(mask->nrows <= FILTER_CODES_MAX);
-    if (mask->validity) {
-        for (int64_t i = 0; i < mask->nrows; i++)
-            bits[i / 32] |= (uint32_t)(((const uint8_t *)mask->data)[i] && view_is_valid(mask, i))
-                            << i % 32;
-    } else {
-        bits_pack((uint8_t *)bits, mask->data, mask->nrows);
-    }
-#if CPU_X86
-    if (cpu_has_avx512()) {
-        done = codes->nrows / 16 * 16;
-        count = choose_codes_avx512(bits, numbers, done, rows);
-    }
-#endif
-    for (int64_t i = done, n = codes->nrows; i < n; i++) {
-        uint32_t code = (uint32_t)numbers[i];
+    int64_t count = 0;
+    if (!mask->validity)
+        return choose_codes(mask, numbers, codes->nrows, rows);
+    const struct view entries = *mask; /* which the rows written cannot change */
+    for (int64_t i = 0, n = codes->nrows; i < n; i++) {
         rows[count] = (int32_t)i;
-        count += bits[code / 32] >> code % 32 & 1;
+        count += ((const uint8_t *)entries.data)[numbers[i]] & !view_is_null(&entries, numbers[i]);
     }
     return count;
 }
@@ -250,11 +314,18 @@ void take_nulls(const struct view *in, const int32_t *rows, int64_t nrows, struc
 {
     const uint8_t *validity = in->validity;
     for (int64_t first = 0, offset = in->validity_offset; first < nrows; first += 64) {
-        uint64_t nulls = 0;
-        for (int64_t i = (nrows - first < 64 ? nrows : first + 64) - 1; i >= first; i--)
-            nulls = 2 * nulls + !bit_get(validity, offset + rows[i]);
-        for (; nulls; nulls &= nulls - 1)
+        int64_t count = nrows - first < 64 ? nrows - first : 64;
+        uint64_t valid = UINT64_MAX;
+#pragma GCC unroll 8
+        for (int64_t i = count - 1; i >= 0; i--)
+            valid = 2 * valid + bit_get(validity, offset + rows[first + i]);
+        for (uint64_t nulls = ~valid; nulls; nulls &= nulls - 1) {
             vec_set_null(out, first + __builtin_ctzll(nulls));
+            if (count == 64 && !type_is_float(out->type)) { /* now there is a bitmap */
+                memcpy(out->validity + first / 8, &valid, sizeof(valid));
+                break;
+            }
+        }
     }
 }
 
