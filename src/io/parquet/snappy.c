@@ -73,10 +73,10 @@ static inline void move_blocks(char *to, const char *from, size_t length)
 }
 
 /* Decodes copies, each perhaps after a short literal, while both buffers have room for whole
- * blocks. Stops before any other element, valid or not. */
-static void decode_fast(struct decoder *decoder)
+ * blocks. Stops before any other element, valid or not, or near `in_end`. */
+static void decode_fast(struct decoder *decoder, const char *in_end)
 {
-    const char *in = decoder->in.at, *in_end = decoder->in.end;
+    const char *in = decoder->in.at;
     char *out = decoder->at, *out_begin = decoder->begin, *out_end = decoder->end;
     if (in_end - in <= MARGIN || out_end - out <= MARGIN)
         return;
@@ -296,9 +296,18 @@ static bool decode_window(struct decoder *decoder, const struct window *window, 
     return i >= end;
 }
 
+/* No window is parsed for fewer bytes of short elements between long literals or runs. */
+#define TRIAL_NBYTES 64
+
 /* As decode_fast(). The window stays valid from call to call. */
 static void decode_windows(struct decoder *decoder, struct window *window)
 {
+    if (decoder->in.at >= window->end && cursor_left(&decoder->in) > TRIAL_NBYTES + MARGIN) {
+        const char *tried = decoder->in.at + TRIAL_NBYTES;
+        decode_fast(decoder, tried + MARGIN);
+        if (decoder->in.at < tried)
+            return;
+    }
     while (cursor_left(&decoder->in) > MARGIN && decoder->end - decoder->at > 2 * MARGIN) {
         if (decoder->in.at >= window->end)
             parse_window(window, &decoder->in);
@@ -308,7 +317,7 @@ static void decode_windows(struct decoder *decoder, struct window *window)
         if (!decode_window(decoder, window, at + (room < left ? room : left)))
             return;
     }
-    decode_fast(decoder);
+    decode_fast(decoder, decoder->in.end);
 }
 #endif
 
@@ -396,7 +405,7 @@ bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t 
             decode_windows(&decoder, &window);
         else
 #endif
-            decode_fast(&decoder); /* both leave at least a byte */
+            decode_fast(&decoder, decoder.in.end); /* both leave at least a byte */
         size_t tag = cursor_u8(&decoder.in);
         if (!((tag & 3) == LITERAL ? decode_literal(&decoder, tag) : decode_copy(&decoder, tag)))
             return false;
