@@ -11,6 +11,15 @@ static void NAME(count)(uint64_t *counts, const struct group_rows *rows, const v
         }
         return;
     }
+    if (group_runs_are_short(rows)) {
+        uint16_t nbefore[GROUP_BLOCK + 1] = {0};
+        for (int64_t i = 0, count = 0; i < rows->nrows; i++)
+            nbefore[i + 1] = (uint16_t)(count += !isnan(values[i]));
+        for (int32_t i = 0; i < rows->nruns; i++)
+            counts[rows->groups[i]] +=
+                (uint64_t)(nbefore[rows->ends[i]] - nbefore[rows->starts[i]]);
+        return;
+    }
     for (int32_t i = 0; i < rows->nruns; i++) {
         uint64_t count = 0;
         for (int32_t row = rows->starts[i]; row < rows->ends[i]; row++)

@@ -26,6 +26,12 @@ struct group_rows {
     bool are_many; /* groups, so that their states are in no near cache */
 };
 
+/* Whether a loop for each run would mostly wait for its mispredicted end. */
+static inline bool group_runs_are_short(const struct group_rows *rows)
+{
+    return !rows->scattered && rows->nrows <= GROUP_BLOCK && rows->nruns > rows->nrows / 32 + 1;
+}
+
 /* States are fetched so many rows before their turn. */
 #define GROUP_ROWS_AHEAD 40
 

@@ -53,12 +53,15 @@ static void choose_rows(enum choice choice, const struct view *condition, int64_
     if (choice == CHOOSE_VALID)
         return;
     const uint8_t *restrict values = condition->data;
-    int64_t step = condition->nrows != 1;
+    bool is_one = condition->nrows == 1;
     uint8_t flip = choice == CHOOSE_MASK;
-    for (int64_t i = 0; i < n; i++)
-        first[i] &= values[(start + i) * step] ^ flip;
+    if (is_one && values[0] == flip)
+        memset(first, 0, (size_t)n);
+    for (int64_t i = 0; !is_one && i < n; i++)
+        first[i] &= values[start + i] ^ flip;
 }
 
+/* Without a branch, which would be mispredicted. */
 #define CHOOSE(bits)                                                                               \
     static void choose_##bits(const uint8_t *restrict first, const void *restrict x,               \
                               const void *restrict y, void *restrict out, int64_t n)               \
@@ -66,7 +69,7 @@ static void choose_rows(enum choice choice, const struct view *condition, int64_
         const uint##bits##_t *a = x, *b = y;                                                       \
         uint##bits##_t *to = out;                                                                  \
         for (int64_t i = 0; i < n; i++)                                                            \
-            to[i] = first[i] ? a[i] : b[i];                                                        \
+            to[i] = (uint##bits##_t)(b[i] ^ ((a[i] ^ b[i]) & (uint##bits##_t)(int8_t)-first[i]));  \
     }
 CHOOSE(8)
 CHOOSE(16)
