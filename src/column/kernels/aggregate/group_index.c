@@ -403,10 +403,11 @@ static dk_status scatter_codes(struct group_index *index, const struct view *key
     const struct view *words = &keys->dictionary->view;
     const int32_t *codes = keys->data;
     const uint32_t *known = index->codes;
+    const struct view own = *keys; /* which the numbers written cannot change */
     uint64_t nknown = keep ? 0 : (uint64_t)words->nrows;
     for (int64_t i = 0, nrows = keys->nrows; i < nrows; i++) {
         if ((uint32_t)codes[i] < nknown && known[codes[i]] != CODE_UNSEEN &&
-            !view_is_null(keys, i)) {
+            !view_is_null(&own, i)) {
             groups[i] = known[codes[i]];
             continue;
         }

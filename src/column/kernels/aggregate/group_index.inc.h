@@ -134,15 +134,25 @@ static dk_status NAME(scatter_ascending)(struct group_index *index, const T *dat
     return DK_OK;
 }
 
+/* The rows that are kept close up, so that the same loops number them. `keep` may be `groups`. */
 static dk_status NAME(scatter_some)(struct group_index *index, const T *data, const uint32_t *keep,
-                                    int64_t n, int64_t nahead, uint32_t *groups)
+                                    int64_t n, uint32_t *groups)
 {
+    T kept[CHUNK] = {0};
+    uint32_t numbers[CHUNK] = {0};
+    int64_t count = 0;
     for (int64_t i = 0; i < n; i++) {
-        NAME(prefetch)(index, data, i, nahead);
-        if (keep[i] == GROUP_NONE)
-            groups[i] = GROUP_NONE;
-        else
-            DK_TRY(NAME(number)(index, data[i], &groups[i]));
+        kept[count] = data[i];
+        count += keep[i] != GROUP_NONE;
+    }
+    DK_TRY(index->direct
+               ? NAME(scatter_direct)(index, kept, count, numbers)
+               : NAME(scatter_chunk)(index, kept, count,
+                                     is_large(index) ? count - GROUP_ROWS_AHEAD : 0, numbers));
+    for (int64_t i = 0, next = 0; i < n; i++) {
+        uint32_t is_kept = keep[i] != GROUP_NONE;
+        groups[i] = numbers[next] | (is_kept - 1);
+        next += is_kept;
     }
     return DK_OK;
 }
@@ -162,8 +172,7 @@ static dk_status NAME(scatter)(struct group_index *index, const struct view *key
         }
         int64_t nahead = is_large(index) ? keys->nrows - start - GROUP_ROWS_AHEAD : 0;
         if (keep && !keeps_all(keep + start, n))
-            DK_TRY(
-                NAME(scatter_some)(index, data + start, keep + start, n, nahead, groups + start));
+            DK_TRY(NAME(scatter_some)(index, data + start, keep + start, n, groups + start));
         else if (index->direct)
             DK_TRY(NAME(scatter_direct)(index, data + start, n, groups + start));
         else

@@ -54,29 +54,33 @@ static bool has_low_byte(uint64_t bytes) /* 0 or 1 */
     return (bytes - 0x0202020202020202) & ~bytes & 0x8080808080808080;
 }
 
+/* Copies a string in pieces of a constant `width`, of which the last overlaps the one before.
+ * False: it has a byte that must be escaped. */
+static inline bool copy_plain(unsigned char *to, struct word word, size_t width)
+{
+    bool is_plain = true;
+    for (size_t i = 0, last = word.nbytes - width; i < word.nbytes; i += width) {
+        uint64_t piece = 0;
+        size_t at = i < last ? i : last;
+        memcpy(&piece, word.bytes + at, width);
+        memcpy(to + at, &piece, width);
+        is_plain &= !has_low_byte(piece | UINT64_MAX << 8 * (width - 1) << 8);
+    }
+    return is_plain;
+}
+
 static unsigned char *write_word(unsigned char *to, struct word word)
 {
-    size_t i = 0;
     *to++ = KEY_WORD;
-    while (i < word.nbytes) {
-        uint64_t eight;
-        size_t stop = word.nbytes;
-        if (word.nbytes - i >= sizeof eight) {
-            memcpy(&eight, word.bytes + i, sizeof eight);
-            stop = i + sizeof eight;
-            if (!has_low_byte(eight)) {
-                memcpy(to, &eight, sizeof eight);
-                to += sizeof eight;
-                i = stop;
-                continue;
-            }
-        }
-        for (; i < stop; i++) {
-            unsigned char byte = (unsigned char)word.bytes[i];
-            if (byte <= 1)
-                *to++ = 1;
-            *to++ = (unsigned char)(byte <= 1 ? byte + 1 : byte);
-        }
+    if (word.nbytes >= 8 ? copy_plain(to, word, 8) : word.nbytes >= 4 && copy_plain(to, word, 4)) {
+        to[word.nbytes] = 0;
+        return to + word.nbytes + 1;
+    }
+    for (size_t i = 0; i < word.nbytes; i++) {
+        unsigned char byte = (unsigned char)word.bytes[i];
+        if (byte <= 1)
+            *to++ = 1;
+        *to++ = (unsigned char)(byte <= 1 ? byte + 1 : byte);
     }
     *to++ = 0;
     return to;

@@ -49,7 +49,8 @@ static dk_status read_word(struct key_reader *reader, struct vec *out)
         return DK_EPARSE;
     reader->at++;
     out->pool_nbytes += (size_t)(to - start);
-    return vec_append_text(out, "", 0); /* the bytes are there */
+    out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
+    return DK_OK;
 }
 
 static dk_status read_fixed16(struct key_reader *reader, struct vec *out, int64_t row)
@@ -122,7 +123,8 @@ static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t r
     return DK_OK;
 }
 
-/* `only` is the one part that is wanted; -1: all are. */
+/* `only` is the one part that is wanted; -1: all are. The parts after it are checked in the first
+ * row. */
 static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t nparts, int32_t only)
 {
     unsigned char missing[ROW_KEY_MAX];
@@ -132,10 +134,11 @@ static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t n
         struct key_reader reader = {pool + keys->offsets[row], pool + keys->offsets[row + 1]};
         if (view_is_null(keys, row))
             reader = (struct key_reader){missing, missing + nparts};
-        for (int32_t k = 0; k < nparts; k++)
+        int32_t nread = only < 0 || !row ? nparts : only + 1;
+        for (int32_t k = 0; k < nread; k++)
             DK_TRY(only < 0 || k == only ? read_part(&reader, &parts[k], row)
                                          : skip_part(&reader, parts[k].type));
-        if (reader.at != reader.end)
+        if (nread == nparts && reader.at != reader.end)
             return DK_EPARSE;
     }
     return DK_OK;
