@@ -90,17 +90,24 @@ dk_status join_probe_expand(struct morsel *morsel, const struct step *step,
     return DK_OK;
 }
 
-/* The codes of more rows than these are looked up in no cache. */
-#define DICTIONARY_ROWS_MAX (1 << 18)
+/* Each task that groups by codes keeps a number for each of these rows. */
+#define DICTIONARY_ROWS_MAX (1 << 20)
+/* More rows than these are in no cache, so they are prefetched. */
+#define CACHED_ROWS_MAX (1 << 18)
+
+static bool all_have_matches(const struct view *rows)
+{
+    int32_t signs = 0;
+    for (int64_t i = 0; i < rows->nrows; i++)
+        signs |= ((const int32_t *)rows->data)[i];
+    return signs >= 0;
+}
 
 struct column *join_probe_dictionary(const struct morsel *morsel, const struct step *step)
 {
     const struct view *rows = morsel_view(morsel, step->inputs[0]);
     struct column *column = build_column(&morsel->joins[step->input], step->number);
-    int32_t signs = 0;
-    for (int64_t i = 0; i < rows->nrows; i++)
-        signs |= ((const int32_t *)rows->data)[i];
-    return signs >= 0 && column->view.nrows <= DICTIONARY_ROWS_MAX ? column : NULL;
+    return column->view.nrows <= DICTIONARY_ROWS_MAX && all_have_matches(rows) ? column : NULL;
 }
 
 dk_status join_probe_gather(const struct morsel *morsel, const struct step *step, struct vec *out)
@@ -108,7 +115,7 @@ dk_status join_probe_gather(const struct morsel *morsel, const struct step *step
     const struct view *rows = morsel_view(morsel, step->inputs[0]);
     const struct column *column = build_column(&morsel->joins[step->input], step->number);
     const int32_t *narrow = rows->data;
-    if (join_probe_dictionary(morsel, step)) /* no row is padding, and none needs a prefetch */
+    if (column->view.nrows <= CACHED_ROWS_MAX && all_have_matches(rows))
         return take_rows(&column->view, narrow, rows->nrows, out);
     for (int64_t i = 0; i < rows->nrows; i++)
         morsel->gathered[i] = narrow[i];
