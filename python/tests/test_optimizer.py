@@ -536,3 +536,48 @@ def test_self_joins_in_a_loop_have_a_plan_of_linear_size(sales):
     text = sales.explain()
     assert len(text.split("\nplan\n")[0].splitlines()) < 18 * 16
     assert max(map(int, re.findall(r"~(\d+) rows", text))) == len(SALES)
+
+
+@pytest.mark.parametrize(("keys", "naggregations"), [(["shop", "item", "day"], 1), (["shop", "item"], 2)])
+def test_groups_are_distinct_already(sales, keys, naggregations):
+    def query(df):
+        return df.groupby(["item", "shop", "day"]).price.sum().reset_index()[keys].drop_duplicates().shop.sum()
+
+    assert sum("Aggregate by" in line for line in checked(query(sales))) == naggregations
+    assert query(sales).compute() == query(SALES)
+
+
+def tasks_named(lazy, name, **settings):
+    with cdask.config.set(**settings), cdask.diagnostics.Profiler() as profile:
+        result = lazy.compute()
+    return result, sum(name in str(task.key) for task in profile.results)
+
+
+def test_an_outer_join_of_many_groups_has_several_tasks():
+    def query(df):
+        left, right = (df.groupby([key, "b"]).x.sum().reset_index().rename(columns={key: "k"}) for key in ("a", "c"))
+        both = left.merge(right, on=["k", "b"], how="outer")
+        return (both.x_x.fillna(-1) * both.x_y.fillna(-2)).sum()
+
+    n = np.arange(250_000)
+    df = pd.DataFrame({"a": n, "b": n % 2, "c": n * 3, "x": n % 7 / 2})
+    result, ntasks = tasks_named(query(dd.from_pandas(df, npartitions=3)), "shuffle-join-join", num_workers=2)
+    assert result == query(df) and ntasks > 1
+
+
+def test_files_of_uneven_sizes_are_split_by_their_rows(tmp_path):
+    for name, nrows in ("a", 300_000), ("b", 60_000):
+        pd.DataFrame({"x": np.arange(nrows) % 10}).to_parquet(tmp_path / f"{name}.parquet")
+    assert tasks_named(dd.read_parquet(tmp_path).x.sum(), "('read-parquet", num_workers=2) == (36_000 * 45, 4)
+
+
+@pytest.mark.parametrize(("bound", "is_first"), [(10, True), (75, False)])
+def test_a_runtime_filter_goes_before_weaker_filters(tmp_path, items, bound, is_first):
+    def query(sales, items):
+        return sales[sales.price > bound].merge(items[items.item < 20], on="item").day.sum()
+
+    SALES.to_parquet(tmp_path / "a.parquet")
+    lazy = query(dd.read_parquet(tmp_path / "a.parquet"), items)
+    lines = checked(lazy)
+    assert ".runtime_filter(" in "".join(lines) and (".runtime_filter(" in inputs_of(lines, "Filter (price >")) == is_first
+    assert lazy.compute() == query(SALES, ITEMS)

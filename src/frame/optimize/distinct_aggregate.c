@@ -10,6 +10,7 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
+#include "frame/optimize/unique_keys.h"
 
 /* The keys of the first aggregation; the last one is counted. */
 struct distinct_columns {
@@ -188,7 +189,12 @@ static const struct rowset *replace_by_groups(struct dag *dag, struct dag_node *
     const struct rowset *input = rewrite_input_rows(dag, node, 0);
     for (int32_t i = 0; i < keys.count; i++)
         keys.items[i] = rewrite_over(dag, regroup->inputs[0]->columns[i], input);
-    const struct rowset *groups = dag->status == DK_OK ? group_by_all(dag, input, &keys) : NULL;
+    /* A key that nobody else uses may have to fail. */
+    bool is_needed = dag_node_of(dag, regroup->inputs[0]->rows)->is_pinned ||
+                     !are_distinct_already(dag, regroup);
+    if (dag->status != DK_OK)
+        return NULL;
+    const struct rowset *groups = is_needed ? group_by_all(dag, input, &keys) : input;
     for (int32_t i = 0; groups && i < node->outputs.count; i++) {
         const struct col *output = node->outputs.items[i];
         rewrite_output(dag, output, keys.items[distinct_key_of(regroup, output->number)]);

@@ -114,11 +114,32 @@ void push_into_input(struct dag *dag, struct dag_node *node, int32_t input,
     }
 }
 
+/* A key costs more to decode and to look up than most other columns to compare. */
+#define OVERTAKING_FACTOR 4
+
+/* A runtime filter goes before the filters of a scan that keep far more rows. */
+static bool overtake_filter(struct dag *dag, struct dag_node *node, const struct col *predicate)
+{
+    const struct source *source = rowset_source(node->rows)->source;
+    const struct col *mask = node->rows->column;
+    const struct dag_node *input = dag_node_of(dag, node->rows->left);
+    if (!is_call_of(predicate, "runtime_filter") || !source || !source->type->skip ||
+        input->is_pinned ||
+        !(OVERTAKING_FACTOR * estimate_selectivity(dag, predicate) <
+          estimate_selectivity(dag, mask)))
+        return false;
+    if (!node->conjuncts && (node->conjuncts = dag_alloc(dag, sizeof(*node->conjuncts))))
+        dag_append(dag, node->conjuncts, mask);
+    if (node->conjuncts)
+        dag_add_once(dag, node->conjuncts, predicate);
+    return dag->is_edited = true;
+}
+
 static bool push_into_filter(struct dag *dag, struct dag_node *node, const struct col *predicate)
 {
     struct mapping mapping = mapping_to_input(dag, node->rows, 0);
     const struct col *below = mapping_apply(&mapping, predicate);
-    return below && push_into(dag, node, 0, below);
+    return below && (push_into(dag, node, 0, below) || overtake_filter(dag, node, below));
 }
 
 static bool push_into_all_inputs(struct dag *dag, struct dag_node *node,

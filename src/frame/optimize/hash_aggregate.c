@@ -5,6 +5,7 @@
 
 #include "base/parallel.h"
 #include "column/nullable.h"
+#include "frame/ops/join/join.h"
 #include "frame/ops/sort/top.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
@@ -136,5 +137,41 @@ void rule_hash_aggregate(struct dag *dag)
             push_limit(dag, node->rows->regroup);
         else if (!(node->required & REQUIRES_ORDER) && is_candidate(dag, node))
             leave_unordered(dag, node);
+    }
+}
+
+/* ---- shuffle joins of unordered groups ---- */
+
+static int32_t most_input_partitions(const struct rowset *join)
+{
+    int32_t left = rowset_input(join, 0)->npartitions, right = rowset_input(join, 1)->npartitions;
+    return left > right ? left : right;
+}
+
+static const struct rowset *widen_join(struct dag *dag, struct dag_node *node)
+{
+    struct regroup regroup = *node->rows->regroup;
+    const struct dk_expression *inputs[] = {rewrite_input(dag, node, 0),
+                                            rewrite_input(dag, node, 1)};
+    regroup.inputs = inputs;
+    const struct rowset *rows = rewrite_operator(dag, node, regroup);
+    if (!rows)
+        return NULL;
+    struct rowset wide = *rows;
+    wide.npartitions = most_input_partitions(rows);
+    wide.table = NULL; /* the divisions of one partition */
+    return dag_rows(dag, &wide);
+}
+
+/* The join was built for sorted groups, which are one partition. A cluster plans its own count. */
+void rule_widen_joins(struct dag *dag)
+{
+    for (size_t i = 0; i < dag->nodes.count && !dag->target->is_cluster; i++) {
+        struct dag_node *node = dag_node_at(dag, i);
+        const struct rowset *rows = node->rows;
+        if (operator_kind_of(rows) == OPERATOR_JOIN && rows->regroup->join.is_shuffled &&
+            !node->required && !node->has_categories && rows->npartitions == 1 &&
+            most_input_partitions(rows) > 1)
+            edit_replace(dag, node, widen_join, NULL);
     }
 }

@@ -56,6 +56,7 @@ static const struct {
     {NULL, rule_dependent_groups, true},
     {NULL, rule_large_groups, false},
     {"hash_aggregate", rule_hash_aggregate, false},
+    {"hash_aggregate", rule_widen_joins, false},
     {NULL, rule_partitioning, false},
     {"partition_pruning", rule_partition_pruning, false},
     {"map_pushdown", rule_map_pushdown, false},

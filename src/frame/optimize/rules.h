@@ -44,6 +44,7 @@ void rule_linear_sums(struct dag *dag);          /* linear_sums.c */
 void rule_nunique_to_min_max(struct dag *dag);   /* nunique_to_min_max.c */
 void rule_distinct_aggregate(struct dag *dag);   /* distinct_aggregate.c */
 void rule_hash_aggregate(struct dag *dag);       /* hash_aggregate.c */
+void rule_widen_joins(struct dag *dag);          /* hash_aggregate.c */
 void rule_unordered_distinct(struct dag *dag);   /* distinct_aggregate.c */
 
 /* For clusters, and it cannot be disabled. (large_groups.c) */

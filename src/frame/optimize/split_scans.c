@@ -18,11 +18,40 @@ static int32_t count_parts(int32_t npartitions, int32_t nthreads)
     return npartitions / PARTITIONS_PER_THREAD < nthreads && npartitions % nthreads ? 2 : 1;
 }
 
+/* The arguments of a source's split(). */
+struct split {
+    int32_t nparts;
+    int64_t nrows_min;
+};
+
+/* 0: the source does not know. */
+static int64_t rows_of_largest(const struct rowset *scan)
+{
+    int64_t most = 0, first_row = 0, nrows = 0;
+    for (int32_t i = 0; scan->source->type->rows_of && i < scan->npartitions; i++) {
+        if (scan->source->type->rows_of(scan->source, i, &first_row, &nrows) && nrows > most)
+            most = nrows;
+    }
+    return most;
+}
+
+/* If a part would still be well above a thread's share, each partition is cut by its own size, into
+ * parts of about half a share. */
+static struct split choose_split(const struct dag *dag, const struct rowset *scan)
+{
+    int32_t nthreads = target_nthreads(dag->target);
+    struct split even = {count_parts(scan->npartitions, nthreads), SPLIT_ROWS_MIN};
+    int64_t share = scan->nrows / nthreads;
+    if (share < 2 * SPLIT_ROWS_MIN || rows_of_largest(scan) / even.nparts - share <= share / 4)
+        return even;
+    return (struct split){2 * nthreads, share / 2};
+}
+
 static const struct rowset *split_scan(struct dag *dag, struct dag_node *node)
 {
     struct rowset copy = *node->rows;
-    int32_t nparts = count_parts(copy.npartitions, target_nthreads(dag->target));
-    copy.source = copy.source->type->split(copy.source, nparts, SPLIT_ROWS_MIN);
+    struct split split = choose_split(dag, node->rows);
+    copy.source = copy.source->type->split(copy.source, split.nparts, split.nrows_min);
     if (!copy.source) {
         dag->status = DK_ENOMEM;
         return NULL;
@@ -51,8 +80,7 @@ void rule_split_scans(struct dag *dag)
         const struct rowset *rows = node->rows;
         if (rows->kind == ROWS_SOURCE && rows->source->type->split && !node->required &&
             rows->nrows / rows->npartitions >= 2 * SPLIT_ROWS_MIN &&
-            count_parts(rows->npartitions, target_nthreads(dag->target)) > 1 &&
-            !feeds_statistics(dag, rows))
+            choose_split(dag, rows).nparts > 1 && !feeds_statistics(dag, rows))
             edit_replace(dag, node, split_scan, NULL);
     }
 }

@@ -133,6 +133,14 @@ bool has_unique_keys(struct dag *dag, const struct rowset *join, int32_t side)
     return side_is_unique(&(struct key_search){dag, 0}, join, side);
 }
 
+bool are_distinct_already(struct dag *dag, const struct regroup *distinct)
+{
+    struct col_list keys = {0};
+    for (int32_t i = 0; i < distinct->nkeys; i++)
+        add_key(dag, &keys, distinct->inputs[0]->columns[i]);
+    return are_unique(&(struct key_search){dag, 0}, distinct->inputs[0]->rows, &keys);
+}
+
 bool keeps_each_probe_row(struct dag *dag, const struct rowset *join)
 {
     enum join_how how = join->regroup->join.how;
