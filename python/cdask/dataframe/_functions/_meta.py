@@ -22,6 +22,8 @@ WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"
 
 def example(dtype, index=None):
     """Two dummy values of a type."""
+    if isinstance(dtype, np.dtype) and dtype.kind in "biuf" and not dtype.metadata:
+        return pd.Series(np.array(EXAMPLES[dtype.kind], dtype), index, copy=False)
     if _logical.is_bytes(dtype):
         return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
     if _logical.is_wide(dtype):
@@ -145,10 +147,13 @@ def types_behind_object(meta, lazies, call):
     Python. The call tells it by what it makes of dummy rows, or if it fails with these, of the first real ones at hand."""
     columns = [(None, meta)] if isinstance(meta, pd.Series) else meta.items()
     unclear = [name for name, column in columns if column.dtype == object and column.isna().all()]
-    examples = [lambda: [None if one is None else one._example() for one in lazies]]
-    if all(one is None or is_near(one) for one in lazies):
-        examples.append(lambda: first_rows(lazies))
-    for rows in examples if unclear else ():
+
+    def examples():
+        yield lambda: [None if one is None else one._example() for one in lazies]
+        if all(one is None or is_near(one) for one in lazies):  # which plans the whole query
+            yield lambda: first_rows(lazies)
+
+    for rows in examples() if unclear else ():
         with contextlib.suppress(Exception):  # which comes again with the results
             found = call.run(rows())
             found = found if isinstance(found, (pd.DataFrame, pd.Series)) else pd.Series([found])

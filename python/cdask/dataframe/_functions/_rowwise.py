@@ -26,7 +26,7 @@ from .._types._nullable import as_for_user, receiving, restoring
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lookup_keys
-from ._meta import example_index, first_rows, is_near, types_behind_object
+from ._meta import example_index, example_of_schema, first_rows, is_near, types_behind_object
 from ._methods import Method
 from ._untyped_results import sample_of
 from ._user_meta import Mapping, is_narrow, mapped
@@ -78,7 +78,9 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
         mapping = Mapping(rows, call, _tasks.register(function), build, given)
         return mapped(mapping, meta, is_narrow(meta, rows), finish=first._of_values)
-    example = as_for_user(rows._example(), rows) if for_user else rows._example()
+    # An example of objects is computed, and `meta` needs only an index.
+    example = rows._example() if meta is None else example_of_schema(rows)
+    example = as_for_user(example, rows) if for_user else example
     calls_user = hasattr(function, "runs_user_code")
     is_open = meta is None or function is pd.to_datetime or function is pd.to_timedelta  # objects may have any unit
     is_guess = calls_user or isinstance(function, Method) or is_open and any(map(_carried.is_objects, rows._types()))
