@@ -58,12 +58,20 @@ def by_name(table: dict[str, str]) -> dict[str, str]:
     return {name: today for today, names in table.items() for name in names.split()}
 
 
+def advice_for(name: str, table: dict[str, str]) -> str | None:
+    """Each hasattr() that fails comes here, so the names are split only where they may match."""
+    for today, names in reversed(table.items()):
+        if name in names and name in names.split():
+            return today
+    return None
+
+
 def missing(thing: Any, name: str, table: dict[str, str], *like: type, otherwise: str = PANDAS) -> AttributeError:
     """The error for an attribute that `thing` lacks. Those of the classes `like` are not there yet, and those of `table`."""
     kind = getattr(type(thing), "_named", type(thing).__name__)
     text = f"{kind!r} object has no attribute {name!r}"
-    if not name.startswith("_") and (name in (known := by_name(table)) or any(hasattr(one, name) for one in like)):
-        text = f"{kind}.{name} is not in cdask yet: {known.get(name, otherwise)}"
+    if not name.startswith("_") and ((today := advice_for(name, table)) or any(hasattr(one, name) for one in like)):
+        text = f"{kind}.{name} is not in cdask yet: {today or otherwise}"
     return AttributeError(text, name=name, obj=thing)
 
 
@@ -71,7 +79,7 @@ def module_getattr(module: str, table: dict[str, str], like: Any = None) -> Call
     """The __getattr__ of a module, for names of Dask's that it lacks, and for those of the module `like`, which need no lazy
     objects."""
     def __getattr__(name: str) -> Any:
-        today = by_name(table).get(name)
+        today = advice_for(name, table)
         if today is None and not name.startswith("_") and hasattr(like, name):
             raise AttributeError(f"module {module!r} has no attribute {name!r}: use {like.__name__}.{name}", name=name)
         raise AttributeError(f"module {module!r} has no attribute {name!r}" if today is None else

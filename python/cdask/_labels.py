@@ -186,6 +186,12 @@ def label_of(name: str | None) -> Any:
     return tuple(parts)
 
 
+@functools.lru_cache(4096)
+def decoded(name: bytes | None) -> Any:
+    """The opposite of encoded(). Each step of a query has mostly the names of the step before."""
+    return None if name is None else label_of(name.decode())
+
+
 @functools.lru_cache(64)
 def index_of_strings(labels: tuple[str | None, ...]) -> pd.Index:
     """Programs ask for `columns` after nearly every step, and pandas takes longer for these than most steps do."""
@@ -196,6 +202,8 @@ def index_of_strings(labels: tuple[str | None, ...]) -> pd.Index:
 def columns_of(labels: Sequence[Any]) -> pd.Index:
     """pandas' columns for these labels."""
     import pandas as pd
+    if set(map(type, labels)) == {str}:
+        return index_of_strings(tuple(labels)).copy(deep=True)
     labels = list(map(plain, labels))
     nparts = max((len(label) for label in labels if isinstance(label, tuple)), default=0)
     if nparts:

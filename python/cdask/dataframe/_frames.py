@@ -134,7 +134,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         restore = restoring(self._frame, for_user=True)
         value = restore(value) if restore else value
         tell_of_strings(self, value.index)
-        if getattr(self, "_has_bins", False) and isinstance(value.index, pd.CategoricalIndex):
+        if isinstance(value.index, pd.CategoricalIndex) and getattr(self, "_has_bins", False):
             value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
         return with_freq(value, self._freq) if hasattr(self, "_freq") else value
 
@@ -302,7 +302,7 @@ class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, Serie
     @property
     def dtype(self):
         """The type of the values, as a pandas dtype."""
-        return self._types()[0]
+        return _arrow.dtype(self._kinds()[0])
 
     dtypes = dtype
 
@@ -750,11 +750,10 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
 
     def _has_several(self, name):
         """Whether columns share this name."""
-        try:
-            Series(_abi.dk_col(self._frame, _labels.encoded(_labels.numbered(_labels.plain(name), 0))))
-        except KeyError:
-            return False
-        return not isinstance(name, _labels.Again)
+        first = _abi.dk_col(self._frame, _labels.encoded(_labels.numbered(_labels.plain(name), 0)))
+        is_there = not _abi.dk_frame_error(first)  # an exception would cost more than the assignment that asks
+        _abi.dk_forget(first)
+        return is_there and not isinstance(name, _labels.Again)
 
     def items(self):
         """Iterates over the columns.

@@ -141,8 +141,9 @@ def of_all_rows(value):
 
 def name_list(words):
     """Words or paths as a dk_names, which keeps the strings it points to."""
-    words = [words] if isinstance(words, (str, os.PathLike)) else [] if words is None else list(words)
-    encoded = [os.fsencode(word) for word in words]
+    if type(words) not in (list, tuple):
+        words = [words] if isinstance(words, (str, os.PathLike)) else [] if words is None else words
+    encoded = [word.encode() if type(word) is str and word.isascii() else os.fsencode(word) for word in words]
     return _abi.dk_names((ctypes.c_char_p * len(encoded))(*encoded), len(encoded))
 
 

@@ -146,8 +146,7 @@ class Collection(_lifetime.Lazy):
         """The labels of the columns. They are asked for again and again, and an expression never changes."""
         frame, handle = self._frame, self._handle
         if handle.names is None:
-            names = (_abi.dk_frame_column_name(frame, i) for i in range(_abi.dk_frame_ncolumns(frame)))
-            handle.names = [None if name is None else _labels.label_of(name.decode()) for name in names]
+            handle.names = [_labels.decoded(_abi.dk_frame_column_name(frame, i)) for i in range(_abi.dk_frame_ncolumns(frame))]
         return [*handle.names]
 
     def _types(self):

@@ -136,7 +136,7 @@ def of_columns(groups: Any, parts: list[tuple[Any, Any, Any]]) -> dict[tuple[str
     for method, names in columns.items():
         chosen = groups if None in names else groups[list(names) if len(names) > 1 else next(iter(names))]
         made = getattr(chosen, method)()
-        found.update({(method, name): made[name] if hasattr(made, "columns") else made for name in names})
+        found.update({(method, name): made[name] if made.ndim == 2 else made for name in names})
     return found
 
 

@@ -15,7 +15,7 @@ from .._calls._level_words import in_order_like, remember
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
-from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
+from .._expression._kinds import FrameBase, FrameBase, SeriesBase, new_frame, new_series
 from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped
 from .._support._typed import type_with_na
@@ -65,7 +65,9 @@ def with_keys_as_columns(made: Any) -> Any:
     """reset_index() of lazy or computed aggregates. A key is left out if an aggregate has its name, as in pandas."""
     names = list(made.index.names) if isinstance(made, pd.DataFrame) else [level.name for level in levels_of(made)]
     made = made.to_frame() if isinstance(made, SeriesBase) and made.name is not None else made
-    taken = [name for name in names if name is not None and name in getattr(made, "columns", ())]
+    has_strings = isinstance(made, FrameBase) and set(map(type, made._names())) == {str}  # which need no pandas.Index
+    columns = made._names() if has_strings else getattr(made, "columns", ())
+    taken = [name for name in names if name is not None and name in columns]
     if len(taken) == len(names):
         return made.reset_index(drop=True)
     return (made.droplevel(taken) if taken else made).reset_index()

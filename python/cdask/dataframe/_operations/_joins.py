@@ -11,6 +11,7 @@ import pandas as pd
 from pandas.errors import MergeError
 
 from ... import _abi, _carried, _labels
+from ..._lifetime import Lazy
 from ..._pandas_versions import holds_strings
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns, beside_values
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
 
 Keys = str | Sequence[str] | None
 MOST_JOINS = 64  # one after the other
+PLAIN_KEYS = _abi.DK_INT32, _abi.DK_INT64, _abi.DK_FLOAT64, _abi.DK_TEXT
 INDEX = object()  # among the names of keys
 
 
@@ -145,7 +147,9 @@ class Joining(Collection):
             indicator=None if name is None else name.encode(), validate=None if validate is None else validate.encode(),
             exchange=broadcast is False, npartitions=npartitions or 0)
         ours: Any = self
-        shared = shared_keys(ours, other, on, left_on, right_on, left_index or right_index)
+        pair = (left_on, right_on) if on is None else (on, on)
+        is_plain = not (left_index or right_index) and have_plain_keys(ours, other, *pair)
+        shared = [] if is_plain else shared_keys(ours, other, on, left_on, right_on, left_index or right_index)
         for name, theirs in shared:
             ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs])
             ours, other = with_bools_as_numbers([ours, other], [name, theirs])
@@ -156,7 +160,7 @@ class Joining(Collection):
         ours, other = with_values_beside_labels(ours, other, left_on, right_on, left_index, right_index)
         if left_index and right_index and are_numbers_and_strings(ours._index_type, other._index_type):
             ours, other = with_object_indexes([ours, other], of_tuples=False)
-        if any(map(_carried.is_any, [*types_with_labels(ours), *types_with_labels(other)])):
+        if not is_plain and any(map(_carried.is_any, [*types_with_labels(ours), *types_with_labels(other)])):
             named = [_labels.listed(own if on is None else on) or [name for name, _ in shared] for own in (left_on, right_on)]
             named = [[INDEX] if is_index else own for own, is_index in zip(named, (left_index, right_index))]
             ours, other = with_unified_keys(ours, other, *named)
@@ -247,9 +251,7 @@ def in_few_frames(frames: Sequence[Any], how: str) -> Sequence[Any]:
 
 def levels_among(rows: Any, keys: Sequence[Any]) -> list[Any]:
     """Which of `keys` are no columns, but levels of the index."""
-    columns = rows._names()
-    names = [level.name for level in levels_of(rows)]
-    return [name for name in names if name is not None and name in keys and name not in columns]
+    return [name for name in level_names(rows) if name is not None and name in keys and name not in rows._names()]
 
 
 def shared_levels(left: Any, right: Any) -> list[Any]:
@@ -303,6 +305,17 @@ def with_levels_as_columns(rows: Any, keys: Sequence[Any], levels: list[Any]) ->
         if name in levels:
             names.insert(i, name)
     return rows.reset_index()[names] if levels else rows
+
+
+def have_plain_keys(left: Any, right: Any, left_on: Keys, right_on: Keys) -> bool:
+    """Whether the keys are columns of signed integers, floats or strings, which need no conversion. It looks at no other column:
+    a chain of joins has hundreds."""
+    named = [(rows, name) for rows, on in ((left, left_on), (right, right_on)) for name in _labels.listed(on)]
+    try:
+        return bool(named) and all(Lazy(_abi.dk_col(rows._frame, _labels.encoded(name)))._kinds()[0] in PLAIN_KEYS
+                                   for rows, name in named)
+    except KeyError:
+        return False
 
 
 def shared_keys(rows: Any, other: Any, on: Keys, left_on: Keys, right_on: Keys, has_index: bool) -> list[tuple[Any, Any]]:

@@ -70,7 +70,7 @@ def as_values_unless_equal(rows: list[Any], names: list[Any]) -> list[Any]:
     """Dataframes, or series, of which column names[i] of rows[i] go into one column: pandas keeps categories only if all have the
     same. Then `rows` are returned, else copies with values. Nothing is computed but a row of each, and only of categories."""
     def column_of(one: Any, name: Any) -> Any:
-        return one[name] if hasattr(one, "columns") else one
+        return one[name] if one.ndim == 2 else one
     columns = [column_of(one, name) for one, name in zip(rows, names)]
     are_categories = [isinstance(column.dtype, pd.CategoricalDtype) for column in columns]
     if not any(are_categories) or any(is_str(column.dtype) for column in columns):
