@@ -123,8 +123,8 @@ def among_integers(rows: Any, values: Any = None, **kwargs: Any) -> Any:
         return None
     if hasattr(rows, "columns"):
         return rows._assigned({name: rows[name].isin(values) for name in rows._names()})
-    found = rows.isin(np.array(members, numpy_dtype(rows.dtype)))
-    return found | rows.isna() if any(is_missing_integer(value, rows.dtype) for value in values) else found
+    found = rows.isin(np.array(members, numpy_dtype(integers[0])))
+    return found | rows.isna() if any(is_missing_integer(value, integers[0]) for value in values) else found
 
 
 def looked_up(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:

@@ -16,6 +16,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
+from ..._replay import PLAIN
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, has_gaps, typed_like
 from .._calls._hive_keys import beside_values
@@ -222,7 +223,7 @@ def copied(thing: Any) -> Any:
     if isinstance(thing, (pd.Series, pd.DataFrame)):
         return thing.copy(deep=IS_PANDAS_2)  # pandas 3 copies the values when somebody changes them
     if type(thing) in (list, tuple):
-        return type(thing)(map(copied, thing))
+        return type(thing)(thing if PLAIN.issuperset(map(type, thing)) else map(copied, thing))
     if type(thing) is dict:
         return {key: copied(value) for key, value in thing.items()}
     return copy.copy(thing) if isinstance(thing, (dict, list, set, np.ndarray)) else thing

@@ -81,14 +81,28 @@ def with_exact_indexes(frames: list[Any]) -> list[Any]:
     return frames if dtype is None else [with_labels(one, lambda labels: labels.astype(dtype)) for one in frames]
 
 
+def as_short_numbers(values: list[Any]) -> np.ndarray | None:
+    """The values as floats. None: some are no plain numbers, or may be rounded."""
+    if not set(map(type, values)) <= {int, float, np.int32, np.int64, np.float64}:
+        return None
+    try:
+        numbers = np.array(values, np.float64)
+    except OverflowError:
+        return None
+    return None if (np.abs(numbers) >= EXACT_IN_FLOAT).any() else numbers
+
+
 def exact_members(values: list[Any], dtype: Any) -> list[Any] | None:
     """The values for isin() of an integer column, of which pandas would make floats or objects: those that the column can
     hold, as integers. None: they are no such list."""
+    limits = np.iinfo(numpy_dtype(dtype))
+    if (numbers := as_short_numbers(values)) is not None:
+        is_member = (numbers == np.floor(numbers)) & (numbers >= float(limits.min)) & (numbers <= float(limits.max))
+        return numbers[is_member].astype(np.int64).tolist() if np.isnan(numbers).any() else None
     known = [value for value in values if pd.isna(value) is not True]
     if not all(isinstance(value, Real) for value in known) or (
             len(known) == len(values) and not any(abs(value) > EXACT_IN_FLOAT for value in known)):
         return None
-    limits = np.iinfo(numpy_dtype(dtype))
     return [int(value) for value in known if abs(value) != np.inf and value == int(value)
             and limits.min <= int(value) <= limits.max]
 
