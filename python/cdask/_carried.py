@@ -7,6 +7,7 @@ _logical.py and _nested.py, with which the library computes.
 from __future__ import annotations
 
 import datetime
+import itertools
 from typing import Any
 
 import numpy as np
@@ -120,7 +121,8 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
         numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
     is_there = column.notna().to_numpy()
-    texts = [_objects.encoded(value) if there else None for value, there in zip(column, is_there)]
+    texts = np.full(len(column), None)
+    texts[is_there] = np.asarray(_objects.each_encoded(list(itertools.compress(column, is_there))), object)
     return pd.Series(texts, column.index, dtype=STR, name=column.name)
 
 

@@ -29,6 +29,8 @@ STRING, OTHER = "y", "z"
 ESCAPES = {code: f"\x03{chr(code + 4)}" for code in range(4)}
 NUL_IN_PICKLE = "\u0100"
 FLOAT, BITS, SIGN = struct.Struct(">d"), struct.Struct(">Q"), 1 << 63
+PICKLED_INTEGERS = (0, 2**8 - 1, "u1"), (0, 2**16 - 1, "<u2"), (-2**31, 2**31 - 1, "<i4")  # BININT1, BININT2, BININT
+FEW = 16  # numbers, which are faster one by one than as an array
 MOST_TERMS = 3  # of a fraction: 47 digits decide its order
 EPOCH = datetime.datetime(1970, 1, 1)
 NANOSECONDS = {"s": 10**9, "ms": 10**6, "us": 10**3, "ns": 1}
@@ -140,6 +142,40 @@ def encoded(value: Any) -> str:
         return key + SEPARATOR  # the key has all of it
     data = pickled_without_memo(value) if key[0] == "t" else pickle.dumps(value, 5)
     return key + SEPARATOR + data.decode("latin-1").replace("\0", NUL_IN_PICKLE)
+
+
+def encoded_like(numbers: np.ndarray, example: float, stored: str) -> np.ndarray:
+    """encoded() of numbers whose pickles differ from that of `example` only in the value, which they have as the type `stored`."""
+    template, width = encoded(example), np.dtype(stored).itemsize
+    bits = (numbers + 0.0).view(np.int64)
+    digits = (bits ^ (bits >> 63 | -SIGN)).astype(">i8").tobytes().hex().encode()
+    data = numbers.astype(stored).view(np.uint8).reshape(-1, width)
+    strings = np.full(len(numbers), template)
+    characters = strings.view(np.uint32).reshape(-1, len(template))
+    characters[:, 1:17] = np.frombuffer(digits, np.uint8).reshape(-1, 16)
+    characters[:, -1 - width:-1] = np.where(data, data.astype(np.uint16), ord(NUL_IN_PICKLE))
+    return strings
+
+
+def encoded_numbers(numbers: np.ndarray) -> np.ndarray:
+    """encoded() of the Python numbers for an array of int64, or of float64 without NaN."""
+    if numbers.dtype.kind == "f":
+        return encoded_like(numbers, 0.0, ">f8").astype(object)
+    strings, is_left = np.empty(len(numbers), object), np.ones(len(numbers), bool)
+    for least, greatest, stored in PICKLED_INTEGERS:
+        if (fits := is_left & (numbers >= least) & (numbers <= greatest)).any():
+            strings[fits] = encoded_like(numbers[fits], greatest, stored)
+            is_left &= ~fits
+    strings[is_left] = list(map(encoded, numbers[is_left].tolist()))
+    return strings
+
+
+def each_encoded(values: list[Any]) -> Any:
+    """encoded() of values that are not missing."""
+    classes = set(map(type, values)) if len(values) > FEW else None
+    if classes == {float} or classes == {int} and min(values) >= -SIGN and max(values) < SIGN:
+        return encoded_numbers(np.array(values, np.float64 if classes == {float} else np.int64))
+    return list(map(encoded, values))
 
 
 def string_of(key: str) -> str:

@@ -1,13 +1,12 @@
 """The column of a translated function: native values, and Python's for the rows that the translation is not certain of."""
 from __future__ import annotations
 
-import binascii
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _pickling, _replay, _tasks
+from ... import _abi, _arrow, _replay, _tasks
 from ..._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
@@ -18,6 +17,7 @@ from .._translation._values import Untranslatable, as_untranslatable
 from .._types._nullable import Restored, is_restored, type_of, types_of, with_types
 from ._fitting import Fitted, numpy_dtype
 from ._guesses import Checked, corrected, family_of_example
+from ._in_pass import called_where
 from ._meta import example, example_index
 from ._rowwise import made_of_examples
 from ._user_meta import is_narrow
@@ -77,9 +77,7 @@ def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: An
             whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
             columns = [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
                        for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
-            pickle = binascii.b2a_base64(_pickling.pickled(whole)).decode()
-            _tasks.begin()
-            values = native("call_where", values, mask, "python", pickle, *columns)
+            values = called_where(values, mask, whole, *columns)
         return with_types(values, types_of(meta)).rename(meta.name)
 
 

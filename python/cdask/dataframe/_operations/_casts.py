@@ -1,17 +1,21 @@
 """astype(): by the library where it converts as pandas does, else by pandas."""
 
+from typing import Any
+
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _labels, _logical
+from ... import _abi, _arrow, _carried, _labels, _logical, _tasks
 from ..._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
+from .._functions._in_pass import called_where
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
+from .._translation._conditions import native
 from .._types._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
 from .._types._categories import dtype_of
-from .._types._nullable import is_arrow_date, is_nullable
+from .._types._nullable import is_arrow_date, is_nullable, with_types
 from ._logical_columns import cast_natively, cast_to_wide, is_parsed_as_times, parsed_as_wide
 from ._object_keys import as_objects, has_objects
 
@@ -32,6 +36,19 @@ def is_cast_here(of, dtype):
 def converted(column, dtype, meta=None):
     """astype() of a column by pandas, which gives what `meta` says."""
     return rowwise(Method(None, "astype"), column, dtype, meta=meta)
+
+
+def only_column_as(table: pd.DataFrame, dtype: Any) -> pd.Series:
+    return table.iloc[:, 0].astype(dtype).astype("Int64")
+
+
+def floats_as_integers(column: Any, dtype: Any) -> Any:
+    """astype() of plain floats to signed nullable integers. pandas judges those that are not whole or not well within the range."""
+    limits, floats = np.iinfo(dtype.numpy_dtype), native("astype", column, "float64")
+    fits = (floats == native("floor", floats)) & floats.between(float(max(limits.min, -2**62)), float(min(limits.max, 2**62)))
+    integers = native("case", fits, native("astype", native("case", fits, floats, 0.0), "int64"))  # the cast refuses NaN
+    made = called_where(integers, floats.notna() & ~fits, _tasks.Call(only_column_as, (_tasks.Slot(0), dtype), {}, True), column)
+    return column._of_values(with_types(made, {None: pd.Int64Dtype()})._cast(dtype).rename(column.name))
 
 
 def times_as_texts(rows):
@@ -186,4 +203,6 @@ class Casting(RowsBase):
         if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
             return times_as_texts(self)
         dtype = pd.api.types.pandas_dtype(dtype)
+        if self._kinds()[0] in (_abi.DK_FLOAT32, _abi.DK_FLOAT64) and dtype.name.startswith("Int"):
+            return floats_as_integers(self, dtype)
         return converted(beside_values(self, dtype.categories) if has_words(dtype) else self, dtype, pd.Series(dtype=dtype, name=self.name))

@@ -1,0 +1,15 @@
+"""Python calls as a step of a pass. Unlike a call with each partition, this needs no example and does not split the plan."""
+from __future__ import annotations
+
+import binascii
+from typing import Any
+
+from ... import _pickling, _tasks
+from .._translation._conditions import native
+
+
+def called_where(values: Any, mask: Any, call: _tasks.Call, *columns: Any) -> Any:
+    """`values`, with the results of `call` in the rows of `mask`. It gets these rows of `columns`, a morsel at a time, as a
+    dataframe with plain types and without names or index."""
+    _tasks.begin()
+    return native("call_where", values, mask, "python", binascii.b2a_base64(_pickling.pickled(call)).decode(), *columns)

@@ -1,0 +1,72 @@
+"""Building a query neither plans nor computes it, and casts of numbers do not send partitions to pandas."""
+from unittest import mock
+
+import numpy as np
+import pandas as pd
+import pytest
+from native_plans import assert_same, mixed_rows, natively
+
+import cdask.dataframe as dd
+from cdask import _compute, _objects
+
+INTEGERS = [sign * 2**bits + step for bits in (0, 8, 16, 31, 32, 53, 62) for sign in (1, -1) for step in (-1, 0, 1)]
+FLOATS = [0.0, -0.0, np.inf, -np.inf, 5e-324, *map(float, INTEGERS), *np.random.default_rng(0).normal(size=500).tolist()]
+
+
+def test_calls_with_known_types_neither_plan_nor_compute():
+    df = pd.DataFrame({"k": [2, 1, 2], "x": [1.5, 4.0, 2.0]})
+
+    def query(rows):
+        return rows.groupby("k").x.sum().astype(object).astype("Float64")
+
+    lazy = dd.from_pandas(df, npartitions=2)
+    with mock.patch.object(_compute, "perform", wraps=_compute.perform) as perform:
+        made = query(lazy)
+    assert perform.call_count == 0
+    assert_same(made.compute(), query(df))
+
+
+@pytest.mark.parametrize("values", [INTEGERS, FLOATS, [*INTEGERS, 2**63], [*INTEGERS, -2**63], [*INTEGERS, True, 0.5], []])
+def test_numbers_are_encoded_together_as_they_are_alone(values):
+    assert list(_objects.each_encoded(values)) == list(map(_objects.encoded, values))
+
+
+@pytest.mark.parametrize("scheduler", ["threads", "processes"])
+def test_numbers_become_objects_within_a_pass(scheduler):
+    df = mixed_rows(count=10_000)[["n", "m", "i8", "x", "f", "N", "X"]]
+    lazy = dd.from_pandas(df, npartitions=2)
+    found = natively(lambda: lazy.assign(one=1, most=lazy.n.max(), none=np.nan).astype(object)).compute(scheduler=scheduler)
+    df = df.assign(one=1, most=df.n.max(), none=np.nan)
+    assert_same(found.map(repr), df.astype(object).where(df.notna(), None).map(repr))
+
+
+@pytest.mark.parametrize("dtype", [object, "Int64"])
+def test_casts_of_an_index_and_of_constants(dtype):
+    df = pd.DataFrame({"x": [1.0, 2.0]}, pd.Index([3.0, 4.0], name="i"))
+    lazy = dd.from_pandas(df, npartitions=2)
+    pd.testing.assert_index_equal(lazy.index.astype(dtype).compute(), df.index.astype(dtype))
+    assert_same(lazy.assign(c=2.0).c.astype(dtype).compute(), df.assign(c=2.0).c.astype(dtype))
+
+
+@pytest.mark.parametrize("source", ["float32", "float64"])
+@pytest.mark.parametrize("dtype", ["Int8", "Int32", "Int64"])
+@pytest.mark.parametrize("value", [127, 128, -1, 0.5, 2.0**31, 1.5 * 2**62, -2.0**63, 1e30, np.inf])
+@pytest.mark.filterwarnings("ignore:invalid value")
+def test_floats_become_nullable_integers_or_fail_as_in_pandas(source, dtype, value):
+    column = pd.Series([1, np.nan, -0.0, value], dtype=source, name="x")
+    made = natively(lambda: dd.from_pandas(column, npartitions=2).astype(dtype))
+    try:
+        expected = column.astype(dtype)
+    except (TypeError, ValueError, OverflowError) as problem:
+        with pytest.raises(type(problem)):
+            made.compute()
+    else:
+        assert_same(made.compute(), expected)
+
+
+@pytest.mark.parametrize("dtype", ["int8", "uint64", "int64"])
+@pytest.mark.parametrize("more", [[], [np.nan], [np.nan, 1.5, 3.0], [np.nan, np.inf], [10**400]])
+def test_isin_of_many_numbers(dtype, more):
+    members = {*range(-2000, 2000, 2), *more}
+    found = dd.from_pandas(pd.Series(range(9), dtype=dtype), npartitions=2).isin(members).compute()
+    assert found.tolist() == [i in members for i in range(9)]
