@@ -54,10 +54,6 @@ DISTRIBUTED = {
 }
 
 
-def by_name(table: dict[str, str]) -> dict[str, str]:
-    return {name: today for today, names in table.items() for name in names.split()}
-
-
 def advice_for(name: str, table: dict[str, str]) -> str | None:
     """Each hasattr() that fails comes here, so the names are split only where they may match."""
     for today, names in reversed(table.items()):

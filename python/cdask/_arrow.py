@@ -72,13 +72,15 @@ def check_times(series, what):
 
 
 def array(series, what):
+    if isinstance(series.dtype, np.dtype) and series.dtype.char in "?bBhHiIlLqQfd" and series.dtype.isnative:
+        return pa.Array.from_pandas(series.to_numpy())  # pyarrow probes a Series for attributes, which pandas seeks in the index
     words = _words.words_of(series.cat.categories) if isinstance(series.dtype, pd.CategoricalDtype) else None
     series = series if words is None else series.cat.rename_categories(words)
     if series.dtype == object and pd.api.types.infer_dtype(series) == "datetime" and any(
             getattr(value, "nanosecond", 0) > 0 for value in series):  # which Arrow would drop from objects
         series = series.infer_objects()
     try:
-        made = pa.Array.from_pandas(series)
+        made = pa.Array.from_pandas(series.array if isinstance(series.dtype, (pd.StringDtype, pd.ArrowDtype)) else series)
     except (pa.ArrowInvalid, pa.ArrowTypeError, pa.ArrowNotImplementedError) as problem:
         kinds = sorted({type(value).__name__ for value in series.dropna()})
         if len(kinds) > 1:

@@ -20,13 +20,13 @@ from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, Serie
 from .._support._exact_results import ExactIntegers, by_column, with_exact_integers
 from .._support._light_rows import ByFields
 from .._support._typed import Typed
-from .._types._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
+from .._types._arrow_backed import WithArrowTimes, arrow_times, backed_dtype, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
-from .._types._nullable import as_for_user, receiving, restoring
+from .._types._nullable import as_for_user, receiving, restored_by, restoring
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lookup_keys
-from ._meta import example_index, example_of_schema, first_rows, is_near, types_behind_object
+from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._methods import Method
 from ._untyped_results import sample_of
 from ._user_meta import Mapping, is_narrow, mapped
@@ -78,9 +78,6 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
         mapping = Mapping(rows, call, _tasks.register(function), build, given)
         return mapped(mapping, meta, is_narrow(meta, rows), finish=first._of_values)
-    # An example of objects is computed, and `meta` needs only an index.
-    example = rows._example() if meta is None else example_of_schema(rows)
-    example = as_for_user(example, rows) if for_user else example
     calls_user = hasattr(function, "runs_user_code")
     is_open = meta is None or function is pd.to_datetime or function is pd.to_timedelta  # objects may have any unit
     is_guess = calls_user or isinstance(function, Method) or is_open and any(map(_carried.is_objects, rows._types()))
@@ -88,11 +85,11 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     correction = corrected(guess)
     behind_object = {} if meta is None or correction is not None else types_behind_object(meta, [rows, *given], call)
     if correction is not None:
-        meta = correction.set_axis(example.index) if build is _abi.dk_map_rows and len(example) == 2 else correction
+        meta = correction.set_axis(index_of_example(rows, for_user)) if build is _abi.dk_map_rows else correction
     elif meta is None:
-        meta = made_of_examples(call, example, [rows, *given])
-    elif getattr(function, "keeps_rows", True) or meta.index.nlevels <= example.index.nlevels:  # else it adds levels
-        meta = meta.iloc[:len(example)].set_axis(example.index[:len(meta)])
+        meta = made_of_examples(call, as_for_user(rows._example(), rows) if for_user else rows._example(), [rows, *given])
+    elif getattr(function, "keeps_rows", True) or meta.index.nlevels <= _abi.dk_frame_index_nlevels(rows._frame):
+        meta = meta.iloc[:2].set_axis(index_of_example(rows, for_user)[:len(meta)])
     call.received = received
     call = _tasks.Call(Typed(call, meta, only_missing=calls_user), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made_types = getattr(function, "made_types", None) if correction is None else None
@@ -103,6 +100,12 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     if getattr(function, "accessor", None) == "dt":
         made = with_missing_of(made, first)
     return first._of_values(made) if isinstance(first, RowsBase) else made
+
+
+def index_of_example(rows: Any, for_user: bool) -> Any:
+    """Without the example's columns, since those of objects are computed."""
+    index, restore = example_index(rows._frame), restored_by(rows._frame, backed_dtype) if for_user else None
+    return restore.labels(index) if restore and restore.levels else index
 
 
 def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any]) -> Any:

@@ -88,8 +88,8 @@ def arranged(rows: Any, order: np.ndarray, count: int) -> Any:
 def value_at(column: Any, place: int) -> Any:
     """One value of a column, as a Scalar. Computing it is an IndexError if there are not so many rows."""
     example = column._example()
-    one = rows_at(column, slice(place, place + 1 or None)).repartition(npartitions=1)
-    return reduced(one.map_partitions(only_one, meta=example.iloc[:0]), "first")
+    one = column.head(1, -1, compute=False) if place == 0 else rows_at(column, slice(place, place + 1 or None))
+    return reduced(one.repartition(npartitions=1).map_partitions(only_one, meta=example.iloc[:0]), "first")
 
 
 def only_one(rows: pd.Series) -> pd.Series:
