@@ -24,6 +24,7 @@ from ._warnings import advise
 
 PLAIN = frozenset((int, float, str, bytes, bool, type(None)))
 DEPTH_MAX = 4  # of containers among the arguments that are searched for lazy objects
+RESTARTS_UNPROBED = 2  # a probe reads all rows, while most restarts come after a few
 HELPERS: set[type] = set()  # classes such as that of `series.str`, whose objects are recorded like lazy ones
 HOLDERS: set[type] = set()  # classes such as that of `df.loc`, which hold the user's own object and may change it
 
@@ -37,13 +38,23 @@ class Misfit(TypeError):
     is_final = False  # a call has refused to start again, and so must those around it
 
 
+class Probe(NamedTuple):
+    """Decides a guess without running into its Misfit: the `correction` applies if any row of the lazy `mask` is true."""
+
+    mask: Any
+    correction: Any
+    count: Callable[[list[Any], dict[str, Any]], list[int | None]]  # the true rows of masks, with options; None: not now
+
+
 class Guess:
     """The types of one function's results. `correction` is None until a partition has contradicted them."""
 
     corrections = 0  # of all guesses
 
-    def __init__(self, warns: bool) -> None:
-        self.token, self.warns = os.urandom(8), warns
+    def __init__(self, warns: bool, basis: Any = None) -> None:
+        self.token, self.warns, self.basis = os.urandom(8), warns, basis
+        self.probe: Probe | None = None
+        self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.correction: Any = None
         self.fallback: Any = None
         self.failures: list[str] = []
@@ -59,6 +70,7 @@ class Guess:
         if misfit.key != self.key or str(misfit) in self.failures:
             return False
         self.change(str(misfit), misfit.correction, misfit.fallback)
+        self.is_probed = False
         return True
 
     def change(self, failure: str, correction: Any, fallback: Any = None) -> None:
@@ -326,7 +338,7 @@ class Step:
     def update(self) -> None:
         """Makes the call again, if its inputs or guesses have changed."""
         if any([one.update() for one in self.inputs]):  # noqa: C419 - each is updated
-            self.guesses, self.is_stale = {}, True
+            self.guesses, self.is_stale = {key: guess for key, guess in self.guesses.items() if guess.is_probed}, True
         self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
         if not self.is_stale or self.recorder is None:
             return
@@ -339,6 +351,7 @@ class Step:
             made = self.recorder.again(*args, **kwargs)
         finally:
             _running.call, _running.is_replaying = outer, False
+        self.guesses = {key: guess for key, guess in self.guesses.items() if guess.is_used or not guess.is_probed}
         self.outputs, self.is_stale = [*things.values(), *outputs_in(made)], False
         self.futures = self.recorder.futures_of(made) if self.recorder.futures_of else []
         self.version += 1
@@ -364,16 +377,23 @@ def cancel_unfinished(futures: list[Any]) -> None:
             future.cancel()
 
 
-def keep_persisted(last: Step) -> None:
-    """The user has seen values of `last`. What was persisted for them is never computed again: it might get other values."""
+def steps_up_to(last: Step) -> Iterator[Step]:
     stack, seen = [last], {last}
-    while stack and _unfinished:
+    while stack:
         step = stack.pop()
         before = {one.origin.step for one in step.inputs if one.origin} - seen
         seen |= before
         stack += before
+        yield step
+
+
+def keep_persisted(last: Step) -> None:
+    """The user has seen values of `last`. What was persisted for them is never computed again: it might get other values."""
+    for step in steps_up_to(last):
         if step in _unfinished:
             step.release()
+        if not _unfinished:
+            return
 
 
 def outputs_in(made: Any) -> list[Any]:
@@ -429,16 +449,16 @@ def notes_behind(things: Iterable[Any]) -> list[str]:
     return notes
 
 
-def new_guess(name: Any, warns: bool) -> Guess | None:
+def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
     """The guess for a function `name` that the running call maps: in a replay, the one of its earlier run. `warns`: the user is
-    told if it is wrong. None: no call is being recorded."""
+    told if it is wrong. `basis`: the types that a Probe of it depends on. None: no call is being recorded."""
     step = running_step()
     if step is None:
         return None
     key = name, step.names.count(name)
     step.names.append(name)
-    if key not in step.guesses:
-        step.guesses[key] = Guess(warns)
+    if key not in step.guesses or step.guesses[key].is_probed and step.guesses[key].basis != basis:
+        step.guesses[key] = Guess(warns, basis)
     step.guesses[key].is_used = True
     return step.guesses[key]  # type: ignore[no-any-return]
 
@@ -486,6 +506,21 @@ def corrects(problem: Exception, step: Step | None, seen: set[Any]) -> bool:
     return True
 
 
+def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
+    """Decides many guesses by one computation, where each would restart the call. This cannot make the call loop: only a Misfit
+    restarts it, a guess is probed once, and it is replaced only after a guess before it has changed."""
+    probes = {guess: guess.probe for step in steps_up_to(last) for guess in step.guesses.values()
+              if guess.probe and not guess.is_probed}
+    if all(guess.correction for guess in probes):
+        return
+    counts = next(iter(probes.values())).count([probe.mask for probe in probes.values()], kwargs)
+    for (guess, probe), count in zip(probes.items(), counts, strict=True):
+        if count is not None:
+            if count and guess.correction is None:
+                guess.change("probed", probe.correction)
+            guess.probe, guess.is_probed = None, True
+
+
 def falls_back(problem: Exception, seen: set[Any]) -> bool:
     """For a replay that has failed: other partitions may have the types that the calls were written for. Returns whether one of
     the guesses that were corrected had a fallback."""
@@ -520,6 +555,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             if not corrects(problem, step, seen) and (is_built or misfit_behind(problem) or not falls_back(problem, seen)):
                 raise
             function = call
+        if step and is_built and len(seen) > RESTARTS_UNPROBED:
+            probe_guesses(step, kwargs)
 
 
 def needs_record(lazies: list[Any]) -> bool:

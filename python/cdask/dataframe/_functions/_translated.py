@@ -1,22 +1,23 @@
 """The column of a translated function: native values, and Python's for the rows that the translation is not certain of."""
 from __future__ import annotations
 
+import contextlib
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _replay, _tasks
+from ... import _abi, _arrow, _collections, _compute, _replay, _tasks
 from ..._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
 from .._translation._conditions import native
 from .._translation._translate import Translation
-from .._translation._values import Untranslatable, as_untranslatable
+from .._translation._values import Untranslatable, as_untranslatable, kind_of
 from .._types._nullable import Restored, is_restored, type_of, types_of, with_types
 from ._fitting import Fitted, numpy_dtype
-from ._guesses import Checked, corrected, family_of_example
+from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index
 from ._rowwise import made_of_examples
@@ -81,19 +82,43 @@ def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: An
         return with_types(values, types_of(meta)).rename(meta.name)
 
 
+def true_counts(masks: list[Any], kwargs: dict[str, Any]) -> list[int | None]:
+    """For the call with these arguments. Masks that take more Python calls than others may depend on their guesses, so wait."""
+    options = {key: kwargs[key] for key in ("scheduler", "get", "num_workers") if key in kwargs}
+    options |= kwargs.get("compute_kwargs") or {}
+    depths = [_collections.plan_on_threads(mask).partition("\nplan")[2].count("call_where") for mask in masks]
+    sums = {i: mask.sum() for i, mask in enumerate(masks) if depths[i] == min(depths)}
+    counts = {}
+    with contextlib.suppress(Exception):  # which comes again with the results, if they need these rows
+        counts = dict(zip(sums, _compute.compute(list(sums.values()), **options), strict=True))
+    return [counts.get(i) for i in range(len(masks))]
+
+
+def probe_of(translation: Translation, meta: Any, guess: _replay.Guess) -> _replay.Probe | None:
+    """Integers and floats give float64, unless no row gives a float."""
+    is_in_doubt = meta.ndim == 1 and meta.dtype == ("float64" if guess.correction else "int64")
+    if not is_in_doubt or (mask := translation.certain_floats()) is None:
+        return None
+    floats = example(np.dtype("float64"), example_index(mask._frame)).rename(meta.name)
+    return _replay.Probe(mask, Correction(floats, frozenset([None])), true_counts)
+
+
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
     """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
     settles the type of the result, dummy rows do.   Errors: Untranslatable."""
     is_declared = declared is not None and not is_open(declared, rows)
     if is_declared:
         name_of_type(declared)
-    guess, index = _replay.new_guess(name, warns=True), example_index(rows._frame)
+    basis = rows._kinds(), {kind_of(case.thing) for case in translation.value}
+    guess, index = _replay.new_guess(name, warns=True, basis=basis), example_index(rows._frame)
     if (meta := corrected(guess)) is None:
         dtype = declared.dtype if is_declared else None if rows._received else translation.plain_type
         meta = made_of_examples(call, rows._example(), [rows]) if dtype is None else example(
             pd.api.types.pandas_dtype(STR if dtype == "str" else dtype), index)
         named = rows if declared is None else declared
         meta = meta.rename(named.name if named.ndim == 1 else None) if meta.ndim == 1 else meta
+    if guess and not guess.is_probed and not is_declared:
+        guess.probe = probe_of(translation, meta, guess)
     translation.keep_copies()
     typed = on_partition(Fitted(call, meta) if is_declared else Typed(call, meta, only_missing=True))
     try:

@@ -132,6 +132,15 @@ class Translation:
         types = {PLAIN_TYPES.get(kind_of(case.thing)) for case in self.value}
         return types.pop() if len(types) == 1 and (self.is_complete or types <= {"str", "float64"}) else None
 
+    def certain_floats(self) -> Lazy | None:
+        """The mask of the rows that are not in doubt and give floats. None: the results are no mix of integers and floats."""
+        if {PLAIN_TYPES.get(kind_of(case.thing)) for case in self.value} != {"int64", "float64"}:
+            return None
+        scope = self.scope
+        mask = scope.mask(scope.conditions.any(case.condition for case in self.value if kind_of(case.thing) in FLOATS) or ALWAYS)
+        doubt = scope.conditions.any(scope.doubts)
+        return mask if doubt is None else native("and", mask, native("not", scope.mask(doubt)))
+
     def converted(self, thing: Any, wanted: str) -> Any:
         """A result as it is stored in a column of the type `wanted`. None: it does not fit."""
         kind, scope = kind_of(thing), self.scope
