@@ -1,4 +1,5 @@
-"""Python calls as a step of a pass. Unlike a call with each partition, this needs no example and does not split the plan."""
+"""Python calls as a step of a pass. Unlike a call with each partition, this needs no example and does not split the plan.
+It suits rare rows only: each pass that needs the column calls again."""
 from __future__ import annotations
 
 import binascii

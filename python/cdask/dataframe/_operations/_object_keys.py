@@ -15,16 +15,14 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _objects, _tasks
-from ..._pandas_versions import STR
+from ... import _abi, _arrow, _carried, _objects
+from ..._pandas_versions import STR, strings_from_arrow
 from ..._warnings import advise
 from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import new_series
-from .._functions._in_pass import called_where
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
-from .._translation._conditions import native
 from .._types._nullable import with_types
 
 MANY = 1_000_000  # objects in one task, of which the user is told
@@ -71,26 +69,23 @@ def to_objects(column: pd.Series) -> pd.Series:
     return _carried.encoded(column.iloc[firsts].astype(object), _carried.OBJECTS).iloc[codes].set_axis(column.index)
 
 
-def numbers_to_objects(table: pd.DataFrame) -> pd.Series:
-    """The same for a column of int64 or float64 without missing values."""
-    numbers = table.to_numpy()[:, 0]
+def numbers_to_objects(column: pd.Series) -> pd.Series:
+    """The same for floats and signed integers, with few calls of pandas."""
+    numbers = column.to_numpy(np.float64 if column.dtype.kind == "f" else np.int64, na_value=0)
     codes, bits = pd.factorize(numbers.view(np.int64))
     strings = pa.array(_objects.each_encoded(bits.view(numbers.dtype).tolist()), pa.large_string())
-    return pd.Series(pd.arrays.ArrowExtensionArray(strings.take(codes)), copy=False)
+    strings = strings.take(pa.array(codes, mask=pd.isna(column.array)))
+    return pd.Series(strings_from_arrow(strings), column.index, STR, column.name, copy=False)
 
 
 def as_objects(column: Any) -> Any:
     """A lazy column of any type as Python objects. Integers and bools stay such beside missing values."""
     if has_objects(column):
         return column
-    if column.dtype.kind in "if":
-        numbers = native("astype", column, "int64" if column.dtype.kind == "i" else "float64")
-        is_there, call = numbers.notna(), _tasks.Call(numbers_to_objects, (_tasks.Slot(0),), {}, True)
-        strings = called_where(native("case", is_there, ""), is_there, call, numbers)
-        return objects_of(column._of_values(strings.rename(column.name)))
-    if isinstance(column.dtype, np.dtype) and column.dtype.kind in "ub":
+    if isinstance(column.dtype, np.dtype) and column.dtype.kind in "iub":
         column = column.astype(type_with_na(column.dtype))
-    return objects_of(rowwise(to_objects, column, meta=pd.Series(["a"], dtype=STR, name=column.name)))
+    function = numbers_to_objects if column.dtype.kind in "if" else to_objects
+    return objects_of(rowwise(function, column, meta=pd.Series(["a"], dtype=STR, name=column.name)))
 
 
 def have_common_type(columns: list[Any]) -> bool:
