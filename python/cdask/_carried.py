@@ -141,7 +141,7 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
         return _nested.restored(column, dtype)
     if _logical.name_of(dtype):
         return _logical.restored(column, dtype)
-    kind, missing = kind_of(dtype) or 0, column.isna().to_numpy()
+    kind, missing = kind_of(dtype) or 0, np.asarray(column.array.isna())
     if kind == TIME and column.dtype == object:  # results have their type
         return column
     if kind == TIME:

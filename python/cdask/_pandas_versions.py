@@ -22,6 +22,8 @@ TIME_UNIT = "ns" if IS_PANDAS_2 else "us"  # of the timestamps and durations tha
 
 def is_str(dtype: Any) -> bool:
     """Whether the dtype of a lazy column is STR. Its other objects, such as dates and lists, are marked by metadata."""
+    if isinstance(dtype, np.dtype) and not ARE_STRINGS_OBJECTS:  # NumPy would try at length to make a dtype of STR
+        return False
     return bool(dtype == STR and not getattr(dtype, "metadata", None))
 
 

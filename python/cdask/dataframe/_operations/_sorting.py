@@ -175,7 +175,7 @@ class Sorting(Collection):
 
     def _sorted_by(self, by: Any) -> list[Any]:
         names = [by] if isinstance(by, tuple) and by in self._names() else _labels.listed(by)
-        if bool(names) != hasattr(self, "columns"):
+        if bool(names) != hasattr(type(self), "columns"):
             raise TypeError("sort_values() of a series takes no `by`" if names else "sort_values(): `by` names no column")
         return names
 
@@ -251,7 +251,7 @@ class Sorting(Collection):
             A column already has the name of the index.
         """
         refuse("reset_index", {"inplace": inplace}, inplace=(False,))
-        is_series = not hasattr(self, "columns")
+        is_series = not hasattr(type(self), "columns")
         if (name if not is_series else names) is not None:
             raise TypeError(f"reset_index() of a {'series' if is_series else 'dataframe'} has no parameter "
                             f"{'names' if is_series else 'name'!r}")
