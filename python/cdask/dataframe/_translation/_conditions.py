@@ -43,6 +43,10 @@ class Conditions:
             self.masks.append(mask)
         return frozenset([number if value else -number])
 
+    def implies(self, condition: Condition, mask: Lazy) -> bool:
+        """Whether `mask` is one of its terms."""
+        return self.numbers.get(bytes(mask._frame)) in condition
+
     def mask(self, condition: Condition) -> Lazy:
         """Of a condition with at least one term. Those that begin alike share that part."""
         terms = tuple(sorted(condition, key=abs))

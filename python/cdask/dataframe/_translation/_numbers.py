@@ -75,6 +75,12 @@ def finite(scope: Scope, made: Lazy, kind: type, *inputs: Any) -> Column:
     return Column(made, kind)
 
 
+def is_guarded(scope: Scope, divisor: Column) -> bool:
+    """Whether a branch has excluded zero, as in `a / b if b > 0 else 0`. A function that cannot fail lets filters pass."""
+    return bool(scope.where) and divisor.kind not in BOOLS and any(
+        scope.conditions.implies(scope.where, native(name, divisor.lazy, zero)) for name in ("ne", "gt", "lt") for zero in (0, 0.0))
+
+
 def arithmetic(name: str, scope: Scope, left: Any, right: Any) -> Any:
     kinds = {kind_of(left), kind_of(right)}
     if np.bool_ in kinds and kinds <= set(BOOLS):
@@ -87,7 +93,7 @@ def arithmetic(name: str, scope: Scope, left: Any, right: Any) -> Any:
     if name == "pow":
         return finite(scope, native("try_pow", a, b), kind, a, b) if not is_nan(a) and not is_nan(b) else Column(
             native("try_pow", a, b), kind)
-    if name in ("div", "floordiv", "mod") and (isinstance(b, Lazy) or b == 0):
+    if name in ("div", "floordiv", "mod") and (not is_guarded(scope, right) if isinstance(b, Lazy) else b == 0):
         scope.doubt(native("eq", b, 0.0) if isinstance(b, Lazy) else None)
     return kind(NAN) if is_nan(a) or is_nan(b) else Column(native(name, a, b), kind)
 
