@@ -581,3 +581,24 @@ def test_a_runtime_filter_goes_before_weaker_filters(tmp_path, items, bound, is_
     lines = checked(lazy)
     assert ".runtime_filter(" in "".join(lines) and (".runtime_filter(" in inputs_of(lines, "Filter (price >")) == is_first
     assert lazy.compute() == query(SALES, ITEMS)
+
+
+@pytest.mark.parametrize("function", [lambda r: r.price / r.rest if r.rest != 0 else None, lambda r: 1 / r.rest if r.rest else 0.5,
+                                      lambda r: r.price / r.rest if r.day > 3 and r.rest > 0 else -1.0])
+@pytest.mark.filterwarnings("ignore:You did not provide metadata")
+def test_filters_pass_a_guarded_division(sales, function):
+    def query(df, function):
+        rows = df.merge(SHOPS, on="shop").assign(rest=lambda df: df.price % 1)
+        return rows.assign(ratio=rows.apply(function, axis=1))[rows.town == "a"].ratio.sum()
+
+    assert "Filter (town" in inputs_of(checked(query(sales, function)), "HashJoin")
+    assert query(sales, function).compute() == pytest.approx(query(SALES, function))
+    with pytest.raises(ZeroDivisionError):
+        query(sales, lambda r: r.price if r.rest > 0 else r.price / r.rest).compute()
+
+
+@pytest.mark.parametrize("mask", [lambda df: df.day % 7 == 0, lambda df: df.day // df.item == 1, lambda df: df.price ** 0.5 > 3,
+                                  lambda df: df.day.clip(5, 9) == 5, lambda df: (df.day > 9).astype("int8") == 0])
+def test_arithmetic_that_cannot_fail_is_pushed_down(sales, mask):
+    lazy, eager = (df.merge(SHOPS, on="shop").loc[mask].price.sum() for df in (sales, SALES))
+    assert "Filter" in inputs_of(checked(lazy), "HashJoin") and lazy.compute() == eager

@@ -67,7 +67,7 @@ static bool is_widening_cast(const struct col *call)
         return is_call_of(call, "astype") && call->type == DK_TEXT;
     if (!is_call_of(call, "astype") || (!type_is_number(from) && from != DK_BOOL))
         return false;
-    if (to == DK_FLOAT64)
+    if (to == DK_FLOAT64 || (from == DK_BOOL && type_is_number(to)))
         return true;
     return type_is_integer(to) && !type_is_float(from) && type_nbytes(to) > type_nbytes(from) &&
            (!type_is_unsigned(to) || type_is_unsigned(from));
@@ -89,6 +89,8 @@ static enum call_mobility mobility_of_pattern(const struct col *call)
 /* NumPy's functions give NaN outside their domains, and to_numeric() can be told to. */
 static bool gives_nan_for_errors(const struct col *call)
 {
+    if (is_call_of(call, "pow"))
+        return type_is_float(type_plain(call->type));
     if (is_call_of(call, "to_numeric"))
         return call->type == DK_FLOAT64 && call->ninputs == 3 && call->inputs[2]->literal &&
                view_int(&call->inputs[2]->literal->view, 0);
@@ -120,13 +122,15 @@ enum call_mobility call_mobility(const struct col *call)
         "dt.dayofweek", "dt.weekday", "dt.dayofyear", "runtime_filter", NULL};
     /* Timestamps and durations can overflow. */
     static const char *const total_of_numbers[] = {
-        "add", "sub", "mul", "div", "neg", "where", "mask", "fillna", NULL};
+        "add", "sub", "mul", "div", "floordiv", "mod", "neg", "where", "mask", "fillna", NULL};
     /* clang-format on */
     const char *name = call->function->name;
     if (type_plain(call->type) == DK_CATEGORY)
         return CALL_MAY_FAIL;
     if (call->function->prepared && strncmp(name, "str.", 4) == 0)
         return mobility_of_pattern(call);
+    if (is_call_of(call, "clip") && call->type == call->inputs[0]->type) /* so nothing is rounded */
+        return CALL_MOVES;
     if (is_listed(name, total) || is_widening_cast(call) || logical_call_is_total(call) ||
         nested_call_is_total(call) || gives_nan_for_errors(call) ||
         (is_listed(name, total_of_numbers) && !has_temporal_values(call)))
