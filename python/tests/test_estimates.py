@@ -47,6 +47,13 @@ def test_joins_count_the_dates_that_facts_have(tables, mask):
     assert estimated(lazy, "HashJoin") == pytest.approx(FACTS.sold.isin(DAYS[mask(DATES)]).sum(), rel=0.25)
 
 
+def test_an_equality_counts_the_values_that_earlier_filters_leave(tables):
+    dates, facts = tables
+    rows = facts[["sold"]].merge(dates[dates.year.isin([51, 52])], left_on="sold", right_on="day")
+    share = rows[rows.year == 51].sold.sum() / rows.sold.sum()
+    assert estimated(share, r"Filter \(year == 51") == pytest.approx((FACTS.sold // 360 == 51).sum(), rel=0.25)
+
+
 def test_a_rewritten_file_is_sampled_again(tmp_path):
     for count in (100, 5000):
         pd.DataFrame({"x": np.arange(10_000 + count) < count}).to_parquet(tmp_path / "a.parquet")

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/estimates.h"
 #include "column/kernels/cast/convert.h"
 #include "column/nullable.h"
 #include "frame/optimize/evaluate.h"
@@ -166,15 +167,49 @@ double sample_selectivity(struct dag *dag, const struct col *mask)
     return count > 0 ? fmin(fmax(ntrue, 0.5) / count, 0.5 / nbefore) : NAN;
 }
 
+/* The sample of `col` before the filters of its rows; NULL: there is none, or no filter. */
+static struct column *sample_before_filters(struct dag *dag, const struct col *col)
+{
+    if (!sampled_scan(col->rows) || col->rows->kind != ROWS_FILTER)
+        return NULL;
+    while (col->kind == COL_TAKE)
+        col = col->a;
+    return sample_of(dag, col);
+}
+
+/* A sample that repeats its few values so often has seen nearly all. */
+#define FEW_VALUES_MAX 32
+#define REPEATS_MIN    4
+
+double sample_few_values(struct dag *dag, const struct col *col)
+{
+    struct column *sample = sample_before_filters(dag, col);
+    if (!sample)
+        return NAN;
+    bool pass[SAMPLE_ROWS];
+    uint64_t hashes[FEW_VALUES_MAX + 1] = {0};
+    int32_t count = 0, npassing = 0;
+    mark_passing(dag, col->rows, sample->view.nrows, pass);
+    for (int64_t i = 0; i < sample->view.nrows && count <= FEW_VALUES_MAX; i++) {
+        if (!pass[i])
+            continue;
+        int32_t at = 0;
+        hashes[count] = hash_of_row(&sample->view, i);
+        while (hashes[at] != hashes[count])
+            at++;
+        count += at == count;
+        npassing++;
+    }
+    column_unref(sample);
+    return count && count <= FEW_VALUES_MAX && npassing >= REPEATS_MIN * count ? (double)count
+                                                                               : NAN;
+}
+
 double sample_concentration(struct dag *dag, const struct col *key, double min, double max)
 {
-    bool is_filtered = sampled_scan(key->rows) && key->rows->kind == ROWS_FILTER;
-    const struct col *column = key;
-    while (column->kind == COL_TAKE)
-        column = column->a;
     dk_type type = type_plain(key->type);
     bool has_numbers = type_is_number(type) || type_is_temporal(type);
-    struct column *sample = is_filtered && has_numbers ? sample_of(dag, column) : NULL;
+    struct column *sample = has_numbers ? sample_before_filters(dag, key) : NULL;
     if (!sample)
         return NAN;
     double values[SAMPLE_ROWS];

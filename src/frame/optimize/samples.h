@@ -11,5 +11,7 @@
 double sample_selectivity(struct dag *dag, const struct col *mask);
 /* How many times as often `key` is from `min` to `max` in its rows as before their filters. */
 double sample_concentration(struct dag *dag, const struct col *key, double min, double max);
+/* How many distinct values `col` has after its filters, if these are few. */
+double sample_few_values(struct dag *dag, const struct col *col);
 
 #endif

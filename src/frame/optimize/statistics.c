@@ -210,9 +210,41 @@ double estimate_matching(struct dag *dag, const struct col *key, const struct co
 
 /* ---- predicates ---- */
 
+/* A column that `col` takes its values from; of a concat, that of the first input. NULL: none. */
+static const struct col *origin_of(const struct col *col)
+{
+    if (col->kind == COL_TAKE)
+        return col->a;
+    if (col->kind == COL_INDEX && col->rows->kind == ROWS_GROUP)
+        return col->rows->column;
+    if (col->kind != COL_SOURCE || !col->rows || operator_kind_of(col->rows) == OPERATOR_BARRIER)
+        return group_key_part(col);
+    const struct col *input = NULL;
+    for (int32_t i = 0; !input && i < col->rows->regroup->ninputs; i++)
+        input = operator_input_of(col, i);
+    return input;
+}
+
+/* Longer chains of operators are not followed, which would take quadratic time. */
+#define ORIGIN_STEPS_MAX 32
+
+/* A table of dates has centuries, of which a filter far below may have left two years. */
+static double count_values_left(struct dag *dag, const struct col *col)
+{
+    for (int i = 0; col && col->rows && i < ORIGIN_STEPS_MAX; i++, col = origin_of(col)) {
+        double count = sample_few_values(dag, col);
+        if (!isnan(count))
+            return count;
+    }
+    return NAN;
+}
+
 /* `nvalues` of the values of `col` pass. Where a column may be unique, that is no evidence. */
 static double selectivity_of_values(struct dag *dag, const struct col *col, double nvalues)
 {
+    double nleft = count_values_left(dag, col);
+    if (!isnan(nleft))
+        return nvalues / nleft;
     struct column_statistics known = estimate_column(dag, col);
     bool has_range = !isnan(known.min) && !type_is_float(type_plain(col->type));
     bool is_counted = known.ndistinct < known.nrows || has_range || known.nrows < 100;
