@@ -145,7 +145,7 @@ def encoded(value: Any) -> str:
 
 
 def encoded_like(numbers: np.ndarray, example: float, stored: str) -> np.ndarray:
-    """encoded() of numbers whose pickles differ from that of `example` only in the value, which they have as the type `stored`."""
+    """encoded() of numbers whose pickles differ from that of `example` only in the value, which has the type `stored` there."""
     template, width = encoded(example), np.dtype(stored).itemsize
     bits = (numbers + 0.0).view(np.int64)
     digits = (bits ^ (bits >> 63 | -SIGN)).astype(">i8").tobytes().hex().encode()

@@ -43,7 +43,7 @@ class Probe(NamedTuple):
 
     mask: Any
     correction: Any
-    count: Callable[[list[Any], dict[str, Any]], list[int | None]]  # the true rows of masks, with options; None: not now
+    counts: Callable[[list[Any], dict[str, Any]], list[int | None]]  # the true rows of masks, with options; None: not now
 
 
 class Guess:
@@ -513,7 +513,7 @@ def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
               if guess.probe and not guess.is_probed}
     if all(guess.correction for guess in probes):
         return
-    counts = next(iter(probes.values())).count([probe.mask for probe in probes.values()], kwargs)
+    counts = next(iter(probes.values())).counts([probe.mask for probe in probes.values()], kwargs)
     for (guess, probe), count in zip(probes.items(), counts, strict=True):
         if count is not None:
             if count and guess.correction is None:

@@ -15,7 +15,7 @@ from .._calls._level_words import in_order_like, remember
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
-from .._expression._kinds import FrameBase, FrameBase, SeriesBase, new_frame, new_series
+from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped
 from .._support._typed import type_with_na
