@@ -128,7 +128,13 @@ def of_all_rows(value):
     if type(value) is datetime.date and is_near(pd.Timestamp(value)):  # whose literal is a timestamp
         midnight = operand(value)
         return _lifetime.Lazy(_abi.dk_astype(midnight._frame, _abi.dk_type_named(b"date")))
-    if isinstance(value, (datetime.datetime, datetime.timedelta)) and value is not pd.NaT:
+    if isinstance(value, pd.Period) or isinstance(value, datetime.datetime) and value.tzinfo:  # a literal has no zone but UTC
+        row = from_pandas(pd.Series(value, index=[0]), npartitions=1)
+        return _lifetime.Lazy(_abi.dk_first(row._frame))
+    if isinstance(value, np.generic) and (value.dtype.kind in "iu" or value.dtype == np.float32):
+        number = operand(value)
+        return _lifetime.Lazy(_abi.dk_astype(number._frame, _abi.dk_type_named(value.dtype.name.encode())))
+    if isinstance(value, (datetime.datetime, datetime.timedelta, np.datetime64, np.timedelta64)) and not pd.isna(value):
         column, time = pd.Series(value, index=[0]), operand(value)  # whose unit pandas takes from the value
         is_plain = isinstance(column.dtype, np.dtype) and column.dtype.kind in "mM" and is_near(column[0])
         return _lifetime.Lazy(_abi.dk_astype(time._frame, _abi.dk_type_named(column.dtype.name.encode()))) if is_plain else time

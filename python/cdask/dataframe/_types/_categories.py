@@ -10,6 +10,8 @@ from ... import _arrow
 from ..._pandas_versions import STR, is_str
 from ._arrow_backed import kinds_of
 
+SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
+
 
 def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
     return column._head(1, npartitions).dtype  # type: ignore[no-any-return]
@@ -31,7 +33,8 @@ def stay_categories(columns: list[Any]) -> bool:
 
     types = [one for one in map(dtype_of, columns) if len(one.categories)]
     can_unite = not any(one.ordered for one in types) and len({str(one.categories.dtype) for one in types}) == 1
-    return are_equal(types) or can_unite and are_equal(map(first_dtype, columns))
+    return are_equal(types) or can_unite and (
+        are_equal(map(first_dtype, columns)) or are_equal(column._head(SHOWING_ROWS, 1).dtype for column in columns))
 
 
 def is_ordered(column: Any) -> bool:
@@ -68,7 +71,7 @@ def as_values(column: Any) -> Any:
 
 def as_values_unless_equal(rows: list[Any], names: list[Any]) -> list[Any]:
     """Dataframes, or series, of which column names[i] of rows[i] go into one column: pandas keeps categories only if all have the
-    same. Then `rows` are returned, else copies with values. Nothing is computed but a row of each, and only of categories."""
+    same. Then `rows` are returned, else copies with values. Only the first rows of categorical columns are computed."""
     def column_of(one: Any, name: Any) -> Any:
         return one[name] if one.ndim == 2 else one
     columns = [column_of(one, name) for one, name in zip(rows, names)]
