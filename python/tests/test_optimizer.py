@@ -598,7 +598,39 @@ def test_filters_pass_a_guarded_division(sales, function):
 
 
 @pytest.mark.parametrize("mask", [lambda df: df.day % 7 == 0, lambda df: df.day // df.item == 1, lambda df: df.price ** 0.5 > 3,
-                                  lambda df: df.day.clip(5, 9) == 5, lambda df: (df.day > 9).astype("int8") == 0])
+                                  lambda df: df.day.clip(5, 9) == 5, lambda df: (df.day > 9).astype("int8") == 0,
+                                  lambda df: df.day.astype(str).str[0] == "2"])
 def test_arithmetic_that_cannot_fail_is_pushed_down(sales, mask):
     lazy, eager = (df.merge(SHOPS, on="shop").loc[mask].price.sum() for df in (sales, SALES))
     assert "Filter" in inputs_of(checked(lazy), "HashJoin") and lazy.compute() == eager
+
+
+@pytest.mark.parametrize(("mask", "how"), [
+    (lambda df: df.town.str.upper() == "A", "inner"), (lambda df: df.town.str.startswith("b", na=False), "inner"),
+    (lambda df: df.opened.dt.month == 1, "inner"), (lambda df: df.area.fillna(0).round() > df.town.str.len(), "inner"),
+    (lambda df: df.area.fillna(9) > 3, "left"), (lambda df: df.town.str.upper() != "A", "left"),
+    (lambda df: df.area.fillna(df.price) > 3, "left"), (lambda df: ~(df.opened.dt.month == 1), "left")])  # noqa: SIM201
+def test_any_mask_that_drops_padding_makes_a_join_inner(sales, mask, how):
+    shops = SHOPS[:12].assign(area=np.arange(12) / 2, opened=pd.date_range("2020-01-25", periods=12))
+    lazy, eager = (df.merge(shops, on="shop", how="left").loc[mask].price.sum() for df in (sales, SALES))
+    assert f"HashJoin {how}" in "".join(checked(lazy)) and lazy.compute() == eager
+
+
+@pytest.mark.parametrize(("left", "right"), [
+    ([0, 1, 2, 2**53], [-0.0, 1.5, 2, np.nan]), (np.float32([0.1, 0.5, np.nan, 0]), [0.1, 0.5, np.nan, -0.0]),
+    (pd.Categorical(["a", "b", None, "a"]), pd.Categorical(["b", None, "a", "a"], ["b", "a"])),
+    (pd.Categorical([1, 2, None, 2]), pd.Categorical([2, 2, 1, None])), (pd.Categorical(list("abca")), list("cdaa"))])
+def test_equalities_of_mixed_numbers_and_categories_become_keys(left, right):
+    a, b = pd.DataFrame({"a": left, "i": range(4)}), pd.DataFrame({"b": right, "j": range(4)})
+    lazy, eager = (df.merge(b, how="cross").loc[lambda df: df.a == df.b][["i", "j"]] for df in (dd.from_pandas(a, 2), a))
+    assert re.search(r"HashJoin inner on a\S* = b", "\n".join(checked(lazy)))
+    pd.testing.assert_frame_equal(lazy.compute(), eager)
+
+
+@pytest.mark.parametrize("key", ["day", "item"])
+def test_filters_pass_set_index_and_keep_its_partitions(sales, key):
+    lazy = sales.set_index(key).query("shop == 3 and price < 5")
+    assert "Filter" in inputs_of(checked(lazy), "set_index")
+    for query in (lazy.loc[50:120], lazy.partitions[2], lazy.map_partitions(len)):
+        checked(query)
+    pd.testing.assert_frame_equal(lazy.compute(), SALES.set_index(key).sort_index(kind="stable").query("shop == 3 and price < 5"))

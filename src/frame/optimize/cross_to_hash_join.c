@@ -42,22 +42,26 @@ static const struct col *key_of_side(struct dag *dag, const struct rowset *join,
 {
     const struct col *key = over_side(dag, join, side, col);
     dk_type type = type_plain(col->type);
+    if (key && type == DK_CATEGORY) /* which is compared by its strings */
+        key = dag_call(dag, "words", type = DK_TEXT, &key, 1);
     bool is_key =
         type_is_number(type) || type_is_temporal(type) || type == DK_TEXT || type == DK_BOOL;
     return key && is_key && key_can_be_hashed(key) ? key : NULL;
 }
 
-/* Integers of different widths are compared in the wider one. */
+/* Numbers are compared as float64 if one is that, and integers in the wider type. */
 static bool unite_types(struct dag *dag, const struct col *pair[2])
 {
     dk_type types[] = {type_plain(pair[0]->type), type_plain(pair[1]->type)};
     if (types[0] == types[1])
         return true;
-    if (!type_is_integer(types[0]) || !type_is_integer(types[1]) ||
-        type_is_unsigned(types[0]) != type_is_unsigned(types[1]) ||
-        type_is_carried(pair[0]->type) || type_is_carried(pair[1]->type))
+    bool has_double = types[0] == DK_FLOAT64 || types[1] == DK_FLOAT64;
+    bool can_unite = has_double ? type_is_number(types[0]) && type_is_number(types[1])
+                                : type_is_integer(types[0]) && type_is_integer(types[1]) &&
+                                      type_is_unsigned(types[0]) == type_is_unsigned(types[1]);
+    if (!can_unite || type_is_carried(pair[0]->type) || type_is_carried(pair[1]->type))
         return false;
-    int wide = type_nbytes(types[1]) > type_nbytes(types[0]);
+    int wide = has_double ? types[1] == DK_FLOAT64 : type_nbytes(types[1]) > type_nbytes(types[0]);
     dk_status status = column_cast(dag->dk, types[wide], &pair[1 - wide], &(dk_error){0});
     if (status == DK_ENOMEM)
         dag->status = status;

@@ -84,6 +84,7 @@ enum dag_tag {
     TAG_DICTIONARY, /* col whose dictionary is observed -> itself */
     TAG_DEMANDS,    /* shared rowset -> what its consumers keep (filter_pushdown.c) */
     TAG_CHAIN_BASE, /* col over a chain of filters -> the same over its `chain_base` */
+    TAG_HELD,       /* rowset -> bool (join_sizes.c) */
     TAG_MAPPINGS
 };
 

@@ -137,8 +137,9 @@ static bool streams_input(const struct rowset *rows, int32_t input)
     return !rows->regroup->join.is_shuffled && input == join_of(rows->regroup).probe;
 }
 
-/* False: the rows end in small aggregations, so they take no room however many they are. */
-static bool is_held(struct dag *dag, const struct rowset *rows)
+static bool is_held(struct dag *dag, const struct rowset *rows);
+
+static bool has_holder(struct dag *dag, const struct rowset *rows)
 {
     for (size_t i = 0; i < dag->nroots; i++)
         if (dag->roots[i].frame->rows == rows)
@@ -152,6 +153,18 @@ static bool is_held(struct dag *dag, const struct rowset *rows)
                 return true;
     }
     return false;
+}
+
+/* False: the rows end in small aggregations, so they take no room however many they are. */
+static bool is_held(struct dag *dag, const struct rowset *rows)
+{
+    static const bool answers[] = {false, true};
+    const bool *known = node_map_get(&dag->map, rows, TAG_HELD);
+    if (!known) {
+        known = &answers[has_holder(dag, rows)];
+        dag_remember(dag, rows, TAG_HELD, known);
+    }
+    return *known;
 }
 
 /* ---- rows that end in one table ---- */

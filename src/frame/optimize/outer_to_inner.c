@@ -6,6 +6,7 @@
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/join/join.h"
+#include "frame/optimize/evaluate.h"
 #include "frame/optimize/predicates.h"
 #include "frame/optimize/required.h"
 #include "frame/optimize/rewrite.h"
@@ -122,6 +123,52 @@ static const struct col *tested_column(const struct col *mask)
     return drops_nulls ? mask->inputs[0] : NULL;
 }
 
+/* A row in which all columns of a mask are null. */
+struct null_row {
+    struct padding_search *search;
+    uint64_t sides; /* whose padding gives such rows */
+};
+
+static bool is_padded_column(const struct evaluation *evaluation, const struct col *column)
+{
+    struct null_row *row = evaluation->self;
+    dk_type type = type_plain(column->type);
+    row->sides &= nulls_of(row->search, column);
+    return row->sides &&
+           (type == DK_TEXT || type == DK_BOOL || type_is_number(type) || type_is_temporal(type));
+}
+
+static dk_status get_null(const struct evaluation *evaluation, const struct col *column,
+                          struct vec *out)
+{
+    (void)evaluation, (void)column;
+    return vec_append_null(out);
+}
+
+/* Any mask of padded columns alone, such as `x.fillna(0) > 3`, is tried on such a row. */
+static uint64_t rejected_by_trial(struct padding_search *search, const struct col *mask)
+{
+    struct null_row row = {search, UINT64_MAX};
+    const struct evaluation evaluation = {is_padded_column, get_null, &row};
+    for (const struct rowset *rows = mask->rows; rows && rows->kind == ROWS_FILTER;
+         rows = rows->left) {
+        if (++search->nsteps > STEPS_MAX || !may_lose_rows(dag_node_of(search->dag, rows)))
+            return 0;
+    }
+    if (!can_evaluate(&evaluation, mask) || row.sides == UINT64_MAX)
+        return 0;
+    struct vec result;
+    vec_init(&result, search->dag->dk->memory, DK_BOOL);
+    dk_status status = evaluate(&evaluation, mask, &result);
+    const struct view passes = vec_view(&result);
+    bool is_dropped = status == DK_OK && passes.nrows == 1 &&
+                      (view_is_null(&passes, 0) || !*(const uint8_t *)passes.data);
+    vec_deinit(&result);
+    if (status == DK_ENOMEM)
+        search->dag->status = status;
+    return is_dropped ? row.sides : 0;
+}
+
 /* The sides whose padded rows all fail `mask`. */
 static uint64_t rejected_by(struct padding_search *search, const struct col *mask)
 {
@@ -133,9 +180,10 @@ static uint64_t rejected_by(struct padding_search *search, const struct col *mas
         uint64_t a = rejected_by(search, operands[0]), b = rejected_by(search, operands[1]);
         return both ? a | b : a & b;
     }
-    if (is_comparison(mask) && !is_call_of(mask, "ne"))
-        return nulls_of_inputs(search, mask);
-    return nulls_of(search, tested_column(mask) ? tested_column(mask) : mask);
+    uint64_t sides = is_comparison(mask) && !is_call_of(mask, "ne")
+                         ? nulls_of_inputs(search, mask)
+                         : nulls_of(search, tested_column(mask) ? tested_column(mask) : mask);
+    return sides ? sides : rejected_by_trial(search, mask);
 }
 
 static bool is_null_test_of(const struct col *mask, const struct col *col)

@@ -58,8 +58,8 @@ static bool has_temporal_values(const struct col *call)
     return found;
 }
 
-/* A cast to a float or to a wider integer holds every value, and so does one of a category to
- * strings. */
+/* A cast to a float or to a wider integer holds every value, and so does one of a number or a
+ * category to strings. */
 static bool is_widening_cast(const struct col *call)
 {
     dk_type from = type_plain(call->inputs[0]->type), to = type_plain(call->type);
@@ -67,7 +67,8 @@ static bool is_widening_cast(const struct col *call)
         return is_call_of(call, "astype") && call->type == DK_TEXT;
     if (!is_call_of(call, "astype") || (!type_is_number(from) && from != DK_BOOL))
         return false;
-    if (to == DK_FLOAT64 || (from == DK_BOOL && type_is_number(to)))
+    if (to == DK_FLOAT64 || (call->type == DK_TEXT && !type_is_carried(call->inputs[0]->type)) ||
+        (from == DK_BOOL && type_is_number(to)))
         return true;
     return type_is_integer(to) && !type_is_float(from) && type_nbytes(to) > type_nbytes(from) &&
            (!type_is_unsigned(to) || type_is_unsigned(from));

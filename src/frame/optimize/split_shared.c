@@ -9,6 +9,7 @@
 
 #define SHARED_ROWS_MIN 1000 /* fewer are not worth a second plan */
 #define CONSUMERS_MAX   4    /* each may read the files again */
+#define JOINS_MAX       16 /* each may copy the whole plan, which a loop of self-joins would square */
 
 static const struct rowset *renumber_scan(struct dag *dag, struct dag_node *node)
 {
@@ -91,15 +92,26 @@ static const struct rowset *replace_by_own_inputs(struct dag *dag, struct dag_no
     return rewrite_operator(dag, node, regroup);
 }
 
+static bool joins_shared_subplan(struct dag *dag, const struct rowset *rows)
+{
+    return operator_kind_of(rows) == OPERATOR_JOIN && !rows->is_beside &&
+           (is_shared_subplan(dag, rowset_input(rows, 0)) ||
+            is_shared_subplan(dag, rowset_input(rows, 1)));
+}
+
 void rule_split_shared(struct dag *dag)
 {
+    struct dag_node *joins[JOINS_MAX];
+    int count = 0;
     for (size_t i = 0; i < dag->nodes.count && !dag->has_carried; i++) {
-        struct dag_node *node = dag_node_at(dag, i);
-        if (operator_kind_of(node->rows) == OPERATOR_JOIN && !node->rows->is_beside &&
-            (is_shared_subplan(dag, rowset_input(node->rows, 0)) ||
-             is_shared_subplan(dag, rowset_input(node->rows, 1))))
-            edit_replace(dag, node, replace_by_own_inputs, NULL);
+        if (!joins_shared_subplan(dag, dag_node_at(dag, i)->rows))
+            continue;
+        if (count == JOINS_MAX)
+            return;
+        joins[count++] = dag_node_at(dag, i);
     }
+    while (count)
+        edit_replace(dag, joins[--count], replace_by_own_inputs, NULL);
 }
 
 void rule_unite_copies(struct dag *dag)
