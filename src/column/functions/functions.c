@@ -22,7 +22,7 @@ const struct column_function *function_find(const char *name)
 {
     for (size_t i = 0; i < NTABLES; i++)
         for (const struct column_function *function = tables[i]; function->name; function++)
-            if (strcmp(function->name, name) == 0)
+            if (function->name[0] == name[0] && strcmp(function->name, name) == 0)
                 return function;
     return NULL;
 }

@@ -12,7 +12,7 @@
 
 static bool is_listed(const char *name, const char *const *names)
 {
-    while (*names && strcmp(*names, name) != 0)
+    while (*names && (**names != *name || strcmp(*names, name) != 0))
         names++;
     return *names != NULL;
 }

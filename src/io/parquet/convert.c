@@ -261,7 +261,6 @@ bool parquet_is_copied(const struct parquet_element *element, dk_type type)
 dk_status parquet_convert(const struct parquet_element *element, const char *from, int64_t n,
                           dk_type type, void *to, dk_error *err)
 {
-    int64_t block[BLOCK] = {0};
     bool fits = true;
     size_t width = parquet_width(element);
     double scale = element->meaning == MEANS_DECIMAL ? pow(10, element->scale) : 1;
@@ -272,6 +271,8 @@ dk_status parquet_convert(const struct parquet_element *element, const char *fro
     }
     if (type_is_logical(type))
         return parquet_logical_values(element, from, n, type, to, err);
+    int64_t block[BLOCK];
+    memset(block, 0, (size_t)(n < BLOCK ? n : BLOCK) * sizeof(*block)); /* a bound is one value */
     bool is_scaled = are_scaled(element, type);
     if (is_scaled)
         fits = scale_times(from, n, element->unit_ns, to);

@@ -169,7 +169,8 @@ static dk_status copy_bytes(struct parquet_footer *footer, struct fs_input input
 static dk_status read_bytes(struct parquet_footer *footer, struct fs_input input, int64_t nbytes,
                             const char *path, dk_error *err)
 {
-    size_t ntail = nbytes < TAIL_NBYTES ? (size_t)nbytes : TAIL_NBYTES;
+    int64_t most = input.remote ? TAIL_NBYTES : TAIL_NBYTES / 8; /* a second local read is cheap */
+    size_t ntail = (size_t)(nbytes < most ? nbytes : most);
     if (nbytes < END_NBYTES + MARK_NBYTES)
         return refuse_end(input, nbytes, path, err);
     char *tail = memory_alloc(footer->arena.memory, ntail);
