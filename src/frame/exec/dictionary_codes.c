@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "column/bits.h"
 #include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/elementwise/validity.h"
@@ -47,14 +48,27 @@ void codes_find_suited(const struct morsel *morsel, const bool *ones, bool *suit
     }
 }
 
+/* The null of a scan's dictionary is its last entry, and most filters drop it. */
+static bool may_have_nulls(const struct view *entries, const int32_t *codes, int64_t nrows)
+{
+    int32_t greatest = -1;
+    for (int64_t i = 0; i < nrows; i++)
+        greatest = codes[i] > greatest ? codes[i] : greatest;
+    return greatest / 64 > nrows ||
+           bits_count_zeros(entries->validity, entries->validity_offset, greatest + 1);
+}
+
 dk_status codes_take(const struct view *codes, const int32_t *rows, int64_t nrows, struct vec *out)
 {
     const struct view numbers = {.type = DK_INT32, .nrows = codes->nrows, .data = codes->data};
     struct vec taken;
     vec_init(&taken, out->memory, DK_INT32);
     dk_status status = take_rows(&numbers, rows, nrows, &taken);
+    struct view entries = codes->dictionary->view;
+    if (status == DK_OK && entries.validity && !may_have_nulls(&entries, taken.data, nrows))
+        entries.validity = NULL;
     if (status == DK_OK)
-        status = take_rows(&codes->dictionary->view, taken.data, nrows, out);
+        status = take_rows(&entries, taken.data, nrows, out);
     vec_deinit(&taken);
     return status;
 }

@@ -455,8 +455,9 @@ dk_status group_index_scatter(struct group_index *index, const struct view *keys
                               const uint32_t *keep, uint32_t *groups)
 {
     if (keys->validity && numberings[type_base(keys->type)].map_runs) {
-        for (int64_t i = 0; i < keys->nrows; i++)
-            groups[i] = view_is_null(keys, i) || (keep && keep[i] == GROUP_NONE) ? GROUP_NONE : 0;
+        const struct view own = *keys; /* which the numbers written cannot change */
+        for (int64_t i = 0; i < own.nrows; i++)
+            groups[i] = view_is_null(&own, i) || (keep && keep[i] == GROUP_NONE) ? GROUP_NONE : 0;
         keep = groups;
     }
     return numberings[type_base(keys->type)].scatter(index, keys, keep, groups);

@@ -86,11 +86,14 @@ void validity_bytes(const struct view *view, int64_t start, int64_t nrows, uint8
         memset(bytes, 1, (size_t)nrows);
         return;
     }
-    for (int64_t i = 0; i < nrows; i += 8) {
-        int64_t n = nrows - i < 8 ? nrows - i : 8;
-        uint64_t word = spread(load_few(view->validity, view->validity_offset + start + i, n));
-        memcpy(bytes + i, &word, (size_t)n);
+    const uint8_t *bits = view->validity;
+    int64_t first = view->validity_offset + start, i = 0;
+    for (; i + 8 <= nrows; i += 8) {
+        uint64_t word = spread(load_few(bits, first + i, 8));
+        memcpy(bytes + i, &word, sizeof(word));
     }
+    for (; i < nrows; i++)
+        bytes[i] = bit_get(bits, first + i);
 }
 
 int64_t validity_list_nulls(const struct view *view, int64_t start, int64_t nrows, int32_t *rows)
