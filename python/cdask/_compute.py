@@ -48,6 +48,7 @@ class Options:
     """
 
     dsk = wanted = names = None  # of a dict graph: what the user has given, the tasks whose results are wanted, keys by task
+    is_streamed = False  # a reader takes the partitions in their order
 
     def __init__(self, scheduler=None, get=None, num_workers=None, optimize_graph=True, fuse=True, concatenate=True, **wishes):
         chosen = chosen_scheduler(scheduler, get)
@@ -354,7 +355,7 @@ def _perform_on_dask(options, function, arguments):
     if options.foreign_get:
         get = ExternalGet(options.filled, lambda graph: options.foreign_get(graph.tasks, graph.keys), None)
     else:
-        get = on_client(options.filled, options.dask_client, options.submit.wished)
+        get = on_client(options.filled, options.dask_client, options.submit.wished, options.is_streamed)
     with _replay.outside_calls(), Batch():
         status = function(*arguments)
     get.check()

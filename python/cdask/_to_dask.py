@@ -123,6 +123,7 @@ class DaskGraph:
         self.suffix = suffix
         self.tasks: dict[Any, Any] = {}
         self.annotations: dict[Any, dict[str, Any]] = {}
+        self.wishes: dict[str, Any] = {}  # the library's, for all tasks
         self.priorities: collections.defaultdict[Any, int] = collections.defaultdict(int)  # too many for a layer each
         self.group_sizes: collections.Counter[str] = collections.Counter()
         self.locations: dict[int, tuple[Any, int | None]] = {}  # a key, and a position if that has several results
@@ -182,6 +183,17 @@ class DaskGraph:
         self.tasks[key] = entered(key, "as_table", TaskRef(future.key))
         return key
 
+    def prefer_first_keys(self, priority: int) -> None:
+        """Dask's own order tends to begin with the last keys, and a stream's reader waits for the first."""
+        seen = set()
+        for position, wanted in enumerate(self.keys):
+            needed = [wanted]
+            while needed:
+                if (key := needed.pop()) not in seen:
+                    seen.add(key)
+                    self.priorities.setdefault(key, priority - position)
+                    needed += getattr(self.tasks[key], "dependencies", ())
+
     @functools.cached_property
     def layers(self) -> HighLevelGraph:
         """Dask annotates layers, so annotated graphs have a layer for each task."""
@@ -229,6 +241,8 @@ def callback_of(run: Run, suffix: str, cluster: Cluster, problems: list[BaseExce
     def get(context: Any, graph: Any, keys: Any, nkeys: int, options: Any, results: Any, error: Any) -> int:
         try:
             tasks = DaskGraph(graph, keys, nkeys, suffix, cluster)
+            if options and options[0].submit:
+                tasks.wishes["priority"] = options[0].submit[0].annotations.priority
             for i, result in enumerate(run(tasks)):
                 results[i] = _native_value.value_of(result)
             return _abi.DK_OK
@@ -272,6 +286,7 @@ def run_on_client(client: Any, wishes: dict[str, Any], graph: DaskGraph, waits: 
     for future in graph.tasks.values() if is_dask_client(client) else ():
         if isinstance(future, FutureRef) and future.future.client.address != client.scheduler.address:
             raise ValueError(f"{future.key} was persisted on the cluster at {future.future.client.address}: compute it there")
+    wishes = wishes | graph.wishes
     graph.priorities.default_factory = functools.partial(int, wishes.get("priority") or 0)
     # Only the scheduler knows if the results of a gather are all of one run.
     direct = False if may_have_users_rows(graph) else None
@@ -279,7 +294,11 @@ def run_on_client(client: Any, wishes: dict[str, Any], graph: DaskGraph, waits: 
                       **{name: wish for name, wish in wishes.items() if wish})
 
 
-def on_client(options: Any, client: Any, wishes: dict[str, Any]) -> ExternalGet:
+def on_client(options: Any, client: Any, wishes: dict[str, Any], is_streamed: bool = False) -> ExternalGet:
     """Computes on the cluster of a client of Dask's."""
-    run = functools.partial(run_on_client, client, wishes)
-    return ExternalGet(options, run, client, functools.partial(run, waits=False))
+    def persist(graph: DaskGraph) -> Sequence[Any]:
+        if is_streamed:
+            graph.prefer_first_keys(wishes.get("priority") or 0)
+        return run_on_client(client, wishes, graph, waits=False)
+
+    return ExternalGet(options, functools.partial(run_on_client, client, wishes), client, persist)

@@ -2,10 +2,14 @@
 
 #include <math.h>
 
+#include <cdask/distributed.h>
+
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/digest.h"
 #include "frame/expr/logical.h"
+#include "frame/ops/repartition/pieces.h"
+#include "frame/optimize/required.h"
 #include "frame/persisted.h"
 #include "frame/plan/job.h"
 
@@ -45,6 +49,8 @@ static void limit_window_of_pieces(struct batches *batches, struct plan_target *
 {
     double most = target_worker_nbytes(target) / PIECES_BUDGET_PART / target_task_nbytes(target);
     batches->most_window = (size_t)fmin((double)batches->most_window, ceil(most));
+    if (batches->window > batches->most_window)
+        batches->window = batches->most_window;
 }
 
 static dk_status plan_partitions(struct batches *batches, const dk_get_options *run, dk_error *err)
@@ -67,25 +73,80 @@ static dk_status plan_partitions(struct batches *batches, const dk_get_options *
     return status;
 }
 
+/* Python keeps the first results of a function once it has looked at their types, and puts them in
+ * front of the other partitions. Returns the rows of that function; NULL: these are others. */
+static const struct rowset *rows_behind_first_results(const struct rowset *rows)
+{
+    if (operator_kind_of(rows) != OPERATOR_CONCAT || rows->regroup->concat.ignores_index)
+        return NULL;
+    int32_t last = rowset_ninputs(rows) - 1;
+    for (int32_t i = 0; i < last; i++) {
+        const struct rowset *kept = rowset_input(rows, i);
+        const struct source *source =
+            kept->call && kept->call->nlazy == 1 ? rowset_input(kept, 0)->source : NULL;
+        if (kept->npartitions > 1 || !source || source_is_persisted(source))
+            return NULL;
+    }
+    rows = rowset_input(rows, last);
+    return rows->regroup && rows->regroup->operator->listing == LISTS_EACH ? rowset_input(rows, 0)
+                                                                           : NULL;
+}
+
 /* Whether each partition is made of its own part of the source. */
 static bool has_independent_partitions(const struct rowset *rows)
 {
     while (rows->kind == ROWS_FILTER || (rows->call && rows->call->nlazy == 1))
         rows = rows->call ? rows->call->lazy[0]->rows : rows->left;
+    if (rows_behind_first_results(rows))
+        return has_independent_partitions(rows_behind_first_results(rows));
     return rows->source && !source_is_persisted(rows->source);
 }
 
+/* Persisted rows may have come from a function, too. */
+static dk_status may_call_functions(dk_frame frame, bool *out)
+{
+    struct plan_root root = {.frame = frame.expression};
+    struct dag dag;
+    dag_init(&dag, frame.dk, &root, 1);
+    required_analyze(&dag);
+    *out = false;
+    for (size_t i = 0; i < dag.nodes.count; i++) {
+        const struct rowset *rows = dag_node_at(&dag, i)->rows;
+        *out |= rows->call || (rows->source && source_is_persisted(rows->source));
+    }
+    dk_status status = dag.status;
+    dag_deinit(&dag);
+    return status;
+}
+
 /* After the loss of a worker, a function may give other rows, and a shuffle put them into other
- * partitions. The scheduler then replaces all of these, but not those that the reader has got. */
+ * partitions. The scheduler then replaces all of these, but not those that the reader has got. The
+ * first batch has to wait for a digest of all rows. */
 static dk_status persist_digest(struct batches *batches, const dk_compute_options *options)
 {
+    bool may_change = false;
     if (batches->npartitions <= batches->window ||
         has_independent_partitions(batches->frame.expression->rows))
+        return DK_OK;
+    if (may_call_functions(batches->frame, &may_change) != DK_OK)
+        return error_nomem(options ? options->error : NULL);
+    if (!may_change)
         return DK_OK;
     dk_frame digest = digest_of_frame(batches->persisted);
     dk_status status = dk_persist(&digest, 1, options, &batches->digest);
     dk_forget(digest);
     return status;
+}
+
+/* Their partitions may fit neither a worker nor the reader. */
+static void read_persisted_pieces(struct batches *batches, struct plan_target *target)
+{
+    dk_frame whole = batches->persisted;
+    batches->persisted.expression = pieces_of(whole.expression->rows);
+    frame_hold(batches->persisted);
+    dk_forget(whole);
+    target->is_streamed = false; /* they have the size of persisted ones */
+    limit_window_of_pieces(batches, target);
 }
 
 /* What later partitions share has to stay on a cluster, so there the frame is persisted. */
@@ -103,6 +164,8 @@ static dk_status begin_batches(struct batches *batches, const dk_compute_options
     if (!target.is_cluster)
         return plan_partitions(batches, run, options ? options->error : NULL);
     DK_TRY(dk_persist(&batches->frame, 1, options, &batches->persisted));
+    if (pieces_of(batches->persisted.expression->rows))
+        read_persisted_pieces(batches, &target);
     batches->npartitions = (size_t)dk_frame_npartitions(batches->persisted);
     return persist_digest(batches, options);
 }
@@ -120,6 +183,18 @@ static dk_status check_digest(struct batches *batches, dk_value digest, dk_error
                      "gave other rows: read from the beginning, or write the rows to files first");
 }
 
+/* A cluster runs graphs in the order of their arrival, so this one would wait for all partitions.
+ */
+static dk_status compute_first(const dk_frame *frames, size_t count,
+                               const dk_compute_options *options, dk_value *out)
+{
+    dk_compute_options first = options ? *options : (dk_compute_options){0};
+    dk_submit_options submit = first.run.submit ? *first.run.submit : (dk_submit_options){0};
+    submit.annotations.priority += submit.annotations.priority < INT64_MAX;
+    first.run.submit = &submit;
+    return dk_compute_values(frames, count, &first, out);
+}
+
 /* All `count` partitions come as one table. */
 static dk_status fetch_partitions(struct batches *batches, size_t count,
                                   const dk_compute_options *options)
@@ -134,7 +209,7 @@ static dk_status fetch_partitions(struct batches *batches, size_t count,
     dk_frame some = dk_partitions(batches->persisted, numbers, count);
     memory_free(memory, numbers, count * sizeof(*numbers));
     const dk_frame frames[] = {some, batches->digest};
-    dk_status status = dk_compute_values(frames, batches->digest.dk ? 2 : 1, options, values);
+    dk_status status = compute_first(frames, batches->digest.dk ? 2 : 1, options, values);
     dk_forget(some);
     DK_TRY(status);
     ((dk_value *)batches->ready.data)[batches->ready.count++] = values[0];

@@ -121,6 +121,20 @@ def test_a_stream_goes_on_only_with_the_same_rows(scheduler: str, tmp_path: path
             other.read_all()
 
 
+def slow_partition(number: int, folder: pathlib.Path) -> pd.DataFrame:
+    (folder / f"{number}.made").touch()
+    time.sleep(0.5)
+    return pd.DataFrame({"id": [number]})
+
+
+@pytest.mark.parametrize("scheduler", ["cdask"])
+def test_a_stream_of_independent_partitions_does_not_wait_for_all(scheduler: str, tmp_path: pathlib.Path) -> None:
+    with cluster_of(scheduler, tmp_path, 1) as address, CLIENTS[scheduler].Client(address), cdask.config.set(num_workers=2):
+        rows = dd.from_map(slow_partition, range(100), folder=tmp_path, meta={"id": "int64"})
+        assert pa.RecordBatchReader.from_stream(rows).read_next_batch()["id"].to_pylist() == [0, 1]
+        assert len(list(tmp_path.glob("*.made"))) < 80
+
+
 def fill_slots_during_removals(dask_scheduler: Any) -> None:
     """As if tasks that need the lost results held all slots, until the removal of the worker releases them."""
     follow, dask_scheduler.nqueued = dask_scheduler.transitions, 0
