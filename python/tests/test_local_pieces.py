@@ -105,6 +105,37 @@ def test_steps_on_pieces(name: str, npartitions: int) -> None:
             pd.testing.assert_frame_equal(STEPS[name](joined(npartitions)).compute(), wanted, check_exact=True)
 
 
+SORTS: dict[str, Callable[[], Any]] = {
+    "ties": lambda: joined(3).sort_values("y"),
+    "two keys": lambda: joined(3, how="left").sort_values(["y", "x"], ascending=[False, True], na_position="first"),
+    "strings": lambda: joined().astype({"y": str}).sort_values("y"),
+    "in order already": lambda: joined(3, how="outer").sort_values("k"),
+    "outer": lambda: joined(3, how="outer").sort_values("y"),
+    "of one partition": lambda: joined(1).sort_values("y", npartitions=3),
+    "few rows": lambda: joined(3).query("x * y > 990").sort_values("y"),
+    "no rows": lambda: joined(3).query("x * y > 1000").sort_values("y"),
+    "shuffle": lambda: joined(3, how="left").shuffle("y"),
+    "shuffle of few keys": lambda: joined(3).shuffle("k"),
+    "twice": lambda: joined().sort_values("y").sort_values("k"),
+    "concat": lambda: QUERIES["concat"]().sort_values("y"),
+    "persisted": lambda: joined().persist().sort_values("y"),
+    "set_index": lambda: QUERIES["set_index"]().sort_values("x"),
+}
+
+
+@pytest.mark.parametrize("name", SORTS)
+def test_a_sort_of_pieces_has_the_partitions_of_any_other_plan(name: str) -> None:
+    """One column needs fewer pieces than all, and map_partitions() pairs their partitions."""
+    rows = SORTS[name]()
+    wanted, lengths = rows.compute(), rows.map_partitions(len).compute().tolist()
+    with cdask.config.set(memory_budget="4MB"):
+        rows = SORTS[name]()
+        kept, column = rows.persist(), rows.x.persist()
+    pd.testing.assert_frame_equal(kept.compute(), wanted, check_exact=True)
+    assert kept.map_partitions(len).compute().tolist() == lengths
+    pd.testing.assert_series_equal(dd.map_partitions(lambda a, b: a.x + b, kept, column).compute(), 2 * wanted.x)
+
+
 def test_a_shuffled_join_returns_to_its_order_in_pieces() -> None:
     build = pd.DataFrame({"k": np.arange(150_000) % 50, "y": np.arange(150_000)})
     rows = dd.from_pandas(LEFT[:100], 2).merge(dd.from_pandas(build, 4), on="k")

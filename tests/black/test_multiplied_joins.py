@@ -9,6 +9,7 @@ import dask
 import dask.callbacks
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 import pytest
 from test_dataframe_shuffles import assert_same
 from test_large_groups import client  # noqa: F401
@@ -87,6 +88,23 @@ STEPS: dict[str, Callable[[dd.DataFrame], Any]] = {
 @pytest.mark.parametrize("step", STEPS)
 def test_later_steps(client: Client, sides: Sides, step: str, join: str) -> None:
     check_computed(client, STEPS[step](joined(sides, "sparse", **JOINS[join])))
+
+
+@pytest.mark.parametrize("join", ["inner", "outer", "shuffled"])
+def test_a_persisted_sort_has_the_partitions_of_threads(client: Client, sides: Sides, join: str) -> None:
+    query = joined(sides, "sparse", **JOINS[join]).sort_values("b")
+    with small_tasks(client):
+        kept = query.persist(scheduler=client)
+        assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
+    assert lengths(kept, client) == lengths(query, "threads")
+
+
+def test_a_stream_takes_pieces_without_a_digest(client: Client, sides: Sides) -> None:
+    query = joined({**sides, "left": sides["left"].repartition(npartitions=3)}, "sparse")
+    with cdask.config.set(scheduler=client, num_workers=1), get_task_stream(client) as stream, small_tasks(client):
+        got = pa.RecordBatchReader.from_stream(query).read_all()
+    assert not any("digest" in str(task["key"]) for task in stream.data)
+    assert_same(got.to_pandas(), query.compute(scheduler="threads"))
 
 
 @pytest.mark.parametrize("npartitions", [1, 3])

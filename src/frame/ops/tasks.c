@@ -18,6 +18,7 @@
 #include "frame/ops/repartition/piece_dictionaries.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/ops/sort/group_quantiles.h"
+#include "frame/ops/sort/piece_sort.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/shuffle/shard_store.h"
@@ -127,6 +128,10 @@ static const struct {
     {"frame.gather_and_join", gather_and_join},
     {"frame.shard_distinct", shard_distinct_rows},
     {"frame.distinct_bucket", reduce_distinct_bucket},
+    {"frame.place_samples", place_samples},
+    {"frame.sample_piece", sample_piece},
+    {"frame.unite_facts", unite_facts},
+    {"frame.refine_bounds", refine_bounds},
     {"frame.row_offsets", sum_row_counts},
     {"frame.shard_evenly", shard_evenly},
     {"frame.recode", recode_categories},

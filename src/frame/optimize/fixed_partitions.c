@@ -180,6 +180,9 @@ static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is
         else
             fix(dag, probe);
     }
+    if (origin->npartitions > 1 && operator_kind_of(origin) == OPERATOR_SORT &&
+        rowset_input(origin, 0)->npartitions > 1)
+        keep_in_pieces(dag, origin_of_partitions(rowset_input(origin, 0)), false);
     if (operator_kind_of(origin) != OPERATOR_CONCAT) {
         struct partition_plan *plan = plan_of(dag, origin);
         plan->is_kept = true;

@@ -15,6 +15,7 @@
 #include "frame/ops/shuffle/deal.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/sort/adaptive_partitions.h"
+#include "frame/ops/sort/piece_sort.h"
 #include "frame/ops/sort/sort.h"
 #include "frame/ops/sort/sorted_quantile.h"
 #include "frame/ops/window/by_group.h"
@@ -431,6 +432,25 @@ static const struct rowset *replace_sort_mode(struct dag *dag, struct dag_node *
     return rebuild_operator(dag, node, regroup);
 }
 
+static const struct rowset *replace_by_sort_of_pieces(struct dag *dag, struct dag_node *node)
+{
+    const struct partition_plan *plan = node->detail;
+    const struct rowset *built = rowset_input(node->rows, 0);
+    const struct dk_expression *pieces = rewrite_input(dag, node, 0);
+    struct regroup regroup = *node->rows->regroup;
+    size_t count = PIECE_SORT_FIRSTS + (size_t)built->npartitions + 1;
+    int64_t *numbers = dag_alloc(dag, count * sizeof(*numbers));
+    if (!pieces || !numbers)
+        return NULL;
+    if (find_first_pieces(built, pieces->rows, numbers + PIECE_SORT_FIRSTS)) {
+        numbers[PIECE_SORT_MODE] = SORT_PIECES;
+        numbers[PIECE_SORT_EACH] = plan->npartitions / node->rows->npartitions;
+        regroup.numbers = numbers;
+        regroup.nnumbers = count;
+    }
+    return rebuild_operator(dag, node, regroup);
+}
+
 static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
@@ -439,8 +459,9 @@ static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_p
         count = count_tasks(dag, nbytes_of_input(dag, regroup, 0), ninputs);
     if (plan->is_kept && plan->npartitions > 1) {
         plan->npartitions = count_kept_pieces(dag, count, plan->npartitions);
-        if (plan->npartitions != node->rows->npartitions)
-            edit_replace(dag, node, replace_count, plan);
+        if (plan->npartitions != node->rows->npartitions ||
+            ninputs != rowset_input(node->rows, 0)->npartitions)
+            edit_replace(dag, node, replace_by_sort_of_pieces, plan);
     } else if (count > plan->npartitions && (!plan->is_kept || needs_pieces(dag, count))) {
         plan->npartitions = count < ninputs ? count : ninputs;
         edit_replace(dag, node, plan->is_kept ? replace_sort_mode : replace_count, plan);

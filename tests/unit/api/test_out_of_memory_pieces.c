@@ -401,7 +401,56 @@ static dk_status sorted_piece(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
-static const struct scenario scenarios[] = {{"multiplied", multiplied},
+static dk_status planned_sort(dk_context *dk, struct trial *trial)
+{
+    const dk_names by = {(const char *[]){"x"}, 1};
+    dk_frame pairs, kept;
+    (void)trial;
+    DK_TRY(make_pairs(dk, &pairs));
+    return persist_on_cluster(dk_sort_values(pairs, by, &(dk_sort_options){.npartitions = 2}),
+                              "frame.unite_facts", &kept);
+}
+
+enum { ORDER, PIECE, FACTS, ORDINALS, SAMPLE, WHOLE, BOUNDS, REFINED, NVALUES };
+
+/* The caller releases the values. */
+static dk_status refine_halves(dk_context *dk, dk_value *v)
+{
+    const dk_value zero = dk_value_int(0), two = dk_value_int(2);
+    DK_TRY(dk_value_text(dk, "l+", 2, &v[ORDER]));
+    DK_TRY(make_table(dk, (const int64_t[]){7, 0, 5, 2, 3, 4, 1, 6}, 8, &v[PIECE]));
+    DK_TRY(dk_run_function(dk, "frame.facts", (dk_value[]){v[ORDER], zero, v[PIECE]}, 3, &v[FACTS],
+                           NULL));
+    const dk_value placing[] = {v[ORDER], zero, zero, dk_value_int(8), v[FACTS]};
+    DK_TRY(dk_run_function(dk, "frame.place_samples", placing, 5, &v[ORDINALS], NULL));
+    const dk_value sampling[] = {v[ORDER], zero, v[ORDINALS], v[PIECE]};
+    DK_TRY(dk_run_function(dk, "frame.sample_piece", sampling, 4, &v[SAMPLE], NULL));
+    const dk_value uniting[] = {v[ORDER], v[FACTS], v[SAMPLE]};
+    DK_TRY(dk_run_function(dk, "frame.unite_facts", uniting, 3, &v[WHOLE], NULL));
+    const dk_value choosing[] = {v[ORDER], two, dk_value_bool(false), v[WHOLE]};
+    DK_TRY(dk_run_function(dk, "frame.bounds", choosing, 4, &v[BOUNDS], NULL));
+    const dk_value refining[] = {v[ORDER], two, v[BOUNDS], v[FACTS]};
+    DK_TRY(dk_run_function(dk, "frame.refine_bounds", refining, 4, &v[REFINED], NULL));
+    assert_int_equal(dk_table_nrows(v[REFINED].as.table), 3);
+    assert_in_range(dk_table_int(v[REFINED].as.table, 0, 0), 2, 3);
+    assert_int_equal(dk_table_int(v[REFINED].as.table, 0, 1), 4);
+    assert_in_range(dk_table_int(v[REFINED].as.table, 0, 2), 6, 7);
+    return DK_OK;
+}
+
+static dk_status refined(dk_context *dk, struct trial *trial)
+{
+    dk_value values[NVALUES] = {{DK_KIND_NULL, {0}}};
+    (void)trial;
+    dk_status status = refine_halves(dk, values);
+    for (int i = 0; i < NVALUES; i++)
+        dk_value_unref(values[i]);
+    return status;
+}
+
+static const struct scenario scenarios[] = {{"planned_sort", planned_sort},
+                                            {"refined", refined},
+                                            {"multiplied", multiplied},
                                             {"planned_sorted_pieces", planned_sorted_pieces},
                                             {"sorted_piece", sorted_piece},
                                             {"planned_windows", planned_windows},

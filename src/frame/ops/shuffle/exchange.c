@@ -18,7 +18,7 @@ struct order_text order_text_of(const struct ordering *ordering)
     return order;
 }
 
-static dk_status push_order(struct regroup_job *job, const char *order)
+dk_status exchange_push_order(struct regroup_job *job, const char *order)
 {
     dk_value text = dk_value_null();
     DK_TRY(value_text(job->emission->lowering->memory, order, strlen(order), &text));
@@ -27,7 +27,7 @@ static dk_status push_order(struct regroup_job *job, const char *order)
 
 /* The task that chooses the bounds holds a sampled row and its position twice, and sorts and weighs
  * it. */
-static int64_t count_samples(const struct regroup_job *job, int32_t nkeys, int32_t npartitions)
+int64_t exchange_count_samples(const struct regroup_job *job, int32_t nkeys, int32_t npartitions)
 {
     struct plan_target *target = &job->emission->lowering->target;
     double width = 6 * sizeof(int64_t);
@@ -46,14 +46,14 @@ dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id 
     int32_t room = 0;
     for (int32_t input = 0; input < job->regroup->ninputs; input++)
         room += job->inputs[input].ntasks;
-    int64_t nsamples = count_samples(job, (int32_t)strlen(order) - 1, room);
+    int64_t nsamples = exchange_count_samples(job, (int32_t)strlen(order) - 1, room);
     *count = 0;
     *facts = arena_alloc(&job->emission->lowering->arena, (size_t)room * sizeof(dk_task_id));
     if (!*facts)
         return DK_ENOMEM;
     for (int32_t input = 0; input < job->regroup->ninputs; input++) {
         for (int32_t i = 0; i < job->inputs[input].ntasks; i++) {
-            DK_TRY(push_order(job, order));
+            DK_TRY(exchange_push_order(job, order));
             DK_TRY(regroup_push(job, dk_value_int(*count)));
             DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
             if (nsamples != FACTS_SAMPLE)
@@ -71,7 +71,7 @@ dk_status exchange_choose(struct regroup_job *job, const char *order, dk_value n
     int32_t count = 0;
     dk_task_id *facts = NULL;
     DK_TRY(exchange_learn(job, order, &facts, &count));
-    DK_TRY(push_order(job, order));
+    DK_TRY(exchange_push_order(job, order));
     DK_TRY(regroup_push(job, nparts));
     DK_TRY(regroup_push(job, dk_value_bool(distinct)));
     for (int32_t i = 0; i < count; i++)
@@ -232,7 +232,7 @@ static dk_status push_sorting(struct regroup_job *job, const void *self, int32_t
 {
     const struct sorting *sorting = self;
     (void)part;
-    DK_TRY(push_order(job, sorting->order));
+    DK_TRY(exchange_push_order(job, sorting->order));
     return regroup_push(job, dk_value_int(sorting->labels));
 }
 
@@ -305,7 +305,7 @@ dk_status exchange_push_part(struct regroup_job *job, const char *order, enum so
 dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,
                         int32_t partition, dk_task_id *out)
 {
-    DK_TRY(push_order(job, order));
+    DK_TRY(exchange_push_order(job, order));
     DK_TRY(regroup_push(job, dk_value_int(labels)));
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[partition])));
     return regroup_add(job, "sort", partition, "frame.sort", out);

@@ -14,11 +14,13 @@ struct order_text {
     char text[ORDERING_MAX + 2];
 };
 struct order_text order_text_of(const struct ordering *ordering);
+dk_status exchange_push_order(struct regroup_job *job, const char *order) DK_NODISCARD;
 
 /* A sample of so many rows of each partition gives the bounds; of fewer where a worker could not
  * hold all samples. */
 #define FACTS_SAMPLE     512
 #define FACTS_SAMPLE_MIN 32
+int64_t exchange_count_samples(const struct regroup_job *job, int32_t nkeys, int32_t npartitions);
 
 /* Adds the tasks that sort the rows of an input by its keys; out[i] gives part i of as many as the
  * result has partitions. `bounds` gives those of the parts: a table or a task.

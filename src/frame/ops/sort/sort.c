@@ -8,6 +8,7 @@
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/index/number.h"
 #include "frame/ops/sort/adaptive_partitions.h"
+#include "frame/ops/sort/piece_sort.h"
 #include "frame/expr/unset.h"
 
 static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels labels)
@@ -20,7 +21,11 @@ static dk_status sort_partitions(struct regroup_job *job, enum sorted_labels lab
     dk_value nparts = dk_value_int(job->rows->npartitions);
     if (sort_has_mode(job->regroup, SORT_FILLS))
         DK_TRY(adaptive_partitions_add(job, job->rows->npartitions, &nparts));
-    DK_TRY(exchange_choose(job, order, nparts, job->regroup->sort.keeps_groups, &bounds));
+    if (sort_has_mode(job->regroup, SORT_PIECES) &&
+        job->regroup->numbers[job->regroup->nnumbers - 1] == job->inputs[0].ntasks)
+        DK_TRY(piece_sort_choose(job, order, &bounds));
+    else
+        DK_TRY(exchange_choose(job, order, nparts, job->regroup->sort.keeps_groups, &bounds));
     return exchange_emit(job, 0, order, labels, dk_value_task(bounds), job->out);
 }
 

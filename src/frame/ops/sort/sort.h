@@ -6,10 +6,11 @@
 
 extern const struct row_operator sort_operator;
 
-/* Its only number, if it has one. */
+/* Its first number, if it has one. */
 enum sort_mode {
     SORT_REREADS = 1, /* it reads its input twice (shuffle/reread.h) */
-    SORT_FILLS        /* it uses as few partitions as the rows need (adaptive_partitions.h) */
+    SORT_FILLS,       /* it uses as few partitions as the rows need (adaptive_partitions.h) */
+    SORT_PIECES       /* its partitions end where they would without pieces (piece_sort.h) */
 };
 
 static inline bool sort_has_mode(const struct regroup *regroup, enum sort_mode mode)
