@@ -136,6 +136,19 @@ def test_a_sort_of_pieces_has_the_partitions_of_any_other_plan(name: str) -> Non
     pd.testing.assert_series_equal(dd.map_partitions(lambda a, b: a.x + b, kept, column).compute(), 2 * wanted.x)
 
 
+def test_pieces_keep_the_order_of_unknown_categories(tmp_path: Path) -> None:
+    """The first file has no row for most pieces."""
+    for i in range(8):
+        part = SKEWED[i::8].assign(c=pd.Categorical([f"c{9 - i}"] * 25_000))
+        part.assign(k=part.k if i else 99).to_parquet(tmp_path / f"{i}.parquet", index=False)
+    rows = dd.read_parquet(tmp_path).set_index("k")
+    with cdask.config.set(memory_budget="4MB"):
+        kept = rows.persist()
+    assert "pieces" in kept.explain()
+    for part, wanted in zip(partitions_of(kept), partitions_of(rows), strict=True):
+        assert list(part.c.cat.categories) == list(wanted.c.cat.categories)
+
+
 def test_a_shuffled_join_returns_to_its_order_in_pieces() -> None:
     build = pd.DataFrame({"k": np.arange(150_000) % 50, "y": np.arange(150_000)})
     rows = dd.from_pandas(LEFT[:100], 2).merge(dd.from_pandas(build, 4), on="k")

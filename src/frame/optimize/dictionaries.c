@@ -74,8 +74,7 @@ static bool is_from_one_table(const struct col *col)
 }
 
 /* Pieces keep their dictionaries, whose union is that of their one partition. So is that of the
- * pieces of set_index() or of a join, though its order may differ if the input's dictionaries do.
- */
+ * pieces of set_index() or of a join. */
 static bool is_from_pieces(const struct col *col)
 {
     while (col && !(is_output(col) && may_be_pieces(col->rows)))

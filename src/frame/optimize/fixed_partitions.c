@@ -199,7 +199,8 @@ static void keep_in_pieces(struct dag *dag, const struct rowset *origin, bool is
 }
 
 /* A partition replaces files only in the Hive folders that it has rows for, so there it must end
- * where it does on threads. Those of a sort end at samples of its input's pieces. */
+ * where it does on threads. Those of a sort do only if find_first_pieces() can tell those of its
+ * input. */
 static void write_in_pieces(struct dag *dag, const struct rowset *write)
 {
     const struct rowset *input = rowset_input(write, 0), *origin = origin_of_partitions(input);
