@@ -127,7 +127,7 @@ def slow_partition(number: int, folder: pathlib.Path) -> pd.DataFrame:
     return pd.DataFrame({"id": [number]})
 
 
-@pytest.mark.parametrize("scheduler", ["cdask"])
+@pytest.mark.parametrize("scheduler", ["dask", "cdask"])
 def test_a_stream_of_independent_partitions_does_not_wait_for_all(scheduler: str, tmp_path: pathlib.Path) -> None:
     with cluster_of(scheduler, tmp_path, 1) as address, CLIENTS[scheduler].Client(address), cdask.config.set(num_workers=2):
         rows = dd.from_map(slow_partition, range(100), folder=tmp_path, meta={"id": "int64"})

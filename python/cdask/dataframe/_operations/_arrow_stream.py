@@ -22,6 +22,7 @@ class Stream:
     def __init__(self, rows: Any) -> None:
         self.native = _abi.ArrowArrayStream()
         self.rows, self.options = _replay.snapshot(rows), _compute.Options()
+        self.options.is_streamed = True
         self.options.fail(_abi.dk_to_arrow_stream(rows._frame, ctypes.byref(self.options.filled), ctypes.byref(self.native)))
         schema = _abi.ArrowSchema()
         self.perform(self.native.get_schema, schema)
