@@ -307,7 +307,7 @@ class RuleQuery(Query):
         return self.unordered(self.joined(*sides, "inner", [tuple(self.nth(side, "i", 1) for side in sides)]))
 
     def partial_aggregation(self):
-        self.takes_small_budget = False  # which refuses so many joined rows
+        self.takes_small_budget = False  # under which so many joined rows spill slowly
         rows, other = self.maybe(self.filter, self.special.large, 0.2), self.source(least=45, most=160)
         key = self.random.choice(["i0", "i1", "i1", "i1", "n0"])
         partner = self.nth(other, "n", 0) if key == "n0" else self.nth(other, "i", 1 if key == "i1" else 0)

@@ -61,13 +61,26 @@ def test_the_index_of_the_probe_side_is_kept():
     pd.testing.assert_frame_equal(lazy.compute(), facts.merge(lookup, left_on="a", right_index=True))
 
 
+def self_join(nrows):
+    side = dd.from_pandas(pd.DataFrame({"k": np.zeros(nrows, "int64"), "x": 1}), 1)
+    return side.merge(side.assign(y=2)[["k", "y"]], on="k")
+
+
 def test_a_join_that_explodes_is_refused_where_its_rows_are_kept_and_streams_elsewhere():
-    side = dd.from_pandas(pd.DataFrame({"k": np.zeros(6000, "int64"), "x": 1}), 1)
-    joined = side.merge(side.assign(y=2)[["k", "y"]], on="k")
+    joined = self_join(6000)
     with cdask.config.set(memory_budget="20MB"):
-        with pytest.raises(MemoryError, match="joining gives 36000000 rows in one partition"):
-            joined.compute()
+        with pytest.raises(MemoryError, match="joining gives 250000000000 rows in one partition"):
+            self_join(500_000).compute()
         assert (joined.x * joined.y).sum().compute() == 2 * 6000**2
+
+
+def test_a_small_budget_makes_a_join_spill_and_not_fail(tmp_path):
+    pd.DataFrame({"k": 0, "x": range(1500)}).to_csv(tmp_path / "a.csv", index=False)
+    side = dd.read_csv(tmp_path / "a.csv")
+    with cdask.config.set(memory_budget="4MB"):
+        side.merge(side, on="k").to_parquet(tmp_path / "pairs")
+    pairs = pd.read_parquet(tmp_path / "pairs")
+    assert np.array_equal(pairs.x_x * 1500 + pairs.x_y, np.arange(1500**2))
 
 
 def test_one_hot_morsel_is_no_explosion():

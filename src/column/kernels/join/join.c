@@ -5,16 +5,14 @@
 
 #include "base/memory_hard_budget.h"
 
-/* Most bytes that the numbers of joined rows may take. Where somebody has set a budget, data may be
- * several times as large. A worker's budget is only what is left of its limit, so the machine
- * counts. */
+/* Most bytes that the numbers of joined rows may take. A budget that somebody has set, or a
+ * worker's, decides only what spills, so the machine counts. */
 static int64_t most_nbytes(const struct memory *memory)
 {
-    int64_t budget = atomic_load_explicit(&memory->budget, memory_order_relaxed);
-    if (memory_has_hard_budget(memory))
+    if (memory_has_hard_budget(memory) ||
+        atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed))
         return (int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) / 2;
-    bool is_asked_for = atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed);
-    return is_asked_for && budget < INT64_MAX / 4 ? 4 * budget : budget;
+    return atomic_load_explicit(&memory->budget, memory_order_relaxed);
 }
 
 static dk_status refuse_rows(int64_t nrows, dk_error *err)
