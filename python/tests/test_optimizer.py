@@ -583,7 +583,8 @@ def test_a_runtime_filter_goes_before_weaker_filters(tmp_path, items, bound, is_
     assert lazy.compute() == query(SALES, ITEMS)
 
 
-@pytest.mark.parametrize("function", [lambda r: r.price / r.rest if r.rest != 0 else None, lambda r: 1 / r.rest if r.rest else 0.5,
+@pytest.mark.parametrize("function", [lambda r: r.price / r.rest if r.rest != 0 else None,
+                                      lambda r: 1 / r.rest if r.rest else 0.5,
                                       lambda r: r.price / r.rest if r.day > 3 and r.rest > 0 else -1.0])
 @pytest.mark.filterwarnings("ignore:You did not provide metadata")
 def test_filters_pass_a_guarded_division(sales, function):

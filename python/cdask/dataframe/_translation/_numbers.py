@@ -78,7 +78,8 @@ def finite(scope: Scope, made: Lazy, kind: type, *inputs: Any) -> Column:
 def is_guarded(scope: Scope, divisor: Column) -> bool:
     """Whether a branch has excluded zero, as in `a / b if b > 0 else 0`. A function that cannot fail lets filters pass."""
     return bool(scope.where) and divisor.kind not in BOOLS and any(
-        scope.conditions.implies(scope.where, native(name, divisor.lazy, zero)) for name in ("ne", "gt", "lt") for zero in (0, 0.0))
+        scope.conditions.implies(scope.where, native(name, divisor.lazy, zero))
+        for name in ("ne", "gt", "lt") for zero in (0, 0.0))
 
 
 def arithmetic(name: str, scope: Scope, left: Any, right: Any) -> Any:
