@@ -25,13 +25,10 @@ static int64_t last_present(const struct ordering *ordering, struct column *cons
 
 /* One row of each of `count` windows of nearly equal size, so that no pattern in the data hides
  * from it. */
-static void sample_rows(int64_t partition, int64_t nrows, int64_t count, int64_t *rows)
+int64_t key_facts_sampled_row(int64_t partition, int64_t nrows, int64_t count, int64_t i)
 {
-    for (int64_t i = 0; i < count; i++) {
-        int64_t start = nrows * i / count, stop = nrows * (i + 1) / count;
-        int64_t seed[2] = {partition, i};
-        rows[i] = start + (int64_t)(hash_bytes(seed, sizeof seed) % (uint64_t)(stop - start));
-    }
+    int64_t start = nrows * i / count, stop = nrows * (i + 1) / count, seed[] = {partition, i};
+    return start + (int64_t)(hash_bytes(seed, sizeof seed) % (uint64_t)(stop - start));
 }
 
 /* The keys at `rows`, and their ordinals. */
@@ -72,7 +69,8 @@ dk_status key_facts_learn(const struct ordering *ordering, dk_table *table, int6
     if (nrows) {
         ordering_ends(ordering, keys, nrows, &rows[MARK_FIRST], &rows[MARK_LAST]);
         rows[MARK_PRESENT] = last_present(ordering, keys, nrows, rows[MARK_LAST]);
-        sample_rows(partition, nrows, count, rows + MARK_COUNT);
+        for (int64_t i = 0; i < count; i++)
+            rows[MARK_COUNT + i] = key_facts_sampled_row(partition, nrows, count, i);
     }
     dk_status status = take_marks(table, ordering->nkeys, partition, rows,
                                   nrows ? MARK_COUNT + count : 0, &out->marks, err);

@@ -49,4 +49,7 @@ dk_status key_facts_bounds(struct memory *memory, const struct ordering *orderin
                            const struct key_facts *facts, int64_t count, int64_t nparts,
                            bool distinct, dk_table **out, dk_error *err) DK_NODISCARD;
 
+/* The row of sample `i` of `count` that key_facts_learn() takes from a partition. */
+int64_t key_facts_sampled_row(int64_t partition, int64_t nrows, int64_t count, int64_t i);
+
 #endif

@@ -1,6 +1,5 @@
 #include "frame/ops/sort/piece_sort.h"
 
-#include "base/hash.h"
 #include "column/kernels/sort/key_sample.h"
 #include "column/vec.h"
 #include "frame/ops/shuffle/exchange.h"
@@ -106,13 +105,6 @@ static dk_status read_facts(const dk_value *values, size_t count, int32_t nkeys,
 
 enum { PLACE_ORDER, PLACE_PARTITION, PLACE_FIRST, PLACE_NSAMPLES, PLACE_FACTS };
 
-/* This must be the row that key_facts_learn() takes. */
-static int64_t sampled_row(int64_t partition, int64_t nrows, int64_t count, int64_t i)
-{
-    int64_t start = nrows * i / count, stop = nrows * (i + 1) / count, seed[] = {partition, i};
-    return start + (int64_t)(hash_bytes(seed, sizeof(seed)) % (uint64_t)(stop - start));
-}
-
 static dk_status list_ordinals(struct memory *memory, const dk_value *args,
                                const struct key_facts *pieces, int64_t nrows, dk_value *result)
 {
@@ -122,7 +114,7 @@ static dk_status list_ordinals(struct memory *memory, const dk_value *args,
     vec_init(&ordinals, memory, DK_INT64);
     dk_status status = vec_reset(&ordinals, count);
     for (int64_t i = 0, piece = 0, nbefore = 0; i < count && status == DK_OK; i++) {
-        int64_t row = sampled_row(args[PLACE_PARTITION].as.integer, nrows, count, i);
+        int64_t row = key_facts_sampled_row(args[PLACE_PARTITION].as.integer, nrows, count, i);
         while (row - nbefore >= pieces[piece].nrows)
             nbefore += pieces[piece++].nrows;
         ((int64_t *)ordinals.data)[i] =
