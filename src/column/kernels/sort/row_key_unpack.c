@@ -135,7 +135,7 @@ static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t n
         if (view_is_null(keys, row))
             reader = (struct key_reader){missing, missing + nparts};
         int32_t nread = only < 0 || !row ? nparts : only + 1;
-        for (int32_t k = 0; k < nread; k++)
+        for (int32_t k = 0; k < nparts && k < nread; k++)
             DK_TRY(only < 0 || k == only ? read_part(&reader, &parts[k], row)
                                          : skip_part(&reader, parts[k].type));
         if (nread == nparts && reader.at != reader.end)
@@ -200,7 +200,7 @@ dk_status row_key_unpack(struct memory *memory, const struct view *keys, const d
 dk_status row_key_unpack_one(struct memory *memory, const struct view *keys, const dk_type *types,
                              int32_t ntypes, int32_t number, struct column **out, dk_error *err)
 {
-    struct column *parts[ROW_KEY_MAX];
+    struct column *parts[ROW_KEY_MAX] = {0};
     DK_TRY(unpack(memory, keys, types, ntypes, number, parts, err));
     *out = parts[number];
     return DK_OK;
