@@ -64,7 +64,7 @@ static void add_row(struct search *search, uint32_t number, int64_t row, int64_t
 {
     bool is_missing = number == GROUP_NONE;
     int64_t *latest = is_missing ? &search->missing : &search->latest[number];
-    int64_t *sum = is_missing ? &search->missing_sum : &search->sums[number];
+    int64_t *sum = is_missing || !search->sums ? &search->missing_sum : &search->sums[number];
     if (is_missing ? *latest < 0 : number == search->nseen) {
         search->nseen += !is_missing;
         *latest = row;
@@ -75,13 +75,21 @@ static void add_row(struct search *search, uint32_t number, int64_t row, int64_t
     }
 }
 
+/* Once each category has its first row, the other rows of a column change only the sums. */
+static bool is_complete(const struct search *search, const struct distinct_keys *keys)
+{
+    const struct view *key = keys->columns;
+    return !search->sums && keys->ncolumns == 1 && key->type == DK_CATEGORY &&
+           search->nseen == key->dictionary->view.nrows && (!key->validity || search->missing >= 0);
+}
+
 static dk_status add_rows(struct search *search, struct key_index *index,
                           const struct distinct_keys *keys, const int64_t *counts)
 {
     uint32_t numbers[GROUP_BLOCK];
     int64_t nrows = keys->columns->nrows;
     DK_TRY(key_index_begin(index, keys));
-    for (int64_t start = 0; start < nrows; start += GROUP_BLOCK) {
+    for (int64_t start = 0; start < nrows && !is_complete(search, keys); start += GROUP_BLOCK) {
         int64_t n = nrows - start < GROUP_BLOCK ? nrows - start : GROUP_BLOCK;
         DK_TRY(key_index_number(index, keys, start, n, numbers));
         for (int64_t i = 0; i < n; i++)
@@ -96,10 +104,12 @@ static void insert_missing(struct search *search)
     int64_t at = search->nseen++;
     for (; at > 0 && search->latest[at - 1] > search->missing; at--) {
         search->latest[at] = search->latest[at - 1];
-        search->sums[at] = search->sums[at - 1];
+        if (search->sums)
+            search->sums[at] = search->sums[at - 1];
     }
     search->latest[at] = search->missing;
-    search->sums[at] = search->missing_sum;
+    if (search->sums)
+        search->sums[at] = search->missing_sum;
 }
 
 /* The last rows of keys are not in the order in which these were met first. */
@@ -134,7 +144,7 @@ static dk_status search_one_by_one(struct memory *memory, const struct distinct_
     if (status == DK_OK)
         status = add_rows(search, &index, keys, counts);
     key_index_deinit(&index);
-    if (status == DK_OK && search->keeps_last)
+    if (status == DK_OK && search->keeps_last && search->sums)
         status = sort_rows_kept(memory, search);
     if (status == DK_OK && search->missing >= 0)
         insert_missing(search);

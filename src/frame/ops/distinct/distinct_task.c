@@ -68,11 +68,14 @@ static dk_status choose_of_few(const struct distinct_input *input, struct kept_r
     struct view keys[ROW_KEY_MAX];
     list_keys(input, keys);
     DK_TRY(vec_reset(&out->rows, table->nrows + 1));
-    DK_TRY(vec_reset(&out->sums, table->nrows + 1));
+    bool has_sums = input->counted >= 0 || input->keeps_last;
+    if (has_sums)
+        DK_TRY(vec_reset(&out->sums, table->nrows + 1));
     DK_TRY(distinct_rows(table->memory, &(struct distinct_keys){keys, input->nkeys},
                          input->counted < 0 ? NULL : table->columns[input->counted]->view.data,
-                         input->keeps_last, out->rows.data, out->sums.data, &out->rows.nrows));
-    out->sums.nrows = out->rows.nrows;
+                         input->keeps_last, out->rows.data, has_sums ? out->sums.data : NULL,
+                         &out->rows.nrows));
+    out->sums.nrows = has_sums ? out->rows.nrows : 0;
     return DK_OK;
 }
 
