@@ -37,7 +37,7 @@ void codes_find_suited(const struct morsel *morsel, const bool *ones, bool *suit
 {
     const struct program *program = morsel->program;
     for (size_t i = 0; i < program->registers.count; i++)
-        suit[i] = program_type(program, (int32_t)i) == DK_TEXT;
+        suit[i] = program_type(program, (int32_t)i) == DK_TEXT && !ones[i];
     for (size_t i = 0; i < program->sinks.count; i++)
         sink_needs_strings(program_sink(program, i), suit);
     for (size_t i = 0; i < program->steps.count; i++) {
@@ -96,12 +96,12 @@ void dictionary_call_begin(struct dictionary_call *call, struct column *dictiona
 
 /* An entry that fails may be in no row, so that only leaves the call without results. */
 static dk_status call_on_dictionary(const struct morsel *morsel, const struct step *step,
-                                    struct dictionary_call *call)
+                                    const struct view *entries, struct dictionary_call *call)
 {
     struct vec results;
     dk_error ignored = {0};
     vec_init(&results, morsel->program->memory, morsel->vecs[step->out].type);
-    dk_status status = morsel_call(morsel, step, &call->dictionary->view, &results, &ignored);
+    dk_status status = morsel_call(morsel, step, entries, &results, &ignored);
     if (status == DK_OK)
         status = vec_freeze(&results, &call->results);
     vec_deinit(&results);
@@ -122,20 +122,77 @@ static dk_status call_on_strings(const struct morsel *morsel, const struct step 
 }
 
 /* The dictionary is tried once, when the rows have cost as much as its entries will. */
+static bool is_dictionary_due(struct dictionary_call *call, const struct view *codes)
+{
+    dictionary_call_begin(call, codes->dictionary);
+    int64_t nmissing = codes->dictionary->view.nrows - call->nrows;
+    call->nrows += codes->nrows;
+    return nmissing > 0 && nmissing <= codes->nrows;
+}
+
 dk_status codes_call(struct morsel *morsel, const struct step *step, struct vec **out,
                      dk_error *err)
 {
     const struct view *codes = morsel_view(morsel, step->inputs[0]);
     struct dictionary_call *call = &morsel->calls[step->out];
-    dictionary_call_begin(call, codes->dictionary);
-    int64_t nmissing = codes->dictionary->view.nrows - call->nrows;
-    call->nrows += codes->nrows;
-    if (nmissing > 0 && nmissing <= codes->nrows)
-        DK_TRY(call_on_dictionary(morsel, step, call));
+    if (is_dictionary_due(call, codes))
+        DK_TRY(call_on_dictionary(morsel, step, &codes->dictionary->view, call));
     if (!call->results)
         return call_on_strings(morsel, step, codes, *out, err);
     if (!codes_are_wanted(morsel, step->out))
         return take_rows(&call->results->view, codes->data, codes->nrows, *out);
     *out = &morsel->coded[step->out];
     return codes_of_rows(call->results, codes->data, codes->nrows, *out);
+}
+
+/* ---- categorical columns that are cast to strings ---- */
+
+bool codes_suit_cast(const struct morsel *morsel, const struct step *step)
+{
+    const struct view *input = morsel_view(morsel, step->inputs[0]);
+    return input->type == DK_CATEGORY && input->dictionary && codes_are_wanted(morsel, step->out) &&
+           strcmp(step->function->name, "astype") == 0;
+}
+
+/* The results are the string of each category, and then a null. */
+static dk_status cast_categories(const struct morsel *morsel, const struct step *step,
+                                 struct dictionary_call *call)
+{
+    int64_t count = call->dictionary->view.nrows;
+    struct vec entries;
+    vec_init(&entries, morsel->program->memory, DK_CATEGORY);
+    dk_status status = vec_reset(&entries, count + 1);
+    if (status == DK_OK) {
+        entries.dictionary = column_ref(call->dictionary);
+        for (int64_t i = 0; i <= count; i++)
+            ((int32_t *)entries.data)[i] = i < count ? (int32_t)i : 0;
+        vec_set_null(&entries, count);
+        const struct view view = vec_view(&entries);
+        status = call_on_dictionary(morsel, step, &view, call);
+    }
+    vec_deinit(&entries);
+    return status;
+}
+
+dk_status codes_cast(struct morsel *morsel, const struct step *step, struct vec **out,
+                     dk_error *err)
+{
+    const struct view *input = morsel_view(morsel, step->inputs[0]);
+    struct dictionary_call *call = &morsel->calls[step->out];
+    if (is_dictionary_due(call, input))
+        DK_TRY(cast_categories(morsel, step, call));
+    if (!call->results)
+        return morsel_call(morsel, step, input, *out, err);
+    *out = &morsel->coded[step->out];
+    DK_TRY(vec_reset(*out, input->nrows));
+    column_unref((*out)->dictionary);
+    (*out)->dictionary = column_ref(call->results);
+    int32_t *codes = (*out)->data;
+    if (input->nrows)
+        memcpy(codes, input->data, (size_t)input->nrows * sizeof(*codes));
+    for (int64_t i = 0; input->validity && i < input->nrows; i++)
+        codes[i] = view_is_null(input, i) ? (int32_t)call->dictionary->view.nrows : codes[i];
+    if (call->results->view.validity && (input->validity || call->dictionary->view.validity))
+        take_nulls(&call->results->view, codes, input->nrows, *out);
+    return DK_OK;
 }

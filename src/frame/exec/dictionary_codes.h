@@ -36,6 +36,11 @@ dk_status codes_of_rows(struct column *strings, const int32_t *rows, int64_t nro
  * Sets `*out`, the register's vec, to its codes if the result stays encoded. */
 dk_status codes_call(struct morsel *morsel, const struct step *step, struct vec **out,
                      dk_error *err) DK_NODISCARD;
+/* Whether a call casts a categorical column to strings that may stay encoded. codes_cast() runs it,
+ * and sets `*out` as codes_call() does. */
+bool codes_suit_cast(const struct morsel *morsel, const struct step *step);
+dk_status codes_cast(struct morsel *morsel, const struct step *step, struct vec **out,
+                     dk_error *err) DK_NODISCARD;
 /* Forgets what `call` has made of any other dictionary than this one, which may be NULL. */
 void dictionary_call_begin(struct dictionary_call *call, struct column *dictionary);
 

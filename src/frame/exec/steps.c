@@ -455,6 +455,8 @@ static dk_status call(struct morsel *morsel, const struct step *step, const dk_t
         return call_where(morsel, step, task, *out, err);
     if (codes_are_in(morsel, step->inputs[0]))
         return codes_call(morsel, step, out, err);
+    if (codes_suit_cast(morsel, step))
+        return codes_cast(morsel, step, out, err);
     const struct view *codes = dictionary_filter_codes(morsel, step->out);
     if (codes && morsel->calls[step->out].dictionary == codes->dictionary)
         return DK_OK;

@@ -5,10 +5,11 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _labels
+from ... import _abi, _labels
 from ..._absent import missing
 from ..._arrow import STRING_CATEGORY
 from ..._pandas_versions import holds_strings
+from .._expression._kinds import new_series
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._types._arrow_backed import kinds_of
@@ -18,6 +19,11 @@ from ._lists import Cutting, lists
 
 if TYPE_CHECKING:
     from .._frames import DataFrame, Series
+
+
+def has_string_categories(series: Series) -> bool:
+    """Asks the column before any joins, so that these need not run."""
+    return dtype_of(new_series(_abi.dk_category_source(series._frame))).categories.inferred_type in ("string", "empty")
 
 
 class Texts(Cutting):
@@ -30,11 +36,12 @@ class Texts(Cutting):
     _named = "Series.str"
 
     def __init__(self, series: Series) -> None:
-        has_texts = holds_strings(series.dtype) or (
-            isinstance(series.dtype, pd.CategoricalDtype) and dtype_of(series).categories.inferred_type in ("string", "empty"))
-        if not has_texts:
+        if isinstance(series.dtype, pd.CategoricalDtype) and has_string_categories(series):
+            is_nullable = kinds_of(series) == [STRING_CATEGORY]
+            series = series.astype("string") if is_nullable else series._like(_abi.dk_astype(series._frame, _abi.DK_TEXT))
+        if not holds_strings(series.dtype):
             raise AttributeError("Can only use .str accessor with string values!")
-        self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
+        self._series = series
 
     def __getattr__(self, name: str) -> Any:
         why = {"columns hold strings, not bytes: compute() and continue with pandas": "encode decode"}
