@@ -56,3 +56,10 @@ def test_a_predicate_moves_below_a_join():
 def test_categories_of_numbers_are_refused():
     with pytest.raises(AttributeError, match="string values"):
         dd.from_pandas(with_categories([1, 2], False), npartitions=1).c.str.len()
+
+
+def test_tokens_are_those_of_pandas():
+    column = pd.Series(["a b", None, "b c", "a b"], dtype="category")
+    strings = dd.from_pandas(column, npartitions=2).str
+    assert strings.get_dummies(" ").compute().to_dict() == column.str.get_dummies(" ").to_dict()
+    assert strings.split(" ").str[0].compute().dtype != "category"
