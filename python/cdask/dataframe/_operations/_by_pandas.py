@@ -37,10 +37,15 @@ from ._all_rows import check_lists, instead
 from ._expressions import BUILDERS
 from ._logical_methods import with_room_for
 
+# For categories, pandas follows Python's rules of patterns, case and whitespace, not Arrow's. These methods use none.
+SAME_FOR_CATEGORIES = frozenset(("str.endswith", "str.get", "str.len", "str.slice", "str.startswith"))
+
 
 def natively(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
     """What the library itself makes of such a call; None: it cannot."""
     name = f"{function.accessor}.{function.__name__}" if function.accessor else function.__name__
+    if name in SAME_FOR_CATEGORIES and rows.dtype == "category":
+        rows = rows._like(_abi.dk_astype(rows._frame, _abi.DK_TEXT))
     if name in BUILDERS:
         made = BUILDERS[name](rows, args, kwargs)
     else:

@@ -32,16 +32,15 @@ class Texts(Cutting):
     Follows :attr:`pandas.Series.str`.
     """
 
-    __slots__ = ("_given", "_series")
+    __slots__ = ("_series",)
     _named = "Series.str"
 
     def __init__(self, series: Series) -> None:
-        self._given = series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
-        if isinstance(series.dtype, pd.CategoricalDtype) and has_string_categories(series):
-            series = series._like(_abi.dk_astype(series._frame, _abi.DK_TEXT))
-        if not holds_strings(series.dtype):
+        has_texts = holds_strings(series.dtype) or (
+            isinstance(series.dtype, pd.CategoricalDtype) and has_string_categories(series))
+        if not has_texts:
             raise AttributeError("Can only use .str accessor with string values!")
-        self._series = series
+        self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
 
     def __getattr__(self, name: str) -> Any:
         why = {"columns hold strings, not bytes: compute() and continue with pandas": "encode decode"}
@@ -101,10 +100,9 @@ class Texts(Cutting):
         -------
         DataFrame
         """
-        # For categories, pandas gives the nulls a column too.
-        words = self._given.drop_duplicates().compute().str.get_dummies(sep).columns
+        words = self._series.drop_duplicates().compute().str.get_dummies(sep).columns
         meta = pd.DataFrame({word: pd.Series(dtype="int64") for word in words})
-        return rowwise(Dummies(list(words)), self._given, sep, meta=meta)
+        return rowwise(Dummies(list(words)), self._series, sep, meta=meta)
 
     capitalize = row_method("Series.str", "capitalize")
     casefold = row_method("Series.str", "casefold")
