@@ -269,6 +269,17 @@ static void test_too_many_rows_are_counted_first(void **state)
     memory_close(memory);
 }
 
+static void test_rows_may_take_four_times_a_large_budget(void **state)
+{
+    (void)state;
+    const int64_t budget = INT64_C(1) << 50, most = 4 * budget / 16;
+    struct memory *memory = memory_new(NULL, 0);
+    assert_int_equal(memory_set_budget(memory, budget, true, "."), DK_OK);
+    assert_int_equal(joined_check_nrows(memory, most - 1, NULL), DK_OK);
+    assert_int_equal(joined_check_nrows(memory, most, NULL), DK_ENOMEM);
+    memory_close(memory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -276,6 +287,7 @@ int main(void)
         cmocka_unit_test(test_sorted_sides_give_all_rows_in_order),
         cmocka_unit_test(test_every_allocation_may_fail),
         cmocka_unit_test(test_too_many_rows_are_counted_first),
+        cmocka_unit_test(test_rows_may_take_four_times_a_large_budget),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

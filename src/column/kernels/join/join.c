@@ -5,14 +5,19 @@
 
 #include "base/memory_hard_budget.h"
 
-/* Most bytes that the numbers of joined rows may take. A budget that somebody has set, or a
- * worker's, decides only what spills, so the machine counts. */
+/* Most bytes that the numbers of joined rows may take. Where somebody has set a budget, data may be
+ * several times as large. A small budget, or a worker's, decides only what spills, so the machine
+ * counts. */
 static int64_t most_nbytes(const struct memory *memory)
 {
-    if (memory_has_hard_budget(memory) ||
-        atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed))
-        return (int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) / 2;
-    return atomic_load_explicit(&memory->budget, memory_order_relaxed);
+    int64_t budget = atomic_load_explicit(&memory->budget, memory_order_relaxed);
+    int64_t half_machine = (int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) / 2;
+    if (memory_has_hard_budget(memory))
+        return half_machine;
+    bool is_asked_for = atomic_load_explicit(&memory->is_asked_for, memory_order_relaxed);
+    if (!is_asked_for || budget >= INT64_MAX / 4)
+        return budget;
+    return 4 * budget > half_machine ? 4 * budget : half_machine;
 }
 
 static dk_status refuse_rows(int64_t nrows, dk_error *err)
