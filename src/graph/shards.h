@@ -63,13 +63,12 @@ dk_status bytes_within(struct memory *memory, dk_value whole, const char *data, 
 dk_status directory_new(struct memory *memory, const int64_t *totals, int64_t nbuckets,
                         const dk_value *items, size_t nitems, dk_value *out) DK_NODISCARD;
 
-/* The buckets [from, to) of `nmaps` outputs: `first_map` and every `step`-th after it. */
+/* The buckets [from, to) of `nmaps` outputs from `first_map` on. */
 struct shard_range {
     int64_t from;
     int64_t to;
     int64_t first_map;
     int64_t nmaps;
-    int64_t step;
 };
 
 /* What a worker offers the tasks that it runs. */

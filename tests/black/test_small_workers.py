@@ -145,7 +145,7 @@ def test_duplicated(client: Client, rows: dd.DataFrame, keep: Any) -> None:
 def test_outer_join_rereads(client: Client, rows: dd.DataFrame) -> None:
     wide = rows.assign(a=rows.x + 1, b=rows.y + 1, c=rows.k + 1)
     joined = wide.merge(wide, left_on="k", right_on="id", how="outer")
-    assert keys_of_run(client, joined.groupby(joined.rare_y.fillna(1)).last()).count("join-reread") == 2 * 2 * NFILES
+    assert keys_of_run(client, joined.groupby(joined.rare_y.fillna(1)).last()).count("join-reread") == 2 * NFILES
 
 
 def test_tasks_that_are_larger_than_a_worker(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:

@@ -73,16 +73,15 @@ def test_parts_are_validated_in_batches(client: Client, repeated: int | None) ->
     assert sum("-validate-" in str(task["key"]) for task in stream.data) == 2 * 258
 
 
-def test_hot_key_is_counted_in_batches(client: Client, tmp_path: pathlib.Path) -> None:
-    """The last batch has one partition, and the right side has no batches."""
-    left = link_files(tmp_path / "left", np.array([7] * 9 + [1]), 2049)
+def test_hot_key_in_partitions_without_samples(client: Client, tmp_path: pathlib.Path) -> None:
+    left = link_files(tmp_path / "left", np.array([7] * 9 + [1]), 4097)
     right = link_files(tmp_path / "right", np.array([7, 2]), 3)
     joined = left.merge(right, on="k", how="outer", npartitions=4)
     with get_task_stream(client) as stream:
         kept = joined.persist(scheduler=client)
         assert_same(kept.compute(scheduler=client), joined.compute(scheduler="threads"))
-    assert sum("reread-tally" in str(task["key"]) for task in stream.data) == 513 + 3
-    assert len(kept.partitions[1].compute(scheduler=client)) < 2049 * 9 * 3 / 2
+    assert sum("-facts" in str(task["key"]) for task in stream.data) == 2049 + 3
+    assert len(kept.partitions[1].compute(scheduler=client)) < 4097 * 9 * 3 / 2
 
 
 def link_csv(folder: pathlib.Path, keys: list[int], count: int) -> dd.DataFrame:
@@ -122,14 +121,10 @@ def test_join_of_computed_rows(client: Client, csv_tables: Tables, how: str) -> 
 
 
 @pytest.mark.parametrize("keys", [[7] * 9 + [1], [1, 3, 5]], ids=["hot key", "none"])
-def test_staged_partitions(client: Client, tmp_path: pathlib.Path, keys: list[int]) -> None:
-    """CSV is not reread. The last batch of counts has two partitions, and the right side is not staged."""
+def test_categories_of_many_partitions(client: Client, tmp_path: pathlib.Path, keys: list[int]) -> None:
     left = link_csv(tmp_path / "left", keys, 1025)
     right = link_files(tmp_path / "right", np.array([7, 2]), 3)
     joined = left.assign(c=left.k.astype("category")).merge(right, on="k", how="outer", npartitions=4)
-    with get_task_stream(client) as stream:
-        kept = joined.persist(scheduler=client)
-        assert_same(kept.compute(scheduler=client), joined.compute(scheduler="threads"))
-    assert sum("read-stage" in str(task["key"]) for task in stream.data) == 1025
-    assert sum("-tally" in str(task["key"]) for task in stream.data) == 342 + 3
+    kept = joined.persist(scheduler=client)
+    assert_same(kept.compute(scheduler=client), joined.compute(scheduler="threads"))
     assert_same(kept.partitions[1].compute(scheduler=client), joined.partitions[1].compute(scheduler="threads"))

@@ -45,10 +45,10 @@ struct join_parameters {
     struct join_output output;
     /* The most that a build side may take which is a stage (plan/stages.h); 0: it is none. */
     int64_t stage_nbytes;
-    /* The tasks of a partitioned join. Of a join by divisions or a sorted join, those that divide
+    /* The tasks of a join by hash. Of a join by divisions or a sorted join, those that divide
      * each partition; 0: it stays whole. */
     int32_t ntasks;
-    int32_t widths[2]; /* of a partitioned join: the estimated bytes of a left and a right row */
+    int32_t widths[2]; /* of a join by hash: the estimated bytes of a left and a right row */
 };
 
 struct sort_parameters {

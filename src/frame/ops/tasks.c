@@ -10,7 +10,7 @@
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/label_pieces.h"
 #include "frame/ops/index/number.h"
-#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/shuffle/restore_order.h"
 #include "frame/ops/join/shuffled_asof.h"
@@ -23,7 +23,6 @@
 #include "frame/ops/shuffle/reread.h"
 #include "frame/ops/shuffle/shard_store.h"
 #include "frame/ops/shuffle/shuffle_tasks.h"
-#include "frame/ops/shuffle/staging.h"
 #include "frame/ops/window/group_carry.h"
 #include "frame/ops/tables/spread.h"
 #include "frame/plan/stages.h"
@@ -50,16 +49,8 @@ static const struct {
     {"frame.piece_bounds", choose_piece_bounds},
     {"frame.nbytes", measure_value},
     {"frame.count_parts", count_partitions_by_size},
-    {"frame.hot", find_hot_keys},
-    {"frame.tally", tally_hot_keys},
-    {"frame.cells", cut_hot_keys},
     {"frame.split", split_partition},
     {"frame.reread", reread_partition},
-    {"frame.reread_batch", reread_batch},
-    {"frame.stage", stage_sampled_rows},
-    {"frame.staged_facts", list_staged_facts},
-    {"frame.staged_tallies", list_staged_tallies},
-    {"frame.staged_split", split_staged_rows},
     {"frame.bundle", bundle_splits},
     {"frame.resplit", split_again},
     {"frame.gather", gather_parts},
@@ -85,8 +76,6 @@ static const struct {
     {"frame.few", index_few},
     {"frame.meeting", keep_meeting},
     {"frame.once", check_once},
-    {"frame.gather_once", gather_and_check_once},
-    {"frame.all_once", check_all_once},
     {"frame.ascending", check_ascending},
     {"frame.asof", join_nearest},
     {"frame.ascending_ends", check_ascending_ends},
@@ -117,15 +106,20 @@ static const struct {
     {"frame.shard_groups", shard_groups},
     {"frame.finish_bucket", finish_bucket},
     {"frame.build_size", measure_build_side},
+    {"frame.join_bounds", choose_join_bounds},
     {"frame.shard_join", shard_join_side},
+    {"frame.count_buckets", count_join_buckets},
+    {"frame.assign_buckets", assign_join_buckets},
+    {"frame.route_join", route_join_side},
+    {"frame.join_share", join_share},
+    {"frame.sort_share", sort_share},
+    {"frame.check_shares", check_shares},
     {"frame.match_bounds", find_match_bounds},
     {"frame.probe_piece", take_probe_piece},
     {"frame.join_piece", join_probe_piece},
     {"frame.count_sorted", count_sorted_rows},
     {"frame.sorted_piece", join_sorted_piece},
-    {"frame.join_buckets", join_buckets},
     {"frame.return_bounds", choose_return_bounds},
-    {"frame.gather_and_join", gather_and_join},
     {"frame.shard_distinct", shard_distinct_rows},
     {"frame.distinct_bucket", reduce_distinct_bucket},
     {"frame.place_samples", place_samples},

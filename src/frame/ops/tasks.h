@@ -66,22 +66,8 @@ dk_status learn_facts(dk_task *task, const dk_value *args, size_t nargs, dk_valu
  * they are distinct, their ordinals */
 dk_status choose_bounds(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                         dk_error *err) DK_NODISCARD;
-/* Of a join, for keys that many rows have (hot_keys.c): its kind, the side whose rows come first,
- * how many partitions the left side has, and of how many parts there are to be bounds.
- *
- * frame.hot(kind, side, nleft, parts, facts, ...) -> a table of the keys that may be frequent */
-dk_status find_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                        dk_error *err) DK_NODISCARD;
-/* frame.tally(keys, table) -> a table of how many of its rows have each */
-dk_status tally_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                         dk_error *err) DK_NODISCARD;
-/* frame.cells(kind, side, nleft, parts, facts, ..., keys, tallies, ...) -> bounds for
- * frame.split(). Consecutive tallies may come as a list. */
-dk_status cut_hot_keys(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                       dk_error *err) DK_NODISCARD;
 /* frame.split(order, labels, partition, parts, width, bounds, table[, first]) -> its shares
- * (shares.h), each of `width` parts, or its map output. The bounds are a table of them, or a struct
- * hot_bounds. */
+ * (shares.h), each of `width` parts, or its map output. */
 dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err) DK_NODISCARD;
 /* frame.bundle(splits...) -> their list, which tasks take in place of all of them */
@@ -174,15 +160,6 @@ dk_status keep_meeting(dk_task *task, const dk_value *args, size_t nargs, dk_val
  * Errors: DK_EINVAL (a key is there twice). */
 dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                      dk_error *err) DK_NODISCARD;
-/* frame.gather_once(order, labels, part, directory, is_left[, count]) -> the same of what
- * frame.gather() gives for each of `count` parts from `part` on */
-dk_status gather_and_check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                                dk_error *err) DK_NODISCARD;
-/* frame.all_once(is_left, count, tallies, ..., checks, ...) -> true. The rows of a hot key may be
- * in several parts, whose checks do not see that.
- * Errors: DK_EINVAL (the `count` results of frame.tally() have a key twice). */
-dk_status check_all_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                         dk_error *err) DK_NODISCARD;
 /* frame.join(plan, table, index, ...) -> its rows, joined with those of the index; see
  * ops/join/join.h
  */
@@ -200,10 +177,6 @@ dk_status join_nearest(dk_task *task, const dk_value *args, size_t nargs, dk_val
 /* frame.join_sorted(plan, table, others, ...) -> the join of two tables that are sorted by key */
 dk_status join_sorted_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err) DK_NODISCARD;
-/* frame.gather_and_join(order, labels, part, plan, directory, directory of others, ...) -> the same
- * of what frame.gather() gives of both */
-dk_status gather_and_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                          dk_error *err) DK_NODISCARD;
 
 /* Of operators that leave few rows (thin.h): the tables are joined, and only the last task
  * drops the keys.

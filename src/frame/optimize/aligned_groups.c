@@ -2,6 +2,7 @@
  * sorted by key, so for them that is an outer join, which a cluster spreads. */
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/optimize/partitioning.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
@@ -78,7 +79,7 @@ static const struct rowset *replace_by_outer_join(struct dag *dag, struct dag_no
     const struct dk_expression *inputs[] = {side_of_join(dag, node, 0, places),
                                             side_of_join(dag, node, 1, places)};
     const struct regroup regroup = {
-        .operator= & exchange_join_operator,
+        .operator= & range_shuffle_join_operator,
         .inputs = inputs,
         .ninputs = 2,
         .nkeys = NKEYS,

@@ -3,6 +3,7 @@
 #include "frame/ops/distinct/distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/shuffle/restore_order.h"
 #include "frame/ops/join/shuffled_asof.h"
 #include "frame/ops/repartition/pieces.h"
@@ -41,8 +42,9 @@ static enum reliance reliance_of_join(const struct regroup *regroup, int32_t inp
     struct join join = join_of(regroup);
     if (join.has_ranges)
         return RELIES_ALWAYS;
-    return input == join.probe || regroup->operator== & exchange_join_operator ? RELIES_IF_FIXED
-                                                                               : RELIES_NEVER;
+    return input == join.probe || regroup->operator== & range_shuffle_join_operator
+               ? RELIES_IF_FIXED
+               : RELIES_NEVER;
 }
 
 static enum reliance reliance_of_barrier(const struct rowset *rows)

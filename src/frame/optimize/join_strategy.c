@@ -5,7 +5,7 @@
 
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/merge_asof.h"
-#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/shuffle/restore_order.h"
 #include "frame/ops/join/shuffled_asof.h"
 #include "frame/optimize/dictionaries.h"
@@ -161,7 +161,7 @@ static int32_t count_least_tasks(struct dag *dag, const struct regroup *regroup)
 static struct regroup partitioned_join_of(struct dag *dag, struct dag_node *node)
 {
     struct regroup regroup = rewrite_join(dag, node);
-    regroup.operator= & partitioned_join_operator;
+    regroup.operator= & hash_shuffle_join_operator;
     regroup.join.is_shuffled = true;
     regroup.join.ntasks = count_least_tasks(dag, node->rows->regroup);
     return regroup;
@@ -237,7 +237,7 @@ static const struct rowset *shuffle_join(struct dag *dag, struct dag_node *node,
     if (!is_by_hash) {
         for (int32_t side = 0; side < 2; side++)
             inputs[side] = repeat_keys(dag, inputs[side], regroup.nkeys);
-        regroup.operator= is_asof ? &shuffled_asof_operator : & exchange_join_operator;
+        regroup.operator= is_asof ? &shuffled_asof_operator : & range_shuffle_join_operator;
         regroup.nkeys *= 2;
     }
     regroup.inputs = inputs;

@@ -7,7 +7,7 @@
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/shuffle/restore_order.h"
 #include "frame/ops/repartition/even_partitions.h"
 #include "frame/ops/repartition/pieces.h"
@@ -24,13 +24,10 @@
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/statistics.h"
-#include "io/fs/fs.h"
 
 /* With enough memory, a shuffle has a task for each thread if each gets so many bytes. */
 #define PARALLEL_NBYTES 4e6
 #define TASKS_MAX       (BUCKETS_MAX / 2.0 / BUCKETS_PER_JOIN_TASK)
-
-#define MANY_PARTITIONS 2048
 
 #define STATE_NBYTES 24 /* of one aggregate of a group */
 #define PAIR_NBYTES  16 /* of one value of nunique or a quantile */
@@ -360,24 +357,6 @@ static bool is_worth_rereading(struct dag *dag, const struct regroup *regroup)
     return shape->worker_nbytes && nbytes > (double)shape->nworkers * (double)shape->worker_nbytes;
 }
 
-/* Thousands of small local partitions are read again sooner than the scheduler gets through the
- * two tasks that would keep each. */
-static bool has_many_small_partitions(struct dag *dag, const struct regroup *regroup)
-{
-    int64_t npartitions = 0;
-    for (int32_t i = 0; i < regroup->ninputs; i++) {
-        const struct rowset *scan = rowset_source(regroup->inputs[i]->rows);
-        if (!can_be_reread(scan))
-            continue;
-        double nbytes = estimate_rows(dag, scan) * used_width(dag, regroup->inputs[i]);
-        if (fs_is_url(scan->source->type->path(scan->source)) ||
-            !(nbytes <= PARALLEL_NBYTES * scan->npartitions))
-            return false;
-        npartitions += scan->npartitions;
-    }
-    return dag->target->is_cluster && npartitions >= MANY_PARTITIONS;
-}
-
 static void plan_rereading(struct dag *dag, struct dag_node *node)
 {
     int64_t *numbers;
@@ -399,7 +378,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
     }
     double nbytes = nbytes_of_input(dag, regroup, 0) + nbytes_of_input(dag, regroup, 1);
     double for_output = fmin(regroup->join.output.ntasks, TASKS_MAX);
-    if (regroup->operator== & partitioned_join_operator) {
+    if (regroup->operator== & hash_shuffle_join_operator) {
         plan->nbuckets = (int32_t)fmax(count_parallel_tasks(dag, nbytes, most),
                                        fmax(for_output, fmin(regroup->join.ntasks, TASKS_MAX)));
         plan->npartitions = plan->nbuckets;
@@ -415,7 +394,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         plan->npartitions = count;
         edit_replace(dag, node, replace_count, plan);
     }
-    if (is_worth_rereading(dag, regroup) || has_many_small_partitions(dag, regroup))
+    if (is_worth_rereading(dag, regroup))
         plan_rereading(dag, node);
 }
 

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "frame/ops/join/join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/shuffle/restore_order.h"
 #include "frame/ops/sort/adaptive_partitions.h"
@@ -165,7 +166,7 @@ static const struct rowset *replace_by_cutting_join(struct dag *dag, struct dag_
 /* Otherwise a shuffled join gets as many partitions as it needs. */
 static bool keeps_sorted_partitions(const struct rowset *joined, const struct partition_plan *plan)
 {
-    return joined->regroup->operator== & exchange_join_operator && plan->is_kept &&
+    return joined->regroup->operator== & range_shuffle_join_operator && plan->is_kept &&
         joined->npartitions> 1;
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "frame/ops/join/join.h"
-#include "frame/ops/join/partitioned_join.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/sort/top.h"
 #include "frame/plan/lower_top.h"
 #include "frame/plan/shuffle_graph.h"
@@ -39,7 +39,7 @@ static dk_status collect_input(struct lowering *lowering, const struct regroup *
     const struct dk_expression *frame = regroup->inputs[input];
     const struct col *const *keys = frame->columns;
     int32_t nkeys = regroup->nkeys;
-    if (regroup->operator== & join_operator || regroup->operator== & partitioned_join_operator) {
+    if (regroup->operator== & join_operator || regroup->operator== & hash_shuffle_join_operator) {
         /* They hash the parts of a key directly. */
         struct join join = join_of(regroup);
         keys = join.keys[input];
@@ -129,7 +129,7 @@ bool regroup_has_directories(const struct regroup_job *job)
     int64_t nmaps = 0;
     for (int32_t i = 0; i < job->regroup->ninputs; i++)
         nmaps = job->inputs[i].ntasks > nmaps ? job->inputs[i].ntasks : nmaps;
-    return job->regroup->operator== & partitioned_join_operator ||
+    return job->regroup->operator== & hash_shuffle_join_operator ||
         target_has_directory(&job->emission->lowering->target, nmaps * job->rows->npartitions);
 }
 

@@ -404,7 +404,7 @@ dk_status worker_fetch_shards(struct worker_node *node, dk_task *task, const dk_
                           .err = err};
     dk_status status = open_fetch(&fetch);
     for (size_t i = 0; i < fetch.count && status == DK_OK; i++) {
-        int64_t map = range->first_map + (int64_t)i * range->step;
+        int64_t map = range->first_map + (int64_t)i;
         fetch.wanted[i].key = location_at(locations, LOCATION_KEY, map);
         status = set_holder(&fetch, &fetch.wanted[i], location_at(locations, LOCATION_HOLDER, map));
     }

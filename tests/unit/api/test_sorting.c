@@ -107,20 +107,18 @@ static void test_tasks_check_their_arguments(void **state)
                                             "frame.bounds",
                                             "frame.count_parts",
                                             "frame.split",
-                                            "frame.hot",
-                                            "frame.tally",
+                                            "frame.join_bounds",
+                                            "frame.shard_join",
+                                            "frame.count_buckets",
+                                            "frame.assign_buckets",
+                                            "frame.route_join",
+                                            "frame.join_share",
+                                            "frame.sort_share",
+                                            "frame.check_shares",
                                             "frame.reread",
-                                            "frame.reread_batch",
-                                            "frame.stage",
-                                            "frame.staged_facts",
-                                            "frame.staged_tallies",
-                                            "frame.staged_split",
                                             "frame.store_shards",
                                             "frame.merge_directories",
                                             "shuffle.publish_directory",
-                                            "frame.cells",
-                                            "frame.gather_once",
-                                            "frame.all_once",
                                             "frame.resplit",
                                             "frame.gather",
                                             "frame.sort",
@@ -177,21 +175,25 @@ static void test_tasks_check_their_arguments(void **state)
                    (const dk_value[]){order, dk_value_int(0), dk_value_int(0), dk_value_int(2),
                                       dk_value_int(1), list, rows},
                    7);
-    /* A kind of join that there is not, more partitions on the left than there are, other facts. */
+    /* A kind of join that there is not, no tasks, no stride, more facts on the left than there are,
+     * other facts. */
     const int64_t wrong[][4] = {
-        {9, 0, 1, 2}, {0, 2, 1, 2}, {0, 0, 3, 2}, {0, 0, 1, 0}, {0, 0, 1, 2}};
+        {9, 2, 1, 1}, {0, 0, 1, 1}, {0, 2, 0, 1}, {0, 2, 1, 3}, {0, 2, 1, 1}};
+    const dk_value zero = dk_value_int(0), one = dk_value_int(1), no = dk_value_bool(false);
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
-        const dk_value join[] = {dk_value_int(wrong[i][0]),
-                                 dk_value_int(wrong[i][1]),
-                                 dk_value_int(wrong[i][2]),
-                                 dk_value_int(wrong[i][3]),
-                                 list,
-                                 rows,
-                                 rows};
-        assert_refused(dk, "frame.hot", join, 5);
-        assert_refused(dk, "frame.cells", join, 7);
+        const dk_value join[] = {dk_value_int(wrong[i][0]), dk_value_int(wrong[i][1]),
+                                 dk_value_int(wrong[i][2]), one,
+                                 dk_value_int(wrong[i][3]), list};
+        assert_refused(dk, "frame.join_bounds", join, 6);
     }
-    assert_refused(dk, "frame.tally", (const dk_value[]){order, rows}, 2);
+    /* No bounds, no directories, no counts, no assignment. */
+    assert_refused(dk, "frame.count_buckets", (const dk_value[]){order, rows}, 2);
+    assert_refused(dk, "frame.assign_buckets",
+                   (const dk_value[]){one, zero, one, one, one, no, no, one, list, list}, 10);
+    assert_refused(dk, "frame.assign_buckets",
+                   (const dk_value[]){one, zero, one, one, one, no, no, one, order, order}, 10);
+    assert_refused(dk, "frame.route_join",
+                   (const dk_value[]){rows, rows, zero, zero, one, one, zero, rows}, 8);
     assert_refused(dk, "frame.gather",
                    (const dk_value[]){order, dk_value_int(0), dk_value_int(0), list}, 4);
     dk_value_unref(order);

@@ -4,10 +4,9 @@
 #include "column/nullable.h"
 #include "frame/exec/join_build.h"
 #include "frame/ops/index/number.h"
-#include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
-#include "frame/ops/shuffle/exchange.h"
-#include "frame/plan/shuffle_graph.h"
+#include "frame/ops/join/shuffle_join.h"
+#include "frame/plan/emission.h"
 #include "graph/value.h"
 
 static bool is_right(enum join_how how)
@@ -47,7 +46,7 @@ bool join_may_spread(const struct rowset *rows)
 int32_t join_pieces_each(const struct regroup *regroup)
 {
     bool may_cut =
-        regroup->operator== & join_operator || regroup->operator== & exchange_join_operator;
+        regroup->operator== & join_operator || regroup->operator== & range_shuffle_join_operator;
     return may_cut && regroup->join.ntasks ? regroup->join.ntasks : 1;
 }
 
@@ -129,8 +128,7 @@ static dk_status push_tables(struct regroup_job *job, int32_t input)
 
 static dk_status push_nkeys(struct regroup_job *job)
 {
-    struct join join = join_of(job->regroup);
-    return regroup_push(job, dk_value_int(join.is_shuffled ? 1 : join.nkeys));
+    return regroup_push(job, dk_value_int(join_of(job->regroup).nkeys));
 }
 
 /* The arguments of the build's task before its tables. */
@@ -221,8 +219,7 @@ static dk_status add_index(struct regroup_job *job, int32_t ours, int32_t i, dk_
     return regroup_add(job, "build", i, JOIN_BUILD_TASK, index);
 }
 
-/* The numbers of probe_pieces.h. */
-static dk_status push_piece_sizes(struct regroup_job *job)
+dk_status join_push_piece_sizes(struct regroup_job *job)
 {
     DK_TRY(regroup_push(job, dk_value_int(join_pieces_each(job->regroup))));
     return regroup_push(job, dk_value_int(job->regroup->join.output.task_nrows));
@@ -235,7 +232,7 @@ static dk_status add_probe_pieces(struct regroup_job *job, dk_value plan, int32_
 {
     int64_t each = join_pieces_each(job->regroup);
     dk_task_id bounds = {0};
-    DK_TRY(push_piece_sizes(job));
+    DK_TRY(join_push_piece_sizes(job));
     DK_TRY(regroup_push_tasks(job, inputs, 2));
     DK_TRY(regroup_add(job, "bounds", i, "frame.match_bounds", &bounds));
     for (int64_t piece = 0, at = i * each; piece < each; piece++, at++) {
@@ -271,150 +268,6 @@ static dk_status add_joins(struct regroup_job *job, dk_value plan)
     return DK_OK;
 }
 
-/* ---- both sides in the order of their keys ---- */
-
-static enum join_kind kind_of(enum join_how how)
-{
-    static const enum join_kind kinds[HOW_COUNT] = {
-        [HOW_INNER] = JOIN_INNER,     [HOW_LEFT] = JOIN_KEEP,      [HOW_RIGHT] = JOIN_KEEP,
-        [HOW_OUTER] = JOIN_OUTER,     [HOW_LEFT_SEMI] = JOIN_SEMI, [HOW_LEFT_ANTI] = JOIN_ANTI,
-        [HOW_RIGHT_ANTI] = JOIN_ANTI,
-    };
-    return kinds[how];
-}
-
-/* How both sides are shuffled. */
-struct sorted_sides {
-    const char *order;
-    enum sorted_labels labels;
-    bool gathers;      /* `parts` are directories, from which their users fetch the rows */
-    dk_task_id *parts; /* of the left side, then of the right one */
-    struct hot_tallies tallies;
-};
-
-/* Of thousands of parts, a task checks several, one after the other: the scheduler has fewer tasks.
- */
-static int32_t parts_per_check(const struct regroup_job *job, const struct sorted_sides *sides)
-{
-    return sides->gathers && job->rows->npartitions >= 1024 ? 4 : 1;
-}
-
-static dk_status add_part_check(struct regroup_job *job, const struct sorted_sides *sides,
-                                int32_t side, int32_t part, dk_task_id *out)
-{
-    int64_t number = (int64_t)side * job->rows->npartitions + part;
-    const dk_value rows = dk_value_task(sides->parts[number]), is_left = dk_value_bool(side == 0);
-    DK_TRY(sides->gathers ? exchange_push_part(job, sides->order, sides->labels, part)
-                          : push_nkeys(job));
-    DK_TRY(regroup_push(job, sides->gathers ? rows : is_left));
-    DK_TRY(regroup_push(job, sides->gathers ? is_left : rows));
-    int32_t count = parts_per_check(job, sides), left = job->rows->npartitions - part;
-    if (count > 1)
-        DK_TRY(regroup_push(job, dk_value_int(count < left ? count : left)));
-    return regroup_add(job, "validate", number, sides->gathers ? "frame.gather_once" : "frame.once",
-                       out);
-}
-
-/* As add_checks(), but no task gets a whole side. Each part of the result waits for the checks of
- * all, so that head() is refused, too. */
-static dk_status add_checks_of_parts(struct regroup_job *job, const struct sorted_sides *sides,
-                                     dk_task_id checks[2], size_t *count)
-{
-    int32_t nparts = job->rows->npartitions;
-    dk_task_id *of_parts =
-        arena_alloc(&job->emission->lowering->arena, (size_t)nparts * sizeof(*of_parts));
-    if (!of_parts)
-        return DK_ENOMEM;
-    for (int32_t side = 0; side < 2; side++) {
-        if (!job->regroup->join.is_unique[side])
-            continue;
-        int32_t nchecks = 0;
-        for (int32_t i = 0; i < nparts; i += parts_per_check(job, sides))
-            DK_TRY(add_part_check(job, sides, side, i, &of_parts[nchecks++]));
-        DK_TRY(regroup_push(job, dk_value_bool(side == 0)));
-        DK_TRY(regroup_push(job, dk_value_int(sides->tallies.counts[side])));
-        DK_TRY(regroup_push_tasks(job, sides->tallies.tasks[side], sides->tallies.counts[side]));
-        DK_TRY(regroup_push_tasks(job, of_parts, nchecks));
-        DK_TRY(regroup_add(job, "validated", side, "frame.all_once", &checks[(*count)++]));
-    }
-    return DK_OK;
-}
-
-/* `inputs` are part `i` of ours and of theirs. */
-static dk_status add_sorted_pieces(struct regroup_job *job, dk_value plan, int32_t i,
-                                   const dk_task_id inputs[2], const dk_task_id *checks,
-                                   size_t nchecks)
-{
-    int64_t each = join_pieces_each(job->regroup);
-    dk_task_id total = {0};
-    DK_TRY(regroup_push(job, dk_value_ref(plan)));
-    DK_TRY(regroup_push_tasks(job, inputs, 2));
-    DK_TRY(regroup_add(job, "matches", i, "frame.count_sorted", &total));
-    for (int64_t piece = 0, at = i * each; piece < each; piece++, at++) {
-        DK_TRY(push_piece_sizes(job));
-        DK_TRY(regroup_push(job, dk_value_int(piece)));
-        DK_TRY(regroup_push(job, dk_value_task(total)));
-        DK_TRY(regroup_push(job, dk_value_ref(plan)));
-        DK_TRY(regroup_push_tasks(job, inputs, 2));
-        DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
-        DK_TRY(regroup_add(job, "join", at, "frame.sorted_piece", &job->out[at]));
-    }
-    return DK_OK;
-}
-
-static dk_status add_join_of_part(struct regroup_job *job, dk_value plan,
-                                  const struct sorted_sides *sides, int32_t i,
-                                  const dk_task_id *checks, size_t nchecks)
-{
-    int32_t nparts = job->rows->npartitions, ours = is_right(job->regroup->join.how) ? nparts : 0;
-    const dk_task_id inputs[] = {sides->parts[ours + i], sides->parts[nparts - ours + i]};
-    if (join_pieces_each(job->regroup) > 1)
-        return add_sorted_pieces(job, plan, i, inputs, checks, nchecks);
-    if (sides->gathers)
-        DK_TRY(exchange_push_part(job, sides->order, sides->labels, i));
-    DK_TRY(regroup_push(job, dk_value_ref(plan)));
-    DK_TRY(regroup_push_tasks(job, inputs, 2));
-    DK_TRY(regroup_push_tasks(job, checks, (int32_t)nchecks));
-    return regroup_add(job, "join", i,
-                       sides->gathers ? "frame.gather_and_join" : "frame.join_sorted",
-                       &job->out[i]);
-}
-
-static dk_status add_sorted_joins(struct regroup_job *job, dk_value plan)
-{
-    static const struct ordering by_key = {.nkeys = 1};
-    struct order_text order = order_text_of(&by_key);
-    enum join_labels labels = job->regroup->join.labels;
-    enum sorted_labels kept =
-        labels == LABELS_LEFT || labels == LABELS_RIGHT ? SORTED_LABELS : SORTED_NUMBERED;
-    bool is_cluster = job->emission->lowering->target.is_cluster;
-    /* Two tasks that gather a side each might run on different workers. But pieces share theirs. */
-    bool gathers =
-        is_cluster && regroup_has_directories(job) && join_pieces_each(job->regroup) == 1;
-    int32_t nparts = job->rows->npartitions;
-    enum join_how how = job->regroup->join.how;
-    dk_task_id bounds = {0}, checks[2] = {{0}};
-    dk_task_id *parts =
-        arena_alloc(&job->emission->lowering->arena, 2 * (size_t)nparts * sizeof(*parts));
-    size_t nchecks = 0;
-    if (!parts)
-        return DK_ENOMEM;
-    struct sorted_sides sides = {
-        .order = order.text, .labels = kept, .gathers = gathers, .parts = parts};
-    if (!is_cluster)
-        DK_TRY(add_checks(job, checks, &nchecks));
-    DK_TRY(hot_keys_choose(job, order.text, kind_of(how), is_right(how), &bounds, &sides.tallies));
-    for (int32_t side = 0; side < 2; side++)
-        DK_TRY(gathers ? exchange_split(job, side, order.text, kept, bounds, parts + side * nparts)
-                       : exchange_emit(job, side, order.text, kept, dk_value_task(bounds),
-                                       parts + side * nparts));
-    if (is_cluster)
-        DK_TRY(add_checks_of_parts(job, &sides, checks, &nchecks));
-    for (int32_t i = 0; i < nparts; i++)
-        DK_TRY(add_join_of_part(job, plan, &sides, i, checks, nchecks));
-    return DK_OK;
-}
-
 /* The only task of a pipelined join stands where its first partition would. */
 static dk_status add_build(struct regroup_job *job)
 {
@@ -427,7 +280,7 @@ static dk_status add_build(struct regroup_job *job)
 }
 
 /* Shuffles and divisions know only the partitions that the join was built with. */
-static dk_status add_partitions(struct regroup_job *job, dk_value plan)
+static dk_status add_partitions(struct regroup_job *job, join_adder *add, dk_value plan)
 {
     const struct rowset *rows = job->rows;
     struct rowset built = *rows;
@@ -437,26 +290,28 @@ static dk_status add_partitions(struct regroup_job *job, dk_value plan)
         built.table = job->regroup->table;
         job->rows = &built;
     }
-    dk_status status =
-        job->regroup->join.is_shuffled ? add_sorted_joins(job, plan) : add_joins(job, plan);
+    dk_status status = add(job, plan);
     job->rows = rows;
     return status;
 }
 
-static dk_status emit_join(struct regroup_job *job)
+dk_status join_emit(struct regroup_job *job, join_adder *add)
 {
     const struct join_parameters *join = &job->regroup->join;
     dk_value plan = dk_value_null();
-    if (join->is_pipelined)
-        return add_build(job);
     DK_TRY(join_plan(job, &plan));
-    dk_status status = add_partitions(job, plan);
+    dk_status status = add_partitions(job, add, plan);
     dk_value_unref(plan);
     DK_TRY(status);
     return join->labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
 }
 
-static void explain_join(const struct regroup *regroup, struct text *text)
+static dk_status emit_join(struct regroup_job *job)
+{
+    return job->regroup->join.is_pipelined ? add_build(job) : join_emit(job, add_joins);
+}
+
+void join_explain(const struct regroup *regroup, struct text *text)
 {
     static const char *const words[HOW_COUNT] = {
         [HOW_INNER] = "inner, the right side is broadcast",
@@ -497,18 +352,7 @@ const struct row_operator join_operator = {
     .name = "join",
     .task_name = "hash-join",
     .emit = emit_join,
-    .explain = explain_join,
-    .kind = OPERATOR_JOIN,
-    .numbers_rows = join_numbers_rows,
-    .token = join_token,
-};
-
-const struct row_operator exchange_join_operator = {
-    .name = "exchange-join",
-    .task_name = "shuffle-join",
-    .emit = emit_join,
-    .explain = explain_join,
-    .needs_all = true,
+    .explain = join_explain,
     .kind = OPERATOR_JOIN,
     .numbers_rows = join_numbers_rows,
     .token = join_token,

@@ -2,7 +2,7 @@
  *
  * Of a join that keeps the order of one side, that side is ours: its partitions stay as they are,
  * and each finds its rows in theirs, the whole other side, of which one task makes an index. The
- * rows of an outer join are sorted by their keys, so both sides go through the exchange. */
+ * rows of an outer join are sorted by their keys, so both sides are shuffled (shuffle_join.h). */
 #ifndef FRAME_OPS_JOIN_JOIN_H
 #define FRAME_OPS_JOIN_JOIN_H
 
@@ -63,12 +63,18 @@ int32_t join_pieces_each(const struct regroup *regroup);
  * Ownership: the caller's. */
 dk_status join_plan(const struct regroup_job *job, dk_value *out) DK_NODISCARD;
 
+/* Adds the tasks of all partitions that a join was built with, and of their pieces. */
+typedef dk_status join_adder(struct regroup_job *job, dk_value plan);
+/* The `emit` of a join, which also numbers its rows. */
+dk_status join_emit(struct regroup_job *job, join_adder *add) DK_NODISCARD;
+/* Adds the numbers of probe_pieces.h as arguments. */
+dk_status join_push_piece_sizes(struct regroup_job *job) DK_NODISCARD;
+
+void join_explain(const struct regroup *regroup, struct text *text);
 bool join_numbers_rows(const struct regroup *regroup);
 struct token join_token(const struct regroup *regroup);
 
 extern const struct row_operator join_operator;
-/* The same, through the exchange. */
-extern const struct row_operator exchange_join_operator;
 /* Gives one row with the runtime filter of its one key. (key_filter.c) */
 extern const struct row_operator key_filter_operator;
 

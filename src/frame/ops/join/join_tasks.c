@@ -4,7 +4,6 @@
 #include "column/kernels/join/join_asof.h"
 #include "column/parallel_tables.h"
 #include "frame/exec/join_build.h"
-#include "frame/ops/join/hot_keys.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/join/joined_table.h"
 #include "frame/ops/join/merge_asof.h"
@@ -123,42 +122,6 @@ dk_status check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value
     return DK_OK;
 }
 
-dk_status gather_and_check_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                                dk_error *err)
-{
-    enum { ORDER, LABELS, PART, DIRECTORY, IS_LEFT, COUNT };
-    if (nargs < COUNT || nargs > COUNT + 1 || !is_number(args[PART], INT32_MAX) ||
-        (nargs > COUNT && !is_number(args[COUNT], INT32_MAX)))
-        return task_wrong_arguments("frame.gather_once", err);
-    for (int64_t i = 0; i < (nargs > COUNT ? args[COUNT].as.integer : 1); i++) {
-        const dk_value gathered[] = {args[ORDER], args[LABELS],
-                                     dk_value_int(args[PART].as.integer + i), args[DIRECTORY]};
-        dk_value checked[] = {dk_value_int(1), args[IS_LEFT], dk_value_null()};
-        DK_TRY(gather_parts(task, gathered, 4, &checked[2], err));
-        dk_status status = check_once(task, checked, 3, result, err);
-        dk_value_unref(checked[2]);
-        DK_TRY(status);
-    }
-    *result = dk_value_bool(true);
-    return DK_OK;
-}
-
-dk_status check_all_once(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                         dk_error *err)
-{
-    enum { IS_LEFT, NTALLIES, TALLIES };
-    bool repeats = false;
-    if (nargs < TALLIES || args[IS_LEFT].kind != DK_KIND_BOOL ||
-        args[NTALLIES].kind != DK_KIND_INT || (uint64_t)args[NTALLIES].as.integer > nargs - TALLIES)
-        return task_wrong_arguments("frame.all_once", err);
-    DK_TRY(hot_keys_repeat(args + TALLIES, (size_t)args[NTALLIES].as.integer, &repeats,
-                           task->context->memory, err));
-    if (repeats)
-        return refuse_repeated_keys(args[IS_LEFT].as.boolean, err);
-    *result = dk_value_bool(true);
-    return DK_OK;
-}
-
 /* ---- joining ---- */
 
 static enum join_kind kind_of_plan(const struct plan *plan)
@@ -255,24 +218,6 @@ dk_status join_sorted_piece(dk_task *task, const dk_value *args, size_t nargs, d
                              kind_of_plan(&plan), first, nrows, &joined, err));
     dk_status status = joined_table(&plan, ours, theirs, &joined, result, err);
     joined_deinit(&joined);
-    return status;
-}
-
-dk_status gather_and_join(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                          dk_error *err)
-{
-    if (nargs < 6)
-        return task_wrong_arguments("frame.gather_and_join", err);
-    dk_value joined[] = {args[3], dk_value_null(), dk_value_null()};
-    dk_status status = DK_OK;
-    for (int i = 0; i < 2 && status == DK_OK; i++) {
-        const dk_value gathered[] = {args[0], args[1], args[2], args[4 + i]};
-        status = gather_parts(task, gathered, 4, &joined[1 + i], err);
-    }
-    if (status == DK_OK)
-        status = join_sorted_rows(task, joined, 3, result, err);
-    dk_value_unref(joined[1]);
-    dk_value_unref(joined[2]);
     return status;
 }
 

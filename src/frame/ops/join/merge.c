@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/date32.h"
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/expr/unset.h"
 
 /* ---- options ---- */
@@ -181,7 +182,7 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
     struct rowset wanted;
     enum join_labels labels = choose_labels(merge, options, &wanted);
     struct regroup regroup = {
-        .operator= exchanges ? &exchange_join_operator : & join_operator,
+        .operator= exchanges ? &range_shuffle_join_operator : & join_operator,
         .join = {.how = merge->how,
                  .labels = labels,
                  .is_unique = {once[0], once[1]},

@@ -77,29 +77,29 @@ dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nb
     return status;
 }
 
-static dk_status shard_rows(dk_table *table, const uint32_t *buckets, int64_t nbuckets,
-                            bool is_first, dk_value *out, dk_error *err)
+dk_status sort_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, int64_t *starts,
+                       dk_table **out, dk_error *err)
 {
-    size_t nbytes = ((size_t)nbuckets + 1) * sizeof(int64_t);
-    int64_t *starts = memory_alloc(table->memory, nbytes);
-    struct bucketed sorted = {.starts = starts};
-    dk_status status =
-        starts && sort_into_buckets(table, buckets, nbuckets, starts, &sorted.table) == DK_OK
-            ? shards_encode(&sorted, 1, nbuckets, is_first, out, err)
-            : error_nomem(err);
-    dk_table_unref(sorted.table);
-    memory_free(table->memory, starts, nbytes);
-    return status;
+    size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
+    uint32_t *buckets = memory_alloc_bulk(table->memory, nbytes);
+    dk_status status = buckets ? hash_decoded(table, nkeys, nbuckets, buckets) : DK_ENOMEM;
+    if (status == DK_OK)
+        status = sort_into_buckets(table, buckets, nbuckets, starts, out);
+    memory_free(table->memory, buckets, nbytes);
+    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, bool is_first,
                              dk_value *out, dk_error *err)
 {
-    size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
-    uint32_t *buckets = memory_alloc_bulk(table->memory, nbytes);
-    dk_status status = buckets && hash_decoded(table, nkeys, nbuckets, buckets) == DK_OK
-                           ? shard_rows(table, buckets, nbuckets, is_first, out, err)
-                           : error_nomem(err);
-    memory_free(table->memory, buckets, nbytes);
+    size_t nbytes = ((size_t)nbuckets + 1) * sizeof(int64_t);
+    int64_t *starts = memory_alloc(table->memory, nbytes);
+    struct bucketed sorted = {.starts = starts};
+    dk_status status = starts ? sort_by_hash(table, nkeys, nbuckets, starts, &sorted.table, err)
+                              : error_nomem(err);
+    if (status == DK_OK)
+        status = shards_encode(&sorted, 1, nbuckets, is_first, out, err);
+    dk_table_unref(sorted.table);
+    memory_free(table->memory, starts, nbytes);
     return status;
 }

@@ -21,9 +21,11 @@ void hash_buckets(const dk_table *table, int32_t nkeys, int64_t nbuckets, uint32
  * Errors: DK_ENOMEM. */
 dk_status sort_into_buckets(dk_table *table, const uint32_t *buckets, int64_t nbuckets,
                             int64_t *starts, dk_table **out) DK_NODISCARD;
+/* The same by hash_buckets(), which gets categories as their strings. */
+dk_status sort_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, int64_t *starts,
+                       dk_table **out, dk_error *err) DK_NODISCARD;
 
-/* The map output of one table by hash_buckets(), which gets categories as their strings.
- * Errors: DK_ENOMEM. */
+/* The map output of one table by sort_by_hash().   Errors: DK_ENOMEM. */
 dk_status shard_rows_by_hash(dk_table *table, int32_t nkeys, int64_t nbuckets, bool is_first,
                              dk_value *out, dk_error *err) DK_NODISCARD;
 

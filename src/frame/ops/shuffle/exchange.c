@@ -40,28 +40,39 @@ int64_t exchange_count_samples(const struct regroup_job *job, int32_t nkeys, int
     return (int64_t)fmax(FACTS_SAMPLE_MIN, fmin(count, FACTS_SAMPLE));
 }
 
+/* Of a partition among those of all inputs. */
+static int32_t position_of(const struct regroup_job *job, int32_t input, int32_t partition)
+{
+    for (int32_t i = 0; i < input; i++)
+        partition += job->inputs[i].ntasks;
+    return partition;
+}
+
+dk_status exchange_add_facts(struct regroup_job *job, const char *order, int64_t nsamples,
+                             int32_t input, int32_t partition, dk_task_id *out)
+{
+    int32_t number = position_of(job, input, partition);
+    DK_TRY(exchange_push_order(job, order));
+    DK_TRY(regroup_push(job, dk_value_int(number)));
+    DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[partition])));
+    if (nsamples != FACTS_SAMPLE)
+        DK_TRY(regroup_push(job, dk_value_int(nsamples)));
+    return add_partition_step(job, PARTITION_FACTS, (struct step_input){input, partition, false},
+                              number, out);
+}
+
 dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,
                          int32_t *count)
 {
-    int32_t room = 0;
-    for (int32_t input = 0; input < job->regroup->ninputs; input++)
-        room += job->inputs[input].ntasks;
+    int32_t room = position_of(job, job->regroup->ninputs, 0);
     int64_t nsamples = exchange_count_samples(job, (int32_t)strlen(order) - 1, room);
     *count = 0;
     *facts = arena_alloc(&job->emission->lowering->arena, (size_t)room * sizeof(dk_task_id));
     if (!*facts)
         return DK_ENOMEM;
-    for (int32_t input = 0; input < job->regroup->ninputs; input++) {
-        for (int32_t i = 0; i < job->inputs[input].ntasks; i++) {
-            DK_TRY(exchange_push_order(job, order));
-            DK_TRY(regroup_push(job, dk_value_int(*count)));
-            DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[i])));
-            if (nsamples != FACTS_SAMPLE)
-                DK_TRY(regroup_push(job, dk_value_int(nsamples)));
-            DK_TRY(add_partition_step(job, PARTITION_FACTS, input, i, *count, &(*facts)[*count]));
-            (*count)++;
-        }
-    }
+    for (int32_t input = 0; input < job->regroup->ninputs; input++)
+        for (int32_t i = 0; i < job->inputs[input].ntasks; i++)
+            DK_TRY(exchange_add_facts(job, order, nsamples, input, i, &(*facts)[(*count)++]));
     return DK_OK;
 }
 
@@ -193,10 +204,6 @@ static dk_status move_shards(const struct moving *moving, const dk_task_id *spli
     struct shuffle_graph shuffle;
     DK_TRY(regroup_shuffle(job, moving->input, splits, nsplits, job->rows->npartitions, &shuffle));
     for (int32_t part = 0; part < job->rows->npartitions; part++) {
-        if (!end) {
-            out[part] = shuffle.barrier;
-            continue;
-        }
         DK_TRY(end->push(job, end->self, part));
         DK_TRY(regroup_push(job, dk_value_int(part)));
         DK_TRY(shuffle_graph_push(&shuffle, part, &job->args));
@@ -211,7 +218,7 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
 {
     int32_t nsplits = job->inputs[input].ntasks;
     struct moving moving = {.job = job, .input = input, .width = width, .end = end};
-    if (width == WIDTH_OF_SHARDS || !end) /* only shards can wait for their readers */
+    if (width == WIDTH_OF_SHARDS)
         return move_shards(&moving, splits, nsplits, out);
     if (width > 1)
         return move_in_two_steps(&moving, splits, nsplits, out);
@@ -225,7 +232,7 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
 struct sorting {
     const char *order;
     enum sorted_labels labels;
-    const char *gather; /* the function that makes a part; NULL: its users fetch the shards */
+    const char *gather; /* the function that makes a part */
 };
 
 static dk_status push_sorting(struct regroup_job *job, const void *self, int32_t part)
@@ -239,9 +246,8 @@ static dk_status push_sorting(struct regroup_job *job, const void *self, int32_t
 static dk_status add_split(struct regroup_job *job, int32_t input, const struct sorting *sorting,
                            dk_value bounds, int32_t width, int32_t partition, dk_task_id *out)
 {
-    int32_t number = partition;
-    for (int32_t i = 0; i < input; i++)
-        number += job->inputs[i].ntasks;
+    int32_t number = position_of(job, input, partition);
+    const struct step_input taken = {input, partition, job->inputs[input].is_read_once};
     DK_TRY(push_sorting(job, sorting, partition));
     DK_TRY(regroup_push(job, dk_value_int(number)));
     DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions)));
@@ -250,8 +256,7 @@ static dk_status add_split(struct regroup_job *job, int32_t input, const struct 
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[input].tasks[partition])));
     if (width == WIDTH_OF_SHARDS)
         DK_TRY(regroup_push(job, dk_value_int(number - partition)));
-    return add_partition_step(job, PARTITION_SPLIT, input, partition, number_of(input, partition),
-                              out);
+    return add_partition_step(job, PARTITION_SPLIT, taken, number_of(input, partition), out);
 }
 
 static dk_status add_exchange(struct regroup_job *job, int32_t input, const struct sorting *sorting,
@@ -265,7 +270,7 @@ static dk_status add_exchange(struct regroup_job *job, int32_t input, const stru
     for (int32_t i = 0; i < nsplits; i++)
         DK_TRY(add_split(job, input, sorting, bounds, width, i, &splits[i]));
     const struct exchange_end end = {"gather", sorting->gather, push_sorting, sorting};
-    return exchange_move(job, input, splits, width, sorting->gather ? &end : NULL, out);
+    return exchange_move(job, input, splits, width, &end, out);
 }
 
 dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *order,
@@ -288,18 +293,12 @@ dk_status exchange_emit_numbered(struct regroup_job *job, const char *order, dk_
     return status == DK_OK && !counts_shards ? number_partitions(job, job->out) : status;
 }
 
-dk_status exchange_split(struct regroup_job *job, int32_t input, const char *order,
-                         enum sorted_labels labels, dk_task_id bounds, dk_task_id *out)
+dk_status exchange_move_sorted(struct regroup_job *job, int32_t input, const dk_task_id *splits,
+                               const char *order, enum sorted_labels labels, dk_task_id *out)
 {
-    return add_exchange(job, input, &(struct sorting){order, labels, NULL}, dk_value_task(bounds),
-                        out);
-}
-
-dk_status exchange_push_part(struct regroup_job *job, const char *order, enum sorted_labels labels,
-                             int32_t part)
-{
-    DK_TRY(push_sorting(job, &(struct sorting){order, labels, NULL}, part));
-    return regroup_push(job, dk_value_int(part));
+    const struct sorting sorting = {order, labels, "frame.gather"};
+    const struct exchange_end end = {"gather", sorting.gather, push_sorting, &sorting};
+    return exchange_move(job, input, splits, exchange_width(job, input), &end, out);
 }
 
 dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,

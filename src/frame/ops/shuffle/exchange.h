@@ -30,14 +30,10 @@ dk_status exchange_emit(struct regroup_job *job, int32_t input, const char *orde
 /* The same of the first input, as the job's result, whose index counts the rows of all parts. */
 dk_status exchange_emit_numbered(struct regroup_job *job, const char *order,
                                  dk_value bounds) DK_NODISCARD;
-/* As exchange_emit() for a cluster whose shuffles have barriers, without the tasks that gather:
- * out[i] gives the directory in which frame.gather() finds part i. */
-dk_status exchange_split(struct regroup_job *job, int32_t input, const char *order,
-                         enum sorted_labels labels, dk_task_id bounds,
-                         dk_task_id *out) DK_NODISCARD;
-/* Adds the arguments of frame.gather() in front of that directory. */
-dk_status exchange_push_part(struct regroup_job *job, const char *order, enum sorted_labels labels,
-                             int32_t part) DK_NODISCARD;
+/* The rest of exchange_emit(), after the tasks that split the partitions. */
+dk_status exchange_move_sorted(struct regroup_job *job, int32_t input, const dk_task_id *splits,
+                               const char *order, enum sorted_labels labels,
+                               dk_task_id *out) DK_NODISCARD;
 /* Adds tasks that learn the facts of each partition of all inputs, and one that chooses bounds from
  * them. `nparts` is an integer or a task. `distinct`: rows with equal keys are in one part. */
 dk_status exchange_choose(struct regroup_job *job, const char *order, dk_value nparts,
@@ -46,6 +42,9 @@ dk_status exchange_choose(struct regroup_job *job, const char *order, dk_value n
  * Ownership: `*facts` are the emission's. */
 dk_status exchange_learn(struct regroup_job *job, const char *order, dk_task_id **facts,
                          int32_t *count) DK_NODISCARD;
+/* Adds one of them. */
+dk_status exchange_add_facts(struct regroup_job *job, const char *order, int64_t nsamples,
+                             int32_t input, int32_t partition, dk_task_id *out) DK_NODISCARD;
 /* Adds a task that sorts a partition by its keys. */
 dk_status exchange_sort(struct regroup_job *job, const char *order, enum sorted_labels labels,
                         int32_t partition, dk_task_id *out) DK_NODISCARD;
@@ -71,6 +70,28 @@ dk_status exchange_move(struct regroup_job *job, int32_t input, const dk_task_id
                         int32_t width, const struct exchange_end *end,
                         dk_task_id *out) DK_NODISCARD;
 
+/* How one partition is split. */
+struct exchange_split {
+    struct ordering ordering;
+    struct bounds bounds;
+    int64_t ordinal; /* of its first row */
+    enum sorted_labels labels;
+    int64_t nparts;
+    int64_t width;
+    bool is_first; /* of its input */
+    /* Takes the place of split_rows(), and may list a row in several parts or in none; or NULL. */
+    dk_status (*list_rows)(const struct exchange_split *split, const dk_table *table,
+                           int64_t *starts, struct column **rows, dk_error *err);
+};
+
+/* What frame.split() gives.   Errors: DK_ENOMEM. */
+dk_status exchange_split_table(const struct exchange_split *split, dk_table *table,
+                               dk_value *result, dk_error *err) DK_NODISCARD;
+/* What frame.gather() gives of the tables that shuffle_read() has appended, with their index if
+ * they have one. */
+dk_status exchange_sort_shards(const dk_task *task, const struct ordering *ordering,
+                               const struct vector *tables, dk_table **out,
+                               dk_error *err) DK_NODISCARD;
 /* The rows of a part, from `count` such lists or from the shards of a shuffle.
  * Errors: DK_ETYPE (they are others), those of table_concat(). */
 dk_status exchange_join(dk_task *task, const dk_value *splits, size_t count, int64_t part,

@@ -28,3 +28,19 @@ bool has_keys(dk_value value, const struct ordering *ordering)
 {
     return value.kind == DK_KIND_TABLE && value.as.table->ncolumns >= ordering->nkeys;
 }
+
+/* Those without a column of ordinals are behind rows that are equal to them. */
+bool read_bounds(dk_value value, const struct ordering *ordering, dk_value rows, struct bounds *out)
+{
+    if (!has_keys(value, ordering) || !has_keys(rows, ordering))
+        return false;
+    const dk_table *table = value.as.table;
+    *out = (struct bounds){.count = table->nrows, .keys = table->columns};
+    for (int32_t i = 0; i < ordering->nkeys; i++)
+        if (table->columns[i]->view.type != rows.as.table->columns[i]->view.type)
+            return false;
+    if (table->ncolumns == ordering->nkeys)
+        return true;
+    out->ordinals = table->columns[ordering->nkeys]->view.data;
+    return table->columns[ordering->nkeys]->view.type == DK_INT64;
+}

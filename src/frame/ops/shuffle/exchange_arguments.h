@@ -11,10 +11,18 @@ bool read_order(dk_value value, struct ordering *out);
 bool read_sorted_labels(dk_value value, enum sorted_labels *out);
 /* A table that begins with the keys. */
 bool has_keys(dk_value value, const struct ordering *ordering);
+/* Borrows from a table of bounds that fit the keys of the table `rows`. */
+bool read_bounds(dk_value value, const struct ordering *ordering, dk_value rows,
+                 struct bounds *out);
 
 static inline bool is_number(dk_value value, int64_t below)
 {
     return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer < below;
+}
+
+static inline bool is_positive(dk_value value)
+{
+    return is_number(value, INT32_MAX) && value.as.integer;
 }
 
 /* One that fits the ordinals of rows. */

@@ -3,7 +3,6 @@
 #include "column/vec.h"
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
-#include "frame/ops/join/hot_keys.h"
 #include "frame/ops/shuffle/shares.h"
 #include "frame/ops/shuffle/shuffle_input.h"
 #include "frame/ops/tasks.h"
@@ -12,22 +11,6 @@
 #include "graph/value.h"
 
 /* ---- frame.split() ---- */
-
-/* Those without a column of ordinals are behind rows that are equal to them. */
-static bool read_bounds(const dk_table *table, const struct ordering *ordering, int64_t nparts,
-                        const dk_table *keys, struct bounds *out)
-{
-    *out = (struct bounds){.count = table->nrows, .keys = table->columns};
-    if (table->ncolumns < ordering->nkeys || table->nrows >= nparts)
-        return false;
-    for (int32_t i = 0; i < ordering->nkeys; i++)
-        if (table->columns[i]->view.type != keys->columns[i]->view.type)
-            return false;
-    if (table->ncolumns == ordering->nkeys)
-        return true;
-    out->ordinals = table->columns[ordering->nkeys]->view.data;
-    return table->columns[ordering->nkeys]->view.type == DK_INT64;
-}
 
 /* Where rows may go to disk or travel, they are copied part after part, as they are going to be
  * read. Otherwise it is enough that the task of each part copies them: they stay. */
@@ -46,24 +29,24 @@ static dk_status give_shares(const struct shares *shares, bool stay, dk_value *r
     return status;
 }
 
-/* The starts of all parts, also of those behind the last bound, which are empty. */
-static dk_status split_into(const struct ordering *ordering, const struct bounds *bounds,
-                            const struct hot_bounds *hot, int64_t partition, int64_t nparts,
-                            struct shares *shares, dk_error *err)
+/* The parts behind the last bound are empty. */
+static dk_status list_by_bounds(const struct exchange_split *split, const dk_table *table,
+                                int64_t *starts, struct column **rows, dk_error *err)
+{
+    for (int64_t i = split->bounds.count + 2; i <= split->nparts; i++)
+        starts[i] = table->nrows;
+    return split_rows(&split->ordering, table, &split->bounds, split->ordinal, starts, rows, err);
+}
+
+static dk_status split_into(const struct exchange_split *split, struct shares *shares,
+                            dk_error *err)
 {
     struct vec starts;
-    const dk_table *table = shares->table;
-    vec_init(&starts, table->memory, DK_INT64);
-    dk_status status = vec_reset(&starts, nparts + 1) == DK_OK ? DK_OK : error_nomem(err);
-    if (status == DK_OK) {
-        int64_t *at = starts.data;
-        status = split_rows(ordering, table, bounds, ORDINAL(partition, 0), at, &shares->rows, err);
-        for (int64_t i = bounds->count + 2; i <= nparts; i++)
-            at[i] = table->nrows;
-        if (status == DK_OK && hot->hot)
-            status = hot_bounds_spread(hot, partition, table->columns[0], nparts, at, &shares->rows,
-                                       err);
-    }
+    vec_init(&starts, shares->table->memory, DK_INT64);
+    dk_status status = vec_reset(&starts, split->nparts + 1) == DK_OK ? DK_OK : error_nomem(err);
+    if (status == DK_OK)
+        status = (split->list_rows ? split->list_rows : list_by_bounds)(
+            split, shares->table, starts.data, &shares->rows, err);
     if (status == DK_OK && vec_freeze(&starts, &shares->starts) != DK_OK)
         status = error_nomem(err);
     vec_deinit(&starts);
@@ -114,6 +97,24 @@ static void drop_shares(struct shares *shares)
     column_unref(shares->parts);
 }
 
+dk_status exchange_split_table(const struct exchange_split *split, dk_table *table,
+                               dk_value *result, dk_error *err)
+{
+    struct shares shares = {.are_shards = split->width == WIDTH_OF_SHARDS,
+                            .is_first = split->is_first};
+    bool stay = !shares.are_shards && memory_is_plenty(table->memory);
+    if (label_shares(table, split->labels, stay && split->width == 1, &shares) != DK_OK)
+        return error_nomem(err);
+    dk_status status = split_into(split, &shares, err);
+    if (status == DK_OK && split->width > 1 &&
+        shares_widen(&shares, split->nparts, split->width) != DK_OK)
+        status = error_nomem(err);
+    if (status == DK_OK)
+        status = give_shares(&shares, stay, result, err);
+    drop_shares(&shares);
+    return status;
+}
+
 enum {
     SPLIT_ORDER,
     SPLIT_LABELS,
@@ -129,38 +130,23 @@ enum {
 dk_status split_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                           dk_error *err)
 {
-    struct ordering ordering;
-    enum sorted_labels labels;
-    struct bounds bounds;
-    struct hot_bounds hot;
-    struct shares shares = {.table = NULL};
+    struct exchange_split split = {.list_rows = NULL};
     (void)task;
     if (nargs < SPLIT_FIRST ||
         nargs != (args[SPLIT_WIDTH].as.integer == WIDTH_OF_SHARDS ? SPLIT_NARGS : SPLIT_FIRST) ||
-        !read_order(args[SPLIT_ORDER], &ordering) ||
-        !read_sorted_labels(args[SPLIT_LABELS], &labels) ||
-        !is_number(args[SPLIT_PARTITION], INT32_MAX) || !is_number(args[SPLIT_PARTS], INT32_MAX) ||
-        !is_number(args[SPLIT_WIDTH], INT32_MAX) || !hot_bounds_read(args[SPLIT_BOUNDS], &hot) ||
-        !has_keys(args[SPLIT_TABLE], &ordering) ||
-        !read_bounds(hot.bounds, &ordering, args[SPLIT_PARTS].as.integer,
-                     args[SPLIT_TABLE].as.table, &bounds))
+        !read_order(args[SPLIT_ORDER], &split.ordering) ||
+        !read_sorted_labels(args[SPLIT_LABELS], &split.labels) ||
+        !is_partition_number(args[SPLIT_PARTITION]) || !is_number(args[SPLIT_PARTS], INT32_MAX) ||
+        !is_number(args[SPLIT_WIDTH], INT32_MAX) ||
+        !read_bounds(args[SPLIT_BOUNDS], &split.ordering, args[SPLIT_TABLE], &split.bounds) ||
+        split.bounds.count >= args[SPLIT_PARTS].as.integer)
         return task_wrong_arguments("frame.split", err);
-    int64_t nparts = args[SPLIT_PARTS].as.integer, width = args[SPLIT_WIDTH].as.integer;
-    dk_table *table = args[SPLIT_TABLE].as.table;
-    bool stay = width != WIDTH_OF_SHARDS && memory_is_plenty(table->memory);
-    shares.are_shards = width == WIDTH_OF_SHARDS;
-    shares.is_first =
-        shares.are_shards && args[SPLIT_PARTITION].as.integer == args[SPLIT_FIRST].as.integer;
-    if (label_shares(table, labels, stay && width == 1, &shares) != DK_OK)
-        return error_nomem(err);
-    dk_status status = split_into(&ordering, &bounds, &hot, args[SPLIT_PARTITION].as.integer,
-                                  nparts, &shares, err);
-    if (status == DK_OK && width > 1)
-        status = shares_widen(&shares, nparts, width) == DK_OK ? DK_OK : error_nomem(err);
-    if (status == DK_OK)
-        status = give_shares(&shares, stay, result, err);
-    drop_shares(&shares);
-    return status;
+    split.ordinal = ORDINAL(args[SPLIT_PARTITION].as.integer, 0);
+    split.nparts = args[SPLIT_PARTS].as.integer;
+    split.width = args[SPLIT_WIDTH].as.integer;
+    split.is_first =
+        nargs == SPLIT_NARGS && args[SPLIT_PARTITION].as.integer == args[SPLIT_FIRST].as.integer;
+    return exchange_split_table(&split, args[SPLIT_TABLE].as.table, result, err);
 }
 
 /* ---- the shares of many ---- */
@@ -286,6 +272,19 @@ static dk_status sort_shares(struct memory *memory, const struct share *shares, 
     if (status == DK_OK)
         *out = dk_value_table(sorted);
     return status;
+}
+
+dk_status exchange_sort_shards(const dk_task *task, const struct ordering *ordering,
+                               const struct vector *tables, dk_table **out, dk_error *err)
+{
+    const dk_value *shards = tables->data;
+    const struct wanted_order wanted = {
+        *ordering, shards->as.table->index ? SORTED_LABELS : SORTED_NUMBERED, task};
+    dk_value sorted = dk_value_null();
+    DK_TRY(use_values(tables->memory, shards, tables->count, 0, false, sort_shares, &wanted,
+                      &sorted, err));
+    *out = sorted.as.table;
+    return DK_OK;
 }
 
 dk_status gather_parts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

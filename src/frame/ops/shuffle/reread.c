@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
-#include "frame/ops/shuffle/staging.h"
 #include "frame/ops/sort/sort.h"
 #include "frame/ops/tasks.h"
 #include "frame/plan/emission.h"
@@ -18,9 +18,10 @@ static const struct {
     dk_function call;
 } steps[PARTITION_NSTEPS] = {
     [PARTITION_FACTS] = {"facts", "facts", "frame.facts", learn_facts},
-    [PARTITION_TALLY] = {"tally", "reread-tally", "frame.tally", tally_hot_keys},
     [PARTITION_SPLIT] = {"split", "reread-split", "frame.split", split_partition},
-    [PARTITION_STAGE] = {"stage", "read-stage", "frame.stage", stage_sampled_rows},
+    [PARTITION_COUNT] = {"tally", "reread-tally", "frame.count_buckets", count_join_buckets},
+    [PARTITION_ROUTE] = {"split", "reread-split", "frame.route_join", route_join_side},
+    [PARTITION_SHARD] = {"map", "reread-map", "frame.shard_join", shard_join_side},
 };
 
 /* The last arguments of frame.reread(). */
@@ -43,11 +44,6 @@ static bool rereads(const struct regroup *regroup)
            strcmp(regroup->text, JOIN_REREADS) == 0;
 }
 
-bool input_is_reread(const struct regroup_job *job, int32_t input)
-{
-    return rereads(job->regroup) && can_be_reread(job->regroup->inputs[input]->rows);
-}
-
 /* `table` is frame.concat(sink, pass). */
 static const struct task *pass_of(const dk_graph *graph, dk_task_id table)
 {
@@ -62,15 +58,14 @@ static bool is_only_sink(const dk_graph *graph, dk_task_id table)
     return program->sinks.count == 1;
 }
 
-/* Replaces `table` by the arguments of its pass. Those of the step begin at `start`. */
-static dk_status inline_pass(struct regroup_job *job, enum partition_step step, size_t start,
-                             dk_task_id table)
+/* Replaces `table` by the arguments of its pass. */
+static dk_status inline_pass(struct regroup_job *job, enum partition_step step, dk_task_id table)
 {
     const dk_graph *graph = job->emission->graph;
     const dk_value *taken = graph_args(graph, graph_task(graph, table.id));
     const struct task *pass = pass_of(graph, table);
-    dk_value *args = (dk_value *)job->args.data + start;
-    int64_t nargs = (int64_t)(job->args.count - start), position = 0;
+    dk_value *args = job->args.data;
+    int64_t nargs = (int64_t)job->args.count, position = 0;
     while (args[position].kind != DK_KIND_TASK || args[position].as.task != table.id)
         position++;
     args[position] = dk_value_null();
@@ -82,37 +77,17 @@ static dk_status inline_pass(struct regroup_job *job, enum partition_step step, 
     return regroup_push(job, taken[0]);
 }
 
-dk_status add_partition_step(struct regroup_job *job, enum partition_step step, int32_t input,
-                             int32_t partition, int64_t number, dk_task_id *out)
+dk_status add_partition_step(struct regroup_job *job, enum partition_step step,
+                             struct step_input taken, int64_t number, dk_task_id *out)
 {
-    dk_task_id table = job->inputs[input].tasks[partition];
-    bool runs_pass = input_is_reread(job, input);
-    if (input_is_staged(job, input)) {
-        if (step == PARTITION_SPLIT)
-            return regroup_add(job, steps[step].name, number, "frame.staged_split", out);
-        step = PARTITION_STAGE;
-        runs_pass = is_only_sink(job->emission->graph, table);
-    }
+    dk_task_id table = job->inputs[taken.input].tasks[taken.partition];
+    bool runs_pass =
+        rereads(job->regroup) && can_be_reread(job->regroup->inputs[taken.input]->rows);
     const char *name = runs_pass ? steps[step].rereading_name : steps[step].name;
-    runs_pass |= job->inputs[input].is_read_once && is_only_sink(job->emission->graph, table);
+    runs_pass |= taken.is_read_once && is_only_sink(job->emission->graph, table);
     if (runs_pass)
-        DK_TRY(inline_pass(job, step, 0, table));
+        DK_TRY(inline_pass(job, step, table));
     return regroup_add(job, name, number, runs_pass ? "frame.reread" : steps[step].function, out);
-}
-
-dk_status add_step_of_batch(struct regroup_job *job, enum partition_step step, dk_task_id first,
-                            const dk_task_id *tables, int32_t count, int64_t number,
-                            dk_task_id *out)
-{
-    for (int32_t i = 0; i < count; i++) {
-        DK_TRY(regroup_push(job, dk_value_null()));
-        size_t start = job->args.count;
-        DK_TRY(regroup_push(job, dk_value_task(first)));
-        DK_TRY(regroup_push(job, dk_value_task(tables[i])));
-        DK_TRY(inline_pass(job, step, start, tables[i]));
-        ((dk_value *)job->args.data)[start - 1] = dk_value_int((int64_t)(job->args.count - start));
-    }
-    return regroup_add(job, steps[step].rereading_name, number, "frame.reread_batch", out);
 }
 
 /* ---- frame.reread() ---- */
@@ -120,7 +95,8 @@ dk_status add_step_of_batch(struct regroup_job *job, enum partition_step step, d
 /* Most joins have no frequent key to count. */
 static bool needs_rows(enum partition_step step, dk_value first)
 {
-    return step != PARTITION_TALLY || first.kind != DK_KIND_TABLE || first.as.table->nrows;
+    struct bounds bounds;
+    return step != PARTITION_COUNT || (join_bounds_read(first, &bounds) && bounds.ordinals);
 }
 
 dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
@@ -144,29 +120,5 @@ dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk
     given[last[REREAD_POSITION].as.integer] = item_of_pass(taken);
     dk_status status = steps[step].call(&inner, given, count, result, err);
     dk_value_unref(taken[1]);
-    return status;
-}
-
-dk_status reread_batch(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
-                       dk_error *err)
-{
-    dk_value items[REREAD_BATCH_MAX];
-    size_t count = 0, at = 0;
-    dk_status status = DK_OK;
-    do {
-        if (count == REREAD_BATCH_MAX || !nargs || !is_number(args[at], (int64_t)(nargs - at))) {
-            status = task_wrong_arguments("frame.reread_batch", err);
-            break;
-        }
-        size_t length = (size_t)args[at].as.integer;
-        status = reread_partition(task, args + at + 1, length, &items[count], err);
-        count += status == DK_OK;
-        at += 1 + length;
-    } while (status == DK_OK && at < nargs);
-    if (status == DK_OK)
-        return value_list(task->context->memory, items, count, result) == DK_OK ? DK_OK
-                                                                                : error_nomem(err);
-    for (size_t i = 0; i < count; i++)
-        dk_value_unref(items[i]);
     return status;
 }

@@ -240,9 +240,11 @@ static void write_shards(const struct layout *layout, const struct bucketed *tab
     }
 }
 
-dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
-                        bool is_first, dk_value *out, dk_error *err)
+dk_status shards_encode_with(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
+                             bool is_first, dk_value last, dk_value *out, dk_error *err)
 {
+    size_t last_nbytes = 0;
+    const char *last_data = last.kind == DK_KIND_BYTES ? dk_value_data(last, &last_nbytes) : NULL;
     struct memory *memory = tables->table->memory;
     struct layout layout = {.header = {.mark = SHARD_HEADER_MARK}};
     struct map_output_writer writer;
@@ -258,10 +260,15 @@ dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t n
         rows ? describe_shards(&layout, tables, ntables, nbuckets, keeps_empty, rows) : DK_ENOMEM;
     size_t headers_nbytes = layout.header.ntables ? layout.nshards * sizeof(layout.header) : 0;
     if (status == DK_OK)
-        status =
-            map_output_new(memory, 0, nbuckets, headers_nbytes + measure(&layout), &writer, out);
+        status = map_output_new(memory, 0, nbuckets + (last_data != NULL),
+                                headers_nbytes + measure(&layout) + last_nbytes, &writer, out);
     if (status == DK_OK)
         write_shards(&layout, tables, ntables, nbuckets, &writer);
+    if (status == DK_OK && last_data) {
+        memcpy(writer.at, last_data, last_nbytes);
+        writer.at += last_nbytes;
+        map_output_mark(&writer, rows_before(tables, ntables, nbuckets));
+    }
     for (size_t i = 0; rows && i < ntables; i++)
         dk_table_unref(rows[i].table);
     vector_deinit(&layout.records);
@@ -269,6 +276,12 @@ dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t n
     writer_deinit(&layout.schemas);
     arena_deinit(&layout.arena);
     return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
+dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
+                        bool is_first, dk_value *out, dk_error *err)
+{
+    return shards_encode_with(tables, ntables, nbuckets, is_first, dk_value_null(), out, err);
 }
 
 /* ---- decoding ---- */

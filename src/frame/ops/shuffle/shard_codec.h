@@ -23,6 +23,10 @@ struct bucketed {
  * that one.   Errors: DK_ENOMEM. */
 dk_status shards_encode(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
                         bool is_first, dk_value *out, dk_error *err) DK_NODISCARD;
+/* The same with the bytes `last` as one more shard, unless that is null. */
+dk_status shards_encode_with(const struct bucketed *tables, size_t ntables, int64_t nbuckets,
+                             bool is_first, dk_value last, dk_value *out,
+                             dk_error *err) DK_NODISCARD;
 
 /* Decodes the shards of a reducer, and keeps the dictionaries that it has seen. */
 struct shard_decoder {

@@ -185,7 +185,7 @@ static dk_status ask_about(dk_task *task, int request, const dk_table *locations
     struct text lines;
     text_init(&lines, task->context->memory);
     for (int64_t i = 0; i < range->nmaps; i++) {
-        int64_t row = range->first_map + i * range->step;
+        int64_t row = range->first_map + i;
         put_string(&lines, locations->columns[LOCATION_KEY], row, ' ');
         put_string(&lines, locations->columns[LOCATION_HOLDER], row, '\n');
     }

@@ -80,7 +80,7 @@ static dk_status cut_outputs(const struct shuffle_input *input, const struct sha
                              dk_value *out, dk_error *err)
 {
     for (int64_t i = 0; i < range->nmaps; i++) {
-        dk_value value = input->outputs[range->first_map + i * range->step];
+        dk_value value = input->outputs[range->first_map + i];
         struct map_output output;
         const char *data = NULL;
         size_t nbytes = 0;
@@ -105,8 +105,8 @@ static dk_status fetch_outputs(const struct shuffle_input *input, const struct s
     return status;
 }
 
-static dk_status read_outputs(const struct shuffle_input *input, const struct shard_range *range,
-                              dk_value *out, dk_error *err)
+dk_status shuffle_read_bytes(const struct shuffle_input *input, const struct shard_range *range,
+                             dk_value *out, dk_error *err)
 {
     return (input->outputs ? cut_outputs : fetch_outputs)(input, range, out, err);
 }
@@ -138,11 +138,11 @@ static dk_status fetch_home(void *self, const struct shard_header *header, dk_va
     if (header->home < 0 || header->home == INT64_MAX)
         return refuse_range(err);
     while (search->next < range->nmaps) {
-        int64_t map = range->first_map + search->next++ * range->step;
+        int64_t map = range->first_map + search->next++;
         dk_value shard = dk_value_null();
-        DK_TRY(read_outputs(search->input,
-                            &(struct shard_range){header->home, header->home + 1, map, 1, 1},
-                            &shard, err));
+        DK_TRY(shuffle_read_bytes(search->input,
+                                  &(struct shard_range){header->home, header->home + 1, map, 1},
+                                  &shard, err));
         if (is_home(shard, header->token)) {
             *out = shard;
             return DK_OK;
@@ -164,7 +164,7 @@ static dk_status read_range(const struct shuffle_input *input, const struct shar
     shard_decoder_init(&decoder, tables->memory);
     decoder.fetch = fetch_home;
     decoder.self = &search;
-    dk_status status = read_outputs(input, range, pieces, err);
+    dk_status status = shuffle_read_bytes(input, range, pieces, err);
     for (size_t i = 0; i < count; i++) {
         search.next = (int64_t)i;
         if (status == DK_OK && pieces[i].kind != DK_KIND_NULL) /* a store gives all as the first */
@@ -180,8 +180,8 @@ static dk_status read_range(const struct shuffle_input *input, const struct shar
 static dk_status read_schema(const struct shuffle_input *input, int64_t bucket,
                              struct vector *tables, dk_error *err)
 {
-    const struct shard_range others = {bucket, bucket + 1, 1, input->nmaps - 1, 1};
-    DK_TRY(read_range(input, &(struct shard_range){bucket, bucket + 1, 0, 1, 1}, tables, err));
+    const struct shard_range others = {bucket, bucket + 1, 1, input->nmaps - 1};
+    DK_TRY(read_range(input, &(struct shard_range){bucket, bucket + 1, 0, 1}, tables, err));
     if (tables->count && others.nmaps && table_has_categories(((dk_value *)tables->data)->as.table))
         DK_TRY(read_range(input, &others, tables, err));
     dk_value *values = tables->data;
@@ -224,18 +224,6 @@ dk_status concat_shards(const dk_value *tables, size_t count, size_t step, dk_ta
     else if (status == DK_OK)
         *out = dk_table_ref(first);
     memory_free(first->memory, parts, nbytes);
-    return status;
-}
-
-dk_status shuffle_read_table(const struct shuffle_input *input, struct shard_range range,
-                             dk_table **out, dk_error *err)
-{
-    struct vector tables;
-    vector_init(&tables, input->task->context->memory, sizeof(dk_value));
-    dk_status status = shuffle_read(input, range, &tables, err);
-    if (status == DK_OK)
-        status = concat_shards(tables.data, tables.count, 1, out, err);
-    drop_values(&tables);
     return status;
 }
 

@@ -23,20 +23,21 @@ bool shuffle_input_open(dk_task *task, const dk_value *args, size_t nargs,
 static inline struct shard_range shuffle_buckets(const struct shuffle_input *input, int64_t from,
                                                  int64_t to)
 {
-    return (struct shard_range){from, to, 0, input->nmaps, 1};
+    return (struct shard_range){from, to, 0, input->nmaps};
 }
 
 /* The rows of all buckets before one that was read. */
 int64_t shuffle_rows_before(const struct shuffle_input *input, int64_t bucket);
 
-/* Appends the tables of the shards to `tables`, an empty vector of dk_value, in the order of their
- * map tasks. At least one shard is among them, if only for its schema.
+/* Writes the shards as a bytes value for each map output. A store gives those of all as the first,
+ * and leaves the others as they are. */
+dk_status shuffle_read_bytes(const struct shuffle_input *input, const struct shard_range *range,
+                             dk_value *out, dk_error *err) DK_NODISCARD;
+/* Appends the tables of the shards to `tables`, a vector of dk_value, in the order of their map
+ * tasks. If it would stay empty, it gets tables without rows, for the schema and the categories.
  * Errors: DK_ETYPE (there are no such buckets), DK_EPARSE, DK_EIO, DK_ECANCELED, DK_ENOMEM. */
 dk_status shuffle_read(const struct shuffle_input *input, struct shard_range range,
                        struct vector *tables, dk_error *err) DK_NODISCARD;
-/* The same as one table. */
-dk_status shuffle_read_table(const struct shuffle_input *input, struct shard_range range,
-                             dk_table **out, dk_error *err) DK_NODISCARD;
 
 /* Every `step`-th of `count` tables from the first on, as one. Only tables with rows or categories
  * count, unless none has any.   Errors: DK_ETYPE (they are not alike), DK_ENOMEM. */
