@@ -93,7 +93,7 @@ def planned_together(collections: Iterable[Any]) -> Iterator[None]:
 
 
 class DaskCollection:
-    """The keys of a dataframe are its partitions, or the pieces of large groups. Their results are tables of the library."""
+    """The keys of a dataframe are its partitions, or the pieces of large ones. Their results are tables of the library."""
 
     __slots__ = ()
     _frame: Any

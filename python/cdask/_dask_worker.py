@@ -109,10 +109,10 @@ def finish(description: bytes, partitions: Sequence[NativeValue]) -> Any:
     return _pickling.unpickled(description).of([part.value for part in parts]).compute(scheduler="sync")
 
 
-def convert(description: bytes, function: bytes, partition: NativeValue) -> Any:
+def convert(description: bytes, function: bytes, *pieces: NativeValue) -> Any:
     """What a function makes of a partition, such as the chunk of an array."""
     work, args = _pickling.unpickled(function)
-    return work(finish(description, [partition]), *args)
+    return work(finish(description, pieces), *args)
 
 
 VERBS: dict[str, Callable[..., Any]] = {

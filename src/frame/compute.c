@@ -292,7 +292,8 @@ dk_status dk_head_partitions(dk_frame frame, int64_t n, int32_t npartitions,
     dk_table *table = NULL;
     npartitions = limit_npartitions(frame.expression->rows, npartitions);
     /* Partitions that are named may be in pieces, and those that are counted may not. */
-    bool are_named = npartitions != INT32_MAX && keeps_pieces_apart(frame.expression->rows);
+    bool are_named =
+        npartitions != INT32_MAX && may_be_pieces(rows_before_filters(frame.expression->rows));
     dk_frame first = are_named ? some_partitions(frame, 0, npartitions) : frame;
     struct wanted_rows wanted = {.nrows = n ? (int32_t)n : 1,
                                  .npartitions = are_named ? INT32_MAX : npartitions};

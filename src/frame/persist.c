@@ -1,4 +1,6 @@
 /* Computing frames and keeping what comes out, partition by partition. */
+#include <string.h>
+
 #include "frame/delayed.h"
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/pieces.h"
@@ -17,9 +19,8 @@ struct wish {
     dk_frame frame;
     size_t first;
     size_t count;
-    int64_t nrows; /* see job_bound_rows() */
-    bool is_in_pieces;
-    int64_t *first_pieces; /* see job_has_pieces() */
+    int64_t nrows;         /* see job_bound_rows() */
+    int64_t *first_pieces; /* see job_first_pieces() */
     dk_frame kept;
 };
 
@@ -68,11 +69,13 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
     }
     wish->nrows = job_bound_rows(job, i);
     size_t nbytes = ((size_t)wish->frame.expression->rows->npartitions + 1) * sizeof(int64_t);
-    if (!(wish->first_pieces = arena_alloc(&persisting->arena, nbytes)))
-        return error_nomem(persisting->err);
-    wish->is_in_pieces = job_has_pieces(job, i, wish->first_pieces);
-    return job_partitions(job, i, wish->is_in_pieces ? wish->first_pieces : NULL, keys,
-                          persisting->err);
+    const int64_t *firsts = job_first_pieces(job, i);
+    if (firsts) {
+        if (!(wish->first_pieces = arena_alloc(&persisting->arena, nbytes)))
+            return error_nomem(persisting->err);
+        memcpy(wish->first_pieces, firsts, nbytes);
+    }
+    return job_partitions(job, i, keys, persisting->err);
 }
 
 static dk_status run(struct persisting *persisting, dk_get get, const dk_graph *graph)
@@ -173,7 +176,7 @@ static dk_frame keep_pieces(const struct persisting *persisting, const struct wi
 static dk_frame keep(const struct persisting *persisting, const struct wish *wish)
 {
     building_begin(persisting->dk);
-    if (wish->is_in_pieces)
+    if (wish->first_pieces)
         return hand_out(keep_pieces(persisting, wish));
     if (wish->frame.expression->shape != SHAPE_DELAYED)
         return hand_out(keep_rows(persisting, wish));

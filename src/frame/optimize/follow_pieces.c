@@ -61,9 +61,9 @@ static int32_t count_pieces(struct dag *dag, double nbytes, double share, double
 static bool may_have_pieces(struct dag *dag, const struct dag_node *node, double nbytes)
 {
     const struct partition_plan *plan = node->detail;
-    bool is_whole = plan->is_written && node->rows->npartitions > 1 &&
+    bool is_whole = plan->layout == LAYOUT_FILES && node->rows->npartitions > 1 &&
                     nbytes <= WHOLE_WORKER_PART * target_worker_nbytes(dag->target);
-    return !plan->is_fixed && !is_whole;
+    return plan->layout != LAYOUT_WHOLE && !is_whole;
 }
 
 void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -109,7 +109,8 @@ bool has_large_partition(struct dag *dag, const struct rowset *rows)
     if (!nrows)
         return pieces_of(rows) && rowset_input(rows, 0)->kind == ROWS_SOURCE;
     const struct dk_expression *input = rows->regroup->inputs[0];
-    double most = 0, ninputs = is_one_in_pieces(input->rows) ? INT32_MAX : input->rows->npartitions;
+    bool may_be_cut = input->rows->npartitions == 1 && !is_surely_whole(input->rows);
+    double most = 0, ninputs = may_be_cut ? INT32_MAX : input->rows->npartitions;
     for (int32_t i = 0; i < rows->npartitions; i++)
         most = fmax(most, (double)nrows[i]);
     return count_pieces(dag, most * used_width(dag, input), most / sum_estimates(rows), ninputs) >
@@ -138,60 +139,100 @@ void rule_join_pieces(struct dag *dag)
     }
 }
 
-/* ---- operators that name partitions ---- */
+/* ---- where partitions begin ---- */
 
-bool keeps_pieces_apart(const struct rowset *rows)
+static void list_pieces_of_concat(struct dag *dag, const struct rowset *rows, int64_t *out)
 {
-    const struct rowset *origin = rows_before_filters(rows);
-    return rows->npartitions == 1 || pieces_of(origin) || set_index_estimates(origin);
+    for (int32_t i = 0; i < rowset_ninputs(rows); out += rowset_input(rows, i++)->npartitions) {
+        const int64_t *firsts = list_first_pieces(dag, rowset_input(rows, i));
+        for (int32_t k = 1; firsts && k <= rowset_input(rows, i)->npartitions; k++)
+            out[k] = out[0] + firsts[k];
+    }
 }
 
-/* The first piece of a partition of the node's input, or the end of all. */
-static int64_t first_piece(struct dag *dag, const struct dag_node *node, int64_t partition)
+/* Unless its plan says otherwise, an operator cuts each partition, or each piece of its source,
+ * into equally many. */
+const int64_t *list_first_pieces(struct dag *dag, const struct rowset *rows)
+{
+    struct partition_plan *plan = dag_node_of(dag, rows)->detail;
+    int32_t count = rows->npartitions;
+    if (plan->first_pieces)
+        return plan->first_pieces;
+    const struct rowset *source =
+        count > 1 && count < plan->npartitions ? source_of_partitions(rows) : NULL;
+    const int64_t *cut = source ? list_first_pieces(dag, source) : NULL;
+    int64_t *firsts = dag_alloc(dag, ((size_t)count + 1) * sizeof(*firsts));
+    if (dag->status != DK_OK)
+        return NULL;
+    if (operator_kind_of(rows) == OPERATOR_CONCAT)
+        list_pieces_of_concat(dag, rows, firsts);
+    else
+        for (int64_t i = 1; i <= count; i++)
+            firsts[i] = (cut ? cut[i] : i) * (plan->npartitions / (cut ? cut[count] : count));
+    return dag->status == DK_OK ? plan->first_pieces = firsts : NULL;
+}
+
+/* ---- operators that take pieces for partitions ---- */
+
+static const struct rowset *map_each_piece(struct dag *dag, struct dag_node *node)
+{
+    const struct dk_expression *pieces = rewrite_input(dag, node, 0);
+    struct rowset mapped = *node->rows;
+    struct call call = *mapped.call;
+    if (!pieces)
+        return NULL;
+    call.lazy = &pieces;
+    mapped.call = &call;
+    mapped.left = pieces->rows;
+    mapped.npartitions = pieces->rows->npartitions;
+    return dag_rows(dag, &mapped);
+}
+
+void plan_batches(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
+{
+    plan->npartitions = count_planned_partitions(dag, node, 0);
+    if (plan->npartitions != node->rows->npartitions)
+        edit_replace(dag, node, map_each_piece, plan);
+}
+
+/* NULL: the node's input has its own partitions. */
+static const int64_t *list_pieces_of_input(struct dag *dag, const struct dag_node *node)
 {
     const struct rowset *input = rowset_input(node->rows, 0);
-    if (input->npartitions == 1)
-        return partition * count_planned_partitions(dag, node, 0);
-    const struct partition_plan *origin = dag_node_of(dag, rows_before_filters(input))->detail;
-    return origin->first_pieces[partition];
-}
-
-static bool is_input_in_pieces(struct dag *dag, const struct dag_node *node)
-{
-    int32_t count = count_planned_partitions(dag, node, 0);
-    return dag->status == DK_OK && count != rowset_input(node->rows, 0)->npartitions;
+    return count_planned_partitions(dag, node, 0) != input->npartitions
+               ? list_first_pieces(dag, input)
+               : NULL;
 }
 
 void plan_listed_partitions(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     const struct regroup *regroup = node->rows->regroup;
-    size_t nhead = regroup->operator->nhead, count = nhead;
-    int64_t *numbers;
-    if (!is_input_in_pieces(dag, node))
+    size_t nhead = regroup->operator->nhead, count = regroup->nnumbers - nhead;
+    const int64_t *listed = regroup->numbers + nhead, *pieces = list_pieces_of_input(dag, node);
+    int64_t *firsts = pieces ? dag_alloc(dag, (count + 1) * sizeof(*firsts)) : NULL, *numbers;
+    for (size_t i = 0; firsts && i < count; i++)
+        firsts[i + 1] = firsts[i] + pieces[listed[i] + 1] - pieces[listed[i]];
+    if (!firsts || !change_operator(dag, node, nhead, nhead + (size_t)firsts[count], &numbers))
         return;
-    for (size_t i = nhead; i < regroup->nnumbers; i++)
-        count += (size_t)(first_piece(dag, node, regroup->numbers[i] + 1) -
-                          first_piece(dag, node, regroup->numbers[i]));
-    if (!change_operator(dag, node, nhead, count, &numbers))
-        return;
-    for (size_t i = nhead, at = nhead; i < regroup->nnumbers; i++) {
-        int64_t end = first_piece(dag, node, regroup->numbers[i] + 1);
-        for (int64_t piece = first_piece(dag, node, regroup->numbers[i]); piece < end; piece++)
+    for (size_t i = 0, at = nhead; i < count; i++)
+        for (int64_t piece = pieces[listed[i]]; piece < pieces[listed[i] + 1]; piece++)
             numbers[at++] = piece;
+    if (regroup->operator->listing == LISTS_EACH) {
+        plan->npartitions = (int32_t)firsts[count];
+        plan->first_pieces = firsts;
     }
-    if (regroup->operator->listing == LISTS_EACH)
-        plan->npartitions = (int32_t)(count - nhead);
 }
 
 void plan_limit(struct dag *dag, struct dag_node *node)
 {
     int32_t npartitions = node->rows->regroup->limit.npartitions;
+    const int64_t *pieces = npartitions == INT32_MAX ? NULL : list_pieces_of_input(dag, node);
     int64_t *numbers;
-    if (npartitions == INT32_MAX || !is_input_in_pieces(dag, node))
-        return;
-    struct regroup *regroup = change_operator(dag, node, 0, 0, &numbers);
+    struct regroup *regroup = pieces ? change_operator(dag, node, 0, 0, &numbers) : NULL;
     if (regroup)
-        regroup->limit.npartitions = (int32_t)first_piece(dag, node, npartitions);
+        regroup->limit.npartitions = npartitions < rowset_input(node->rows, 0)->npartitions
+                                         ? (int32_t)pieces[npartitions]
+                                         : INT32_MAX;
 }
 
 /* ---- window functions of groups ---- */

@@ -3,6 +3,7 @@
 #ifndef FRAME_OPTIMIZE_OPTIMIZE_H
 #define FRAME_OPTIMIZE_OPTIMIZE_H
 
+#include "base/vector.h"
 #include "frame/expr/expression.h"
 #include "frame/plan/target.h"
 
@@ -21,7 +22,9 @@ struct plan_root {
     int64_t limit;       /* only so many first rows are observed; 0: all */
     int32_t npartitions; /* in which they are looked for */
     int64_t nrows; /* set by optimize() for a cluster: probably no more come out; 0: not known */
-    bool may_have_pieces; /* set likewise: more partitions than it was built with are its pieces */
+    /* Of int64_t. If the plan may have pieces, optimize() appends the first one of each partition,
+     * and then their number.   NULL: partitions that are required have to be whole. */
+    struct vector *first_pieces;
 };
 
 /* Replaces the frames of `roots` by optimized ones, with the same names and shapes. The caller is

@@ -1,6 +1,7 @@
 #include "frame/optimize/partitioning.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "column/nullable.h"
 #include "frame/ops/distinct/distinct.h"
@@ -129,7 +130,7 @@ static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag
         dag_append(dag, &columns, rewrite_aggregate(dag, node->aggregates.items[i], groups));
     const struct dk_expression *input = dag_frame(dag, groups, columns.items, columns.count);
     const struct rowset *sorted = sort_by_first_column(dag, input, plan->npartitions, node->rows,
-                                                       plan->is_kept && plan->npartitions > 1);
+                                                       wants_pieces(plan) && plan->npartitions > 1);
     for (int32_t i = 0; i < node->aggregates.count; i++)
         rewrite_output(dag, node->aggregates.items[i],
                        dag_output(dag, sorted, i, node->aggregates.items[i]));
@@ -139,7 +140,8 @@ static const struct rowset *sort_groups_by_key(struct dag *dag, const struct dag
 static bool sorts_groups(const struct dag_node *node)
 {
     const struct partition_plan *plan = node->detail;
-    return !node->rows->aggregation.is_unordered && (is_ordered(node) || plan->is_fixed);
+    return !node->rows->aggregation.is_unordered &&
+           (is_ordered(node) || plan->layout == LAYOUT_WHOLE);
 }
 
 static const struct rowset *replace_groups(struct dag *dag, struct dag_node *node)
@@ -160,11 +162,11 @@ bool needs_pieces(struct dag *dag, int32_t ntasks)
 static int32_t count_sorted_groups(struct dag *dag, const struct dag_node *node, int32_t ninputs)
 {
     const struct partition_plan *plan = node->detail;
-    if (plan->is_fixed || node->rows->aggregation.limit)
+    if (plan->layout == LAYOUT_WHOLE || node->rows->aggregation.limit)
         return 1;
     int32_t count =
         count_tasks(dag, estimate_rows(dag, node->rows) * width_of_groups(node), ninputs);
-    return plan->is_kept && !needs_pieces(dag, count) ? 1 : count;
+    return wants_pieces(plan) && !needs_pieces(dag, count) ? 1 : count;
 }
 
 static void plan_groups(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -280,7 +282,7 @@ static const struct rowset *replace_distinct(struct dag *dag, struct dag_node *n
     struct regroup regroup = *node->rows->regroup;
     regroup.operator= & partitioned_distinct_operator;
     regroup.distinct.nbuckets = plan->nbuckets;
-    regroup.distinct.keeps_order = is_ordered(node) || plan->is_fixed;
+    regroup.distinct.keeps_order = is_ordered(node) || plan->layout == LAYOUT_WHOLE;
     return rebuild_operator(dag, node, regroup);
 }
 
@@ -307,7 +309,7 @@ static void plan_distinct(struct dag *dag, struct dag_node *node, struct partiti
     plan->nbuckets = count_distinct_buckets(dag, node);
     if (!plan->nbuckets)
         return;
-    if (!plan->is_fixed)
+    if (plan->layout != LAYOUT_WHOLE)
         plan->npartitions =
             is_ordered(node) ? count_planned_partitions(dag, node, 0) : plan->nbuckets;
     edit_replace(dag, node, replace_distinct, plan);
@@ -385,7 +387,8 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
         edit_replace(dag, node, replace_join, plan);
         return;
     }
-    bool keeps_count = plan->is_fixed || (plan->is_kept && plan->npartitions > 1);
+    bool keeps_count =
+        plan->layout == LAYOUT_WHOLE || (wants_pieces(plan) && plan->npartitions > 1);
     int32_t count = count_tasks(dag, nbytes, most);
     if (node->rows->numbered && returns_to_order(node->rows) && count > counts[0] + counts[1])
         count = counts[0] + counts[1]; /* estimates of a chain of merges can be far too high */
@@ -403,7 +406,7 @@ static void plan_join(struct dag *dag, struct dag_node *node, struct partition_p
 static const struct rowset *replace_sort_mode(struct dag *dag, struct dag_node *node)
 {
     const struct partition_plan *plan = node->detail;
-    bool fills = plan->is_kept && node->rows->npartitions == 1 && plan->npartitions > 1;
+    bool fills = wants_pieces(plan) && node->rows->npartitions == 1 && plan->npartitions > 1;
     const int64_t mode = fills ? SORT_FILLS : SORT_REREADS;
     struct regroup regroup = *node->rows->regroup;
     regroup.numbers = &mode;
@@ -415,18 +418,17 @@ static const struct rowset *replace_by_sort_of_pieces(struct dag *dag, struct da
 {
     const struct partition_plan *plan = node->detail;
     const struct rowset *built = rowset_input(node->rows, 0);
-    const struct dk_expression *pieces = rewrite_input(dag, node, 0);
+    const int64_t *firsts = list_first_pieces(dag, built);
     struct regroup regroup = *node->rows->regroup;
     size_t count = PIECE_SORT_FIRSTS + (size_t)built->npartitions + 1;
     int64_t *numbers = dag_alloc(dag, count * sizeof(*numbers));
-    if (!pieces || !numbers)
+    if (!firsts || !numbers)
         return NULL;
-    if (find_first_pieces(built, pieces->rows, numbers + PIECE_SORT_FIRSTS)) {
-        numbers[PIECE_SORT_MODE] = SORT_PIECES;
-        numbers[PIECE_SORT_EACH] = plan->npartitions / node->rows->npartitions;
-        regroup.numbers = numbers;
-        regroup.nnumbers = count;
-    }
+    numbers[PIECE_SORT_MODE] = SORT_PIECES;
+    numbers[PIECE_SORT_EACH] = plan->npartitions / node->rows->npartitions;
+    memcpy(numbers + PIECE_SORT_FIRSTS, firsts, (count - PIECE_SORT_FIRSTS) * sizeof(*firsts));
+    regroup.numbers = numbers;
+    regroup.nnumbers = count;
     return rebuild_operator(dag, node, regroup);
 }
 
@@ -434,16 +436,18 @@ static void plan_sort(struct dag *dag, struct dag_node *node, struct partition_p
 {
     const struct regroup *regroup = node->rows->regroup;
     int32_t ninputs = count_planned_partitions(dag, node, 0), count = 0;
-    if (!plan->is_fixed && ninputs > plan->npartitions)
+    if (plan->layout != LAYOUT_WHOLE && ninputs > plan->npartitions)
         count = count_tasks(dag, nbytes_of_input(dag, regroup, 0), ninputs);
-    if (plan->is_kept && plan->npartitions > 1) {
+    if (wants_pieces(plan) && plan->npartitions > 1) {
         plan->npartitions = count_kept_pieces(dag, count, plan->npartitions);
         if (plan->npartitions != node->rows->npartitions ||
-            ninputs != rowset_input(node->rows, 0)->npartitions)
+            ninputs != rowset_input(node->rows, 0)->npartitions) {
             edit_replace(dag, node, replace_by_sort_of_pieces, plan);
-    } else if (count > plan->npartitions && (!plan->is_kept || needs_pieces(dag, count))) {
+            return;
+        }
+    } else if (count > plan->npartitions && (!wants_pieces(plan) || needs_pieces(dag, count))) {
         plan->npartitions = count < ninputs ? count : ninputs;
-        edit_replace(dag, node, plan->is_kept ? replace_sort_mode : replace_count, plan);
+        edit_replace(dag, node, wants_pieces(plan) ? replace_sort_mode : replace_count, plan);
     }
     if (regroup->operator== & sort_operator && is_worth_rereading(dag, regroup))
         edit_replace(dag, node, replace_sort_mode, plan);
@@ -465,29 +469,20 @@ static void plan_split_out(struct dag *dag, struct dag_node *node, struct partit
     int32_t ninputs = count_planned_partitions(dag, node, 0);
     if (ninputs == 1)
         return;
-    if (!plan->is_fixed)
+    if (plan->layout != LAYOUT_WHOLE)
         plan->npartitions =
-            plan->is_kept ? count_kept_pieces(dag, ninputs, plan->npartitions) : ninputs;
-    edit_replace(dag, node, plan->is_fixed || plan->is_kept ? replace_split_out : bypass_operator,
-                 plan);
+            wants_pieces(plan) ? count_kept_pieces(dag, ninputs, plan->npartitions) : ninputs;
+    edit_replace(dag, node, plan->layout != LAYOUT_ANY ? replace_split_out : bypass_operator, plan);
 }
 
-/* The number of pieces comes from an estimate. Those of set_index(), and persisted ones, have the
- * size that they need. */
+/* For operators whose number of tasks comes from an estimate. */
 static void plan_refill(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
-    bool is_persisted = pieces_of(node->rows) && rowset_input(node->rows, 0)->kind == ROWS_SOURCE;
-    if (!plan->is_kept || plan->npartitions == 1 || is_persisted || set_index_estimates(node->rows))
+    if (!wants_pieces(plan) || node->rows->npartitions > 1 || plan->npartitions == 1 ||
+        followed_rows(node->rows))
         return;
     plan->make_pieces = node->replace ? node->replace : replace_count;
     edit_replace(dag, node, refill_pieces, plan);
-}
-
-static void plan_batches(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
-{
-    plan->npartitions = count_planned_partitions(dag, node, 0);
-    if (plan->npartitions != node->rows->npartitions)
-        edit_replace(dag, node, map_each_piece, plan);
 }
 
 static void plan_follower(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
@@ -509,6 +504,8 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
     enum operator_kind kind = regroup->operator->kind;
     if (kind == OPERATOR_JOIN) {
         plan_join(dag, node, plan);
+        if (!join_may_spread(node->rows) || !plan_join_pieces(dag, node, plan))
+            plan_refill(dag, node, plan);
     } else if (kind == OPERATOR_SORT) {
         plan_sort(dag, node, plan);
     } else if (kind == OPERATOR_CONCAT || kind == OPERATOR_RESET_INDEX) {
@@ -517,10 +514,13 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
             plan->npartitions += count_planned_partitions(dag, node, i);
     } else if (regroup->operator== & distinct_operator) {
         plan_distinct(dag, node, plan);
-    } else if (pieces_of(node->rows) && !plan->is_fixed) {
+        plan_refill(dag, node, plan);
+    } else if (pieces_of(node->rows) && plan->layout != LAYOUT_WHOLE) {
         plan->npartitions = count_planned_partitions(dag, node, 0);
-        plan->first_pieces = regroup->numbers;
+        plan->first_pieces = node->rows->npartitions > 1 ? regroup->numbers : NULL;
         edit_replace(dag, node, bypass_operator, plan);
+        if (rowset_input(node->rows, 0)->kind != ROWS_SOURCE) /* persisted ones have their size */
+            plan_refill(dag, node, plan);
     } else if (is_split_out(node->rows)) {
         plan_split_out(dag, node, plan);
     } else if (set_index_estimates(node->rows)) {
@@ -534,11 +534,6 @@ static void plan_operator(struct dag *dag, struct dag_node *node, struct partiti
     } else if (followed_rows(node->rows)) {
         plan_follower(dag, node, plan);
     }
-    if (join_may_spread(node->rows) &&
-        (plan_join_pieces(dag, node, plan) || node->rows->npartitions > 1))
-        return;
-    if (kind != OPERATOR_SORT && !return_may_spread(node->rows) && !is_split_out(node->rows))
-        plan_refill(dag, node, plan);
 }
 
 /* Plans the node, after its inputs, unless that has been done. */
@@ -575,6 +570,16 @@ static bool may_change_partitions(struct dag *dag)
     return may;
 }
 
+static void report_pieces(struct dag *dag, const struct plan_root *root)
+{
+    const struct rowset *rows = root->frame->rows;
+    if (!root->first_pieces || !wants_pieces(plan_of(dag, rows)))
+        return;
+    const int64_t *firsts = list_first_pieces(dag, rows);
+    if (firsts && vector_append(root->first_pieces, firsts, (size_t)rows->npartitions + 1) != DK_OK)
+        dag->status = DK_ENOMEM;
+}
+
 void rule_partitioning(struct dag *dag)
 {
     struct partition_plan *plans =
@@ -583,9 +588,11 @@ void rule_partitioning(struct dag *dag)
         return;
     for (size_t i = 0; i < dag->nodes.count; i++)
         dag_node_at(dag, i)->detail = &plans[i];
-    find_fixed_partitions(dag);
+    find_layouts(dag);
     dag->expects_worst = true;
     for (size_t i = 0; i < dag->nodes.count; i++)
         (void)plan_of(dag, dag_node_at(dag, i)->rows);
     dag->expects_worst = false;
+    for (size_t i = 0; i < dag->nroots; i++)
+        report_pieces(dag, &dag->roots[i]);
 }

@@ -15,21 +15,31 @@ int32_t count_tasks(struct dag *dag, double nbytes, int32_t ninputs);
 /* Whether its state grows with the rows of a group. */
 bool aggregate_keeps_values(const struct col *aggregate);
 
+/* What consumers require of the partitions that rows were built with, from the least to the most.
+ */
+enum layout {
+    LAYOUT_ANY,    /* nothing: they may end at other rows */
+    LAYOUT_PIECES, /* each is some consecutive pieces */
+    LAYOUT_FILES,  /* the same, but these are copied into one file */
+    LAYOUT_WHOLE   /* each is one table */
+};
+
 /* The `detail` of each node in that rule. */
 struct partition_plan {
-    bool is_fixed;           /* a consumer depends on the partitions that it was built with */
-    unsigned required;       /* by the consumers that stay in the plan */
-    bool is_kept;            /* written or persisted, in pieces that each lie in one partition */
-    bool is_written;         /* the first of these */
-    int32_t npartitions;     /* 0: not planned yet */
-    int32_t nbuckets;        /* of its shuffle by hash; 0: it has none */
-    dag_replace make_pieces; /* for refill_pieces() */
+    enum layout layout;
+    unsigned required;             /* by the consumers that stay in the plan */
+    int32_t npartitions;           /* 0: not planned yet */
+    int32_t nbuckets;              /* of its shuffle by hash; 0: it has none */
+    dag_replace make_pieces;       /* for refill_pieces() */
     const struct regroup *regroup; /* takes the place of its operator; NULL: none */
     bool uses_all_pieces;          /* of its probe side, however few its own matches are */
-    /* Of each partition that it was built with, and then their number; NULL: there are no pieces,
-     * or there was one partition. */
-    const int64_t *first_pieces;
+    const int64_t *first_pieces;   /* see list_first_pieces() */
 };
+
+static inline bool wants_pieces(const struct partition_plan *plan)
+{
+    return plan->layout == LAYOUT_PIECES || plan->layout == LAYOUT_FILES;
+}
 
 /* How many partitions an input of the node gets. It is planned, unless that has been done. */
 int32_t count_planned_partitions(struct dag *dag, const struct dag_node *node, int32_t input);
@@ -43,13 +53,12 @@ bool needs_pieces(struct dag *dag, int32_t ntasks);
 /* Whether statistics show that the rows are more groups than a user's function could take. */
 bool groups_exceed_workers(struct dag *dag, const struct rowset *rows);
 
-/* Fills `is_fixed` and `required` of all nodes. (fixed_partitions.c) */
-void find_fixed_partitions(struct dag *dag);
+/* ---- layouts.c ---- */
+
+/* Fills `layout` and `required` of all nodes. */
+void find_layouts(struct dag *dag);
 /* A repartitioning that cuts one partition into several, as `split_out=` does. */
 bool is_split_out(const struct rowset *rows);
-
-/* ---- results that are kept in pieces (split_groups.c) ---- */
-
 /* Whether the rows are those of a function that does not depend on where partitions end. */
 bool maps_batches(const struct rowset *rows);
 /* The rows whose partitions these have, wherever those end, as the input of a filter, of such a
@@ -57,27 +66,18 @@ bool maps_batches(const struct rowset *rows);
 const struct rowset *followed_rows(const struct rowset *rows);
 /* The first rows down that way which follow no others. */
 const struct rowset *rows_before_filters(const struct rowset *rows);
-/* The same, but of several partitions also down the probe side of joins that keep its partitions.
- */
-const struct rowset *origin_of_partitions(const struct rowset *rows);
-/* Of a join that may spread: the rows from whose partitions it cuts its pieces; NULL: it cuts the
- * partitions that it was built with. */
-const struct rowset *probe_of_pieces(const struct rowset *rows);
+/* As followed_rows(), or else the probe side of a join, which may cut each of its partitions into
+ * equally many. */
+const struct rowset *source_of_partitions(const struct rowset *rows);
 /* Whether the rows are pieces, or the result of a set_index() that sorts or of a join that may
  * spread. */
 bool may_be_pieces(const struct rowset *rows);
-/* Whether the rows are one partition of groups, counts of values, a join of those, or a sort of one
- * partition into one; or rows that may_be_pieces(), a sort of those, or a concatenation. */
-bool can_be_made_in_pieces(const struct rowset *rows);
-/* Whether the rows are one partition that follows such rows. */
-bool is_one_in_pieces(const struct rowset *rows);
-/* Whether they follow a join that may spread, or pieces that were persisted. */
-bool is_join_in_pieces(const struct rowset *rows);
 /* For builders, which cannot know what rules will do: whether the rows are one table in any plan.
  */
 bool is_surely_whole(const struct rowset *rows);
-/* Calls the function of a ROWS_MAP with each partition that its input has now. */
-const struct rowset *map_each_piece(struct dag *dag, struct dag_node *node);
+
+/* ---- refill_pieces.c ---- */
+
 /* `fills`: into as few of the partitions as the rows need. The index is as in dag_operator(). */
 const struct rowset *sort_by_first_column(struct dag *dag, const struct dk_expression *input,
                                           int32_t npartitions, const struct rowset *indexed,
@@ -86,17 +86,11 @@ const struct rowset *sort_by_first_column(struct dag *dag, const struct dk_expre
 const struct col *ones_over(struct dag *dag, const struct rowset *rows);
 /* Moves the rows that `make_pieces` gives into as many pieces as their real size needs. */
 const struct rowset *refill_pieces(struct dag *dag, struct dag_node *node);
-/* Writes the first piece of each partition of rows that the optimizer has kept in pieces, and then
- * their number. False: it cannot tell. */
-bool find_first_pieces(const struct rowset *built, const struct rowset *optimized, int64_t *out);
 
 /* ---- writes (write_pieces.c) ---- */
 
-/* Whether the rows are those of a write of a Parquet dataset whose input can_be_made_in_pieces().
- */
+/* Whether the rows are those of a write that can assemble a file from pieces. */
 bool writes_pieces(const struct rowset *rows);
-/* Whether such a write has partition_on. */
-bool writes_hive_folders(struct dag *dag, const struct rowset *write);
 /* Lets such a write stage each piece that its input has now, and assemble their files. */
 const struct rowset *replace_write(struct dag *dag, struct dag_node *node);
 
@@ -110,9 +104,11 @@ struct regroup *change_operator(struct dag *dag, struct dag_node *node, size_t n
 bool has_large_partition(struct dag *dag, const struct rowset *rows);
 /* The rows have set_index_estimates(). */
 void plan_set_index(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
-/* Whether each partition of the rows is still some partitions after this rule. */
-bool keeps_pieces_apart(const struct rowset *rows);
-/* These two name the pieces in place of the partitions of such an input. */
+/* The first piece of each partition that planned rows were built with, and then their number. Rows
+ * of several partitions must not have LAYOUT_ANY.   NULL: out of memory. */
+const int64_t *list_first_pieces(struct dag *dag, const struct rowset *rows);
+/* These three take the pieces in place of the partitions of their input. */
+void plan_batches(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 void plan_listed_partitions(struct dag *dag, struct dag_node *node, struct partition_plan *plan);
 void plan_limit(struct dag *dag, struct dag_node *node);
 /* Lets the shuffle and the functions of ops/window/by_group.h split groups that may be large. */

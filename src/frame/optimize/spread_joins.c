@@ -83,11 +83,12 @@ static int32_t count_pieces_with_spares(struct dag *dag, int32_t ntasks, int32_t
 void plan_return(struct dag *dag, struct dag_node *node, struct partition_plan *plan)
 {
     int64_t *numbers;
-    if (plan->is_fixed || !change_operator(dag, node, RETURN_NNUMBERS, RETURN_NNUMBERS, &numbers))
+    if (plan->layout == LAYOUT_WHOLE ||
+        !change_operator(dag, node, RETURN_NNUMBERS, RETURN_NNUMBERS, &numbers))
         return;
     int32_t nprobed = node->rows->npartitions, ntasks = count_most_tasks(dag, node);
-    numbers[RETURN_MODE] = plan->is_kept ? RETURN_IN_PIECES : RETURN_EVENLY;
-    if (!plan->is_kept) {
+    numbers[RETURN_MODE] = wants_pieces(plan) ? RETURN_IN_PIECES : RETURN_EVENLY;
+    if (!wants_pieces(plan)) {
         plan->npartitions = ntasks > nprobed ? ntasks : nprobed;
         return;
     }
@@ -166,8 +167,8 @@ static const struct rowset *replace_by_cutting_join(struct dag *dag, struct dag_
 /* Otherwise a shuffled join gets as many partitions as it needs. */
 static bool keeps_sorted_partitions(const struct rowset *joined, const struct partition_plan *plan)
 {
-    return joined->regroup->operator== & range_shuffle_join_operator && plan->is_kept &&
-        joined->npartitions> 1;
+    return joined->regroup->operator== & range_shuffle_join_operator && wants_pieces(plan) &&
+           joined->npartitions > 1;
 }
 
 /* Pieces are not cut again. So if they are those of an earlier join, none of them may stay empty.
@@ -176,7 +177,8 @@ bool plan_join_pieces(struct dag *dag, struct dag_node *node, struct partition_p
 {
     const struct regroup *regroup = node->rows->regroup;
     struct join join = join_of(regroup);
-    if (plan->is_fixed || (join.is_shuffled && !keeps_sorted_partitions(node->rows, plan)))
+    if (plan->layout == LAYOUT_WHOLE ||
+        (join.is_shuffled && !keeps_sorted_partitions(node->rows, plan)))
         return false;
     int32_t each = regroup->join.output.ntasks / plan->npartitions;
     if (each >= SHUFFLED_TASKS_MIN) {

@@ -1,4 +1,4 @@
-/* Lets a Parquet write stage each piece of a partition (split_groups.c) by itself. One more task
+/* Lets a Parquet write stage each piece of a partition by itself. One more task
  * for each partition then assembles its file (write/assemble.c). */
 #include <string.h>
 
@@ -22,8 +22,7 @@ static bool stages_files(const struct call *call)
 
 bool writes_pieces(const struct rowset *rows)
 {
-    return stages_files(rows->call) && write_plan_can_assemble(rows->call->args[0]) &&
-           can_be_made_in_pieces(origin_of_partitions(rowset_input(rows, 0)));
+    return stages_files(rows->call) && write_plan_can_assemble(rows->call->args[0]);
 }
 
 static struct write_plan read_write_plan(struct dag *dag, const struct rowset *write)
@@ -35,32 +34,17 @@ static struct write_plan read_write_plan(struct dag *dag, const struct rowset *w
     return status == DK_OK ? plan : (struct write_plan){0};
 }
 
-bool writes_hive_folders(struct dag *dag, const struct rowset *write)
-{
-    return read_write_plan(dag, write).keys.count > 0;
-}
-
-/* If the plan does not show them, each partition gets an equal share of the pieces. */
-static const int64_t *list_first_pieces(struct dag *dag, const struct rowset *built,
-                                        const struct rowset *pieces)
-{
-    int64_t *firsts = dag_alloc(dag, ((size_t)built->npartitions + 1) * sizeof(*firsts));
-    if (!firsts || find_first_pieces(built, pieces, firsts))
-        return firsts;
-    for (int64_t i = 0; i <= built->npartitions; i++)
-        firsts[i] = i * pieces->npartitions / built->npartitions;
-    return firsts;
-}
-
 /* Readers take the order of categories from the first row group. The pieces of a join have those of
  * its inputs, and may be too large to wait for each other. */
 static bool needs_united_dictionaries(const struct dk_expression *built)
 {
-    const struct rowset *origin = origin_of_partitions(built->rows);
     bool has_categories = false;
     for (int32_t i = 0; i < built->ncolumns; i++)
         has_categories |= type_plain(built->columns[i]->type) == DK_CATEGORY;
-    return has_categories && !join_may_spread(origin) && !return_may_spread(origin);
+    for (const struct rowset *rows = built->rows; rows; rows = source_of_partitions(rows))
+        if (join_may_spread(rows) || return_may_spread(rows))
+            return false;
+    return has_categories;
 }
 
 /* The rows of `write` with another call over `input`. Its token is that of the old call, so `call`
@@ -116,7 +100,7 @@ const struct rowset *replace_write(struct dag *dag, struct dag_node *node)
 {
     const struct rowset *write = node->rows;
     const struct dk_expression *built = write->call->lazy[0], *pieces = rewrite_input(dag, node, 0);
-    const int64_t *firsts = pieces ? list_first_pieces(dag, built->rows, pieces->rows) : NULL;
+    const int64_t *firsts = pieces ? list_first_pieces(dag, built->rows) : NULL;
     if (!firsts)
         return NULL;
     if (needs_united_dictionaries(built))

@@ -1,10 +1,9 @@
 #include "frame/plan/job.h"
 
-#include "frame/optimize/partitioning.h"
 #include "frame/delayed.h"
 #include "frame/exec/origin.h"
 #include "frame/expr/unset.h"
-#include "frame/ops/shuffle/restore_order.h"
+#include "frame/ops/operator.h"
 #include "frame/plan/limits.h"
 #include "frame/plan/prefetch.h"
 #include "frame/plan/task_estimates.h"
@@ -37,6 +36,12 @@ static dk_status add_root(struct job *job, struct vector *places, const struct d
     root.npartitions = wanted.npartitions;
     if (wanted.by_partition || (wanted.nrows && wanted.npartitions < frame->rows->npartitions))
         root.required = REQUIRES_ALL;
+    if (wanted.allows_pieces) {
+        root.first_pieces = arena_alloc(&job->lowering.arena, sizeof(*root.first_pieces));
+        if (!root.first_pieces)
+            return DK_ENOMEM;
+        vector_init(root.first_pieces, job->dk->memory, sizeof(int64_t));
+    }
     DK_TRY(vector_append(places, &place, 1));
     return vector_append(&job->roots, &root, 1);
 }
@@ -105,7 +110,6 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
     lowering_init(&job->lowering, dk);
     job->lowering.target = plan_target_of(dk, get, wanted.run);
     job->lowering.target.stage_mode = wanted.stage_mode;
-    job->lowering.target.allows_pieces = wanted.allows_pieces;
     job->lowering.target.is_streamed = wanted.is_streamed;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
@@ -124,6 +128,10 @@ dk_status job_init(struct job *job, const dk_frame *frames, size_t nframes,
 
 void job_deinit(struct job *job)
 {
+    const struct plan_root *roots = job->roots.data;
+    for (size_t i = 0; i < job->roots.count; i++)
+        if (roots[i].first_pieces)
+            vector_deinit(roots[i].first_pieces);
     dk_graph_free(job->graph);
     memory_free(job->dk->memory, job->places, job->nframes * sizeof(*job->places));
     vector_deinit(&job->roots);
@@ -151,21 +159,13 @@ int64_t job_bound_rows(const struct job *job, size_t i)
     return root_of(job, i)->nrows;
 }
 
-bool job_has_pieces(const struct job *job, size_t i, int64_t *firsts)
+const int64_t *job_first_pieces(const struct job *job, size_t i)
 {
-    const struct rowset *built = job->frames[i].expression->rows;
-    const struct plan_root *root = root_of(job, i);
-    return root->may_have_pieces && job_npartitions(job, i) != built->npartitions &&
-           find_first_pieces(built, root->frame->rows, firsts);
-}
-
-bool job_moves_partition_ends(const struct job *job, size_t i)
-{
-    const struct rowset *origin = origin_of_partitions(root_of(job, i)->frame->rows);
-    return job_npartitions(job, i) != job->frames[i].expression->rows->npartitions ||
-           return_may_spread(origin) ||
-           (origin->npartitions > 1 && operator_kind_of(origin) == OPERATOR_SORT &&
-            root_of(job, i)->may_have_pieces);
+    const struct vector *firsts = root_of(job, i)->first_pieces;
+    int32_t count = job->frames[i].expression->rows->npartitions;
+    return firsts && firsts->count == (size_t)count + 1 && job_npartitions(job, i) != count
+               ? firsts->data
+               : NULL;
 }
 
 int32_t job_npartitions(const struct job *job, size_t i)
@@ -174,9 +174,9 @@ int32_t job_npartitions(const struct job *job, size_t i)
 }
 
 /* Persisted results are shared by their keys, so these tell plans with other pieces apart. */
-dk_status job_partitions(struct job *job, size_t i, const int64_t *firsts, dk_task_id *out,
-                         dk_error *err)
+dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err)
 {
+    const int64_t *firsts = job_first_pieces(job, i);
     struct token token = job->frames[i].expression->node.token;
     if (job_npartitions(job, i) != job->frames[i].expression->rows->npartitions)
         token = token_mix(token, TOKEN_OF_FIELDS(job_npartitions(job, i)));

@@ -11,10 +11,10 @@ struct wanted_rows {
     int32_t nrows;
     int32_t npartitions;
     bool by_partition;         /* job_partitions() is going to be called */
+    bool allows_pieces;        /* in place of these partitions */
     const dk_get_options *run; /* with which the graph is going to run; may be NULL */
     /* As in struct plan_target: */
     enum stage_mode stage_mode;
-    bool allows_pieces;
     bool is_streamed;
 };
 
@@ -46,17 +46,14 @@ void job_deinit(struct job *job);
 dk_task_id job_result(const struct job *job, size_t i);
 /* How many rows a frame that is not delayed probably has at most on a cluster; 0: not known. */
 int64_t job_bound_rows(const struct job *job, size_t i);
-/* Whether the plan makes the partitions of such a frame in pieces (ops/repartition/pieces.h). Then
- * `firsts` gets the first piece of each, and their number. */
-bool job_has_pieces(const struct job *job, size_t i, int64_t *firsts);
-/* Whether the partitions that the plan gives such a frame may end at other rows than its own. */
-bool job_moves_partition_ends(const struct job *job, size_t i);
+/* The first piece of each partition of such a frame (ops/repartition/pieces.h), and then their
+ * number.   NULL: the plan makes no pieces. */
+const int64_t *job_first_pieces(const struct job *job, size_t i);
 /* How many partitions the plan gives a frame that is not delayed. */
 int32_t job_npartitions(const struct job *job, size_t i);
 /* Adds a task for each partition of frame `i`, which is not delayed: its rows there.
- * `firsts` are those of job_has_pieces(), or NULL.   Errors: DK_ENOMEM. */
-dk_status job_partitions(struct job *job, size_t i, const int64_t *firsts, dk_task_id *out,
-                         dk_error *err) DK_NODISCARD;
+ * Errors: DK_ENOMEM. */
+dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *err) DK_NODISCARD;
 
 /* The `get` that the options choose.   Errors: DK_EINVAL (a name that there is not; no client). */
 dk_status job_get(dk_context *dk, const dk_compute_options *options, dk_get *get) DK_NODISCARD;

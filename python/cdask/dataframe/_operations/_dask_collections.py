@@ -43,13 +43,12 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
 
     from ..._dask_api import TaskRef
     from ..._to_dask import entered
-    count = rows.npartitions
-    if len(rows.__dask_keys__()) != count:  # a large partition has a key for each piece, but one block is declared
-        rows = rows.repartition(npartitions=1) if count == 1 else rows.partitions[list(range(count))]
+    keys, count = rows.__dask_keys__(), rows.npartitions
+    firsts = rows._dask_graph().first_pieces or [*range(count), len(keys)]  # a large partition has a key for each piece
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
-    tasks = [entered((name, i, *tail), "convert", schema, convert, TaskRef(key))
-             for i, key in zip(range(count), rows.__dask_keys__(), strict=True)]
+    tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[firsts[i]:firsts[i + 1]]))
+             for i in range(count)]
     graph = rows.__dask_graph__()
     layers = {**graph.layers, name: {task.key: task for task in tasks}}
     return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name

@@ -210,7 +210,6 @@ static dk_status plan_in_place(struct planner *planner)
     dk_table **parts = memory_alloc(planner->memory, nbytes);
     if (!parts)
         return error_nomem(planner->err);
-    planner->plan->mode = LABEL_IN_PLACE;
     planner->plan->npartitions = planner->count;
     dk_status status = divide_in_place(planner, parts);
     memory_free(planner->memory, parts, nbytes);
@@ -262,11 +261,11 @@ static dk_status plan(struct planner *planner, int32_t nsources, bool has_pieces
         planner->plan->npartitions = nsources;
         return DK_OK;
     }
-    int32_t npartitions = options->npartitions ? options->npartitions
-                          : has_pieces         ? nsources
-                                               : planner->count;
-    return !has_pieces && can_stay(planner, npartitions) ? plan_in_place(planner)
-                                                         : plan_exchange(planner, npartitions);
+    int32_t npartitions = options->npartitions ? options->npartitions : planner->count;
+    if (!can_stay(planner, npartitions))
+        return plan_exchange(planner, npartitions);
+    planner->plan->mode = has_pieces ? LABEL_EXCHANGE : LABEL_IN_PLACE;
+    return plan_in_place(planner);
 }
 
 static dk_status estimate_rows(const struct planner *planner)
@@ -295,8 +294,7 @@ dk_status label_plan(const struct frame_facts *facts, int32_t nsources, const ch
     for (int32_t i = 0; i < facts->count; i++) {
         if (!facts->list[i].nrows)
             continue;
-        if (planner.count < nsources)
-            out->kept[planner.count] = i;
+        out->kept[planner.count] = i;
         planner.facts[planner.count++] = facts->list[i];
     }
     dk_status status = key_facts_unite(facts->memory, planner.facts, planner.count, err);

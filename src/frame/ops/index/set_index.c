@@ -113,14 +113,6 @@ const int64_t *set_index_estimates(const struct rowset *rows)
     return sorts_all ? regroup->numbers + regroup->nnumbers - rows->npartitions : NULL;
 }
 
-const int64_t *set_index_first_pieces(const struct rowset *rows)
-{
-    const struct regroup *regroup = rows->regroup;
-    bool has_pieces =
-        regroup && regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_PIECES;
-    return has_pieces ? regroup->numbers + 1 : NULL;
-}
-
 /* ---- building ---- */
 
 /* The mode, then the partitions that stay, and then the estimated rows of each partition.

@@ -20,7 +20,5 @@ bool only_sets_index(const struct regroup *regroup);
 /* About how many rows each partition has, if `rows` are those of a set_index() that does not depend
  * on the partitions of its input; else NULL. */
 const int64_t *set_index_estimates(const struct rowset *rows);
-/* Those numbers of LABEL_PIECES; NULL: the rows are something else. */
-const int64_t *set_index_first_pieces(const struct rowset *rows);
 
 #endif

@@ -1,11 +1,10 @@
 #include "frame/ops/shuffle/facts.h"
 
-#include <stdio.h>
-
 #include "frame/plan/computation.h"
 #include "frame/exec/origin.h"
 #include "frame/ops/shuffle/exchange.h"
-#include "frame/optimize/partitioning.h"
+#include "frame/ops/sort/piece_sort.h"
+#include "frame/plan/emission.h"
 #include "graph/value.h"
 
 const struct ordering label_ordering = {.nkeys = 1};
@@ -39,20 +38,28 @@ static void keep_known(struct expressions *expressions, struct token token, dk_v
 
 /* ---- learning ---- */
 
-static dk_status add_facts(struct job *job, const dk_task_id *partitions, int32_t count,
-                           dk_task_id *out, dk_error *err)
+/* Pieces give the facts of their partitions, so that divisions do not depend on them. */
+static dk_status add_facts(struct regroup_job *adding, struct job *job, int32_t npartitions,
+                           dk_task_id *out)
 {
-    char hex[33], name[64];
-    struct order_text order = order_text_of(&label_ordering);
-    token_text(token_mix(job->frames[0].expression->node.token, token_of(&count, sizeof(count))),
-               hex);
-    snprintf(name, sizeof(name), "facts-%.12s", hex);
-    for (int32_t i = 0; i < count; i++) {
-        dk_value args[3] = {dk_value_null(), dk_value_int(i), dk_value_task(partitions[i])};
-        if (value_text(job->dk->memory, order.text, 2, &args[0]) != DK_OK)
-            return error_nomem(err);
-        DK_TRY(dk_graph_add(job->graph, dk_key_at(name, i), "frame.facts", args, 3, &out[i], err));
+    const struct order_text order = order_text_of(&label_ordering);
+    const int64_t of_one[] = {0, job_npartitions(job, 0)}, npieces = of_one[1];
+    dk_task_id *tables = arena_alloc(&job->lowering.arena, 2 * (size_t)npieces * sizeof(*tables));
+    if (!tables)
+        return DK_ENOMEM;
+    dk_task_id *facts = npieces == npartitions ? out : tables + npieces;
+    DK_TRY(job_partitions(job, 0, tables, adding->emission->err));
+    for (int64_t i = 0; i < npieces; i++) {
+        DK_TRY(exchange_push_order(adding, order.text));
+        DK_TRY(regroup_push(adding, dk_value_int(i)));
+        DK_TRY(regroup_push(adding, dk_value_task(tables[i])));
+        DK_TRY(regroup_add(adding, "facts", i, "frame.facts", &facts[i]));
     }
+    const struct sampled_pieces pieces = {order.text, FACTS_SAMPLE,
+                                          npartitions == 1 ? of_one : job_first_pieces(job, 0),
+                                          tables, facts};
+    for (int32_t i = 0; facts != out && i < npartitions; i++)
+        DK_TRY(piece_facts_add(adding, &pieces, i, &out[i]));
     return DK_OK;
 }
 
@@ -60,20 +67,32 @@ static dk_status add_facts(struct job *job, const dk_task_id *partitions, int32_
 static dk_status run_job(struct job *job, dk_get get, int32_t count, dk_task_id *tasks,
                          dk_value *results, dk_error *err)
 {
-    DK_TRY(job_partitions(job, 0, NULL, tasks, err));
-    DK_TRY(add_facts(job, tasks, count, tasks, err));
-    dk_status status =
-        get(job->dk, job->graph, tasks, (size_t)count, job->wanted.run, results, err);
+    static const struct row_operator divisions = {.name = "divisions"};
+    char hex[33];
+    struct regroup_job adding = {
+        .regroup =
+            &(struct regroup){.operator= & divisions },
+                              .emission = &(struct emission){&job->lowering, job->graph, err},
+                              .label = hex};
+    token_text(
+        token_mix(job->frames[0].expression->node.token, TOKEN_OF_FIELDS(job_npartitions(job, 0))),
+        hex);
+    vector_init(&adding.args, job->dk->memory, sizeof(dk_value));
+    dk_status status = add_facts(&adding, job, count, tasks);
+    emission_drop(&adding.args);
+    if (status != DK_OK)
+        return status == DK_ENOMEM ? error_nomem(err) : status;
+    status = get(job->dk, job->graph, tasks, (size_t)count, job->wanted.run, results, err);
     return with_origin(job->graph, status, err);
 }
 
-/* Gives a list: the facts of each partition or piece, and whether they are pieces. */
+/* Gives a list: the facts of each partition, and whether these were made in pieces. */
 static dk_status plan_and_run(const struct computation *self, dk_value *out, dk_error *err)
 {
     struct job job;
     struct memory *memory = self->frames->dk->memory;
     dk_status status = job_init(&job, self->frames, 1, self->wanted, self->get, err);
-    size_t count = status == DK_OK ? (size_t)job_npartitions(&job, 0) : 0;
+    size_t count = (size_t)self->frames->expression->rows->npartitions;
     dk_task_id *tasks = memory_calloc(memory, count * sizeof(*tasks));
     dk_value *results = memory_calloc(memory, (count + 1) * sizeof(*results));
     if (status == DK_OK && (!tasks || !results))
@@ -81,7 +100,7 @@ static dk_status plan_and_run(const struct computation *self, dk_value *out, dk_
     if (status == DK_OK)
         status = run_job(&job, self->get, (int32_t)count, tasks, results, err);
     if (status == DK_OK)
-        results[count] = dk_value_bool(job_moves_partition_ends(&job, 0));
+        results[count] = dk_value_bool((size_t)job_npartitions(&job, 0) != count);
     if (status == DK_OK && value_list(memory, results, count + 1, out) != DK_OK)
         status = error_nomem(err);
     job_deinit(&job);
@@ -97,11 +116,7 @@ static dk_status compute_facts(dk_frame key, const dk_compute_options *options, 
     dk_get get = NULL;
     chosen.error = err;
     DK_TRY(job_get(key.dk, &chosen, &get));
-    const struct rowset *rows = key.expression->rows;
-    bool is_join = operator_kind_of(rows_before_filters(rows)) == OPERATOR_JOIN;
-    struct wanted_rows wanted = {.by_partition = true,
-                                 .allows_pieces = rows->npartitions == 1 || is_join,
-                                 .run = &chosen.run};
+    struct wanted_rows wanted = {.by_partition = true, .allows_pieces = true, .run = &chosen.run};
     return plan_and_run(&(struct computation){&key, 1, wanted, get}, out, err);
 }
 

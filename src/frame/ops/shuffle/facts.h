@@ -13,7 +13,7 @@ struct frame_facts {
     dk_value value; /* holds the tables */
     struct key_facts *list;
     int32_t count;
-    bool are_of_pieces; /* else there is one for each partition */
+    bool are_of_pieces; /* the partitions are too large to be made whole */
 };
 
 /* Learns those of the series `key`. The context keeps them, so asking again costs nothing. To be

@@ -10,29 +10,33 @@
 
 /* ---- the graph ---- */
 
-/* `facts` and the scratch `samples` have a task for each piece of the input. */
-static dk_status add_whole_facts(struct regroup_job *job, const char *order, int32_t partition,
-                                 int64_t nsamples, const dk_task_id *facts, dk_task_id *samples,
-                                 dk_task_id *out)
+dk_status piece_facts_add(struct regroup_job *job, const struct sampled_pieces *pieces,
+                          int32_t partition, dk_task_id *out)
 {
-    const int64_t *firsts = job->regroup->numbers + PIECE_SORT_FIRSTS;
-    int32_t first = (int32_t)firsts[partition], count = (int32_t)firsts[partition + 1] - first;
+    const char *order = pieces->order;
+    const dk_task_id *facts = pieces->facts;
+    int32_t first = (int32_t)pieces->firsts[partition],
+            count = (int32_t)pieces->firsts[partition + 1] - first;
+    dk_task_id *samples =
+        arena_alloc(&job->emission->lowering->arena, (size_t)count * sizeof(*samples));
     dk_task_id ordinals = {0};
+    if (!samples)
+        return DK_ENOMEM;
     DK_TRY(exchange_push_order(job, order));
     DK_TRY(regroup_push(job, dk_value_int(partition)));
     DK_TRY(regroup_push(job, dk_value_int(first)));
-    DK_TRY(regroup_push(job, dk_value_int(nsamples)));
+    DK_TRY(regroup_push(job, dk_value_int(pieces->nsamples)));
     DK_TRY(regroup_push_tasks(job, facts + first, count));
     DK_TRY(regroup_add(job, "place-samples", partition, "frame.place_samples", &ordinals));
     for (int32_t i = first; i < first + count; i++) {
         DK_TRY(exchange_push_order(job, order));
         DK_TRY(regroup_push(job, dk_value_int(i)));
-        DK_TRY(regroup_push_tasks(job, (dk_task_id[]){ordinals, job->inputs[0].tasks[i]}, 2));
-        DK_TRY(regroup_add(job, "sample", i, "frame.sample_piece", &samples[i]));
+        DK_TRY(regroup_push_tasks(job, (dk_task_id[]){ordinals, pieces->tables[i]}, 2));
+        DK_TRY(regroup_add(job, "sample", i, "frame.sample_piece", &samples[i - first]));
     }
     DK_TRY(exchange_push_order(job, order));
     DK_TRY(regroup_push_tasks(job, facts + first, count));
-    DK_TRY(regroup_push_tasks(job, samples + first, count));
+    DK_TRY(regroup_push_tasks(job, samples, count));
     return regroup_add(job, "unite-facts", partition, "frame.unite_facts", out);
 }
 
@@ -43,12 +47,14 @@ dk_status piece_sort_choose(struct regroup_job *job, const char *order, dk_task_
     int64_t nsamples = exchange_count_samples(job, job->regroup->nkeys, ninputs);
     dk_task_id *facts = NULL;
     DK_TRY(exchange_learn(job, order, &facts, &npieces));
-    dk_task_id *whole = arena_alloc(&job->emission->lowering->arena,
-                                    ((size_t)ninputs + (size_t)npieces) * sizeof(*whole));
+    dk_task_id *whole =
+        arena_alloc(&job->emission->lowering->arena, (size_t)ninputs * sizeof(*whole));
     if (!whole)
         return DK_ENOMEM;
+    const struct sampled_pieces pieces = {
+        order, nsamples, job->regroup->numbers + PIECE_SORT_FIRSTS, job->inputs[0].tasks, facts};
     for (int32_t i = 0; i < ninputs; i++)
-        DK_TRY(add_whole_facts(job, order, i, nsamples, facts, whole + ninputs, &whole[i]));
+        DK_TRY(piece_facts_add(job, &pieces, i, &whole[i]));
     DK_TRY(exchange_push_order(job, order));
     DK_TRY(regroup_push(job, dk_value_int(job->rows->npartitions / each)));
     DK_TRY(regroup_push(job, dk_value_bool(job->regroup->sort.keeps_groups)));
@@ -182,19 +188,29 @@ dk_status sample_piece(dk_task *task, const dk_value *args, size_t nargs, dk_val
 
 /* ---- frame.unite_facts() ---- */
 
-/* `all` has the marks of the pieces, and then `nsamples` rows. */
-static dk_status take_whole_marks(const struct ordering *ordering, const dk_table *all,
-                                  int64_t nsamples, dk_table **out, dk_error *err)
+/* The ends of a partition, among the marks of its pieces. Also gives the other facts of `whole`. */
+static void unite_ends(const struct ordering *ordering, const struct key_facts *pieces,
+                       size_t npieces, struct column *const *marks, int64_t ends[MARK_COUNT],
+                       struct key_facts *whole)
 {
-    int64_t rows[MARK_COUNT + FACTS_SAMPLE] = {0};
-    struct ordering with_ordinals = *ordering;
-    with_ordinals.descends[with_ordinals.nkeys++] = false;
-    if (nsamples)
-        ordering_ends(&with_ordinals, all->columns, all->nrows, &rows[MARK_FIRST],
-                      &rows[MARK_LAST]);
-    for (int64_t i = 0; i < nsamples; i++)
-        rows[MARK_COUNT + i] = all->nrows - nsamples + i;
-    return table_take(all, 0, rows, nsamples ? MARK_COUNT + nsamples : 0, true, out, err);
+    whole->is_sorted = true;
+    for (int64_t i = 0, at = 0; i < (int64_t)npieces; at += pieces[i++].marks->nrows) {
+        if (!pieces[i].nrows)
+            continue;
+        whole->nmissing +=
+            pieces[i].nmissing < pieces[i].nrows ? pieces[i].nmissing : pieces[i].nrows;
+        whole->is_sorted &=
+            pieces[i].is_sorted && (!at || ordering_compare(ordering, marks, ends[MARK_LAST], marks,
+                                                            at + MARK_FIRST) <= 0);
+        if (ordering_compare(ordering, marks, at + MARK_FIRST, marks, ends[MARK_FIRST]) < 0)
+            ends[MARK_FIRST] = at + MARK_FIRST;
+        if (ordering_compare(ordering, marks, at + MARK_LAST, marks, ends[MARK_LAST]) >= 0)
+            ends[MARK_LAST] = at + MARK_LAST;
+        if (view_is_valid(&marks[0]->view, at + MARK_PRESENT) &&
+            (view_is_null(&marks[0]->view, ends[MARK_PRESENT]) ||
+             ordering_compare(ordering, marks, at + MARK_PRESENT, marks, ends[MARK_PRESENT]) >= 0))
+            ends[MARK_PRESENT] = at + MARK_PRESENT;
+    }
 }
 
 /* The marks of `facts`, and after them those of `count` tables, which stand for no rows. */
@@ -215,7 +231,9 @@ dk_status unite_facts(dk_task *task, const dk_value *args, size_t nargs, dk_valu
     struct vector facts;
     size_t npieces = nargs / 2;
     int64_t nrows = 0, nsamples = 0;
-    dk_table *all = NULL, *marks = NULL;
+    int64_t rows[MARK_COUNT + FACTS_SAMPLE] = {0};
+    struct key_facts whole = {.marks = NULL};
+    dk_table *all = NULL;
     if (!npieces || nargs % 2 == 0 || !read_order(args[0], &ordering) ||
         ordering.nkeys >= ORDERING_MAX)
         return task_wrong_arguments("frame.unite_facts", err);
@@ -228,13 +246,18 @@ dk_status unite_facts(dk_task *task, const dk_value *args, size_t nargs, dk_valu
     dk_status status = read_facts(args + 1, npieces, ordering.nkeys, &facts, &nrows, err);
     if (status == DK_OK)
         status = concat_marks(memory, &facts, args + 1 + npieces, npieces, &all, err);
-    if (status == DK_OK)
-        status = take_whole_marks(&ordering, all, nsamples, &marks, err);
+    if (status == DK_OK) {
+        unite_ends(&ordering, facts.data, npieces, all->columns, rows, &whole);
+        for (int64_t i = 0; i < nsamples; i++)
+            rows[MARK_COUNT + i] = all->nrows - nsamples + i;
+        status =
+            table_take(all, 0, rows, nsamples ? MARK_COUNT + nsamples : 0, true, &whole.marks, err);
+    }
     dk_table_unref(all);
     vector_deinit(&facts);
     DK_TRY(status);
-    const dk_value items[] = {dk_value_table(marks), dk_value_int(nsamples ? nrows : 0),
-                              dk_value_int(0), dk_value_bool(false)};
+    const dk_value items[] = {dk_value_table(whole.marks), dk_value_int(nsamples ? nrows : 0),
+                              dk_value_int(whole.nmissing), dk_value_bool(whole.is_sorted)};
     return value_list(memory, items, 4, result) == DK_OK ? DK_OK : error_nomem(err);
 }
 

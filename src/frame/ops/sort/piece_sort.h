@@ -13,6 +13,17 @@ enum {
     PIECE_SORT_FIRSTS /* the first piece of each partition of the input, and then their number */
 };
 
+struct sampled_pieces {
+    const char *order;
+    int64_t nsamples;      /* of a partition */
+    const int64_t *firsts; /* of each partition, and then the number of pieces */
+    const dk_task_id *tables;
+    const dk_task_id *facts; /* of the tables */
+};
+
+/* Adds the tasks that give what frame.facts() would of a whole partition. */
+dk_status piece_facts_add(struct regroup_job *job, const struct sampled_pieces *pieces,
+                          int32_t partition, dk_task_id *out) DK_NODISCARD;
 /* As exchange_choose(). */
 dk_status piece_sort_choose(struct regroup_job *job, const char *order,
                             dk_task_id *out) DK_NODISCARD;
@@ -25,8 +36,7 @@ dk_status place_samples(dk_task *task, const dk_value *args, size_t nargs, dk_va
 /* frame.sample_piece(order, piece, ordinals, table) -> the keys and ordinals of its sampled rows */
 dk_status sample_piece(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                        dk_error *err) DK_NODISCARD;
-/* frame.unite_facts(order, facts of pieces..., their samples...) -> the facts of their partition,
- * as far as frame.bounds() reads them */
+/* frame.unite_facts(order, facts of pieces..., their samples...) -> the facts of their partition */
 dk_status unite_facts(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                       dk_error *err) DK_NODISCARD;
 /* frame.refine_bounds(order, each, bounds, facts...) -> bounds that cut each of their parts into
