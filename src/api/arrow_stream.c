@@ -280,7 +280,7 @@ dk_status dk_to_arrow_stream(dk_frame frame, const dk_compute_options *options,
     stream->options = options;
     stream->drops_index = index_only_counts_rows(frame);
     vector_init(&stream->early, stream->memory, sizeof(dk_table *));
-    batches_init(&stream->batches, frame);
+    batches_init(&stream->batches, frame, stream->drops_index);
     *out = (struct ArrowArrayStream){get_stream_schema, get_next_batch, get_stream_error,
                                      release_stream, stream};
     return DK_OK;

@@ -18,23 +18,26 @@
 #define WINDOW_NBYTES         (INT64_C(64) << 20)
 #define WINDOW_BUDGET_PART    8
 #define PARTITIONS_PER_THREAD 16
+/* Each partition of a window may pause with an open file. */
+#define WINDOW_PARTITIONS_MAX 256
+/* Large partitions are computed side by side until their waiting chunks take this part. */
+#define AHEAD_BUDGET_PART 4
 /* Pieces may be empty or full in any order, so their window allows for full ones. */
 #define PIECES_BUDGET_PART 4
 /* The size of a table includes its dictionaries, which slices share. */
 #define BATCH_ROWS_MIN 1024
 
-void batches_init(struct batches *batches, dk_frame frame)
+void batches_init(struct batches *batches, dk_frame frame, bool drops_index)
 {
-    *batches = (struct batches){.frame = frame};
-    vector_init(&batches->ready, frame.dk->memory, sizeof(dk_value));
+    *batches = (struct batches){.frame = frame, .drops_index = drops_index};
+    chunk_queue_init(&batches->queue, frame.dk->memory);
     frame_hold(frame);
 }
 
 void batches_deinit(struct batches *batches)
 {
-    for (size_t i = batches->ntaken; i < batches->ready.count; i++)
-        dk_value_unref(((dk_value *)batches->ready.data)[i]);
-    vector_deinit(&batches->ready);
+    dk_table_unref(batches->chunk.table);
+    chunk_queue_deinit(&batches->queue);
     graph_cursor_deinit(&batches->cursor);
     if (batches->digest.dk)
         dk_forget(batches->digest);
@@ -53,12 +56,57 @@ static void limit_window_of_pieces(struct batches *batches, struct plan_target *
         batches->window = batches->most_window;
 }
 
+/* To number the rows of a join or of reset_index(), a plan counts whole partitions. */
+static bool skips_numbering(const struct batches *batches)
+{
+    const struct dk_expression *frame = batches->frame.expression;
+    return batches->drops_index && frame->shape == SHAPE_FRAME && frame->rows->regroup &&
+           operator_numbers_rows(frame->rows);
+}
+
+/* Whether a task has to hold all matches of a join. */
+static bool holds_matches(const struct lowering *lowering)
+{
+    for (size_t i = 0; i < lowering->passes.count; i++) {
+        const struct pass *pass = lowering_pass(lowering, (int32_t)i);
+        if (operator_kind_of(pass->source) == OPERATOR_JOIN ||
+            (pass->joins.count && !pass->program->batch_nbytes))
+            return true;
+    }
+    return false;
+}
+
+/* A paused pass cannot leave its process. */
+static dk_status lower_stream(const struct batches *batches, struct wanted_rows wanted,
+                              struct job *job, dk_error *err)
+{
+    DK_TRY(job_lower(job, &batches->frame, 1, wanted, batches->get, err));
+    struct program *last = lowering_pass(&job->lowering, job->places[0].pass)->program;
+    if ((batches->get == dk_get_sync || batches->get == dk_get_threads) && last->sinks.count == 1)
+        last->batch_nbytes = batches->batch_nbytes;
+    return DK_OK;
+}
+
+/* Spare pieces are cut from whole partitions, so they are only for joins that cannot pause. Which
+ * these are shows after the pieces have been planned. */
+static dk_status plan_stream(const struct batches *batches, const dk_get_options *run,
+                             struct job *job, dk_error *err)
+{
+    struct wanted_rows wanted = {
+        .run = run, .drops_index = skips_numbering(batches), .is_streamed = true};
+    DK_TRY(lower_stream(batches, wanted, job, err));
+    if (holds_matches(&job->lowering)) {
+        job_deinit(job);
+        wanted.has_spare_pieces = true;
+        DK_TRY(lower_stream(batches, wanted, job, err));
+    }
+    return job_emit(job, err);
+}
+
 static dk_status plan_partitions(struct batches *batches, const dk_get_options *run, dk_error *err)
 {
     struct job job;
-    dk_status status =
-        job_init(&job, &batches->frame, 1, (struct wanted_rows){.run = run, .is_streamed = true},
-                 batches->get, err);
+    dk_status status = plan_stream(batches, run, &job, err);
     if (status == DK_OK) {
         const struct pass *pass = lowering_pass(&job.lowering, job.places[0].pass);
         batches->sink = job.places[0].sink;
@@ -160,7 +208,8 @@ static dk_status begin_batches(struct batches *batches, const dk_compute_options
     batches->has_begun = true;
     batches->nthreads = batches->get == dk_get_sync ? 1 : target_nthreads(&target);
     batches->window = (size_t)batches->nthreads;
-    batches->most_window = PARTITIONS_PER_THREAD * batches->window;
+    batches->most_window = (size_t)fmin(PARTITIONS_PER_THREAD * batches->nthreads,
+                                        fmax(WINDOW_PARTITIONS_MAX, batches->nthreads));
     if (!target.is_cluster)
         return plan_partitions(batches, run, options ? options->error : NULL);
     DK_TRY(dk_persist(&batches->frame, 1, options, &batches->persisted));
@@ -212,7 +261,10 @@ static dk_status fetch_partitions(struct batches *batches, size_t count,
     dk_status status = compute_first(frames, batches->digest.dk ? 2 : 1, options, values);
     dk_forget(some);
     DK_TRY(status);
-    ((dk_value *)batches->ready.data)[batches->ready.count++] = values[0];
+    status = chunk_queue_add(&batches->queue, (dk_task_id){TASK_NONE}, values[0], 0,
+                             options ? options->error : NULL);
+    dk_value_unref(values[0]);
+    DK_TRY(status);
     return batches->digest.dk ? check_digest(batches, values[1], options ? options->error : NULL)
                               : DK_OK;
 }
@@ -220,36 +272,31 @@ static dk_status fetch_partitions(struct batches *batches, size_t count,
 static dk_status compute_partitions(struct batches *batches, size_t count,
                                     const dk_compute_options *options)
 {
-    dk_value *values = batches->ready.data;
+    struct memory *memory = batches->frame.dk->memory;
+    const dk_task_id *tasks = (const dk_task_id *)batches->cursor.keys.data + batches->ncomputed;
     dk_error *err = options ? options->error : NULL;
-    DK_TRY(graph_cursor_advance(&batches->cursor, count, batches->get,
-                                options ? &options->run : NULL, values, err));
-    batches->ready.count = count;
+    dk_value *values = memory_calloc(memory, count * sizeof(*values));
+    if (!values)
+        return error_nomem(err);
+    dk_status status = graph_cursor_advance(&batches->cursor, count, batches->get,
+                                            options ? &options->run : NULL, values, err);
     for (size_t i = 0; i < count; i++) {
-        size_t nitems = 0;
-        const dk_value *items = dk_value_items(values[i], &nitems);
-        dk_table *table = NULL;
-        if ((size_t)batches->sink >= nitems || items[batches->sink].kind != DK_KIND_TABLE)
-            return error_set(err, DK_ETYPE, "the scheduler's result for a partition is no table");
-        if (logical_result(batches->frame, items[batches->sink].as.table, &table) != DK_OK)
-            return error_nomem(err);
+        if (status == DK_OK)
+            status = chunk_queue_add(&batches->queue, tasks[i], values[i], batches->sink, err);
         dk_value_unref(values[i]);
-        values[i] = dk_value_table(table);
     }
-    return DK_OK;
+    memory_free(memory, values, count * sizeof(*values));
+    return status;
 }
 
 static void choose_window(struct batches *batches)
 {
-    int64_t nbytes = 0, budget = memory_use(batches->frame.dk->memory).budget / WINDOW_BUDGET_PART;
+    int64_t budget = memory_use(batches->frame.dk->memory).budget / WINDOW_BUDGET_PART;
     int64_t most = budget && budget < WINDOW_NBYTES ? budget : WINDOW_NBYTES;
-    size_t nthreads = (size_t)batches->nthreads;
-    for (size_t i = 0; i < batches->ready.count; i++)
-        nbytes += dk_value_nbytes(((const dk_value *)batches->ready.data)[i]);
-    if (nbytes <= most / 2 && batches->window < batches->most_window)
+    if (batches->queue.npaused || batches->queue.nbytes > most)
+        batches->window = (size_t)batches->nthreads;
+    else if (batches->queue.nbytes <= most / 2 && batches->window < batches->most_window)
         batches->window *= 2;
-    else if (nbytes > most)
-        batches->window = nthreads;
 }
 
 static dk_status compute_window(struct batches *batches, const dk_compute_options *options)
@@ -257,9 +304,6 @@ static dk_status compute_window(struct batches *batches, const dk_compute_option
     size_t left = batches->npartitions - batches->ncomputed;
     size_t count = batches->window < batches->most_window ? batches->window : batches->most_window;
     count = left < count ? left : count;
-    batches->ready.count = batches->ntaken = 0;
-    if (vector_reserve(&batches->ready, count) != DK_OK)
-        return error_nomem(options ? options->error : NULL);
     DK_TRY(batches->persisted.dk ? fetch_partitions(batches, count, options)
                                  : compute_partitions(batches, count, options));
     batches->ncomputed += count;
@@ -267,24 +311,63 @@ static dk_status compute_window(struct batches *batches, const dk_compute_option
     return DK_OK;
 }
 
-/* The next rows of the partition whose turn it is. */
+/* ---- chunks ---- */
+
+static dk_status resume_partitions(struct batches *batches, const dk_compute_options *options)
+{
+    int64_t budget = memory_use(batches->frame.dk->memory).budget;
+    bool has_room = !budget || batches->queue.nbytes < budget / AHEAD_BUDGET_PART;
+    return chunk_queue_resume(&batches->queue, has_room ? (size_t)batches->nthreads : 1,
+                              batches->cursor.graph, batches->get, options ? &options->run : NULL,
+                              options ? options->error : NULL);
+}
+
+/* The rows of a cluster have their logical types already. */
+static dk_status take_chunk(struct batches *batches, const dk_compute_options *options)
+{
+    if (chunk_queue_is_empty(&batches->queue))
+        DK_TRY(compute_window(batches, options));
+    while (!(batches->chunk = chunk_queue_take(&batches->queue)).table)
+        DK_TRY(resume_partitions(batches, options));
+    batches->next_row = 0;
+    if (batches->persisted.dk)
+        return DK_OK;
+    dk_table *logical = NULL;
+    if (logical_result(batches->frame, batches->chunk.table, &logical) != DK_OK)
+        return error_nomem(options ? options->error : NULL);
+    dk_table_unref(batches->chunk.table);
+    batches->chunk.table = logical;
+    return DK_OK;
+}
+
+/* Rows without an index are numbered from the start of their partition. */
+static dk_status slice_chunk(const struct batches *batches, int64_t nrows, dk_table **out)
+{
+    dk_table *table = batches->chunk.table, *rows = NULL;
+    if (table->index || batches->drops_index)
+        return table_window(table, batches->next_row, nrows, out);
+    DK_TRY(table_window(table, batches->next_row, nrows, &rows));
+    struct column *index =
+        column_range(table->memory, batches->chunk.first_row + batches->next_row, nrows);
+    dk_status status = index ? table_relabel(rows, 0, table->index_name, index, out) : DK_ENOMEM;
+    column_unref(index);
+    dk_table_unref(rows);
+    return status;
+}
+
 static dk_status take_batch(struct batches *batches, dk_table **out)
 {
-    dk_value value = ((dk_value *)batches->ready.data)[batches->ntaken];
-    dk_table *table = value.as.table;
-    int64_t nbatches = dk_value_nbytes(value) / batches->batch_nbytes + 1;
+    dk_table *table = batches->chunk.table;
+    int64_t nbatches = dk_value_nbytes(dk_value_table(table)) / batches->batch_nbytes + 1;
     int64_t nrows = table->nrows / nbatches + 1, left = table->nrows - batches->next_row;
     nrows = nrows < BATCH_ROWS_MIN ? BATCH_ROWS_MIN : nrows;
     nrows = left < nrows ? left : nrows;
-    if (nrows && nrows == table->nrows)
-        *out = dk_table_ref(table);
-    else if (nrows)
-        DK_TRY(table_slice(table, batches->next_row, nrows, out));
+    if (nrows)
+        DK_TRY(slice_chunk(batches, nrows, out));
     batches->next_row += nrows;
     if (nrows == left) {
         dk_table_unref(table);
-        batches->ntaken++;
-        batches->next_row = 0;
+        batches->chunk.table = NULL;
     }
     return DK_OK;
 }
@@ -294,10 +377,10 @@ dk_status batches_next(struct batches *batches, const dk_compute_options *option
     *out = NULL;
     if (!batches->has_begun)
         DK_TRY(begin_batches(batches, options));
-    while (!*out &&
-           (batches->ntaken < batches->ready.count || batches->ncomputed < batches->npartitions)) {
-        if (batches->ntaken == batches->ready.count)
-            DK_TRY(compute_window(batches, options));
+    while (!*out && (batches->chunk.table || !chunk_queue_is_empty(&batches->queue) ||
+                     batches->ncomputed < batches->npartitions)) {
+        if (!batches->chunk.table)
+            DK_TRY(take_chunk(batches, options));
         if (take_batch(batches, out) != DK_OK)
             return error_nomem(options ? options->error : NULL);
     }

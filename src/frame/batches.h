@@ -3,12 +3,14 @@
 #ifndef FRAME_BATCHES_H
 #define FRAME_BATCHES_H
 
+#include "frame/chunk_queue.h"
 #include "frame/plan/graph_cursor.h"
 
 #include <cdask/frame.h>
 
 struct batches {
     dk_frame frame;
+    bool drops_index;
     bool has_begun;
     dk_get get;
     int32_t nthreads;
@@ -21,14 +23,15 @@ struct batches {
     size_t ncomputed;
     size_t window; /* how many partitions to compute next */
     size_t most_window;
-    int64_t batch_nbytes; /* a larger partition is handed out in slices */
-    struct vector ready;  /* dk_value: those of the last window */
-    size_t ntaken;        /* of these */
-    int64_t next_row;     /* of the next one */
+    int64_t batch_nbytes;     /* a larger chunk is handed out in slices */
+    struct chunk_queue queue; /* of the last window */
+    struct chunk chunk;       /* that is being handed out; without a table: none is */
+    int64_t next_row;         /* of that */
 };
 
-/* Holds the frame, which is a good frame or series. */
-void batches_init(struct batches *batches, dk_frame frame);
+/* Holds the frame, which is a good frame or series. With `drops_index`, an index that is certain to
+ * count the rows is not made. */
+void batches_init(struct batches *batches, dk_frame frame, bool drops_index);
 void batches_deinit(struct batches *batches);
 
 /* The next table that has rows, or NULL at the end. The scheduler is that of the first call.

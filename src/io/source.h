@@ -123,6 +123,9 @@ struct source_type {
      * deleted.   NULL: not known. */
     const char *(*rows_of)(const struct source *self, int32_t partition, int64_t *first_row,
                            int64_t *nrows);
+    /* About how many bytes all columns of a row take there before compression; 0: not known. NULL:
+     * it never is, or rows_of() is NULL. */
+    double (*row_nbytes)(const struct source *self, int32_t partition);
     /* The path of the first file, for messages. */
     const char *(*path)(const struct source *self);
     /* Appends what the optimized plan shows of its files.   NULL: path(). */

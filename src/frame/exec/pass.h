@@ -26,6 +26,21 @@ struct pass_input {
 dk_status pass_run(const dk_task *task, const struct program *program,
                    const struct pass_input *input, dk_value *out, dk_error *err) DK_NODISCARD;
 
+/* A chunk ends after so many rows have been looked at, however few pass the filters. */
+#define CHUNK_ROWS_MAX (INT64_C(128) * MORSEL_ROWS)
+
+/* A pass that pauses whenever its one sink has collected `chunk_nbytes`. It borrows `program` and
+ * `input`. To be followed by walk_free(), also on failure. */
+struct walk;
+dk_status walk_new(const struct program *program, const struct pass_input *input,
+                   int64_t chunk_nbytes, struct walk **out, dk_error *err) DK_NODISCARD;
+/* NULL is ignored. */
+void walk_free(struct walk *walk);
+/* Gives a table, which may be empty, as one of `nsiblings` tasks. No call may follow a failure. */
+dk_status walk_next_chunk(struct walk *walk, const dk_task *task, int32_t nsiblings, dk_value *out,
+                          dk_error *err) DK_NODISCARD;
+bool walk_is_over(const struct walk *walk);
+
 /* An empty state for the groups of `sink`, to merge partials into. */
 dk_status pass_groups(const struct program *program, const struct sink *sink, struct groups **out,
                       dk_error *err) DK_NODISCARD;

@@ -108,6 +108,7 @@ static dk_status run_pass_part(void *self, size_t i, int32_t lane, dk_error *err
     }
     input.first_row = first_row_of_part(parts->nrows, (int32_t)i, parts->count);
     input.nrows = first_row_of_part(parts->nrows, (int32_t)i + 1, parts->count) - input.first_row;
+    input.first_row += parts->input->first_row;
     input.first_label += input.first_row;
     input.first_position += input.first_row;
     return run_over_windows(parts, &task, input, &parts->results[i], err);
@@ -189,19 +190,46 @@ static dk_status run_pass_parts(struct pass_parts *parts, dk_value *out, dk_erro
     return status;
 }
 
-dk_status pass_run_in_parallel(const dk_task *task, const struct program *program,
-                               const struct pass_input *input, dk_value *out, dk_error *err)
+static size_t count_input_tables(const struct pass_input *input)
+{
+    return input->source ? 0 : (size_t)(input->joins - input->tables);
+}
+
+static struct pass_parts divide_rows(const dk_task *task, int32_t nsiblings,
+                                     const struct program *program, const struct pass_input *input,
+                                     int64_t nrows)
 {
     struct pass_parts parts = {.task = task,
                                .program = program,
                                .input = input,
-                               .parallel = task_parallel(task, program->ntasks),
-                               .ntables =
-                                   input->source ? 0 : (size_t)(input->joins - input->tables)};
-    parts.nrows = count_divisible_rows(input, parts.ntables);
+                               .parallel = task_parallel(task, nsiblings),
+                               .ntables = count_input_tables(input),
+                               .nrows = nrows};
     parts.count = parallel_count_parts(&parts.parallel, parts.nrows,
                                        input->source ? SCAN_ROWS_MIN : TABLE_ROWS_MIN);
-    if (parts.count == 1 || !can_divide(program) || only_selects_columns(program))
+    return parts;
+}
+
+int64_t pass_count_divisible_rows(const struct program *program, const struct pass_input *input)
+{
+    if (!can_divide(program) || only_selects_columns(program))
+        return 0;
+    return count_divisible_rows(input, count_input_tables(input));
+}
+
+dk_status pass_run_range(const dk_task *task, int32_t nsiblings, const struct program *program,
+                         const struct pass_input *input, dk_value *out, dk_error *err)
+{
+    struct pass_parts parts = divide_rows(task, nsiblings, program, input, input->nrows);
+    return run_pass_parts(&parts, out, err);
+}
+
+dk_status pass_run_in_parallel(const dk_task *task, const struct program *program,
+                               const struct pass_input *input, dk_value *out, dk_error *err)
+{
+    struct pass_parts parts = divide_rows(task, program->ntasks, program, input,
+                                          pass_count_divisible_rows(program, input));
+    if (parts.count == 1)
         return pass_run(task, program, input, out, err);
     return run_pass_parts(&parts, out, err);
 }

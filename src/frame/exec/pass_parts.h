@@ -10,4 +10,10 @@ dk_status pass_run_in_parallel(const dk_task *task, const struct program *progra
                                const struct pass_input *input, dk_value *out,
                                dk_error *err) DK_NODISCARD;
 
+/* The rows of the partition; 0: they cannot be divided, or there is no work in them. */
+int64_t pass_count_divisible_rows(const struct program *program, const struct pass_input *input);
+/* Runs over those from `first_row` and `nrows` of the input, as one of `nsiblings` tasks. */
+dk_status pass_run_range(const dk_task *task, int32_t nsiblings, const struct program *program,
+                         const struct pass_input *input, dk_value *out, dk_error *err) DK_NODISCARD;
+
 #endif

@@ -92,6 +92,8 @@ struct program {
     int32_t nscalars;
     int32_t njoins;
     int32_t ntasks; /* that run it; 0: it came from another process */
+    /* Of the stream to which its one sink gives chunks (pass_chunks.h); 0: there is none. */
+    int64_t batch_nbytes;
 };
 
 struct program *program_new(dk_context *dk, const struct rowset *source) DK_NODISCARD;

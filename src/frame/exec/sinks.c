@@ -3,6 +3,9 @@
 #include "column/table.h"
 #include "graph/value.h"
 
+/* A chunk may be a little larger than the one before. */
+#define SPARE_PART 16
+
 /* ---- collected rows ---- */
 
 static size_t ncollected(const struct sink *sink)
@@ -55,8 +58,9 @@ static bool continues_input(const struct kept *kept, const struct morsel *morsel
 /* Copies the rows of a shared column that have been collected. */
 static dk_status stop_sharing(struct kept *kept, size_t i)
 {
-    const struct view rows = view_slice(&kept->shared[i]->view, 0, kept->nrows);
-    DK_TRY(kept->nrows ? vec_append_view(&kept->columns[i], &rows) : DK_OK);
+    const struct view rows =
+        view_slice(&kept->shared[i]->view, kept->ngiven, kept->nrows - kept->ngiven);
+    DK_TRY(rows.nrows ? vec_append_view(&kept->columns[i], &rows) : DK_OK);
     column_unref(kept->shared[i]);
     kept->shared[i] = NULL;
     return DK_OK;
@@ -94,6 +98,9 @@ static dk_status collect_column(void *self, size_t i, int32_t lane, dk_error *er
         return error_nomem(err);
     if (kept->shared[i] || !morsel_keeps(collecting->morsel, reg))
         return DK_OK;
+    if (kept->nlast &&
+        vec_reserve(&kept->columns[i], kept->nlast + kept->nlast / SPARE_PART) != DK_OK)
+        return error_nomem(err);
     dk_status status = vec_append_view(&kept->columns[i], morsel_view(collecting->morsel, reg));
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
@@ -162,22 +169,31 @@ dk_status sinks_keep_loads(struct kept *kept, struct morsel *morsel)
     return DK_OK;
 }
 
+/* A few rows that a filter has left must not keep all of a shared column. */
+static dk_status freeze_column(struct kept *kept, size_t i, struct column **out)
+{
+    int64_t nrows = kept->nrows - kept->ngiven;
+    bool is_part = kept->shared[i] && nrows < kept->shared[i]->view.nrows;
+    if (is_part && kept->sink->domain)
+        DK_TRY(stop_sharing(kept, i));
+    if (!kept->shared[i])
+        return vec_freeze(&kept->columns[i], out);
+    *out =
+        is_part ? column_slice(kept->shared[i], kept->ngiven, nrows) : column_ref(kept->shared[i]);
+    return *out ? DK_OK : DK_ENOMEM;
+}
+
 /* `columns` is scratch for the frozen columns. */
 static dk_status freeze_into(struct kept *kept, struct column **columns, dk_table **out)
 {
     const struct sink *sink = kept->sink;
     size_t count = ncollected(sink);
-    for (size_t i = 0; i < count; i++) {
-        if (kept->shared[i] && kept->nrows < kept->shared[i]->view.nrows)
-            DK_TRY(stop_sharing(kept, i));
-        if (kept->shared[i])
-            columns[i] = column_ref(kept->shared[i]);
-        else
-            DK_TRY(vec_freeze(&kept->columns[i], &columns[i]));
-    }
+    for (size_t i = 0; i < count; i++)
+        DK_TRY(freeze_column(kept, i, &columns[i]));
     struct column *index = sink->index == NO_REGISTER ? NULL : columns[count - 1];
-    return table_new(kept->program->memory, kept->nrows, (int32_t)sink->registers.count,
-                     sink->names.data, columns, sink->index_name, index, sink->is_series, out);
+    return table_new(kept->program->memory, kept->nrows - kept->ngiven,
+                     (int32_t)sink->registers.count, sink->names.data, columns, sink->index_name,
+                     index, sink->is_series, out);
 }
 
 static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *err)
@@ -194,8 +210,20 @@ static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *er
     memory_free(memory, columns, count * sizeof(*columns));
     if (status != DK_OK)
         return error_nomem(err);
+    kept->nlast = table->nrows;
+    kept->ngiven = kept->nrows;
     *out = dk_value_table(table);
     return DK_OK;
+}
+
+int64_t sink_nbytes(const struct kept *kept)
+{
+    int64_t nbytes = 0;
+    for (size_t i = 0; i < ncollected(kept->sink); i++) {
+        const struct view view = vec_view(&kept->columns[i]);
+        nbytes += view.nrows ? view_nbytes(&view) : 0;
+    }
+    return nbytes;
 }
 
 /* ---- both ---- */

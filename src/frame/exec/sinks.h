@@ -8,6 +8,8 @@ struct kept {
     const struct program *program;
     const struct sink *sink;
     int64_t nrows;          /* collected so far */
+    int64_t ngiven;         /* of these, by sink_result() */
+    int64_t nlast;          /* by its last call */
     struct vec *columns;    /* collected; the last is the index */
     struct column **shared; /* in place of those; NULL: collected */
     bool is_shared;         /* all are: there is nothing to feed it */
@@ -23,7 +25,9 @@ dk_status sinks_keep_loads(struct kept *kept, struct morsel *morsel) DK_NODISCAR
 void sink_close(struct kept *kept);
 dk_status sink_feed(struct kept *kept, struct morsel *morsel, const dk_task *task,
                     dk_error *err) DK_NODISCARD;
-/* The table, or the list of partial tables; the sink is empty after. */
+/* The bytes of the collected rows that it holds, without shared columns. */
+int64_t sink_nbytes(const struct kept *kept);
+/* The table, or the list of partial tables. The sink is empty after, and can collect more rows. */
 dk_status sink_result(struct kept *kept, dk_value *out, dk_error *err) DK_NODISCARD;
 
 #endif

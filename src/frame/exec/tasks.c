@@ -8,6 +8,7 @@
 #include "frame/exec/group_tasks.h"
 #include "frame/exec/join_build.h"
 #include "frame/plan/lower.h"
+#include "frame/exec/pass_chunks.h"
 #include "frame/exec/pass_parts.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
@@ -76,7 +77,8 @@ static dk_status run_pass(dk_task *task, const dk_value *args, size_t nargs, dk_
     if (program_takes(program, input.source, number, tables, count)) {
         input.scalars = tables + (count - (size_t)program->nscalars);
         input.joins = input.scalars - (size_t)program->njoins * BUILD_SIDE_TABLES;
-        status = pass_run_in_parallel(task, program, &input, result, err);
+        status = program->batch_nbytes ? pass_first_chunk(task, args, &input, result, err)
+                                       : pass_run_in_parallel(task, program, &input, result, err);
     } else {
         status = task_wrong_arguments("frame.pass", err);
     }
@@ -253,6 +255,7 @@ dk_status frame_register(dk_context *dk, dk_error *err)
     DK_TRY(dk_register_type(dk, &program_object, err));
     DK_TRY(dk_register_type(dk, &file_object, err));
     DK_TRY(dk_register(dk, "frame.pass", run_pass, NULL, err));
+    DK_TRY(dk_register(dk, RESUME_PASS, pass_next_chunk, NULL, err));
     DK_TRY(dk_register(dk, "frame.combine", combine_groups, NULL, err));
     DK_TRY(dk_register(dk, "frame.finish", finish_groups, NULL, err));
     DK_TRY(dk_register(dk, "frame.unite", unite_groups, NULL, err));

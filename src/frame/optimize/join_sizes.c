@@ -240,11 +240,11 @@ static bool may_need_pieces(struct dag *dag, const struct dag_node *node)
 }
 
 /* For rows that no statistic shows. Counting matches takes a second hash table, so a local plan
- * lets its partitions spill instead, unless it is a stream. */
+ * lets its partitions spill instead, unless it is a stream whose joins cannot pause. */
 static double count_spare_tasks(struct dag *dag, const struct dag_node *node)
 {
     const struct regroup *regroup = node->rows->regroup;
-    double count = dag->target->is_streamed
+    double count = dag->target->has_spare_pieces
                        ? SPARE_PIECES_MAX
                        : (double)TASKS_PER_THREAD * target_shape(dag->target)->nthreads;
     if (count < 1 || !(regroup->join.is_shuffled || is_held(dag, node->rows)) ||

@@ -42,6 +42,8 @@ static dk_status add_root(struct job *job, struct vector *places, const struct d
             return DK_ENOMEM;
         vector_init(root.first_pieces, job->dk->memory, sizeof(int64_t));
     }
+    if (wanted.drops_index)
+        root.required &= ~(unsigned)REQUIRES_INDEX;
     DK_TRY(vector_append(places, &place, 1));
     return vector_append(&job->roots, &root, 1);
 }
@@ -69,7 +71,8 @@ static dk_status lower_roots(struct job *job, struct vector *places)
     DK_TRY(optimize(&job->lowering.target, roots, job->roots.count));
     for (size_t i = 0; i < job->roots.count; i++) {
         struct place *place = ((struct place **)places->data)[i];
-        DK_TRY(lower_frame(&job->lowering, roots[i].frame, place));
+        DK_TRY(job->wanted.drops_index ? lower_frame_values(&job->lowering, roots[i].frame, place)
+                                       : lower_frame(&job->lowering, roots[i].frame, place));
         if (roots[i].limit)
             limit_pass(lowering_pass(&job->lowering, place->pass), roots[i].limit,
                        job->wanted.npartitions);
@@ -111,6 +114,7 @@ dk_status job_lower(struct job *job, const dk_frame *frames, size_t nframes,
     job->lowering.target = plan_target_of(dk, get, wanted.run);
     job->lowering.target.stage_mode = wanted.stage_mode;
     job->lowering.target.is_streamed = wanted.is_streamed;
+    job->lowering.target.has_spare_pieces = wanted.has_spare_pieces;
     vector_init(&job->calls, dk->memory, sizeof(struct lowered_call));
     vector_init(&job->roots, dk->memory, sizeof(struct plan_root));
     job->places = memory_calloc(dk->memory, nframes * sizeof(*job->places));

@@ -12,10 +12,12 @@ struct wanted_rows {
     int32_t npartitions;
     bool by_partition;         /* job_partitions() is going to be called */
     bool allows_pieces;        /* in place of these partitions */
+    bool drops_index;          /* the tables of the frames, which are no series, have none */
     const dk_get_options *run; /* with which the graph is going to run; may be NULL */
     /* As in struct plan_target: */
     enum stage_mode stage_mode;
     bool is_streamed;
+    bool has_spare_pieces;
 };
 
 struct job {

@@ -196,15 +196,27 @@ dk_status lower_collect_values(struct lowering *lowering, const struct rowset *r
     return collect(lowering, rows, columns, NULL, ncolumns, COLLECT_VALUES, place);
 }
 
-dk_status lower_frame(struct lowering *lowering, const struct dk_expression *frame,
-                      struct place *out)
+static dk_status collect_frame(struct lowering *lowering, const struct dk_expression *frame,
+                               enum collected what, struct place *out)
 {
     int32_t depth = frame->rows->depth;
     for (int32_t i = 0; i < frame->ncolumns; i++)
         depth = larger(depth, frame->columns[i]->depth);
     DK_TRY(lower_pass(lowering, rowset_source(frame->rows), depth, &out->pass));
-    return collect(lowering, frame->rows, frame->columns, frame->names, frame->ncolumns,
-                   frame->shape == SHAPE_FRAME ? COLLECT_FRAME : COLLECT_SERIES, out);
+    return collect(lowering, frame->rows, frame->columns, frame->names, frame->ncolumns, what, out);
+}
+
+dk_status lower_frame(struct lowering *lowering, const struct dk_expression *frame,
+                      struct place *out)
+{
+    return collect_frame(lowering, frame,
+                         frame->shape == SHAPE_FRAME ? COLLECT_FRAME : COLLECT_SERIES, out);
+}
+
+dk_status lower_frame_values(struct lowering *lowering, const struct dk_expression *frame,
+                             struct place *out)
+{
+    return collect_frame(lowering, frame, COLLECT_VALUES, out);
 }
 
 /* ---- what passes need themselves ---- */

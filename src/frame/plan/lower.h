@@ -77,6 +77,9 @@ static inline struct pass *lowering_pass(const struct lowering *lowering, int32_
  */
 dk_status lower_frame(struct lowering *lowering, const struct dk_expression *frame,
                       struct place *out) DK_NODISCARD;
+/* The same for a frame without its index. */
+dk_status lower_frame_values(struct lowering *lowering, const struct dk_expression *frame,
+                             struct place *out) DK_NODISCARD;
 
 /* Lowers what the passes need themselves. Called once, when nothing else is left to lower. */
 dk_status lower_finish(struct lowering *lowering) DK_NODISCARD;

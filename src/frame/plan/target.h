@@ -25,8 +25,8 @@ struct plan_target {
     const dk_get_options *options; /* may be NULL */
     bool is_cluster; /* results travel, so that a task should get no more than it needs */
     enum stage_mode stage_mode;
-    bool allows_pieces; /* for results whose partitions are kept */
-    bool is_streamed;   /* the result is read a few partitions at a time (batches.h) */
+    bool is_streamed;      /* the result is read a few partitions at a time (batches.h) */
+    bool has_spare_pieces; /* joins of a local plan get them, too (optimize/join_sizes.c) */
     bool is_described;
     struct cluster_shape shape;
 };

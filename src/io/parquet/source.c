@@ -288,6 +288,16 @@ static const char *rows_of_partition(const struct source *self, int32_t partitio
     return source->files[rows->file - source->first_file].path;
 }
 
+static double stored_row_nbytes(const struct source *self, int32_t partition)
+{
+    const struct parquet_source *source = parquet_of(self);
+    const struct parquet_footer *footer =
+        atomic_load(&source->files[source->partitions[partition].file - source->first_file].footer);
+    const struct parquet_group *group =
+        footer && footer->ngroups ? &footer->groups[(footer->ngroups - 1) / 2] : NULL;
+    return group && group->nrows ? (double)group->nbytes / (double)group->nrows : 0;
+}
+
 /* A remote partition is fetched as a whole, and the order of labels is checked from row to row. */
 static bool can_narrow(const struct source *self, int32_t partition)
 {
@@ -396,6 +406,7 @@ const struct source_type parquet_files = {
     .labels = find_labels,
     .file_of = file_of_partition,
     .rows_of = rows_of_partition,
+    .row_nbytes = stored_row_nbytes,
     .path = first_path,
     .describe = snapshot_describe,
     .file = source_of_file,

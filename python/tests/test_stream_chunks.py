@@ -1,0 +1,161 @@
+"""The Arrow stream computes a large partition chunk by chunk, and that shows in no row."""
+import gzip
+import os
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask
+import cdask.dataframe as dd
+from cdask import _context
+
+pa = pytest.importorskip("pyarrow")
+parquet = pytest.importorskip("pyarrow.parquet")
+
+NROWS = 300_000
+NUMBERS = np.arange(NROWS)
+ROWS = pd.DataFrame({"id": NUMBERS, "k": NUMBERS // 7 % 5, "x": np.where(NUMBERS % 11, NUMBERS / 4, np.nan),
+                     "s": np.where(NUMBERS % 13, np.array(["one" * 9, "two" * 9, "a,b"])[NUMBERS * 3 // NROWS], "x")})
+MATCHES = pd.DataFrame({"k": [0, 0, 0, 1, 3, 3], "y": range(6)})
+RUNS = [{"scheduler": "sync", "num_workers": 1}, {"num_workers": 3}]
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    made = tmp_path_factory.mktemp("large")
+    packed = gzip.compress(ROWS.to_csv(index=False).encode(), 1)
+    for i in range(4):
+        (made / f"rows{i}.csv.gz").write_bytes(packed)
+    (made / "bad.csv.gz").write_bytes(packed + gzip.compress(b"oops,1,2,x\n"))
+    (made / "cut.csv.gz").write_bytes(packed[:-5000])
+    ROWS.to_json(made / "rows.jsonl", orient="records", lines=True)
+    ROWS.to_parquet(made / "rows.parquet", row_group_size=70_000)
+    ROWS.astype({"s": "category"}).to_parquet(made / "categories.parquet", row_group_size=70_000)
+    ROWS.to_feather(made / "rows.feather")
+    MATCHES.to_csv(made / "matches.csv", index=False)
+    return made
+
+
+@pytest.fixture(autouse=True)
+def small_chunks() -> Iterator[None]:
+    with cdask.config.set(memory_budget="128MB"):
+        yield
+
+
+def read_gzip(folder: Path, name: str = "rows0", **options: Any) -> Any:
+    return dd.read_csv(folder / f"{name}.csv.gz", blocksize=None, **options)
+
+
+def reader_of(rows: Any) -> Any:
+    return pa.RecordBatchReader.from_stream(rows)
+
+
+FILES: dict[str, Callable[[Path], Any]] = {
+    "gzip": read_gzip,
+    "json": lambda folder: dd.read_json(folder / "rows.jsonl", lines=True),
+    "parquet": lambda folder: dd.read_parquet(folder / "rows.parquet", split_row_groups=False),
+}
+SOURCES: dict[str, Callable[[Path], Any]] = {
+    **FILES,
+    "two files": lambda folder: read_gzip(folder, "rows[01]"),
+    "new categories": lambda folder: read_gzip(folder, dtype={"s": "category"}),
+    "categories": lambda folder: dd.read_parquet(folder / "categories.parquet", split_row_groups=False),
+    "feather": lambda folder: dd.read_feather(folder / "rows.feather"),
+    "pandas": lambda _: dd.from_pandas(ROWS, 1),
+}
+STEPS: dict[str, Callable[[Any], Any]] = {
+    "column": lambda rows: rows.assign(z=rows.id - rows.id.max()),
+    "named index": lambda rows: rows.rename_axis("row"),
+    "filter": lambda rows: rows[(rows.id < 200_000) | (rows.k > 1)].assign(z=1.5),
+    "reset index": lambda rows: rows[rows.id > 100_000].reset_index(),
+    "joins": lambda rows: rows.merge(MATCHES, on="k", how="left").merge(MATCHES[2:], on="k"),
+}
+
+
+@pytest.mark.parametrize("step", STEPS)
+@pytest.mark.parametrize("source", SOURCES)
+def test_chunks_have_the_rows_of_compute(source: str, step: str, folder: Path) -> None:
+    rows = STEPS[step](SOURCES[source](folder))
+    wanted = rows.to_arrow()
+    for run in RUNS:
+        with cdask.config.set(**run):
+            found = pa.table(rows)
+        for name in {*found.column_names, *rows.columns}:
+            kind = pa.string() if name == "s" else wanted[name].type
+            assert found[name].cast(kind).equals(wanted[name].cast(kind)), name
+
+
+def most_memory(rows: Any) -> int:
+    before = _context.memory().current
+    return max(_context.memory().current for _ in reader_of(rows)) - before
+
+
+def widened(rows: Any) -> Any:
+    """About 60 MB for each file."""
+    return rows.assign(**{f"z{i}": rows.id + i for i in range(20)})
+
+
+@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize("source", FILES)
+def test_a_large_partition_is_never_whole(source: str, run: dict[str, Any], folder: Path) -> None:
+    with cdask.config.set(**run):
+        assert most_memory(widened(FILES[source](folder))) < 35e6
+
+
+def test_long_strings_count_with_their_stored_size(tmp_path: Path) -> None:
+    parquet.write_table(pa.table({"s": [f"{i:1000}" for i in range(50_000)]}), tmp_path / "a.parquet")
+    with cdask.config.set(num_workers=1):
+        assert most_memory(dd.read_parquet(tmp_path / "a.parquet", split_row_groups=False)) < 25e6
+
+
+def test_later_partitions_run_ahead_within_a_part_of_the_budget(folder: Path) -> None:
+    before = _context.memory().put_on_disk
+    with cdask.config.set(num_workers=4, memory_budget="256MB"):
+        assert 60e6 < most_memory(widened(read_gzip(folder, "rows*"))) < 128e6
+    assert _context.memory().put_on_disk == before
+
+
+@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize("name, problem", [("bad", f"bad.csv.gz.*{NROWS + 2}"), ("cut", "cut.csv.gz")])
+def test_rows_come_before_a_later_error(name: str, problem: str, run: dict[str, Any], folder: Path) -> None:
+    rows = read_gzip(folder, name, dtype={"id": "int64"})
+    for query in (rows, rows.merge(dd.read_csv(folder / "matches.csv"), on="k")):
+        with cdask.config.set(**run):
+            reader = reader_of(query)
+        assert reader.read_next_batch()["id"][0].as_py() == 0
+        with pytest.raises(Exception, match=problem):
+            reader.read_all()
+
+
+def test_a_filter_that_leaves_few_rows_gives_them_early(tmp_path: Path) -> None:
+    (tmp_path / "a.csv.gz").write_bytes(gzip.compress(b"x\n1\n" + b"0\n" * 3_000_000 + b"oops\n", 1))
+    rows = read_gzip(tmp_path, "a", dtype={"x": "int64"})
+    assert reader_of(rows[rows.x > 0]).read_next_batch()["x"].to_pylist() == [1]
+
+
+def test_a_half_read_stream_lets_go_of_its_files(folder: Path) -> None:
+    rows = read_gzip(folder, "rows*")
+    with cdask.config.set(num_workers=3):
+        reader = reader_of(rows)
+    reader.read_next_batch()
+    nopen = len(os.listdir("/dev/fd"))
+    del reader
+    assert len(os.listdir("/dev/fd")) <= nopen - 3
+
+
+def test_a_remote_file_pauses(folder: Path) -> None:
+    files = pytest.importorskip("fsspec").filesystem("memory")
+    files.put_file(str(folder / "rows.parquet"), "/chunks/rows.parquet")
+    try:
+        rows = dd.read_parquet("memory://chunks/rows.parquet", split_row_groups=False)
+        reader = reader_of(rows)
+        first = reader.read_next_batch()
+        assert reader_of(rows).read_next_batch().equals(first)  # its end must not disturb the other
+        assert np.array_equal(reader.read_all()["id"], NUMBERS[len(first):])
+        assert most_memory(widened(rows)) < 35e6
+    finally:
+        files.rm("/chunks", recursive=True)
