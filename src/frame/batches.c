@@ -10,6 +10,7 @@
 #include "frame/expr/logical.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/optimize/required.h"
+#include "frame/persist.h"
 #include "frame/persisted.h"
 #include "frame/plan/job.h"
 
@@ -121,64 +122,14 @@ static dk_status plan_partitions(struct batches *batches, const dk_get_options *
     return status;
 }
 
-/* Python keeps the first results of a function once it has looked at their types, and puts them in
- * front of the other partitions. Returns the rows of that function; NULL: these are others. */
-static const struct rowset *rows_behind_first_results(const struct rowset *rows)
-{
-    if (operator_kind_of(rows) != OPERATOR_CONCAT || rows->regroup->concat.ignores_index)
-        return NULL;
-    int32_t last = rowset_ninputs(rows) - 1;
-    for (int32_t i = 0; i < last; i++) {
-        const struct rowset *kept = rowset_input(rows, i);
-        const struct source *source =
-            kept->call && kept->call->nlazy == 1 ? rowset_input(kept, 0)->source : NULL;
-        if (kept->npartitions > 1 || !source || source_is_persisted(source))
-            return NULL;
-    }
-    rows = rowset_input(rows, last);
-    return rows->regroup && rows->regroup->operator->listing == LISTS_EACH ? rowset_input(rows, 0)
-                                                                           : NULL;
-}
-
-/* Whether each partition is made of its own part of the source. */
-static bool has_independent_partitions(const struct rowset *rows)
-{
-    while (rows->kind == ROWS_FILTER || (rows->call && rows->call->nlazy == 1))
-        rows = rows->call ? rows->call->lazy[0]->rows : rows->left;
-    if (rows_behind_first_results(rows))
-        return has_independent_partitions(rows_behind_first_results(rows));
-    return rows->source && !source_is_persisted(rows->source);
-}
-
-/* Persisted rows may have come from a function, too. */
-static dk_status may_call_functions(dk_frame frame, bool *out)
-{
-    struct plan_root root = {.frame = frame.expression};
-    struct dag dag;
-    dag_init(&dag, frame.dk, &root, 1);
-    required_analyze(&dag);
-    *out = false;
-    for (size_t i = 0; i < dag.nodes.count; i++) {
-        const struct rowset *rows = dag_node_at(&dag, i)->rows;
-        *out |= rows->call || (rows->source && source_is_persisted(rows->source));
-    }
-    dk_status status = dag.status;
-    dag_deinit(&dag);
-    return status;
-}
-
 /* After the loss of a worker, a function may give other rows, and a shuffle put them into other
  * partitions. The scheduler then replaces all of these, but not those that the reader has got. The
  * first batch has to wait for a digest of all rows. */
 static dk_status persist_digest(struct batches *batches, const dk_compute_options *options)
 {
-    bool may_change = false;
+    const struct source *source = batches->persisted.expression->rows->source;
     if (batches->npartitions <= batches->window ||
-        has_independent_partitions(batches->frame.expression->rows))
-        return DK_OK;
-    if (may_call_functions(batches->frame, &may_change) != DK_OK)
-        return error_nomem(options ? options->error : NULL);
-    if (!may_change)
+        (source && persisted_variation(source) != VARIES_TOGETHER))
         return DK_OK;
     dk_frame digest = digest_of_frame(batches->persisted);
     dk_status status = dk_persist(&digest, 1, options, &batches->digest);
@@ -212,7 +163,9 @@ static dk_status begin_batches(struct batches *batches, const dk_compute_options
                                         fmax(WINDOW_PARTITIONS_MAX, batches->nthreads));
     if (!target.is_cluster)
         return plan_partitions(batches, run, options ? options->error : NULL);
-    DK_TRY(dk_persist(&batches->frame, 1, options, &batches->persisted));
+    DK_TRY(skips_numbering(batches)
+               ? persist_without_index(batches->frame, options, &batches->persisted)
+               : dk_persist(&batches->frame, 1, options, &batches->persisted));
     if (pieces_of(batches->persisted.expression->rows))
         read_persisted_pieces(batches, &target);
     batches->npartitions = (size_t)dk_frame_npartitions(batches->persisted);

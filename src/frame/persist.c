@@ -1,10 +1,13 @@
 /* Computing frames and keeping what comes out, partition by partition. */
+#include "frame/persist.h"
+
 #include <string.h>
 
 #include "frame/delayed.h"
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/plan/job.h"
+#include "frame/plan/variation.h"
 #include "frame/exec/origin.h"
 #include "frame/persisted.h"
 #include "frame/expr/integer_keys.h"
@@ -21,6 +24,7 @@ struct wish {
     size_t count;
     int64_t nrows;         /* see job_bound_rows() */
     int64_t *first_pieces; /* see job_first_pieces() */
+    enum variation variation;
     dk_frame kept;
 };
 
@@ -30,6 +34,7 @@ struct persisting {
     size_t nframes;
     const dk_compute_options *options;
     dk_error *err;
+    bool drops_index;
     struct wish *wishes;
     struct arena arena;
     struct vector keys; /* dk_task_id */
@@ -75,7 +80,11 @@ static dk_status wish_for(struct persisting *persisting, struct job *job, size_t
             return error_nomem(persisting->err);
         memcpy(wish->first_pieces, firsts, nbytes);
     }
-    return job_partitions(job, i, keys, persisting->err);
+    DK_TRY(job_partitions(job, i, keys, persisting->err));
+    if (job->lowering.target.is_cluster &&
+        job_find_variation(job, keys, wish->count, &wish->variation) != DK_OK)
+        return error_nomem(persisting->err);
+    return DK_OK;
 }
 
 static dk_status run(struct persisting *persisting, dk_get get, const dk_graph *graph)
@@ -103,6 +112,7 @@ static dk_status compute(struct persisting *persisting)
     dk_get get = NULL;
     DK_TRY(job_get(persisting->dk, persisting->options, &get));
     struct wanted_rows wanted = {.by_partition = true,
+                                 .drops_index = persisting->drops_index,
                                  .allows_pieces = true,
                                  .run = persisting->options ? &persisting->options->run : NULL};
     dk_status status =
@@ -150,6 +160,7 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
     wanted.source = persisted_source(dk->memory, results, next_call(dk->expressions), divisions);
     if (!wanted.source)
         return frame_nomem(dk);
+    persisted_expect_variation(wanted.source, wish->variation);
     if (!may_exceed_divisions(from))
         persisted_trust_divisions(wanted.source);
     const struct source *read = rowset_source(from)->source;
@@ -234,15 +245,19 @@ static dk_status persist(struct persisting *persisting, dk_frame *out)
     return status;
 }
 
-dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_options *options,
-                     dk_frame *out)
+static dk_status persist_frames(const dk_frame *frames, size_t nframes, bool drops_index,
+                                const dk_compute_options *options, dk_frame *out)
 {
     dk_error *err = options ? options->error : NULL;
     if (!nframes)
         return error_set(err, DK_EINVAL, "nothing to persist");
     DK_TRY(frames_check(frames, nframes, err));
-    struct persisting persisting = {
-        .dk = frames[0].dk, .frames = frames, .nframes = nframes, .options = options, .err = err};
+    struct persisting persisting = {.dk = frames[0].dk,
+                                    .frames = frames,
+                                    .nframes = nframes,
+                                    .options = options,
+                                    .err = err,
+                                    .drops_index = drops_index};
     struct memory *memory = persisting.dk->memory;
     persisting.wishes = memory_calloc(memory, nframes * sizeof(*persisting.wishes));
     if (!persisting.wishes)
@@ -255,4 +270,15 @@ dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_op
     vector_deinit(&persisting.keys);
     arena_deinit(&persisting.arena);
     return status;
+}
+
+dk_status dk_persist(const dk_frame *frames, size_t nframes, const dk_compute_options *options,
+                     dk_frame *out)
+{
+    return persist_frames(frames, nframes, false, options, out);
+}
+
+dk_status persist_without_index(dk_frame frame, const dk_compute_options *options, dk_frame *out)
+{
+    return persist_frames(&frame, 1, true, options, out);
 }

@@ -11,6 +11,7 @@ struct persisted_rows {
     uint64_t number;
     dk_table *divisions;
     int64_t expected_nrows;
+    enum variation variation;
     bool is_guess;
     bool index_counts_rows;
     bool may_exceed_divisions;
@@ -115,6 +116,7 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->number = number;
     source->divisions = divisions;
     source->expected_nrows = 0;
+    source->variation = VARIES_TOGETHER;
     source->is_guess = false;
     source->index_counts_rows = false;
     source->may_exceed_divisions = true;
@@ -155,4 +157,14 @@ void persisted_trust_divisions(struct source *source)
 bool persisted_may_exceed_divisions(const struct source *source)
 {
     return source_is_persisted(source) && results_of(source)->may_exceed_divisions;
+}
+
+void persisted_expect_variation(struct source *source, enum variation variation)
+{
+    ((struct persisted_rows *)source)->variation = variation;
+}
+
+enum variation persisted_variation(const struct source *source)
+{
+    return source_is_persisted(source) ? results_of(source)->variation : VARIES_NEVER;
 }

@@ -24,4 +24,16 @@ void persisted_trust_divisions(struct source *source);
 /* Takes any source. */
 bool persisted_may_exceed_divisions(const struct source *source);
 
+/* How partitions may change when a cluster computes them again (plan/variation.h). */
+enum variation {
+    VARIES_NEVER,
+    VARIES_SEPARATELY, /* no call of a user's function reaches two of them */
+    VARIES_TOGETHER
+};
+
+/* Before the source is shared. Without it, the partitions vary together. */
+void persisted_expect_variation(struct source *source, enum variation variation);
+/* Takes any source. */
+enum variation persisted_variation(const struct source *source);
+
 #endif

@@ -121,18 +121,65 @@ def test_a_stream_goes_on_only_with_the_same_rows(scheduler: str, tmp_path: path
             other.read_all()
 
 
-def slow_partition(number: int, folder: pathlib.Path) -> pd.DataFrame:
-    (folder / f"{number}.made").touch()
-    time.sleep(0.5)
+def gated_partition(number: int, gate: pathlib.Path) -> pd.DataFrame:
+    """The last one waits for the reader. It leaves its slot, since a scheduler may begin with it."""
+    if number == NGATED - 1 and not gate.exists():
+        cdask.distributed.secede()
+        while not gate.exists():
+            time.sleep(0.01)
     return pd.DataFrame({"id": [number]})
+
+
+NGATED = 12
+INDEPENDENT: dict[str, Callable[[dd.DataFrame], dd.DataFrame]] = {
+    "function": lambda rows: rows,
+    "concat": lambda rows: dd.concat([rows, dd.from_pandas(IDS[NGATED:], 2).sort_values("id")]),
+    "join": lambda rows: rows.merge(IDS.assign(y=1), on="id"),
+    "persisted": lambda rows: rows.persist().assign(y=1),
+}
 
 
 @pytest.mark.parametrize("scheduler", ["dask", "cdask"])
 def test_a_stream_of_independent_partitions_does_not_wait_for_all(scheduler: str, tmp_path: pathlib.Path) -> None:
     with cluster_of(scheduler, tmp_path, 1) as address, CLIENTS[scheduler].Client(address), cdask.config.set(num_workers=2):
-        rows = dd.from_map(slow_partition, range(100), folder=tmp_path, meta={"id": "int64"})
-        assert pa.RecordBatchReader.from_stream(rows).read_next_batch()["id"].to_pylist() == [0, 1]
-        assert len(list(tmp_path.glob("*.made"))) < 80
+        for name, step in INDEPENDENT.items():
+            rows = step(dd.from_map(gated_partition, range(NGATED), gate=tmp_path / name, meta={"id": "int64"}))
+            reader = pa.RecordBatchReader.from_stream(rows)
+            assert reader.read_next_batch()["id"].to_pylist() == [0, 1], name
+            (tmp_path / name).touch()
+            assert reader.read_all()["id"].to_pylist() == rows.id.compute().tolist()[2:], name
+
+
+def parts_of_one_call() -> dd.DataFrame:
+    whole = cdask.delayed(with_random_keys)(IDS)
+    return dd.from_delayed([whole[i::8] for i in range(8)], meta=with_random_keys(IDS))
+
+
+ENTANGLED: dict[str, Callable[[dd.DataFrame], dd.DataFrame]] = {
+    **SHUFFLES,
+    "both halves": lambda rows: dd.concat([rows[rows.tie == 0], rows[rows.tie == 1]]),
+    "persisted halves": lambda rows: dd.concat(cdask.persist(rows[rows.tie == 0], rows[rows.tie == 1])),
+    "build side": lambda rows: dd.from_pandas(IDS, 8).merge(rows.repartition(npartitions=1), on="id", broadcast=True),
+    "scalar": lambda rows: rows[rows.k > rows.k.mean()],
+    "persisted sort": lambda rows: rows.sort_values("k").persist(),
+    "sort of persisted": lambda rows: rows.persist().sort_values("k"),
+    "delayed": lambda _: parts_of_one_call(),
+}
+
+
+@pytest.mark.filterwarnings("ignore:the Arrow stream has no column")
+def test_a_stream_has_a_digest_if_one_call_reaches_two_partitions(tmp_path: pathlib.Path) -> None:
+    def count_digests() -> int:
+        return sum("digest" in str(task["key"]) for task in client.get_task_stream())
+
+    def has_digest(rows: dd.DataFrame) -> bool:
+        before = count_digests()
+        pa.table(rows)
+        return count_digests() > before
+
+    with cluster_of("cdask", tmp_path, 1) as address, CLIENTS["cdask"].Client(address) as client, cdask.config.set(num_workers=1):
+        assert not has_digest(dd.from_pandas(IDS, 8).persist().sort_values("id", ascending=False))
+        assert [name for name, step in ENTANGLED.items() if not has_digest(step(random_rows()))] == []
 
 
 def fill_slots_during_removals(dask_scheduler: Any) -> None:

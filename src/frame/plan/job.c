@@ -182,6 +182,8 @@ dk_status job_partitions(struct job *job, size_t i, dk_task_id *out, dk_error *e
 {
     const int64_t *firsts = job_first_pieces(job, i);
     struct token token = job->frames[i].expression->node.token;
+    if (job->wanted.drops_index)
+        token = token_mix(token, token_of_text("without index"));
     if (job_npartitions(job, i) != job->frames[i].expression->rows->npartitions)
         token = token_mix(token, TOKEN_OF_FIELDS(job_npartitions(job, i)));
     for (int32_t k = 1; firsts && k < job->frames[i].expression->rows->npartitions; k++)
