@@ -22,16 +22,17 @@ struct ArrowArrayStream {
 };
 #endif
 
-/* Exports a frame or series as a stream. Its batches are the partitions that have rows, in their
- * order, as dk_table_to_arrow() exports them. A partition of more than 64 MB, or than a 64th of the
- * memory budget, comes in several batches. An unnamed integer index that only counts the rows is
- * left out. To find that out, the beginning of an index that files store is read here. If a
- * function or a later file then gives other index values, `get_next` warns that they are left out.
+/* Exports a frame or series as a stream. Its batches have the rows in their order, as
+ * dk_table_to_arrow() exports them, and at most about 64 MB, or a 64th of the memory budget. An
+ * unnamed integer index that only counts the rows is left out. To find that out, the beginning of
+ * an index that files store is read here. If a function or a later file then gives other index
+ * values, `get_next` warns that they are left out.
  *
  * Nothing is computed here. Under local schedulers `get_next` computes a few partitions at a time,
- * and keeps only what later ones need, so no task runs twice. A cluster computes all partitions
- * from the first `get_next` on, until the stream is released. `get_schema` computes nothing, unless
- * there are categories: the first batch tells the type of their values.
+ * and keeps only what later ones need, so no task runs twice. "sync" and "threads" pause within a
+ * large partition, whose file stays open meanwhile. A cluster computes all partitions from the
+ * first `get_next` on, until the stream is released. `get_schema` computes nothing, unless there
+ * are categories: the first batch tells the type of their values.
  *
  * Ownership: the caller releases the stream, its schemas and its batches before dk_close(). The
  * stream keeps the frame. It borrows `options`, which may be NULL, and reads them at each call.
