@@ -119,6 +119,14 @@ def test_later_partitions_run_ahead_within_a_part_of_the_budget(folder: Path) ->
     assert _context.memory().put_on_disk == before
 
 
+def test_many_threads_pause_no_more_scans_than_the_budget_bears(folder: Path) -> None:
+    before = _context.memory()
+    with cdask.config.set(num_workers=64):
+        reader = reader_of(widened(dd.read_csv([folder / "rows0.csv.gz"] * 64, blocksize=None)))
+    reader.read_next_batch()
+    assert _context.memory().current - before.current < 64e6 and _context.memory().put_on_disk == before.put_on_disk
+
+
 @pytest.mark.parametrize("run", RUNS)
 @pytest.mark.parametrize("name, problem", [("bad", f"bad.csv.gz.*{NROWS + 2}"), ("cut", "cut.csv.gz")])
 def test_rows_come_before_a_later_error(name: str, problem: str, run: dict[str, Any], folder: Path) -> None:

@@ -23,6 +23,8 @@
 #define WINDOW_PARTITIONS_MAX 256
 /* Large partitions are computed side by side until their waiting chunks take this part. */
 #define AHEAD_BUDGET_PART 4
+/* Of the budget, for each pass that may pause with the buffers of a scan or a join. */
+#define PAUSED_PASS_NBYTES 32e6
 /* Pieces may be empty or full in any order, so their window allows for full ones. */
 #define PIECES_BUDGET_PART 4
 /* The size of a table includes its dictionaries, which slices share. */
@@ -49,12 +51,22 @@ void batches_deinit(struct batches *batches)
 
 /* ---- planning ---- */
 
-static void limit_window_of_pieces(struct batches *batches, struct plan_target *target)
+static void limit_window(struct batches *batches, double most)
 {
-    double most = target_worker_nbytes(target) / PIECES_BUDGET_PART / target_task_nbytes(target);
     batches->most_window = (size_t)fmin((double)batches->most_window, ceil(most));
     if (batches->window > batches->most_window)
         batches->window = batches->most_window;
+}
+
+static void limit_window_of_pieces(struct batches *batches, struct plan_target *target)
+{
+    limit_window(batches,
+                 target_worker_nbytes(target) / PIECES_BUDGET_PART / target_task_nbytes(target));
+}
+
+static struct program *last_program(const struct job *job)
+{
+    return lowering_pass(&job->lowering, job->places[0].pass)->program;
 }
 
 /* To number the rows of a join or of reset_index(), a plan counts whole partitions. */
@@ -82,7 +94,7 @@ static dk_status lower_stream(const struct batches *batches, struct wanted_rows 
                               struct job *job, dk_error *err)
 {
     DK_TRY(job_lower(job, &batches->frame, 1, wanted, batches->get, err));
-    struct program *last = lowering_pass(&job->lowering, job->places[0].pass)->program;
+    struct program *last = last_program(job);
     if ((batches->get == dk_get_sync || batches->get == dk_get_threads) && last->sinks.count == 1)
         last->batch_nbytes = batches->batch_nbytes;
     return DK_OK;
@@ -90,8 +102,8 @@ static dk_status lower_stream(const struct batches *batches, struct wanted_rows 
 
 /* Spare pieces are cut from whole partitions, so they are only for joins that cannot pause. Which
  * these are shows after the pieces have been planned. */
-static dk_status plan_stream(const struct batches *batches, const dk_get_options *run,
-                             struct job *job, dk_error *err)
+static dk_status plan_stream(struct batches *batches, const dk_get_options *run, struct job *job,
+                             dk_error *err)
 {
     struct wanted_rows wanted = {
         .run = run, .drops_index = skips_numbering(batches), .is_streamed = true};
@@ -101,6 +113,11 @@ static dk_status plan_stream(const struct batches *batches, const dk_get_options
         wanted.has_spare_pieces = true;
         DK_TRY(lower_stream(batches, wanted, job, err));
     }
+    const struct program *last = last_program(job);
+    if (job_npartitions(job, 0) > batches->frame.expression->rows->npartitions)
+        limit_window_of_pieces(batches, &job->lowering.target);
+    if (last->batch_nbytes && (last->is_reading || last->njoins))
+        limit_window(batches, target_worker_nbytes(&job->lowering.target) / PAUSED_PASS_NBYTES);
     return job_emit(job, err);
 }
 
@@ -112,8 +129,6 @@ static dk_status plan_partitions(struct batches *batches, const dk_get_options *
         const struct pass *pass = lowering_pass(&job.lowering, job.places[0].pass);
         batches->sink = job.places[0].sink;
         batches->npartitions = pass->tasks.count;
-        if (job_npartitions(&job, 0) > batches->frame.expression->rows->npartitions)
-            limit_window_of_pieces(batches, &job.lowering.target);
         status = graph_cursor_init(&batches->cursor, job.graph, pass->tasks.data, pass->tasks.count,
                                    err);
         job.graph = NULL;
