@@ -28,12 +28,16 @@ static inline int compare_keys(struct column *left, int64_t i, struct column *ri
     return ordering_compare(&ascending, &left, i, &right, j);
 }
 
+/* By exponential search, so that a frequent key takes few comparisons. */
 static int64_t end_of_key(struct column *keys, int64_t start)
 {
-    int64_t end = start + 1;
-    while (end < keys->view.nrows && compare_keys(keys, start, keys, end) == 0)
-        end++;
-    return end;
+    int64_t last = start, step = 1, nrows = keys->view.nrows;
+    for (; step < nrows - last && compare_keys(keys, start, keys, last + step) == 0; step *= 2)
+        last += step;
+    while (step /= 2)
+        if (step < nrows - last && compare_keys(keys, start, keys, last + step) == 0)
+            last += step;
+    return last + 1;
 }
 
 /* The next key after `at`; false at the end. */

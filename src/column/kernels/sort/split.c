@@ -23,7 +23,7 @@ struct splitter {
     uint64_t least;
     int shift;
     int32_t slots[SLOTS + 1];
-    bool is_exact;     /* equal numbers are equal rows */
+    bool is_exact;     /* equal numbers are equal keys */
     bool has_few_rows; /* beside the bounds, which have no numbers then */
 };
 
@@ -64,15 +64,33 @@ static int64_t search_numbers(const struct splitter *splitter, uint64_t number)
     return low;
 }
 
+/* As search_rows() among bounds whose first key has the row's number, or is missing like its own.
+ */
+static inline int64_t search_ties(const struct splitter *splitter, int64_t row, int64_t low,
+                                  int64_t high)
+{
+    const int64_t *ordinals = splitter->bounds->ordinals;
+    if (!splitter->is_exact)
+        return search_rows(splitter, row, low, high);
+    while (ordinals && low < high) {
+        int64_t middle = low + (high - low) / 2;
+        if (splitter->ordinal + row < ordinals[middle])
+            high = middle;
+        else
+            low = middle + 1;
+    }
+    return high;
+}
+
 /* The part of a row whose first key has this number. */
 static int64_t part_of(const struct splitter *splitter, int64_t row, uint64_t number)
 {
     int64_t high = search_numbers(splitter, number), low = high;
-    if (splitter->is_exact)
+    if (splitter->is_exact && !splitter->bounds->ordinals)
         return high;
     while (low > splitter->first && splitter->numbers[low - 1] == number)
         low--;
-    return low == high ? high : search_rows(splitter, row, low, high);
+    return low == high ? high : search_ties(splitter, row, low, high);
 }
 
 /* The part of each of some rows. */
@@ -85,10 +103,12 @@ static void number_parts(const struct splitter *splitter, int64_t start, int64_t
     int64_t count = sort_keys_of(&view, NULL, keys);
     for (int64_t i = 0; i < count; i++)
         parts[keys[i].row] = (int32_t)part_of(splitter, start + keys[i].row, keys[i].key ^ flip);
+    int64_t low = splitter->ordering->missing_first ? 0 : splitter->last;
+    int64_t high = splitter->ordering->missing_first ? splitter->first : splitter->bounds->count;
     for (int64_t i = 0; i < nrows && count < nrows; i++) {
         if (view_is_valid(&view, i))
             continue;
-        parts[i] = (int32_t)search_rows(splitter, start + i, 0, splitter->bounds->count);
+        parts[i] = (int32_t)search_ties(splitter, start + i, low, high);
         count++;
     }
 }
@@ -128,8 +148,7 @@ static void number_bounds(struct splitter *splitter)
     }
     splitter->first = first;
     splitter->last = last;
-    splitter->is_exact =
-        splitter->ordering->nkeys == 1 && !sort_keys_are_prefixes(view->type) && !bounds->ordinals;
+    splitter->is_exact = splitter->ordering->nkeys == 1 && !sort_keys_are_prefixes(view->type);
     fill_slots(splitter);
 }
 

@@ -193,6 +193,8 @@ static int64_t list_routed_rows(const struct route *route, const int64_t *bucket
     for (int64_t task = 0; task < route->split.nparts; task++) {
         for (starts[task] = count; i < route->assignment.count && cells[i].task == task; i++) {
             int64_t start = bucket_starts[cells[i].from], stop = bucket_starts[cells[i].to];
+            if (start == stop)
+                continue;
             bucket_cut_narrow(&cells[i].cuts[route->side], route->map, &start, &stop);
             for (int64_t k = start; out && k < stop; k++)
                 out[count + k - start] = rows ? rows[k] : k;
