@@ -223,7 +223,7 @@ static dk_status add_check(const struct shuffle_join *self, int32_t side, int32_
     DK_TRY(sorted ? regroup_push(job, dk_value_int(1)) : push_side_of_share(self, side, first));
     DK_TRY(regroup_push(job, dk_value_bool(input_of(self, side) == 0)));
     DK_TRY(regroup_push(job, sorted ? dk_value_task(sorted[first]) : dk_value_int(count)));
-    return regroup_add(job, "validate", number_of(side, first),
+    return regroup_add(job, "validate", (int64_t)side * self->ntasks + first,
                        sorted ? "frame.once" : "frame.check_shares", out);
 }
 
