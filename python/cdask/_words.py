@@ -77,4 +77,4 @@ def readable(batch: pa.RecordBatch) -> pa.RecordBatch:
             texts = pa.array([word.rpartition(MARK)[2] for word in words.to_pylist()], words.type)
             column = pa.DictionaryArray.from_arrays(column.indices, texts, ordered=column.type.ordered)
         columns.append(column)
-    return pa.RecordBatch.from_arrays(columns, schema=batch.schema)
+    return pa.RecordBatch.from_arrays(columns, schema=batch.schema) if columns else batch

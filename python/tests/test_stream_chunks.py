@@ -167,3 +167,17 @@ def test_a_remote_file_pauses(folder: Path) -> None:
         assert most_memory(widened(rows)) < 35e6
     finally:
         files.rm("/chunks", recursive=True)
+
+
+@pytest.mark.parametrize("nthreads", [1, 2, 8])
+@pytest.mark.parametrize("npartitions", [1, 4])
+def test_slices_of_a_large_table_count_with_their_own_rows(npartitions: int, nthreads: int) -> None:
+    rows = dd.from_pandas(ROWS, npartitions)
+    with cdask.config.set(memory_budget="16MB", num_workers=nthreads):
+        lengths = [len(batch) for batch, _ in zip(reader_of(rows.assign(z=rows.id + 1)), range(200), strict=False)]
+    assert sum(lengths) == NROWS
+
+
+@pytest.mark.parametrize("npartitions", [1, 2])
+def test_rows_without_columns(npartitions: int) -> None:
+    assert sum(map(len, reader_of(dd.from_pandas(MATCHES, npartitions)[[]]))) == len(MATCHES)

@@ -64,6 +64,8 @@ dk_status table_prepend(const dk_table *table, struct column *const *first, int3
 /* The first row of part `i` of `nrows` rows cut into `nparts`: where they do not divide, the first
  * parts have a row more. */
 int64_t first_row_of_part(int64_t nrows, int32_t i, int32_t nparts);
+/* Unlike dk_table_nbytes(), without dictionaries and the other rows of buffers that it shares. */
+int64_t table_rows_nbytes(const dk_table *table);
 /* The type of the index's view, where dk_table_index_dtype() gives what the public API calls it. */
 dk_type table_index_storage(const dk_table *table);
 /* The index as a column with a reference of the caller's: numbered rows are materialised. */

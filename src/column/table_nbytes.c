@@ -1,4 +1,4 @@
-/* What a table keeps alive, in bytes. */
+/* What a table keeps alive, and what its own rows take, in bytes. */
 #include "column/children.h"
 #include "column/table.h"
 
@@ -61,5 +61,13 @@ int64_t dk_table_nbytes(const dk_table *table)
     int64_t nbytes = table->index ? count_nbytes(table, table->ncolumns, table->index, false) : 0;
     for (int32_t i = 0; i < table->ncolumns; i++)
         nbytes += count_nbytes(table, i, table->columns[i], false);
+    return nbytes;
+}
+
+int64_t table_rows_nbytes(const dk_table *table)
+{
+    int64_t nbytes = table->index ? view_nbytes(&table->index->view) : 0;
+    for (int32_t i = 0; i < table->ncolumns; i++)
+        nbytes += view_nbytes(&table->columns[i]->view);
     return nbytes;
 }

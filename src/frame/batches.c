@@ -27,8 +27,6 @@
 #define PAUSED_PASS_NBYTES 32e6
 /* Pieces may be empty or full in any order, so their window allows for full ones. */
 #define PIECES_BUDGET_PART 4
-/* The size of a table includes its dictionaries, which slices share. */
-#define BATCH_ROWS_MIN 1024
 
 void batches_init(struct batches *batches, dk_frame frame, bool drops_index)
 {
@@ -326,9 +324,8 @@ static dk_status slice_chunk(const struct batches *batches, int64_t nrows, dk_ta
 static dk_status take_batch(struct batches *batches, dk_table **out)
 {
     dk_table *table = batches->chunk.table;
-    int64_t nbatches = dk_value_nbytes(dk_value_table(table)) / batches->batch_nbytes + 1;
+    int64_t nbatches = table_rows_nbytes(table) / batches->batch_nbytes + 1;
     int64_t nrows = table->nrows / nbatches + 1, left = table->nrows - batches->next_row;
-    nrows = nrows < BATCH_ROWS_MIN ? BATCH_ROWS_MIN : nrows;
     nrows = left < nrows ? left : nrows;
     if (nrows)
         DK_TRY(slice_chunk(batches, nrows, out));

@@ -120,7 +120,7 @@ static dk_status run_next_range(struct paused_pass *pass, const dk_task *task, i
     *out = dk_value_ref(dk_value_items(list, &count)[0]);
     dk_value_unref(list);
     pass->next_row += range.nrows;
-    pass->row_nbytes = (double)dk_value_nbytes(*out) / (double)range.nrows;
+    pass->row_nbytes = (double)table_rows_nbytes(out->as.table) / (double)range.nrows;
     return DK_OK;
 }
 
