@@ -44,6 +44,8 @@ def record_batch(columns, index):
     that holds the index, or None."""
     arrays = [array(column, f"column {name!r}") for name, column in columns]
     names = [_labels.text_of(label) for label in _labels.apart(label for label, _ in columns)]
+    if isinstance(index, pd.MultiIndex) and index.nlevels == 1:
+        index = index.get_level_values(0)
     if isinstance(index, pd.MultiIndex):
         levels = _labels.level_values(index)
         names += [UNNAMED_LEVEL.format(i) if level.name is None else index_text(level.name) for i, level in enumerate(levels)]

@@ -154,6 +154,8 @@ def with_categories_of(joined: Any, sides: list[Any]) -> Any:
     if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
         return joined
     first, *others = (dtype_of(side.index.to_series()) for side in sides)
-    if any(other != first for other in others) or not first.ordered:
+    if all(other == first for other in others) and first.ordered:
+        return with_labels(joined, lambda labels: labels.astype("category").astype(first)).sort_index()
+    if all(one.categories.inferred_type in ("string", "empty") for one in (first, *others)):
         return joined
-    return with_labels(joined, lambda labels: labels.astype("category").astype(first)).sort_index()
+    return with_labels(joined, lambda labels: labels.astype("category"))  # these strings encode other values

@@ -19,7 +19,7 @@ from .._expression._collections import Collection
 from .._expression._index_levels import level_names, levels_of, with_labels
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._level_alignment import with_categories_of
-from .._types._categories import as_values, as_values_unless_equal, is_ordered
+from .._types._categories import as_values, as_values_unless_equal, dtype_of, is_ordered
 from .._types._integers import with_common_keys, with_exact_columns, with_exact_indexes
 from .._types._nullable import types_with_labels
 from ._concat import with_object_indexes
@@ -53,9 +53,9 @@ class Joining(Collection):
         are joined on their indexes, only the overlapping partitions are loaded. An outer join is sorted by the key. Null keys
         match each other.
 
-        An outer join sorts unordered categories by value, and null keys last. An unordered categorical index becomes a string
-        index. Numeric keys of different types are compared exactly, and the key of a right or outer join has a type that holds
-        both. Python objects match if they are equal, also beside a key of another type.
+        An outer join sorts unordered categories by value, and null keys last. An unordered categorical index of strings becomes
+        a string index. Numeric keys of different types are compared exactly, and the key of a right or outer join has a type that
+        holds both. Python objects match if they are equal, also beside a key of another type.
 
         Follows :meth:`dask.dataframe.DataFrame.merge`.
 
@@ -127,6 +127,8 @@ class Joining(Collection):
             return both.drop(columns=key)
         if any(hasattr(type(key), "npartitions") for key in (on, left_on, right_on)):
             raise NotImplementedError("merge(): a key must be the name of a column or of the index: assign the lazy one first")
+        if any(isinstance(key, (pd.Series, np.ndarray)) and len(key) > 1 for key in (left_on, right_on)):
+            raise MergeError("merge(): left_on and right_on take names of columns: add the values first, df.assign(key=...)")
         other = side("right", right)  # which stays until the expression is built
         if on is None and left_on is None and right_on is None and not left_index and not right_index:
             left_index = right_index = not set(self._names()) & set(other._names())  # as Dask does it
@@ -151,7 +153,7 @@ class Joining(Collection):
         is_plain = not (left_index or right_index) and have_plain_keys(ours, other, *pair)
         shared = [] if is_plain else shared_keys(ours, other, on, left_on, right_on, left_index or right_index)
         for name, theirs in shared:
-            ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs])
+            ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs], values_of_key)
             ours, other = with_bools_as_numbers([ours, other], [name, theirs])
             if how == "outer" and name == theirs:
                 ours, other = with_exact_columns([ours, other], name)
@@ -361,15 +363,28 @@ def with_unified_keys(left: Any, right: Any, left_keys: list[Any], right_keys: l
     return left, right
 
 
+def values_of_key(key: Any) -> Any:
+    """A categorical key as its values. Strings would not match the intervals or the like of the other side."""
+    values = as_values(key)
+    are_objects = holds_strings(values.dtype) and dtype_of(key).categories.inferred_type not in ("string", "empty")
+    return as_objects(key) if are_objects else values
+
+
 def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Keys, left_index: bool,
                               right_index: bool) -> tuple[Any, Any]:
-    """Both sides; a column of categories is one of their values where it is compared with labels of another type."""
-    def plain(rows: Any, on: Keys, labels: Any) -> Any:
-        if not isinstance(on, str) or on not in rows or rows[on].dtype != "category" or labels._index_type == "category":
+    """Both sides of a join with an index. A categorical key is one of its values where the other key has another type."""
+    def plain(rows: Any, name: Any, key: Any, beside: Any) -> Any:
+        if key.dtype != "category" or beside.dtype == "category" or (name is INDEX and holds_strings(beside.dtype)):
             return rows
-        key = beside_values(rows[on], [0] if labels._index_type.kind in "iuf" else [])
-        return rows._assigned({on: as_values(key) if key.dtype == "category" else key})
-    return plain(ours, left_on, other) if right_index else ours, plain(other, right_on, ours) if left_index else other
+        key = beside_values(key, [0] if beside.dtype.kind in "iuf" else [])
+        return with_key(rows, name, values_of_key(key) if key.dtype == "category" else key)
+    names = [[INDEX] if is_index else _labels.listed(on) for on, is_index in ((left_on, left_index), (right_on, right_index))]
+    if not (left_index or right_index) or any(len(own) != 1 for own in names):
+        return ours, other
+    left, right = key_called(ours, names[0][0]), key_called(other, names[1][0])
+    if left is None or right is None:
+        return ours, other
+    return plain(ours, names[0][0], left, right), plain(other, names[1][0], right, left)
 
 
 def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None = None, right_on: str | None = None,

@@ -63,7 +63,7 @@ def type_of_labels(index: pd.Index) -> Any:
     if index.nlevels > 1:
         types = [type_of_level(level) for level in index.levels]  # type: ignore[attr-defined]
         return types if any(map(is_marked, types)) else None
-    found = type_of_level(index)
+    found = type_of_level(index.get_level_values(0))
     return found if is_marked(found) else None
 
 
@@ -103,7 +103,8 @@ def with_plain_labels(data: Any, dtype: Any) -> Any:
         levels = _labels.level_values(data.index)
         plain = [plain_level(level, of) if are_numbers(of) else level for level, of in zip(levels, dtype)]
         return data.set_axis(pd.MultiIndex.from_arrays(plain, names=data.index.names))
-    return data.set_axis(pd.Index(plain_labels(data.index.to_series(), dtype).array, name=data.index.name))
+    index = data.index.get_level_values(0)
+    return data.set_axis(pd.Index(plain_labels(index.to_series(), dtype).array, name=index.name))
 
 
 def with_type_of_labels(rows: Any, dtype: Any) -> Any:

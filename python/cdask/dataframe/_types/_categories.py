@@ -69,7 +69,7 @@ def as_values(column: Any) -> Any:
     return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else STR)
 
 
-def as_values_unless_equal(rows: list[Any], names: list[Any]) -> list[Any]:
+def as_values_unless_equal(rows: list[Any], names: list[Any], convert: Any = as_values) -> list[Any]:
     """Dataframes, or series, of which column names[i] of rows[i] go into one column: pandas keeps categories only if all have the
     same. Then `rows` are returned, else copies with values. Only the first rows of categorical columns are computed."""
     def column_of(one: Any, name: Any) -> Any:
@@ -80,7 +80,7 @@ def as_values_unless_equal(rows: list[Any], names: list[Any]) -> list[Any]:
         return rows
     if all(are_categories) and stay_categories(columns):
         return rows
-    plain = [as_values(column) if is_one else column for column, is_one in zip(columns, are_categories)]
+    plain = [convert(column) if is_one else column for column, is_one in zip(columns, are_categories)]
     return [one if not is_one else with_column(one, name, column) if hasattr(one, "columns") else column
             for one, name, column, is_one in zip(rows, names, plain, are_categories)]
 
