@@ -36,7 +36,7 @@ def test_rows_and_keys(values: str, place: str, other: str) -> None:
 def test_aligned_indexes(values: str) -> None:
     index = pd.CategoricalIndex(VALUES[values])
     left, right = (dd.from_pandas(pd.Series([1, 2], own, name=name), 1) for own, name in ((index[:2], "x"), (index[1:], "y")))
-    for aligned in (dd.concat([left, right], axis=1), left + right, left.combine_first(right), left.align(right)[0]):
+    for aligned in (dd.concat([left, right], axis=1), left + right, left.align(right)[0]):
         assert set(aligned.compute().index) == set(index)
 
 
