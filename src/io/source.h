@@ -50,6 +50,11 @@ struct source_ahead {
     void (*mark)(struct source_ahead *self);
     /* Whether the next batch will probably need nothing behind the mark. */
     bool (*is_ahead)(const struct source_ahead *self);
+    /* How many more of `nthreads` threads have work beside advance() and the scan. Only the call
+     * before the first round decides that. */
+    size_t (*recruit)(struct source_ahead *self, int32_t nthreads);
+    /* The work of one of these, from one mark to the next. */
+    void (*assist)(struct source_ahead *self, size_t i);
 };
 
 enum source_contents { SOURCE_ANY_CONTENTS, SOURCE_NO_NULLS, SOURCE_ONLY_NULLS };

@@ -198,6 +198,11 @@ void csv_decoder_free(struct csv_decoder *decoder)
     memory_free(decoder->memory, decoder, sizeof *decoder);
 }
 
+bool csv_decoder_is_gzip(const struct csv_decoder *decoder)
+{
+    return decoder->codec == &csv_gzip;
+}
+
 /* ---- reading ---- */
 
 static dk_status refill(struct csv_decoder *decoder, struct csv_input *input, dk_error *err)
@@ -207,6 +212,14 @@ static dk_status refill(struct csv_decoder *decoder, struct csv_input *input, dk
     DK_TRY(csv_input_raw(input, decoder->raw, wanted, &decoder->raw_filled, err));
     decoder->left = decoder->raw_filled < wanted ? 0 : decoder->left - (int64_t)wanted;
     return DK_OK;
+}
+
+static void seek_input(struct csv_decoder *decoder, struct csv_input *input, int64_t offset)
+{
+    input->nread += offset - input->at;
+    input->at = offset;
+    decoder->raw_at = decoder->raw_filled = 0;
+    decoder->left = INT64_MAX;
 }
 
 static dk_status fail_step(const struct csv_decoder *decoder, const struct csv_input *input,
@@ -230,7 +243,9 @@ static dk_status step(struct csv_decoder *decoder, struct csv_input *input, char
                             .nin = decoder->raw_filled - decoder->raw_at,
                             .out = out,
                             .nout = nbytes,
-                            .is_last = decoder->raw_filled == 0 || decoder->left == 0};
+                            .is_last = decoder->raw_filled == 0 || decoder->left == 0,
+                            .chunks = input->chunks,
+                            .end_offset = input->at};
     size_t nin = step.nin;
     *ngot = 0;
     *is_over = nin == 0 && !decoder->is_open;
@@ -241,6 +256,8 @@ static dk_status step(struct csv_decoder *decoder, struct csv_input *input, char
         return fail_step(decoder, input, status, fault, err);
     *ngot = nbytes - step.nout;
     decoder->raw_at = decoder->raw_filled - step.nin;
+    if (step.seek_to)
+        seek_input(decoder, input, step.seek_to);
     /* The library may still hold output when the file has been read. */
     if (nin == 0 && *ngot == 0 && decoder->is_open)
         return error_set(err, DK_EPARSE, "%s: the %s data is cut off (truncated file)",

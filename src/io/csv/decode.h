@@ -7,6 +7,7 @@
 
 struct csv_input;
 struct csv_decoder;
+struct gzip_queue;
 
 /* Compressed bytes and room for what they become; a step moves both on. */
 struct csv_step {
@@ -15,7 +16,19 @@ struct csv_step {
     char *out;
     size_t nout;
     bool is_last; /* no more bytes come behind `in` */
+    /* For gzip: */
+    struct gzip_queue *chunks; /* that other threads have inflated; NULL: none do */
+    int64_t end_offset;        /* of `in` in the file */
+    int64_t seek_to; /* set by a step that has skipped input: where in the file it continues */
 };
+
+static inline void csv_step_advance(struct csv_step *step, size_t nconsumed, size_t nwritten)
+{
+    step->in += nconsumed;
+    step->nin -= nconsumed;
+    step->out += nwritten;
+    step->nout -= nwritten;
+}
 
 /* One format. A file may hold several of its members one behind the other. */
 struct csv_codec {
@@ -41,6 +54,7 @@ void csv_codec_free(void *memory, void *block);
 dk_status csv_decoder_open(struct csv_input *input, const char *compression, const char *first,
                            size_t nfirst, struct csv_decoder **out, dk_error *err) DK_NODISCARD;
 void csv_decoder_free(struct csv_decoder *decoder);
+bool csv_decoder_is_gzip(const struct csv_decoder *decoder);
 dk_status csv_decoder_read(struct csv_decoder *decoder, struct csv_input *input, char *out,
                            size_t nbytes, size_t *ngot, dk_error *err) DK_NODISCARD;
 

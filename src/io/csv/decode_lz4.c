@@ -22,8 +22,7 @@ static dk_status step(void *state, struct csv_step *step, bool *is_open, const c
         *fault = LZ4F_getErrorName(left);
         return strstr(*fault, "allocation") ? DK_ENOMEM : DK_EPARSE;
     }
-    *step = (struct csv_step){step->in + nin, step->nin - nin, step->out + nout, step->nout - nout,
-                              step->is_last};
+    csv_step_advance(step, nin, nout);
     *is_open = left != 0;
     return DK_OK;
 }

@@ -22,8 +22,7 @@ static dk_status step(void *state, struct csv_step *step, bool *is_open, const c
         *fault = ZSTD_getErrorName(left);
         return ZSTD_getErrorCode(left) == ZSTD_error_memory_allocation ? DK_ENOMEM : DK_EPARSE;
     }
-    *step = (struct csv_step){step->in + in.pos, step->nin - in.pos, step->out + out.pos,
-                              step->nout - out.pos, step->is_last};
+    csv_step_advance(step, in.pos, out.pos);
     *is_open = left != 0;
     return DK_OK;
 }

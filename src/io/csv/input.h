@@ -20,6 +20,7 @@ struct csv_input {
     _Atomic int64_t nread;       /* file bytes read so far */
     struct csv_decoder *decoder; /* NULL: the file is plain */
     struct csv_ahead *ahead;     /* NULL: only the reader calls the decoder */
+    struct gzip_queue *chunks; /* owned by `ahead`; NULL: the decoder inflates all blocks itself */
     /* Decompressed bytes that were looked at, but not yet given out. */
     char first[FOREIGN_NBYTES];
     uint32_t nfirst;
