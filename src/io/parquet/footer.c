@@ -272,3 +272,16 @@ void parquet_footer_free(struct parquet_footer *footer)
     arena_deinit(&footer->arena);
     memory_free(memory, footer, sizeof(*footer));
 }
+
+int32_t parquet_find_group(const struct parquet_footer *footer, int64_t row)
+{
+    int32_t low = 0, high = footer->ngroups - 1;
+    while (low < high) {
+        int32_t middle = low + (high - low) / 2;
+        if (footer->groups[middle].first_row + footer->groups[middle].nrows <= row)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}

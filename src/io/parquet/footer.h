@@ -193,4 +193,7 @@ const struct parquet_field *parquet_footer_find(const struct parquet_footer *foo
 dk_status parquet_read_at(struct fs_input input, int64_t offset, void *to, size_t nbytes,
                           const char *path, dk_error *err) DK_NODISCARD;
 
+/* The row group that has the row; the last one if the rows end there. */
+int32_t parquet_find_group(const struct parquet_footer *footer, int64_t row);
+
 #endif

@@ -91,18 +91,41 @@ static dk_status cut_files(struct parquet_source *source, struct cutting *cuttin
     return keep_partitions(source, cutting);
 }
 
+/* A part that spans two row groups decodes the dictionaries of both. So parts end where groups do,
+ * unless that makes some of them over a quarter longer. `footer` may be NULL. */
+static dk_status cut_at_groups(struct cutting *cutting, struct parquet_partition rows,
+                               const struct parquet_footer *footer, int64_t nparts)
+{
+    double even = (double)(rows.end - rows.begin) / (double)nparts, most = 1.25 * even;
+    for (int32_t i = footer ? parquet_find_group(footer, rows.begin) + 1 : 0;
+         footer && i < footer->ngroups && footer->groups[i].first_row < rows.end; i++) {
+        int64_t cut = footer->groups[i].first_row, nrows = cut - rows.begin;
+        int64_t count = (int64_t)((double)nrows / even + 0.5);
+        if (footer->groups[i - 1].nrows < (int64_t)even / 2 ||
+            (double)nrows > most * (double)count ||
+            (double)(rows.end - cut) > most * (double)(nparts - count))
+            continue;
+        DK_TRY(cut_evenly(cutting, rows.file, rows.begin, nrows, count));
+        rows.begin = cut;
+        nparts -= count;
+    }
+    return cut_evenly(cutting, rows.file, rows.begin, rows.end - rows.begin, nparts);
+}
+
 static dk_status split_files(struct parquet_source *source, struct cutting *cutting, int32_t nparts,
                              int64_t nrows_min)
 {
     for (int32_t i = 0; i < source->nfiles; i++) {
         struct parquet_file *file = &source->files[i];
         const struct parquet_partition *rows = &source->partitions[file->first_partition];
+        /* A table's footers are read by its tasks, and a plan must not depend on which have run. */
+        const struct parquet_footer *footer = source->snapshot ? NULL : atomic_load(&file->footer);
         file->first_partition = (int32_t)cutting->partitions.count;
         for (int32_t k = 0; k < file->npartitions; k++) {
             int64_t nrows = rows[k].end - rows[k].begin, most = nrows / nrows_min;
-            DK_TRY(nrows
-                       ? cut_evenly(cutting, i, rows[k].begin, nrows, most < nparts ? most : nparts)
-                       : add_partition(cutting, i, rows[k].begin, rows[k].end));
+            const struct parquet_partition whole = {i, rows[k].begin, rows[k].end};
+            DK_TRY(most > 1 ? cut_at_groups(cutting, whole, footer, most < nparts ? most : nparts)
+                            : add_partition(cutting, i, whole.begin, whole.end));
         }
         file->npartitions = (int32_t)cutting->partitions.count - file->first_partition;
     }

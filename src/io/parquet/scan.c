@@ -95,24 +95,10 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     return field && column->nested ? open_nested(scan, column, field, reader, err) : DK_OK;
 }
 
-/* The group that has the row; the last one if the rows end there. */
-static int32_t find_group(const struct parquet_footer *footer, int64_t row)
-{
-    int32_t low = 0, high = footer->ngroups - 1;
-    while (low < high) {
-        int32_t middle = low + (high - low) / 2;
-        if (footer->groups[middle].first_row + footer->groups[middle].nrows <= row)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
 static void go_to_begin(struct parquet_scan *scan)
 {
     scan->row = scan->batch = scan->begin;
-    scan->group = scan->footer ? find_group(scan->footer, scan->row) : 0;
+    scan->group = scan->footer ? parquet_find_group(scan->footer, scan->row) : 0;
     scan->begun = scan->asked = scan->prefetch.group = -1;
     scan->prefetch.next_group = 0;
 }
