@@ -61,7 +61,7 @@ dk_status table_unite(struct memory *memory, dk_table *const *tables, size_t nta
 
 /* ---- range by range ---- */
 
-#define RANGE_ROWS_MIN 8192
+#define RANGE_ROWS_MIN 4096
 
 struct uniting {
     struct memory *memory;

@@ -15,7 +15,7 @@
 /* With many threads, frame.combine considers leaving so few to frame.finish, which divides them. */
 #define FORWARDED_MIN 8192
 /* Beyond GROUP_SHARES_MIN, each task gets at least so many: it has to look at all partials. */
-#define SHARE_ROWS 16384
+#define SHARE_ROWS 4096
 /* With fewer rows for each group than this, most groups are in one partial only. */
 #define APART_REPEATS 2
 /* frame.combine makes groups that are merged once more. With fewer rows for each group than this,

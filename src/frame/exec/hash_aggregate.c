@@ -12,7 +12,7 @@
 
 /* About so many rows go through one hash table. */
 #define BATCH_ROWS        32768
-#define SHARED_BATCH_ROWS 4096
+#define SHARED_BATCH_ROWS 2048
 /* From so many rows for each group on, an index of the groups beats a hash table of the rows. */
 #define INDEXED_REPEATS 4
 

@@ -5,7 +5,7 @@
 #include "graph/task_parallel.h"
 #include "graph/value.h"
 
-#define TABLE_ROWS_MIN 8192
+#define TABLE_ROWS_MIN 4096
 /* Each part of a scan decodes the dictionaries of its row groups again. */
 #define SCAN_ROWS_MIN 50000
 

@@ -9,6 +9,7 @@
 #include "frame/exec/dictionary_codes.h"
 #include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
+#include "graph/task_parallel.h"
 
 static size_t nregisters(const struct morsel *morsel)
 {
@@ -334,12 +335,25 @@ static dk_status read_one(void *self, size_t i, int32_t lane, dk_error *err)
                        reading->nrows, err);
 }
 
+/* Pages and dictionaries are decompressed whole, however few of their rows are selected. So even
+ * two columns are worth sharing, if the pass leaves threads idle. */
+static int64_t weigh_reading(const struct reading *reading, const dk_task *task)
+{
+    const struct morsel *morsel = reading->morsel;
+    int32_t nthreads = task_parallel(task, 1).nthreads;
+    int32_t ntasks = morsel->program->ntasks;
+    bool has_threads = nthreads >= PARALLEL_THREADS_MIN && ntasks && ntasks < nthreads;
+    return has_threads && reading->nrows && morsel->nrows >= MORSEL_ROWS / 2 ? TASK_LONG_PARTS
+                                                                             : reading->nrows;
+}
+
 static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_task *task,
                           dk_error *err)
 {
     struct morsel *morsel = reading->morsel;
     const struct source_type *type = morsel->input->source->type;
-    const struct task_parts parts = {(size_t)ncolumns, reading->nrows, read_one, reading, false};
+    const struct task_parts parts = {(size_t)ncolumns, weigh_reading(reading, task), read_one,
+                                     reading, false};
     if (type->load_beside)
         return task_share(task, &parts, err);
     DK_TRY(type->load(morsel->scan, reading->first, ncolumns, reading->rows, reading->nrows,

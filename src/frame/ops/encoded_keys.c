@@ -8,7 +8,7 @@
 #include "graph/task_parallel.h"
 
 #define BLOCK_ROWS    2048
-#define PART_ROWS_MIN 4096
+#define PART_ROWS_MIN 1024
 
 /* ---- encoding ---- */
 
@@ -25,7 +25,7 @@ struct encoding {
 
 static void drop_missing_keys(const struct view *key, struct vec *codes)
 {
-    bool may_miss = key->validity || type_is_float(key->type);
+    bool may_miss = view_count_missing(key) > 0;
     for (int64_t i = 0; may_miss && i < key->nrows; i++) {
         if (view_is_valid(key, i))
             continue;

@@ -8,6 +8,8 @@
 #define PARTITIONS_PER_THREAD 4
 /* Each part decodes the dictionaries of its row groups again. */
 #define SPLIT_ROWS_MIN INT64_C(50000)
+/* That matters less while half of the threads would have no part at all. */
+#define SPARE_ROWS_MIN INT64_C(16384)
 
 /* Into how many parts each partition is cut. One part more than there are threads would take as
  * long as twice as many, so parts fill one round of the threads exactly, or two nearly. */
@@ -35,12 +37,21 @@ static int64_t rows_of_largest(const struct rowset *scan)
     return most;
 }
 
+static int64_t rows_of_smallest_part(const struct dag *dag, const struct rowset *scan)
+{
+    int64_t share = scan->nrows / target_nthreads(dag->target);
+    if (dag->target->is_cluster || share >= SPLIT_ROWS_MIN / 2)
+        return SPLIT_ROWS_MIN;
+    return 2 * share > SPARE_ROWS_MIN ? 2 * share : SPARE_ROWS_MIN;
+}
+
 /* If a part would still be well above a thread's share, each partition is cut by its own size, into
  * parts of about half a share. */
 static struct split choose_split(const struct dag *dag, const struct rowset *scan)
 {
     int32_t nthreads = target_nthreads(dag->target);
-    struct split even = {count_parts(scan->npartitions, nthreads), SPLIT_ROWS_MIN};
+    struct split even = {count_parts(scan->npartitions, nthreads),
+                         rows_of_smallest_part(dag, scan)};
     int64_t share = scan->nrows / nthreads;
     if (share < 2 * SPLIT_ROWS_MIN || rows_of_largest(scan) / even.nparts - share <= share / 4)
         return even;
@@ -79,7 +90,7 @@ void rule_split_scans(struct dag *dag)
         struct dag_node *node = dag_node_at(dag, i);
         const struct rowset *rows = node->rows;
         if (rows->kind == ROWS_SOURCE && rows->source->type->split && !node->required &&
-            rows->nrows / rows->npartitions >= 2 * SPLIT_ROWS_MIN &&
+            rows->nrows / rows->npartitions >= 2 * rows_of_smallest_part(dag, rows) &&
             choose_split(dag, rows).nparts > 1 && !feeds_statistics(dag, rows))
             edit_replace(dag, node, split_scan, NULL);
     }

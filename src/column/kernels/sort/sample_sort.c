@@ -3,7 +3,7 @@
  */
 #include "column/parallel_tables.h"
 
-#define RANGE_ROWS_MIN    8192
+#define RANGE_ROWS_MIN    2048
 #define SAMPLES_PER_RANGE 32
 
 struct slice {
