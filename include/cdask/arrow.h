@@ -55,6 +55,14 @@ struct ArrowArray {
 DK_API dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema,
                                    struct ArrowArray *array, dk_error *err) DK_NODISCARD;
 
+/* The same as dk_table_to_arrow() and then dk_table_unref(). If that was the last reference,
+ * timestamps and durations are converted to their unit in place, which saves a copy.
+ *
+ * Ownership: takes the caller's reference to `table`, also on failure.
+ * Thread: any.   Errors: DK_ENOMEM. */
+DK_API dk_status dk_table_move_to_arrow(dk_table *table, struct ArrowSchema *schema,
+                                        struct ArrowArray *array, dk_error *err) DK_NODISCARD;
+
 /* Imports an Arrow struct array (a record batch) as a table. Its memory is accounted to `dk`.
  * Columns of types that cdask has share their buffers. Other types are converted: packed bools;
  * strings with 32-bit offsets; unsigned integers of 8 to 32 bits, to the next wider signed type;

@@ -288,6 +288,7 @@ ArrowArray._fields_ = [("length", c_int64), ("null_count", c_int64), ("offset", 
 functions(
     release,
     dk_table_to_arrow=(dk_status, table_p, POINTER(ArrowSchema), POINTER(ArrowArray), error_p),
+    dk_table_move_to_arrow=(dk_status, table_p, POINTER(ArrowSchema), POINTER(ArrowArray), error_p),
     dk_table_from_arrow=(dk_status, context_p, POINTER(ArrowSchema), POINTER(ArrowArray), c_char_p,
                          POINTER(table_p), error_p),
     dk_table_from_arrow_exact=(dk_status, context_p, POINTER(ArrowSchema), POINTER(ArrowArray), c_char_p,

@@ -63,13 +63,13 @@ def has_numpy_layout(column: pa.Array) -> bool:
 def taken_batch(handle: Any) -> tuple[pa.RecordBatch, dict[int, np.ndarray]]:
     """As batch_of(), and drops the caller's reference. Also returns, by position, the columns that numpy can have
     without a copy."""
-    schema, array = _abi.ArrowSchema(), _abi.ArrowArray()
-    try:
-        if _abi.dk_table_nrows(handle) < ADOPTED_ROWS_MIN or not _abi.dk_table_ncolumns(handle):
+    if _abi.dk_table_nrows(handle) < ADOPTED_ROWS_MIN or not _abi.dk_table_ncolumns(handle):
+        try:
             return batch_of(handle), {}
-        call(_abi.dk_table_to_arrow, handle, ctypes.byref(schema), ctypes.byref(array))
-    finally:
-        _abi.dk_table_unref(handle)
+        finally:
+            _abi.dk_table_unref(handle)
+    schema, array = _abi.ArrowSchema(), _abi.ArrowArray()
+    call(_abi.dk_table_move_to_arrow, handle, ctypes.byref(schema), ctypes.byref(array))
     try:  # one by one, so that a column does not keep the others alive
         fields = pa.Schema._import_from_c(ctypes.addressof(schema))
         children = array.children[:array.n_children]

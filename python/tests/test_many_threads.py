@@ -146,6 +146,16 @@ def test_a_result_can_be_changed_without_changing_its_source(frame):
     pd.testing.assert_frame_equal(kept.compute(), frame)
 
 
+@pytest.mark.parametrize("unit", ["s", "ms", "us"])
+def test_timestamps_are_converted_in_place_only_if_nothing_else_has_them(unit):
+    frame = pd.DataFrame({"t": np.arange(-NROWS // 2, NROWS // 2).astype(f"M8[{unit}]")})
+    frame.loc[3, "t"] = pd.NaT
+    kept = dd.from_pandas(frame, npartitions=1).persist()
+    for rows in (kept, kept.repartition(npartitions=3), kept):
+        first, second, twice = cdask.compute(rows, rows, rows.assign(again=rows.t))
+        assert rows.compute().equals(frame) and first.equals(frame) and second.equals(frame) and twice.again.equals(frame.t)
+
+
 def test_threads_are_kept_between_computations():
     barrier = threading.Barrier(3, timeout=60)
 

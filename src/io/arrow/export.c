@@ -24,6 +24,7 @@ struct exported_array {
     struct buffer *validity;  /* the bitmap when it had to be moved to a byte's beginning */
     struct ArrowArray *words; /* category: the dictionary */
     const void *buffers[3];
+    bool may_overwrite; /* the values of the column */
 };
 
 static void release_child(struct ArrowArray *array)
@@ -52,10 +53,13 @@ static dk_status pack_values(struct exported_array *exported, const struct view 
     return DK_OK;
 }
 
+/* Rounds down: the complement of a negative quotient is the quotient of the complement. */
 static inline void divide_times(const int64_t *values, int64_t nrows, int64_t unit, int64_t *out)
 {
-    for (int64_t i = 0; i < nrows; i++)
-        out[i] = values[i] / unit - (values[i] % unit < 0);
+    for (int64_t i = 0; i < nrows; i++) {
+        uint64_t value = (uint64_t)values[i], sign = 0 - (value >> 63);
+        out[i] = (int64_t)((value ^ sign) / (uint64_t)unit ^ sign);
+    }
 }
 
 /* Inside, times are nanoseconds. To divide by a constant takes a fraction of the time. */
@@ -64,10 +68,13 @@ static dk_status count_units(struct exported_array *exported, const struct view 
     const int64_t *values = view->data;
     int64_t unit = type_unit_ns(view->type);
     int64_t nrows = values ? view->nrows : 0;
-    exported->packed = buffer_new(exported->memory, (size_t)nrows * sizeof(*values));
-    if (!exported->packed)
-        return DK_ENOMEM;
-    int64_t *counts = exported->packed->data;
+    int64_t *counts = (int64_t *)(uintptr_t)values;
+    if (!exported->may_overwrite || !nrows) {
+        exported->packed = buffer_new(exported->memory, (size_t)nrows * sizeof(*values));
+        if (!exported->packed)
+            return DK_ENOMEM;
+        counts = exported->packed->data;
+    }
     if (unit == 1000)
         divide_times(values, nrows, 1000, counts);
     else if (unit == 1000000)
@@ -95,7 +102,7 @@ static dk_status export_validity(struct exported_array *exported, const struct v
     return DK_OK;
 }
 
-static dk_status export_column(struct memory *memory, struct column *column,
+static dk_status export_column(struct memory *memory, struct column *column, bool is_taken,
                                struct ArrowArray *array);
 
 static dk_status export_words(struct exported_array *exported, struct ArrowArray *array)
@@ -106,10 +113,10 @@ static dk_status export_words(struct exported_array *exported, struct ArrowArray
         return DK_ENOMEM;
     array->dictionary = exported->words;
     if (category_type(&words->view) == DK_TEXT)
-        return export_column(exported->memory, words, exported->words);
+        return export_column(exported->memory, words, false, exported->words);
     dk_status status = category_read(exported->memory, &words->view, &values);
     if (status == DK_OK)
-        status = export_column(exported->memory, values, exported->words);
+        status = export_column(exported->memory, values, false, exported->words);
     column_unref(values);
     return status;
 }
@@ -183,8 +190,19 @@ static dk_status export_nested(struct column *column, struct ArrowArray *array)
     return status;
 }
 
-/* On failure the array is released. */
-static dk_status export_column(struct memory *memory, struct column *column,
+/* Whether the one holder of a column may write to its values, and keep them. */
+static bool is_sole_owner(struct memory *memory, const struct column *column)
+{
+    const struct buffer *data = column->data;
+    if (!memory_is_plenty(memory) || memory_has_disk(memory))
+        return false;
+    /* A short slice would keep all of its buffer alive. */
+    return atomic_load(&column->refs) == 1 && data && !data->release &&
+           atomic_load(&data->refs) == 1 && (size_t)view_nbytes(&column->view) >= data->nbytes / 2;
+}
+
+/* `is_taken`: nobody reads its table afterwards. On failure the array is released. */
+static dk_status export_column(struct memory *memory, struct column *column, bool is_taken,
                                struct ArrowArray *array)
 {
     if (column_nested_name(column))
@@ -193,6 +211,7 @@ static dk_status export_column(struct memory *memory, struct column *column,
     if (!exported)
         return DK_ENOMEM;
     exported->memory = memory;
+    exported->may_overwrite = is_taken && is_sole_owner(memory, column);
     exported->column = column_ref(column);
     const struct view *view = &column->view;
     *array = (struct ArrowArray){
@@ -214,13 +233,7 @@ bool dk_arrow_is_writable(const struct ArrowArray *column)
     if (!column || column->release != release_child || column->n_buffers != 2)
         return false;
     const struct exported_array *exported = column->private_data;
-    const struct buffer *data = exported->column->data;
-    if (!memory_is_plenty(exported->memory) || memory_has_disk(exported->memory))
-        return false;
-    /* A short slice would keep all of its buffer alive. */
-    return atomic_load(&exported->column->refs) == 1 && data && !data->release &&
-           atomic_load(&data->refs) == 1 &&
-           (size_t)view_nbytes(&exported->column->view) >= data->nbytes / 2;
+    return is_sole_owner(exported->memory, exported->column);
 }
 
 struct exported_table {
@@ -247,7 +260,7 @@ static void release_table(struct ArrowArray *array)
 }
 
 static dk_status fill_children(struct exported_table *exported, const dk_table *table,
-                               struct ArrowArray *array)
+                               bool is_taken, struct ArrowArray *array)
 {
     size_t n = exported->nchildren;
     exported->children = memory_calloc(exported->memory, n * sizeof(*exported->children));
@@ -259,12 +272,12 @@ static dk_status fill_children(struct exported_table *exported, const dk_table *
         exported->pointers[i] = &exported->children[i];
         bool is_index = i == (size_t)table->ncolumns;
         struct column *column = is_index ? table->index : table->columns[i];
-        DK_TRY(export_column(exported->memory, column, &exported->children[i]));
+        DK_TRY(export_column(exported->memory, column, is_taken, &exported->children[i]));
     }
     return DK_OK;
 }
 
-static dk_status export_array(const dk_table *table, struct ArrowArray *array)
+static dk_status export_array(const dk_table *table, bool is_taken, struct ArrowArray *array)
 {
     struct exported_table *exported = memory_calloc(table->memory, sizeof(*exported));
     if (!exported)
@@ -279,26 +292,26 @@ static dk_status export_array(const dk_table *table, struct ArrowArray *array)
         .release = release_table,
         .private_data = exported,
     };
-    dk_status status = fill_children(exported, table, array);
+    dk_status status = fill_children(exported, table, is_taken, array);
     if (status != DK_OK)
         release_table(array);
     return status;
 }
 
-static dk_status export_table(const dk_table *table, int32_t nlevels, struct ArrowSchema *schema,
-                              struct ArrowArray *array, dk_error *err)
+static dk_status export_table(const dk_table *table, int32_t nlevels, bool is_taken,
+                              struct ArrowSchema *schema, struct ArrowArray *array, dk_error *err)
 {
     dk_status status = arrow_export_schema(table, nlevels, schema);
     if (status == DK_OK) {
-        status = export_array(table, array);
+        status = export_array(table, is_taken, array);
         if (status != DK_OK)
             schema->release(schema);
     }
     return arrow_nested_export_error(status, err);
 }
 
-dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct ArrowArray *array,
-                            dk_error *err)
+static dk_status export_with_levels(dk_table *table, bool is_taken, struct ArrowSchema *schema,
+                                    struct ArrowArray *array, dk_error *err)
 {
     int32_t nlevels = levels_read(table->index_name, NULL);
     dk_table *flat = table, *named = NULL;
@@ -307,10 +320,25 @@ dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct 
     if (nlevels)
         DK_TRY(levels_spread(table, ARROW_UNNAMED_LEVEL, false, &flat, err));
     dk_status status = table_encode_untyped(flat, &named) == DK_OK
-                           ? export_table(named, nlevels, schema, array, err)
+                           ? export_table(named, nlevels, is_taken, schema, array, err)
                            : error_nomem(err);
     dk_table_unref(named);
     if (flat != table)
         dk_table_unref(flat);
+    return status;
+}
+
+dk_status dk_table_to_arrow(dk_table *table, struct ArrowSchema *schema, struct ArrowArray *array,
+                            dk_error *err)
+{
+    return export_with_levels(table, false, schema, array, err);
+}
+
+dk_status dk_table_move_to_arrow(dk_table *table, struct ArrowSchema *schema,
+                                 struct ArrowArray *array, dk_error *err)
+{
+    dk_status status =
+        export_with_levels(table, atomic_load(&table->refs) == 1, schema, array, err);
+    dk_table_unref(table);
     return status;
 }

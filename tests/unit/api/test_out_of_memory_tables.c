@@ -2,6 +2,7 @@
  */
 #include <errno.h>
 
+#include "column/table.h"
 #include "foreign_table.h"
 #include "print_support.h"
 
@@ -146,6 +147,31 @@ static dk_status handing_over(dk_context *dk, struct trial *trial)
     assert_true(dk_arrow_is_writable(array.children[0]));
     array.release(&array);
     schema.release(&schema);
+    return DK_OK;
+}
+
+/* A table that is moved gives its timestamps their unit in place, unless it has another owner. */
+static dk_status moving_to_arrow(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    static const int64_t times[] = {-2000000, 3000000}, milliseconds[] = {-2, 3};
+    const dk_array column = {"at", dk_type_named("datetime64[ms]"), times, NULL};
+    dk_table *table = NULL;
+    DK_TRY(dk_table_from_arrays(dk, &column, 1, 2, &table, NULL));
+    const void *values = table->columns[0]->view.data;
+    dk_table_ref(table);
+    for (int nowners = 2; nowners; nowners--) {
+        struct ArrowSchema schema;
+        struct ArrowArray array;
+        dk_status status = dk_table_move_to_arrow(table, &schema, &array, NULL);
+        if (status != DK_OK && nowners == 2)
+            dk_table_unref(table);
+        DK_TRY(status);
+        assert_memory_equal(array.children[0]->buffers[1], milliseconds, sizeof(milliseconds));
+        assert_int_equal(array.children[0]->buffers[1] == values, nowners == 1);
+        array.release(&array);
+        schema.release(&schema);
+    }
     return DK_OK;
 }
 
@@ -304,6 +330,7 @@ static const struct scenario scenarios[] = {
     {"streaming", streaming},
     {"streaming_categories", streaming_categories},
     {"handing_over", handing_over},
+    {"moving_to_arrow", moving_to_arrow},
 };
 
 int main(void)
