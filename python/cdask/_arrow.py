@@ -12,7 +12,7 @@ import pyarrow as pa
 
 from . import _abi, _carried, _labels, _logical, _nested, _words, _zones
 from ._batches import batch_of, import_batch, plain_values, taken_batch
-from ._pandas_versions import STR
+from ._pandas_versions import STR, frame_of_arrays
 from ._uuids import UUID
 
 UNNAMED_LEVEL = "__index_level_{}__"  # Arrow's name for an unnamed level of the index
@@ -164,7 +164,6 @@ def pandas_of_batch(batch: pa.RecordBatch, adopted: dict[int, np.ndarray]) -> An
     metadata = batch.schema.metadata or {}
     names = list(batch.schema.names)
     columns = [adopted[i] if i in adopted else values_of_table(column, names[i]) for i, column in enumerate(batch.columns)]
-    index = pd.RangeIndex(batch.num_rows)
     if b"cdask.index" in metadata:
         name = names.pop()
         index = pd.Index(columns.pop(), name=None if name == UNNAMED else _labels.label_of(name), copy=False)
@@ -175,12 +174,12 @@ def pandas_of_batch(batch: pa.RecordBatch, adopted: dict[int, np.ndarray]) -> An
         index = pd.MultiIndex.from_arrays(levels, names=[
             None if name == UNNAMED_LEVEL.format(i) else _labels.label_of(name) for i, name in enumerate(names[start:])])
         del names[start:], columns[start:]
+    else:
+        index = pd.RangeIndex(batch.num_rows)
     if metadata.get(b"cdask.series") == b"1":
         return pd.Series(columns[0], index=index, copy=False,
                          name=_labels.plain(_labels.label_of(names[0])) if names[0] else None)
-    frame = pd.DataFrame(dict(enumerate(columns)), index=index, copy=False)
-    frame.columns = _labels.columns_of([_labels.label_of(name) for name in names])
-    return frame
+    return frame_of_arrays(columns, index, _labels.columns_of([_labels.label_of(name) for name in names]))
 
 
 DATE = _abi.DK_TIMESTAMP | 0x4000

@@ -19,6 +19,9 @@ IS_NUMPY_1 = release_of(np.__version__) < (2, 0)  # in which the type of a scala
 IS_PANDAS_2 = release_of(pd.__version__) < (3, 0)
 TIME_UNIT = "ns" if IS_PANDAS_2 else "us"  # of the timestamps and durations that pandas parses from strings
 
+if not IS_PANDAS_2:
+    from pandas.api.internals import create_dataframe_from_blocks
+
 
 def is_str(dtype: Any) -> bool:
     """Whether the dtype of a lazy column is STR. Its other objects, such as dates and lists, are marked by metadata."""
@@ -43,6 +46,18 @@ def strings_from_arrow(strings: pa.Array) -> Any:
     if strings.null_count:
         objects[strings.is_null().to_numpy(zero_copy_only=False)] = np.nan
     return objects
+
+
+def frame_of_arrays(arrays: list[Any], index: pd.Index, columns: pd.Index) -> pd.DataFrame:
+    """A dataframe that shares the arrays. Where there is nothing to infer, pandas 3 can skip the checks of its constructor,
+    which take longer than the rest of a small result's conversion."""
+    if IS_PANDAS_2 or not all(one.dtype.kind in "biufmM" if isinstance(one, np.ndarray) else isinstance(one.dtype, pd.StringDtype)
+                              for one in arrays):
+        frame = pd.DataFrame(dict(enumerate(arrays)), index=index, copy=False)
+        frame.columns = columns
+        return frame
+    blocks = [(one[None] if isinstance(one, np.ndarray) else one, np.array([i])) for i, one in enumerate(arrays)]
+    return create_dataframe_from_blocks(blocks, index, columns)
 
 
 def resample_rule(rule: Any, index: pd.Index) -> Any:

@@ -70,3 +70,20 @@ def test_isin_of_many_numbers(dtype, more):
     members = {*range(-2000, 2000, 2), *more}
     found = dd.from_pandas(pd.Series(range(9), dtype=dtype), npartitions=2).isin(members).compute()
     assert found.tolist() == [i in members for i in range(9)]
+
+
+@pytest.mark.parametrize("time", ["1677-12-31", "1678-01-01", "1969-12-31 23:59:59.999999", "2261-12-31 23:59", "2262-01-01"])
+def test_a_datetime_is_the_literal_that_its_timestamp_is(time):
+    times = pd.Series(pd.Timestamp(time).as_unit("ns") + pd.to_timedelta([-1, 0, 1]))
+    found = dd.from_pandas(times, npartitions=1) == pd.Timestamp(time).to_pydatetime()
+    assert found.compute().tolist() == [False, True, False]
+
+
+@pytest.mark.skipif(pd.__version__ < "3", reason="pandas 2 has no public way around its constructor")
+def test_a_plain_result_skips_the_constructor_of_pandas():
+    df = pd.DataFrame({"n": [1, 2], "s": ["a", None], "b": [True, False], "t": pd.to_datetime([0, None])}, [5, 3])
+    lazy = dd.from_pandas(df, npartitions=1, sort=False)
+    with mock.patch("pandas.core.frame.dict_to_mgr", side_effect=AssertionError):
+        found = lazy.compute()
+    found.loc[5, "n"] = df.loc[5, "n"] = 7
+    pd.testing.assert_frame_equal(found, df)

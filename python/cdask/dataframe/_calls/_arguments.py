@@ -1,6 +1,7 @@
 """Converts what users pass to operators and methods into the library's arguments."""
 import ctypes
 import datetime
+import functools
 import operator
 import os
 import uuid
@@ -16,6 +17,7 @@ from ..._dask_protocol import is_dask_collection
 from ...delayed import Delayed
 from ._from_memory import from_pandas
 
+EPOCH, NEAR_YEARS = datetime.datetime(1970, 1, 1), range(1678, 2262)  # all of which nanoseconds hold
 NO_ROWS = (": the number of rows is unknown before compute(); use a pandas object with the same index, or "
            "compute() first")
 
@@ -36,6 +38,8 @@ def literal(value):
     make = LITERALS.get(type(value))
     if make is not None:
         return make(_context.current(), value)
+    if type(value) is datetime.datetime and value.tzinfo is None and value.year in NEAR_YEARS:
+        return _abi.dk_timestamp(_context.current(), (value - EPOCH) // value.resolution * 1000)
     if isinstance(value, (datetime.date, np.datetime64)) and value is not pd.NaT:
         value = pd.Timestamp(value) if type(value) is not datetime.date or is_near(pd.Timestamp(value)) else value
         if type(value) is datetime.date or not is_near(value):
@@ -145,12 +149,18 @@ def of_all_rows(value):
                                          else _abi.DK_TEXT))
 
 
+@functools.lru_cache(64)
+def string_array(count: int) -> Any:
+    """ctypes forgets an array type at each garbage collection, and creating it again takes longer than most calls."""
+    return ctypes.c_char_p * count
+
+
 def name_list(words):
     """Words or paths as a dk_names, which keeps the strings it points to."""
     if type(words) not in (list, tuple):
         words = [words] if isinstance(words, (str, os.PathLike)) else [] if words is None else words
     encoded = [word.encode() if type(word) is str and word.isascii() else os.fsencode(word) for word in words]
-    return _abi.dk_names((ctypes.c_char_p * len(encoded))(*encoded), len(encoded))
+    return _abi.dk_names(string_array(len(encoded))(*encoded), len(encoded))
 
 
 def label_list(labels: Any) -> _abi.dk_names:

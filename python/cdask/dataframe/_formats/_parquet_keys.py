@@ -57,7 +57,9 @@ def arguments_of(partitioning: Any) -> Mapping[str, Any]:
 
 def key_options(dataset: Mapping[str, Any] | None) -> dict[str, Any]:
     """The members of dk_parquet_options that `dataset` stands for.   Errors: TypeError, NotImplementedError."""
-    given = dict(dataset or {})
+    if not dataset:
+        return {}
+    given = dict(dataset)
     partitioning = given.pop("partitioning", "hive")
     if given.get("format") == "parquet":
         del given["format"]
