@@ -50,7 +50,7 @@ def test_parts_end_with_row_groups_if_that_keeps_them_about_even(tmp_path):
         return round(sizes[-1] / sizes[-2], 1)
 
     assert ratio_of_parts(120_000, 80_000) == 1.5
-    assert ratio_of_parts(170_000, 30_000) == 1
+    assert ratio_of_parts(170_000, 30_000) == ratio_of_parts(300_000, 220_000) == 1
 
 
 def test_uneven_row_groups_lose_no_rows(tmp_path):

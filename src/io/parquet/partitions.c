@@ -91,12 +91,16 @@ static dk_status cut_files(struct parquet_source *source, struct cutting *cuttin
     return keep_partitions(source, cutting);
 }
 
+/* A cut inside a row group costs about as much as to read so many rows. */
+#define CUT_COST_ROWS 32768
+
 /* A part that spans two row groups decodes the dictionaries of both. So parts end where groups do,
- * unless that makes some of them over a quarter longer. `footer` may be NULL. */
+ * unless that makes some of them much longer. `footer` may be NULL. */
 static dk_status cut_at_groups(struct cutting *cutting, struct parquet_partition rows,
                                const struct parquet_footer *footer, int64_t nparts)
 {
-    double even = (double)(rows.end - rows.begin) / (double)nparts, most = 1.25 * even;
+    double even = (double)(rows.end - rows.begin) / (double)nparts;
+    double most = even + fmin(even / 4, CUT_COST_ROWS);
     for (int32_t i = footer ? parquet_find_group(footer, rows.begin) + 1 : 0;
          footer && i < footer->ngroups && footer->groups[i].first_row < rows.end; i++) {
         int64_t cut = footer->groups[i].first_row, nrows = cut - rows.begin;
