@@ -28,6 +28,10 @@ dk_status parquet_source_open(struct memory *memory, struct footer_cache *footer
                               const dk_parquet_options *options, int64_t blocksize,
                               struct source **out, dk_error *err) DK_NODISCARD;
 
+/* Lets a source that has come from another process, and is not in use yet, keep its footers in
+ * `footers`. Sources of other formats are ignored. */
+void parquet_source_cache_footers(struct source *source, struct footer_cache *footers);
+
 struct data_file;
 /* The same for one file that has been found already, without an index or Hive keys. It borrows the
  * file's strings. */

@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "frame/expr/expression.h"
 #include "graph/value.h"
+#include "io/parquet.h"
 
 /* Takes the source, also on failure. */
 static struct frame_file *file_new(struct memory *memory, struct source *source)
@@ -49,6 +50,7 @@ static dk_status read_file(dk_context *dk, const void *bytes, size_t nbytes,
         error_set(err, DK_EPARSE, "unexpected bytes after the description of a file");
         return DK_EPARSE;
     }
+    parquet_source_cache_footers(source, dk->expressions->footers);
     *out = file_new(dk->memory, source);
     return *out ? DK_OK : error_nomem(err);
 }

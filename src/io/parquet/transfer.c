@@ -320,3 +320,11 @@ dk_status parquet_source_get(struct memory *memory, struct cursor *in, struct so
         source_unref(&source->source);
     return status;
 }
+
+/* A snapshot changes its footers to fit its schema, so they cannot be shared. */
+void parquet_source_cache_footers(struct source *source, struct footer_cache *footers)
+{
+    struct parquet_source *parquet = (struct parquet_source *)source;
+    if (source->type == &parquet_files && !parquet->snapshot)
+        parquet->footers = footers;
+}
