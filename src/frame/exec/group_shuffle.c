@@ -12,6 +12,8 @@
  * them, and at least so many. */
 #define SKEW_FACTOR   2
 #define SKEW_ROWS_MIN 256
+/* Tables of shards with more rows on average are partitioned one by one, which saves a copy. */
+#define UNITED_ROWS_MAX 8192
 
 /* What a task works with; the arena holds its arrays. */
 struct group_shuffle {
@@ -243,6 +245,14 @@ dk_status shard_groups(dk_task *task, const dk_value *args, size_t nargs, dk_val
 
 /* ---- frame.finish_bucket() ---- */
 
+static bool are_small(const struct vector *shards)
+{
+    int64_t nrows = 0;
+    for (size_t i = 0; i < shards->count; i++)
+        nrows += ((const dk_value *)shards->data)[i].as.table->nrows;
+    return nrows <= (int64_t)shards->count * UNITED_ROWS_MAX;
+}
+
 /* Replaces the tables of all partials by those of one, where their order does not matter. A partial
  * without loose rows has a table without columns in their place. */
 static dk_status unite_partials(struct group_shuffle *shuffle, struct vector *shards)
@@ -296,7 +306,7 @@ static dk_status finish_shards(struct group_shuffle *shuffle, struct vector *sha
     size_t ntables = shuffle->ntables;
     if (shards->count % ntables)
         return refuse_partial(shuffle);
-    if (groups_take_any_order(shuffle->like) && ntables == 2)
+    if (groups_take_any_order(shuffle->like) && ntables == 2 && are_small(shards))
         DK_TRY(unite_partials(shuffle, shards));
     struct partials partials = {.memory = shuffle->memory, .count = shards->count / ntables};
     dk_table **tables = arena_alloc(&shuffle->arena, shards->count * sizeof(*tables));
