@@ -104,36 +104,44 @@ static dk_status choose_by_bitmap(const struct distinct_input *input, struct den
     return status;
 }
 
+/* Keeps the rows that were the first of their key when they came. */
 static dk_status claim_slots(void *self, size_t i, dk_error *err)
 {
     const struct row_ranges *ranges = self;
-    const struct row_range *range = &ranges->all[i];
+    struct row_range *range = &ranges->all[i];
     const int64_t *keys = range->keys.data, min = ranges->min, nrows = range->keys.nrows;
     _Atomic uint32_t *slots = ranges->slots;
     uint32_t position = (uint32_t)range->position;
     (void)err;
+    DK_TRY(vec_reset(&range->kept, nrows + 1));
+    int64_t *kept = range->kept.data, count = 0;
     for (int64_t row = 0; row < nrows; row++, position++) {
         _Atomic uint32_t *slot = &slots[keys[row] - min];
         uint32_t least = atomic_load_explicit(slot, memory_order_relaxed);
+        if (least < position)
+            continue;
+        kept[count++] = row;
         while (position < least &&
                !atomic_compare_exchange_weak_explicit(slot, &least, position, memory_order_relaxed,
                                                       memory_order_relaxed)) {
         }
     }
+    range->kept.nrows = count;
     return DK_OK;
 }
 
+/* Drops those that have lost their slot since. */
 static dk_status list_first_rows(void *self, size_t i, dk_error *err)
 {
     const struct row_ranges *ranges = self;
     struct row_range *range = &ranges->all[i];
-    const int64_t *keys = range->keys.data, min = ranges->min, nrows = range->keys.nrows;
+    const int64_t *keys = range->keys.data, min = ranges->min, nclaims = range->kept.nrows;
     const int64_t position = range->position, first_row = range->first_row;
     _Atomic uint32_t *slots = ranges->slots;
-    (void)err;
-    DK_TRY(vec_reset(&range->kept, nrows + 1));
     int64_t *kept = range->kept.data, count = 0;
-    for (int64_t row = 0; row < nrows; row++) {
+    (void)err;
+    for (int64_t k = 0; k < nclaims; k++) {
+        int64_t row = kept[k];
         kept[count] = first_row + row; /* written always, kept when it is the first */
         count +=
             atomic_load_explicit(&slots[keys[row] - min], memory_order_relaxed) == position + row;
