@@ -263,13 +263,15 @@ static dk_status scan_morsel(struct walk *walk, dk_error *err)
     return morsel->nrows ? run_morsel(walk, err) : DK_OK;
 }
 
-/* One round of a pipeline of two stages. */
+/* One round of a pipeline: the work ahead, the scan, and the assistants of the first. */
 static dk_status scan_or_advance(void *self, size_t stage, dk_error *err)
 {
     struct walk *walk = self;
     if (!stage)
         walk->ahead->advance(walk->ahead);
-    while (stage && takes_next_morsel(walk) && walk->ahead->is_ahead(walk->ahead))
+    if (stage > 1)
+        walk->ahead->assist(walk->ahead, stage - 2);
+    while (stage == 1 && takes_next_morsel(walk) && walk->ahead->is_ahead(walk->ahead))
         DK_TRY(scan_morsel(walk, err));
     return DK_OK;
 }
@@ -282,7 +284,8 @@ static dk_status walk_strip(struct walk *walk, dk_error *err)
         type->work_ahead(walk->morsel.scan, &walk->ahead) != DK_OK)
         return error_nomem(err);
     while (walk->ahead && takes_next_morsel(walk)) {
-        DK_TRY(parallel_run(&parallel, 2, scan_or_advance, walk, err));
+        size_t nparts = 2 + walk->ahead->recruit(walk->ahead, parallel.nthreads);
+        DK_TRY(parallel_run(&parallel, nparts, scan_or_advance, walk, err));
         walk->ahead->mark(walk->ahead);
     }
     while (takes_next_morsel(walk))
