@@ -3,8 +3,10 @@ import gzip
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 import pytest
 
+import cdask
 import cdask.dataframe as dd
 
 
@@ -18,3 +20,5 @@ def test_rows_do_not_depend_on_the_threads(tmp_path, kind):
     rows = dd.read_csv(path, blocksize=None) if kind == "csv" else dd.read_json(path, lines=True)
     for count in (2, 4, 64):
         assert rows.compute(num_workers=count).equals(frame)
+        with cdask.config.set(num_workers=count, memory_budget="1GB"):
+            assert pa.table(rows).to_pandas().equals(frame)
