@@ -3,6 +3,7 @@ import itertools
 
 import pandas as pd
 import pytest
+from versions import needs_pandas
 
 import cdask.dataframe as dd
 
@@ -55,3 +56,12 @@ def test_a_multiindex_of_one_level_is_that_level(keys: list, sort: bool) -> None
     assert lazy.reset_index().n.compute().tolist() == list(keys)
     mapped = lazy.map_partitions(lambda part: part.set_axis(pd.MultiIndex.from_arrays([part.index])))
     assert mapped.reset_index().n.compute().tolist() == list(keys)
+
+
+@needs_pandas(3, 0, reason="has objects for strings, so no release has matched these")
+@pytest.mark.parametrize("dtype", [None, "string"])
+def test_intervals_match_an_index_of_their_strings_as_released(dtype: str | None) -> None:
+    left = dd.from_pandas(pd.DataFrame({"k": pd.cut([0.5, 1.5], [0, 1, 2]), "x": [1, 2]}), 1)
+    right = pd.DataFrame({"y": [3]}, pd.Index(["(1, 2]"], dtype=dtype))
+    assert left.merge(right, left_on="k", right_index=True).x.compute().tolist() == [2]
+    assert left.merge(right.reset_index(names="k"), on="k").x.compute().tolist() == [2]

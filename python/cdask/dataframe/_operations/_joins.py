@@ -12,7 +12,7 @@ from pandas.errors import MergeError
 
 from ... import _abi, _carried, _labels
 from ..._lifetime import Lazy
-from ..._pandas_versions import holds_strings
+from ..._pandas_versions import holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns, beside_values
 from .._expression._collections import Collection
@@ -153,7 +153,8 @@ class Joining(Collection):
         is_plain = not (left_index or right_index) and have_plain_keys(ours, other, *pair)
         shared = [] if is_plain else shared_keys(ours, other, on, left_on, right_on, left_index or right_index)
         for name, theirs in shared:
-            ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs], values_of_key)
+            convert = conversion_beside(ours[name].dtype, other[theirs].dtype)
+            ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs], convert)
             ours, other = with_bools_as_numbers([ours, other], [name, theirs])
             if how == "outer" and name == theirs:
                 ours, other = with_exact_columns([ours, other], name)
@@ -370,6 +371,11 @@ def values_of_key(key: Any) -> Any:
     return as_objects(key) if are_objects else values
 
 
+def conversion_beside(*dtypes: Any) -> Any:
+    """How a categorical key becomes its values. Beside a key of strings, intervals match by their strings."""
+    return as_values if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else values_of_key
+
+
 def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Keys, left_index: bool,
                               right_index: bool) -> tuple[Any, Any]:
     """Both sides of a join with an index. A categorical key is one of its values where the other key has another type."""
@@ -377,7 +383,7 @@ def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Ke
         if key.dtype != "category" or beside.dtype == "category" or (name is INDEX and holds_strings(beside.dtype)):
             return rows
         key = beside_values(key, [0] if beside.dtype.kind in "iuf" else [])
-        return with_key(rows, name, values_of_key(key) if key.dtype == "category" else key)
+        return with_key(rows, name, conversion_beside(beside.dtype)(key) if key.dtype == "category" else key)
     names = [[INDEX] if is_index else _labels.listed(on) for on, is_index in ((left_on, left_index), (right_on, right_index))]
     if not (left_index or right_index) or any(len(own) != 1 for own in names):
         return ours, other
