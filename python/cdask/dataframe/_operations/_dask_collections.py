@@ -44,11 +44,12 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from ..._dask_api import TaskRef
     from ..._to_dask import entered
     keys, count = rows.__dask_keys__(), rows.npartitions
-    firsts = rows._dask_graph().first_pieces or [*range(count), len(keys)]  # a large partition has a key for each piece
+    # A large partition has a key for each piece.
+    firsts = rows._dask_graph().first_pieces or ([0, len(keys)] if count == 1 else range(len(keys) + 1))
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
-    tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[firsts[i]:firsts[i + 1]]))
-             for i in range(count)]
+    tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[first:end]))
+             for i, first, end in zip(range(count), firsts[:-1], firsts[1:], strict=True)]
     graph = rows.__dask_graph__()
     layers = {**graph.layers, name: {task.key: task for task in tasks}}
     return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name
