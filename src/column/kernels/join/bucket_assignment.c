@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "column/kernels/join/bucket_bounds.h"
+#include "column/table.h"
 
 /* A bucket is skewed if it has the work of so many tasks. That is more than 2, so that there is a
  * task for each of them and for each run of buckets around them. */
@@ -98,11 +99,11 @@ static void choose_parts(const struct bucket_sizes *sizes, int64_t bucket, int64
 static struct bucket_cut cut_side(const struct bucket_sizes *sizes, int side, int64_t bucket,
                                   int64_t part, int64_t nparts)
 {
-    int64_t nrows = count_needed(sizes, side, bucket), each = nrows / nparts, rest = nrows % nparts;
+    int64_t nrows = count_needed(sizes, side, bucket);
     return (struct bucket_cut){
         .is_cut = nparts > 1 || nrows < count_rows(sizes, side, bucket, bucket + 1),
-        .first.row = each * part + least_of(part, rest),
-        .last.row = each * (part + 1) + least_of(part + 1, rest) - 1,
+        .first.row = first_row_of_part(nrows, (int32_t)part, (int32_t)nparts),
+        .last.row = first_row_of_part(nrows, (int32_t)part + 1, (int32_t)nparts) - 1,
     };
 }
 
