@@ -18,18 +18,6 @@
  * and for pages of what is on disk. */
 #define DEFAULT_PART 0.6
 
-/* As workers of clusters choose theirs; but what lies in memory saves none. */
-static const char *default_folder(void)
-{
-    const char *folder = getenv("TMPDIR");
-    if (folder && *folder)
-        return folder;
-    bool is_better = file_system_of("/tmp") == FILE_SYSTEM_MEMORY &&
-                     file_system_of("/var/tmp") != FILE_SYSTEM_MEMORY &&
-                     access("/var/tmp", W_OK | X_OK) == 0;
-    return is_better ? "/var/tmp" : "/tmp";
-}
-
 /* Who has named a folder hears at once that it is none. */
 static dk_status check_folder(const char *folder, dk_error *err)
 {
@@ -49,7 +37,7 @@ static dk_status choose_folder(const char *given, const char **out, dk_error *er
 {
     const char *setting = getenv("CDASK_SPILL_FOLDER");
     bool is_given = given && *given, is_set = !is_given && setting && *setting;
-    *out = is_given ? given : is_set ? setting : default_folder();
+    *out = is_given ? given : is_set ? setting : default_spill_folder();
     dk_status status = is_given || is_set ? check_folder(*out, err) : DK_OK;
     if (status != DK_OK && is_set)
         error_prefix(err, "CDASK_SPILL_FOLDER");

@@ -15,6 +15,7 @@
 #include "cli/scheduler_file.h"
 #include "cli/setting_words.h"
 #include "node/listening.h"
+#include "platform/files.h"
 #include "platform/machine.h"
 
 static const char usage[] =
@@ -53,7 +54,7 @@ static const char usage[] =
     "  --memory-terminate FRACTION\n"
     "                          the nanny restarts the worker above it (default 0.95)\n"
     "                          The value no disables a threshold\n"
-    "  --local-directory PATH  folder for spilled results (default $TMPDIR or /tmp)\n"
+    "  --local-directory PATH  spill folder (default $TMPDIR, /tmp or /var/tmp)\n"
     "  --resources \"GPU=2 ...\" resources that tasks can request\n"
     "  --preload LIBRARY       shared object whose `dk_status cdask_preload(dk_context *)`\n"
     "                          registers tasks; may be repeated\n"
@@ -627,7 +628,6 @@ static bool take_settings(struct settings *settings, struct reading *reading)
 bool worker_options_read(int argc, char **argv, struct settings *settings,
                          struct worker_options *out)
 {
-    const char *tmp = getenv("TMPDIR");
     struct pending pending = {.memory = "auto"};
     struct reading reading = {out, &pending};
     *out = (struct worker_options){.nworkers = 1,
@@ -638,7 +638,7 @@ bool worker_options_read(int argc, char **argv, struct settings *settings,
                                    .first_number = -1,
                                    .has_nanny = true,
                                    .nanny_fd = -1,
-                                   .local_directory = tmp && *tmp ? tmp : "/tmp"};
+                                   .local_directory = default_spill_folder()};
     bool is_right = take_settings(settings, &reading) && take_words(&reading, argc, argv);
     if (is_right && !out->help)
         is_right = complete(argc, argv, &pending, out);

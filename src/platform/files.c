@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -296,4 +297,15 @@ int file_system_sync(int fd)
 bool file_system_can_sync(void)
 {
     return file_system_sync(-1) == EBADF;
+}
+
+const char *default_spill_folder(void)
+{
+    const char *folder = getenv("TMPDIR");
+    if (folder && *folder)
+        return folder;
+    bool is_better = file_system_of("/tmp") == FILE_SYSTEM_MEMORY &&
+                     file_system_of("/var/tmp") != FILE_SYSTEM_MEMORY &&
+                     access("/var/tmp", W_OK | X_OK) == 0;
+    return is_better ? "/var/tmp" : "/tmp";
 }

@@ -42,6 +42,9 @@ enum file_system {
 
 enum file_system file_system_of(const char *path);
 
+/* $TMPDIR or /tmp; but /var/tmp if /tmp is in memory, where spilling would free none. */
+const char *default_spill_folder(void);
+
 /* ---- names ---- */
 
 /* A descriptor for writing a new file in `folder`, which has no name until file_give_name(). -1:

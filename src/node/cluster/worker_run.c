@@ -9,6 +9,7 @@
 #include "graph/context.h"
 #include "node/listening.h"
 #include "node/worker/worker_node.h"
+#include "platform/files.h"
 #include "platform/machine.h"
 #include "platform/signals.h"
 
@@ -78,7 +79,6 @@ static dk_status choose(dk_context *dk, const dk_worker_options *options, struct
                         struct worker_node_options *out, dk_error *err)
 {
     struct tls_files files = {options->tls_ca_file, options->tls_cert, options->tls_key};
-    const char *folder = getenv("TMPDIR");
     if (options->nthreads < 0)
         return error_set(err, DK_EINVAL, "nthreads must not be negative, but is %d",
                          options->nthreads);
@@ -94,7 +94,7 @@ static dk_status choose(dk_context *dk, const dk_worker_options *options, struct
         .memory_limit = options->memory_limit > 0   ? options->memory_limit
                         : options->memory_limit < 0 ? 0
                                                     : machine_nbytes(),
-        .local_directory = folder && *folder ? folder : "/tmp",
+        .local_directory = default_spill_folder(),
         .death_timeout_s = options->death_timeout_s > 0 ? options->death_timeout_s : -1,
         .no_shared_memory = options->no_shared_memory,
         .log = options->log ? log_line : NULL,

@@ -16,6 +16,7 @@
 #include "node/nanny/nanny.h"
 #include "node/nanny/nursery.h"
 #include "node/worker/worker_node.h"
+#include "platform/files.h"
 #include "platform/process.h"
 #include "platform/sockets.h"
 #include "platform/usage.h"
@@ -111,7 +112,7 @@ static int be_worker(void *self, uint32_t number, const char *nanny, int fd)
                                           .nthreads = group->options->nthreads,
                                           .memory_limit = group->options->memory_limit,
                                           .inherited_nbytes = group->inherited_nbytes,
-                                          .local_directory = "/tmp",
+                                          .local_directory = default_spill_folder(),
                                           .death_timeout_s = -1,
                                           .registered = on_registered,
                                           .closed = on_closed,
@@ -155,7 +156,7 @@ static int be_nursery(const struct group *group)
                                      .orders = {.scheduler = &group->scheduler},
                                      .memory_limit = group->options->memory_limit,
                                      .inherited_nbytes = group->inherited_nbytes,
-                                     .local_directory = "/tmp",
+                                     .local_directory = default_spill_folder(),
                                      .nworkers = group->options->nworkers,
                                      /* workers let go of what its loop looks at */
                                      .stop_fd = fcntl(group->parent_fd, F_DUPFD_CLOEXEC, 0),
