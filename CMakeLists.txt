@@ -37,10 +37,7 @@ cdask_layer(column DEPENDS base PACKAGES libpcre2-8)
 cdask_require_header(bzip2 bzlib.h)
 cdask_require_header(libcurl curl/curl.h) # loaded when the first URL is used
 cdask_layer(io DEPENDS column PACKAGES zlib libzstd liblz4 liblzma snappy openssl LIBRARIES bz2)
-if(APPLE) # whose C library lacks iconv
-    target_link_libraries(cdask_io PUBLIC iconv)
-    list(APPEND CDASK_LIBRARIES iconv)
-endif()
+cdask_link_iconv(cdask_io)
 if(CDASK_BUNDLE_LIBCURL)
     cdask_require(libcurl)
     list(PREPEND CDASK_PACKAGES libcurl)

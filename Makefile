@@ -15,7 +15,7 @@ build:   ## build everything in build/release
 demo:    ## install what is missing, build, make data, compute: one screen
 	@tools/bootstrap.sh build
 	@mkdir -p build && echo "Building; the first time takes some minutes (build/build.log) ..."
-	@$(MAKE) --no-print-directory build >build/build.log 2>&1 || { cat build/build.log; exit 1; }
+	@$(MAKE) --no-print-directory build >build/build.log 2>&1 || { grep -v '^\[' build/build.log; exit 1; }
 	@$(CDASK) demo-data
 	@echo && $(CDASK) demo
 

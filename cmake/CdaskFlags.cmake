@@ -10,6 +10,14 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 
+# Ninja alone would start a compiler for each processor of the host, whatever memory a container has.
+execute_process(COMMAND sh ${PROJECT_SOURCE_DIR}/tools/jobs.sh OUTPUT_VARIABLE jobs OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(jobs AND NOT CMAKE_JOB_POOLS AND NOT DEFINED ENV{CMAKE_BUILD_PARALLEL_LEVEL})
+    set(CMAKE_JOB_POOLS compilers=${jobs})
+    set(CMAKE_JOB_POOL_COMPILE compilers)
+    set(CMAKE_JOB_POOL_LINK compilers)
+endif()
+
 add_compile_definitions(_GNU_SOURCE)
 include_directories(${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/src)
 

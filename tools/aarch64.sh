@@ -31,4 +31,4 @@ pattern=$(tr , '|' <<<"${1:-.}")
 tests=$(ctest --test-dir build/aarch64 -N -R "$pattern" 2>/dev/null | sed -n 's/^ *Test *#[0-9]*: //p')
 cmake --build build/aarch64 --target cdask_shared $tests
 export CDASK_EMULATOR=qemu-aarch64 QEMU_LD_PREFIX=$sysroot # for tests/support/emulator.h
-ctest --test-dir build/aarch64 -R "$pattern" -j"$(nproc)" --output-on-failure --no-tests=error
+ctest --test-dir build/aarch64 -R "$pattern" -j"$(tools/jobs.sh)" --output-on-failure --no-tests=error

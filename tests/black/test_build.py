@@ -10,12 +10,14 @@ from test_cli import ROOT
 LIBRARIES = dict(line.split() for line in (ROOT / "cmake/libraries.txt").read_text().splitlines() if line[0] != "#")
 # A build looks for the headers of these two: libbz2 has no file for pkg-config, and libcurl is loaded at run time.
 BY_PKG_CONFIG = {name: debian for name, debian in LIBRARIES.items() if name not in ("bzip2", "libcurl")}
+# Environment modules add libraries through these.
+WITHOUT_PATHS = {name: value for name, value in os.environ.items() if name not in ("PKG_CONFIG_PATH", "CMAKE_PREFIX_PATH")}
 
 
 def configure(folder: pathlib.Path, *options: str, **environment: str) -> str:
     """Configures the tree in `folder`, which fails; returns the error, with single blanks only."""
     done = subprocess.run(["cmake", "-S", ROOT, "-B", folder / "build", *options], check=False, text=True, timeout=300,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, **environment})
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**WITHOUT_PATHS, **environment})
     assert done.returncode != 0
     return re.sub(r"\s+", " ", done.stdout[done.stdout.index("CMake Error"):])
 
@@ -39,7 +41,7 @@ def test_readme_lists_what_a_build_needs() -> None:
 def test_one_missing_library(tmp_path: pathlib.Path) -> None:
     """Only what is missing is named."""
     known = subprocess.run(["pkg-config", "--variable=pc_path", "pkg-config"], text=True, capture_output=True,
-                           check=True).stdout.strip().split(":")
+                           check=True).stdout.strip().split(":") + os.environ.get("PKG_CONFIG_PATH", "").split(":")
     folder = tmp_path / "known"
     folder.mkdir()
     for path in [path for place in known for path in sorted(pathlib.Path(place).glob("*.pc"))]:
@@ -68,7 +70,16 @@ def test_pip(tmp_path: pathlib.Path) -> None:
     done = subprocess.run([sys.executable, "-m", "pip", "wheel", "--no-deps", "--no-build-isolation", "-w", tmp_path,
                            f"--config-settings=build-dir={tmp_path / 'build'}", ROOT], check=False, text=True, timeout=300,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          env={**os.environ, "PKG_CONFIG_LIBDIR": "/nowhere"})
+                          env={**WITHOUT_PATHS, "PKG_CONFIG_LIBDIR": "/nowhere"})
     assert done.returncode != 0
     assert "cdask needs libraries that are not installed" in done.stdout
     assert all(library in done.stdout for library in BY_PKG_CONFIG)
+
+
+def test_package_that_names_a_relative_folder(tmp_path: pathlib.Path) -> None:
+    """As msgpack-c of Debian 13 does."""
+    (tmp_path / "include").mkdir()
+    (tmp_path / "msgpack.pc").write_text(f"prefix={tmp_path}\nName: m\nDescription: m\nVersion: 6\nCflags: -Iinclude -I/absent\n")
+    subprocess.run(["cmake", "-G", "Ninja", "-S", ROOT, "-B", tmp_path / "build"], check=True, timeout=300,
+                   env={**os.environ, "PKG_CONFIG_PATH": f"{tmp_path}:{os.environ.get('PKG_CONFIG_PATH', '')}"})
+    assert str(tmp_path / "include") in (tmp_path / "build/compile_commands.json").read_text()
