@@ -4,6 +4,8 @@ import pathlib
 import subprocess
 import sys
 
+import pytest
+
 PROGRAM = """
 import ctypes, json, locale, os, re, sys, urllib.request
 locale.setlocale(locale.LC_ALL, sys.argv[1])
@@ -79,6 +81,7 @@ def run(folder: pathlib.Path, language: str) -> str:
     return done.stdout
 
 
+@pytest.mark.skipif(not os.path.isdir("/usr/share/i18n/locales"), reason="the definitions of locales are not installed")
 def test_locale(tmp_path):
     """A program prints the same text as in the C locale: values, tables, CSV, errors, pictures and pages."""
     plain = run(tmp_path, "C")

@@ -146,6 +146,8 @@ def test_where(lib, client):
 
 
 def test_replicate(lib, client):
+    if lib.name == "dask":
+        client.amm.stop()  # its active memory manager drops replicas every two seconds
     kept = client.persist(lib.frame() * 5)
     assert client.replicate(kept) is None
     assert [len(workers) for workers in client.who_has(kept).values()] == [2] * 4

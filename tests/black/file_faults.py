@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 import native_client  # noqa: F401 - finds the package and the library
 import pandas as pd
+from ld_preload import preloading
 
 import cdask.dataframe as dd
 
@@ -74,7 +75,7 @@ class Faults:
         with open(path, "r+b") as file:
             self.control = Control.from_buffer(mmap.mmap(file.fileno(), 0))
         shim = Path(os.environ["CDASK_LIBRARY"]).parents[1] / "tests/programs/libtest_faults.so"
-        self.environment = {"LD_PRELOAD": str(shim), "CDASK_FAULTS": str(path)}
+        self.environment = {**preloading(shim), "CDASK_FAULTS": str(path)}
 
     def arm(self, root, at, action=KILL, lacks=0):
         ctypes.memset(ctypes.addressof(self.control), 0, ctypes.sizeof(Control))

@@ -21,6 +21,7 @@ parser = pytest.importorskip("prometheus_client.parser", reason="prometheus_clie
 from distributed import Client, wait  # noqa: E402
 
 from cluster import CDASK, DASK, Cluster, Process  # noqa: E402
+from ld_preload import env_command, preloading  # noqa: E402
 from native_client import BUILD, Client as NativeClient  # noqa: E402
 from python_tasks import divide, inc  # noqa: E402
 
@@ -538,7 +539,7 @@ def test_a_clock_that_is_wrong():
     scheduler, address = start("--dashboard-address", ":0")
     scheduler.url = dashboard_of(scheduler)
     words = [CDASK, "worker", address, "--no-nanny", "--nthreads", 1, "--preload", TASKS, "--name"]
-    workers = [Process(*words, "right"), Process("env", f"LD_PRELOAD={TASKS.with_name('libtest_clock.so')}", *words, "ahead")]
+    workers = [Process(*words, "right"), Process(*env_command(preloading(TASKS.with_name("libtest_clock.so"))), *words, "ahead")]
     for worker in workers:
         worker.wait_for("Registered to")
     began = time.time()

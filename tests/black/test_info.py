@@ -74,7 +74,8 @@ def test_scheduler(cluster):
     assert (result.returncode, result.stderr) == (SUCCESS, "")
     first, summary, *workers = result.stdout.splitlines()
     started = re.fullmatch(rf"Scheduler at {scheduler}, started (\d{{4}}-\d\d-\d\d \d\d:\d\d:\d\d)", first)[1]
-    assert abs(time.mktime(time.strptime(started, "%Y-%m-%d %H:%M:%S")) - time.time()) < 600
+    now = time.time()
+    assert started in {time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(now - ago)) for ago in range(600)}
     assert summary == "  workers  2: 4 threads, 1.0 GiB"
     assert sorted(workers) == sorted([f"  {alice}  'alice'  1 thread  1.0 GiB  running",
                                       f"  {seven}  7  3 threads  no memory limit  running"])
