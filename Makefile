@@ -1,5 +1,6 @@
 # The commands of every day. The build itself is CMakeLists.txt; `make help` lists what is here.
 
+SHELL = tools/shell.sh
 PREFIX ?= /usr/local
 DESTDIR ?=
 ONLY =
@@ -7,6 +8,7 @@ FUZZ_SECONDS ?= 60
 CHAOS_SECONDS ?= 120
 SIM_RUNS ?= 100000
 CDASK = build/release/bin/cdask
+CHECK = build/venv/bin/python tools/check.py $(if $(STRICT),--strict) --suite
 
 build:   ## build everything in build/release
 	@cmake --preset release --log-level=WARNING
@@ -19,17 +21,29 @@ demo:    ## install what is missing, build, make data, compute: one screen
 	@$(CDASK) demo-data
 	@echo && $(CDASK) demo
 
-check:   ## install what the tests need, then build and run them all, or ONLY=tidy,examples
-	@tools/bootstrap.sh check --no-python
-	@python3 tools/check.py "$(ONLY)"
+check:   ## install what is missing, run the unit tests and a part of every test file; or the whole steps ONLY=tidy,examples
+	@tools/bootstrap.sh check
+	@$(CHECK) main "$(ONLY)"
+
+check-all: ## all tests, with sanitizers, fuzzers, servers, a browser and other versions of Python
+	@tools/bootstrap.sh check-all
+	@$(CHECK) all "$(ONLY)"
+
+check-rest: ## what check-all adds to check
+	@tools/bootstrap.sh check-all
+	@$(CHECK) rest "$(ONLY)"
 
 quick:   ## build, then the static checks and the tests that matter most
-	@tools/bootstrap.sh check --no-python
-	@python3 tools/check.py --quick
+	@tools/bootstrap.sh check
+	@$(CHECK) quick "$(ONLY)"
 
 matrix:  ## run the Python tests on one wheel in five environments, or ONLY=oldest,conda
-	@tools/bootstrap.sh check --no-python
-	@python3 tools/check.py --matrix "$(ONLY)"
+	@tools/bootstrap.sh servers
+	@$(CHECK) matrix "$(ONLY)"
+
+fresh:   ## as root: try demo, check and pip install on bare systems, or ONLY=debian12,debian13,user
+	@tools/bootstrap.sh fresh
+	@tools/fresh.sh "$(ONLY)"
 
 docs:    ## build the manual and the API reference as a site in build/docs/html
 	@tools/bootstrap.sh docs
@@ -51,7 +65,7 @@ portable: ## build without Linux's own calls, and test that, or only the unit te
 	@tools/portable.sh "$(ONLY)"
 
 macos:   ## compile every C file for macOS on arm64, without linking; installs zig
-	@tools/bootstrap.sh check --no-python
+	@tools/bootstrap.sh check
 	@tools/macos.sh
 
 baseline: ## record additions to the public surface in baseline/; refuses a break
@@ -92,7 +106,8 @@ differential: ## run 20,000 random programs in Python, with pandas as the oracle
 	    python/tests/differential
 
 fmt:     ## format all C files in place
-	@find src include sim tests examples bench fuzz -name '*.[ch]' 2>/dev/null | xargs clang-format -i
+	@tools/bootstrap.sh check
+	@find src include sim tests examples bench fuzz -name '*.[ch]' 2>/dev/null | xargs build/venv/bin/clang-format -i
 
 install: ## install under PREFIX (/usr/local), staged under DESTDIR
 	@cmake --preset release -DCMAKE_INSTALL_PREFIX=$(PREFIX) >/dev/null
@@ -105,6 +120,6 @@ clean:   ## remove what was built; the Python environment stays
 	    build/portable build/macos build/macos-tools dist
 
 help:    ## this list
-	@sed -n 's/^\([a-z]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
+	@sed -n 's/^\([a-z0-9-]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-.PHONY: build demo check quick matrix docs wheel aarch64 portable macos baseline bench fuzz chaos sim differential fmt install clean help
+.PHONY: build demo check check-all check-rest quick matrix fresh docs wheel aarch64 portable macos baseline bench fuzz chaos sim differential fmt install clean help

@@ -14,10 +14,10 @@ function(cdask_unit_test source)
     target_link_libraries(${test} PRIVATE PkgConfig::cmocka)
     # The time goes into the library. A test's own code takes longer to optimise than to run.
     target_compile_options(${test} PRIVATE -O0)
-    target_link_options(${test} PRIVATE ${CDASK_QUICK_LINKER})
     if(name MATCHES "_out_of_memory_" AND NOT CDASK_SANITIZE)
         # As an outside program, bound call by call: tools/out_of_memory.py watches that.
         target_link_libraries(${test} PRIVATE cdask_shared)
+        target_compile_options(${test} PRIVATE $<$<NOT:$<PLATFORM_ID:Darwin>>:-fplt>)
         target_link_options(${test} PRIVATE $<$<NOT:$<PLATFORM_ID:Darwin>>:LINKER:-z,lazy>)
     elseif(name MATCHES "_out_of_memory_")
         target_link_libraries(${test} PRIVATE cdask_cli)
@@ -34,17 +34,18 @@ function(cdask_unit_test source)
         endif()
     endif()
     set_target_properties(${test} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-    if(CMAKE_BUILD_TYPE STREQUAL "Release") # `make check` asks for some of them there
+    add_dependencies(unit_tests ${test})
+    if(CMAKE_BUILD_TYPE STREQUAL "Release") # `make check` asks for them there
         set_target_properties(${test} PROPERTIES EXCLUDE_FROM_ALL ON)
+        target_link_options(${test} PRIVATE LINKER:-S) # copies of the library's debug information would take gigabytes
+    else() # mold would drop the symbols too
+        target_link_options(${test} PRIVATE ${CDASK_QUICK_LINKER})
     endif()
 
     set(labels unit)
     if(layer MATCHES "^(local|node)$" OR name MATCHES "_threads")
         list(APPEND labels threads) # these run under the thread sanitizer as well
         add_dependencies(threads_tests ${test})
-    endif()
-    if(name MATCHES "_out_of_memory_")
-        add_dependencies(out_of_memory_tests ${test})
     endif()
     add_test(NAME ${test} COMMAND ${test} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     set(timeout 300)
@@ -65,7 +66,7 @@ endfunction()
 if(CDASK_TESTS)
     # So that `make check` builds under each preset what runs there, and no more.
     add_custom_target(threads_tests)
-    add_custom_target(out_of_memory_tests)
+    add_custom_target(unit_tests)
     enable_testing()
     pkg_check_modules(cmocka REQUIRED QUIET IMPORTED_TARGET cmocka)
     file(GLOB sources CONFIGURE_DEPENDS tests/unit/*/test_*.c)
@@ -110,13 +111,14 @@ add_library(test_clock MODULE tests/programs/clock/clock.c)
 set_target_properties(test_clock PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)
 
-if(NOT APPLE) # One filters system calls by seccomp. The other replaces functions of glibc, through LD_PRELOAD.
+if(NOT APPLE) # One filters system calls by seccomp. The others replace functions of glibc, through LD_PRELOAD.
     add_executable(test_sandbox tests/programs/sandbox/sandbox.c)
     target_include_directories(test_sandbox PRIVATE ${PROJECT_SOURCE_DIR}/tests)
     set_target_properties(test_sandbox PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)
     add_library(test_faults MODULE tests/programs/faults/faults.c)
     target_link_libraries(test_faults PRIVATE ${CMAKE_DL_LIBS})
-    set_target_properties(test_faults PROPERTIES
+    add_library(test_huge_pages MODULE tests/programs/huge_pages/huge_pages.c)
+    set_target_properties(test_faults test_huge_pages PROPERTIES
         LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests/programs)
 endif()
 

@@ -73,7 +73,7 @@ _parent: subprocess.Popen | None = None
 _lock = threading.Lock()
 
 
-def start_parent(python: Path | str) -> None:
+def start_parent(python: Path | str, env: Mapping[str, str] = os.environ) -> None:
     """Starts the process that others are forked from, unless who started this one has."""
     global _parent
     with _lock:
@@ -84,7 +84,7 @@ def start_parent(python: Path | str) -> None:
         with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as asked:
             asked.bind(os.environ[PLACE])
             asked.listen(100)
-            _parent = subprocess.Popen([python, __file__], stdin=asked.fileno())
+            _parent = subprocess.Popen([python, __file__], stdin=asked.fileno(), env={**env, PLACE: os.environ[PLACE]})
 
 
 def end_parent() -> None:

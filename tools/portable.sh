@@ -4,9 +4,6 @@
 set -euf -o pipefail
 cd "$(dirname "$0")/.."
 
-if command -v ccache >/dev/null; then # as in tools/check.py: all objects but the layer's are those of the release build
-    export CMAKE_C_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
-fi
 export CDASK_BUILD=build/portable OPENBLAS_NUM_THREADS=1
 
 cmake --preset portable --log-level=WARNING

@@ -27,7 +27,7 @@ STARTS_WITHIN = 120  # seconds, on a busy machine
 
 def program(name: str) -> str | None:
     """Where tools/bootstrap.sh or Debian puts it."""
-    places = [str(ROOT / "build/servers/bin"), *sorted(glob.glob("/usr/lib/postgresql/*/bin")), "/usr/sbin", os.environ["PATH"]]
+    places = [str(ROOT / "build/conda/bin"), *sorted(glob.glob("/usr/lib/postgresql/*/bin")), "/usr/sbin", os.environ["PATH"]]
     return shutil.which(name, path=os.pathsep.join(places))
 
 
@@ -47,6 +47,8 @@ def listens(port: int) -> bool:
 @contextlib.contextmanager
 def running(command: list[Any], folder: Path, is_ready: Callable[[], bool], stop: int = signal.SIGKILL,
             user: str | None = None) -> Iterator[None]:
+    if os.environ.get("CDASK_TEST_NO_SERVERS"):
+        raise RuntimeError("`make check` installs no server: give this test the marker `outside`")
     with open(folder / "log", "wb") as log:
         process = subprocess.Popen(command, stdout=log, stderr=log, cwd=folder, env=isolated(dict(os.environ)), user=user,
                                    preexec_fn=lambda: PRCTL(SET_PARENT_DEATH_SIGNAL, int(stop)))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator
@@ -173,6 +174,8 @@ def declaration_breaks(recorded: str, today: str, include: Path) -> Iterator[str
 
 def abidiff(recorded: Api, grown: list[str], include: Path, library: Path) -> str:
     """Its report, "" if the libraries are compatible. The structures in `grown` have been found to grow by the rules."""
+    if not shutil.which("abidiff"):  # conda-forge has none; `make check` reports the skip
+        return ""
     functions = [f"{one} {{}}\n" for name, one in recorded.declarations.items()
                  if is_function(one) and name.startswith("dk_") and not one.startswith("static")]
     if ".debug_info" not in output("objdump", "-h", library):

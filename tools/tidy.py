@@ -7,7 +7,6 @@ remembered for the user, in ~/.cache/cdask, so that it holds for every checkout.
 """
 import hashlib
 import json
-import os
 import re
 import subprocess
 import sys
@@ -15,8 +14,10 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import lru_cache
 from pathlib import Path
 
+from jobs import jobs
 from layers import REMEMBERED, ROOT, includes
 
+PROGRAM = ROOT / "build/venv/bin/clang-tidy"  # of tests/requirements-tidy.txt
 CACHE = REMEMBERED / "tidy"
 COMMANDS = ROOT / "build" / "dev" / "compile_commands.json"
 LOT = 10  # files for one process
@@ -57,7 +58,7 @@ def fingerprint(file, command, version):
 
 def examine(lot):
     """Returns {file: what clang-tidy says, "" if it is clean} of `lot`, which is {file: the stamp that it gets if it is}."""
-    result = subprocess.run(["nice", "-n", "19", "clang-tidy", "--quiet", "-p", COMMANDS.parent, *lot],
+    result = subprocess.run(["nice", "-n", "19", PROGRAM, "--quiet", "-p", COMMANDS.parent, *lot],
                             capture_output=True, text=True)
     if result.returncode == 0:
         for stamp in lot.values():
@@ -73,7 +74,7 @@ def deal_files(files):
     of variable arguments only in the first file of a process, so files that call them are alone."""
     alone = [file for file in files if any(re.search(rb"\bva_(start|copy)\b", named_bytes(path)) for path in reach(file))]
     others = [file for file in files if file not in alone]
-    nlots = max(os.cpu_count(), len(others) // LOT)
+    nlots = max(jobs(), len(others) // LOT)
     return [others[i::nlots] for i in range(min(nlots, len(others)))] + [[file] for file in alone]
 
 
@@ -81,12 +82,12 @@ def tidy(only=None):
     """Returns {file: complaint, "" if clean} over all files, or over those in `only`."""
     commands = {Path(c["file"]).resolve(): c["command"] for c in json.loads(COMMANDS.read_text())}
     files = sorted(f for f in commands if f.exists() and (only is None or f in only))
-    version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True).stdout
+    version = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True).stdout
     CACHE.mkdir(parents=True, exist_ok=True)
     stamps = {file: CACHE / fingerprint(file, commands[file], version) for file in files}
     lots = deal_files([file for file in files if not stamps[file].exists()])
     said = dict.fromkeys(files, "")
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(jobs()) as pool:
         for found in pool.map(examine, ({file: stamps[file] for file in lot} for lot in lots)):
             said |= found
     return {str(file.relative_to(ROOT)): text for file, text in said.items()}

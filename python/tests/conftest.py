@@ -20,15 +20,8 @@ if not IS_INSTALLED:
 os.environ["DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL"] = "1h"
 
 
-def pytest_addoption(parser):
-    parser.addoption("--sample", action="store_true", help="of each file, run the first case of every fifth test")
-
-
-def pytest_collection_modifyitems(config, items):
-    if not config.getoption("--sample"):
-        return
-    firsts = {}  # {file: {test: its first case}}
-    for item in items:
-        firsts.setdefault(item.path, {}).setdefault(item.nodeid.partition("[")[0], item)
-    sample = {item for tests in firsts.values() for item in list(tests.values())[::5]}
-    items[:] = [item for item in items if item in sample or item.path.stem == "test_supported_versions"]
+def pytest_itemcollected(item):
+    """Fixtures cannot carry markers. These two start servers: see storage_fixtures.py and test_sql.py."""
+    database = item.callspec.params.get("url") if hasattr(item, "callspec") else None
+    if "s3_port" in item.fixturenames or database in ("postgresql", "mariadb"):
+        item.add_marker("outside")

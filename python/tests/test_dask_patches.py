@@ -89,6 +89,7 @@ if __name__ == "__main__":
 """).splitlines()[-1])
 
 
+@pytest.mark.slow
 def test_every_entry_fits_the_installed_versions(survey):
     assert survey[0] == dict.fromkeys(TABLE)
 
@@ -182,7 +183,7 @@ def refused(call):
         return str(error).startswith("cdask needs dask 2025.4 or newer, but 2022.12.1 is installed")
 
 def is_patched(function):
-    return "cdask" in function.__code__.co_filename
+    return function.__globals__["__name__"].partition(".")[0] == "cdask"
 
 mine, theirs = cdask.delayed(abs)(-1), dask.delayed(abs)(-2)
 settings, names = copy.deepcopy(dask.config.config), dict(dask.base.named_schedulers)
@@ -203,13 +204,14 @@ assert dask.config.get("scheduler", None) is None and dask.base.named_schedulers
 """
 
 
+@pytest.mark.always
 @pytest.mark.skipif(not OLD_PYTHON.exists(), reason="Dask 2022.12 is not in build/venv-2022")
 @pytest.mark.parametrize("imports", ["cdask, dask, distributed", "dask, distributed, cdask"])
 def test_a_dask_that_is_too_old(imports):
     program = OLD.replace("MODULES", f"copy, sys, {imports}")
     done = subprocess.run([OLD_PYTHON, "-W", "error::RuntimeWarning", "-c", program], capture_output=True, text=True, timeout=120,
                           check=False, env={**os.environ, "PYTHONPATH": str(ROOT / "python"), "CDASK_LIBRARY": _abi.PATH})
-    assert done.returncode == 0 and "cdask" not in done.stderr, done.stderr
+    assert done.returncode == 0 and "cdask" not in done.stderr.replace(str(ROOT), ""), done.stderr
 
 
 def test_a_dataframe_says_that_dask_is_too_old():

@@ -136,6 +136,7 @@ def test_broken_links_are_errors(tmp_path, ending, link, target):
             read(path)
 
 
+@pytest.mark.always
 @pytest.mark.skipif(os.geteuid() == 0, reason="root may read everything")
 @pytest.mark.parametrize("mode", [0o000, 0o400])
 def test_unreadable_folder_is_an_error(tmp_path, mode):

@@ -20,7 +20,7 @@ import cdask.dataframe as dd
 from cdask.dataframe._formats._storage import open_file
 from cdask.distributed import Client, LocalCluster
 
-pytestmark = pytest.mark.skipif(not servers.program("nginx"), reason="needs nginx")
+pytestmark = [pytest.mark.outside, pytest.mark.skipif(not servers.program("nginx"), reason="needs nginx")]
 ROWS = pd.DataFrame({"n": np.arange(60_000), "x": np.arange(60_000) / 8, "s": "a word or two"})
 
 

@@ -155,6 +155,7 @@ def small_pages():
     prctl(set_thp_disable, *map(ctypes.c_ulong, (0, 0, 0, 0)))
 
 
+@pytest.mark.slow
 def test_memory_is_flat(df, path, small_pages):
     """10,000 computations of all kinds leave not a byte in the ledger, nor in the process."""
     repeat(range(50), df, path)

@@ -200,6 +200,7 @@ assert left == {"cdask.dataframe._formats._hdf_tables"}, left  # which only the 
 """) == 0
 
 
+@pytest.mark.slow
 def test_fork_beside_threads():
     """Whatever other threads compute and build, children find the library free."""
     assert run(PRELUDE + """

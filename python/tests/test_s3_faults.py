@@ -274,6 +274,7 @@ def test_rights_for_one_prefix(s3):
         dd.read_csv(s3.put("other.csv", CSV))
 
 
+@pytest.mark.outside
 @pytest.mark.skipif(not servers.program("nginx"), reason="needs nginx")
 def test_bad_certificate(isolated, tmp_path, monkeypatch):
     (tmp_path / "bucket").mkdir()

@@ -14,6 +14,8 @@ import cdask
 import cdask.dataframe as dd
 from cdask._requirements import OLDEST, release_of
 
+pytestmark = pytest.mark.always
+
 PACKAGES = ("pandas", "numpy", "pyarrow", "dask")
 
 

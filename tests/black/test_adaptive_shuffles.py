@@ -55,6 +55,7 @@ def dasks(folder: pathlib.Path) -> Iterator[distributed.Client]:
         yield client
 
 
+@pytest.mark.slow
 def test_holders_of_shards_stay(dasks: distributed.Client, rows: dd.DataFrame, tmp_path: pathlib.Path) -> None:  # noqa: F811
     """Dask does not know of the files, so their workers look empty. Closing one would restart the shuffle."""
     def are_holders_spared() -> bool:

@@ -15,6 +15,8 @@ from cluster import LIBRARY
 from hosts import Network, Unavailable
 from test_cli import CDASK, ROOT
 
+pytestmark = pytest.mark.always
+
 MANUAL = sorted((ROOT / "docs").glob("*.md"))
 PAGES = [ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md", *MANUAL]
 NOTES = [ROOT / "python/README.md", *sorted(ROOT.glob("src/**/README.md"))]

@@ -89,6 +89,7 @@ def cluster_of(scheduler: str, folder: pathlib.Path, nworkers: int) -> Iterator[
 
 @pytest.mark.parametrize("package", CLIENTS)
 @pytest.mark.parametrize("scheduler", ["dask", "cdask"])
+@pytest.mark.slow
 def test_rows_of_one_run(scheduler: str, package: str, tmp_path: pathlib.Path) -> None:
     """Workers die during a computation, during a write, and while they hold persisted partitions."""
     with cluster_of(scheduler, tmp_path, 4) as address, CLIENTS[package].Client(address) as client:
@@ -106,6 +107,7 @@ def test_rows_of_one_run(scheduler: str, package: str, tmp_path: pathlib.Path) -
 
 
 @pytest.mark.parametrize("scheduler", ["dask", "cdask"])
+@pytest.mark.slow
 def test_a_stream_goes_on_only_with_the_same_rows(scheduler: str, tmp_path: pathlib.Path) -> None:
     with cluster_of(scheduler, tmp_path, 2) as address, CLIENTS[scheduler].Client(address) as client:
         fixed = dd.from_pandas(IDS, NPARTITIONS).map_partitions(lambda rows: rows.assign(k=-rows.id), meta=IDS.assign(k=0))

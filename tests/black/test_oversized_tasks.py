@@ -161,6 +161,7 @@ def test_nanny_counts_all_but_spill_files(tmp_path: pathlib.Path) -> None:
     assert without > 0 and with_file - without > 32 << 20
 
 
+@pytest.mark.slow
 def test_nanny_still_kills(tmp_path: pathlib.Path) -> None:
     with stock_cluster(tmp_path, [DASK], nanny="--nanny", limit=LIMIT) as address, distributed.Client(address) as client:
         client.run_on_scheduler(lambda dask_scheduler: setattr(dask_scheduler, "allowed_failures", 0))

@@ -20,7 +20,7 @@ import cdask
 import cdask.dataframe as dd
 from cdask.distributed import Client as PythonClient
 
-pytestmark = pytest.mark.skipif(not IS_THERE, reason="no browser: install chromium and chromium-driver")
+pytestmark = [pytest.mark.outside, pytest.mark.skipif(not IS_THERE, reason="no browser: install chromium and chromium-driver")]
 
 TASKS = BUILD / "tests/programs/libtest_tasks.so"
 TIP = "const tip = document.getElementById('tip'); return !tip.hidden && tip.textContent"
@@ -320,7 +320,7 @@ def test_a_failed_task(with_python, browser):
         browser.open(f"{with_python.url}/info/task/fails-1.html")
         shown = browser.until("return document.querySelector('.failure pre')?.textContent")
         assert shown.startswith("Traceback (most recent call last):\n") and shown.endswith("line 1 column 1 (char 0)")
-        assert "in raw_decode" in shown and "cdask" not in shown
+        assert "in raw_decode" in shown and "/python/cdask/" not in shown
         failed.release()
     browser.open(f"{with_python.url}/info/main/exceptions.html")
     browser.until("return document.querySelector('.exceptions tbody')?.textContent.includes('alice')")

@@ -121,6 +121,7 @@ def test_concat(client: Client, sides: Sides, join: str) -> None:
 
 
 @pytest.mark.parametrize("step", ["merge", "sort"])
+@pytest.mark.slow
 def test_tasks_of_a_loop_do_not_grow(client: Client, step: str) -> None:
     edges = dd.from_pandas(pd.DataFrame(np.random.default_rng(0).integers(0, 30, (300, 2)), columns=["x", "to"]), npartitions=2)
     wanted = rows = edges.rename(columns={"x": "start"})

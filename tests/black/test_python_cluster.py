@@ -683,6 +683,7 @@ def test_restart(fresh):
     assert client.submit(inc, 1).result(timeout=TIMEOUT) == 2
 
 
+@pytest.mark.slow
 def test_restart_workers(fresh):
     """Only those; what they held is made again."""
     cluster, client = fresh

@@ -68,6 +68,7 @@ def hit_each_phase(client: Process, folder: pathlib.Path, hit: Callable[[int, st
         assert client.wait_for(f"{name} is right: (.*)", timeout=120)[1] == "True"
 
 
+@pytest.mark.slow
 def test_frozen_workers(paths: tuple[str, str], tmp_path: pathlib.Path) -> None:
     with contextlib.closing(Cluster(tmp_path, "--worker-ttl", WORKER_TTL_S)) as cluster:
         for _ in range(len(PHASES) + 1):

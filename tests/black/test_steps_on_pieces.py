@@ -219,6 +219,7 @@ def test_random_steps(rows: dd.DataFrame, seed: int) -> None:
 
 
 @pytest.mark.usefixtures("tiny_workers")
+@pytest.mark.slow
 def test_a_dropped_index_stays_dropped(rows: dd.DataFrame) -> None:
     """The join does not use the strings that index the groups. The numbering of rows for its shuffle takes any index."""
     groups = groups_of(rows)

@@ -1,0 +1,61 @@
+"""What cannot be installed stops `make check` and is named, and the number of jobs follows a container's limits."""
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+from cluster import ROOT
+
+GB = 1 << 30
+
+
+def write(folder, files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(f"{text}\n")
+
+
+def make_check(folder, files):
+    """Runs it in a checkout that needs only what `files` say, without apt and without an index of packages."""
+    shutil.copytree(ROOT / "tools", folder / "tools")
+    shutil.copy(ROOT / "Makefile", folder)
+    write(folder, {"cmake/libraries.txt": "", "tools/bootstrap/packages.txt": "check program:sh dash -", **files})
+    env = os.environ | {"CDASK_APT": "no", "PIP_NO_INDEX": "1", "PATH": f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"}
+    done = subprocess.run(["make", "check"], cwd=folder, env=env, text=True, capture_output=True, timeout=240)
+    assert done.returncode and "0 failed" not in done.stdout
+    return done
+
+
+def test_missing_program_is_named_with_its_command(tmp_path):
+    done = make_check(tmp_path, {"tools/bootstrap/packages.txt": "check program:sh dash -\ncheck program:absent its-package -"})
+    assert "could not install program absent.\n" in done.stderr and "apt-get install its-package\n" in done.stderr
+    assert not (tmp_path / "build/venv").exists()
+
+
+def test_pin_that_cannot_be_installed(tmp_path):
+    """A missing optional program is only mentioned."""
+    done = make_check(tmp_path, {"tests/requirements.txt": "pandas==0.0.0.1",
+                                 "tools/bootstrap/packages.txt": "check? program:absent its-package -"})
+    assert "apt-get install its-package\n" in done.stdout
+    assert "pandas==0.0.0.1" in done.stderr and "pip install -r tests/requirements.txt" in done.stderr
+    assert not list(tmp_path.glob("build/venv/*.installed"))
+
+
+@pytest.mark.parametrize("groups, limits, expected", [
+    ("0::/", {"cpu.max": "max 100000", "memory.max": "max"}, [64, 66]),
+    ("0::/", {"cpu.max": "250000 100000"}, [3, 5]),
+    ("0::/job/step", {"job/cpu.max": "400000 100000", "job/step/cpu.max": "max 100000"}, [4, 6]),
+    ("0::/job", {"job/memory.max": "max", "job/memory.high": 8 * GB}, [8, 8]),
+    ("0::/", {"memory.max": GB // 2}, [1, 1]),
+    ("2:cpu,cpuacct:/hidden", {"cpu,cpuacct/cpu.cfs_quota_us": 200000, "cpu,cpuacct/cpu.cfs_period_us": 100000}, [2, 4]),
+    ("1:cpu:/\n2:memory:/job", {"cpu/cpu.cfs_quota_us": -1, "cpu/cpu.cfs_period_us": 100000,
+                                "memory/memory.limit_in_bytes": 2**63 - 4096, "memory/job/memory.limit_in_bytes": 3 * GB},
+     [3, 3]),
+])
+def test_jobs_in_a_container_on_a_large_host(tmp_path, groups, limits, expected):
+    write(tmp_path, {"proc/self/cgroup": groups, "proc/meminfo": f"MemTotal:  {256 << 20} kB", "nproc": "#!/bin/sh\necho 64"})
+    write(tmp_path / "sys/fs/cgroup", limits)
+    (tmp_path / "nproc").chmod(0o755)
+    env = {"CDASK_TEST_SYSTEM_ROOT": str(tmp_path), "PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    assert [int(subprocess.check_output([ROOT / "tools/jobs.sh", "1024", extra], env=env)) for extra in "02"] == expected

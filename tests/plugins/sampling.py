@@ -1,0 +1,52 @@
+"""A pytest plugin that divides each file into the sample that `make check` runs, and the rest.
+
+The sample has the first case of every few test functions, so it is the same on every machine.
+"""
+import os
+
+import pytest
+
+MARKERS = ["always: the sample has all of its cases",
+           "slow: the sample takes it only from a file that has nothing else",
+           "outside: it needs a server, a browser or a compiler that only `make check-all` installs"]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--part", choices=("main", "rest"), help="run the sample of `make check`, or all other tests")
+    parser.addoption("--sample", action="store_true", help="run the first case of every fifth test, slow ones and servers too")
+
+
+def pytest_configure(config):
+    for marker in MARKERS:
+        config.addinivalue_line("markers", marker)
+    if config.getoption("--part") == "main":
+        os.environ["CDASK_TEST_NO_SERVERS"] = "1"  # so that a missing marker shows where the servers are installed, too
+
+
+def without(marker, items):
+    return [item for item in items if not item.get_closest_marker(marker)]
+
+
+def first_cases(items, stride):
+    firsts = {}
+    for item in items:
+        firsts.setdefault(item.nodeid.partition("[")[0], item)
+    return {*list(firsts.values())[::stride], *(item for item in items if item.get_closest_marker("always"))}
+
+
+def main_part(items):
+    possible = without("outside", items)
+    return first_cases(without("slow", possible) or possible[:1], 10)
+
+
+# Before -k deselects tests, and before pytest reorders them by their fixtures.
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    part = config.getoption("--part")
+    if not part and not config.getoption("--sample"):
+        return
+    files = {}
+    for item in items:
+        files.setdefault(item.path, []).append(item)
+    sample = {item for tests in files.values() for item in (main_part(tests) if part else first_cases(tests, 5))}
+    items[:] = [item for item in items if (item in sample) != (part == "rest")]

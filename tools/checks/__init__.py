@@ -1,0 +1,1 @@
+"""The steps of tools/check.py, and what runs them."""

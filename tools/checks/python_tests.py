@@ -1,0 +1,116 @@
+"""Runs pytest on batches of files, and prints each failure as it happens."""
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from pathlib import Path
+
+import environments
+import interpreters
+from layers import ROOT
+
+from .outcome import BUILD, PYTHON, RESULTS, Outcome, Part, Skip, files, say
+
+TEST_SECONDS = 300  # a test that takes longer hangs: it fails by name, and the others go on
+EVENT = "\x1e"  # begins the lines of tests/plugins/events.py
+TESTS_FAILED, NO_TESTS = 1, 5  # exit statuses of pytest
+USERS_SETTINGS = re.compile(r"DASK_.*|CDASK_(SCHEDULER.*|LIBRARY|PYTHON|MEMORY_BUDGET|NUM_WORKERS|SPILL_FOLDER|.*__.*)"
+                            r"|CONDA_PREFIX|VIRTUAL_ENV|PYTEST_ADDOPTS|(?i:.*_proxy)")
+
+# A process of pytest has the tests of one folder, whose conftest.py is its own.
+FOLDERS = {
+    "pandas as the oracle": "python/tests/differential",
+    "differential": "tests/differential",
+    "black box": "tests/black",
+    "Python face": "python/tests",
+}
+# Files that take long have a process each. Others share one with their neighbours, since starting it costs seconds.
+LONG = {"test_collections", "test_distributed", "test_distributed_parity", "test_docs", "test_memory", "test_process",
+        "test_python_cluster"}
+NEIGHBOURS = 10
+# These test the checkout, its tools and its benchmarks, not the installed package.
+OF_THE_CHECKOUT = {"test_abi", "test_check_results", "test_check_steps", "test_library", "test_names", "test_query_suites",
+                   "test_surface"}
+
+
+def environment_of_tests() -> dict[str, str]:
+    """Without the user's settings, which could deselect tests, or send them to a real cluster or through a proxy."""
+    home = RESULTS / "home"
+    home.mkdir(exist_ok=True)
+    return {name: value for name, value in os.environ.items() if not USERS_SETTINGS.fullmatch(name)} | {
+        "HOME": str(home), "DASK_ROOT_CONFIG": str(home), "CDASK_BUILD": str(BUILD / "release"),
+        # For many threads on few cores, and as in tests/black/conftest.py: libraries read these when they are imported.
+        "OPENBLAS_NUM_THREADS": "1", "DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL": "1h"}
+
+
+def batches(paths: Sequence[Path]) -> list[list[Path]]:
+    """The files for each process; the long ones come first."""
+    rest = [path for path in paths if path.stem not in LONG]
+    return [[path] for path in paths if path.stem in LONG] + [rest[i:i + NEIGHBOURS] for i in range(0, len(rest), NEIGHBOURS)]
+
+
+def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Counter[str]]:
+    """Reads the output of pytest to its end. Returns the outcome, and the seconds of each test."""
+    counts: Counter[str] = Counter()
+    durations: Counter[str] = Counter()
+    skipped, other, test = [], "", "its start"
+    for line in lines:
+        if not line.startswith(EVENT):
+            other += line if line.strip(".sFE\n") else ""
+            continue
+        test, outcome, text, seconds = json.loads(line[1:])
+        counts[outcome] += 1
+        if seconds:
+            durations[test] += seconds
+        if outcome == "failed":
+            say(f"FAILED {test}\n{text}")
+        elif outcome == "skipped":
+            skipped.append(Skip(test, text))
+    status = wait()
+    is_broken = not counts["finished"] or status not in ((TESTS_FAILED,) if counts["failed"] else (0, NO_TESTS))
+    output = f"pytest ended with status {status} at {test}:\n{other}" if is_broken else ""
+    return Outcome(counts["passed"], counts["failed"] + is_broken, output, skipped), durations
+
+
+def run_pytest(tests: Sequence[Path], *options: str, installed: str | None = None) -> Outcome:
+    """`installed` names an environment of tools/environments.py, which has the wheel."""
+    env = environment_of_tests() | ({"CDASK_TEST_INSTALLED": "1"} if installed else {})
+    python = environments.python_of(installed) if installed else PYTHON
+    words = [str(python), "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "events", "--continue-on-collection-errors",
+             "--no-summary", f"--timeout={TEST_SECONDS}", *options, *map(str, tests)]
+    process = not installed and interpreters.start(*words, cwd=ROOT, env=env) or subprocess.Popen(
+        words, cwd=ROOT, env=env, text=True, errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT)
+    assert process.stdout
+    hangs = threading.Timer(3600, process.kill)
+    hangs.start()
+    try:
+        outcome, durations = follow(process.stdout, process.wait)
+    finally:
+        hangs.cancel()
+    with open(RESULTS / f"seconds-{installed or 'tree'}.txt", "a") as record:
+        record.write("".join(f"{seconds:.2f} {test}\n" for test, seconds in durations.items()))
+    return outcome
+
+
+def tests_of_the_tree(*options: str) -> dict[str, list[Part]]:
+    return {name: [partial(run_pytest, batch, *options) for batch in batches(files(f"{folder}/test_*"))]
+            for name, folder in FOLDERS.items()}
+
+
+def install_wheel(environment: str) -> Outcome:
+    """Before the tests, so that a package that cannot be installed stops the check."""
+    environments.python_of(environment)
+    return Outcome(passed=1)
+
+
+def tests_of_the_wheel(environment: str, *options: str) -> list[Part]:
+    return [partial(run_pytest, batch, *options, installed=environment)
+            for folder in FOLDERS.values() if folder.startswith("python/")
+            for batch in batches([path for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT])]
