@@ -57,7 +57,7 @@ static dk_value result_of(struct wire_bytes key)
     abort();
 }
 
-static void stop(const dk_error *err)
+static void give_up(const dk_error *err)
 {
     fprintf(stderr, "%s\n", err->message);
     exit(1);
@@ -70,14 +70,14 @@ static dk_value run_task(dk_context *dk, struct wire_bytes payload)
     dk_value result = dk_value_null();
     dk_error err = {0};
     if (payload_unpack_task(dk, payload, NULL, &task, &err) != DK_OK)
-        stop(&err);
+        give_up(&err);
     for (uint32_t i = 0; i < task.nargs; i++) {
         if (task.args[i].kind == DK_KIND_TASK)
             task.args[i] = dk_value_ref(result_of(task.keys[task.args[i].as.task]));
     }
     struct dk_task running = {.context = dk, .function = task.function};
     if (task.function->call(&running, task.args, task.nargs, &result, &err) != DK_OK)
-        stop(&err);
+        give_up(&err);
     payload_task_deinit(&task);
     return result;
 }
@@ -87,7 +87,7 @@ static void send_result(dk_context *dk, dk_value value)
     struct payload_value packed;
     dk_error err = {0};
     if (payload_pack_value(dk, value, &packed, &err) != DK_OK)
-        stop(&err);
+        give_up(&err);
     write_bytes(stdout, packed.payload.header.data, packed.payload.header.nbytes);
     uint64_t nframes = packed.payload.nframes;
     fwrite(&nframes, sizeof(nframes), 1, stdout);
