@@ -7,6 +7,7 @@ option(CDASK_TESTS "Build tests/unit" OFF)
 option(CDASK_BENCH "Build bench/" OFF)
 option(CDASK_BUNDLE_LIBCURL "Link a static libcurl instead of loading the system's, as the manylinux wheel does" OFF)
 option(CDASK_PORTABLE "Leave the Linux implementation of src/platform out" OFF)
+option(CDASK_VERIFY "Verify every vector and table that a reader, kernel or operator hands on" OFF)
 option(CDASK_FUZZ "Build fuzz/ (clang)" OFF)
 
 include(GNUInstallDirs)
@@ -34,6 +35,9 @@ cdask_embed_version(cdask_base)
 cdask_layer(wire DEPENDS base PACKAGES ${msgpack} liblz4 snappy libzstd zlib)
 cdask_layer(core DEPENDS wire)
 cdask_layer(column DEPENDS base PACKAGES libpcre2-8)
+if(CDASK_VERIFY) # for this file alone, so that all other objects are the same in both builds
+    set_property(SOURCE src/column/verify.c PROPERTY COMPILE_DEFINITIONS CDASK_VERIFY)
+endif()
 cdask_require_header(bzip2 bzlib.h)
 cdask_require_header(libcurl curl/curl.h) # loaded when the first URL is used
 cdask_layer(io DEPENDS column PACKAGES zlib libzstd liblz4 liblzma snappy openssl LIBRARIES bz2)

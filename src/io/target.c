@@ -5,6 +5,7 @@
 
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
+#include "column/verify.h"
 #include "io/csv.h"
 #include "io/remote/listing.h"
 #include "io/remote/upload.h"
@@ -393,6 +394,7 @@ static dk_status encode_rounds(struct encoding_parts *parts, dk_error *err)
 
 dk_status target_encode_table(const struct table_encoding *how, dk_table *table, dk_error *err)
 {
+    DK_TRY(verify_table(table, verify_level_of_build(), err));
     struct encoding_parts parts = {how, how->hints, table, rows_of_part(how, table->nrows),
                                    0,   NULL};
     struct text precisions;

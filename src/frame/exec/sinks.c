@@ -1,6 +1,6 @@
 #include "frame/exec/sinks.h"
 
-#include "column/table.h"
+#include "column/verify.h"
 #include "graph/value.h"
 
 /* A chunk may be a little larger than the one before. */
@@ -210,6 +210,12 @@ static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *er
     memory_free(memory, columns, count * sizeof(*columns));
     if (status != DK_OK)
         return error_nomem(err);
+    /* The parts of a pass are concatenated before its task ends, so this cannot wait until then. */
+    status = verify_table(table, verify_level_of_build(), err);
+    if (status != DK_OK) {
+        dk_table_unref(table);
+        return status;
+    }
     kept->nlast = table->nrows;
     kept->ngiven = kept->nrows;
     *out = dk_value_table(table);

@@ -9,6 +9,7 @@
 #include "frame/exec/dictionary_codes.h"
 #include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
+#include "frame/exec/verify_step.h"
 #include "graph/task_parallel.h"
 
 static size_t nregisters(const struct morsel *morsel)
@@ -97,9 +98,9 @@ static bool joins_columns(const struct step *step, const bool *ones)
     return joins;
 }
 
-/* `ones` is scratch: registers with one row for all. */
-static void find_joined(struct morsel *morsel, bool *ones)
+static void find_ones_and_joined(struct morsel *morsel)
 {
+    bool *ones = morsel->ones;
     const struct program *program = morsel->program;
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
@@ -154,17 +155,16 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
     morsel->keepers = memory_calloc(memory, program->loads.count * sizeof(struct vec *));
     morsel->seen = memory_calloc(memory, program->loads.count * sizeof(*morsel->seen));
     morsel->joined = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->joined));
-    bool *ones = memory_calloc(memory, nregisters(morsel) * sizeof(*ones));
+    morsel->ones = memory_calloc(memory, nregisters(morsel) * sizeof(bool));
     morsel->suits_codes = memory_calloc(memory, nregisters(morsel) * sizeof(bool));
     morsel->coded = memory_calloc(memory, nregisters(morsel) * sizeof(*morsel->coded));
-    if (morsel->joined && ones && morsel->suits_codes) {
-        find_joined(morsel, ones);
-        codes_find_suited(morsel, ones, morsel->suits_codes);
+    if (morsel->joined && morsel->ones && morsel->suits_codes) {
+        find_ones_and_joined(morsel);
+        codes_find_suited(morsel, morsel->ones, morsel->suits_codes);
     }
-    memory_free(memory, ones, nregisters(morsel) * sizeof(*ones));
     if (!morsel->views || !morsel->wholes || !morsel->vecs || !morsel->loads || !morsel->seen ||
-        !morsel->keepers || !morsel->joined || !ones || !morsel->suits_codes || !morsel->coded ||
-        init_codes(morsel) != DK_OK ||
+        !morsel->keepers || !morsel->joined || !morsel->ones || !morsel->suits_codes ||
+        !morsel->coded || init_codes(morsel) != DK_OK ||
         strips_find(program, input->source, &morsel->strips) != DK_OK)
         return error_nomem(err);
     find_wholes(morsel);
@@ -210,6 +210,7 @@ void morsel_deinit(struct morsel *morsel)
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
     memory_free(memory, morsel->loads, nloads * sizeof(*morsel->loads));
     memory_free(memory, morsel->codes, nloads * sizeof(*morsel->codes));
+    memory_free(memory, morsel->ones, nregisters(morsel) * sizeof(bool));
     memory_free(memory, morsel->suits_codes, nregisters(morsel) * sizeof(bool));
     memory_free(memory, morsel->coded, nregisters(morsel) * sizeof(*morsel->coded));
     memory_free(memory, morsel->filtered, nregisters(morsel) * sizeof(int32_t));
@@ -589,6 +590,7 @@ dk_status morsel_run(struct morsel *morsel, int32_t stage, const dk_task *task, 
         if (!is_wanted(morsel, step) || is_left_out(morsel, step))
             continue;
         DK_TRY(run_timed(morsel, step, task, err));
+        DK_TRY(verify_step(morsel, step, domain_nrows(morsel, step->domain), err));
         if (step->kind == STEP_SELECT)
             DK_TRY(read_columns(morsel, step->domain, task, err));
     }

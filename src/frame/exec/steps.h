@@ -39,6 +39,7 @@ struct morsel {
     struct view *views;     /* one a register */
     struct column **wholes; /* one a register: the column whose rows it shows; NULL: none */
     struct vec *vecs;       /* one a register, for those that are computed */
+    bool *ones;             /* one a register: it has one row, which stands for all */
     /* One a register: the step that would make the key of groups of several columns, if only groups
      * want it. They take the columns instead, and morsel_run() leaves it out. NULL: it is no such
      * key. */

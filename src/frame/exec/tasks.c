@@ -10,6 +10,7 @@
 #include "frame/plan/lower.h"
 #include "frame/exec/pass_chunks.h"
 #include "frame/exec/pass_parts.h"
+#include "frame/exec/verified_task.h"
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/tasks.h"
 #include "frame/write/tasks.h"
@@ -250,21 +251,22 @@ static dk_status make_list(dk_task *task, const dk_value *args, size_t nargs, dk
                                                                               : error_nomem(err);
 }
 
+static const struct verified_task table_tasks[] = {
+    {"frame.pass", run_pass},          {RESUME_PASS, pass_next_chunk},
+    {"frame.combine", combine_groups}, {"frame.finish", finish_groups},
+    {"frame.unite", unite_groups},     {"frame.concat", concat},
+    {"frame.conform", conform},        {"frame.align", align},
+};
+
 dk_status frame_register(dk_context *dk, dk_error *err)
 {
     DK_TRY(dk_register_type(dk, &program_object, err));
     DK_TRY(dk_register_type(dk, &file_object, err));
-    DK_TRY(dk_register(dk, "frame.pass", run_pass, NULL, err));
-    DK_TRY(dk_register(dk, RESUME_PASS, pass_next_chunk, NULL, err));
-    DK_TRY(dk_register(dk, "frame.combine", combine_groups, NULL, err));
-    DK_TRY(dk_register(dk, "frame.finish", finish_groups, NULL, err));
-    DK_TRY(dk_register(dk, "frame.unite", unite_groups, NULL, err));
-    DK_TRY(dk_register(dk, "frame.concat", concat, NULL, err));
     DK_TRY(dk_register(dk, "frame.item", take_item, NULL, err));
     DK_TRY(dk_register(dk, KEPT_VALUE, value, NULL, err));
     DK_TRY(dk_register(dk, DELAYED_LIST, make_list, NULL, err));
-    DK_TRY(dk_register(dk, "frame.conform", conform, NULL, err));
     DK_TRY(write_register(dk, err));
     DK_TRY(rows_register(dk, err));
-    return dk_register(dk, "frame.align", align, NULL, err);
+    return verified_tasks_register(dk, table_tasks, sizeof(table_tasks) / sizeof(*table_tasks),
+                                   err);
 }

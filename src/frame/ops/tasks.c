@@ -3,6 +3,7 @@
 #include "base/error.h"
 #include "frame/exec/group_shuffle.h"
 #include "frame/exec/join_build.h"
+#include "frame/exec/verified_task.h"
 #include "frame/digest.h"
 #include "frame/ops/distinct/partitioned_distinct.h"
 #include "frame/ops/encoded_keys.h"
@@ -28,10 +29,7 @@
 #include "frame/plan/stages.h"
 #include "graph/shards.h"
 
-static const struct {
-    const char *name;
-    dk_function function;
-} functions[] = {
+static const struct verified_task functions[] = {
     {"frame.digest", digest_table},
     {"frame.slice", slice_rows},
     {"frame.limit", keep_first_rows},
@@ -138,7 +136,5 @@ static const struct {
 
 dk_status rows_register(dk_context *dk, dk_error *err)
 {
-    for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++)
-        DK_TRY(dk_register(dk, functions[i].name, functions[i].function, NULL, err));
-    return DK_OK;
+    return verified_tasks_register(dk, functions, sizeof(functions) / sizeof(*functions), err);
 }

@@ -113,9 +113,10 @@ dk_status reread_partition(dk_task *task, const dk_value *args, size_t nargs, dk
     dk_value given[STEP_ARGS_MAX], taken[] = {last[REREAD_SINK], dk_value_null()};
     dk_task inner = *task;
     inner.arguments = NULL; /* the functions that it calls get others */
+    inner.function = registry_find(&task->context->registry, "frame.pass");
     if (needs_rows(step, args[0]))
-        DK_TRY(registry_find(&task->context->registry, "frame.pass")
-                   ->call(&inner, args + count, nargs - REREAD_NARGS - count, &taken[1], err));
+        DK_TRY(inner.function->call(&inner, args + count, nargs - REREAD_NARGS - count, &taken[1],
+                                    err));
     memcpy(given, args, count * sizeof(*given));
     given[last[REREAD_POSITION].as.integer] = item_of_pass(taken);
     dk_status status = steps[step].call(&inner, given, count, result, err);
