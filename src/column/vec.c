@@ -6,6 +6,7 @@
 #include "column/bits.h"
 #include "column/children.h"
 #include "column/dictionary.h"
+#include "column/null_rows.h"
 
 #define FIRST_CAPACITY ((int64_t)64)
 
@@ -216,18 +217,11 @@ static void append_fixed_view(struct vec *vec, const struct view *view)
         memcpy(end, view->data, (size_t)view->nrows * width);
 }
 
-static dk_status append_nulls(struct vec *vec, int64_t nrows)
-{
-    for (int64_t i = 0; i < nrows; i++)
-        DK_TRY(vec_append_null(vec));
-    return DK_OK;
-}
-
 dk_status vec_append_view(struct vec *vec, const struct view *view)
 {
     DK_TRY(vec_reserve(vec, vec->nrows + view->nrows));
     if (view->type == CONTAINER_TYPE && !view->children)
-        return append_nulls(vec, view->nrows);
+        return vec_append_nulls(vec, view->nrows);
     if (view->type == DK_TEXT) {
         DK_TRY(append_text_view(vec, view));
     } else if (view->type == DK_CATEGORY) {

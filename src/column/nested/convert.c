@@ -4,6 +4,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/values.h"
+#include "column/null_rows.h"
 
 /* ---- types ---- */
 
@@ -199,7 +200,7 @@ dk_status nested_to_flat(enum nested_kind kind, dk_type flat, const struct view 
                          struct vec *out, dk_error *err)
 {
     if (kind == NESTED_NULL)
-        return nested_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
+        return vec_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
     if (kind == NESTED_HALF)
         return widen_to_floats(kind, in, out, err);
     const char *remedy = type_is_temporal(type_plain(flat)) && !type_is_wide(flat)
@@ -284,7 +285,7 @@ dk_status nested_cast_with(nested_leaf_cast *of_leaves, const struct nested_type
     if (nested_shape(out, to) != DK_OK)
         return error_nomem(err);
     if (from->kind == NESTED_NULL)
-        return nested_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
+        return vec_fill_nulls(out, in->nrows) == DK_OK ? DK_OK : error_nomem(err);
     if (nested_types_equal(from, to))
         return copy_values(in, out, err);
     if (nested_is_leaf(from) && nested_is_leaf(to))

@@ -1,5 +1,6 @@
 /* The items of lists as a column. Lengths vary at random, so few branches depend on them. */
 #include "column/nested/lists.h"
+#include "column/null_rows.h"
 
 #define BLOCK_ROWS 256
 
@@ -81,7 +82,7 @@ static dk_status flatten_nulls(int64_t nrows, int64_t padding, int64_t *offsets,
 {
     for (int64_t row = 0; row <= nrows; row++)
         offsets[row] = row * padding;
-    DK_TRY(nested_fill_nulls(copy, offsets[nrows]));
+    DK_TRY(vec_fill_nulls(copy, offsets[nrows]));
     return vec_freeze(copy, out);
 }
 

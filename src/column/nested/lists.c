@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/text.h"
+#include "column/null_rows.h"
 
 static dk_status or_nomem(dk_status status, dk_error *err)
 {
@@ -12,8 +13,7 @@ static dk_status or_nomem(dk_status status, dk_error *err)
 /* The result for an input that lacks the children that a kernel needs. */
 static dk_status without_children(const struct view *in, struct vec *out, dk_error *err)
 {
-    return in->children ? nested_refuse_rows(err)
-                        : or_nomem(nested_fill_nulls(out, in->nrows), err);
+    return in->children ? nested_refuse_rows(err) : or_nomem(vec_fill_nulls(out, in->nrows), err);
 }
 
 /* ---- structs ---- */

@@ -2,6 +2,7 @@
 
 #include "base/cursor.h"
 #include "column/bits.h"
+#include "column/null_rows.h"
 
 #define VARINT_NBYTES_MAX 10
 
@@ -282,7 +283,7 @@ static dk_status decode_all(row_decoder *decode, const struct view *strings, str
                             dk_error *err)
 {
     if (!out->children)
-        return nested_fill_nulls(out, strings->nrows) == DK_OK ? DK_OK : error_nomem(err);
+        return vec_fill_nulls(out, strings->nrows) == DK_OK ? DK_OK : error_nomem(err);
     struct part *parts = parts_new(out->memory, out->children->count);
     dk_status status = parts ? decode_with(decode, strings, parts, out, err) : error_nomem(err);
     parts_free(out->memory, parts, out->children->count);

@@ -41,15 +41,6 @@ dk_status nested_append_value(struct vec *out, struct word value, dk_error *err)
     return nested_refuse_rows(err);
 }
 
-dk_status nested_fill_nulls(struct vec *out, int64_t nrows)
-{
-    DK_TRY(vec_reset(out, 0));
-    DK_TRY(vec_reserve(out, nrows));
-    for (int64_t i = 0; i < nrows; i++)
-        DK_TRY(vec_append_null(out));
-    return DK_OK;
-}
-
 /* ---- children ---- */
 
 dk_status nested_shape(struct vec *vec, const struct nested_type *type)

@@ -13,8 +13,6 @@ dk_status nested_refuse_rows(dk_error *err) DK_NODISCARD;
 struct word nested_value_at(const struct view *view, int64_t row);
 /* Errors: DK_EPARSE (the value has another width than the vec's), DK_ENOMEM. */
 dk_status nested_append_value(struct vec *out, struct word value, dk_error *err) DK_NODISCARD;
-/* Fills `out` with nulls.   Errors: DK_ENOMEM. */
-dk_status nested_fill_nulls(struct vec *out, int64_t nrows) DK_NODISCARD;
 
 /* Gives a vec the children of `type` at all depths, unless it has some.   Errors: DK_ENOMEM. */
 dk_status nested_shape(struct vec *vec, const struct nested_type *type) DK_NODISCARD;

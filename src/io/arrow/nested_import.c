@@ -3,6 +3,7 @@
 #include "column/logical/types.h"
 #include "column/nested/annotation.h"
 #include "column/nested/values.h"
+#include "column/null_rows.h"
 #include "io/arrow/logical.h"
 #include "io/arrow/metadata.h"
 #include "io/arrow/nested.h"
@@ -292,7 +293,7 @@ static dk_status import_nulls(const struct container *nulls, struct column **out
     vec_init(&vec, nulls->source->owner->memory, nested_stored_type(nulls->type));
     dk_status status = nested_shape(&vec, nulls->type);
     if (status == DK_OK)
-        status = nested_fill_nulls(&vec, nulls->source->nrows);
+        status = vec_fill_nulls(&vec, nulls->source->nrows);
     if (status == DK_OK)
         status = vec_freeze(&vec, out);
     vec_deinit(&vec);

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "column/null_rows.h"
 #include "io/csv/blocks.h"
 #include "io/csv/date_errors.h"
 #include "io/csv/cells_logical.h"
@@ -214,9 +215,7 @@ static dk_status fill_absent(struct csv_scan *scan, struct target *target, size_
     DK_TRY(vec_reset(out, 0));
     if (!target->converter.logical)
         DK_TRY(csv_convert(&target->converter, &none, out, &nconverted, &kind));
-    for (size_t i = 0; i < nrows; i++)
-        DK_TRY(vec_append_null(out));
-    return DK_OK;
+    return vec_append_nulls(out, (int64_t)nrows);
 }
 
 /* Converts one column; rows from a fault on that another column has are left out. */

@@ -6,6 +6,7 @@
 #include "column/logical/annotation.h"
 #include "column/logical/date32.h"
 #include "column/logical/values.h"
+#include "column/null_rows.h"
 #include "column/vec.h"
 #include "io/ipc/batch.h"
 #include "io/ipc/prefetch.h"
@@ -237,9 +238,7 @@ static dk_status make_missing(const struct ipc_scan *scan, dk_type type, struct 
     struct vec vec;
     int64_t nrows = scan->end - scan->begin;
     vec_init(&vec, scan->memory, type_plain(type));
-    dk_status status = vec_reserve(&vec, nrows);
-    for (int64_t i = 0; i < nrows && status == DK_OK; i++)
-        status = vec_append_null(&vec);
+    dk_status status = vec_append_nulls(&vec, nrows);
     if (status == DK_OK)
         status = vec_freeze(&vec, out);
     vec_deinit(&vec);

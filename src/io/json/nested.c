@@ -3,6 +3,7 @@
 #include "base/utf8.h"
 #include "base/vector.h"
 #include "column/nested/values.h"
+#include "column/null_rows.h"
 #include "io/json/plan.h"
 
 static struct json_line inside_of(const struct json_value *value)
@@ -179,7 +180,7 @@ static dk_status convert_leaves(const struct nested_type *type, const struct bat
     dk_type stored = out->type;
     int64_t fault = -1;
     if (type->kind == NESTED_NULL)
-        return nested_fill_nulls(out, batch->nrows);
+        return vec_fill_nulls(out, batch->nrows);
     out->type = type->kind == NESTED_DOUBLE ? DK_FLOAT64 : stored;
     dk_status status = json_convert(&(struct json_column){.type = out->type}, batch->values,
                                     batch->stride, batch->rows, batch->nrows, out, &fault);

@@ -1,5 +1,6 @@
 /* The values of Hive keys as rows: those of a scan, and one for each file. */
 #include "column/kernels/strings/words.h"
+#include "column/null_rows.h"
 #include "column/table.h"
 #include "io/parquet/plan.h"
 
@@ -13,14 +14,13 @@ static dk_status repeat_string(struct word string, int64_t nrows, struct vec *ou
     return DK_OK;
 }
 
-/* `value` NULL: zeros. The filled part doubles with each copy. */
+/* The filled part doubles with each copy. */
 static dk_status repeat_value(const void *value, int64_t nrows, struct vec *out)
 {
-    static const int64_t zero[2];
     size_t width = type_nbytes(out->type), nbytes = width * (size_t)nrows;
     DK_TRY(vec_reset(out, nrows));
     if (nrows)
-        memcpy(out->data, value ? value : zero, width);
+        memcpy(out->data, value, width);
     for (size_t done = width; done < nbytes; done *= 2)
         memcpy((char *)out->data + done, out->data, done < nbytes - done ? done : nbytes - done);
     return DK_OK;
@@ -31,16 +31,16 @@ dk_status parquet_load_key(const struct parquet_column *column, const struct par
 {
     const struct view *values = &column->words->view;
     int32_t code = file->keys[column->key];
-    if (out->type == DK_TEXT)
-        DK_TRY(repeat_string(code < 0 ? (struct word){"", 0} : word_at(values, code), nrows, out));
-    else if (code < 0 || column->type == DK_CATEGORY)
-        DK_TRY(repeat_value(code < 0 ? NULL : &code, nrows, out));
+    if (code < 0)
+        DK_TRY(vec_fill_nulls(out, nrows));
+    else if (out->type == DK_TEXT)
+        DK_TRY(repeat_string(word_at(values, code), nrows, out));
+    else if (column->type == DK_CATEGORY)
+        DK_TRY(repeat_value(&code, nrows, out));
     else
         DK_TRY(repeat_value(view_slice(values, code, 1).data, nrows, out));
     if (column->type == DK_CATEGORY && !out->dictionary)
         out->dictionary = column_ref(column->words);
-    for (int64_t i = 0; code < 0 && i < nrows; i++)
-        vec_set_null(out, i);
     return DK_OK;
 }
 

@@ -4,6 +4,7 @@
 #include "column/bits.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/nested/convert.h"
+#include "column/null_rows.h"
 #include "io/parquet/nested.h"
 #include "io/parquet/nested_leaf.h"
 
@@ -222,8 +223,7 @@ static dk_status assemble_leaf(struct node *node, int64_t nrows, struct vec *out
         positions[i] = view_is_null(&rows, i) ? -1 : next++;
     if (next != values.nrows)
         return refuse_levels(err);
-    dk_status status =
-        next ? vec_take(out, &values, positions, nrows) : nested_fill_nulls(out, nrows);
+    dk_status status = next ? vec_take(out, &values, positions, nrows) : vec_fill_nulls(out, nrows);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 

@@ -4,6 +4,7 @@
 #include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/logical/date32.h"
+#include "column/null_rows.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/dictionary.h"
 #include "io/parquet/fill.h"
@@ -553,41 +554,27 @@ static dk_status load_rows(struct parquet_reader *reader, int64_t first, const i
     return DK_OK;
 }
 
-static void fill_missing(struct vec *out, int64_t at, int64_t nrows)
-{
-    size_t width = type_nbytes(out->type);
-    if (out->type != DK_TEXT && nrows)
-        memset((char *)out->data + (size_t)at * width, 0, (size_t)nrows * width);
-    for (int64_t i = at; i < at + nrows; i++) {
-        if (out->type == DK_TEXT)
-            out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
-        vec_set_null(out, i);
-    }
-}
-
 dk_status parquet_reader_append(struct parquet_reader *reader, int64_t first, int64_t nrows,
                                 struct vec *out, dk_error *err)
 {
+    if (!reader->element)
+        return vec_append_nulls(out, nrows) == DK_OK ? DK_OK : error_nomem(err);
     int64_t at = out->nrows;
     if (vec_reserve(out, at + nrows) != DK_OK)
         return error_nomem(err);
     if (out->type != DK_TEXT)
         out->nrows += nrows;
-    if (reader->element)
-        return load_rows(reader, first, NULL, nrows, out, at, err);
-    fill_missing(out, at, nrows);
-    return DK_OK;
+    return load_rows(reader, first, NULL, nrows, out, at, err);
 }
 
 dk_status parquet_reader_load(struct parquet_reader *reader, int64_t first, const int32_t *rows,
                               int64_t nrows, struct vec *out, dk_error *err)
 {
+    if (!reader->element)
+        return vec_fill_nulls(out, nrows) == DK_OK ? DK_OK : error_nomem(err);
     if (vec_reset(out, nrows) != DK_OK)
         return error_nomem(err);
-    if (reader->element)
-        DK_TRY(load_rows(reader, first, rows, nrows, out, 0, err));
-    else
-        fill_missing(out, 0, nrows);
+    DK_TRY(load_rows(reader, first, rows, nrows, out, 0, err));
     if (reader->type != DK_CATEGORY || !reader->categories)
         return DK_OK;
     column_unref(out->dictionary);

@@ -3,6 +3,7 @@
 #include "io/parquet/write_nested.h"
 
 #include "column/nested/values.h"
+#include "column/null_rows.h"
 
 /* An entry for each value of a node, and one for each null or empty list above it. */
 struct levels {
@@ -156,8 +157,8 @@ dk_status parquet_shred(struct memory *memory, const struct nested_type *type,
 {
     struct levels top;
     levels_init(&top, memory);
-    bool has_room = nested_fill_nulls(&top.repetitions, rows->nrows) == DK_OK && /* zeros */
-                    nested_fill_nulls(&top.definitions, rows->nrows) == DK_OK;
+    bool has_room = vec_fill_nulls(&top.repetitions, rows->nrows) == DK_OK && /* zeros */
+                    vec_fill_nulls(&top.definitions, rows->nrows) == DK_OK;
     dk_status status =
         has_room ? shred_node(&(struct shredder){memory, write, self, err}, type, rows, &top)
                  : error_nomem(err);

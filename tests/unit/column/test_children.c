@@ -11,6 +11,7 @@
 #include "column/nested/convert.h"
 #include "column/nested/lists.h"
 #include "column/nested/row_encoding.h"
+#include "column/null_rows.h"
 #include "column/table_codec.h"
 #include "support/failing.h"
 
@@ -120,7 +121,7 @@ static dk_status taken_from_a_slice(struct made *made)
 
 static dk_status appended_to_nulls_without_children(struct made *made)
 {
-    DK_TRY(nested_fill_nulls(&made->vec, 2));
+    DK_TRY(vec_fill_nulls(&made->vec, 2));
     DK_TRY(vec_freeze(&made->vec, &made->columns[1]));
     made->columns[2] = column_slice(made->columns[0], 19, 3);
     if (!made->columns[2])
