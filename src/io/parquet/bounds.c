@@ -5,6 +5,7 @@
 #include "column/kernels/join/key_filter.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/logical_values.h"
+#include "io/parquet/spark_calendar.h"
 
 /* -1, 0 or 1 as the value is less than the literal, perhaps equal, or greater. Whole numbers that
  * doubles cannot tell apart are perhaps equal. */
@@ -101,6 +102,9 @@ bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition)
 {
+    /* Such bounds still show that the column is wide, but are not those of the rebased values. */
+    if (parquet_needs_rebase(element, min))
+        return true;
     if (condition->comparison == SOURCE_AMONG)
         return may_be_among(element, type, min, max, condition->literal);
     int least = compare_bound(element, type, min, condition->literal);

@@ -431,6 +431,14 @@ static void take_pair(struct parquet_footer *footer, struct cursor *in, struct p
         notes->arrow = value;
     else if (is_key(key, HIVE_ENTRY_KEY))
         footer->partitioning = value;
+    else if (is_key(key, "org.apache.spark.version"))
+        notes->spark.version = value;
+    else if (is_key(key, "org.apache.spark.timeZone"))
+        notes->spark.zone = value;
+    else if (is_key(key, "org.apache.spark.legacyDateTime"))
+        notes->spark.has_legacy_times = true;
+    else if (is_key(key, "org.apache.spark.legacyINT96"))
+        notes->spark.has_legacy_int96 = true;
 }
 
 static enum parquet_order take_order(struct cursor *in)

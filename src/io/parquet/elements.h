@@ -5,11 +5,19 @@
 #include "io/parquet/footer.h"
 #include "io/parquet/thrift.h"
 
+struct parquet_spark_notes {
+    struct parquet_bytes version;
+    struct parquet_bytes zone;
+    bool has_legacy_times;
+    bool has_legacy_int96;
+};
+
 /* What writers say beside the columns; no data: nothing. */
 struct parquet_notes {
     struct parquet_bytes pandas;
     struct parquet_bytes arrow;
     struct parquet_bytes created_by;
+    struct parquet_spark_notes spark;
 };
 
 /* Fills the footer but for its fields and labels. `in` is marked where something is wrong, and what

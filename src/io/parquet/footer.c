@@ -6,6 +6,7 @@
 #include "io/parquet/elements.h"
 #include "io/parquet/footer_cache.h"
 #include "io/parquet/nested.h"
+#include "io/parquet/spark_calendar.h"
 #include "io/parquet/statistics_trust.h"
 
 /* What is read of the end at once: most footers fit into it. */
@@ -193,8 +194,10 @@ static dk_status parse_footer(struct parquet_footer *footer, struct parquet_byte
     struct cursor in = {bytes.data, bytes.data + bytes.nbytes, false};
     dk_status status = parquet_elements_read(footer, &in, &notes);
     footer->arrow = notes.arrow;
-    if (status == DK_OK && !in.overrun)
+    if (status == DK_OK && !in.overrun) {
+        parquet_find_legacy_calendar(footer, &notes.spark);
         status = find_fields(footer, &in);
+    }
     if (status == DK_OK && !in.overrun)
         check_statistics(footer, notes.created_by);
     if (status == DK_OK && !in.overrun)

@@ -53,6 +53,12 @@ struct parquet_bytes {
     size_t nbytes;
 };
 
+/* See spark_calendar.h. */
+struct parquet_calendar {
+    int64_t unit_ns; /* of the stored values; 0: they need no rebasing */
+    int32_t zone;    /* of the writer; 0: not known */
+};
+
 /* A node of the schema. */
 struct parquet_element {
     const char *name;
@@ -62,6 +68,7 @@ struct parquet_element {
     enum parquet_meaning meaning;
     enum parquet_order order;
     enum parquet_container container;
+    struct parquet_calendar legacy_calendar;
     int32_t nchildren;
     int32_t length;
     int32_t width;

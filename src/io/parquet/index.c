@@ -310,7 +310,8 @@ bool parquet_may_have(struct fs_input input, const struct parquet_element *eleme
     char head[64];
     uint32_t block[BLOCK_WORDS];
     uint64_t hash;
-    if (chunk->filter <= 0 || !hash_value(element, literal, &hash) ||
+    if (chunk->filter <= 0 || element->legacy_calendar.unit_ns ||
+        !hash_value(element, literal, &hash) ||
         parquet_read_at(input, chunk->filter, head, sizeof(head), "", NULL) != DK_OK)
         return true;
     struct cursor in = {head, head + sizeof(head), false};

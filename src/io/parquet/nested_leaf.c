@@ -9,8 +9,10 @@ static dk_type make_raw(struct parquet_element *element, const struct nested_typ
         return DK_TIMESTAMP;
     if (nested_is_between(type, NESTED_BOOL, NESTED_UINT64) || nested_is_string(type))
         return nested_stored_type(type);
-    *element = (struct parquet_element){
-        .name = element->name, .physical = element->physical, .length = element->length};
+    *element = (struct parquet_element){.name = element->name,
+                                        .physical = element->physical,
+                                        .length = element->length,
+                                        .legacy_calendar = element->legacy_calendar};
     if (element->physical >= PARQUET_BYTES)
         return BINARY_TYPE;
     if (element->physical >= PARQUET_FLOAT)

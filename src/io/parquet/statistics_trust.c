@@ -6,6 +6,7 @@
 
 #include "column/kernels/strings/words.h"
 #include "column/logical/decimal.h"
+#include "io/parquet/spark_calendar.h"
 
 /* ---- writers ---- */
 
@@ -224,7 +225,7 @@ static bool are_bounds_exact(uint32_t faults, const struct parquet_element *elem
     if (fault_of_type(element) == WRONG_FLOATS &&
         (is_initial_float(statistics->min) || is_initial_float(statistics->max)))
         return false;
-    return !statistics->nflags_inexact &&
+    return !statistics->nflags_inexact && !parquet_needs_rebase(element, statistics->min) &&
            (statistics->nflags_exact == 2 || !(faults & UNSTATED_EXACTNESS));
 }
 

@@ -3,6 +3,7 @@
 #include "column/bits.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/rewrite.h"
+#include "io/parquet/spark_calendar.h"
 
 static bool are_uuid_strings(const struct parquet_values *values)
 {
@@ -48,6 +49,8 @@ dk_status parquet_values_open(struct parquet_values *values, struct memory *memo
         DK_TRY(parquet_rewrite(memory, element, encoding, nvalues, &bytes, &values->plain, err));
     if (are_uuid_strings(values))
         DK_TRY(rewrite_uuids(values, memory, nvalues, &bytes, err));
+    if (parquet_needs_rebase(element, bytes))
+        DK_TRY(parquet_rebase(memory, element, &bytes, &values->plain, err));
     values->in = (struct cursor){bytes.data, bytes.data + bytes.nbytes, false};
     return DK_OK;
 }
