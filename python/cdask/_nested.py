@@ -143,6 +143,13 @@ def arrow_objects(values: pa.Array) -> np.ndarray:
         return np.fromiter(values.to_pylist(), object, len(values))
 
 
+def exact_objects(column: pd.Series) -> pd.Series:
+    """astype(object). In Arrow's lists and structs, pandas would round integers beside nulls to floats."""
+    if not isinstance(column.dtype, pd.ArrowDtype) or not has_arrow_values(column.dtype):
+        return column.astype(object)
+    return pd.Series(arrow_objects(whole(pa.array(column))), column.index, dtype=object, name=column.name, copy=False)
+
+
 def python_items(items: pa.Array, are_nullable: bool) -> list[Any]:
     """Those of a pandas column, with its kind of missing values."""
     if are_nullable:

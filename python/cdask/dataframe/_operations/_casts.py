@@ -106,6 +106,16 @@ class CategoriesOfObjects(Method):
         return (pd.to_numeric(column) if kind == "mixed-integer-float" else column).astype("category")
 
 
+class DecimalsOfObjects:
+    """astype() to Arrow's decimals. It states its type, because other new decimals may have any digits and stay objects."""
+
+    def __init__(self, dtype: pd.ArrowDtype) -> None:
+        self.__name__, self.made_types = "astype", {None: dtype}
+
+    def __call__(self, column: pd.Series) -> pd.Series:
+        return column.astype(self.made_types[None])
+
+
 def rounded_to_half(column):
     """astype("float16"), in the next wider type that the library has."""
     return column.astype("float16").astype("float32")
@@ -195,6 +205,8 @@ class Casting(RowsBase):
                 return rowwise(CategoriesOfObjects(None, "astype"), self)
             if has_objects(self) and (wanted := plain_target(dtype)) is not None:
                 return converted(self, dtype, pd.Series(dtype=wanted, name=self.name))
+            if has_objects(self) and isinstance(dtype, pd.ArrowDtype) and _logical.is_decimal(dtype):
+                return rowwise(DecimalsOfObjects(dtype), self, meta=pd.Series(dtype=dtype, name=self.name))
             made = cast_natively(self, dtype)
             return converted(self, _carried.plain_dtype(dtype)) if made is None else made
         if _arrow.is_dates(self.dtype) and _arrow.plain_kind_of(dtype) == _abi.DK_TEXT:

@@ -35,7 +35,7 @@ def with_arrow_nested(rows: Any) -> Any:
 
 def as_objects(column: Any) -> Any:
     """A nested column as one of Python's objects, which may be of any type."""
-    return rowwise(pd.Series.astype, column, object, meta=pd.Series([["a"]], name=column.name))
+    return rowwise(_nested.exact_objects, column, meta=pd.Series([["a"]], name=column.name))
 
 
 def with_one_nested_type(frames: list[Any]) -> list[Any]:

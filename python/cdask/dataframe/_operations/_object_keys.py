@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _objects
+from ... import _abi, _arrow, _carried, _nested, _objects
 from ..._pandas_versions import STR, strings_from_arrow
 from ..._warnings import advise
 from .._calls._arguments import operand
@@ -62,7 +62,7 @@ def stacked(columns: list[Any]) -> Any:
 def to_objects(column: pd.Series) -> pd.Series:
     """Each distinct number or time is encoded once. Floats are told apart by their bits, since -0.0 equals 0.0."""
     if column.dtype.kind not in "biufmM":
-        return _carried.encoded(column.astype(object), _carried.OBJECTS)
+        return _carried.encoded(_nested.exact_objects(column), _carried.OBJECTS)
     values = column.to_numpy("float64", na_value=np.nan).view("int64") if column.dtype.kind == "f" else column
     codes, _ = pd.factorize(values, use_na_sentinel=False)
     firsts = np.unique(codes, return_index=True)[1]
