@@ -44,7 +44,8 @@ def test_statistics_do_not_stand_for_rebased_values(tmp_path):
 
 
 def test_nested_dates(tmp_path):
-    df = stored(tmp_path, pa.array([{"one": DAYS[0], "all": DAYS}], pa.struct({"one": pa.date32(), "all": pa.list_(pa.date32())})))
+    type = pa.struct({"one": pa.date32(), "all": pa.list_(pa.date32())})
+    df = stored(tmp_path, pa.array([{"one": DAYS[0], "all": DAYS}], type))
     assert df.to_arrow()["v"].to_pylist() == [{"one": DATES[0], "all": DATES}]
 
 
@@ -57,7 +58,8 @@ def test_timestamps(tmp_path, unit, int96, zone, hours):
     assert seconds.to_pylist() == [dt.datetime.combine(date, dt.time(22), ZoneInfo(zone)).timestamp() for date in DATES]
 
 
-@pytest.mark.parametrize("notes, type", [({}, pa.date32()), ({"version": "3.0.0"}, pa.date32()), ({"version": "10.0.0"}, pa.date32()),
+@pytest.mark.parametrize("notes, type", [({}, pa.date32()), ({"version": "3.0.0"}, pa.date32()),
+                                         ({"version": "10.0.0"}, pa.date32()),
                                          ({"version": "3.5.1", "legacyINT96": ""}, pa.date32()), (LEGACY, pa.timestamp("us"))])
 def test_gregorian_values_stay(tmp_path, notes, type):
     values = pa.array(DATES).cast(type)

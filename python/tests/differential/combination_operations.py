@@ -10,14 +10,15 @@ from combination_data import LISTS, NESTED, STRUCTS, TYPES
 
 import cdask.dataframe as dd
 
-FLAT = set(TYPES) - NESTED
+ALL = set(TYPES)
+FLAT = ALL - NESTED
 ORDERED = FLAT - {"category"}
 
 
 class Operation(NamedTuple):
     lazy: Callable
     plain: Callable
-    types: set = set(TYPES)
+    types: set = ALL
 
 
 def groups(rows, position):
@@ -31,7 +32,7 @@ def present(rows):
     return [row for row in rows if row[2] is not None]
 
 
-def aggregation(how, reduce, types=set(TYPES)):
+def aggregation(how, reduce, types=ALL):
     return Operation(lambda df: df.groupby("k").agg({"n": "min", "v": how}).reset_index(),
                      lambda rows: [(*group[0][:2], reduce([v for _, _, v in present(group)])) for group in groups(rows, 1)],
                      types)
@@ -75,7 +76,7 @@ OPERATIONS = {
     "shift": Operation(lambda df: in_order(df, lambda v: v.shift(1)),
                        lambda rows: [(n, k, rows[n - 1][2] if n else None) for n, k, _ in rows]),
     "ffill": Operation(lambda df: in_order(df, lambda v: v.ffill()), fill_forward),
-    "function": Operation(lambda df: df.map_partitions(lambda part: part.iloc[::-1], meta=df._meta), list),
+    "function": Operation(lambda df: df.map_partitions(lambda part: part.iloc[::-1], meta=df), list),
     "count": aggregation("count", len),
     "first": Operation(lambda df: df.groupby("n").first().reset_index(), list),
     "max": aggregation("max", lambda values: max(values, default=None), ORDERED),

@@ -109,7 +109,7 @@ def test_combination(seed, tmp_path, request):
     with cdask.config.set(scheduler=scheduler, memory_budget=case["budget"]):
         df = SOURCES[case["source"]](tables, schema, tmp_path / "in")
         df = operation.lazy(without_objects(df, column) if case["source"] in ("orc", "memory") else df)
-        if case["operation"] == "function" and case["output"] in ("delta", "iceberg"):
+        if case["operation"] == "function" and case["output"] in ("delta", "iceberg", "stream"):
             df = without_objects(df, column)
         got = count_rows(OUTPUTS[case["output"]](df, tmp_path / "out"))
     if case["type"] == "date" and case["output"] in ("feather", "stream"):  # which have timestamps for dates
