@@ -1,7 +1,7 @@
 """Calls of Python functions, and their way to a worker.
 
-The tasks of a map or a graph mostly have the same function. It is pickled once for all of them, and each thread of a worker
-unpickles it once. Threads share none, because a function may keep state between its statements.
+The tasks of a map or a graph mostly have the same function. It is pickled once for all of them. Each task unpickles its own copy,
+unless no call can change the function: then each thread of a worker unpickles it once.
 """
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from typing import Any, NamedTuple
 
 from . import _abi, _pickling
 from ._fixed_functions import remembered
+from ._stateless import is_stateless
 
 MARK = b"\0"  # begins a packed call, and no pickle
 KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a thread keeps; the newest may be larger
 PLAIN = frozenset((int, float, str, bool, type(None)))  # their pickles have no buffers, and import nothing
 BY_NAME = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
-METHODS = (types.MethodType, types.BuiltinMethodType, types.MethodWrapperType)
 
 # What the pickle of each function of a script has in it, for compression.
 COMMON = b"".join(b"\x8c%c%s\x94" % (len(word), word) for word in (
@@ -156,23 +156,16 @@ def with_identity(memo: dict[int, Any]) -> dict[int, Any]:
             if type(one).__hash__ in (None, object.__hash__) and not isinstance(one, BY_NAME)}
 
 
-def holds_arguments(function: Any) -> bool:
-    """Whether it is an object's method or a partial call, so that a task may change what it holds as it may its arguments."""
-    if type(function) is functools.partial:
-        return not PLAIN.issuperset(map(type, (*function.args, *function.keywords.values())))
-    return type(function) in METHODS and not isinstance(function.__self__, (type, types.ModuleType, types.NoneType))
-
-
 class Batch:
     """The calls that are packed in a ``with`` block. A function may have changed by the next block, so nothing outlasts it.
 
-    With `shares`, the tasks of a worker's thread share one copy of a function, unless it holds_arguments()."""
+    With `shares`, the tasks of a worker's thread share one copy of a function, if it is_stateless()."""
 
     def __init__(self, shares: bool = True) -> None:
         self.prefix = os.urandom(12) if shares else None
         self.numbers = itertools.count()
         self.known: dict[Any, Pickled] = {}
-        self.sent: dict[bytes, Parts | bytes | None] = {}  # by the name of a function; None: one task has it
+        self.sent: dict[int, Parts | bytes | None] = {}  # by the id() of a known function's parts; None: one task has it
 
     def __enter__(self) -> Batch:
         self.token = current_batch.set(self)
@@ -186,23 +179,23 @@ class Batch:
     def pickled(self, thing: Any) -> Pickled:
         key = (id(thing.__self__), id(thing.__func__)) if type(thing) is types.MethodType else id(thing)
         if (found := self.known.get(key)) is None:
-            name = self.prefix + next(self.numbers).to_bytes(4, "little") if self.prefix and not holds_arguments(thing) else None
+            name = self.prefix + next(self.numbers).to_bytes(4, "little") if self.prefix and is_stateless(thing) else None
             memo: dict[int, Any] = {}
             plain = dict(thing) if type(thing) is Keywords else thing
             parts = remembered(plain, lambda: parts_of(plain, memo, SharedBuffers))
             found = self.known[key] = Pickled(name, parts, with_identity(memo), thing)
         return found
 
-    def shortened(self, name: bytes, parts: Parts) -> Parts | bytes:
+    def shortened(self, parts: Parts) -> Parts | bytes:
         """Each task has a copy of its function's pickle, which is most of its bytes. From the second on, that is compressed."""
-        if name not in self.sent:
-            self.sent[name] = None
+        if id(parts) not in self.sent:
+            self.sent[id(parts)] = None
             return parts
         sent: Parts | bytes = parts
-        if type(parts[0]) is bytes and len(parts[0]) >= COMPRESSED_NBYTES_MIN:
+        if len(parts) == 1 and type(parts[0]) is bytes and len(parts[0]) >= COMPRESSED_NBYTES_MIN:
             compressor = zlib.compressobj(wbits=-15, zdict=COMMON)
             sent = compressor.compress(parts[0]) + compressor.flush()
-        self.sent[name] = sent
+        self.sent[id(parts)] = sent
         return sent
 
 
@@ -240,7 +233,7 @@ def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memory
         rest = parts_of((call.function, args, dict(kwargs), call.has_slots, call.received)), None, None
     if is_whole:
         return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
-    sent = batch.sent.get(name) or batch.shortened(name, function) if name else function
+    sent = batch.sent.get(id(function)) or batch.shortened(function)
     return MARK + pickle.dumps((name, sent, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
 
 
@@ -267,11 +260,15 @@ def loaded(parts: Parts) -> Any:
 class_of = functools.lru_cache(64)(_pickling.unpickled)
 
 
+def decompressed(sent: Parts | bytes) -> Parts:
+    return (zlib.decompressobj(-15, COMMON).decompress(sent),) if isinstance(sent, bytes) else sent
+
+
 def kept_function(name: bytes, sent: Parts | bytes) -> Callable[..., Any]:
     kept = _functions.get(thread := threading.get_ident()) or _functions.setdefault(thread, {})
     if found := kept.get(name):
         return found[0]
-    parts = (zlib.decompressobj(-15, COMMON).decompress(sent),) if isinstance(sent, bytes) else sent
+    parts = decompressed(sent)
     function: Callable[..., Any] = loaded(parts)
     kept[name] = function, sum(map(len, parts))
     nbytes = sum(size for _, size in kept.values())
@@ -290,6 +287,6 @@ def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call:
     name, parts, kind, (own, keywords, plain) = _pickling.plain_unpickled(data[1:], buffers=buffers)
     function, args, kwargs, has_slots, received = plain or loaded(own)
     if parts:
-        function = loaded(parts) if name is None else kept_function(name, parts)
+        function = loaded(decompressed(parts)) if name is None else kept_function(name, parts)
     make: type[Call] = class_of(kind) if kind else Call
     return make(function, args, loaded(keywords) if keywords else kwargs, has_slots, received)

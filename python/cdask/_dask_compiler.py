@@ -2,12 +2,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from types import MethodType
 from typing import Any
 
-from ._calls import holds_arguments
 from ._dask_api import CALLS, EXECUTE_SUBGRAPH, Alias, DataNode, GraphNode, TaskRef
-from ._dask_programs import Program, Step, call_constant, call_node
+from ._dask_programs import Program, Step, call_node
 
 Compiled = tuple[Program, tuple[Any, ...]]  # with its constants
 LAZY = (GraphNode, TaskRef)
@@ -85,8 +83,6 @@ class Draft:
                 program, constants = self.compiler.subgraph(*node.args[:3])
                 return self.step(program, (self.constant(constants), *map(self.operand, node.args[3:])))
             operands = tuple(map(self.operand, (*node.args, *node.kwargs.values())))
-            if type(node.func) is MethodType and holds_arguments(node.func):
-                return self.step(call_constant, (self.constant(node.func), *operands), tuple(node.kwargs))
             return self.step(node.func, operands, tuple(node.kwargs))
         if kind is Alias:
             return self.registers[node.target]

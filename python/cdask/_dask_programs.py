@@ -39,11 +39,6 @@ class Program:
         return registers[self.result]
 
 
-def call_constant(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
-    """Runs a function that is no part of the program, because each task needs its own copy."""
-    return function(*args, **kwargs)
-
-
 def call_node(node: Any, keys: Sequence[Any], *inputs: Any) -> Any:
     """Runs a task of a class that may have a way of its own."""
     return node(dict(zip(keys, inputs)))

@@ -1,4 +1,4 @@
-"""The function of a map or a graph is pickled once, and unpickled once by each thread. Tasks share nothing else."""
+"""The function of a map or a graph is pickled once. Tasks share a copy of it only if no call can change it."""
 import contextvars
 import functools
 import sys
@@ -51,7 +51,7 @@ WAYS = {
 def test_once(client, way):
     function = Counted([])
     copies = WAYS[way](client, function)
-    assert (len(copies), len(function.npickles)) == (50, 1) and len(set(copies)) <= 2
+    assert (len(copies), len(function.npickles)) == (50, 1) and len(set(copies)) == 50
 
 
 def test_submit_pickles_once(client):
@@ -102,6 +102,46 @@ def test_each_block_has_its_own_object_of_a_method(client):
 
     counts = da.from_array(np.arange(8), chunks=1).map_blocks(Counter().count, meta=np.empty(0, int))
     assert cdask.compute(counts)[0].tolist() == [1] * 8
+
+
+COUNTERS = {
+    "object": "seen = []\ndef f(x): seen.append(x); return len(seen)",
+    "global": "n = 0\ndef f(x): global n; n += 1; return n",
+    "globals()": "n = 0\ndef f(x): globals()['n'] += 1; return n",
+    "helper": "n = 0\ndef g(): global n; n += 1\ndef f(x): g(); return n",
+    "cell": "def make(n):\n def f(x):\n  def g(): nonlocal n; n += 1\n  g(); return n\n return f\nf = make(0)",
+    "default": "def f(x, seen=([],)): seen[0].append(x); return len(seen[0])",
+    "attribute": "def f(x): f.n = getattr(f, 'n', 0) + 1; return f.n",
+    "partial": "import functools\nseen = []\nf = functools.partial(lambda a, x: seen.append(x) or len(seen), 1)",
+    "large array": "import numpy\na = numpy.zeros(300_000)\ndef f(x): a[-1] += 1; return a[-1]",
+}
+
+
+@pytest.mark.parametrize("state", COUNTERS)
+@pytest.mark.parametrize("way", ["map", "compute", "dict"])
+def test_each_task_has_its_own_captured_state(client, way, state):
+    script = {"__name__": "__main__"}
+    exec(COUNTERS[state], script)
+    assert list(WAYS[way](client, script["f"])) == [1] * 50
+
+
+def test_each_block_and_partition_has_its_own_captured_state(client):
+    da, dd, model = pytest.importorskip("dask.array"), pytest.importorskip("cdask.dataframe"), Model()
+
+    def count(part):
+        return part * 0 + len(model.fit(0))
+
+    blocks = da.from_array(np.arange(8), chunks=1).map_blocks(count, meta=np.empty(0, int))
+    assert cdask.compute(blocks)[0].tolist() == [1] * 8
+    assert dd.from_dict({"x": range(8)}, 8).x.map_partitions(count, meta=("x", "int64")).compute().tolist() == [1] * 8
+
+
+def test_a_thread_unpickles_a_plain_function_once():
+    script, calls = {"__name__": "__main__", "floor": []}, cdask._calls  # it reads no global of this name
+    exec(SCRIPT, script)
+    with calls.Batch() as batch:
+        first, second = (calls.unpacked(*calls.packed(calls.Call(script["scaled"], (i,)), batch, False)) for i in range(2))
+    assert first.function is second.function
 
 
 def test_threads_share_no_function(client):
