@@ -79,6 +79,11 @@ def members_of(thing: Any) -> Iterable[Any] | None:
         return captured_by(thing)
     if kind is functools.partial:
         return None if vars(thing) else (thing.func, *thing.args, *thing.keywords.values())
+    is_of_toolz = kind.__module__ in ("toolz.functoolz", "cytoolz.functoolz")  # Dask's arrays use these
+    if is_of_toolz and kind.__name__ == "Compose":
+        return thing.first, *thing.funcs
+    if is_of_toolz and kind.__name__ == "curry":
+        return thing.func, *thing.args, *(thing.keywords or {}).values()
     if kind is Program:
         return [step[1] for step in thing.steps]
     return thing if kind in (tuple, frozenset) else None
