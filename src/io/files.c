@@ -118,7 +118,8 @@ static dk_status add_file(const struct listing *listing, const char *path, const
     size_t nhere = 0;
     struct data_file file = {.path = csv_path_from_root(listing->arena, path, &nhere),
                              .nbytes = info->st_size,
-                             .mtime_ns = file_mtime_ns(info)};
+                             .mtime_ns = file_mtime_ns(info),
+                             .generation = file_generation(info)};
     if (!file.path)
         return error_nomem(listing->err);
     file.named = file.path + nhere;
@@ -434,7 +435,8 @@ dk_status data_file_stat(struct arena *arena, const char *path, struct data_file
         return remote_stat(arena, path, out, err);
     if (stat(path, &info) < 0)
         return error_errno(err, errno, path);
-    *out = (struct data_file){path, path, info.st_size, file_mtime_ns(&info), NULL};
+    *out = (struct data_file){
+        path, path, info.st_size, file_mtime_ns(&info), NULL, file_generation(&info)};
     return DK_OK;
 }
 

@@ -21,6 +21,7 @@ struct data_file {
     int64_t nbytes;
     int64_t mtime_ns;
     const struct remote_object *remote; /* NULL: it is on this machine */
+    uint64_t generation;                /* file_generation(), for tokens; 0: not known */
 };
 
 struct pruned_folder {

@@ -77,6 +77,12 @@ int64_t file_mtime_ns(const struct stat *info)
     return nanoseconds_of(info->st_mtim.tv_sec, info->st_mtim.tv_nsec);
 }
 
+uint64_t file_generation(const struct stat *info)
+{
+    uint64_t changed_ns = (uint64_t)nanoseconds_of(info->st_ctim.tv_sec, info->st_ctim.tv_nsec);
+    return changed_ns ^ ((uint64_t)info->st_ino * UINT64_C(0x9E3779B97F4A7C15));
+}
+
 int file_status(const char *path, struct file_status *out)
 {
     struct stat found;

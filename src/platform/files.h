@@ -25,6 +25,9 @@ struct file_status {
 /* Does not follow a link. Linux asks the server of a mount, and not its own cache. */
 int file_status(const char *path, struct file_status *out);
 int64_t file_mtime_ns(const struct stat *info);
+/* Changes when the file is written or replaced, even if its size and mtime are restored. It may
+ * also change when the contents do not. */
+uint64_t file_generation(const struct stat *info);
 /* False only if the system says that no process has the file open. */
 bool file_may_be_open(const char *path);
 

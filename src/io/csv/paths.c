@@ -120,6 +120,7 @@ static dk_status keep_files(struct csv_source *source, const struct vector *foun
             source->files[source->nfiles++] = (struct csv_file){.path = files[i].path,
                                                                 .nbytes = files[i].nbytes,
                                                                 .mtime_ns = files[i].mtime_ns,
+                                                                .generation = files[i].generation,
                                                                 .remote = files[i].remote};
     }
     return DK_OK;

@@ -22,6 +22,7 @@ struct csv_file {
     const char *bytes;
     int64_t nbytes;
     int64_t mtime_ns;
+    uint64_t generation;
     int32_t first_block;
     int32_t nblocks;
     const struct remote_object *remote; /* NULL: it is on this machine */
@@ -30,7 +31,8 @@ struct csv_file {
 
 static inline struct data_file csv_data_file(const struct csv_file *file)
 {
-    return (struct data_file){file->path, file->path, file->nbytes, file->mtime_ns, file->remote};
+    return (struct data_file){file->path,     file->path,   file->nbytes,
+                              file->mtime_ns, file->remote, file->generation};
 }
 
 /* Rows that start behind `begin` (block 0: at 0 or behind) and not behind `end` are the block's. */

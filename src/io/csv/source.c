@@ -93,7 +93,7 @@ static void make_token(struct csv_source *source)
     struct token token = csv_options_token(&source->options);
     for (int32_t i = 0; i < source->nfiles; i++) {
         const struct csv_file *file = &source->files[i];
-        int64_t numbers[2] = {file->nbytes, file->mtime_ns};
+        int64_t numbers[] = {file->nbytes, file->mtime_ns, (int64_t)file->generation};
         token = token_mix(token, token_of(file->path, strlen(file->path)));
         token = token_mix(token, token_of(numbers, sizeof numbers));
         token = remote_object_mix(token, file->remote);

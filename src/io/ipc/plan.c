@@ -401,8 +401,9 @@ static void make_token(struct ipc_plan *plan)
     struct token token = token_of_text("arrow");
     for (int32_t i = 0; i < plan->nfiles; i++) {
         const struct ipc_file *file = &plan->files[i];
-        const int64_t parts[4] = {file->file.nbytes, file->file.mtime_ns, file->first_label,
-                                  file->label_step};
+        const int64_t parts[] = {file->file.nbytes, file->file.mtime_ns,
+                                 (int64_t)file->file.generation, file->first_label,
+                                 file->label_step};
         token = token_mix(token, token_of_text(file->file.path));
         token = remote_object_mix(token, file->file.remote);
         token = token_mix(token, token_of(parts, sizeof(parts)));

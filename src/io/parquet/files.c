@@ -28,6 +28,7 @@ dk_status parquet_keep_files(struct parquet_source *source, const struct data_fi
         source->files[i].named = files[i].named;
         source->files[i].nbytes = files[i].nbytes;
         source->files[i].mtime_ns = files[i].mtime_ns;
+        source->files[i].generation = files[i].generation;
         source->files[i].remote = files[i].remote;
     }
     source->nfiles = (int32_t)count;

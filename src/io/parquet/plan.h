@@ -47,6 +47,7 @@ struct parquet_file {
     const char *named; /* the end of it that the user has given: folders above tell no keys */
     int64_t nbytes;
     int64_t mtime_ns;
+    uint64_t generation;
     const struct remote_object *remote; /* NULL: it is on this machine */
     int32_t first_partition;
     int32_t npartitions;
@@ -102,7 +103,8 @@ struct parquet_source {
 
 static inline struct data_file parquet_data_file(const struct parquet_file *file)
 {
-    return (struct data_file){file->path, file->named, file->nbytes, file->mtime_ns, file->remote};
+    return (struct data_file){file->path,     file->named,  file->nbytes,
+                              file->mtime_ns, file->remote, file->generation};
 }
 
 static inline bool parquet_has_logged_rows(const struct parquet_file *file)

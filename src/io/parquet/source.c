@@ -78,8 +78,8 @@ static void make_token(struct parquet_source *source)
     struct token token = source->snapshot ? source->snapshot->token : token_of_text("parquet");
     for (int32_t i = 0; i < source->nfiles; i++) {
         const struct parquet_file *file = &source->files[i];
-        const int64_t parts[5] = {file->nbytes, file->mtime_ns, file->npartitions,
-                                  file->first_label, file->label_step};
+        const int64_t parts[] = {file->nbytes,      file->mtime_ns,    (int64_t)file->generation,
+                                 file->npartitions, file->first_label, file->label_step};
         token = token_mix(token, token_of_text(file->path));
         token = remote_object_mix(token, file->remote);
         /* Another file may have the same size and time. A snapshot's files never change, and their

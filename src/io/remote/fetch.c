@@ -189,7 +189,7 @@ struct fetch *fetch_new(struct transfers *transfers, const struct data_file *fil
     fetch->nbytes_self = nbytes;
     memcpy(fetch->url, file->path, nurl);
     fetch->listed =
-        (struct data_file){fetch->url, fetch->url, file->nbytes, file->mtime_ns, &fetch->object};
+        (struct data_file){fetch->url, fetch->url, file->nbytes, file->mtime_ns, &fetch->object, 0};
     fetch->object = *file->remote;
     fetch->object.version = version ? memcpy(fetch->url + nurl, version, nversion) : NULL;
     list_init(&fetch->in_queue);
