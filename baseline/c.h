@@ -598,6 +598,7 @@ const char *dk_frame_index_name(dk_frame frame);
 dk_type dk_frame_index_type(dk_frame frame);
 dk_type dk_frame_index_dtype(dk_frame frame);
 bool dk_frame_has_row_numbers(dk_frame frame);
+bool dk_frame_has_effects(dk_frame frame);
 bool dk_frames_have_same_rows(dk_frame a, dk_frame b);
 bool dk_frames_share_partitions(dk_frame a, dk_frame b);
 dk_status dk_frame_format(dk_frame frame, char **out, dk_error *err);

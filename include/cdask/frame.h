@@ -409,6 +409,10 @@ DK_API dk_type dk_frame_index_dtype(dk_frame frame);
  * files without an index, also after filters. Equal index values in different partitions are then
  * unrelated. */
 DK_API bool dk_frame_has_row_numbers(dk_frame frame);
+/* Whether computing `frame` commits a write, so that a caller must not repeat the computation of
+ * its own accord. A commit is a call of a function that is registered as PACKAGE.commit or
+ * PACKAGE.commit-ANYTHING, as those of the lazy writers are. A persisted frame has no effects. */
+DK_API bool dk_frame_has_effects(dk_frame frame);
 /* Whether the columns of two frames can be combined without alignment. */
 DK_API bool dk_frames_have_same_rows(dk_frame a, dk_frame b);
 /* Whether two frames are filtered from the same several partitions, so that they can be aligned

@@ -745,6 +745,7 @@ functions(
     dk_frame_index_type=(dk_type, dk_frame),
     dk_frame_index_dtype=(dk_type, dk_frame),
     dk_frame_has_row_numbers=(c_bool, dk_frame),
+    dk_frame_has_effects=(c_bool, dk_frame),
     dk_frames_have_same_rows=(c_bool, dk_frame, dk_frame),
     dk_frames_share_partitions=(c_bool, dk_frame, dk_frame),
     dk_frame_format=(dk_status, dk_frame, text_out, error_p),

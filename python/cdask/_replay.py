@@ -19,6 +19,7 @@ import weakref
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from . import _abi
 from ._lifetime import Handle, Lazy
 from ._warnings import advise
 
@@ -137,7 +138,8 @@ def has_effects(thing: Any) -> bool:
     """Whether computing it may change anything, as a lazy write or the user's delayed call may."""
     if hasattr(type(thing), "_has_effects"):
         return bool(thing._has_effects())
-    return bool(getattr(handle_of(thing), "has_effects", False))
+    handle = handle_of(thing)
+    return type(handle) is Handle and _abi.dk_frame_has_effects(handle.frame)
 
 
 def snapshot(thing: Any) -> Any:

@@ -23,6 +23,7 @@ from ._operations._lists import Accessor
 from ._operations._loc import Loc
 from ._operations._logical_columns import WideDatetimes
 from ._operations._nested_columns import Lists, Structs
+from ._operations._partition_calls import with_results
 from ._operations._partitions import Partitions
 from ._operations._texts import Texts
 from ._windows._all_windows import AllWindows
@@ -102,6 +103,12 @@ def with_cases(args: tuple, kwargs: dict[str, Any]) -> Arguments:
     return (args[0], *map(cases, args[1:])), {key: cases(one) for key, one in kwargs.items()}
 
 
+def with_delayed_results(args: tuple, kwargs: dict[str, Any]) -> Arguments:
+    """Of map_partitions(), which computes delayed arguments at once."""
+    further = {key: one for key, one in kwargs.items() if key not in ("func", "meta")}
+    return (*args[:2], *with_results(args[2:])), {**kwargs, **with_results(further)}
+
+
 class Remembered:
     """A function of labels that is called once for each."""
 
@@ -129,6 +136,7 @@ def with_mappers(is_of_axes: bool, args: tuple, kwargs: dict[str, Any]) -> Argum
 # These methods call functions while they build. A replay must not call them again: the variables that they read may have changed.
 PREPARATIONS: dict[str, Callable] = {
     "__getitem__": with_key, "__setitem__": with_key, "case_when": with_cases, "mask": with_conditions, "where": with_conditions,
+    "map_partitions": with_delayed_results,
     "rename": functools.partial(with_mappers, False), "rename_axis": functools.partial(with_mappers, True)}
 
 

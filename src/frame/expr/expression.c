@@ -5,6 +5,7 @@
 
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
+#include "frame/expr/effects.h"
 #include "frame/ops/join/join.h"
 
 static int32_t larger(int32_t a, int32_t b)
@@ -198,6 +199,7 @@ const struct rowset *rowset_intern(struct expressions *expressions, const struct
     struct rowset rows = *wanted;
     rows.node.type = &rowset_type;
     rows.node.token = rowset_token(wanted);
+    rows.node.has_effects = call_has_effects(wanted->call);
     rows.depth = rowset_depth(wanted);
     rows.height = rowset_height(wanted);
     rows.nrows = guess_rows(wanted);
@@ -321,6 +323,7 @@ const struct col *col_intern(struct expressions *expressions, const struct col *
     struct col col = *wanted;
     col.node.type = &col_type;
     col.node.token = col_token(wanted);
+    col.node.has_effects = false;
     col.depth = col_depth(wanted);
     col.height = col_height(wanted);
     bool is_new = false;

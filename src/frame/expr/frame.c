@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "column/levels.h"
+#include "frame/expr/effects.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/nulls.h"
 #include "frame/expr/unset.h"
@@ -233,6 +234,7 @@ static dk_frame intern_whole(dk_context *dk, const struct dk_expression *wanted,
     struct dk_expression frame = *wanted;
     frame.node.type = &frame_type;
     frame.node.token = frame_token(wanted);
+    frame.node.has_effects = call_has_effects(wanted->call);
     bool is_new = false;
     const struct node *node = nodes_intern(&dk->expressions->nodes, &frame.node, &is_new);
     return node ? (dk_frame){dk, (const struct dk_expression *)node} : frame_nomem(dk);

@@ -195,6 +195,13 @@ void nodes_unref(struct nodes *nodes, const struct node *node)
 
 /* ---- interning ---- */
 
+/* For a part of the new node, which is the first loose one. */
+static void adopt_part(struct nodes *nodes, const struct node *part)
+{
+    count_in(nodes, part);
+    nodes->loose->has_effects |= part->has_effects;
+}
+
 static struct node *find_or_add(struct nodes *nodes, const struct node *wanted, bool *is_new)
 {
     *is_new = false;
@@ -208,8 +215,9 @@ static struct node *find_or_add(struct nodes *nodes, const struct node *wanted, 
         return NULL;
     nodes->slots[slot] = node;
     nodes->count++;
-    node->type->parts(nodes, node, count_in);
+    node->has_effects = wanted->has_effects;
     put_loose(nodes, node);
+    node->type->parts(nodes, node, adopt_part);
     *is_new = true;
     return node;
 }

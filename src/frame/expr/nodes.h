@@ -23,6 +23,7 @@ struct node {
     size_t nbytes; /* of the block */
     int64_t refs;
     bool is_loose;     /* in the list of those that nobody may need any more */
+    bool has_effects;  /* as `wanted` had when it was interned, or any of its parts */
     struct node *next; /* in that list */
 };
 

@@ -70,7 +70,7 @@ class Collection(_lifetime.Lazy):
 
     def _has_effects(self):
         """Whether computing it commits a write, however much was made of the write's result since."""
-        return "map_partitions: frame.commit" in _collections.explain(self)
+        return _abi.dk_frame_has_effects(self._frame)
 
     def _kept(self, frame):
         return self._like(frame)

@@ -146,6 +146,8 @@ def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: An
     if are_on_cluster([call[0] for call in calls]):
         made = from_futures(func, calls, meta, label)
     elif (made := from_delayed_calls(func, calls, meta, label)) is None:
+        if any(isinstance(item, Delayed) and _abi.dk_frame_has_effects(item._frame) for item, *_ in calls):
+            label = f"cdask.commit-{label}"  # the library cannot look into a Portable
         calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
         return from_calls(Made(func, calls, (), {}, label), meta, divisions)
     return made if divisions is None or None in divisions else divided(made, divisions)

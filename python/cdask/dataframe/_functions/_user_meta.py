@@ -150,6 +150,8 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
         return made
 
     def from_first(options: dict[str, Any] | None) -> Any:
+        if any(map(_replay.has_effects, (mapping.rows, *mapping.given))):  # a look at the first rows would write, too
+            return from_all(options or {})
         needs_all = keeps_all or shares_python_tasks(mapping.untyped(ResultStore()), count_at_once(options))
         rest = mapping
         if not needs_all and options is None and mapping.build is _abi.dk_map_rows and not mapping.given:
