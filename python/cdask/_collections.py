@@ -124,9 +124,7 @@ def frames_of(args, optimize_graph=False):
     lazies = own_lazies(lazies, optimize_graph)
     _context.settle_memory()  # the plan depends on both
     _context.settle_optimizer()
-    frames = (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies))
-    frames.lazies = lazies
-    return frames, len(lazies)
+    return _compute.frame_array(lazies), len(lazies)
 
 
 def plan_on_threads(lazy):

@@ -3,9 +3,11 @@ import contextlib
 import contextvars
 import ctypes
 import functools
+import itertools
 import operator
 import sys
 import threading
+import weakref
 from collections.abc import Sequence
 from concurrent.futures import CancelledError
 from typing import Any
@@ -17,6 +19,7 @@ from ._clients import default_client, default_dask_client, is_dask_client, open_
 from ._errors import check, taken, tell_part, text
 from ._kept_futures import kept_futures
 from ._lifetime import as_persisted
+from ._native_value import NativeValue
 from ._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
@@ -77,9 +80,10 @@ class Options:
         if (self.name or "distributed").lower() == "distributed":
             run.submit = ctypes.pointer(self.submit.filled)
         run.no_fuse = not optimize_graph
-        if self.is_threads:  # other local schedulers run tasks in the caller's thread, or in a copy of it
-            self.filled.variables = contextvars.copy_context()  # so they live as long as what the library is given
-            run.caller = id(self.filled.variables)
+        self.caller = _tasks.Caller(contextvars.copy_context() if self.is_threads else None, _exceptions.Failures())
+        if self.is_threads or self.is_sync:
+            self.filled.caller = self.caller  # so it lives as long as what the library is given
+            run.caller = id(self.caller)
 
     @contextlib.contextmanager
     def observed(self):
@@ -224,7 +228,7 @@ def persist(lazies, **options):
     once."""
     kept = (_abi.dk_frame * len(lazies))()
     with Told():
-        run_on(_abi.dk_persist, lazies, Options(**options), kept)
+        run_on(_abi.dk_persist, lazies, Options(**options), kept, discard=lambda: [*map(_abi.dk_forget, kept)])
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
 
 
@@ -237,18 +241,20 @@ def computed_values(lazies, options):
 def _results(lazies, options):
     """Computes values, whose references belong to the caller."""
     values = (_abi.dk_value * len(lazies))()
-    try:
-        run_on(_abi.dk_compute_values, lazies, Options(**options), values)
-    except BaseException:
-        _values.drop(values)  # a callback may have failed when all was done
-        raise
+    run_on(_abi.dk_compute_values, lazies, Options(**options), values, discard=lambda: _values.drop(values))
     return list(values)
 
 
-def run_on(function, lazies, options, *out):
-    """Makes a function of the library compute into `out`, which has a place for each lazy object."""
+def frame_array(lazies):
+    """It keeps the expressions alive, even if an assignment gives a lazy object another one."""
     frames = (_abi.dk_frame * len(lazies))(*(lazy._frame for lazy in lazies))
-    perform(options, function, frames, len(lazies), ctypes.byref(options.filled), *out)
+    frames.lazies, frames.handles = lazies, list(map(_replay.handle_of, lazies))
+    return frames
+
+
+def run_on(function, lazies, options, *out, discard=None):
+    """Makes a function of the library compute into `out`, which has a place for each lazy object."""
+    perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
 
 
 def explained(frames, count, scheduler=None):
@@ -269,36 +275,35 @@ def analyzed(frames, count, **options):
         return taken(out)
 
 
+def _table_by(function, *arguments, options):
+    options, out = Options(**options), _abi.table_p()
+    perform(options, function, *arguments, ctypes.byref(options.filled), ctypes.byref(out),
+            discard=lambda: _abi.dk_table_unref(out))
+    return out
+
+
 def table(frame, **options):
     """Computes a frame into a table."""
-    options = Options(**options)
-    out = _abi.table_p()
-    perform(options, _abi.dk_compute, frame, ctypes.byref(options.filled), ctypes.byref(out))
-    return out
+    return _table_by(_abi.dk_compute, frame, options=options)
 
 
 def head(frame, nrows, npartitions, **options):
     """Computes the first rows of the first partitions into a table."""
-    options = Options(**options)
-    out = _abi.table_p()
-    perform(options, _abi.dk_head_partitions, frame, operator.index(nrows), npartitions, ctypes.byref(options.filled),
-            ctypes.byref(out))
-    return out
+    return _table_by(_abi.dk_head_partitions, frame, operator.index(nrows), npartitions, options=options)
 
 
 def tail(frame, nrows, npartitions, **options):
     """Computes the last rows of the last partitions into a table."""
-    options = Options(**options)
-    out = _abi.table_p()
-    perform(options, _abi.dk_tail, frame, operator.index(nrows), npartitions, ctypes.byref(options.filled), ctypes.byref(out))
-    return out
+    return _table_by(_abi.dk_tail, frame, operator.index(nrows), npartitions, options=options)
 
 
 def to_file(frame, path, filled, write=_abi.dk_to_file, **options):
     """Computes a frame into one file, as a dk_file_options says, and returns how many rows it has."""
     options, nrows = Options(**options), ctypes.c_int64()
+    own = type(filled).from_buffer_copy(filled)  # after an interrupt the caller takes the encoder out of `filled`
+    own.owned = filled, NativeValue(_abi.dk_value_ref(own.encoder_argument))
     with Told():
-        perform(options, write, frame, path, ctypes.byref(filled), ctypes.byref(options.filled), ctypes.byref(nrows),
+        perform(options, write, frame, path, ctypes.byref(own), ctypes.byref(options.filled), ctypes.byref(nrows),
                 ctypes.pointer(options.error))
     return nrows.value
 
@@ -318,22 +323,62 @@ def build(options, function, *arguments):
         return options.error.status
 
     with Told():
-        perform(options, status_of, *arguments)
+        perform(options, status_of, *arguments, discard=lambda: _abi.dk_forget(made[0]))
     return made[0]
 
 
-def perform(options, function, *arguments):
-    """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it."""
+class _LibraryCall:
+    """Owns its arguments, because it may go on after an interrupt, when the caller has freed its own."""
+
+    def __init__(self, function, arguments):
+        self.function, self.arguments, self.statuses = function, arguments, []
+        self.frames = [NativeValue(_abi.dk_lazy(one)) for one in arguments if type(one) is _abi.dk_frame]
+
+    def run(self):
+        # A signal's handler would run between a plain call and the assignment of its status.
+        self.statuses.extend(itertools.starmap(self.function, [self.arguments]))
+        return self.statuses[0]
+
+    def abandon(self, discard):
+        """Calls discard() if the call has succeeded, or still does."""
+        def discard_result(statuses):
+            if statuses == [_abi.DK_OK] and _context.is_open():
+                discard()
+
+        if self.statuses:
+            discard_result(self.statuses)
+        else:
+            weakref.finalize(self, discard_result, self.statuses).atexit = False
+
+
+def perform(options, function, *arguments, discard=None):
+    """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it.
+
+    Except for frames, the arguments must own what they point to. discard() frees a result that an exception keeps from the
+    caller."""
+    call = _LibraryCall(function, arguments)
+    try:
+        _perform(options, call)
+    except BaseException:
+        options.caller.failures.close()
+        if discard:
+            call.abandon(discard)
+        raise
+    if not options.is_streamed:
+        options.caller.failures.close()
+
+
+def _perform(options, call):
     _context.settle_memory()
     _context.settle_optimizer()
     if options.dask_client is not None or options.foreign_get:
-        return _perform_on_dask(options, function, arguments)
+        return _perform_on_dask(options, call)
     if options.is_processes:
         _exceptions.open_crossing()
 
     def called():
         with _forked.forking(options.is_processes):
-            return function(*arguments)
+            return call.run()
 
     def runs_callables():
         """Those that are running in the pool cannot be stopped: they go on in the background, as in Dask."""
@@ -344,12 +389,14 @@ def perform(options, function, *arguments):
             status = called()
         elif runs_callables() or not options.is_sync and _signals.has_handlers():
             status = _signals.aside(called, options.cancel, lambda: not runs_callables())
+        elif options.is_sync:
+            status = _signals.watched_with_callbacks(called, options.cancel)
         else:
             status = _signals.watched(called, options.cancel)
     options.fail(status)
 
 
-def _perform_on_dask(options, function, arguments):
+def _perform_on_dask(options, call):
     """Dask's client or `get` function waits in Python, which handles signals itself."""
     from ._to_dask import ExternalGet, on_client
     if options.foreign_get:
@@ -357,6 +404,6 @@ def _perform_on_dask(options, function, arguments):
     else:
         get = on_client(options.filled, options.dask_client, options.submit.wished, options.is_streamed)
     with _replay.outside_calls(), Batch():
-        status = function(*arguments)
+        status = call.run()
     get.check()
     options.fail(status)

@@ -87,7 +87,7 @@ def run_step(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
                 one.result = None
         return _abi.DK_OK
     except BaseException as problem:  # every exception has to reach the caller
-        return _exceptions.put(problem, error)
+        return _exceptions.put(problem, error, failures=_tasks.failures_of(task))
 
 
 @functools.cache

@@ -18,7 +18,7 @@ from ._pickled_exceptions import Frames, alone, bare, portable, summary
 from ._redact import redacted, without_secrets
 
 # {number: exception}, oldest first. If several tasks fail at once, only the exception of one is taken. The others are
-# dropped at some time to make room.
+# dropped by their Failures, or if they have none, to make room.
 _raised = {}
 _MOST = 256
 # Those of file systems, which have no local variables any more. Hundreds of requests that fetch ahead can fail at once.
@@ -39,16 +39,38 @@ class RemoteTraceback(Exception):
         return f'\n"""\n{self.args[0]}"""'
 
 
-def put(problem, error, task=None):
+class Failures:
+    """The numbers of one computation's exceptions. Their tracebacks keep the data of its tasks alive."""
+
+    def __init__(self) -> None:
+        self.numbers: list[str] = []
+        self.is_closed = False
+
+    def add(self, number: str) -> None:
+        self.numbers.append(number)
+        if self.is_closed:  # the task has gone on after an interrupt
+            self.close()
+
+    def close(self) -> None:
+        """Drops those that were not taken, and those that are still to come."""
+        self.is_closed = True
+        for number in self.numbers:
+            with _lock:
+                _raised.pop(number, None)
+
+
+def put(problem, error, task=None, failures=None):
     """Stores an exception and reports it to the library: fills `error` and returns the status. The live page shows where
     `task` has raised it."""
     problem = without_secrets(problem)
     number = ""
     with contextlib.suppress(Exception):  # such as a full disk. A callback that raises returns an arbitrary status
-        number = _store(problem, False) + " "
+        number = _store(problem, False)
+        if failures:
+            failures.add(number)
         if task:
             _tell_trace(task, problem)
-    return _tell(number + summary(problem), error)
+    return _tell(f"{number} {summary(problem)}".lstrip(), error)
 
 
 def put_storage_error(problem: BaseException) -> str:

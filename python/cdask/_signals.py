@@ -8,12 +8,14 @@ import contextlib
 import contextvars
 import ctypes
 import signal
+import sys
 import threading
 from collections.abc import Callable, Iterator
+from typing import Any
 
 from . import _abi
 from ._errors import call
-from ._warnings import Told
+from ._warnings import PACKAGE, Told
 
 HANDLED_WITHIN = 0.02  # seconds
 CLEANS_UP_WITHIN = 1.0
@@ -44,12 +46,37 @@ def has_handlers() -> bool:
 
 def watched(called: Callable[[], int], cancel: ctypes.c_int) -> int:
     """Calls it in this thread. At Ctrl-C the library's handler, which sets `cancel`, is called first, then Python's."""
-    watch = _abi.dk_interrupt()
-    call(_abi.dk_interrupt_begin, ctypes.byref(cancel), ctypes.byref(watch))
+    watch, end = _abi.dk_interrupt(-1), _abi.dk_interrupt_end
     try:
+        call(_abi.dk_interrupt_begin, ctypes.byref(cancel), ctypes.byref(watch))
         return called()
     finally:
-        _abi.dk_interrupt_end(ctypes.byref(watch))
+        end(watch)  # a handler could raise after any other call here, and the library would keep the address of `cancel`
+
+
+def watched_with_callbacks(called: Callable[[], int], cancel: ctypes.c_int) -> int:
+    """The same if the library calls Python in this thread. Handlers then run as a callback begins, outside any ``try``, and
+    ctypes only reports what they raise."""
+    problems: list[BaseException] = []
+    report = sys.unraisablehook
+
+    def stop(unraisable: Any) -> None:
+        trace = unraisable.exc_traceback
+        if trace and is_main_thread() and trace.tb_frame.f_code.co_filename.startswith(PACKAGE):
+            cancel.value = 1
+            problems[:] = [unraisable.exc_value]
+        else:
+            report(unraisable)
+
+    try:
+        sys.unraisablehook = stop
+        status = watched(called, cancel)
+    finally:
+        if sys.unraisablehook is stop:
+            sys.unraisablehook = report
+    if problems:
+        raise problems.pop()
+    return status
 
 
 @contextlib.contextmanager
@@ -72,7 +99,8 @@ def interruptible() -> Iterator[None]:
 
 def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[], bool] = lambda: True) -> int:
     """Calls it in another thread, while this one handles signals. What a handler raises sets `cancel`, and is raised here: when
-    the call has ended if it `ends_soon` then, else at once, while it goes on in the background."""
+    the call has ended if it `ends_soon` then, else at once, while it goes on in the background. So `called` must own
+    all that the library reads or writes."""
     status: list[int] = []
     problems: list[BaseException] = []
     claim, running, has_ended = threading.Lock(), threading.Lock(), False
@@ -104,11 +132,13 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
     except BaseException:
         cancel.value = 1
         has_begun = not claim.acquire(blocking=False)
-        if has_begun and ends_soon():
-            wait()
-        elif has_begun and not has_ended:
-            _abandoned.append(running)
-            atexit.register(wait_for_clean_up, running)  # so that a write can remove what it has staged
+        try:
+            if has_begun and ends_soon():
+                wait()  # which another signal may end
+        finally:
+            if has_begun and not has_ended:
+                _abandoned.append(running)
+                atexit.register(wait_for_clean_up, running)  # so that a write can remove what it has staged
         raise
     if problems:
         raise problems.pop()

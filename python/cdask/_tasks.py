@@ -40,6 +40,18 @@ class Host(NamedTuple):
     scheduler_address: str
 
 
+class Caller(NamedTuple):
+    """What a local computation gives its tasks: dk_task_caller() is its address."""
+
+    variables: contextvars.Context | None  # None: tasks run in the caller's thread, or in a copy of it
+    failures: _exceptions.Failures
+
+
+def failures_of(task):
+    caller = _abi.dk_task_caller(task)
+    return _values.object_at(caller).failures if caller else None
+
+
 def running():
     """The worker that runs the calling task. None: the caller is not a task on a cluster."""
     task = getattr(_here, "task", None)
@@ -109,8 +121,8 @@ def _run(task, args, nargs, result, error):
     those that one task sets do not reach the next."""
     if _abi.dk_task_worker(task):
         return contextvars.Context().run(_run_here, task, args, nargs, result, error, True)
-    if caller := _abi.dk_task_caller(task):
-        return _values.object_at(caller).copy().run(_run_here, task, args, nargs, result, error, False)
+    if (caller := _abi.dk_task_caller(task)) and (variables := _values.object_at(caller).variables) is not None:
+        return variables.copy().run(_run_here, task, args, nargs, result, error, False)
     return _run_here(task, args, nargs, result, error, False)
 
 
@@ -140,7 +152,7 @@ def _run_here(task, args, nargs, result, error, is_on_worker):
             _abi.dk_task_reschedule(task)
         if is_on_worker:
             return _exceptions.send(task, problem, error)
-        return _exceptions.put(problem, error, task)
+        return _exceptions.put(problem, error, task, failures_of(task))
     finally:
         _here.task = outer
         if is_on_worker or _forked.is_forked():

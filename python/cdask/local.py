@@ -78,6 +78,10 @@ class _Graph:
         for key in dsk:
             self.add(key, dsk[key])
 
+    @property
+    def _as_parameter_(self):
+        return self.handle
+
     def c_key(self, key):
         """The library's form of a key. If another key has the same text, it gets a mark."""
         found = self.keys.get(key)
@@ -171,7 +175,7 @@ def _run(dsk, keys, options):
     values = (_abi.dk_value * len(wanted))()
     options.dsk, options.wanted = dsk, [one.id for one in ids]
     options.names = lambda: {graph.task(key).id: key for key in dsk}
-    _compute.perform(options, _compute.GETS[options.name], _context.current(), graph.handle, ids,
+    _compute.perform(options, _compute.GETS[options.name], _context.current(), graph, ids,
                      len(wanted), ctypes.byref(options.filled.run), values,
-                     ctypes.byref(options.error))
+                     ctypes.byref(options.error), discard=lambda: _values.drop(values))
     return _nested(keys, iter(_values.taken(list(values))))

@@ -202,7 +202,7 @@ class Submitting:
         with collector_paused():
             ids = graph.add_all(func, Keywords(with_slots) if common else kwargs, tasks, {one: futures[one] for one in remote})
         wanted = (_abi.dk_task_id * len(keys)).from_buffer(array.array("I", map(ids.get, keys)))
-        return self._begun(graph.handle, wanted, keys, options)
+        return self._begun(graph, wanted, keys, options)
 
     def _begin(self, graph, keys, options):
         """Submits a graph and returns the futures of `keys`, by key."""
@@ -210,7 +210,7 @@ class Submitting:
             return []
         ids = (_abi.dk_task_id * len(keys))(*map(graph.task, keys))
         with Batch():
-            return self._begun(graph.handle, ids, keys, options)
+            return self._begun(graph, ids, keys, options)
 
     def _begun(self, handle, ids, keys, options, lazies=None):
         out = (_abi.future_p * len(ids))()

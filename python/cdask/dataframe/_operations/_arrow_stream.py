@@ -31,6 +31,7 @@ class Stream:
     def __del__(self, is_open: Any = _context.is_open) -> None:
         if self.native.release and is_open():
             self.native.release(ctypes.byref(self.native))
+            self.options.caller.failures.close()
 
     def perform(self, function: Any, out: Any) -> None:
         def status() -> int:

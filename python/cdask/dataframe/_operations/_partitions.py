@@ -14,6 +14,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _arrow, _compute
+from ..._native_value import NativeValue
 from ..._warnings import Told, advise
 from .._calls._arguments import name_list
 from .._expression._collections import Collection
@@ -186,10 +187,8 @@ class Partitioned(Collection):
         filled = _abi.dk_repartition_options(divisions=table, force=force, compute=ctypes.pointer(chosen.filled),
                                              freq=None if freq is None else text_of(freq),
                                              partition_size=None if partition_size is None else str(partition_size).encode())
-        try:
-            return self._like(_compute.build(chosen, _abi.dk_repartition_by, self._frame, ctypes.byref(filled)))
-        finally:
-            _abi.dk_table_unref(table)
+        filled.owned = table and NativeValue(_abi.dk_value_table(table))
+        return self._like(_compute.build(chosen, _abi.dk_repartition_by, self._frame, ctypes.byref(filled)))
 
     def memory_usage_per_partition(self, index: bool = True, deep: bool = False) -> Any:
         """Returns the memory usage of each partition in bytes.

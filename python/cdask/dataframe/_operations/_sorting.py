@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _arrow, _carried, _compute, _labels, _logical
+from ..._native_value import NativeValue
 from .._calls._arguments import label_list, refuse
 from .._calls._level_words import categories_of_levels, remember
 from .._calls._native import made_of
@@ -361,14 +362,12 @@ class Labelling(Collection):
         filled = _abi.dk_set_index_options(keep_column=not drop, is_sorted=bool(sorted), no_sort=not sort, divisions=table,
                                            npartitions=0 if isinstance(npartitions, str) else operator.index(npartitions or 0),
                                            compute=ctypes.pointer(chosen.filled))
-        try:
-            if labels is others[0]:
-                made = _compute.build(chosen, _abi.dk_set_index, self._frame, labels._frame, ctypes.byref(filled))
-            else:
-                made = _compute.build(chosen, _abi.dk_set_index_column, self._frame, _labels.encoded(labels.name),
-                                      ctypes.byref(filled))
-        finally:
-            _abi.dk_table_unref(table)
+        filled.owned = table and NativeValue(_abi.dk_value_table(table))
+        if labels is others[0]:
+            made = _compute.build(chosen, _abi.dk_set_index, self._frame, labels._frame, ctypes.byref(filled))
+        else:
+            made = _compute.build(chosen, _abi.dk_set_index_column, self._frame, _labels.encoded(labels.name),
+                                  ctypes.byref(filled))
         return self._like(made)
 
     def _labels_of(self, other: Any) -> Any:
