@@ -43,6 +43,19 @@ def indexes(found: Any) -> Any:
     return made
 
 
+def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
+    """None: equal results may lie on both sides of a boundary, as after rounding, so that `loc` would miss rows."""
+    try:
+        bounds, inner = divisions.map(mapper), divisions.iloc[1:-1]
+        if divisions.dtype.kind in "iumM":
+            step = 1 if divisions.dtype.kind in "iu" else pd.Timedelta(1, divisions.dt.unit)
+            if (inner - step).map(mapper).eq(bounds.iloc[1:-1]).any():
+                return None
+    except Exception:  # the function may know only values that rows have
+        return None
+    return tuple(bounds.tolist()) if bounds.is_monotonic_increasing and bounds.iloc[:-1].is_unique else None
+
+
 def comparison(name: str) -> Callable[[Index, Any], Series]:
     def method(self: Index, other: Any, axis: Any = None, level: None = None, fill_value: Any = None) -> Series:
         return getattr(self.to_series(), name)(other, axis, level, fill_value)
@@ -89,7 +102,8 @@ class Index(Series):
     attributes, as in pandas: ``df.index.year``.
     """
 
-    __slots__ = ("_distance", "_owner")  # how far times are from each other, if that is known; whose labels they are
+    # How far times are from each other, if that is known; whose labels they are; the bounds of the values after map().
+    __slots__ = ("_distance", "_owner", "_mapped_divisions")
     _partition_type, _accessors = pd.Index, {"cat", "dt", "str"}
 
     @property
@@ -99,6 +113,11 @@ class Index(Series):
     @property
     def _meta_nonempty(self) -> pd.Index:
         return pd.Index(super()._meta_nonempty)
+
+    @property
+    def divisions(self) -> tuple:
+        """The partition boundaries, as a tuple of npartitions + 1 index values. Unknown divisions are all None."""
+        return getattr(self, "_mapped_divisions", None) or super().divisions
 
     @property
     def _received(self) -> Callable:
@@ -129,14 +148,15 @@ class Index(Series):
         is_array = isinstance(made, Series) and (made.dtype == "bool" or _carried.is_objects(made.dtype))
         return made if is_array else indexes(made)  # where pandas gives an array, as of isin(), it is a column
 
-    def to_series(self, index: None = None, name: str | None = None) -> Series:
+    def to_series(self, index: Any = None, name: str | None = None) -> Series:
         """The index as a Series, indexed by itself.
 
         Follows :meth:`pandas.Index.to_series`.
 
         Parameters
         ----------
-        index : None
+        index : list-like or Series, optional
+            Another index for the result.
         name : str, optional
             The name of the column. Default: that of the index.
 
@@ -146,6 +166,8 @@ class Index(Series):
         """
         column: Series = Series.__new__(Series)
         column._handle = self._handle
+        if index is not None:
+            column.index = index
         return column if name is None else column.rename(name)
 
     def to_frame(self, index: bool = True, name: Any = None) -> Any:  # type: ignore[override]
@@ -223,14 +245,17 @@ class Index(Series):
             Whether missing index values are skipped.
         meta : Series, Index or dtype, optional
             An example of the result.
-        is_monotonic
-            Ignored. set_index(sorted=True) finds the divisions of the result without a shuffle.
+        is_monotonic : bool
+            Whether `mapper` keeps the order. It is then applied to the divisions, too, which ``df.index = result`` takes over.
 
         Returns
         -------
         Index
         """
-        return indexes(self.to_series().map(mapper, na_action=na_action, meta=meta))  # type: ignore[attr-defined]
+        made = indexes(self.to_series().map(mapper, na_action=na_action, meta=meta))  # type: ignore[attr-defined]
+        if is_monotonic and self.known_divisions and not isinstance(mapper, Collection):
+            made._mapped_divisions = mapped_divisions(pd.Series(self.divisions), mapper)
+        return made
 
     def round(self, *args: Any, **kwargs: Any) -> Any:
         """Rounds timestamps to a frequency, like `floor` and `ceil`, or rounds numbers to a number of decimal places.

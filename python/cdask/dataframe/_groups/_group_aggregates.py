@@ -2,14 +2,17 @@
 from __future__ import annotations
 
 import functools
+import inspect
 from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
 import numpy as np
 import pandas as pd
+from pandas.api.typing import SeriesGroupBy
 
 from ... import _abi
+from ..._warnings import advise
 from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
 from .._operations._group_keys import grouped
@@ -72,8 +75,31 @@ def listed(column: Any, functions: Any) -> list[tuple[Any, Any, Any]]:
             for name, one in zip(names_of(functions, True), functions)]
 
 
-def of_windows(windows: Any, func: Any) -> tuple[list[Any], list[Any]]:
+def accepts(kind: type, functions: Any, /, *args: Any, **options: Any) -> bool:
+    """Whether all aggregates take these arguments. Names stand for methods of pandas' class `kind`."""
+    try:
+        for one in functions:
+            inspect.signature(getattr(kind, one) if isinstance(one, str) else one).bind_partial(None, *args, **options)
+    except (AttributeError, TypeError, ValueError):
+        return False
+    return True
+
+
+def further_arguments(kind: type, func: Any, args: tuple, options: dict[str, Any]) -> tuple[tuple, dict[str, Any]]:
+    """The arguments of agg() that each aggregate of `func` gets. pandas ignores those of a dict, and Dask's groupby those that an
+    aggregate refuses, so both are only warned of."""
+    functions = [plain(one[1] if isinstance(one, tuple) else one) for one in func]
+    is_list = not isinstance(func, dict)
+    positional = args if is_list and args and accepts(kind, functions, *args) else ()
+    keywords = {name: one for name, one in options.items() if is_list and accepts(kind, functions, **{name: one})}
+    if ignored := [*map(repr, args[len(positional):]), *(f"{name}=" for name in options if name not in keywords)]:
+        advise(f"agg() ignores {', '.join(ignored)}: further arguments go only to a list of aggregates that all take them")
+    return positional, keywords
+
+
+def of_windows(windows: Any, func: Any, args: tuple, options: dict[str, Any], kind: type) -> tuple[list[Any], list[Any]]:
     """The columns that a list or dict of aggregates of windows gives, and their labels.   Errors: ValueError."""
+    args, options = further_arguments(kind, func, args, options)
     if isinstance(func, dict):
         chosen = list(func.items())
     else:
@@ -84,7 +110,7 @@ def of_windows(windows: Any, func: Any) -> tuple[list[Any], list[Any]]:
     for column, functions in chosen:
         many = functions if isinstance(functions, (list, tuple)) else [functions]
         own = windows[column] if column is not None and hasattr(windows._rows, "columns") else windows
-        columns += [own.agg(one) for one in many]
+        columns += [own.agg(one, *args, **options) for one in many]
         labels += [name if column is None else (column, name) if has_lists else column for name in names_of(many)]
     if not columns:
         raise ValueError("No objects to concatenate: agg() got no aggregate")
@@ -156,22 +182,43 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         made = reduced_natively(groups, "agg", func, args, *without_dasks(named)) if made is None else made
         return reduced(groups, "agg", (func, *args), named) if made is None else made
     parts = parts_of(groups, func, named)
+    if func is not None and (args or named):
+        return with_arguments(groups, func, parts, args, named)
     if parts and all(is_plain(one) for _, _, one in parts):
         if (made := natively(groups, lambda: of_kernels(groups._with_positions(), parts))) is not None:
             return made
     if any(callable(one) for _, _, one in parts):
-        together = None if func is not None and (args or named) else composed_of_builtins(groups, [part[1:] for part in parts])
+        together = composed_of_builtins(groups, [part[1:] for part in parts])
     else:
         together = composed(groups, [(column, one, {}) for _, column, one in parts])
     if together:
         return together.labelled([label for label, _, _ in parts])
     is_mixed = all(is_plain(one) or callable(one) for _, _, one in parts) and not all(is_plain(one) for _, _, one in parts)
-    if is_mixed and not (func is not None and (args or named)) and (made := of_parts(groups, parts)) is not None:
+    if is_mixed and (made := of_parts(groups, parts)) is not None:
         return made
+    return by_pandas(groups, parts, () if func is None else (func,), named)
+
+
+def by_pandas(groups: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named: dict[str, Any]) -> Any:
     read = list(dict.fromkeys(column for _, column, _ in parts))
     if parts and not groups._is_series and read != groups._own()._names():
         groups = groups[read]  # pandas gets only the columns that are named, also of the keys
-    return reduced(groups, "agg", () if func is None else (func,), named)
+    return reduced(groups, "agg", args, named)
+
+
+def with_arguments(groups: Any, func: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named: dict[str, Any]) -> Any:
+    """agg() of a list or dict, with further arguments."""
+    if any(callable(one) for _, _, one in parts):
+        return by_pandas(groups, parts, (func, *further_arguments(SeriesGroupBy, func, args, {})[0]), named)
+    if groups._takes_split_every and args and (args[0] is None or args[0] is False or type(args[0]) is int and args[0] > 1):
+        args = ()
+    options = {name: one for name, one in named.items() if name not in ("meta", "numeric_only")}  # each part has one column
+    args, options = further_arguments(SeriesGroupBy, func, args, options)
+    if not args and not options and ("meta" not in named or all(is_plain(one) for _, _, one in parts)):
+        return aggregated(groups, func, (), {})
+    if together := None if args else composed(groups, [(column, one, options) for _, column, one in parts]):
+        return together.labelled([label for label, _, _ in parts])
+    return by_pandas(groups, parts, (func, *args), {**options, "meta": named.get("meta")})
 
 
 def of_kernels(groups: Any, parts: list[tuple[Any, Any, Any]]) -> Any:

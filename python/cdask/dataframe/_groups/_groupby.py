@@ -44,6 +44,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
     """A grouped dataframe or series. Select columns with ``[]`` or as attributes. Aggregations return one value per group."""
 
     __slots__ = ("_is_series", "_keys", "_options", "_rows")
+    _takes_split_every = True  # as in Dask, the second argument of agg() may be that
 
     def __init__(self, frame: Any, rows: Any, keys: list[Series] | None, **options: Any) -> None:
         super().__init__(frame)
@@ -101,7 +102,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
             Names such as "sum", or functions that reduce one column of a group to a single value. With a list, the result's
             columns are a two-level MultiIndex.
         *args
-            Further arguments of `func`, if it is one function.
+            Further arguments of `func`, or of each function of a list.
         **named : (column, aggregation) tuple, or just the aggregation for a series
             Named aggregation, in which each keyword names a result column: ``agg(total=("x", "sum"))``. `split_out` sets the
             number of output partitions, by default 1. `split_every` and `shuffle_method` are ignored.

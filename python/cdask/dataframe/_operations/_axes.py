@@ -11,9 +11,10 @@ from ... import _carried, _labels
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._calls._from_memory import from_pandas
-from .._calls._same_rows import side_by_side
+from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._functions._dispatch import on_partitions
+from .._functions._mapped import divided
 from .._functions._numbered import is_for_rows, placed
 from ._by_column import literal
 from ._joins import merge_asof
@@ -214,7 +215,9 @@ class FrameAxes(Collection):
             made.columns = labels
             return made
         name = getattr(labels, "name", None)
-        return rows.set_index((placed(rows, labels) if is_for_rows(labels) else labels).rename(name), sort=False)
+        made = rows.set_index((placed(rows, labels) if is_for_rows(labels) else labels).rename(name), sort=False)
+        divisions = getattr(labels, "_mapped_divisions", None)
+        return divided(made, divisions, are_computed=True) if divisions and is_beside(rows, labels) else made
 
     def reindex(self, labels: Any = None, *, index: Any = None, columns: Sequence[Any] | None = None, axis: Any = None,
                 method: str | None = None, fill_value: Any = np.nan, tolerance: Any = None) -> Any:

@@ -52,8 +52,12 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     join : {"outer", "inner"}
         "outer" keeps the union of the columns, or of the rows with ``axis=1``, and fills the gaps with missing values. "inner"
         keeps the intersection.
-    ignore_unknown_divisions, ignore_order, interleave_partitions
-        Ignored: the rows are always in pandas' order, and divisions are not needed.
+    ignore_unknown_divisions
+        Ignored: divisions are not needed.
+    ignore_order : bool
+        Whether categorical columns become unordered, with the union of their categories.
+    interleave_partitions
+        Ignored: the rows are always in pandas' order.
     ignore_index : bool
         Whether to renumber the rows from 0, or with ``axis=1`` the columns.
     sort : bool
@@ -81,6 +85,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
             refuse_lazy(one, "concat()")
             raise TypeError(f"concat(): a {type(one).__name__} is in the list: only DataFrames and Series can be concatenated")
     side_by_side = axis in (1, "columns")
+    if ignore_order and not side_by_side and len(given) > 1:
+        given = with_united_categories([operand(one) for one in given])
     if side_by_side and (ignore_index or sort):
         made = concat(given, axis, join)
         made = made._renamed(list(range(len(made._names())))) if ignore_index else made
@@ -225,6 +231,20 @@ def with_own_names(frames: list[Any]) -> list[Any]:
         own, wanted = wanted[:len(one._names())], wanted[len(one._names()):]
         made.append(labelled(columns_of(one), own) if own and own != [None] else one)
     return made
+
+
+def with_united_categories(rows: list[Any]) -> list[Any]:
+    """Columns that are categorical in all of `rows` get one unordered dtype."""
+    def categorical(one: Any) -> dict[Any, Any]:
+        names = [name for name, dtype in zip(one._names(), one._types()) if isinstance(dtype, pd.CategoricalDtype)]
+        return {name: one[name] for name in names} if one.ndim == 2 else {None: one} if names else {}
+
+    columns = list(map(categorical, rows))
+    for name in set(columns[0]).intersection(*columns):
+        first, *others = (one[name].cat.categories for one in columns)
+        dtype = pd.CategoricalDtype(first.append(others).unique(), ordered=False)
+        rows = [one.astype({name: dtype} if one.ndim == 2 else dtype) for one in rows]
+    return rows
 
 
 def of_one_kind(rows: list[Any], name: Any) -> list[Any]:

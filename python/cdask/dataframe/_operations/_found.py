@@ -7,6 +7,7 @@ from typing import Any
 import pandas as pd
 
 from .._expression._collections import Collection
+from .._expression._index_levels import level_position, levels_of
 from .._functions._mapped import divided
 from .._functions._numbered import numbers_of
 from ._axes import at_labels
@@ -84,10 +85,16 @@ class Timed(Collection):
 
     __slots__ = ()
 
-    def _with_times(self, method: str, args: tuple) -> Any:
+    def _with_times(self, method: str, args: tuple, axis: Any = 0, level: Any = None) -> Any:
         rows: Any = self
+        if axis in (1, "columns") and rows.ndim == 2:
+            return rows.set_axis(getattr(rows.columns, method)(*args), axis=1)
         if not hasattr(rows, "columns"):
-            return rows.to_frame("0")._with_times(method, args)["0"].rename(rows.name)
+            return rows.to_frame("0")._with_times(method, args, 0, level)["0"].rename(rows.name)
+        if level is not None and len(levels := levels_of(rows)) > 1:
+            at = level_position(rows, level)
+            levels[at] = getattr(levels[at].dt, method)(*args)
+            return rows.set_index(levels)
         labels = rows.index.to_series()
         made = rows.set_index(getattr(labels.dt, method)(*args).rename(labels.name), sort=False)
         if method == "to_period" or not rows.known_divisions:  # a period may be in two partitions then
@@ -105,7 +112,8 @@ class Timed(Collection):
         freq : str, optional
             The frequency of the timestamps.
         how : {"start", "end"}
-        axis, copy
+        axis : {0, 1, "index", "columns"}
+        copy
             Ignored.
 
         Returns
@@ -117,7 +125,7 @@ class Timed(Collection):
         AttributeError
             The index is not a PeriodIndex.
         """
-        return self._with_times("to_timestamp", (freq, how))
+        return self._with_times("to_timestamp", (freq, how), axis)
 
     def to_period(self, freq: Any = None, *, axis: Any = 0, copy: Any = None) -> Any:
         """Converts the timestamps of the index to periods, such as months.
@@ -128,16 +136,17 @@ class Timed(Collection):
         ----------
         freq : str
             The length of each period, such as "M", "D" or "h".
-        axis, copy
+        axis : {0, 1, "index", "columns"}
+        copy
             Ignored.
 
         Returns
         -------
         Same type as the caller
         """
-        return self._with_times("to_period", (freq,))
+        return self._with_times("to_period", (freq,), axis)
 
-    def tz_localize(self, tz: Any, axis: Any = 0, level: None = None, copy: Any = None, ambiguous: Any = "raise",
+    def tz_localize(self, tz: Any, axis: Any = 0, level: Any = None, copy: Any = None, ambiguous: Any = "raise",
                     nonexistent: Any = "raise") -> Any:
         """Localizes the timestamps of the index to a time zone; None removes the zone.
 
@@ -146,7 +155,10 @@ class Timed(Collection):
         Parameters
         ----------
         tz : str or None
-        axis, level, copy
+        axis : {0, 1, "index", "columns"}
+        level : int or str, optional
+            The level of a MultiIndex.
+        copy
             Ignored.
         ambiguous, nonexistent : str
             How to handle times that a daylight saving change repeats or skips, as in pandas.
@@ -155,9 +167,9 @@ class Timed(Collection):
         -------
         Same type as the caller
         """
-        return self._with_times("tz_localize", (tz, ambiguous, nonexistent))
+        return self._with_times("tz_localize", (tz, ambiguous, nonexistent), axis, level)
 
-    def tz_convert(self, tz: Any, axis: Any = 0, level: None = None, copy: Any = None) -> Any:
+    def tz_convert(self, tz: Any, axis: Any = 0, level: Any = None, copy: Any = None) -> Any:
         """Converts the timestamps of the index to another time zone.
 
         Follows :meth:`pandas.DataFrame.tz_convert`.
@@ -165,14 +177,17 @@ class Timed(Collection):
         Parameters
         ----------
         tz : str or None
-        axis, level, copy
+        axis : {0, 1, "index", "columns"}
+        level : int or str, optional
+            The level of a MultiIndex.
+        copy
             Ignored.
 
         Returns
         -------
         Same type as the caller
         """
-        return self._with_times("tz_convert", (tz,))
+        return self._with_times("tz_convert", (tz,), axis, level)
 
     def asfreq(self, freq: Any, method: str | None = None, how: None = None, normalize: bool = False,
                fill_value: Any = None) -> Any:

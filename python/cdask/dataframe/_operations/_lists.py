@@ -298,7 +298,8 @@ class Cutting:
             The separator.
         na_rep : str, optional
             The replacement for missing strings.
-        join : "left"
+        join : {"left", "right", "outer", "inner"}
+            How to align series with other rows. Except for "left", this needs all rows in one partition.
 
         Returns
         -------
@@ -314,6 +315,8 @@ class Cutting:
             separator = operand(sep or "")
             frames = (_abi.dk_frame * (len(texts) + 1))(separator._frame, *(one._frame for one in texts))
             return type(series)(_abi.dk_call(b"str.join", frames, len(frames))).rename(series.name)
+        if join not in ("left", None) and not all(isinstance(one, type(series)) and is_beside(series, one) for one in texts):
+            return with_all_rows(Method("str", "cat"), series, others, sep=sep, na_rep=na_rep, join=join)
         return rowwise(Method("str", "cat"), series, others, sep=sep, na_rep=na_rep)
 
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name: str | None = None,
-         value_name: str = "value", col_level: None = None) -> DataFrame:
+         value_name: str = "value", col_level: Any = None) -> DataFrame:
     """Unpivots a dataframe from wide to long format, with one row per value.
 
     Follows :func:`dask.dataframe.melt`.
@@ -39,7 +39,8 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
         The name of the column that holds the original column names. Default: "variable".
     value_name : str
         The name of the column that holds the values.
-    col_level : None
+    col_level : int or str, optional
+        The level of MultiIndex columns to use.
 
     Returns
     -------
@@ -51,6 +52,8 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
     KeyError
         There is no such column.
     """
+    if col_level is not None:
+        frame = frame.set_axis(frame.columns.get_level_values(col_level), axis=1)
     known = set(frame._names())
     kept, names = ([_labels.meant(name, known) for name in _labels.listed(given)] for given in (id_vars, value_vars))
     names = [name for name in frame._names() if name not in kept] if value_vars is None else names
@@ -202,7 +205,7 @@ class Reshaping(Collection):
     __slots__ = ()
 
     def melt(self, id_vars: Any = None, value_vars: Any = None, var_name: str | None = None, value_name: str = "value",
-             col_level: None = None) -> Any:
+             col_level: Any = None) -> Any:
         """Unpivots from wide to long format. See :func:`melt`.
 
         Parameters

@@ -23,7 +23,7 @@ def shuffle(self: Any, on: Any = None, ignore_index: bool = False, npartitions: 
     on : str, list of str, Series or DataFrame
         The key.
     ignore_index : bool
-        Ignored: the index is always kept.
+        Whether to replace the index with row numbers.
     npartitions : int, optional
         The number of output partitions. Default: unchanged.
     shuffle_method : str, optional
@@ -48,6 +48,8 @@ def shuffle(self: Any, on: Any = None, ignore_index: bool = False, npartitions: 
         raise TypeError("Cannot shuffle on both columns and the index: leave out one of on and on_index")
     if on is None and not on_index:
         raise TypeError("Must shuffle on either columns or the index: on='column', on=['a', 'b'] or on_index=True")
+    if ignore_index:
+        return shuffle(self, on, npartitions=npartitions, on_index=on_index).reset_index(drop=True)
     if npartitions is not None and npartitions > self.npartitions:
         if not isinstance(on, Collection):
             return self.repartition(npartitions=npartitions).shuffle(on, on_index=on_index)

@@ -77,7 +77,8 @@ class AllWindows:
     def _aggregate(self, name: str, args: tuple, options: dict[str, Any]) -> Any:
         func = [*args, options.get("func")][0]
         if name == "agg" and isinstance(func, (dict, list, tuple)):
-            return side_by_side(*of_windows(self, func))
+            options.pop("func", None)
+            return side_by_side(*of_windows(self, func, args[1:], options, getattr(pd.api.typing, type(self).__name__)))
         rows = numbers_of(self._rows, options.pop("numeric_only", False))
         others = [] if self._times is None else [self._times]
         if name in ("cov", "corr"):

@@ -124,6 +124,7 @@ class Resampler(GroupBy):
     """
 
     __slots__ = ()
+    _takes_split_every = False
 
     # Methods that ask of each row in which bin it is.
     cumsum = of_rows("cumsum")

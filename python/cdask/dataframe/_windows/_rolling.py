@@ -249,7 +249,7 @@ class Rolling:
             Names such as "sum", or functions as for :meth:`apply`. With a list, a dataframe's result has two-level MultiIndex
             columns.
         *args, **kwargs
-            Further arguments of `func`, if it is a single function.
+            Further arguments of `func`, or of each function of a list.
 
         Returns
         -------
@@ -265,7 +265,7 @@ class Rolling:
             return self.apply(func, args=args, kwargs=kwargs)
         every = self._of(self._rows, self._place)
         every._step = 1  # rows are left out once the columns are together
-        return self._stepped(side_by_side(*of_windows(every, func)))
+        return self._stepped(side_by_side(*of_windows(every, func, args, kwargs, pd.api.typing.Rolling)))
 
     aggregate = agg
     pipe = Common.pipe
