@@ -55,6 +55,35 @@ def test_a_monotonic_map_keeps_divisions_that_hold(mapper, divisions):
     assert mapped.persist().repartition(npartitions=1).compute().tolist() == expected.index.tolist()
 
 
+@pytest.mark.filterwarnings("ignore::UserWarning")
+@pytest.mark.parametrize(("index", "mapped"), [
+    ([0, 0.5, 1, 1.5, 2, 2.5], lambda index: index.map(lambda n: n // 1, is_monotonic=True)),
+    (["a", "b", "ca", "cb", "d", "e"], lambda index: index.map(lambda word: word[0], is_monotonic=True)),
+    (range(0, 60, 10), lambda index: index.map({n: n // 20 for n in range(0, 60, 10)}, is_monotonic=True)),
+    (range(6), lambda index: (index + 10).map(lambda n: n * 2, is_monotonic=True)),
+    (range(6), lambda index: index.map(str, meta=(None, "category"), is_monotonic=True))])
+def test_a_monotonic_map_claims_no_divisions_that_may_be_false(index, mapped):
+    rows = lazy(DATA.set_axis(index))
+    rows.index = mapped(rows.index)
+    assert not rows.known_divisions and rows.x.compute().tolist() == DATA.x.tolist()
+
+
+@pytest.mark.parametrize(("split_every", "ncalls"), [(2, 5), (4, 2), (None, 0), (False, 0)])
+def test_a_reduction_combines_as_often_as_dask(split_every, ncalls):
+    def total(rows, **options):
+        return rows.reduction(scaled_sum, scaled_sum, lambda sums, more: sums.sum() + more, split_every=split_every,
+                              combine_kwargs={"more": 100}, **options).compute()
+
+    rows = dd.from_pandas(DATA, npartitions=6)
+    assert total(rows.x) == total(rows.x, meta=float) == 41 + 100 * ncalls
+    pd.testing.assert_series_equal(total(rows), DATA.sum() + 100 * ncalls)
+
+
+def test_group_keys_of_bins_are_warned_of():
+    with pytest.warns(UserWarning, match="ignores group_keys"):
+        assert_as_pandas(lambda df: df.resample("D", group_keys=True).sum())
+
+
 def test_shuffle_ignores_the_index():
     found = lazy().shuffle("k", ignore_index=True).compute()
     assert found.index.dtype == "int64" and sorted(found.x) == DATA.x.tolist()

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import functools
+import math
 from collections.abc import Callable
 from typing import Any
 
@@ -43,17 +44,23 @@ def indexes(found: Any) -> Any:
     return made
 
 
+def just_below(values: pd.Series) -> pd.Series:
+    """The greatest value below each.   Errors: TypeError, there is none, as for strings."""
+    if values.dtype.kind in "iu" or isinstance(values.dtype, pd.PeriodDtype):
+        return values - 1
+    if values.dtype.kind in "mM":
+        return values - pd.Timedelta(1, values.dt.unit)
+    return values.map(lambda one: math.nextafter(one, -math.inf))
+
+
 def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
     """None: equal results may lie on both sides of a boundary, as after rounding, so that `loc` would miss rows."""
     try:
-        bounds, inner = divisions.map(mapper), divisions.iloc[1:-1]
-        if divisions.dtype.kind in "iumM":
-            step = 1 if divisions.dtype.kind in "iu" else pd.Timedelta(1, divisions.dt.unit)
-            if (inner - step).map(mapper).eq(bounds.iloc[1:-1]).any():
-                return None
+        bounds = divisions.map(mapper)
+        are_apart = len(bounds) == 2 or all(just_below(divisions.iloc[1:-1]).map(mapper) < bounds.iloc[1:-1])
     except Exception:  # the function may know only values that rows have
         return None
-    return tuple(bounds.tolist()) if bounds.is_monotonic_increasing and bounds.iloc[:-1].is_unique else None
+    return tuple(bounds.tolist()) if are_apart and bounds.is_monotonic_increasing and bounds.iloc[:-1].is_unique else None
 
 
 def comparison(name: str) -> Callable[[Index, Any], Series]:
@@ -247,13 +254,17 @@ class Index(Series):
             An example of the result.
         is_monotonic : bool
             Whether `mapper` keeps the order. It is then applied to the divisions, too, which ``df.index = result`` takes over.
+            They stay unknown if equal results might lie in two partitions, as for any function of strings.
 
         Returns
         -------
         Index
         """
         made = indexes(self.to_series().map(mapper, na_action=na_action, meta=meta))  # type: ignore[attr-defined]
-        if is_monotonic and self.known_divisions and not isinstance(mapper, Collection):
+        if not is_monotonic or isinstance(mapper, Collection) or isinstance(made.dtype, pd.CategoricalDtype):
+            return made
+        # The divisions of a computed index, such as `df.index + 1`, are not those of its values.
+        if self.known_divisions and (getattr(self, "_owner", None) is not None or getattr(self, "_mapped_divisions", None)):
             made._mapped_divisions = mapped_divisions(pd.Series(self.divisions), mapper)
         return made
 

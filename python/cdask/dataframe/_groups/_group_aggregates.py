@@ -208,10 +208,11 @@ def by_pandas(groups: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named
 
 def with_arguments(groups: Any, func: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named: dict[str, Any]) -> Any:
     """agg() of a list or dict, with further arguments."""
+    may_split = groups._takes_split_every and (isinstance(func, dict) or not all(callable(one) for _, _, one in parts))
+    if may_split and args and (args[0] is None or args[0] is False or type(args[0]) is int and args[0] > 1):
+        args = ()
     if any(callable(one) for _, _, one in parts):
         return by_pandas(groups, parts, (func, *further_arguments(SeriesGroupBy, func, args, {})[0]), named)
-    if groups._takes_split_every and args and (args[0] is None or args[0] is False or type(args[0]) is int and args[0] > 1):
-        args = ()
     options = {name: one for name, one in named.items() if name not in ("meta", "numeric_only")}  # each part has one column
     args, options = further_arguments(SeriesGroupBy, func, args, options)
     if not args and not options and ("meta" not in named or all(is_plain(one) for _, _, one in parts)):

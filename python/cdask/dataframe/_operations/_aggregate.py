@@ -1,6 +1,7 @@
 """agg() of dataframes and columns, and reductions by functions of one's own."""
 from __future__ import annotations
 
+import functools
 from collections.abc import Callable
 from typing import Any
 
@@ -9,9 +10,10 @@ import pandas as pd
 
 from .._expression._collections import Collection
 from .._expression._kinds import ScalarBase, new_collection
+from .._functions import _fitting
 from .._functions._gather import gathered, with_all_rows
 from .._functions._meta import as_described, is_scalar_meta
-from .._functions._untyped_results import ResultStore, unpickled
+from .._functions._untyped_results import ResultStore, concatenated, loaded
 from .._functions._user_meta import is_narrow, mapped, mapping_of
 from ._reduced import one_row, reduced, rows_of
 
@@ -139,19 +141,20 @@ class Aggregating(Collection):
         aggregate : callable, optional
             Called with the concatenated results of `chunk`: scalars form a Series, and Series form the rows of a DataFrame.
             Default: `chunk`.
-        combine
-            Ignored: all results are combined in one step.
+        combine : callable, optional
+            Reduces `split_every` results to one, until no more than that are left for `aggregate`. One task makes all these
+            calls. Default: `aggregate` if there are `combine_kwargs`; otherwise all results are aggregated in one step.
         meta : DataFrame, Series, scalar, dtype, tuple, dict or list, optional
             Describes the result of `aggregate`, as in :meth:`map_partitions`. Default: the functions are called with dummy
             values.
-        token, split_every
+        token
             Ignored.
-        chunk_kwargs, aggregate_kwargs : dict, optional
-            Keyword arguments for `chunk` and for `aggregate`, respectively.
-        combine_kwargs
-            Ignored.
+        split_every : int or False, optional
+            How many results `combine` gets at a time. Default: 8. With False it is not called.
+        chunk_kwargs, aggregate_kwargs, combine_kwargs : dict, optional
+            Keyword arguments for `chunk`, `aggregate` and `combine`, respectively.
         **kwargs
-            Keyword arguments for both functions.
+            Keyword arguments for all three functions.
 
         Returns
         -------
@@ -161,8 +164,13 @@ class Aggregating(Collection):
         chunk_options = {**kwargs, **(chunk_kwargs or {})}
         options = {**kwargs, **(aggregate_kwargs or (chunk_kwargs or {} if aggregate is None else {}))}
         last = aggregate or chunk
-        if meta is not None:
-            return reduced_with_meta(pickled_chunks(rows, chunk, chunk_options), last, options, meta)
+        width = 8 if split_every is None else split_every
+        is_tree = (combine or combine_kwargs) and 1 < width < rows.npartitions
+        if is_tree and meta is None:
+            meta = last(rows.map_partitions(as_rows, chunk, chunk_options)._example(), **options)
+        if is_tree or meta is not None:
+            step = functools.partial(combine or last, **{**kwargs, **(combine_kwargs or {})}) if is_tree else None
+            return reduced_with_meta(pickled_chunks(rows, chunk, chunk_options), meta, last, options, step, width)
         parts = rows.map_partitions(as_rows, chunk, chunk_options).repartition(npartitions=1)
         made = parts.map_partitions(last, **options)
         return reduced(made, "first") if np.ndim(last(parts._example(), **options)) == 0 else made
@@ -173,14 +181,19 @@ def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     return mapping_of(rows, as_rows, chunk, options).untyped(ResultStore())["result"].repartition(npartitions=1)
 
 
-def reduced_with_meta(chunks: Any, aggregate: Callable, options: dict[str, Any], meta: Any) -> Any:
+def reduced_with_meta(chunks: Any, meta: Any, *how: Any) -> Any:
     described, is_scalar = as_described(meta), is_scalar_meta(meta)
-    made = mapped(mapping_of(chunks, aggregated, aggregate, options), described, not is_scalar or is_narrow(described))
+    made = mapped(mapping_of(chunks, aggregated, *how), described, not is_scalar or is_narrow(described))
     return reduced(made, "first") if is_scalar else made
 
 
-def aggregated(chunks: pd.Series, aggregate: Callable, options: dict[str, Any]) -> Any:
-    return aggregate(unpickled(chunks), **options)
+def aggregated(chunks: pd.Series, aggregate: Callable, options: dict[str, Any], combine: Callable | None = None,
+               width: int = 0) -> Any:
+    results = list(map(loaded, chunks))
+    while combine and len(results) > width:
+        batches = (concatenated(results[i:i + width]) for i in range(0, len(results), width))
+        results = [_fitting.as_rows(as_rows(batch, combine, {})) for batch in batches]
+    return aggregate(concatenated(results), **options)
 
 
 def as_rows(part: Any, function: Callable, options: dict[str, Any]) -> Any:

@@ -265,7 +265,8 @@ class Rolling:
             return self.apply(func, args=args, kwargs=kwargs)
         every = self._of(self._rows, self._place)
         every._step = 1  # rows are left out once the columns are together
-        return self._stepped(side_by_side(*of_windows(every, func, args, kwargs, pd.api.typing.Rolling)))
+        kind = pd.api.typing.Window if self._options["win_type"] else pd.api.typing.Rolling
+        return self._stepped(side_by_side(*of_windows(every, func, args, kwargs, kind)))
 
     aggregate = agg
     pipe = Common.pipe

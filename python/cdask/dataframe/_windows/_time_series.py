@@ -10,6 +10,7 @@ import pandas as pd
 from pandas.tseries import offsets
 
 from ... import _abi, _carried, _logical
+from ..._warnings import advise
 from .._calls._arguments import refuse
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside
@@ -365,7 +366,7 @@ class TimeSeries(Collection):
         offset : Timedelta or str, optional
             An offset that is added to `origin`.
         group_keys
-            Ignored: results that have several rows for a bin always have its label in their index.
+            Ignored, with a warning: `apply` returns one row for each bin.
 
         Returns
         -------
@@ -380,6 +381,9 @@ class TimeSeries(Collection):
         """
         if level is not None:
             level_called(self, level)  # which says what there is
+        if group_keys:
+            advise("resample() ignores group_keys=True: apply() returns one row for each bin. For a function that returns "
+                   "several, use groupby(pd.Grouper(freq=...)).apply()")
         return resampled(self, rule, closed, label, on, origin, offset)
 
     def rolling(self, window: Any, min_periods: int | None = None, center: bool = False, win_type: str | None = None,
