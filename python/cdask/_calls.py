@@ -166,6 +166,7 @@ class Batch:
         self.numbers = itertools.count()
         self.known: dict[Any, Pickled] = {}
         self.sent: dict[int, Parts | bytes | None] = {}  # by the id() of a known function's parts; None: one task has it
+        self.sent_parts: list[Parts] = []  # keeps those ids taken, also if an interrupted call packs after the block
 
     def __enter__(self) -> Batch:
         self.token = current_batch.set(self)
@@ -175,6 +176,7 @@ class Batch:
         current_batch.reset(self.token)
         self.known.clear()
         self.sent.clear()
+        self.sent_parts.clear()
 
     def pickled(self, thing: Any) -> Pickled:
         key = (id(thing.__self__), id(thing.__func__)) if type(thing) is types.MethodType else id(thing)
@@ -188,6 +190,7 @@ class Batch:
 
     def shortened(self, parts: Parts) -> Parts | bytes:
         """Each task has a copy of its function's pickle, which is most of its bytes. From the second on, that is compressed."""
+        self.sent_parts.append(parts)
         if id(parts) not in self.sent:
             self.sent[id(parts)] = None
             return parts
@@ -233,7 +236,7 @@ def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memory
         rest = parts_of((call.function, args, dict(kwargs), call.has_slots, call.received)), None, None
     if is_whole:
         return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
-    sent = batch.sent.get(id(function)) or batch.shortened(function)
+    sent = function and (batch.sent.get(id(function)) or batch.shortened(function))
     return MARK + pickle.dumps((name, sent, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
 
 

@@ -97,5 +97,5 @@ def is_stateless(function: Any) -> bool:
         seen.add(id(one))
         if len(seen) > ITEMS_MAX or (members := members_of(one)) is None:
             return False
-        waiting += members
+        waiting += (member for member in members if type(member) not in IMMUTABLE)
     return True

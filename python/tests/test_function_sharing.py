@@ -286,3 +286,8 @@ def test_a_map_sends_its_function_compressed(client):
         sizes = [len(cdask._calls.packed(cdask._calls.Call(script["f"], (i,)), batch, False)[0]) for i in range(3)]
     assert sizes[0] > 10_000 and max(sizes[1:]) < 1000
     assert client.gather(client.map(script["f"], range(9))) == list(range(10_000, 10_009))
+
+
+def test_a_large_constant_is_no_state():
+    words = frozenset(map(str, range(10_000)))
+    assert cdask._calls.is_stateless(lambda word: word in words)
