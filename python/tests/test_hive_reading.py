@@ -307,6 +307,21 @@ def test_dates_in_keys_have_one_format(tmp_path, form):
     assert numbers(tmp_path, ("k", "==", datetime.date(2020, 1, 2))) == [0]
 
 
+@pytest.mark.parametrize("form", ["%y-%m-%d", "%y%m%d", "%y-%b-%d", "%y.%m.%d %H:%M"])
+@pytest.mark.parametrize("days", [["2020-01-05", "2020-01-31", "2020-02-01"], ["2011-01-02", "2011-02-03"], ["2024-03-01"]])
+def test_a_short_year_in_front_is_not_taken_for_a_day(tmp_path, form, days):
+    write(tmp_path, [f"k={day:{form}}" for day in pd.to_datetime(days)], {"type": "string"})
+    for how in ("<", "=="):
+        with pytest.raises(TypeError, match=f"may mean .* or ({'|'.join(days)})"):
+            numbers(tmp_path, ("k", how, pd.Timestamp(days[0])))
+
+
+def test_a_doubtful_short_year_at_the_end_gives_a_warning(tmp_path):
+    write(tmp_path, ["k=15-01-20", "k=15-02-20"])
+    with pytest.warns(UserWarning, match="may mean 2020-01-15.* or 2015-01-20"):
+        assert numbers(tmp_path, ("k", "<", DAY)) == [0]
+
+
 def test_padded_keys_are_numbers_in_groups_maps_and_joins(tmp_path):
     for month in ("01", "02", "10"):
         (tmp_path / f"month={month}").mkdir()

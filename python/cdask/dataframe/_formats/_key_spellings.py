@@ -14,12 +14,17 @@ import dateutil.parser
 import numpy as np
 import pandas as pd
 
+from ..._warnings import advise
+
 EQUALITIES = ("=", "==", "!=", "in", "not in")
 BOOLS = {"true": True, "false": False, "1": True, "0": False}
 NUMBERS = (int, float, Decimal)
 MONTH = re.compile(r"(19|20)\d\d(0[1-9]|1[0-2])")
+MONTH_NAMES = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 # A date in any of the ORDERS, at the beginning or behind a time.
-NUMERIC_DATE = re.compile(r"(?:^|(?<=:\d\d ))\d\d?([-./_ ])\d\d?\1\d\d(\d\d)?(?!\d)|^\d{6}$")
+NUMERIC_DATE = re.compile(
+    rf"(?:^|(?<=:\d\d ))\d\d?(?:([-./_ ])\d\d?\1|[-./_ ]?(?:{'|'.join(MONTH_NAMES)})[a-z]*[-./_ ]?(?!\d\d:))"
+    r"\d\d(\d\d)?(?!\d)|^\d{6}$", re.IGNORECASE)
 ORDERS = ("mdy", "dmy", "ymd")  # as pandas prefers them
 NO_YEAR = 4  # a leap year, so that any day is in it
 
@@ -101,10 +106,11 @@ def parsed_key(string: str, like: Any) -> Any:
 def in_order(string: str, order: str, like: Any) -> Any:
     """As parsed_key(), with the numbers of a date such as 01-02-20 in this order, such as "dmy"."""
     found = NUMERIC_DATE.search(string)
-    if found is None or not is_spelled_as(string, like):
+    if found is None:
         return parsed_key(string, like)
-    numbers = found[0].split(found[1]) if found[1] else re.findall("..", found[0])
-    parts = dict(zip(order, numbers, strict=True))
+    parts = dict(zip(order, re.findall(".." if found[0].isdigit() else r"\d+|[a-z]+", found[0].lower()), strict=True))
+    if parts["m"][:3] in MONTH_NAMES:
+        parts["m"] = str(MONTH_NAMES.index(parts["m"][:3]) + 1)
     try:
         day = datetime.datetime.strptime("{y} {m} {d}".format(**parts), "%Y %m %d" if len(parts["y"]) == 4 else "%y %m %d")
     except ValueError:
@@ -114,23 +120,43 @@ def in_order(string: str, order: str, like: Any) -> Any:
     return parsed(f"{day:%Y-%m-%d} {string[:found.start()]}{string[found.end():]}".strip(), like)
 
 
-def parsed_keys(strings: list[str], like: Any) -> list[Any]:
-    """The values in all folder names of a key. Dates have one order of day, month and year: the first that fits most of them."""
-    if not isinstance(like, (pd.Timestamp, pd.Period)) or isinstance(like, pd.Period) and all(map(MONTH.fullmatch, strings)):
+def span_in_years(times: list[Any]) -> int:
+    years = [one.year for one in times if pd.notna(one)]
+    return int(max(years, default=0) - min(years, default=0))
+
+
+def check_year_last(name: Any, strings: list[str], chosen: list[Any], year_first: list[Any], like: Any) -> None:
+    """Nearly every date such as 20-01-31 can be read from either end, so the fit proves nothing. The wrong reading takes days
+    for years, and so scatters the dates over decades.   Errors: TypeError."""
+    for string, one, other in zip(strings, chosen, year_first):
+        if pd.notna(one) and pd.notna(other) and one != other:
+            doubt = f"filters: the key {name!r} has values such as {string!r}, which may mean {one} or {other}"
+            remedy = "compare the key with strings, or parse it with to_datetime(format=...) and filter the dataframe"
+            if span_in_years([*year_first, like]) < span_in_years([*chosen, like]):
+                raise TypeError(f"{doubt}: {remedy}")
+            if span_in_years(year_first) <= span_in_years(chosen):
+                advise(f"{doubt}. The former is assumed. To be sure, {remedy}")
+            return
+
+
+def parsed_keys(name: Any, strings: list[str], like: Any) -> list[Any]:
+    """The values in all folder names of a key. Dates have one order of day, month and year: the first that fits most of them.
+    Errors: TypeError."""
+    if not isinstance(like, (pd.Timestamp, pd.Period)) or all(map(MONTH.fullmatch, filter(NUMERIC_DATE.search, strings))):
         return [parsed_key(one, like) for one in strings]
-    readings = []
-    for order in ORDERS:
-        readings.append([in_order(one, order, like) for one in strings])
-        if all(one is not None for one in readings[-1]):
-            break
-    return min(readings, key=lambda values: sum(one is None for one in values))
+    readings = {order: [in_order(one, order, like) for one in strings] for order in ORDERS}
+    misfits = {order: sum(one is None for one in values) for order, values in readings.items()}
+    best = min(ORDERS, key=misfits.__getitem__)
+    if misfits["ymd"] == misfits[best]:
+        check_year_last(name, strings, readings[best], readings["ymd"], like)
+    return readings[best]
 
 
-def comparable(values: list[Any], literals: list[Any], is_float32: bool) -> tuple[list[Any], list[Any]]:
+def comparable(key: pd.Series, values: list[Any], literals: list[Any]) -> tuple[list[Any], list[Any]]:
     """The values of a key and literals of one kind as they are compared; None stands for what cannot be."""
-    value, literal = values[0], literals[0]
+    value, literal, is_float32 = values[0], literals[0], str(key.dtype).lower() == "float32"
     if isinstance(value, str) and not isinstance(literal, str):
-        return parsed_keys(values, literal), literals
+        return parsed_keys(key.name, values, literal), literals
     if isinstance(literal, str) and not isinstance(value, str):
         literals = [parsed(one, value) for one in literals]
     elif kind_of(value) != kind_of(literal):
@@ -143,7 +169,7 @@ def comparable(values: list[Any], literals: list[Any], is_float32: bool) -> tupl
 
 def in_one_type(key: pd.Series, values: list[Any], how: str, literals: list[Any]) -> tuple[list[Any], list[Any]]:
     """comparable() for the distinct `values` of a key. Ordered categories become their ranks.   Errors: TypeError."""
-    left, right = comparable(values, literals, str(key.dtype).lower() == "float32")
+    left, right = comparable(key, values, literals)
     is_equality = how in EQUALITIES
     unreadable = [value for value, one in zip(values, left) if one is None]
     if any(one is None for one in right) or len(unreadable) > (len(values) - 1 if is_equality else 0):
