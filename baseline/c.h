@@ -1118,9 +1118,12 @@ typedef struct dk_snapshot {
     int64_t blocksize;
     bool wide_times;
     bool ignores_case;
-    uint64_t reserved[8];
+    const char *version;
+    uint64_t reserved[7];
 } dk_snapshot;
 dk_frame dk_read_snapshot(dk_context *dk, const dk_snapshot *snapshot);
+dk_status dk_frame_versions(dk_frame frame, char **out, dk_error *err);
+bool dk_frame_index_is_positional(dk_frame frame);
 typedef struct dk_data_file_options {
     const char *compression;
     int64_t row_group_size;

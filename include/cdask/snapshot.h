@@ -44,7 +44,10 @@ typedef struct dk_snapshot {
      * shows to need it. */
     bool wide_times;
     bool ignores_case; /* of ASCII letters in the names of stored fields */
-    uint64_t reserved[8];
+    /* One line by which the caller recognizes the table and its version in dk_frame_versions().
+     * NULL: none. */
+    const char *version;
+    uint64_t reserved[7];
 } dk_snapshot;
 
 /* Reads a snapshot. The index is each row's position in its file. Filters skip files by their
@@ -55,6 +58,19 @@ typedef struct dk_snapshot {
  * and for footers those of dk_read_parquet(). Computing fails with DK_ENOFILE if a file is gone,
  * and with DK_EPARSE if it contradicts the snapshot. */
 DK_API dk_frame dk_read_snapshot(dk_context *dk, const dk_snapshot *snapshot);
+
+/* Lists the distinct `version` of each snapshot that a frame depends on, also through persisted
+ * rows. An overwrite of such a table would lose the commits since. Each line ends with a newline.
+ * A table in memory can declare such lines in the first row of a string column "cdask.versions".
+ *
+ * Ownership: free `*out` with dk_text_free().   Errors: the frame's, DK_EINVAL, DK_ENOMEM. */
+DK_API dk_status dk_frame_versions(dk_frame frame, char **out, dk_error *err) DK_NODISCARD;
+
+/* Whether the index only holds the positions that the rows once had, so that a table loses no data
+ * without it. A mapped function is taken to keep the index. False if that cannot be found out.
+ *
+ * Blocks: to read the beginning of an unnamed integer index in files. */
+DK_API bool dk_frame_index_is_positional(dk_frame frame);
 
 /* How dk_write_data_files() writes. All zero: the defaults. */
 typedef struct dk_data_file_options {

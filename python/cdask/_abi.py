@@ -809,7 +809,8 @@ functions(
 
 class dk_snapshot(Structure):
     _fields_ = [("name", c_char_p), ("location", c_char_p), ("schema", POINTER(ArrowSchema)), ("files", table_p),
-                ("blocksize", c_int64), ("wide_times", c_bool), ("ignores_case", c_bool), ("reserved", c_uint64 * 8)]
+                ("blocksize", c_int64), ("wide_times", c_bool), ("ignores_case", c_bool), ("version", c_char_p),
+                ("reserved", c_uint64 * 7)]
 
 
 class dk_data_file_options(Structure):
@@ -818,6 +819,8 @@ class dk_data_file_options(Structure):
 
 
 functions(release, dk_read_snapshot=(dk_frame, context_p, POINTER(dk_snapshot)))
+functions(keep, dk_frame_versions=(dk_status, dk_frame, text_out, error_p))
+functions(release, dk_frame_index_is_positional=(c_bool, dk_frame))
 functions(keep, dk_write_data_files=(dk_frame, dk_frame, c_char_p, POINTER(dk_data_file_options)))
 
 # datasets.h

@@ -3,17 +3,29 @@
 
 #include "frame/expr/expression.h"
 #include "frame/expr/nested.h"
+#include "frame/expr/versions.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
 #include "column/logical/types.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 
-/* What each entry of a description is, in its order. Only a frame in pieces has the last. */
-enum entry { IS_FRAME, INDEX_TYPE, INDEX_NAME, NUMBERED, REDUCED, NAMES, TYPES, PIECES, NENTRIES };
-static const char *const entries[NENTRIES] = {"is_frame", "index_type",  "index_name",
-                                              "numbered", "is_reduced",  "names",
-                                              "types",    "first_pieces"};
+/* What each entry of a description is, in its order. The last two are left out if they are null. */
+enum entry {
+    IS_FRAME,
+    INDEX_TYPE,
+    INDEX_NAME,
+    NUMBERED,
+    REDUCED,
+    NAMES,
+    TYPES,
+    PIECES,
+    VERSIONS,
+    NENTRIES
+};
+static const char *const entries[NENTRIES] = {"is_frame", "index_type",   "index_name",
+                                              "numbered", "is_reduced",   "names",
+                                              "types",    "first_pieces", "versions"};
 
 /* ---- describing ---- */
 
@@ -70,6 +82,17 @@ static dk_status list_pieces(dk_frame frame, dk_value *out)
     return status;
 }
 
+static dk_status list_versions(dk_frame frame, dk_value *out)
+{
+    struct text versions;
+    text_init(&versions, frame.dk->memory);
+    dk_status status = versions_list(frame, &versions);
+    if (status == DK_OK)
+        status = text_or_null(frame.dk, versions.data, out);
+    text_deinit(&versions);
+    return status;
+}
+
 static dk_status describe(dk_frame frame, dk_value *values)
 {
     const struct dk_expression *expression = frame.expression;
@@ -80,6 +103,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     values[REDUCED] = dk_value_bool(rows->is_reduced);
     DK_TRY(text_or_null(frame.dk, rows->index_name, &values[INDEX_NAME]));
     DK_TRY(list_pieces(frame, &values[PIECES]));
+    DK_TRY(list_versions(frame, &values[VERSIONS]));
     DK_TRY(list_columns(frame, true, &values[NAMES]));
     return list_columns(frame, false, &values[TYPES]);
 }
@@ -87,12 +111,15 @@ static dk_status describe(dk_frame frame, dk_value *values)
 static dk_status make_map(dk_context *dk, const dk_value *values, dk_value *out)
 {
     dk_value items[2 * NENTRIES] = {{DK_KIND_NULL, {0}}};
-    size_t count = values[PIECES].kind == DK_KIND_NULL ? PIECES : NENTRIES;
+    size_t count = 0;
     dk_status status = DK_OK;
-    for (size_t i = 0; i < count; i++)
-        items[2 * i + 1] = values[i];
-    for (size_t i = 0; i < count && status == DK_OK; i++)
-        status = text_or_null(dk, entries[i], &items[2 * i]);
+    for (size_t i = 0; i < NENTRIES; i++) {
+        if (i >= PIECES && values[i].kind == DK_KIND_NULL)
+            continue;
+        if (status == DK_OK)
+            status = text_or_null(dk, entries[i], &items[2 * count]);
+        items[2 * count++ + 1] = values[i];
+    }
     if (status == DK_OK)
         return dk_value_map(dk, items, 2 * count, out);
     for (size_t i = 0; i < 2 * count; i++)
@@ -126,6 +153,7 @@ struct description {
     const dk_value *types;
     const dk_value *first_pieces; /* NULL: each result is a partition */
     size_t npartitions;
+    const char *versions; /* NULL: none */
 };
 
 static bool read_flag(dk_value map, enum entry entry, bool *out)
@@ -179,6 +207,7 @@ static bool read_description(dk_value map, struct description *out)
         return false;
     out->rows.index_type = (dk_type)index_type.as.integer;
     out->rows.index_name = name_of(index_name);
+    out->versions = name_of(dk_value_find(map, entries[VERSIONS]));
     return true;
 }
 
@@ -241,6 +270,15 @@ static dk_frame adopt(dk_context *dk, struct description *description, dk_table 
                                                 divisions ? dk_table_ref(divisions) : NULL);
     if (!description->rows.source)
         return frame_nomem(dk);
+    struct text versions;
+    text_init(&versions, dk->memory);
+    if (description->versions)
+        text_puts(&versions, description->versions);
+    persisted_set_provenance(description->rows.source, false, versions);
+    if (versions.failed) {
+        source_unref(description->rows.source);
+        return frame_nomem(dk);
+    }
     const struct rowset *rows = rowset_intern(dk->expressions, &description->rows);
     return rows ? adopt_columns(dk, description, rows) : frame_nomem(dk);
 }

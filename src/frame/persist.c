@@ -14,6 +14,7 @@
 #include "frame/expr/nulls.h"
 #include "frame/expr/row_numbers.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/versions.h"
 #include "graph/external.h"
 #include "graph/value.h"
 
@@ -136,6 +137,15 @@ static dk_status list_results(const struct persisting *persisting, const struct 
     return value_list(persisting->dk->memory, items, wish->count, out);
 }
 
+static dk_status keep_provenance(dk_frame frame, struct source *source)
+{
+    struct text versions;
+    text_init(&versions, frame.dk->memory);
+    dk_status status = versions_list(frame, &versions);
+    persisted_set_provenance(source, index_is_known_positional(frame), versions);
+    return status;
+}
+
 static dk_frame keep_rows(const struct persisting *persisting, const struct wish *wish)
 {
     dk_context *dk = persisting->dk;
@@ -158,8 +168,10 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
         return frame_nomem(dk);
     }
     wanted.source = persisted_source(dk->memory, results, next_call(dk->expressions), divisions);
-    if (!wanted.source)
+    if (!wanted.source || keep_provenance(wish->frame, wanted.source) != DK_OK) {
+        source_unref(wanted.source);
         return frame_nomem(dk);
+    }
     persisted_expect_variation(wanted.source, wish->variation);
     if (!may_exceed_divisions(from))
         persisted_trust_divisions(wanted.source);

@@ -10,10 +10,12 @@ struct persisted_rows {
     dk_value results;
     uint64_t number;
     dk_table *divisions;
+    struct text versions;
     int64_t expected_nrows;
     enum variation variation;
     bool is_guess;
     bool index_counts_rows;
+    bool index_is_positional;
     bool may_exceed_divisions;
 };
 
@@ -27,6 +29,7 @@ static void free_results(struct source *self)
     struct persisted_rows *source = (struct persisted_rows *)self;
     dk_value_unref(source->results);
     dk_table_unref(source->divisions);
+    text_deinit(&source->versions);
     memory_free(source->memory, source, sizeof(*source));
 }
 
@@ -119,6 +122,8 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->variation = VARIES_TOGETHER;
     source->is_guess = false;
     source->index_counts_rows = false;
+    source->index_is_positional = false;
+    text_init(&source->versions, memory);
     source->may_exceed_divisions = true;
     return &source->source;
 }
@@ -147,6 +152,22 @@ void persisted_expect_row_numbers(struct source *source, bool counts_rows)
 bool persisted_index_counts_rows(const struct source *source)
 {
     return source->type == &persisted_results && results_of(source)->index_counts_rows;
+}
+
+void persisted_set_provenance(struct source *source, bool index_is_positional, struct text versions)
+{
+    ((struct persisted_rows *)source)->index_is_positional = index_is_positional;
+    ((struct persisted_rows *)source)->versions = versions;
+}
+
+bool persisted_index_is_positional(const struct source *source)
+{
+    return source_is_persisted(source) && results_of(source)->index_is_positional;
+}
+
+const char *persisted_versions(const struct source *source)
+{
+    return source_is_persisted(source) ? results_of(source)->versions.data : NULL;
 }
 
 void persisted_trust_divisions(struct source *source)

@@ -19,6 +19,13 @@ bool persisted_rows_are_guessed(const struct source *source);
 void persisted_expect_row_numbers(struct source *source, bool counts_rows);
 /* Takes any source. */
 bool persisted_index_counts_rows(const struct source *source);
+/* Records index_is_known_positional() and versions_list() of the frame that was persisted, before
+ * the source is shared. Takes `versions`. */
+void persisted_set_provenance(struct source *source, bool index_is_positional,
+                              struct text versions);
+/* These take any source. NULL: there are no versions. */
+bool persisted_index_is_positional(const struct source *source);
+const char *persisted_versions(const struct source *source);
 /* Records that no row is outside the divisions, before the source is shared. */
 void persisted_trust_divisions(struct source *source);
 /* Takes any source. */

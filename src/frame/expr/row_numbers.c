@@ -3,11 +3,15 @@
 
 #include <string.h>
 
+#include <cdask/snapshot.h>
+
+#include "frame/expr/unset.h"
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/dag.h"
 #include "frame/optimize/required.h"
 #include "frame/persisted.h"
+#include "io/table.h"
 
 /* How much of the index of files is read to find out. */
 #define PROBED_PARTITIONS_MAX 16
@@ -160,4 +164,62 @@ static bool rowset_counts_rows(struct memory *memory, const struct rowset *rows)
 bool index_only_counts_rows(dk_frame frame)
 {
     return rowset_counts_rows(frame.dk->memory, frame.expression->rows);
+}
+
+/* ---- indexes that counted the rows before these were filtered or moved ---- */
+
+/* Concatenations share their inputs, and are walked here as trees. */
+#define VISITS_MAX (1 << 20)
+
+struct position_search {
+    struct memory *memory;
+    bool reads_rows;
+    int32_t nvisits;
+};
+
+static bool source_is_positional(const struct position_search *search, const struct source *source)
+{
+    struct source_statistics statistics;
+    const dk_table *table = table_of_source(source);
+    bool is_snapshot =
+        source->type->file_statistics && source->type->file_statistics(source, -1, &statistics);
+    if (is_snapshot || (table && !table->index) || persisted_index_is_positional(source))
+        return true;
+    return search->reads_rows && (source_is_read(source) ? files_count_rows(search->memory, source)
+                                                         : partitions_count_rows(source));
+}
+
+static bool rowset_is_positional(struct position_search *search, const struct rowset *rows)
+{
+    if (rows->index_name || rows->index_type != DK_INT64 || ++search->nvisits > VISITS_MAX)
+        return false;
+    if (rows->numbered || (rows->regroup && operator_numbers_rows(rows)))
+        return true;
+    if (rows->kind == ROWS_SOURCE)
+        return source_is_positional(search, rows->source);
+    if (rows->kind == ROWS_GROUP || (rows->kind == ROWS_MAP && example_has_other_index(rows)))
+        return false;
+    if (!rows->regroup)
+        return rowset_is_positional(search, rows->left);
+    if (strcmp(rows->regroup->operator->name, "set_index") == 0)
+        return false;
+    int32_t ninputs = operator_kind_of(rows) == OPERATOR_CONCAT ? rows->regroup->ninputs : 1;
+    for (int32_t i = 0; i < ninputs; i++)
+        if (!rowset_is_positional(search, rows->regroup->inputs[i]->rows))
+            return false;
+    return true;
+}
+
+bool index_is_known_positional(dk_frame frame)
+{
+    struct position_search search = {.memory = frame.dk->memory};
+    return rowset_is_positional(&search, frame.expression->rows);
+}
+
+bool dk_frame_index_is_positional(dk_frame frame)
+{
+    if (frame_check(frame, NULL) != DK_OK || !frame.expression->rows)
+        return false;
+    struct position_search search = {.memory = frame.dk->memory, .reads_rows = true};
+    return rowset_is_positional(&search, frame.expression->rows);
 }

@@ -9,6 +9,9 @@
  * may differ: check each table before its index is dropped. */
 bool index_only_counts_rows(dk_frame frame);
 
+/* dk_frame_index_is_positional(), as far as it is known without looking at any row. */
+bool index_is_known_positional(dk_frame frame);
+
 /* `*next` is the value that would continue the rows before; it is advanced. A table without an
  * index begins with `first_label`. */
 bool table_index_counts_rows(const dk_table *table, int64_t first_label, int64_t *next);

@@ -423,6 +423,11 @@ dk_status snapshot_fill_source(struct parquet_source *source, const dk_snapshot 
     snapshot->ignores_case = given->ignores_case;
     snapshot->nfiles = (int32_t)given->files->nrows;
     source->snapshot = opening.snapshot = snapshot;
+    if (given->version) {
+        if (!(snapshot->version = arena_strdup(&source->arena, given->version)))
+            return error_nomem(err);
+        add_to_token(&opening, given->version, strlen(given->version));
+    }
     arena_init(&opening.scratch, source->memory);
     dk_status status = fill_source(&opening, given->blocksize ? given->blocksize : blocksize);
     arena_deinit(&opening.scratch);

@@ -34,6 +34,7 @@ struct parquet_snapshot {
     struct snapshot_field root;
     bool ignores_case;
     /* Only where it was opened: */
+    const char *version; /* NULL: none */
     int32_t nfiles;
     struct snapshot_statistics *statistics; /* for each child of `type` */
     struct token token;                     /* of what the source's own token leaves out */
@@ -77,6 +78,8 @@ bool snapshot_file_statistics(const struct source *self, int32_t column,
                               struct source_statistics *out);
 void snapshot_estimate(const struct parquet_source *source, int32_t column,
                        struct column_estimate *out);
+/* The `version` of a Parquet source's dk_snapshot; NULL: none. */
+const char *snapshot_version(const struct source *self);
 /* Whether a scan of these columns has to open the file of a partition. */
 bool snapshot_needs_file(const struct parquet_source *source, int32_t partition,
                          const int32_t *columns, int32_t ncolumns);

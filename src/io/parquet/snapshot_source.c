@@ -61,6 +61,12 @@ void snapshot_estimate(const struct parquet_source *source, int32_t column,
     }
 }
 
+const char *snapshot_version(const struct source *self)
+{
+    const struct parquet_snapshot *snapshot = ((const struct parquet_source *)self)->snapshot;
+    return snapshot ? snapshot->version : NULL;
+}
+
 bool snapshot_needs_file(const struct parquet_source *source, int32_t partition,
                          const int32_t *columns, int32_t ncolumns)
 {

@@ -83,9 +83,11 @@ static dk_frame read_snapshot(dk_context *dk)
     add_node(&schema, add_node(&schema, 0, "words", "+l", NULL, NULL), "", "u", NULL, NULL);
     if (dk_table_from_arrow(dk, files.schemas, files.arrays, NULL, &table, NULL) != DK_OK)
         return (dk_frame){0};
-    dk_frame frame = dk_read_snapshot(
-        dk,
-        &(dk_snapshot){.name = "t", .location = root, .schema = schema.schemas, .files = table});
+    dk_frame frame = dk_read_snapshot(dk, &(dk_snapshot){.name = "t",
+                                                         .location = root,
+                                                         .schema = schema.schemas,
+                                                         .files = table,
+                                                         .version = "t 3"});
     dk_table_unref(table);
     return frame;
 }
@@ -110,6 +112,26 @@ static dk_status reading(dk_context *dk, struct trial *trial)
     dk_frame skipping = dk_filter(df, dk_gt(dk_col(df, "x"), dk_int(dk, 2)));
     DK_TRY(compute_checked(dk_sum(dk_col(skipping, "k")), check_first_column, &(int){7}));
     return refused(built(dk_read_snapshot(dk, &(dk_snapshot){.name = "t"})), DK_EINVAL);
+}
+
+static dk_status provenance(dk_context *dk, struct trial *trial)
+{
+    dk_frame df = read_snapshot(dk), kept = {0};
+    char *versions = NULL;
+    (void)trial;
+    if (!df.expression)
+        return DK_ENOMEM;
+    dk_frame x = dk_col(df, "x");
+    DK_TRY(dk_persist(&x, 1, &(dk_compute_options){.scheduler = "sync"}, &kept));
+    assert_true(dk_frame_index_is_positional(kept));
+    DK_TRY(dk_frame_versions(kept, &versions, NULL));
+    assert_string_equal(versions, "t 3\n");
+    dk_text_free(versions);
+    dk_value description = dk_value_null(), result = dk_value_null();
+    DK_TRY(dk_frame_description(x, &description, NULL));
+    dk_frame adopted = dk_adopt(dk, description, NULL, &result, 1);
+    dk_value_unref(description);
+    return built(adopted);
 }
 
 static void check_written(const dk_table *table, const void *wanted)
@@ -159,7 +181,8 @@ static int remove_entry(const char *name, const struct stat *info, int kind, str
 
 int main(void)
 {
-    static const struct scenario scenarios[] = {{"reading", reading}, {"writing", writing}};
+    static const struct scenario scenarios[] = {
+        {"reading", reading}, {"provenance", provenance}, {"writing", writing}};
     make_file();
     int failed = run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
     (void)nftw(root, remove_entry, 4, FTW_DEPTH | FTW_PHYS);

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _compute, _context, _pickling, _tasks, _values
+from ... import _abi, _compute, _context, _errors, _pickling, _tasks, _values
 from ..._dask_protocol import default_dask_client
 from ..._schema import Schema
 from ...delayed import Delayed, as_lazy, delayed, is_lazy
@@ -41,13 +41,24 @@ def are_on_cluster(items: Sequence[Any]) -> bool:
     return bool(_compute.futures_behind([delayed(len)(list(items))]))
 
 
-def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str) -> Any:
+def versions_behind(calls: Sequence[tuple]) -> str:
+    """Those of the tables that the first arguments read (cdask/snapshot.h)."""
+    items = [call[0] for call in calls if isinstance(call[0], Delayed)]
+    if not items:
+        return ""
+    together = delayed(len)(items)  # so that shared calls are searched once
+    return str(_errors.text(_abi.dk_frame_versions, together._frame))
+
+
+def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str, versions: str) -> Any:
     """A partition for each of `calls`, the arguments of `function`, of which the first is lazy. They start now."""
     started = _compute.persist([call_of(function, *call, label=label) for call in calls])
     futures = [_compute.futures_behind([one])[0] for one in started]
+    schema = Schema(from_pandas(pd.Series([0], dtype=np.uint8)), has_divisions=False)
+    schema.description["versions"] = versions or None
     values = [one._kept_value() if hasattr(one, "_kept_value") else _values.object_value(one) for one in futures]
     try:
-        data = Schema(from_pandas(pd.Series([0], dtype=np.uint8)), has_divisions=False).of(values)
+        data = schema.of(values)
     finally:
         _values.drop(values)
     unpickled = Unpickled(label)

@@ -20,7 +20,7 @@ from .._support._typed import Typed
 from .._types._carried_labels import plain_labels
 from .._types._nullable import as_for_user
 from ._from_calls import from_delayed_calls
-from ._from_futures import are_on_cluster, from_futures
+from ._from_futures import are_on_cluster, from_futures, versions_behind
 from ._guesses import corrected
 from ._meta import as_described, example_index, has_index
 from ._user_meta import Mapping, is_narrow, is_users, mapped
@@ -76,13 +76,16 @@ def from_map(func: Callable, *iterables: Iterable[Any], args: tuple = (), meta: 
     return from_calls(Made(func, list(zip(*iterables, strict=True)), args, kwargs, label), meta, divisions)
 
 
-def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str] = ()) -> Any:
-    """A partition for each item of `call`. Writers must not leave the `files` that it reads beside their own (cdask/files.h)."""
+def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str] = (), versions: str = "") -> Any:
+    """A partition for each item of `call`. Writers must not leave the `files` that it reads beside their own (cdask/files.h).
+    `versions` are those of the tables that it reads (cdask/snapshot.h)."""
     count = len(call.items)
     if not count:
         raise ValueError("from_map(): at least one item is needed, because each item becomes a partition")
     listed = "".join(f"{path}\0" for path in dict.fromkeys(files)).encode(errors="replace").decode()
     table = pd.DataFrame({"number": np.arange(count), "cdask.files": [listed, *[""] * (count - 1)]})
+    if versions:
+        table["cdask.versions"] = [versions, *[""] * (count - 1)]
     numbers = from_pandas(table, npartitions=count)["number"].rename(None)
     made = numbers.map_partitions(call, meta=call(pd.Series([0])) if meta is None else meta)
     return made if divisions is None or None in divisions else divided(made, divisions)
@@ -143,13 +146,14 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
+    versions = versions_behind(calls)
     if are_on_cluster([call[0] for call in calls]):
-        made = from_futures(func, calls, meta, label)
+        made = from_futures(func, calls, meta, label, versions)
     elif (made := from_delayed_calls(func, calls, meta, label)) is None:
         if any(isinstance(item, Delayed) and _abi.dk_frame_has_effects(item._frame) for item, *_ in calls):
             label = f"cdask.commit-{label}"  # the library cannot look into a Portable
         calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
-        return from_calls(Made(func, calls, (), {}, label), meta, divisions)
+        return from_calls(Made(func, calls, (), {}, label), meta, divisions, versions=versions)
     return made if divisions is None or None in divisions else divided(made, divisions)
 
 
