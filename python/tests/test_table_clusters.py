@@ -105,3 +105,16 @@ def test_native_workers_and_dasks(table, commands, tmp_path):
         df, expected = table.read(), table.by_makers().to_pandas()
         for client in (native, stock):
             assert records(df[df.id > 6].compute(scheduler=client)) == records(expected[expected.id > 6])
+
+
+def test_time_travel_and_stale_reads_on_s3(table):
+    table.append(numbers([1, 2]))
+    df = table.read(datetime="2200-01-01")
+    table.append(numbers([3, 4]))
+    with pytest.raises(ValueError, match="did not exist|no snapshot"):
+        table.read(datetime="2000-01-01")
+    with pytest.raises(RuntimeError, match="later commits"):
+        if isinstance(table, Delta):
+            df.to_delta(table.url, "overwrite", storage_options=table.options)
+        else:
+            df.to_iceberg("db.t", **table.where)

@@ -1,7 +1,10 @@
 """Values, names and moments at which a table could lose, double or change rows."""
+import contextlib
 import datetime
 import decimal
 import math
+import uuid
+import warnings
 
 import pandas as pd
 import pyarrow as pa
@@ -89,6 +92,39 @@ def test_hours_of_far_times(tmp_path):
     assert {task.file.partition[0] for task in catalog.load_table("db.t").scan().plan_files()} == {-1, 0, None, 70389527}
 
 
+@pytest.mark.parametrize("keys", [None, "x"])
+def test_row_filter_takes_nan_for_null_in_every_file(tmp_path, keys):
+    table = catalog_in(tmp_path)[0].create_table("db.t", pa.schema({"id": pa.int64(), "x": pa.float32()}))
+    for i, values in enumerate([[math.nan, 1], [math.nan, math.nan], [None, 2]]):
+        if keys and i == 2:
+            table.update_spec().add_identity(keys).commit()
+        table.append(pa.table({"id": [2 * i, 2 * i + 1], "x": pa.array(values, pa.float32())}))
+    for condition, expected in [("x IS NULL", [0, 2, 3, 4]), ("x IS NOT NULL", [1, 5]), ("x NOT IN (1, 2)", [0, 2, 3, 4]),
+                                ("NOT (x IS NOT NULL AND x < 2)", [0, 2, 3, 4, 5])]:
+        assert ids(dd.read_iceberg(table, row_filter=condition)) == expected, condition
+
+
+def test_absent_columns_get_their_write_default(tmp_path):
+    types, time = pytest.importorskip("pyiceberg.types"), datetime.datetime(2024, 1, 2, 3)
+    defaults = {"string": "new", "int": 0, "long": 2**60 + 1, "float": 0.5, "double": 0.1, "boolean": False, "binary": b"\xff",
+                "date": time.date(), "time": time.time(), "timestamp": time, "uuid": uuid.UUID(int=5),
+                "timestamptz": time.replace(tzinfo=datetime.timezone.utc), "decimal(9, 2)": decimal.Decimal("1.50")}
+    fields = [types.NestedField(i, f"c{i}", of, required=of == "int", write_default=value)
+              for i, (of, value) in enumerate(defaults.items(), 2)]
+    inner = types.StructType(types.NestedField(32, "a", "long"), types.NestedField(33, "b", "long", write_default=1))
+    table = catalog_in(tmp_path)[0].create_table("db.t", pa.schema({"id": pa.int64()}))
+    schema = type(table.schema())(*table.schema().fields, *fields, types.NestedField(30, "old", "long", initial_default=4),
+                                  types.NestedField(31, "p", inner), schema_id=1)
+    updates = pytest.importorskip("pyiceberg.table.update")
+    table.catalog.commit_table(table, (), (updates.AddSchemaUpdate(schema=schema), updates.SetCurrentSchemaUpdate(schema_id=-1)))
+    table.refresh().update_spec().add_identity("c2").commit()
+    lazy(id=[1]).to_iceberg(table, append=True)
+    assert list(table.scan().to_arrow().to_pylist()[0].values()) == [1, *defaults.values(), None, None]
+    with pytest.raises(NotImplementedError, match="write default in the nested column 'p'"):
+        lazy(id=[2], p=[{"a": 1}]).to_iceberg(table, append=True)
+    lazy(id=[2], p=[{"a": 1, "b": 2}]).to_iceberg(table, append=True)
+
+
 # ---- statistics ----
 
 
@@ -173,7 +209,41 @@ def test_the_null_partition_with_a_deletion_vector_is_replaced(tmp_path, other):
     assert ids(delta_rows(tmp_path)) == ids(dd.read_delta(tmp_path)) == [4, 9]
 
 
+@pytest.mark.parametrize(("keys", "condition", "kept"), [
+    (["2", "10"], ("<", 3), None), (["02", "10"], ("!=", 2), None), (["02", "10"], ("in", [2, 10]), None),
+    (["a", "b"], (">", 0), None), (["a", "b"], ("!=", ["a"]), None), (["true", "false"], ("!=", True), None),
+    (["2024-01-01", "2024-01-02"], ("<", pd.Timestamp("2024-01-02")), None), ([1, 2], ("<", None), None),
+    ([datetime.datetime(2024, 1, 1)] * 2, (">", pd.Timestamp("2024-01-01", tz="Asia/Tokyo")), None),
+    (["2023", "2024"], ("=", 2024), [0]), (["2024-01-01", "2024-01-02"], ("<", datetime.date(2024, 1, 2)), [1]),
+    ([2, 10], ("<", "3"), [1]), (["nan", None], ("is", math.nan), [0])], ids=str)
+def test_partition_filters_are_typed(tmp_path, keys, condition, kept):
+    rows = lazy(id=[0, 1], k=keys)
+    rows.to_delta(tmp_path, partition_by="k")
+    with contextlib.nullcontext() if kept else pytest.raises(TypeError, match="pass a value of the column's type"):
+        rows[rows.id < 0].to_delta(tmp_path, "overwrite", partition_filters=[("k", *condition)])
+    assert ids(delta_rows(tmp_path)) == (kept or [0, 1])
+
+
 # ---- arguments and values ----
+
+
+def test_index_values_are_stored_or_a_warning_says_so(tmp_path):
+    where, rows = catalog_in(tmp_path)[1], pd.DataFrame({"id": [3, 1, 2]})
+    for i, index in enumerate([pd.Index(list("abc")), pd.Index([10, 20, 35]), pd.date_range("2024", periods=3),
+                               pd.Index([4, 5, 6], name="id"), pd.MultiIndex.from_arrays([[1, 2, 3]] * 2, names=["a", None]),
+                               pd.RangeIndex(2020, 2023)]):
+        df = dd.from_pandas(rows.set_axis(index), npartitions=1)
+        with pytest.warns(UserWarning, match="index level .* is not stored"):
+            df.to_delta(tmp_path / str(i))
+        with pytest.warns(UserWarning, match="index level .* is not stored"):
+            df[df.id > 1].persist().to_iceberg(f"db.t{i}", **where)
+    with warnings.catch_warnings():
+        warnings.filterwarnings("error", ".*not stored")
+        for df in (dd.from_pandas(rows, npartitions=2), dd.read_delta(tmp_path / "0")):
+            for made in (df, df[df.id > 1].persist(), df.sort_values("id"), df.drop_duplicates(), df.merge(df),
+                         dd.concat([df, df]), df.map_partitions(pd.DataFrame.copy), df.set_index("id").reset_index(),
+                         df.set_index("id"), df.shuffle("id"), df.groupby("id").size().reset_index()[["id"]]):
+                made.to_delta(tmp_path / "positions", "append")
 
 
 @pytest.mark.parametrize(("of", "fitting", "misfit"), [

@@ -10,9 +10,10 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .... import _arrow, _carried, _labels, _logical, _nested
+from .... import _abi, _arrow, _carried, _labels, _logical, _nested
 from ...._pandas_versions import is_str
 from ...._uuids import UUID
+from ...._warnings import advise
 from ..._calls._gaps import is_placeholder
 from ..._calls._native import made_of
 from ..._functions._rowwise import rowwise
@@ -28,6 +29,12 @@ def with_index_as_columns(call: str, rows: Any) -> Any:
     if getattr(rows, "ndim", None) != 2 or not hasattr(rows, "npartitions"):
         raise TypeError(f"{call}: expected a lazy DataFrame, not a {type(rows).__name__}")
     levels = list(rows._example().index.names)
+    if None in levels and not _abi.dk_frame_index_is_positional(rows._frame):
+        advise(f"{call}: an index level without a name is not stored. To store it, name it with rename_axis() or call "
+               "reset_index(); to drop it without this warning, call reset_index(drop=True)")
+    if hidden := [name for name in levels if name is not None and name in rows.columns]:
+        advise(f"{call}: the index level {hidden[0]!r} is not stored, only the column of that name. To store both, rename one; "
+               "to drop the index without this warning, call reset_index(drop=True)")
     if named := [name for name in levels if name is not None and name not in rows.columns]:
         columns = [*rows.columns, *named]
         rows = rows.reset_index()[columns]

@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 import numpy as np
-import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
 from .._filters import columns_of, groups_of, mask_of
 from ._access import imported, local_path, placed
+from ._delta_history import History
 from ._delta_log import Address, Files, Layout
-from ._snapshots import Snapshot, chosen_columns, finished
+from ._snapshots import Snapshot, chosen_columns, finished, milliseconds_of, version_line
 
 if TYPE_CHECKING:
     from ..._frames import DataFrame
@@ -90,33 +90,25 @@ def snapshot_of(address: Address, table: Any, layout: Layout, names: list[str]) 
     return snapshot
 
 
-def go_to_time(address: Address, table: Any, moment: Any) -> None:
-    when = pd.Timestamp(moment)
-    when = when.tz_localize("UTC") if when.tz is None else when
-    try:
-        table.load_as_version(when.to_pydatetime(warn=False))
-    except imported(address.call, "deltalake.exceptions").DeltaError as problem:
-        raise address.unreadable(problem) from None
-    created_ms = min((commit.get("timestamp", 0) for commit in table.history()), default=0) if table.version() == 0 else 0
-    if created_ms > when.timestamp() * 1000:
-        raise ValueError(f"{address.call}: {address.name} did not exist at {when}: its first version is of "
-                         f"{pd.Timestamp(created_ms, unit='ms', tz='UTC')}")
-
-
-def table_at(address: Address, given: Any, version: int | None, moment: Any) -> Any:
+def table_at(address: Address, given: Any, version: int | None, moment: Any) -> tuple[Any, int]:
+    """A DeltaTable, and the newest version that is known."""
     if version is not None and moment is not None:
         raise ValueError(f"{address.call}: pass a version or a datetime, not both")
     if version is not None and (isinstance(version, bool) or not isinstance(version, (int, np.integer)) or version < 0):
         raise ValueError(f"{address.call}(version={version!r}): expected a number from 0; for a time, pass datetime=")
     if version is None and moment is None and isinstance(given, imported(address.call, "deltalake").DeltaTable):
-        return given
+        return given, given.version()
     table = address.open(None if version is None else int(version))
+    if table is None and version is not None and address.open() is not None:
+        raise ValueError(f"{address.call}: the log of {address.name} no longer has version {version}: read a later one")
     if table is None:
         raise FileNotFoundError(f"{address.call}: {address.uri} is no Delta Lake table: it has no versions in _delta_log/. "
                                 "For plain Parquet files, use read_parquet()")
-    if moment is not None:
-        go_to_time(address, table, moment)
-    return table
+    if version is not None:
+        return table, max([table.version(), *History(address).file_times])
+    if moment is None:
+        return table, table.version()
+    return History(address).open_at(table, milliseconds_of(address.call, moment)), table.version()
 
 
 def read_delta(path: Any, version: int | None = None, columns: Sequence[str] | None = None, *, datetime: Any = None,
@@ -171,11 +163,13 @@ def read_delta(path: Any, version: int | None = None, columns: Sequence[str] | N
     """
     address = Address.of("read_delta", path, storage_options, delta_storage_options)
     groups, wanted = groups_of(filters), [columns] if isinstance(columns, str) else columns
-    table = table_at(address, path, version, datetime)
+    table, newest = table_at(address, path, version, datetime)
     address.check_reader_features(table)
     layout = Layout.of(address, table)
     names = chosen_columns(address.call, address.name, list(layout.columns), wanted, columns_of(groups))
-    rows = snapshot_of(address, table, layout, names).read(blocksize, wide_times)
+    snapshot = snapshot_of(address, table, layout, names)
+    snapshot.version = version_line(address.key_of(table), newest)
+    rows = snapshot.read(blocksize, wide_times)
     return finished(address.call, rows[mask_of(rows, groups)] if groups else rows, wanted, dtype_backend)  # type: ignore[no-any-return]
 
 

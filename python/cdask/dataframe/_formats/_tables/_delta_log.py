@@ -25,6 +25,11 @@ PRIMITIVES = {"boolean": pa.bool_(), "byte": pa.int8(), "short": pa.int16(), "in
               "timestamp": pa.timestamp("us", "UTC"), "timestamp_ntz": pa.timestamp("us"), "void": pa.null()}
 
 
+def cause_of(problem: Exception) -> str:
+    """deltalake's message without its backtrace."""
+    return re.split(r"\n\s*0: ", str(problem))[0].strip()
+
+
 @dataclass
 class Address:
     """Where a table is, with the options of the library and those of deltalake."""
@@ -63,6 +68,11 @@ class Address:
     def name(self) -> str:
         return f"the Delta Lake table {_redact.redacted(self.uri)}"
 
+    def key_of(self, table: Any) -> str:
+        """Identifies a table however its location is spelled. A copy has the same id."""
+        place = self.uri.partition("://")[2] if is_url(self.uri) else os.path.realpath(self.uri)
+        return f"{table.metadata().id} {place}"
+
     def open(self, version: int | None = None) -> Any:
         """A DeltaTable; None: there is none.   Errors: NotImplementedError, ValueError, OSError."""
         deltalake = imported(self.call, "deltalake")
@@ -74,7 +84,7 @@ class Address:
             raise self.unreadable(problem) from None
 
     def unreadable(self, problem: Exception) -> Exception:
-        cause = re.split(r"\n\s*0: ", str(problem))[0].strip()  # without the backtrace
+        cause = cause_of(problem)
         kind = NotImplementedError if re.search("unsupported|not supported", cause, re.IGNORECASE) else ValueError
         return kind(f"{self.call}: deltalake cannot read the log of {self.name}: {cause}")
 

@@ -10,15 +10,15 @@ from urllib.parse import quote, unquote
 
 import pyarrow as pa
 
-from .._filters import COMPARISONS, groups_of
 from ._access import imported, placed
 from ._column_types import fitted_columns, refuse_type, schema_of, table_type
-from ._commits import WRITE_ID, commit_once, new_write_id
-from ._data_files import DataFile, DataFolder, key_of, null_error, without_nan
+from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error
+from ._data_files import DataFile, DataFolder, null_error, without_nan
 from ._delta_actions import partition_string, statistics_json
-from ._delta_constraints import GENERATED, check_expressions, check_rows, constraints_of, used_columns
+from ._delta_constraints import GENERATED, Constraints, constraints_of
+from ._delta_filters import Keys, partition_test
 from ._delta_log import COLUMN_ID, PRIMITIVES, Address, Files, Layout
-from ._snapshots import Snapshot, identity
+from ._snapshots import Snapshot, identity, versions_read
 
 MODES = ("error", "append", "overwrite", "overwrite_partitions", "ignore")
 WRITER_FEATURES = {"appendOnly", "changeDataFeed", "checkConstraints", "columnMapping", "deletionVectors", "domainMetadata",
@@ -29,8 +29,6 @@ UNESCAPED = "!$&'()+,/:;=@"  # in the paths that deltalake commits
 LATER_PROPERTIES = ("delta.columnMapping.mode", "delta.enableRowTracking", "delta.enableInCommitTimestamps",
                     "delta.enableIcebergCompatV1", "delta.enableIcebergCompatV2", "delta.enableTypeWidening")
 INDEXED_COLUMNS = 32  # that have statistics, unless the table says otherwise
-
-Keys = tuple[Any, ...]  # the partition values of a file
 
 
 def leaves(of: pa.DataType) -> list[pa.DataType]:
@@ -67,28 +65,6 @@ def check_writable(address: Address, table: Any, layout: Layout, replaces: bool)
         raise ValueError(f"{address.call}: {address.name} is append-only: pass mode='append', or unset delta.appendOnly")
 
 
-def partition_test(layout: Layout, filters: Any) -> Callable[[Keys], bool]:
-    """Whether a partition is among those that `partition_filters` selects.   Errors: ValueError."""
-    def typed(name: str, value: Any) -> Any:
-        if name not in layout.partition_by:
-            raise ValueError(f"{layout.address.call}: partition_filters names {name!r}, but the table is partitioned by "
-                             f"{layout.partition_by}")
-        text = str(value).capitalize() if layout.field(name).type == pa.bool_() else str(value).replace("%", "%25")
-        return None if value is None else without_nan([key_of(layout.address.call, f"={text}", layout.field(name)).as_py()])[0]
-
-    def holds(found: Any, how: str, values: list[Any]) -> bool:
-        if found is None and how in ("!=", "not in"):  # as in SQL and in deltalake, and it deletes less
-            return False
-        if how in ("=", "==", "in", "is") or how in ("!=", "not in", "is not"):
-            return (found in values) == (how in ("=", "==", "in", "is"))
-        return found is not None and bool(COMPARISONS[how](found, values[0]))
-
-    groups = [[(name, how, [typed(name, one) for one in (value if how in ("in", "not in") else [value])])
-               for name, how, value in group] for group in groups_of(filters)]
-    return lambda keys: any(all(holds(keys[layout.partition_by.index(name)], how, values) for name, how, values in group)
-                            for group in groups)
-
-
 @dataclass
 class DeltaWrite:
     """One write, and its commit (_commits.py)."""
@@ -107,6 +83,7 @@ class DeltaWrite:
         self.first_version = -1 if self.table is None else self.table.version()
         self.first_files = Files(self.address, self.table) if self.table is not None and self.replaces else None
         self.is_replaced: Callable[[Keys], bool] = lambda keys: True
+        self.versions_read: set[int] = set()  # of this table, by the rows
         self.actions: list[Any] = []
 
     @property
@@ -125,6 +102,7 @@ class DeltaWrite:
             if partition_by is not None and partition_by != self.layout.partition_by:
                 raise ValueError(f"{self.call}: {self.name} is partitioned by {self.layout.partition_by}, not by {partition_by}: "
                                  "leave partition_by out, or write a new table")
+            self.versions_read = versions_read(rows, self.address.key_of(self.table))
             if overwrite_schema:
                 self.layout = self.changed_layout(rows, schema)
         for name in self.layout.partition_by:
@@ -137,8 +115,20 @@ class DeltaWrite:
         if self.partition_filters:
             self.is_replaced = partition_test(self.layout, self.partition_filters)
         if self.mode == "overwrite":
+            self.check_reads()
             self.check_removable()
-        check_expressions(self.layout)
+        self.constraints = Constraints(self.layout)
+
+    def check_reads(self) -> None:
+        """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
+        for version in self.versions_read - {self.first_version}:
+            try:
+                then = self.address.open(version)
+                is_stale = then is None or self.replaces_others(Files(self.address, then))
+            except ValueError as problem:  # the log has lost that version
+                raise stale_read_error(self) from problem
+            if is_stale:
+                raise stale_read_error(self)
 
     def check_removable(self) -> None:
         """Readers match a remove action with its add action by the spelling of the path, so the old rows would stay."""
@@ -217,14 +207,14 @@ class DeltaWrite:
         partitions = set(map(keys_of, folder.files))
         if self.mode == "overwrite_partitions":
             self.is_replaced = partitions.__contains__
+            self.check_reads()
             self.check_removable()
         for keys in partitions:
             self.check_partition(keys)
-        if (constraints := constraints_of(self.layout)) and folder.files:
-            files, names = folder.files, used_columns(self.layout, constraints)
+        if (names := self.constraints.schema.names) and (files := folder.files):
             partition = {name: pa.array([file.keys[i].as_py() for file in files], self.layout.field(name).type)
                          for i, name in enumerate(self.layout.partition_by) if name in names}
-            check_rows(self.layout, Snapshot(
+            self.constraints.check_rows(Snapshot(
                 f"the new files of {self.name}", folder.path, folder.storage, pa.schema(map(self.layout.field, names)),
                 [f"{folder.path}/{file.path}" for file in files], [file.size for file in files], [file.nrows for file in files],
                 partition=partition))
@@ -273,6 +263,10 @@ class DeltaWrite:
                     zip(*keys) if keys else [()] * len(files.paths))
         return [file for file in found if self.is_replaced(without_nan(file[-1]))]
 
+    def replaces_others(self, files: Files) -> bool:
+        """Whether it would replace other rows among these than among `first_files`."""
+        return {file[:2] for file in self.replaced(files)} != {file[:2] for file in self.replaced(self.first_files)}
+
     def find_conflict(self) -> str | None:
         if self.table is None or self.table.version() == self.first_version:
             return None
@@ -287,8 +281,7 @@ class DeltaWrite:
             check_writable(self.address, self.table, now, self.replaces)
         except (NotImplementedError, ValueError):
             return "changed the protocol or the properties"
-        if self.replaces and ({file[:2] for file in self.replaced(Files(self.address, self.table))} !=
-                              {file[:2] for file in self.replaced(self.first_files)}):
+        if self.replaces and self.replaces_others(Files(self.address, self.table)):
             return "changed the rows that it would replace"
         return None
 

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 import numpy as np
-import pandas as pd
 import pyarrow as pa
 
 from ...._collector import collector_paused
 from ._access import imported, local_path, placed
 from ._iceberg_filters import RowFilter
+from ._iceberg_history import newest_metadata, reloaded, snapshot_at
 from ._iceberg_log import (
     Types,
     is_location,
@@ -23,10 +23,11 @@ from ._iceberg_log import (
     properties_of,
     refuse,
     storage_options_of,
+    table_key,
     table_name,
 )
 from ._iceberg_values import array_of, bounds_of
-from ._snapshots import Snapshot, chosen_columns, finished
+from ._snapshots import Snapshot, chosen_columns, finished, version_line
 
 if TYPE_CHECKING:
     from ..._frames import DataFrame
@@ -38,7 +39,8 @@ def load_static(location: str, properties: Mapping[str, Any]) -> Any:
     if location.startswith("file:") and not os.path.exists(local_path(location)):  # pyiceberg takes escapes literally
         location = local_path(unquote(location))
     try:
-        return imported(CALL, "pyiceberg.table").StaticTable.from_metadata(location, dict(properties))
+        path = location if location.endswith(".metadata.json") else newest_metadata(location, properties)
+        return imported(CALL, "pyiceberg.table").StaticTable.from_metadata(path, dict(properties))
     except FileNotFoundError as problem:
         raise FileNotFoundError(f"{CALL}: {problem}. Only its catalog, or else metadata/version-hint.text, knows the current "
                                 "version of a table: pass its identifier and catalog, or the path of a .metadata.json") from None
@@ -52,21 +54,6 @@ def load_table(given: Any, catalog_name: str | None, properties: Mapping[str, An
     if is_location(given):
         return load_static(os.path.expanduser(os.fsdecode(given)), properties)
     return load_catalog(CALL, catalog_name, properties).load_table(given)
-
-
-def snapshot_at(table: Any, snapshot_id: int | None, moment: Any) -> int | None:
-    """None: the current one, with the current schema."""
-    if moment is None:
-        if snapshot_id is not None and table.snapshot_by_id(snapshot_id) is None:
-            raise ValueError(f"{CALL}: {table_name(table)} has no snapshot {snapshot_id}: it may have expired")
-        return snapshot_id
-    if snapshot_id is not None:
-        raise ValueError(f"{CALL}: pass a snapshot_id or a datetime, not both")
-    when = pd.Timestamp(moment)
-    snapshot = table.snapshot_as_of_timestamp(when.as_unit("ms").asm8.view("int64").item())
-    if snapshot is None:
-        raise ValueError(f"{CALL}: {table_name(table)} has no snapshot as old as {when}")
-    return int(snapshot.snapshot_id)
 
 
 # ---- deleted rows ----
@@ -217,6 +204,8 @@ def read_iceberg(table_identifier: Any, catalog_name: str | None = None, *, cata
         There is no such snapshot.
     """
     table = load_table(table_identifier, catalog_name, properties_of(catalog_properties, storage_options))
+    if table is table_identifier and (snapshot_id is not None or datetime is not None):
+        table = reloaded(table, snapshot_id)
     scan = table.scan(**({} if row_filter is None else {"row_filter": row_filter}), case_sensitive=case_sensitive,
                       snapshot_id=snapshot_at(table, snapshot_id, datetime), options=dict(scan_properties or {}))
     schema, types = scan.projection(), Types(CALL, table, has_names=True)
@@ -228,5 +217,6 @@ def read_iceberg(table_identifier: Any, catalog_name: str | None = None, *, cata
     names = chosen_columns(CALL, table_name(table), list(fields), wanted, condition.columns)
     snapshot = snapshot_of(table, scan.update(row_filter=condition.for_planning()), types, [fields[name] for name in names],
                            storage_options)
+    snapshot.version = version_line(table_key(table), table.metadata.current_snapshot_id)
     rows = finished(CALL, condition.applied(snapshot.read(blocksize, wide_times)), wanted, dtype_backend)
     return rows if limit is None else rows.head(limit, npartitions=-1, compute=False)  # type: ignore[no-any-return]

@@ -26,7 +26,7 @@ def predicates(expression: Any) -> Iterator[Any]:
 
 
 class RowFilter:
-    """Rows pass as they do in pyiceberg: a null fails every comparison, and passes NOT IN."""
+    """Rows pass as they do in pyiceberg: a null fails every comparison, and passes NOT IN. But NaN counts as null."""
 
     def __init__(self, types: Types, schema: Any, expression: Any, case_sensitive: bool) -> None:
         visitors = imported(types.call, "pyiceberg.expressions.visitors")
@@ -37,7 +37,8 @@ class RowFilter:
 
     def for_planning(self, part: Any = None) -> Any:
         """The filter without the predicates by which pyiceberg would skip the wrong files. It looks names up in the current
-        schema whatever the snapshot is, and compares with rounded partition values."""
+        schema whatever the snapshot is, and compares with rounded partition values. Its null counts leave out NaN, which is
+        null in a dataframe."""
         part = self.unbound if part is None else part
         if type(part).__name__ in CONNECTIVES:
             return type(part)(self.for_planning(part.left), self.for_planning(part.right))
@@ -46,9 +47,10 @@ class RowFilter:
             return meant
         field = meant.term.ref().field
         is_rounded = any(field.field_id in double_partitions(self.schema, spec).values() for spec in table.specs().values())
+        misses_nan = type(meant).__name__ == "BoundIsNull" and str(field.field_type) in ("float", "double")
         with contextlib.suppress(TypeError, ValueError):  # the name is gone, or has another type
             found = self.bind(table.schema(), part)
-            if not is_rounded and hasattr(found, "term") and found.term.ref().field == field:
+            if not (is_rounded or misses_nan) and hasattr(found, "term") and found.term.ref().field == field:
                 return part
         return imported(self.types.call, "pyiceberg.expressions").AlwaysTrue()
 

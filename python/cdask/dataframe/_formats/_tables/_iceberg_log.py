@@ -43,6 +43,11 @@ def table_name(table: Any) -> str:
     return f"the Iceberg table {_redact.redacted(table.location() if parts[0] == 'static-table' else '.'.join(parts))}"
 
 
+def table_key(table: Any) -> str:
+    """Identifies a table, also after it was renamed. In format version 1 the UUID is optional, and pyiceberg makes one up."""
+    return str(table.metadata.table_uuid if "table_uuid" in table.metadata.model_fields_set else table.location())
+
+
 def storage_options_of(table: Any, given: Mapping[str, Any] | None) -> dict[str, Any]:
     """The library's options. Those of the table include the credentials that its catalog has vended."""
     note_secrets(table.io.properties)

@@ -10,8 +10,9 @@ import pyarrow as pa
 from ...._uuids import UUID
 from ._access import imported, placed
 from ._column_types import fitted_columns, refuse_type, schema_of
-from ._commits import WRITE_ID, commit_once, new_write_id
+from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error
 from ._data_files import DataFile, DataFolder, unscaled, without_nan
+from ._iceberg_defaults import with_defaults
 from ._iceberg_log import (
     PRIMITIVES,
     Types,
@@ -22,11 +23,12 @@ from ._iceberg_log import (
     planned_files,
     refuse,
     storage_options_of,
+    table_key,
     table_name,
 )
 from ._iceberg_partitions import shortest_bytes, transformed
 from ._iceberg_values import bounds_of
-from ._snapshots import FIELD_ID
+from ._snapshots import FIELD_ID, versions_read
 
 CALL = "to_iceberg"
 TRANSFORM = re.compile(r"(year|month|day|hour)\((.+)\)|(bucket|truncate)\((\d+), *(.+)\)")
@@ -123,6 +125,19 @@ class IcebergWrite:
         if not all(has_exact_partition(task.file, self.doubles) for task in self.first_tasks):
             raise refuse(CALL, self.target, "an identity partition of doubles that pyiceberg rounds, for overwrite_partitions",
                          "overwrite the whole table, or partition it by a decimal")
+        if self.mode == "overwrite":
+            self.check_reads(rows)
+
+    def check_reads(self, rows: Any) -> None:
+        """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
+        table = self.first
+        if table is None:
+            return
+        for number in versions_read(rows, table_key(table)) - {table.metadata.current_snapshot_id}:
+            if number is not None and table.snapshot_by_id(number) is None:  # it has expired
+                raise stale_read_error(self)
+            if self.replaces_others([] if number is None else planned_files(CALL, table, table.scan(snapshot_id=number))):
+                raise stale_read_error(self)
 
     def staged(self, rows: Any, location: str | None, partition_by: Any, table_properties: Mapping[str, str] | None) -> Any:
         schema = schema_of(CALL, rows)
@@ -158,6 +173,7 @@ class IcebergWrite:
 
     def write(self, rows: Any, storage_options: Any, row_group_size: int | None, compute_kwargs: Any) -> None:
         table, types = self.target, Types(CALL, self.target, has_names=False)
+        rows = with_defaults(rows, types)
         needed = [name for name, transform in partitioning_of(table.metadata) if transform != "void"]
         schema = pa.schema([types.field(one) for one in table.schema().fields
                             if one.name in rows.columns or one.name in needed or one.required])
@@ -170,10 +186,12 @@ class IcebergWrite:
             folder.write(rows, [(field, columns[field.name]) for field in schema], self.keys(schema, columns), compute_kwargs)
             for field in schema:
                 folder.check_required(field, field.name)
+            self.files = [self.manifest_entry(location, file, schema) for file in folder.files]
+            if self.mode == "overwrite_partitions":
+                self.check_reads(rows)
         except Exception:
             folder.discard()
             raise
-        self.files = [self.manifest_entry(location, file, schema) for file in folder.files]
         commit_once(self, folder.discard)
 
     def statistics(self, file: DataFile, schema: pa.Schema) -> dict[str, dict[int, Any]]:
@@ -219,10 +237,16 @@ class IcebergWrite:
                                               for one in self.table.snapshots())
 
     def replaced(self, tasks: list[Any]) -> list[Any]:
-        """With the files whose partition is in doubt, which only another writer can have added since plan()."""
+        """With the files whose partition is in doubt, of which plan() allows none in `first_tasks`."""
         partitions = {without_nan(file.partition) for file in self.files}
         return [task for task in tasks if self.mode == "overwrite" or without_nan(task.file.partition) in partitions or
-                not has_exact_partition(task.file, self.doubles)]
+                task.file.spec_id != self.target.metadata.default_spec_id or not has_exact_partition(task.file, self.doubles)]
+
+    def replaces_others(self, tasks: list[Any]) -> bool:
+        """Whether it would replace other rows among these than among `first_tasks`."""
+        own, others = ({(task.file, frozenset(task.delete_files)) for task in self.replaced(some)}
+                       for some in (self.first_tasks, tasks))
+        return own != others
 
     def find_conflict(self) -> str | None:
         if self.table is None:
@@ -233,9 +257,7 @@ class IcebergWrite:
             return "changed the schema or the partition spec"
         if self.first is not None and self.table.metadata.current_snapshot_id == self.first.metadata.current_snapshot_id:
             return None
-        old, new = ({(task.file, frozenset(task.delete_files)) for task in self.replaced(tasks)}
-                    for tasks in (self.first_tasks, self.tasks_of(self.table)))
-        return None if old == new else "changed the rows that it would replace"
+        return "changed the rows that it would replace" if self.replaces_others(self.tasks_of(self.table)) else None
 
     def attempt(self) -> None:
         """pyiceberg repeats the attempt itself after a conflict that allows it, and recognizes its own snapshot."""

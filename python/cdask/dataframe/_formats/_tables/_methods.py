@@ -91,7 +91,8 @@ class TableWriting(Collection):
         TypeError, ValueError
             The rows do not fit the table's schema or constraints.
         RuntimeError
-            Another writer has changed the schema, or the rows that were to be replaced.
+            Another writer has changed the schema, or the rows that were to be replaced. If the dataframe was read from this
+            table, changes of those rows count from that read on.
         """
         address = Address.of("to_delta", path, storage_options, delta_storage_options)
         write_delta(with_index_as_columns("to_delta", self), address, mode, schema=schema, partition_by=partition_by,
@@ -111,7 +112,7 @@ class TableWriting(Collection):
         """Writes the rows to an Iceberg table. Tasks write the files, and this process commits them once, with pyiceberg.
 
         Follows :meth:`pandas.DataFrame.to_iceberg`. Named levels of the index become columns. Columns are matched by name, and
-        those that the dataframe lacks are null.
+        those that the dataframe lacks get their write default, or null.
 
         Parameters
         ----------
@@ -154,7 +155,8 @@ class TableWriting(Collection):
         TypeError, ValueError
             The rows do not fit the table's schema.
         RuntimeError
-            Another writer has changed the schema, or the rows that were to be replaced.
+            Another writer has changed the schema, or the rows that were to be replaced. If the dataframe was read from this
+            table, changes of those rows count from that read on.
         """
         if append and overwrite_partitions:
             raise ValueError("to_iceberg: pass append or overwrite_partitions, not both")

@@ -2,14 +2,17 @@
 from __future__ import annotations
 
 import ctypes
+import json
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+import numpy as np
+import pandas as pd
 import pyarrow as pa
 
-from .... import _abi, _arrow, _context
+from .... import _abi, _arrow, _context, _errors
 from ..._calls._arguments import refuse
 from ..._expression._kinds import new_frame
 from .._csv import nbytes
@@ -37,6 +40,29 @@ def chosen_columns(call: str, table: str, names: Sequence[str], wanted: Sequence
     return chosen
 
 
+def version_line(table_key: str, version: int | None) -> bytes:
+    """Marks a read. `version` is the newest that the reader knew, so that time travel can restore an older one."""
+    return json.dumps([table_key, version]).encode()
+
+
+def versions_read(rows: Any, table_key: str) -> set[Any]:
+    """The versions in the version_line() of each read of this table that the rows depend on."""
+    lines = _errors.text(_abi.dk_frame_versions, rows._frame).splitlines()
+    return {version for key, version in map(json.loads, lines) if key == table_key}
+
+
+def milliseconds_of(call: str, moment: Any) -> int:
+    """The `datetime` of time travel, since 1970 in UTC.   Errors: ValueError."""
+    when = pd.Timestamp(moment)
+    if when is pd.NaT:
+        raise ValueError(f"{call}(datetime={moment!r}): expected a time")
+    return int(when.as_unit("ms").asm8.view("int64"))
+
+
+def utc_time(ms: int) -> pd.Timestamp:
+    return pd.Timestamp(np.datetime64(ms, "ms"), tz="UTC")
+
+
 @dataclass
 class Snapshot:
     name: str
@@ -53,6 +79,7 @@ class Snapshot:
     max: Columns = field(default_factory=dict)
     null_count: Columns = field(default_factory=dict)
     ignores_case: bool = False
+    version: bytes | None = None  # of version_line()
 
     def files(self) -> pa.RecordBatch:
         columns = {"path": pa.array(self.paths, pa.large_string()), "size": pa.array(self.sizes, pa.int64()),
@@ -71,7 +98,8 @@ class Snapshot:
         self.schema._export_to_c(ctypes.addressof(schema))
         try:
             given = _abi.dk_snapshot(name=self.name.encode(), location=os.fsencode(self.location), schema=ctypes.pointer(schema),
-                                     files=files, blocksize=size, wide_times=wide_times, ignores_case=self.ignores_case)
+                                     files=files, blocksize=size, wide_times=wide_times, ignores_case=self.ignores_case,
+                                     version=self.version)
             with using(self.storage):
                 return new_frame(_abi.dk_read_snapshot(_context.current(), ctypes.byref(given)))
         finally:
