@@ -38,6 +38,13 @@ def constrain(path, *expressions):
     ["CAST(t AS DATE) = d", "CAST(t AS LONG) = 1717297445", "string(t) = '2024-06-02 03:04:05.6'", "date_trunc('DD', t) = d",
      "d + INTERVAL 4 HOURS > t", "datediff(date_add(d, 3), t) = 3", "t < DATE '9999-12-31'", "d <= current_date",
      "CAST(x AS DECIMAL) = 3", "try_cast(s AS INT) IS NULL", "timestamp(1717297446) > t", "t - t < INTERVAL '1' DAY"],
+    ["array_position(l, 'z') = 0", "array_position(l, 'b') = 2", "array_join(array_append(l, 'c'), '') = 'abc'",
+     "size(array_remove(array_repeat(s, 2), s)) = 0", "array_sort(array(none, s))[0] = s", "size(array_except(l, l)) = 0",
+     "arrays_overlap(l, array('b'))", "NOT arrays_overlap(l, array('z'))", "arrays_overlap(l, array(none)) IS NULL"],
+    ["chr(321) = 'A'", "overlay(s PLACING 'x' FROM 2 FOR 2) = 'axb'", "regexp_count(s, '[ab]') = 2", "i << 1 = 14", "i <> 1",
+     "raw = X'c3a9'", "raw = decode('c3a9', 'hex')", "(i, Up) IN ((7, 1))", r"s LIKE 'a%' ESCAPE '\\'", "trunc(x, 0) = 2"],
+    ["INTERVAL '1 day' + d > t", "t - d < INTERVAL '4 hours'", "from_unixtime(i) = '1970-01-01 00:00:07'",
+     "date_part('years', t) = 2024", "extract(EPOCH FROM t) > 0", "to_char(t, '%Y') = '2024'"],
     ["none <=> NULL", "if(i > 1, x, 0.5) = 2.5", "CASE i WHEN 7 THEN 'a' END = 'a'", "nvl(none, s) IS NOT DISTINCT FROM s",
      "NOT i = 1 AND i = 2 OR i = 7", "i NOT IN (1, 2.5)"]], ids=lambda truths: truths[0])
 def test_expressions_have_the_meaning_of_spark(tmp_path, truths):

@@ -93,15 +93,28 @@ def test_hours_of_far_times(tmp_path):
 
 
 @pytest.mark.parametrize("keys", [None, "x"])
-def test_row_filter_takes_nan_for_null_in_every_file(tmp_path, keys):
+def test_row_filter_tells_nan_from_null(tmp_path, keys):
     table = catalog_in(tmp_path)[0].create_table("db.t", pa.schema({"id": pa.int64(), "x": pa.float32()}))
     for i, values in enumerate([[math.nan, 1], [math.nan, math.nan], [None, 2]]):
         if keys and i == 2:
             table.update_spec().add_identity(keys).commit()
         table.append(pa.table({"id": [2 * i, 2 * i + 1], "x": pa.array(values, pa.float32())}))
-    for condition, expected in [("x IS NULL", [0, 2, 3, 4]), ("x IS NOT NULL", [1, 5]), ("x NOT IN (1, 2)", [0, 2, 3, 4]),
-                                ("NOT (x IS NOT NULL AND x < 2)", [0, 2, 3, 4, 5])]:
-        assert ids(dd.read_iceberg(table, row_filter=condition)) == expected, condition
+    for condition, expected in [("x IS NULL", [4]), ("x IS NOT NULL", [0, 1, 2, 3, 5]), ("x NOT IN (1, 2)", [0, 2, 3, 4]),
+                                ("x != 1", [0, 2, 3, 5]), ("x != 1 AND id > 9", [])]:
+        found = dd.read_iceberg(table, row_filter=condition)
+        assert ids(found) == expected and list(found.columns) == ["id", "x"], condition
+
+
+def test_row_filter_of_files_with_both_nan_and_null(tmp_path):
+    values = [1, math.nan, None, 2] * 1500
+    rows = pa.table({"id": range(6000), "x": values, "p": [None, *({"a": 0, "y": one} for one in values[1:])]})
+    table = catalog_in(tmp_path)[0].create_table("db.t", rows.schema)
+    table.append(rows[:7])
+    table.append(rows[7:])
+    table.update_schema().rename_column("x", "z").add_column("new", table.schema().find_type("x")).commit()
+    for condition, rests in [("z != 1", [1, 3]), ("p.y != 1", [1, 3]), ("z IS NULL OR z = 1", [0, 2]), ("new != 1", [])]:
+        found = dd.read_iceberg(table, row_filter=condition, columns=["id"])
+        assert ids(found) == [i for i in range(6000) if i % 4 in rests], condition
 
 
 def test_absent_columns_get_their_write_default(tmp_path):

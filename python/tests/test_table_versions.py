@@ -45,6 +45,31 @@ def test_an_overwrite_conflicts_with_commits_since_its_read(table):
     assert ids(table) == [5]
 
 
+def test_one_read_may_overwrite_again_but_its_rival_may_not(table):
+    table.write(numbers(1, 2, 3), "append")
+    df = table.read()
+    for least in (3, 1, 2):
+        table.write(df[df.id >= least], "overwrite")
+    table.write(df[df.id == 1], "append")
+    with pytest.raises(RuntimeError, match=STALE + ".*(version|snapshot_id)="):
+        table.write(df, "overwrite")
+    one, rival = table.read(), table.read()
+    table.write(one.assign(id=one.id + 1), "overwrite")
+    with pytest.raises(RuntimeError, match=STALE):
+        table.write(rival.assign(id=rival.id + 1), "overwrite")
+    assert ids(table) == [2, 3, 4]
+
+
+def test_a_compaction_since_the_read_is_no_conflict(tmp_path):
+    table = Delta(tmp_path)
+    for i in (1, 2):
+        table.write(numbers(i), "append")
+    df = table.read()
+    assert deltalake.DeltaTable(table.folder).optimize.compact()["numFilesRemoved"] == 2
+    table.write(df[df.id > 1], "overwrite")
+    assert ids(table) == [2]
+
+
 def test_rows_on_a_cluster_remember_their_read(tmp_path):
     numbers(1).to_delta(tmp_path)
     df = dd.read_delta(tmp_path)
@@ -113,6 +138,8 @@ def test_delta_times_with_skewed_clocks_and_a_cleaned_log(tmp_path):
     for options in ({"datetime": at(15_000)}, {"datetime": at(35_000)}, {"datetime": pd.NaT}, {"version": 1}, {"version": 2}):
         with pytest.raises(ValueError, match="read_delta"):
             dd.read_delta(tmp_path, **options)
+    with pytest.raises(FileNotFoundError, match="no longer has version 1"):
+        dd.read_delta(tmp_path, 1)
     with pytest.raises(RuntimeError, match=STALE):
         old.to_delta(tmp_path, "overwrite")
 

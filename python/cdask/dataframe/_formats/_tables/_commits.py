@@ -35,10 +35,10 @@ def new_write_id() -> str:
     return str(uuid.uuid4())
 
 
-def stale_read_error(commit: Commit) -> RuntimeError:
+def stale_read_error(commit: Commit, time_travel: str) -> RuntimeError:
     return RuntimeError(f"{commit.call}: the dataframe was read from {commit.name}, and later commits may have changed the rows "
                         "that it would replace. Nothing was committed: read the table's current state, and write again. To "
-                        "discard those commits, read the old state by time travel")
+                        f"discard those commits, as in a restore, read the old state anew with {time_travel}")
 
 
 def look_again(commit: Commit, failure: Exception) -> tuple[Hashable, bool]:

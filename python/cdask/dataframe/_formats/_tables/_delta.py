@@ -11,9 +11,10 @@ import pyarrow.compute as pc
 
 from .._filters import columns_of, groups_of, mask_of
 from ._access import imported, local_path, placed
-from ._delta_history import History
+from ._delta_history import ExpiredVersionError, History
 from ._delta_log import Address, Files, Layout
-from ._snapshots import Snapshot, chosen_columns, finished, milliseconds_of, version_line
+from ._reads import note_read
+from ._snapshots import Snapshot, chosen_columns, finished, milliseconds_of
 
 if TYPE_CHECKING:
     from ..._frames import DataFrame
@@ -100,7 +101,7 @@ def table_at(address: Address, given: Any, version: int | None, moment: Any) -> 
         return given, given.version()
     table = address.open(None if version is None else int(version))
     if table is None and version is not None and address.open() is not None:
-        raise ValueError(f"{address.call}: the log of {address.name} no longer has version {version}: read a later one")
+        raise ExpiredVersionError(f"{address.call}: the log of {address.name} no longer has version {version}: read a later one")
     if table is None:
         raise FileNotFoundError(f"{address.call}: {address.uri} is no Delta Lake table: it has no versions in _delta_log/. "
                                 "For plain Parquet files, use read_parquet()")
@@ -168,7 +169,7 @@ def read_delta(path: Any, version: int | None = None, columns: Sequence[str] | N
     layout = Layout.of(address, table)
     names = chosen_columns(address.call, address.name, list(layout.columns), wanted, columns_of(groups))
     snapshot = snapshot_of(address, table, layout, names)
-    snapshot.version = version_line(address.key_of(table), newest)
+    snapshot.version = note_read(address.key_of(table), newest)
     rows = snapshot.read(blocksize, wide_times)
     return finished(address.call, rows[mask_of(rows, groups)] if groups else rows, wanted, dtype_backend)  # type: ignore[no-any-return]
 

@@ -22,6 +22,10 @@ from ._snapshots import utc_time
 COMMIT = re.compile(r"(\d{20})\.json")
 
 
+class ExpiredVersionError(FileNotFoundError, ValueError):
+    """Programs catch it as a missing file, or like any other version that a table does not have."""
+
+
 def list_times(folder: str, storage: Storage | None) -> dict[str, int]:
     """The modification times in nanoseconds by name; 0: not known. deltalake's file system would hold the GIL while it waits."""
     times: dict[str, int] = {}
@@ -51,11 +55,14 @@ class History:
         self.file_times = {int(found[1]): ns // 10**6 for name, ns in list_times(self.folder, self.storage).items()
                            if (found := COMMIT.fullmatch(name))}
 
-    def recorded_time(self, version: int, key: str) -> int:
-        """That in the commit's information, or else that of its file.   Errors: ValueError."""
+    def information(self, version: int) -> dict[str, Any]:
         with using(self.storage), open_file(f"{self.folder}{version:020}.json") as lines:
             actions = (json.loads(line) for line in lines if b'"commitInfo"' in line)
-            time = next((action["commitInfo"].get(key) for action in actions if action.get("commitInfo")), None)
+            return next((action["commitInfo"] for action in actions if action.get("commitInfo")), {})
+
+    def recorded_time(self, version: int, key: str) -> int:
+        """That in the commit's information, or else that of its file.   Errors: ValueError."""
+        time = self.information(version).get(key)
         if not isinstance(time, int) and not (time := self.file_times[version]):
             raise ValueError(f"{self.address.call}: version {version} of {self.address.name} has no time: pass version=")
         return int(time)

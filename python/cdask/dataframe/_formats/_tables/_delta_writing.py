@@ -17,8 +17,10 @@ from ._data_files import DataFile, DataFolder, null_error, without_nan
 from ._delta_actions import partition_string, statistics_json
 from ._delta_constraints import GENERATED, Constraints, constraints_of
 from ._delta_filters import Keys, partition_test
+from ._delta_history import History
 from ._delta_log import COLUMN_ID, PRIMITIVES, Address, Files, Layout
-from ._snapshots import Snapshot, identity, versions_read
+from ._reads import note_overwrite
+from ._snapshots import Snapshot, identity
 
 MODES = ("error", "append", "overwrite", "overwrite_partitions", "ignore")
 WRITER_FEATURES = {"appendOnly", "changeDataFeed", "checkConstraints", "columnMapping", "deletionVectors", "domainMetadata",
@@ -28,6 +30,7 @@ UNESCAPED = "!$&'()+,/:;=@"  # in the paths that deltalake commits
 # A new table would get features with these, or names for its columns that the files do not have.
 LATER_PROPERTIES = ("delta.columnMapping.mode", "delta.enableRowTracking", "delta.enableInCommitTimestamps",
                     "delta.enableIcebergCompatV1", "delta.enableIcebergCompatV2", "delta.enableTypeWidening")
+MAINTENANCE = ("OPTIMIZE", "VACUUM START", "VACUUM END")  # operations that change no row
 INDEXED_COLUMNS = 32  # that have statistics, unless the table says otherwise
 
 
@@ -83,7 +86,7 @@ class DeltaWrite:
         self.first_version = -1 if self.table is None else self.table.version()
         self.first_files = Files(self.address, self.table) if self.table is not None and self.replaces else None
         self.is_replaced: Callable[[Keys], bool] = lambda keys: True
-        self.versions_read: set[int] = set()  # of this table, by the rows
+        self.reads: dict[int, set[str]] = {}  # of note_overwrite()
         self.actions: list[Any] = []
 
     @property
@@ -102,7 +105,8 @@ class DeltaWrite:
             if partition_by is not None and partition_by != self.layout.partition_by:
                 raise ValueError(f"{self.call}: {self.name} is partitioned by {self.layout.partition_by}, not by {partition_by}: "
                                  "leave partition_by out, or write a new table")
-            self.versions_read = versions_read(rows, self.address.key_of(self.table))
+            if self.replaces:
+                self.reads = note_overwrite(rows, self.address.key_of(self.table), self.write_id)
             if overwrite_schema:
                 self.layout = self.changed_layout(rows, schema)
         for name in self.layout.partition_by:
@@ -121,14 +125,23 @@ class DeltaWrite:
 
     def check_reads(self) -> None:
         """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
-        for version in self.versions_read - {self.first_version}:
+        for version in self.reads.keys() - {self.first_version}:
+            error = stale_read_error(self, "read_delta(path, version=...)")
             try:
                 then = self.address.open(version)
                 is_stale = then is None or self.replaces_others(Files(self.address, then))
             except ValueError as problem:  # the log has lost that version
-                raise stale_read_error(self) from problem
-            if is_stale:
-                raise stale_read_error(self)
+                raise error from problem
+            if is_stale and not self.may_replace_commits(version):
+                raise error
+
+    def may_replace_commits(self, version: int) -> bool:
+        """Whether all since a read are maintenance, or overwrites from that same read."""
+        history = History(self.address)
+        commits = (history.information(one) if one in history.file_times else {}
+                   for one in range(version + 1, self.first_version + 1))
+        return version < self.first_version and all(
+            commit.get(WRITE_ID) in self.reads[version] or commit.get("operation") in MAINTENANCE for commit in commits)
 
     def check_removable(self) -> None:
         """Readers match a remove action with its add action by the spelling of the path, so the old rows would stay."""

@@ -27,7 +27,8 @@ from ._iceberg_log import (
     table_name,
 )
 from ._iceberg_values import array_of, bounds_of
-from ._snapshots import Snapshot, chosen_columns, finished, version_line
+from ._reads import note_read
+from ._snapshots import Snapshot, chosen_columns, finished
 
 if TYPE_CHECKING:
     from ..._frames import DataFrame
@@ -119,7 +120,8 @@ def add_statistics(snapshot: Snapshot, statistics: list[list[dict[int, Any]]], d
 
 
 @collector_paused()
-def snapshot_of(table: Any, scan: Any, types: Types, fields: list[Any], storage_options: Any) -> Snapshot:
+def snapshot_of(table: Any, scan: Any, types: Types, fields: list[Any], storage_options: Any) -> tuple[Snapshot, list[Any]]:
+    """Also gives pyiceberg's description of each file."""
     schema, tasks = pa.schema([types.field(one) for one in fields]), planned_files(CALL, table, scan)
     files, current = [task.file for task in tasks], scan.snapshot()
     for file in files:
@@ -139,7 +141,7 @@ def snapshot_of(table: Any, scan: Any, types: Types, fields: list[Any], storage_
             add_statistics(snapshot, statistics, described, field.type)
         elif described.initial_default is not None:
             raise refuse(CALL, table, f"a default value for the nested column {field.name!r}", "leave that column out")
-    return snapshot
+    return snapshot, files
 
 
 def read_iceberg(table_identifier: Any, catalog_name: str | None = None, *, catalog_properties: Mapping[str, Any] | None = None,
@@ -215,8 +217,10 @@ def read_iceberg(table_identifier: Any, catalog_name: str | None = None, *, cata
         wanted = [next((name for name in fields if name.lower() == one.lower()), one) for one in wanted]
     condition = RowFilter(types, schema, scan.row_filter, case_sensitive)
     names = chosen_columns(CALL, table_name(table), list(fields), wanted, condition.columns)
-    snapshot = snapshot_of(table, scan.update(row_filter=condition.for_planning()), types, [fields[name] for name in names],
-                           storage_options)
-    snapshot.version = version_line(table_key(table), table.metadata.current_snapshot_id)
-    rows = finished(CALL, condition.applied(snapshot.read(blocksize, wide_times)), wanted, dtype_backend)
+    snapshot, files = snapshot_of(table, scan.update(row_filter=condition.for_planning()), types,
+                                  [fields[name] for name in names], storage_options)
+    condition.prepare(snapshot, files)
+    snapshot.version = note_read(table_key(table), table.metadata.current_snapshot_id)
+    rows = finished(CALL, condition.applied(snapshot.read(blocksize, wide_times)), names if wanted is None else wanted,
+                    dtype_backend)
     return rows if limit is None else rows.head(limit, npartitions=-1, compute=False)  # type: ignore[no-any-return]

@@ -9,7 +9,9 @@ from typing import Any
 
 from ._access import imported
 from ._iceberg_log import Types, double_partitions
+from ._iceberg_nans import Nans
 from ._iceberg_values import array_of
+from ._snapshots import Snapshot
 
 # By the names of pyiceberg's classes.
 COMPARISONS = {"BoundEqualTo": operator.eq, "BoundLessThan": operator.lt, "BoundLessThanOrEqual": operator.le,
@@ -25,8 +27,13 @@ def predicates(expression: Any) -> Iterator[Any]:
         yield expression
 
 
+def tells_nan_from_null(predicate: Any) -> bool:
+    return (type(predicate).__name__ in ("BoundIsNull", "BoundNotNull", "BoundNotEqualTo") and
+            str(predicate.term.ref().field.field_type) in ("float", "double"))
+
+
 class RowFilter:
-    """Rows pass as they do in pyiceberg: a null fails every comparison, and passes NOT IN. But NaN counts as null."""
+    """Rows pass as they do in pyiceberg: a null fails every comparison, and passes NOT IN. NaN is not null."""
 
     def __init__(self, types: Types, schema: Any, expression: Any, case_sensitive: bool) -> None:
         visitors = imported(types.call, "pyiceberg.expressions.visitors")
@@ -37,8 +44,7 @@ class RowFilter:
 
     def for_planning(self, part: Any = None) -> Any:
         """The filter without the predicates by which pyiceberg would skip the wrong files. It looks names up in the current
-        schema whatever the snapshot is, and compares with rounded partition values. Its null counts leave out NaN, which is
-        null in a dataframe."""
+        schema whatever the snapshot is, and compares with rounded partition values."""
         part = self.unbound if part is None else part
         if type(part).__name__ in CONNECTIVES:
             return type(part)(self.for_planning(part.left), self.for_planning(part.right))
@@ -47,10 +53,9 @@ class RowFilter:
             return meant
         field = meant.term.ref().field
         is_rounded = any(field.field_id in double_partitions(self.schema, spec).values() for spec in table.specs().values())
-        misses_nan = type(meant).__name__ == "BoundIsNull" and str(field.field_type) in ("float", "double")
         with contextlib.suppress(TypeError, ValueError):  # the name is gone, or has another type
             found = self.bind(table.schema(), part)
-            if not (is_rounded or misses_nan) and hasattr(found, "term") and found.term.ref().field == field:
+            if not is_rounded and hasattr(found, "term") and found.term.ref().field == field:
                 return part
         return imported(self.types.call, "pyiceberg.expressions").AlwaysTrue()
 
@@ -62,6 +67,11 @@ class RowFilter:
             names.append(field.name)
             parent, accessor = field.field_type, accessor.inner
         return names
+
+    def prepare(self, snapshot: Snapshot, files: list[Any]) -> None:
+        """May add a column that applied() needs."""
+        if any(map(tells_nan_from_null, predicates(self.expression))):
+            self.nans = Nans(self.types, self.schema, files, snapshot)
 
     def applied(self, rows: Any) -> Any:
         kind = type(self.expression).__name__
@@ -75,12 +85,19 @@ class RowFilter:
             return CONNECTIVES[kind](self.mask(rows, expression.left), self.mask(rows, expression.right))
         first, *below = self.path_of(expression)
         column = functools.reduce(lambda structs, name: structs.struct.field(name), below, rows[first])
+        passes = self.test(column, first, expression)
+        nans = self.nans.mask(rows, column, expression.term.ref().field.field_id) if tells_nan_from_null(expression) else None
+        return passes if nans is None else passes & ~nans if kind == "BoundIsNull" else passes | nans
+
+    def test(self, column: Any, name: str, expression: Any) -> Any:
+        """Takes NaN for null."""
+        kind = type(expression).__name__
         if kind in ("BoundIsNull", "BoundNotNull"):
             return column.isna() if kind == "BoundIsNull" else column.notna()
         if kind in ("BoundIsNaN", "BoundNotNaN"):
             raise NotImplementedError(f"{self.types.call}: a dataframe does not tell NaN from null: filter it with isna()")
         literals = expression.literals if kind in ("BoundIn", "BoundNotIn") else [expression.literal]
-        of = self.types.type_of(expression.term.ref().field.field_type, first)
+        of = self.types.type_of(expression.term.ref().field.field_type, name)
         values = array_of([literal.value for literal in literals], of).to_pylist()
         if kind in ("BoundIn", "BoundNotIn"):
             return column.isin(values) if kind == "BoundIn" else ~column.isin(values)

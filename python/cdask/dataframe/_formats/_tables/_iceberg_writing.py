@@ -28,7 +28,8 @@ from ._iceberg_log import (
 )
 from ._iceberg_partitions import shortest_bytes, transformed
 from ._iceberg_values import bounds_of
-from ._snapshots import FIELD_ID, versions_read
+from ._reads import note_overwrite
+from ._snapshots import FIELD_ID
 
 CALL = "to_iceberg"
 TRANSFORM = re.compile(r"(year|month|day|hour)\((.+)\)|(bucket|truncate)\((\d+), *(.+)\)")
@@ -133,11 +134,23 @@ class IcebergWrite:
         table = self.first
         if table is None:
             return
-        for number in versions_read(rows, table_key(table)) - {table.metadata.current_snapshot_id}:
-            if number is not None and table.snapshot_by_id(number) is None:  # it has expired
-                raise stale_read_error(self)
-            if self.replaces_others([] if number is None else planned_files(CALL, table, table.scan(snapshot_id=number))):
-                raise stale_read_error(self)
+        for number, own in note_overwrite(rows, table_key(table), self.write_id).items():
+            if self.may_replace_commits(number, own):
+                continue
+            has_expired = number is not None and table.snapshot_by_id(number) is None
+            if has_expired or self.replaces_others(
+                    [] if number is None else planned_files(CALL, table, table.scan(snapshot_id=number))):
+                raise stale_read_error(self, "read_iceberg(table, snapshot_id=...), through its catalog")
+
+    def may_replace_commits(self, number: int | None, own: set[str]) -> bool:
+        """Whether all since a snapshot are compactions, or the writes `own`."""
+        at = self.target.metadata.current_snapshot_id
+        while at != number:
+            one = self.target.snapshot_by_id(at)
+            if one is None or one.summary is None or one.summary[WRITE_ID] not in own and one.summary.operation.name != "REPLACE":
+                return False
+            at = one.parent_snapshot_id
+        return True
 
     def staged(self, rows: Any, location: str | None, partition_by: Any, table_properties: Mapping[str, str] | None) -> Any:
         schema = schema_of(CALL, rows)

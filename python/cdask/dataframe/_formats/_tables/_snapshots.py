@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import ctypes
-import json
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -12,7 +11,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .... import _abi, _arrow, _context, _errors
+from .... import _abi, _arrow, _context
 from ..._calls._arguments import refuse
 from ..._expression._kinds import new_frame
 from .._csv import nbytes
@@ -38,17 +37,6 @@ def chosen_columns(call: str, table: str, names: Sequence[str], wanted: Sequence
         if name not in names:
             raise KeyError(f"{call}: {table} has no column {name!r}; there are: {', '.join(names)}")
     return chosen
-
-
-def version_line(table_key: str, version: int | None) -> bytes:
-    """Marks a read. `version` is the newest that the reader knew, so that time travel can restore an older one."""
-    return json.dumps([table_key, version]).encode()
-
-
-def versions_read(rows: Any, table_key: str) -> set[Any]:
-    """The versions in the version_line() of each read of this table that the rows depend on."""
-    lines = _errors.text(_abi.dk_frame_versions, rows._frame).splitlines()
-    return {version for key, version in map(json.loads, lines) if key == table_key}
 
 
 def milliseconds_of(call: str, moment: Any) -> int:
@@ -79,7 +67,7 @@ class Snapshot:
     max: Columns = field(default_factory=dict)
     null_count: Columns = field(default_factory=dict)
     ignores_case: bool = False
-    version: bytes | None = None  # of version_line()
+    version: bytes | None = None  # of note_read()
 
     def files(self) -> pa.RecordBatch:
         columns = {"path": pa.array(self.paths, pa.large_string()), "size": pa.array(self.sizes, pa.int64()),

@@ -1,18 +1,28 @@
 """Spark's functions in the SQL of DataFusion. One that is not listed is refused, even if DataFusion has one of that name."""
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Callable
 
 from ._spark_operators import Term, Untranslatable, arithmetic, cast, member, quoted, unified
 
-ALIKE = frozenset("""abs acos acosh array_contains array_distinct array_max array_min ascii asin asinh atan atan2 atanh
-    bit_length btrim cbrt char_length character_length concat_ws contains cos cosh cot current_date current_timestamp degrees exp
-    factorial find_in_set instr levenshtein lower lpad make_date map_keys map_values md5 nanvl now octet_length pi radians repeat
-    reverse round rpad signum sin sinh split_part substring_index tan tanh translate upper""".split())
+ALIKE = frozenset("""abs acos acosh array_compact array_contains array_distinct array_join array_max array_min array_repeat ascii
+    asin asinh atan atan2 atanh bit_length btrim cbrt char_length character_length concat_ws contains cos cosh cot current_date
+    current_timestamp degrees exp factorial find_in_set flatten instr levenshtein lower lpad make_date map_entries map_keys
+    map_values md5 named_struct nanvl now octet_length pi radians repeat reverse round rpad signum sin sinh split_part struct
+    substring_index tan tanh translate upper""".split())
 # Spark lacks these, so deltalake has written them.
-OF_DATAFUSION = frozenset("""array_element array_has array_has_all array_has_any array_length arrow_cast arrow_try_cast empty
-    ends_with gcd get_field iszero lcm make_array regexp_match starts_with strpos substr_index to_hex""".split())
+OF_DATAFUSION = frozenset("""array_any_value array_concat array_dims array_distance array_element array_empty array_has
+    array_has_all array_has_any array_length array_ndims array_pop_back array_pop_front array_positions array_remove_all
+    array_remove_n array_replace array_replace_all array_replace_n array_resize array_reverse array_slice array_to_string
+    arrow_cast arrow_try_cast date_bin digest empty ends_with gcd generate_series get_field iszero lcm make_array map_extract
+    range regexp_match sha224 sha256 sha384 sha512 starts_with string_to_array strpos substr_index to_hex to_local_time
+    to_timestamp_micros to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime today""".split())
+# So it has these calls, by the name and the number of arguments, if the last is a constant that makes no sense in Spark.
+FORMS_OF_DATAFUSION = {("encode", 2): "hex|base64", ("decode", 2): "hex|base64", ("trunc", 2): r"-?\d+",
+                       ("regexp_like", 3): "[a-zA-Z]*", ("regexp_replace", 4): "[a-zA-Z]+",
+                       **{(name, 2): ".*%[a-zA-Z].*" for name in ("to_char", "to_date", "to_timestamp")}}
 UNIFYING = frozenset(("coalesce", "greatest", "least", "nullif"))
 ALIASES = {"lcase": "lower", "ucase": "upper", "len": "length", "substring": "substr", "ceiling": "ceil", "pow": "power",
            "nvl": "coalesce", "ifnull": "coalesce", "startswith": "starts_with", "endswith": "ends_with", "sign": "signum",
@@ -24,6 +34,12 @@ PARTS = {**{name: f"date_part('{name}', {{0}})" for name in ("year", "quarter", 
          "weekofyear": "date_part('week', {0})", "dayofyear": "date_part('doy', {0})", "dayofweek": "date_part('dow', {0}) + 1",
          "weekday": "(date_part('dow', {0}) + 6) % 7"}
 START = "CASE WHEN {1} < 0 THEN length({0}) + {1} + 1 WHEN {1} = 0 THEN 1 ELSE {1} END"
+# These are null if an argument is.
+OF_TWO_VALUES = {
+    **{name: name + "({0}, {1})" for name in ("array_except", "array_intersect", "array_union")},
+    "array_position": "coalesce(CAST(array_position({0}, {1}) AS BIGINT), 0)", "array_remove": "array_remove_all({0}, {1})",
+    "arrays_overlap": "CASE WHEN array_has_any(array_compact({0}), array_compact({1})) THEN true WHEN empty({0}) OR empty({1}) "
+                      "OR array_compact({0}) = {0} AND array_compact({1}) = {1} THEN false END"}
 # By the name, the types to which the arguments are cast ("_": none), and the expression.
 TEMPLATES = [
     *((name, "TIMESTAMP", sql) for name, sql in PARTS.items()),
@@ -35,7 +51,13 @@ TEMPLATES = [
     ("sqrt", "DOUBLE", "CASE WHEN {0} < 0 THEN CAST('NaN' AS DOUBLE) ELSE sqrt({0}) END"),
     ("power", "DOUBLE DOUBLE", "power({0}, {1})"), ("isnan", "DOUBLE", "isnan({0}) IS TRUE"),
     ("isnull", "_", "{0} IS NULL"), ("isnotnull", "_", "{0} IS NOT NULL"), ("nvl2", "_ _ _", "nvl2({0}, {1}, {2})"),
-    ("trunc", "DOUBLE", "trunc({0})"),
+    ("trunc", "DOUBLE", "trunc({0})"), ("chr", "BIGINT", "CASE WHEN {0} < 0 THEN '' ELSE chr({0} % 256) END"),
+    ("from_unixtime", "TIMESTAMP", "to_char({0}, '%Y-%m-%d %H:%M:%S')"),
+    ("overlay", "STRING STRING _", "overlay({0} PLACING {1} FROM {2})"),
+    ("overlay", "STRING STRING _ _", "overlay({0} PLACING {1} FROM {2} FOR CASE WHEN {3} < 0 THEN length({1}) ELSE {3} END)"),
+    *((name, "_ _", f"CASE WHEN {{0}} IS NOT NULL AND {{1}} IS NOT NULL THEN {sql} END") for name, sql in OF_TWO_VALUES.items()),
+    ("array_append", "_ _", "CASE WHEN {0} IS NOT NULL THEN array_append({0}, {1}) END"),
+    ("array_sort", "_", "array_sort({0}, 'ASC', 'NULLS LAST')"),
     ("substr", "STRING _", f"substr({{0}}, {START})"),
     ("substr", "STRING _ _", f"substr({{0}}, {START}, CASE WHEN {{2}} < 0 THEN 0 ELSE {{2}} END)"),
     ("locate", "STRING STRING", "strpos({1}, {0})"), ("replace", "STRING STRING", "replace({0}, {1}, '')"),
@@ -45,6 +67,7 @@ TEMPLATES = [
     ("date_sub", "DATE INT", "CAST(CAST({0} AS INT) - {1} AS DATE)")]
 UNITS = {"yyyy": "year", "yy": "year", "mon": "month", "mm": "month", "dd": "day"}
 DATE_UNITS = ("year", "quarter", "month", "week")
+TIME_UNITS = (*DATE_UNITS, "day", "hour", "minute", "second", "millisecond", "microsecond")
 TIME_PATTERNS = {"yyyy": "%Y", "yy": "%y", "MM": "%m", "M": "%-m", "MMM": "%b", "MMMM": "%B", "dd": "%d", "d": "%-d", "HH": "%H",
                  "H": "%-H", "mm": "%M", "ss": "%S", "SSS": "%3f", "SSSSSS": "%6f", "'T'": "T", **{one: one for one in "-/:._ "}}
 # Java's classes have only ASCII, and more characters end its lines.
@@ -76,6 +99,10 @@ def regexp_like(value: Term, pattern: Term) -> str:
     return f"regexp_like({cast(value, 'STRING')}, {sql})"
 
 
+def regexp_number(name: str, value: Term, pattern: Term) -> str:
+    return f"CASE WHEN {value} IS NOT NULL THEN {name}({value}, {regex(pattern, is_test=False)}) END"
+
+
 def regexp_replace(value: Term, pattern: Term, replacement: Term) -> str:
     if "\\" in constant(replacement):
         raise Untranslatable("a backslash in the replacement of regexp_replace")
@@ -98,7 +125,9 @@ def truncated(time: Term, unit: Term, units: tuple[str, ...]) -> str:
 
 
 def date_part(unit: Term, time: Term) -> str:
-    name = constant(unit).lower()
+    name = constant(unit).lower().removesuffix("s")
+    if name in ("epoch", "isodow", "millisecond", "microsecond", "nanosecond"):  # which Spark lacks
+        return f"date_part('{name}', {time})"
     if name == "second":  # with its fraction, unlike second()
         return f"CAST(date_part('microsecond', {time}) AS DECIMAL(8,0)) * CAST('0.000001' AS DECIMAL(6,6))"
     if ALIASES.get(name, name) not in PARTS:
@@ -120,8 +149,9 @@ def pmod(left: Term, right: Term) -> str:
 # By the name and the number of arguments.
 BUILDERS: dict[tuple[str, int], Callable[..., str | Term]] = {
     ("regexp_like", 2): regexp_like, ("regexp_replace", 3): regexp_replace, ("date_format", 2): date_format,
+    **{(name, 2): functools.partial(regexp_number, name) for name in ("regexp_count", "regexp_instr")},
     ("date_part", 2): date_part, ("pmod", 2): pmod, ("mod", 2): lambda left, right: arithmetic(left, "%", right),
-    ("date_trunc", 2): lambda unit, time: truncated(time, unit, (*DATE_UNITS, "day", "hour", "minute", "second", "millisecond")),
+    ("date_trunc", 2): lambda unit, time: truncated(time, unit, TIME_UNITS),
     ("trunc", 2): lambda time, unit: f"CAST({truncated(time, unit, DATE_UNITS)} AS DATE)",
     ("floor", 1): lambda number: rounded("floor", number), ("ceil", 1): lambda number: rounded("ceil", number),
     ("unix_timestamp", 1): lambda time: cast(cast(time, "TIMESTAMP"), "BIGINT"),
@@ -134,6 +164,9 @@ BUILDERS: dict[tuple[str, int], Callable[..., str | Term]] = {
 def call(given: str, arguments: list[Term]) -> str:
     """Errors: Untranslatable."""
     name = ALIASES.get(given.lower(), given.lower())
+    form = FORMS_OF_DATAFUSION.get((given.lower(), len(arguments)))
+    if form and arguments[-1].literal is not None and re.fullmatch(form, str(arguments[-1].literal)):
+        return f"{given}({', '.join(map(str, arguments))})"
     if name in ALIKE or name in OF_DATAFUSION or name in UNIFYING:
         return f"{name}({', '.join(map(str, unified(*arguments) if name in UNIFYING else arguments))})"
     if name == "concat" and arguments:  # DataFusion's skips nulls

@@ -123,13 +123,17 @@ def decimal_arithmetic(left: Term, operator: str, right: Term) -> Term:
 
 def arithmetic(left: Term, operator: str, right: Term) -> Term:
     kinds = {left.kind, right.kind}
+    if operator == "+" and "interval" in left.kind:
+        left, right = right, left
     if operator in "+-" and left.kind in ("date", "timestamp"):
         if "interval" in right.kind:  # DataFusion would drop the hours from a date
             has_clock = re.search("HOUR|MINUTE|SECOND", right.sql)
             return left.new(f"{cast(left, 'TIMESTAMP') if has_clock else left} {operator} {right}")
         if kinds == {"date", "integer"} or operator == "-" and len(kinds) == 1:
             return left.new(f"{left} {operator} {right}")
-    if not kinds <= set(NUMBERS) or operator in ("DIV", "&", "|", "^") and kinds != {"integer"}:
+        if operator == "-" and kinds == {"date", "timestamp"}:
+            return left.new("{} - {}".format(*unified(left, right)))
+    if not kinds <= set(NUMBERS) or operator in ("DIV", "&", "|", "^", "<<", ">>") and kinds != {"integer"}:
         raise Untranslatable(f"{left.kind} {operator} {right.kind}")
     if "decimal" in kinds and "float" not in kinds:
         return decimal_arithmetic(left, operator, right)

@@ -15,12 +15,12 @@ from ._spark_operators import Term, Untranslatable, arithmetic, cast, compared, 
 
 NUMBER = re.compile(r"(\d+\.?\d*|\.\d+)(E[-+]?\d+)?(BD|[LSYDF])?(?!\w)", re.IGNORECASE)
 STRING = re.compile(r"""r'[^']*'|r"[^"]*"|'(?:\\.|''|[^'\\])*'|"(?:\\.|""|[^"\\])*\"""", re.IGNORECASE | re.DOTALL)
-TOKEN = re.compile(rf"--[^\n]*|/\*.*?\*/|({STRING.pattern}|`(?:``|[^`])*`|{NUMBER.pattern}|\w+|<=>|<>|[<>=!]=|\|\||::|!?~\*?|\S)",
-                   re.IGNORECASE | re.DOTALL)
+TOKEN = re.compile(rf"--[^\n]*|/\*.*?\*/|({STRING.pattern}|`(?:``|[^`])*`|{NUMBER.pattern}|\w+|<=>|[<>]{{2}}|[<>=!]=|"
+                   r"\|\||::|!?~\*?|\S)", re.IGNORECASE | re.DOTALL)
 ESCAPES = {"0": "\0", "b": "\b", "n": "\n", "r": "\r", "t": "\t", "Z": "\x1a", "%": "\\%", "_": "\\_"}
 SUFFIXES = {"L": "BIGINT", "S": "SMALLINT", "Y": "TINYINT", "D": "DOUBLE", "F": "FLOAT"}
 COMPARISONS = ("=", "==", "!=", "<>", "<", "<=", ">", ">=", "<=>")
-LEVELS = (("|",), ("^",), ("&",), ("+", "-", "||"), ("*", "/", "%", "DIV"))  # of binary operators, the weakest first
+LEVELS = (("|",), ("^",), ("&",), ("<<", ">>"), ("+", "-", "||"), ("*", "/", "%", "DIV"))  # of operators, the weakest first
 INTERVAL_UNITS = [unit + s for unit in ("YEAR", "MONTH", "WEEK", "DAY", "HOUR", "MINUTE", "SECOND") for s in ("", "S")]
 
 
@@ -102,7 +102,10 @@ class Parser:
             left, *values = unified(left, *self.arguments())
             return f"{left} IN ({', '.join(map(str, values))})"
         if operator := self.take("LIKE", "ILIKE"):
-            return f"{cast(left, 'STRING')} {operator} {self.binary()}"
+            pattern = self.binary()
+            if self.take("ESCAPE") and self.primary().literal != "\\":
+                raise Untranslatable("an ESCAPE other than the backslash")
+            return f"{cast(left, 'STRING')} {operator} {pattern}"
         return call(self.expect("RLIKE", "REGEXP"), [left, self.binary()])
 
     def binary(self, level: int = 0) -> Term:
@@ -181,7 +184,7 @@ class Parser:
             part = self.binary()
             self.expect("IN", ",")
             return self.term(call(name, [part, *self.arguments()]))
-        return self.term(call(name, self.arguments(*(("FROM", "FOR") if name.startswith("SUBSTR") else ()))))
+        return self.term(call(name, self.arguments("PLACING", "FROM", "FOR")))
 
     def primary(self) -> Term:
         token = self.next()
@@ -193,7 +196,10 @@ class Parser:
             is_column = token[0] == '"' and token[1:-1] in self.names and not re.fullmatch(r'"[a-z_][a-z0-9_]*"', token)
             return self.term(token) if is_column else self.literal(unescaped(token))
         if token == "(":
-            return self.closed(self.expression())
+            fields = self.arguments()
+            return fields[0] if len(fields) == 1 else self.term(call("struct", fields))
+        if word == "X" and re.fullmatch(r"'([\da-fA-F]{2})*'", self.peek()):
+            return self.term(word + self.next())
         if word == "CASE":
             return self.case()
         if word in ("NULL", "TRUE", "FALSE"):
@@ -205,7 +211,7 @@ class Parser:
         if name := resolved(token[1:-1].replace("``", "`") if token[0] == "`" else token, self.names):
             return self.term(quoted(name, '"'))
         if word == "INTERVAL":
-            return self.term("INTERVAL " + quoted(f"{self.unary().literal} {self.take(*INTERVAL_UNITS)}".upper()))
+            return self.term("INTERVAL " + quoted(f"{self.unary().literal} {self.take(*INTERVAL_UNITS)}".upper().strip()))
         if word in ("CURRENT_DATE", "CURRENT_TIMESTAMP"):
             return self.term(call(word, []))
         raise Untranslatable(f"{token} is no column")
