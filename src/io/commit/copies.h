@@ -1,21 +1,24 @@
-/* Commits on mounts that cannot rename, such as Mountpoint for S3.
+/* A commit by copies, for a folder without renames (copy_store.h). Before the commit point, files
+ * are created and extended, which can be undone. After it, they are replaced and removed, which can
+ * be repeated. The staged files stay throughout, so no row is ever without a copy.
  *
- * As on an object store (objects.h), the journal is the commit point, and the staged files are then
- * copied to their names. Copies can be repeated, so the next writer finishes an interrupted commit.
- * Until then readers fail, and the run keeps its files. */
+ * A mount can replace neither its journal nor a file. So its journal is committed from the start,
+ * and its old files are removed before the new ones are copied. */
 #ifndef IO_COMMIT_COPIES_H
 #define IO_COMMIT_COPIES_H
 
-#include "io/commit/journal.h"
+#include "io/commit/copy_store.h"
 
-/* Applies the steps to the staging's folder, whose journal lease the caller has.
- * Errors: DK_EIO, DK_ENOFILE, DK_ENOMEM. */
-dk_status copies_commit(const struct staging *staging, const struct commit_steps *steps,
-                        struct memory *memory, dk_error *err) DK_NODISCARD;
-/* Applies the steps of such a journal, some perhaps for the second time. Returns an errno value,
- * and leaves the path that it is about in `failed`. */
-int copies_finish(const struct commit_steps *steps, const char *folder, struct fs_path *failed);
-/* Whether a journal may still need the files of the run with this path. */
-bool copies_need_run(const char *run);
+/* Records the sorted steps of `journal` unless it is committed already, applies them, and removes
+ * it. After a failure the folder is as it was, or the journal stays.
+ * Errors: those of storage_call(). */
+dk_status copies_commit(const struct copy_store *store, struct journal journal,
+                        dk_error *err) DK_NODISCARD;
+/* Finishes or undoes the steps of an interrupted commit.   Errors: those of storage_call(). */
+dk_status copies_recover(const struct copy_store *store, struct journal journal,
+                         dk_error *err) DK_NODISCARD;
+
+/* Summaries such as _metadata follow the files that they list. */
+bool copies_is_summary(const struct commit_step *step);
 
 #endif

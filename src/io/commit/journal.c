@@ -45,7 +45,7 @@ static bool is_ours_to_mind(const char *folder, const char *name)
     return info.kind != FS_NONE && (info.is_ours || !fs_stat(folder).is_sticky);
 }
 
-int journal_write(const struct journal *journal, struct memory *memory, const char *path)
+static int journal_write(const struct journal *journal, struct memory *memory, const char *path)
 {
     struct writer bytes;
     writer_init(&bytes, memory);
@@ -97,6 +97,86 @@ dk_status journal_read(struct arena *arena, const char *folder, struct journal *
     return DK_OK;
 }
 
+/* ---- mounts without renames ---- */
+
+/* In the run; it has the path of the journal, relative to the run. */
+#define NEEDED_NAME "needed"
+
+/* Machines may mount the folder at different places. */
+static const char *relative_to(const char *folder, const char *path, struct fs_path *out)
+{
+    struct fs_path above, ups = {""};
+    fs_format(&above, "%s", folder);
+    while (!fs_below(above.text, path) && above.text[1]) {
+        fs_parent(&above, above.text);
+        fs_format(out, "../%s", ups.text);
+        ups = *out;
+    }
+    return fs_format(out, "%s%s", ups.text, fs_below(above.text, path));
+}
+
+bool journal_needs_run(const char *run)
+{
+    struct fs_path path, journal;
+    if (fs_read(fs_join(&path, run, NEEDED_NAME), 0, &journal, sizeof(journal)) != 0)
+        return false;
+    journal.text[PATH_MAX] = 0;
+    return fs_stat(fs_join(&path, run, journal.text)).error != ENOENT;
+}
+
+static int write_journal_of_copies(const struct staging *staging, const struct commit_steps *steps,
+                                   struct arena *arena, const char *path)
+{
+    struct fs_path needed, relative = {""};
+    struct commit_step *all = arena_calloc(arena, steps->count * sizeof(*all));
+    for (size_t i = 0; all && i < steps->count; i++) {
+        all[i] = steps->all[i];
+        if (all[i].kind == STEP_ADD &&
+            !(all[i].staged =
+                  arena_strdup(arena, relative_to(staging->folder.text, all[i].staged, &needed))))
+            all = NULL;
+    }
+    if (!all)
+        return ENOMEM;
+    struct journal journal = {.steps = *steps,
+                              .inode = fs_stat(staging->folder.text).inode,
+                              .has_copies = true,
+                              .is_committed = true};
+    journal.steps.all = all;
+    relative_to(staging->run.text, path, &relative);
+    (void)fs_remove(fs_join(&needed, staging->run.text, NEEDED_NAME));
+    int error = fs_put(needed.text, &relative, sizeof(relative));
+    return error ? error : journal_write(&journal, arena->memory, path);
+}
+
+static dk_status commit_by_copies(const struct staging *staging, const struct commit_steps *steps,
+                                  struct memory *memory, dk_error *err)
+{
+    const char *folder = staging->folder.text;
+    struct fs_path path;
+    struct arena arena;
+    /* A journal that cannot be removed would keep readers out for ever. */
+    if (fs_put(fs_join(&path, staging->run.text, "trial"), "", 1) == 0 &&
+        fs_remove(path.text) == EPERM)
+        return error_set(err, DK_EIO,
+                         "%s: files can be neither renamed nor removed on this mount, and a safe "
+                         "write needs one of the two: allow removing (Mountpoint has "
+                         "--allow-delete), or write to the bucket's URL",
+                         staging->target.text);
+    arena_init(&arena, memory);
+    int error =
+        write_journal_of_copies(staging, steps, &arena, fs_join(&path, folder, JOURNAL_NAME));
+    arena_deinit(&arena);
+    if (error) {
+        (void)fs_remove(path.text);
+        return error_errno(err, error, folder);
+    }
+    const struct copy_store store = {.folder = folder, .memory = memory, .lease = steps->lease};
+    DK_TRY(copies_commit(&store, (struct journal){.steps = *steps, .is_committed = true}, err));
+    steps_finish(steps, folder);
+    return DK_OK;
+}
+
 /* ---- recovering ---- */
 
 static dk_status replay(struct arena *arena, const char *folder, const struct lease *lease,
@@ -107,9 +187,10 @@ static dk_status replay(struct arena *arena, const char *folder, const struct le
     int error = 0;
     DK_TRY(journal_read(arena, folder, &journal, err));
     journal.steps.lease = lease;
+    const struct copy_store store = {.folder = folder, .memory = arena->memory, .lease = lease};
     if (journal.has_copies)
-        error = copies_finish(&journal.steps, folder, &failed);
-    else if (journal.is_committed)
+        DK_TRY(copies_recover(&store, journal, err));
+    if (journal.is_committed)
         steps_finish(&journal.steps, folder);
     else
         error = steps_undo(&journal.steps, folder, &failed);
@@ -264,7 +345,7 @@ static dk_status commit_leased(const struct staging *staging, const struct commi
     fs_join(&commit.path, folder, JOURNAL_NAME);
     int error = begin(&commit, memory);
     dk_status status = !error                     ? apply(&commit, err)
-                       : fs_is_unsupported(error) ? copies_commit(staging, steps, memory, err)
+                       : fs_is_unsupported(error) ? commit_by_copies(staging, steps, memory, err)
                                                   : error_errno(err, error, folder);
     fs_unlock(&commit.lock);
     return status;

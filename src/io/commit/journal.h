@@ -27,8 +27,8 @@ dk_status journal_recover(const char *folder, dk_error *err) DK_NODISCARD;
  * Errors: those of journal_recover(). */
 dk_status journal_read(struct arena *arena, const char *folder, struct journal *out,
                        dk_error *err) DK_NODISCARD;
-/* A new file, on the disk. Returns an errno value. */
-int journal_write(const struct journal *journal, struct memory *memory, const char *path);
+/* Whether a journal of copies may still need the files of the run with this path. */
+bool journal_needs_run(const char *run);
 
 /* ---- messages, also for object stores; they return DK_EIO or `status` ---- */
 

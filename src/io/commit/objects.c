@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "io/commit/copies.h"
 #include "io/commit/object_nesting.h"
-#include "io/commit/object_steps.h"
 #include "io/commit/object_view.h"
 #include "io/commit/receipt.h"
 #include "io/lakehouse/guard.h"
@@ -63,6 +63,12 @@ static struct commit_step *step_at(const struct publishing *publishing, size_t i
 }
 
 /* ---- runs ---- */
+
+static dk_status object_remove(const char *url, dk_error *err)
+{
+    const dk_storage_request request = {.operation = DK_STORAGE_REMOVE, .url = url};
+    return storage_call(scope_current()->storage, &request, err);
+}
 
 static dk_status remove_staged(void *self, size_t i, dk_error *err)
 {
@@ -136,13 +142,39 @@ dk_status objects_find_receipt(const struct staging *staging, int64_t *out, dk_e
 
 /* ---- the lock ---- */
 
+static struct copy_store store_of(const struct staging *staging)
+{
+    return (struct copy_store){.folder = staging->folder.text,
+                               .memory = staging->storage->arena.memory,
+                               .storage = staging->storage,
+                               .lock = staging->object_lock};
+}
+
+/* Whoever may write to the folder can leave a journal there, and must get no other files changed.
+ */
+static bool stays_inside(const struct commit_steps *steps)
+{
+    for (size_t i = 0; i < steps->count; i++) {
+        const char *path = steps->all[i].path, *staged = steps->all[i].staged;
+        if (*path == '/' || fs_is_url(path) || strncmp(path, "../", 3) == 0 ||
+            strstr(path, "/../") || (staged && !staging_is_own_name(staged)))
+            return false;
+    }
+    return true;
+}
+
 /* The files of another run go, but not its receipt: its cluster may run the commit again. */
 static dk_status recover(const struct staging *staging, const char *id, dk_error *err)
 {
     struct publishing publishing;
     struct fs_path run;
     fs_format(&run, "%s/" STAGING_PREFIX "%s", staging->folder.text, id);
-    DK_TRY(object_steps_recover(staging, err));
+    const struct copy_store store = store_of(staging);
+    const struct journal left = object_lock_journal(store.lock);
+    if (!stays_inside(&left.steps))
+        return journal_refusal(store.folder, JOURNAL_NAME, "it names files outside of the folder",
+                               err);
+    DK_TRY(copies_recover(&store, left, err));
     DK_TRY(object_lock_record(staging->object_lock, &(struct journal){.steps.id = id}, err));
     if (strcmp(run.text, staging->run.text) == 0)
         return DK_OK;
@@ -310,7 +342,7 @@ static dk_status look_at_target(void *self, size_t i, dk_error *err)
     struct fs_path url;
     struct arena arena;
     struct data_file old;
-    if (step->kind == STEP_HIDE || object_is_summary(step))
+    if (step->kind == STEP_HIDE || copies_is_summary(step))
         return DK_OK;
     arena_init(&arena, publishing->arena.memory);
     dk_status status =
@@ -479,7 +511,8 @@ static dk_status publish(struct publishing *publishing, const struct commit *com
                                               .count = publishing->steps.count,
                                               .clears = commit->clears},
                                     .receipt = commit->receipt};
-    DK_TRY(object_steps_commit(staging, journal, err));
+    const struct copy_store store = store_of(staging);
+    DK_TRY(copies_commit(&store, journal, err));
     remove_emptied(publishing);
     return DK_OK;
 }

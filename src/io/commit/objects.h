@@ -2,7 +2,7 @@
  *
  * Tasks upload to FOLDER/.cdask-ID/, which readers pass over. The commit takes the folder's lock
  * (object_lock.h), records its steps there, and has the server copy the files to their names
- * (object_steps.h). Readers that find the journal wait for the commit, or fail. */
+ * (copies.h). Readers that find the journal wait for the commit, or fail. */
 #ifndef IO_COMMIT_OBJECTS_H
 #define IO_COMMIT_OBJECTS_H
 

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/hash.h"
-#include "io/commit/copies.h"
 #include "io/commit/holder.h"
 #include "io/commit/journal.h"
 #include "io/commit/objects.h"
@@ -205,7 +204,7 @@ static int remove_staged(void *self, const struct fs_entry *entry)
 static void empty_run(const char *run)
 {
     struct fs_path whole, fenced;
-    if (copies_need_run(run))
+    if (journal_needs_run(run))
         return;
     (void)fs_rename(fs_join(&whole, run, RESCUE_NAME), fs_join(&fenced, run, "fenced"), true);
     (void)fs_walk(run, remove_staged, NULL);
@@ -326,7 +325,7 @@ static void remove_run(const char *run)
 {
     struct fs_path owner;
     int error = ENOTEMPTY; /* a late task of a cluster may add a file meanwhile */
-    if (copies_need_run(run))
+    if (journal_needs_run(run))
         return;
     for (int i = 0; i < REMOVE_ATTEMPTS && error == ENOTEMPTY; i++)
         error = fs_remove_tree(run);
