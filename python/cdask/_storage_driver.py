@@ -364,12 +364,16 @@ class FileSystem:
                 self.put(request, local.name, path)
                 if request.found:
                     self.forget(path)
-                    report(request, version=self.version_after_write(path), nbytes=request.nbytes)
+                    report(request, version=self.version_after_write(request, path), nbytes=request.nbytes)
 
-    def version_after_write(self, path: str) -> str | None:
-        """A writer may lack the right to read."""
+    def version_after_write(self, request: Any, path: str) -> str | None:
+        """A writer may lack the right to read. A journal's version proves its lease, so it must not be that of a rival's write."""
+        from fsspec.implementations.cached import CachingFileSystem
+        uncached = self.system.fs if isinstance(self.system, CachingFileSystem) else self.system
+        is_lease = request.nbytes and path.rpartition("/")[2] == JOURNAL
         with contextlib.suppress(PermissionError):
-            return version_of(self.system.info(path))
+            version = version_of(self.system.info(path))
+            return None if is_lease and uncached.cat_file(path) != bytes_of(request) else version
         return None
 
     def begin_upload(self, request: Any, path: str) -> None:

@@ -1,10 +1,12 @@
 #include "io/commit/copies.h"
 
+#include <zlib.h>
+
 #include "io/commit/receipt.h"
 #include "io/remote/scope.h"
 #include "io/remote/upload.h"
 
-#define COMPARED_NBYTES 4096
+#define FINGERPRINT_NBYTES ((int64_t)256 << 10) /* at either end of a file */
 
 /* What this process knows of a step. */
 enum outcome { NOT_APPLIED, APPLIED, MAY_BE_APPLIED };
@@ -19,18 +21,25 @@ enum stage {
     STAGE_REMOVE
 };
 
+struct change;
+typedef dk_status (*change_function)(struct change *change, dk_error *err);
+
 struct applying {
     const struct copy_store *store;
     struct journal journal;
     uint8_t *outcomes; /* an enum outcome for each step */
     enum stage stage;
+    change_function visit; /* of for_each_undoable() */
+    bool keeps_staged;
 };
 
 /* One step, with its absolute paths. */
 struct change {
     const struct commit_step *step;
     const struct copy_store *store;
+    enum outcome outcome;
     bool is_append;
+    uint32_t *checksum; /* of the step, in a journal that was taken over */
     struct arena arena;
     struct fs_path path;
     struct fs_path staged;
@@ -57,7 +66,7 @@ static bool can_undo(const struct applying *applying, size_t i)
     return stage_of(applying, i) == STAGE_CREATE || stage_of(applying, i) == STAGE_FILL;
 }
 
-/* ---- single files ---- */
+/* ---- recognizing files ---- */
 
 static dk_status find_file(struct change *change, const char *path, struct data_file *out,
                            dk_error *err)
@@ -65,7 +74,97 @@ static dk_status find_file(struct change *change, const char *path, struct data_
     return copy_store_find(change->store, &change->arena, path, out, err);
 }
 
-/* HDFS, FTP and SFTP rename a staged file in place of copying it. */
+/* Of its ETag. 0: not known; a driver's listing may give another version than its look-up. */
+static uint32_t tag_of(const struct data_file *file)
+{
+    if (!file->remote || !file->remote->version || file->remote->storage->file_system)
+        return 0;
+    const char *quote = strchr(file->remote->version, '"');
+    const char *tag = quote ? quote + 1 : file->remote->version;
+    return *tag ? (uint32_t)crc32_z(0, (const unsigned char *)tag, strcspn(tag, "\"")) : 0;
+}
+
+struct commit_step copies_removal_of(const struct data_file *file)
+{
+    return (struct commit_step){.kind = STEP_HIDE,
+                                .path = file->path,
+                                .nbytes = file->nbytes > 0 ? file->nbytes : 0,
+                                .checksum = tag_of(file)};
+}
+
+static bool is_old_file(const struct commit_step *step, const struct data_file *file)
+{
+    uint32_t tag = tag_of(file);
+    return tag && step->checksum ? tag == step->checksum
+                                 : !step->nbytes || step->nbytes == file->nbytes;
+}
+
+/* Of a range of the file. It is never 0. */
+static dk_status fingerprint(struct change *change, const struct data_file *file, int64_t offset,
+                             int64_t nbytes, uint32_t *out, dk_error *err)
+{
+    int64_t nhead = nbytes < FINGERPRINT_NBYTES ? nbytes : FINGERPRINT_NBYTES;
+    int64_t ntail = nbytes - nhead < nhead ? nbytes - nhead : nhead;
+    unsigned char *ends = arena_alloc(&change->arena, (size_t)(nhead + ntail) + 1);
+    if (!ends)
+        return error_nomem(err);
+    DK_TRY(copy_store_read(file, offset, ends, nhead, err));
+    DK_TRY(copy_store_read(file, offset + nbytes - ntail, ends + nhead, ntail, err));
+    *out = (uint32_t)crc32_z(0, ends, (size_t)(nhead + ntail)) | 1;
+    return DK_OK;
+}
+
+/* Of its first `nbytes`. `*out` stays if the file is gone. */
+static dk_status fingerprint_staged(struct change *change, int64_t nbytes, uint32_t *out,
+                                    dk_error *err)
+{
+    struct data_file staged;
+    DK_TRY(find_file(change, change->staged.text, &staged, err));
+    return staged.nbytes < nbytes ? DK_OK : fingerprint(change, &staged, 0, nbytes, out, err);
+}
+
+/* HDFS, FTP and SFTP rename a staged file in place of copying it, which keeps its time. */
+static bool is_renamed_file(const struct commit_step *step, const struct data_file *file)
+{
+    return file->remote && file->remote->storage->file_system && step->kind == STEP_CREATE &&
+           (!step->mtime_ns || !file->mtime_ns ||
+            step->mtime_ns / 1000000000 == file->mtime_ns / 1000000000);
+}
+
+/* Whether `file` has the staged bytes in their place. Only a mount shows a part of a copy. */
+static dk_status has_staged_bytes(struct change *change, const struct data_file *file, bool *out,
+                                  dk_error *err)
+{
+    const struct commit_step *step = change->step;
+    uint32_t found = 0, wanted = file->remote ? step->checksum : 0;
+    int64_t nbytes = (file->nbytes < step->nbytes ? file->nbytes : step->nbytes) - step->old_nbytes;
+    *out = false;
+    if (nbytes < 0 || (file->remote && file->nbytes < step->nbytes))
+        return DK_OK;
+    if (!wanted)
+        DK_TRY(fingerprint_staged(change, nbytes, &wanted, err));
+    if (!wanted && !is_renamed_file(step, file))
+        return error_set(err, DK_EIO,
+                         "%s: the staged file is gone, so this one may be another program's: "
+                         "remove the rows of the interrupted write by hand, and " JOURNAL_NAME,
+                         file->path);
+    if (wanted)
+        DK_TRY(fingerprint(change, file, step->old_nbytes, nbytes, &found, err));
+    *out = found == wanted;
+    return DK_OK;
+}
+
+/* ---- single steps ---- */
+
+static dk_status report_missing_staged(const struct change *change, dk_error *err)
+{
+    return error_set(err, DK_EIO,
+                     "%s: the staged file is gone: remove " JOURNAL_NAME
+                     ", and write the folder again",
+                     change->path.text);
+}
+
+/* A staged file goes when it is renamed, or when all steps have been applied. */
 static dk_status is_moved(struct change *change, bool *out, dk_error *err)
 {
     struct data_file file;
@@ -74,21 +173,39 @@ static dk_status is_moved(struct change *change, bool *out, dk_error *err)
         return DK_OK;
     DK_TRY(find_file(change, change->path.text, &file, err));
     *out = file.nbytes == change->step->nbytes;
-    return *out ? DK_OK
-                : error_set(err, DK_EIO,
-                            "%s: the staged file is gone: remove " JOURNAL_NAME
-                            ", and write the folder again",
-                            change->path.text);
+    return *out ? DK_OK : report_missing_staged(change, err);
 }
 
 static dk_status remove_old(struct change *change, dk_error *err)
 {
     struct data_file old;
     DK_TRY(find_file(change, change->path.text, &old, err));
-    return copy_store_remove(change->store, &change->arena, &old, err);
+    return is_old_file(change->step, &old)
+               ? copy_store_remove(change->store, &change->arena, &old, err)
+               : DK_OK;
 }
 
-static dk_status apply_change(struct change *change, enum outcome outcome, dk_error *err)
+/* What another program has written stays. */
+static dk_status undo_change(struct change *change, dk_error *err)
+{
+    const struct commit_step *step = change->step;
+    struct data_file file;
+    bool is_ours = false;
+    DK_TRY(find_file(change, change->path.text, &file, err));
+    DK_TRY(has_staged_bytes(change, &file, &is_ours, err));
+    if (!is_ours || (step->kind == STEP_EXTEND && step->nbytes == step->old_nbytes))
+        return DK_OK;
+    if (file.nbytes > step->nbytes)
+        return error_set(err, DK_EIO,
+                         "%s: another program has appended to it since: remove the rows of the "
+                         "interrupted write by hand, and " JOURNAL_NAME,
+                         change->path.text);
+    return step->kind != STEP_EXTEND ? copy_store_remove(change->store, &change->arena, &file, err)
+                                     : copy_store_rewrite(change->store, &change->arena, &file,
+                                                          step->old_nbytes, NULL, err);
+}
+
+static dk_status apply_change(struct change *change, dk_error *err)
 {
     const struct commit_step *step = change->step;
     struct data_file old;
@@ -102,72 +219,56 @@ static dk_status apply_change(struct change *change, enum outcome outcome, dk_er
                                         change->staged.text, err)
                    : storage_changed(change->path.text, err);
     }
-    if (outcome == MAY_BE_APPLIED)
+    if (change->outcome == MAY_BE_APPLIED)
         DK_TRY(is_moved(change, &is_there, err));
     if (is_there)
         return DK_OK;
-    if (outcome == MAY_BE_APPLIED && !change->store->storage)
-        DK_TRY(remove_old(change, err));
+    if (change->outcome == MAY_BE_APPLIED && !change->store->storage)
+        DK_TRY(undo_change(change, err));
     return copy_store_copy(change->store, change->staged.text, change->path.text, step->nbytes,
                            change->is_append && step->kind == STEP_CREATE, err);
 }
 
-/* Whether `file`, which is large enough, has the end of the staged bytes in their place. */
-static dk_status has_staged_bytes(struct change *change, const struct data_file *file, bool *out,
-                                  dk_error *err)
+static dk_status require_staged(struct change *change, dk_error *err)
 {
-    char found[COMPARED_NBYTES], wanted[COMPARED_NBYTES];
     struct data_file staged;
     DK_TRY(find_file(change, change->staged.text, &staged, err));
-    int64_t nadded = change->step->nbytes - change->step->old_nbytes;
-    int64_t nbytes = nadded < COMPARED_NBYTES ? nadded : COMPARED_NBYTES;
-    *out = true;
-    if (staged.nbytes < 0 || staged.nbytes != nadded) /* it has been renamed */
-        return DK_OK;
-    DK_TRY(copy_store_read(file, change->step->nbytes - nbytes, found, nbytes, err));
-    DK_TRY(copy_store_read(&staged, nadded - nbytes, wanted, nbytes, err));
-    *out = memcmp(found, wanted, (size_t)nbytes) == 0;
-    return DK_OK;
+    return staged.nbytes < 0 ? report_missing_staged(change, err) : DK_OK;
 }
 
-/* What another program has written stays. */
-static dk_status undo_change(struct change *change, enum outcome outcome, dk_error *err)
+static dk_status note_fingerprint(struct change *change, dk_error *err)
 {
-    const struct commit_step *step = change->step;
-    struct data_file file;
-    bool is_ours = false;
-    if (outcome == APPLIED && step->kind != STEP_EXTEND)
-        return remove_old(change, err);
-    DK_TRY(find_file(change, change->path.text, &file, err));
-    if (file.nbytes >= 0 && file.nbytes >= step->nbytes)
-        DK_TRY(has_staged_bytes(change, &file, &is_ours, err));
-    if (!is_ours || (step->kind == STEP_EXTEND && step->nbytes == step->old_nbytes))
-        return DK_OK;
-    if (file.nbytes > step->nbytes)
-        return error_set(err, DK_EIO,
-                         "%s: another program has appended to it since: remove the rows of the "
-                         "interrupted write by hand, and " JOURNAL_NAME,
-                         change->path.text);
-    return step->kind != STEP_EXTEND ? copy_store_remove(change->store, &change->arena, &file, err)
-                                     : copy_store_rewrite(change->store, &change->arena, &file,
-                                                          step->old_nbytes, NULL, err);
+    return fingerprint_staged(change, change->step->nbytes - change->step->old_nbytes,
+                              change->checksum, err);
+}
+
+static dk_status remove_staged(struct change *change, dk_error *err)
+{
+    struct data_file staged;
+    dk_error own = {0};
+    DK_TRY(find_file(change, change->staged.text, &staged, err));
+    dk_status status = copy_store_remove(change->store, &change->arena, &staged, &own);
+    return status == DK_OK || storage_is_denied(&own) ? DK_OK
+                                                      : error_set(err, status, "%s", own.message);
 }
 
 /* ---- stages ---- */
 
-static dk_status run_change(const struct applying *applying, size_t i,
-                            dk_status (*run)(struct change *, enum outcome, dk_error *),
+static dk_status run_change(const struct applying *applying, size_t i, change_function run,
                             dk_error *err)
 {
     const struct copy_store *store = applying->store;
     struct change change = {.step = &applying->journal.steps.all[i],
                             .store = store,
+                            .outcome = applying->outcomes[i],
+                            .checksum =
+                                applying->journal.all ? &applying->journal.all[i].checksum : NULL,
                             .is_append = applying->journal.receipt > 0};
     fs_join(&change.path, store->folder, change.step->path);
     if (change.step->staged)
         fs_join(&change.staged, store->folder, change.step->staged);
     arena_init(&change.arena, applying->store->memory);
-    dk_status status = run(&change, applying->outcomes[i], err);
+    dk_status status = run(&change, err);
     arena_deinit(&change.arena);
     return status;
 }
@@ -187,11 +288,11 @@ static dk_status apply_step(void *self, size_t i, dk_error *err)
     return DK_OK;
 }
 
-static dk_status undo_step(void *self, size_t i, dk_error *err)
+static dk_status visit_undoable(void *self, size_t i, dk_error *err)
 {
     const struct applying *applying = self;
     bool may_be_there = can_undo(applying, i) && applying->outcomes[i] != NOT_APPLIED;
-    return may_be_there ? run_change(applying, i, undo_change, err) : DK_OK;
+    return may_be_there ? run_change(applying, i, applying->visit, err) : DK_OK;
 }
 
 static bool has_stage(const struct applying *applying, enum stage stage)
@@ -212,10 +313,11 @@ static dk_status apply_stage(struct applying *applying, enum stage stage, dk_err
                : DK_OK;
 }
 
-static dk_status undo(struct applying *applying, dk_error *err)
+static dk_status for_each_undoable(struct applying *applying, change_function visit, dk_error *err)
 {
-    return copy_store_for_each(applying->store, applying->journal.steps.count, undo_step, applying,
-                               err);
+    applying->visit = visit;
+    return copy_store_for_each(applying->store, applying->journal.steps.count, visit_undoable,
+                               applying, err);
 }
 
 static dk_status finish(struct applying *applying, dk_error *err)
@@ -240,14 +342,10 @@ static dk_status withdraw(struct applying *applying, dk_status status, dk_error 
     bool may_be_committed = store->storage && applying->journal.is_committed;
     applying->journal.is_committed = false;
     scope_current()->is_cleanup = true;
-    if (may_be_committed && object_lock_record(store->lock, &applying->journal, NULL) != DK_OK) {
-        error_prefix(err,
-                     "%s: the write may be committed: call cdask.dataframe.recover() or "
-                     "dk_recover(), and look for its rows before you repeat it. The cause",
-                     applying->store->folder);
-        return status;
-    }
-    bool has_ended = undo(applying, NULL) == DK_OK && copy_store_end(store, NULL) == DK_OK;
+    if (may_be_committed && object_lock_record(store->lock, &applying->journal, NULL) != DK_OK)
+        return journal_uncertain_error(store->folder, status, err);
+    bool has_ended = for_each_undoable(applying, undo_change, NULL) == DK_OK &&
+                     copy_store_end(store, NULL) == DK_OK;
     /* The next writer follows a journal that stays, and that of a mount is still committed. */
     return has_ended || store->storage ? status
                                        : journal_unfinished_error(store->folder, status, err);
@@ -283,11 +381,32 @@ static dk_status commit(struct applying *applying, dk_error *err)
     return status == DK_OK ? DK_OK : journal_unfinished_error(applying->store->folder, status, err);
 }
 
+/* The writer may only be slow, with copies on their way. Without their sources these fail, so no
+ * file appears after its step has been undone. The journal then recognizes the files by itself. */
+static dk_status undo_interrupted(struct applying *applying, dk_error *err)
+{
+    if (!applying->keeps_staged) {
+        DK_TRY(for_each_undoable(applying, note_fingerprint, err));
+        DK_TRY(object_lock_record(applying->store->lock, &applying->journal, err));
+        DK_TRY(for_each_undoable(applying, remove_staged, err));
+    }
+    return for_each_undoable(applying, undo_change, err);
+}
+
+/* A mount loses its old files first, so all new ones have to be at hand. */
+static dk_status finish_interrupted(struct applying *applying, dk_error *err)
+{
+    if (!applying->store->storage)
+        DK_TRY(for_each_undoable(applying, require_staged, err));
+    return finish(applying, err);
+}
+
 static dk_status recover(struct applying *applying, dk_error *err)
 {
     const char *folder = applying->store->folder;
     memset(applying->outcomes, MAY_BE_APPLIED, applying->journal.steps.count);
-    dk_status status = (applying->journal.is_committed ? finish : undo)(applying, err);
+    dk_status status =
+        (applying->journal.is_committed ? finish_interrupted : undo_interrupted)(applying, err);
     if (status != DK_OK)
         error_prefix(err, "%s: an interrupted write cannot be recovered", folder);
     return status;
@@ -295,11 +414,12 @@ static dk_status recover(struct applying *applying, dk_error *err)
 
 /* Ctrl-C stops neither: half a commit is worse than a wait. */
 static dk_status run_to_the_end(const struct copy_store *store, struct journal journal,
-                                dk_status (*run)(struct applying *, dk_error *), dk_error *err)
+                                bool keeps_staged, dk_status (*run)(struct applying *, dk_error *),
+                                dk_error *err)
 {
     struct storage_scope scope = {.storage = store->storage,
                                   .is_cleanup = scope_current() && scope_current()->is_cleanup};
-    struct applying applying = {.store = store, .journal = journal};
+    struct applying applying = {.store = store, .journal = journal, .keeps_staged = keeps_staged};
     if (!(applying.outcomes = memory_calloc(store->memory, journal.steps.count + 1)))
         return run == commit && journal.is_committed
                    ? journal_unfinished_error(store->folder, error_nomem(err), err)
@@ -313,10 +433,11 @@ static dk_status run_to_the_end(const struct copy_store *store, struct journal j
 
 dk_status copies_commit(const struct copy_store *store, struct journal journal, dk_error *err)
 {
-    return run_to_the_end(store, journal, commit, err);
+    return run_to_the_end(store, journal, true, commit, err);
 }
 
-dk_status copies_recover(const struct copy_store *store, struct journal journal, dk_error *err)
+dk_status copies_recover(const struct copy_store *store, struct journal journal, bool keeps_staged,
+                         dk_error *err)
 {
-    return run_to_the_end(store, journal, recover, err);
+    return run_to_the_end(store, journal, keeps_staged, recover, err);
 }

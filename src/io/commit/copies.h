@@ -14,10 +14,14 @@
  * Errors: those of storage_call(). */
 dk_status copies_commit(const struct copy_store *store, struct journal journal,
                         dk_error *err) DK_NODISCARD;
-/* Finishes or undoes the steps of an interrupted commit.   Errors: those of storage_call(). */
-dk_status copies_recover(const struct copy_store *store, struct journal journal,
+/* Finishes or undoes the steps of an interrupted commit. Unless `keeps_staged`, undoing removes
+ * the staged files, so that a writer that was only slow cannot copy them any more.
+ * Errors: those of storage_call(). */
+dk_status copies_recover(const struct copy_store *store, struct journal journal, bool keeps_staged,
                          dk_error *err) DK_NODISCARD;
 
+/* The step that removes `file`, and no other file that gets its name later. */
+struct commit_step copies_removal_of(const struct data_file *file);
 /* Summaries such as _metadata follow the files that they list. */
 bool copies_is_summary(const struct commit_step *step);
 

@@ -35,6 +35,15 @@ dk_status journal_unfinished_error(const char *folder, dk_status status, dk_erro
     return status;
 }
 
+dk_status journal_uncertain_error(const char *folder, dk_status status, dk_error *err)
+{
+    error_prefix(err,
+                 "%s: the write may be committed: call cdask.dataframe.recover() or "
+                 "dk_recover(), and look for its rows before you repeat it. The cause",
+                 folder);
+    return status;
+}
+
 /* ---- the file ---- */
 
 /* Another user's file in a folder like /tmp cannot be about ours. */
@@ -131,6 +140,9 @@ static int write_journal_of_copies(const struct staging *staging, const struct c
     struct commit_step *all = arena_calloc(arena, steps->count * sizeof(*all));
     for (size_t i = 0; all && i < steps->count; i++) {
         all[i] = steps->all[i];
+        bool is_replaced = i + 1 < steps->count && strcmp(all[i].path, steps->all[i + 1].path) == 0;
+        if (all[i].kind == STEP_HIDE && !is_replaced)
+            all[i].nbytes = fs_stat(fs_join(&needed, staging->folder.text, all[i].path)).nbytes;
         if (all[i].kind == STEP_ADD &&
             !(all[i].staged =
                   arena_strdup(arena, relative_to(staging->folder.text, all[i].staged, &needed))))
@@ -147,6 +159,21 @@ static int write_journal_of_copies(const struct staging *staging, const struct c
     (void)fs_remove(fs_join(&needed, staging->run.text, NEEDED_NAME));
     int error = fs_put(needed.text, &relative, sizeof(relative));
     return error ? error : journal_write(&journal, arena->memory, path);
+}
+
+/* A writer that has stalled may store its journal after a rival has taken its staged files away.
+ * Nobody can finish or end that journal, so it stays the writer's own to remove. */
+static void remove_late_journal(const char *folder, const struct commit_steps *steps,
+                                struct arena *arena)
+{
+    struct journal found;
+    struct fs_path path;
+    bool is_fenced = false;
+    for (size_t i = 0; i < steps->count; i++)
+        is_fenced |= steps->all[i].staged && fs_stat(steps->all[i].staged).error == ENOENT;
+    if (is_fenced && journal_read(arena, folder, &found, NULL) == DK_OK && found.steps.id &&
+        strcmp(found.steps.id, steps->id) == 0)
+        (void)fs_remove(fs_join(&path, folder, JOURNAL_NAME));
 }
 
 static dk_status commit_by_copies(const struct staging *staging, const struct commit_steps *steps,
@@ -166,9 +193,15 @@ static dk_status commit_by_copies(const struct staging *staging, const struct co
     arena_init(&arena, memory);
     int error =
         write_journal_of_copies(staging, steps, &arena, fs_join(&path, folder, JOURNAL_NAME));
+    bool is_lost = lease_is_lost(steps->lease);
+    if (is_lost)
+        remove_late_journal(folder, steps, &arena);
     arena_deinit(&arena);
+    if (is_lost)
+        return journal_uncertain_error(folder, lease_lost_error(folder, err), err);
     if (error) {
-        (void)fs_remove(path.text);
+        if (error != EEXIST)
+            (void)fs_remove(path.text);
         return error_errno(err, error, folder);
     }
     const struct copy_store store = {.folder = folder, .memory = memory, .lease = steps->lease};
@@ -189,7 +222,7 @@ static dk_status replay(struct arena *arena, const char *folder, const struct le
     journal.steps.lease = lease;
     const struct copy_store store = {.folder = folder, .memory = arena->memory, .lease = lease};
     if (journal.has_copies)
-        DK_TRY(copies_recover(&store, journal, err));
+        DK_TRY(copies_recover(&store, journal, true, err));
     if (journal.is_committed)
         steps_finish(&journal.steps, folder);
     else

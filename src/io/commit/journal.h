@@ -38,5 +38,7 @@ dk_status journal_pending_error(const char *folder, dk_error *err);
 dk_status journal_refusal(const char *folder, const char *path, const char *why, dk_error *err);
 /* Adds to the error of a write that it has been committed, and is not finished. */
 dk_status journal_unfinished_error(const char *folder, dk_status status, dk_error *err);
+/* The same if it is not known whether the write has been committed. */
+dk_status journal_uncertain_error(const char *folder, dk_status status, dk_error *err);
 
 #endif

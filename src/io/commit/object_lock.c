@@ -1,7 +1,6 @@
 #include "io/commit/object_lock.h"
 
 #include <stdio.h>
-#include <time.h>
 
 #include "base/time.h"
 #include "io/remote/listing.h"
@@ -91,18 +90,16 @@ static uint64_t context_of(const struct transfers *transfers)
     return hash_u64((uintptr_t)transfers) | 1;
 }
 
-/* The server's clock and ours may differ, so its time counts only with a margin. */
+/* Silence counts only for as long as this process has watched it: the server has another clock. */
 static bool is_abandoned(const struct stored *stored, struct transfers *transfers)
 {
     const struct journal *journal = &stored->journal;
     const struct holder self = holder_self();
     bool is_own = journal->holder.machine == self.machine && journal->holder.pid == self.pid &&
                   journal->context == context_of(transfers);
-    int64_t mtime_s = stored->file.mtime_ns / 1000000000;
     return !journal->context || holder_has_died(journal->holder) ||
            (is_own && !atomic_load(&transfers->njournals)) ||
-           time_now_ns() - stored->seen_ns > LEASE_NS ||
-           (mtime_s && time(NULL) - mtime_s > 4 * (LEASE_NS / 1000000000));
+           time_now_ns() - stored->seen_ns > LEASE_NS;
 }
 
 dk_status object_lock_exists(struct memory *memory, const char *folder, bool *out, dk_error *err)
@@ -218,10 +215,10 @@ static dk_status find_own(struct object_lock *lock, bool *is_own, dk_error *err)
     return status;
 }
 
-/* After a write that has failed. */
+/* After a write that has failed, or has given no version. */
 static dk_status make_sure(struct object_lock *lock, dk_error *err)
 {
-    bool is_own = !lock->is_unsure;
+    bool is_own = !lock->is_unsure && *lock->version;
     if (!is_own)
         DK_TRY(find_own(lock, &is_own, err));
     lock->is_unsure = !is_own;
@@ -266,12 +263,33 @@ static void beat(void *self)
     scope_leave(&scope);
 }
 
+/* `found` is the journal's version, and `before` what ours was until then. */
+static dk_status check_version(struct object_lock *lock, const char *found, const char *before,
+                               dk_error *err)
+{
+    lock->is_unsure |= !found || (strcmp(found, before) != 0 && strcmp(found, lock->version) != 0);
+    bool is_overdue = time_now_ns() - lock->renewed_ns > 2 * HEARTBEAT_NS;
+    return is_overdue ? renew(lock, err) : make_sure(lock, err);
+}
+
+/* Only the server knows: the clock of a suspended machine stands still, and a rival may be early.
+ * The request is made without the mutex, as many steps ask at once. */
 dk_status object_lock_check(struct object_lock *lock, dk_error *err)
 {
+    char before[VERSION_MAX];
+    struct arena arena;
+    struct data_file file = {0};
     pthread_mutex_lock(&lock->mutex);
-    bool is_fresh = !lock->is_unsure && time_now_ns() - lock->renewed_ns < 2 * HEARTBEAT_NS;
-    dk_status status = is_fresh ? DK_OK : renew(lock, err);
+    memcpy(before, lock->version, VERSION_MAX);
     pthread_mutex_unlock(&lock->mutex);
+    arena_init(&arena, lock->transfers->memory);
+    dk_status status = remote_stat(&arena, lock->url.text, &file, err);
+    if (status == DK_OK || status == DK_ENOFILE) {
+        pthread_mutex_lock(&lock->mutex);
+        status = check_version(lock, file.remote ? file.remote->version : NULL, before, err);
+        pthread_mutex_unlock(&lock->mutex);
+    }
+    arena_deinit(&arena);
     return status;
 }
 
@@ -286,6 +304,7 @@ struct journal object_lock_journal(struct object_lock *lock)
 static void copy_steps(struct object_lock *lock, const struct journal *journal)
 {
     lock->journal.steps = journal->steps;
+    lock->journal.all = journal->all;
     lock->journal.is_committed = journal->is_committed;
     lock->journal.receipt = journal->receipt;
 }

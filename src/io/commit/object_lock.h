@@ -22,7 +22,9 @@ struct journal object_lock_journal(struct object_lock *lock);
 /* Replaces the steps and the state. After a failure either may be stored. */
 dk_status object_lock_record(struct object_lock *lock, const struct journal *journal,
                              dk_error *err) DK_NODISCARD;
-/* Before each change to the folder.   Thread: any.   Errors: also DK_EIO if a rival has it. */
+/* Asks the server whether the journal is still ours. It comes between looking at a file and
+ * changing it, so the file that was seen is no later writer's.
+ * Thread: any.   Errors: also DK_EIO if a rival has it. */
 dk_status object_lock_check(struct object_lock *lock, dk_error *err) DK_NODISCARD;
 /* Removes the journal, whatever it says. */
 dk_status object_lock_end(struct object_lock *lock, dk_error *err) DK_NODISCARD;

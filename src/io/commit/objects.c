@@ -1,7 +1,6 @@
 #include "io/commit/objects.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 #include "io/commit/copies.h"
 #include "io/commit/object_nesting.h"
@@ -57,6 +56,15 @@ static const struct data_file *file_at(const struct publishing *publishing, size
     return &((const struct data_file *)publishing->files.data)[i];
 }
 
+/* NULL: the last listing lacks it. */
+static const struct data_file *find_listed(const struct publishing *publishing, const char *url)
+{
+    const struct vector *files = &publishing->files;
+    return files->count ? bsearch(&(struct data_file){.path = url}, files->data, files->count,
+                                  sizeof(struct data_file), compare_files)
+                        : NULL;
+}
+
 static struct commit_step *step_at(const struct publishing *publishing, size_t i)
 {
     return &((struct commit_step *)publishing->steps.data)[i];
@@ -72,25 +80,32 @@ static dk_status object_remove(const char *url, dk_error *err)
 
 static dk_status remove_staged(void *self, size_t i, dk_error *err)
 {
-    const char *url = file_at(self, i)->path;
-    return receipt_is_name(fs_name(url)) ? DK_OK : object_remove(url, err);
+    const struct publishing *publishing = self;
+    const char *url = file_at(publishing, i)->path;
+    if (receipt_is_name(fs_name(url)))
+        return DK_OK;
+    if (publishing->staging->object_lock) /* whose next holder may commit this run again */
+        DK_TRY(object_lock_check(publishing->staging->object_lock, err));
+    return object_remove(url, err);
 }
 
 /* Removes the listed files of a run. The receipt goes last, as it keeps the rest from being
  * committed again. */
-static dk_status remove_listed(struct publishing *publishing, const char *run, bool keeps_receipt)
+static dk_status remove_listed(struct publishing *publishing, const char *run, bool keeps_receipt,
+                               dk_error *err)
 {
     struct fs_path folder;
     DK_TRY(transfers_for_each(publishing->staging->storage, publishing->files.count, remove_staged,
-                              publishing, NULL));
+                              publishing, err));
     for (size_t i = 0; i < publishing->files.count; i++) {
         const char *url = file_at(publishing, i)->path;
         if (receipt_is_name(fs_name(url)) && keeps_receipt)
             return DK_OK;
         if (receipt_is_name(fs_name(url)))
-            DK_TRY(object_remove(url, NULL));
+            DK_TRY(object_remove(url, err));
     }
-    return object_remove(fs_format(&folder, "%s/", run), NULL);
+    (void)object_remove(fs_format(&folder, "%s/", run), NULL);
+    return DK_OK;
 }
 
 /* A worker may still be committing, or have died at it. Without its staged files that commit could
@@ -119,7 +134,7 @@ void objects_remove_run(struct staging *staging)
         (publishing.files.count || staging->storage->file_system) &&
         may_remove(staging, &publishing) &&
         (!staging->object_lock || list_files(&publishing, run, NULL) == DK_OK))
-        (void)remove_listed(&publishing, run, staging->keeps_receipt);
+        (void)remove_listed(&publishing, run, staging->keeps_receipt, NULL);
     objects_unlock(staging);
     scope_leave(&scope);
     deinit_publishing(&publishing);
@@ -163,26 +178,35 @@ static bool stays_inside(const struct commit_steps *steps)
     return true;
 }
 
-/* The files of another run go, but not its receipt: its cluster may run the commit again. */
-static dk_status recover(const struct staging *staging, const char *id, dk_error *err)
+/* Its writer may be alive, and a copy that arrives late would replace a later write's file. The
+ * receipt stays, as its cluster may run the commit again. */
+static dk_status fence_run(const struct staging *staging, const char *run, dk_error *err)
 {
     struct publishing publishing;
-    struct fs_path run;
-    fs_format(&run, "%s/" STAGING_PREFIX "%s", staging->folder.text, id);
+    dk_error own = {0};
+    init_publishing(&publishing, staging);
+    dk_status status = list_files(&publishing, run, &own);
+    if (status == DK_OK)
+        status = remove_listed(&publishing, run, true, &own);
+    deinit_publishing(&publishing);
+    return status == DK_OK || storage_is_denied(&own) ? DK_OK
+                                                      : error_set(err, status, "%s", own.message);
+}
+
+static dk_status recover(const struct staging *staging, const char *id, dk_error *err)
+{
     const struct copy_store store = store_of(staging);
     const struct journal left = object_lock_journal(store.lock);
+    struct fs_path run;
+    fs_format(&run, "%s/" STAGING_PREFIX "%s", store.folder, id);
+    bool is_own = strcmp(run.text, staging->run.text) == 0;
     if (!stays_inside(&left.steps))
         return journal_refusal(store.folder, JOURNAL_NAME, "it names files outside of the folder",
                                err);
-    DK_TRY(copies_recover(&store, left, err));
-    DK_TRY(object_lock_record(staging->object_lock, &(struct journal){.steps.id = id}, err));
-    if (strcmp(run.text, staging->run.text) == 0)
-        return DK_OK;
-    init_publishing(&publishing, staging);
-    if (list_files(&publishing, run.text, NULL) == DK_OK)
-        (void)remove_listed(&publishing, run.text, true);
-    deinit_publishing(&publishing);
-    return DK_OK;
+    DK_TRY(copies_recover(&store, left, is_own, err));
+    if (!is_own)
+        DK_TRY(fence_run(staging, run.text, err));
+    return object_lock_record(store.lock, &(struct journal){.steps.id = id}, err);
 }
 
 static dk_status lock_folder(struct staging *staging, dk_error *err)
@@ -290,20 +314,26 @@ static dk_status sort_steps(struct publishing *publishing, dk_error *err)
     return DK_OK;
 }
 
+static dk_status plan_removal(struct publishing *publishing, const char *path, dk_error *err)
+{
+    struct fs_path url;
+    struct data_file old;
+    dk_status status = remote_stat(
+        &publishing->arena, fs_join(&url, publishing->staging->folder.text, path), &old, err);
+    if (status != DK_OK)
+        return status == DK_ENOFILE ? DK_OK : status;
+    return add_step(publishing, copies_removal_of(&old), err);
+}
+
 static dk_status plan_file(struct publishing *publishing, const struct commit_file *file,
                            dk_error *err)
 {
     static const enum step_kind kinds[] = {
         [COMMIT_REPLACE] = STEP_ADD, [COMMIT_CREATE] = STEP_CREATE, [COMMIT_APPEND] = STEP_EXTEND};
-    const struct vector *files = &publishing->files;
     struct fs_path url;
     if (file->action == COMMIT_REMOVE)
-        return add_step(publishing, (struct commit_step){.kind = STEP_HIDE, .path = file->path},
-                        err);
-    const struct data_file *staged =
-        files->count ? bsearch(&(struct data_file){.path = file->staged}, files->data, files->count,
-                               sizeof(*staged), compare_files)
-                     : NULL;
+        return plan_removal(publishing, file->path, err);
+    const struct data_file *staged = find_listed(publishing, file->staged);
     if (!staged)
         return error_set(err, DK_EIO,
                          "%s: a task has written this file, but the commit cannot find it: all "
@@ -313,7 +343,8 @@ static dk_status plan_file(struct publishing *publishing, const struct commit_fi
     const struct commit_step step = {.kind = kinds[file->action],
                                      .path = file->path,
                                      .staged = relative_name(publishing, staged->path),
-                                     .nbytes = staged->nbytes};
+                                     .nbytes = staged->nbytes,
+                                     .mtime_ns = staged->mtime_ns};
     return add_step(publishing, step, err);
 }
 
@@ -359,18 +390,20 @@ static dk_status look_at_target(void *self, size_t i, dk_error *err)
     return step->kind == STEP_CREATE ? error_set(err, DK_EIO, "%s: File exists", url.text) : DK_OK;
 }
 
-/* The staged files of other writes stay, unless their process must have died. */
+/* The staged files of other writes stay, unless their process must have died. Our own journal tells
+ * the server's time. */
 static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
 {
     const char *folder = publishing->staging->folder.text;
     size_t nplanned = publishing->steps.count;
+    struct fs_path url;
     DK_TRY(list_files(publishing, folder, err));
+    const struct data_file *journal = find_listed(publishing, fs_join(&url, folder, JOURNAL_NAME));
     for (size_t i = 0; i < publishing->files.count; i++) {
         const struct data_file *file = file_at(publishing, i);
         const struct commit_step step = {.kind = STEP_HIDE,
                                          .path = relative_name(publishing, file->path)};
-        bool is_dead =
-            file->mtime_ns && file->mtime_ns / 1000000000 < time(NULL) - STAGING_KEPT_SECONDS;
+        bool is_dead = journal && staging_has_expired(file->mtime_ns, journal->mtime_ns);
         bool is_own = strcmp(step.path, JOURNAL_NAME) == 0 ||
                       fs_below(publishing->staging->run.text, file->path);
         bool is_staged =
@@ -379,7 +412,7 @@ static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
         if (!is_own && (!is_staged || is_dead) &&
             !(nplanned &&
               bsearch(&step, publishing->steps.data, nplanned, sizeof(step), compare_steps)))
-            DK_TRY(add_step(publishing, step, err));
+            DK_TRY(add_step(publishing, copies_removal_of(file), err));
     }
     return sort_steps(publishing, err);
 }

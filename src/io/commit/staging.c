@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/hash.h"
@@ -333,11 +332,16 @@ static void remove_run(const char *run)
         (void)fs_remove(owner_of(run, &owner));
 }
 
+bool staging_has_expired(int64_t mtime_ns, int64_t now_ns)
+{
+    return mtime_ns && now_ns && mtime_ns / 1000000000 < now_ns / 1000000000 - STAGING_KEPT_SECONDS;
+}
+
 static int remove_if_dead(void *self, const struct fs_entry *entry)
 {
     struct fs_path run, owner;
     const char *suffix = strstr(entry->relative, OWNER_SUFFIX);
-    (void)self;
+    const int64_t *now_ns = self;
     if (!*entry->relative || (!suffix && entry->info.kind != FS_FOLDER))
         return 0;
     if (!suffix && !staging_is_id(entry->relative))
@@ -347,7 +351,7 @@ static int remove_if_dead(void *self, const struct fs_entry *entry)
     enum holder_state state = holder_probe(owner_of(run.text, &owner));
     const struct fs_info info = fs_stat(run.text); /* which changes with each staged file */
     int64_t mtime_ns = (info.kind == FS_NONE ? entry->info : info).mtime_ns;
-    bool is_old = mtime_ns && mtime_ns / 1000000000 < time(NULL) - STAGING_KEPT_SECONDS;
+    bool is_old = staging_has_expired(mtime_ns, *now_ns);
     if (state == HOLDER_DEAD || (state != HOLDER_ALIVE && is_old))
         remove_run(run.text);
     return suffix ? 0 : FS_SKIP;
@@ -356,7 +360,11 @@ static int remove_if_dead(void *self, const struct fs_entry *entry)
 static void remove_dead_runs(const struct staging *staging)
 {
     struct fs_path area;
-    (void)fs_walk(staging_in_area(staging, "", &area), remove_if_dead, NULL);
+    staging_in_area(staging, "", &area);
+    /* A file server has its own clock, which is no earlier than the time of either. */
+    int64_t now_ns =
+        fs_stat(staging->lease.is_held ? staging->lease.path.text : area.text).mtime_ns;
+    (void)fs_walk(area.text, remove_if_dead, &now_ns);
 }
 
 static int claim_run(struct staging *staging)

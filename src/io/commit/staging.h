@@ -88,6 +88,8 @@ dk_status staging_recover(const char *folder, struct dk_storage *storage,
  * counts as dead after STAGING_KEPT_SECONDS if nothing is known of its owner.   Errors: DK_EIO,
  * DK_ENOFILE, DK_ECANCELED. */
 dk_status staging_own(struct staging *staging, dk_error *err) DK_NODISCARD;
+/* Whether a run is that old. Both times are the storage's; 0: not known. */
+bool staging_has_expired(int64_t mtime_ns, int64_t now_ns);
 bool staging_is_owned(const struct staging *staging);
 /* The same of the run with this path. */
 bool staging_run_is_owned(const char *run);

@@ -132,17 +132,24 @@ static dk_status send_write(struct publishing *publishing, dk_error *err)
     return s3_send(publishing->storage, &publishing->write, NULL, publishing->response, err);
 }
 
-/* For a server without conditional writes. Another writer may come between the two requests. */
+/* Some servers ignore conditions without saying so, and others refuse them. On these, another
+ * writer may still come between this and the write. */
+static dk_status check_conditions(struct publishing *publishing, dk_error *err)
+{
+    const struct s3_request *write = &publishing->write;
+    dk_status status = find_object(publishing, err);
+    if (status == DK_ENOFILE)
+        return write->is_exclusive ? DK_OK : report_conflict(publishing, err);
+    DK_TRY(status);
+    bool holds = !write->is_exclusive &&
+                 (!*publishing->tag || s3_are_same_tags(write->if_match, publishing->tag));
+    return holds ? DK_OK : report_conflict(publishing, err);
+}
+
 static dk_status check_then_write(struct publishing *publishing, dk_error *err)
 {
     struct s3_request *write = &publishing->write;
-    dk_status status = find_object(publishing, err);
-    if (status != DK_OK && status != DK_ENOFILE)
-        return status;
-    if (write->is_exclusive
-            ? status == DK_OK
-            : status != DK_OK || !s3_are_same_tags(write->if_match, publishing->tag))
-        return report_conflict(publishing, err);
+    DK_TRY(check_conditions(publishing, err));
     write->is_exclusive = false;
     write->if_match = NULL;
     return send_write(publishing, err);
@@ -161,8 +168,14 @@ static dk_status send_conditions(struct publishing *publishing, dk_error *err)
 {
     struct s3_request *write = &publishing->write;
     char bare[HEADER_NBYTES_MAX];
-    dk_status status = send_write(publishing, err);
-    if (status != DK_EIO || !(write->is_exclusive || write->if_match))
+    if (!write->is_exclusive && !write->if_match)
+        return send_write(publishing, err);
+    dk_status status = check_conditions(publishing, err);
+    /* The user may lack the right to get objects. Only the write's answer has a refusal's cause. */
+    long code = publishing->look.status;
+    if (status != DK_OK && !(status == DK_EIO && code >= 300 && code <= 403))
+        return status;
+    if ((status = send_write(publishing, err)) != DK_EIO)
         return status;
     if (publishing->response->status == 501)
         return check_then_write(publishing, err);
