@@ -8,7 +8,12 @@
 #include "io/commit/receipt.h"
 #include "io/lakehouse/guard.h"
 #include "io/remote/listing.h"
+#include "io/remote/s3.h"
 #include "io/remote/transfers.h"
+#include "io/remote/upload.h"
+
+/* Of an empty object that says that the staged file of this name has lost its bytes. */
+#define EMPTIED_SUFFIX ".emptied"
 
 struct publishing {
     const struct staging *staging;
@@ -108,14 +113,63 @@ static dk_status remove_listed(struct publishing *publishing, const char *run, b
     return DK_OK;
 }
 
+static bool has_staged(const struct publishing *publishing)
+{
+    for (size_t i = 0; i < publishing->files.count; i++) {
+        if (staging_is_id(fs_name(file_at(publishing, i)->path)))
+            return true;
+    }
+    return false;
+}
+
+static dk_status note_empty_tag(void *self, const dk_storage_entry *entry)
+{
+    *(bool *)self = entry->version && s3_are_same_tags(entry->version, S3_EMPTY_TAG);
+    return DK_OK;
+}
+
+/* An emptied file must never be published. Every later commit finds the mark, and a copy that is on
+ * its way fails on the ETag. */
+static dk_status empty_staged(void *self, size_t i, dk_error *err)
+{
+    const struct publishing *publishing = self;
+    const struct data_file *file = file_at(publishing, i);
+    struct fs_path mark;
+    bool stops_copies = false;
+    if (file->nbytes <= 0 || !staging_is_id(fs_name(file->path)))
+        return DK_OK;
+    const dk_storage_request write = {.operation = DK_STORAGE_WRITE,
+                                      .url = fs_format(&mark, "%s" EMPTIED_SUFFIX, file->path),
+                                      .bytes = (char[1]){0},
+                                      .found = note_empty_tag,
+                                      .self = &stops_copies};
+    DK_TRY(storage_call(publishing->staging->storage, &write, err));
+    if (!stops_copies)
+        return error_set(err, DK_ENOTSUP, "%s: cannot be emptied safely", file->path);
+    DK_TRY(object_lock_check(publishing->staging->object_lock, err));
+    return upload_bytes(publishing->arena.memory, file->path, "", 0, err);
+}
+
+/* A user who may not delete objects empties them, or else the rows would be stored twice. */
+static dk_status discard_listed(struct staging *staging, struct publishing *publishing)
+{
+    dk_error own = {0};
+    dk_status status = remove_listed(publishing, staging->run.text, staging->keeps_receipt, &own);
+    if (status == DK_OK || !storage_is_denied(&own) || staging->storage->file_system ||
+        !has_staged(publishing))
+        return status;
+    if (!staging->object_lock)
+        DK_TRY(objects_lock(staging, NULL));
+    return transfers_for_each(staging->storage, publishing->files.count, empty_staged, publishing,
+                              NULL);
+}
+
 /* A worker may still be committing, or have died at it. Without its staged files that commit could
  * neither be finished nor undone. */
 static bool may_remove(struct staging *staging, const struct publishing *publishing)
 {
-    bool has_staged = false, has_journal = true;
-    for (size_t i = 0; i < publishing->files.count; i++)
-        has_staged |= staging_is_id(fs_name(file_at(publishing, i)->path));
-    if (!has_staged || staging->has_committed || objects_lock(staging, NULL) == DK_OK)
+    bool has_journal = true;
+    if (!has_staged(publishing) || staging->has_committed || objects_lock(staging, NULL) == DK_OK)
         return true;
     return object_lock_exists(publishing->arena.memory, staging->folder.text, &has_journal, NULL) ==
                DK_OK &&
@@ -134,7 +188,7 @@ void objects_remove_run(struct staging *staging)
         (publishing.files.count || staging->storage->file_system) &&
         may_remove(staging, &publishing) &&
         (!staging->object_lock || list_files(&publishing, run, NULL) == DK_OK))
-        (void)remove_listed(&publishing, run, staging->keeps_receipt, NULL);
+        (void)discard_listed(staging, &publishing);
     objects_unlock(staging);
     scope_leave(&scope);
     deinit_publishing(&publishing);
@@ -334,7 +388,7 @@ static dk_status plan_file(struct publishing *publishing, const struct commit_fi
     if (file->action == COMMIT_REMOVE)
         return plan_removal(publishing, file->path, err);
     const struct data_file *staged = find_listed(publishing, file->staged);
-    if (!staged)
+    if (!staged || find_listed(publishing, fs_format(&url, "%s" EMPTIED_SUFFIX, file->staged)))
         return error_set(err, DK_EIO,
                          "%s: a task has written this file, but the commit cannot find it: all "
                          "workers have to share the file system. If a worker has died, its commit "

@@ -269,11 +269,14 @@ static dk_status copy_large(struct s3_call *call, dk_error *err)
     return status;
 }
 
+/* A request may arrive long after its repetition, when the staged file has been emptied. */
 static dk_status copy_object(struct s3_call *call, dk_error *err)
 {
     const dk_storage_request *request = call->request;
-    const struct s3_request put = {
-        .method = "PUT", .copy_source = request->argument, .result = "CopyObjectResult"};
+    const struct s3_request put = {.method = "PUT",
+                                   .copy_source = request->argument,
+                                   .needs_source_bytes = request->nbytes > 0,
+                                   .result = "CopyObjectResult"};
     return request->nbytes > COPY_NBYTES_MAX ? copy_large(call, err)
                                              : publish_object(call, put, err);
 }

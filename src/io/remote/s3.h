@@ -9,6 +9,8 @@
 
 #define S3_REGION_MAX 64
 #define S3_NAME_MAX   128
+/* The ETag of an object without bytes, unless the bucket encrypts with keys of its own. */
+#define S3_EMPTY_TAG "\"d41d8cd98f00b204e9800998ecf8427e\""
 
 struct s3_credentials {
     char key[256]; /* empty: there are none */
@@ -93,7 +95,8 @@ struct s3_request {
     const char *mark;        /* metadata that tells this write from others; NULL: none */
     const char *result;      /* the element without which the answer is no success; NULL: none */
     bool is_exclusive;
-    bool has_checksum; /* Content-MD5 */
+    bool needs_source_bytes; /* a copy fails if its source has S3_EMPTY_TAG */
+    bool has_checksum;       /* Content-MD5 */
     const void *body;
     int64_t nbody;
 };

@@ -127,9 +127,25 @@ static dk_status report_conflict(const struct publishing *publishing, dk_error *
                                              : storage_changed(url, err);
 }
 
+static bool lacks_source_conditions(const struct publishing *publishing)
+{
+    const struct http_response *response = publishing->response;
+    const struct s3_request *write = &publishing->write;
+    if (!write->needs_source_bytes || (response->was_repeated && write->is_exclusive))
+        return false;
+    return response->status == 501 ? !write->is_exclusive && !write->if_match
+                                   : response->status == 400 && response->text.length &&
+                                         strstr(response->text.data, "copy-source-if");
+}
+
 static dk_status send_write(struct publishing *publishing, dk_error *err)
 {
-    return s3_send(publishing->storage, &publishing->write, NULL, publishing->response, err);
+    dk_status status =
+        s3_send(publishing->storage, &publishing->write, NULL, publishing->response, err);
+    if (status != DK_EIO || !lacks_source_conditions(publishing))
+        return status;
+    publishing->write.needs_source_bytes = false;
+    return send_write(publishing, err);
 }
 
 /* Some servers ignore conditions without saying so, and others refuse them. On these, another

@@ -208,6 +208,8 @@ static void add_headers(struct signing *signing, const struct s3_config *config,
     add_signed(signing, "host", signing->host.data);
     add_signed(signing, "x-amz-content-sha256", payload);
     add_signed(signing, "x-amz-copy-source", copy_source_of(signing, request));
+    add_signed(signing, "x-amz-copy-source-if-none-match",
+               request->needs_source_bytes ? S3_EMPTY_TAG : NULL);
     add_signed(signing, "x-amz-copy-source-range", request->copy_range);
     add_signed(signing, "x-amz-date", time);
     add_signed(signing, "x-amz-meta-cdask-write", request->mark);
