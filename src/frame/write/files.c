@@ -51,7 +51,7 @@ static dk_status find_inputs(dk_frame frame, const struct write_plan *plan, dk_n
 }
 
 /* A single file is replaced at once, when all its rows have been read. */
-static dk_status check_unstaged(dk_frame frame, const struct write_plan *plan, dk_names names,
+static dk_status check_unstaged(dk_frame frame, struct write_plan *plan, dk_names names,
                                 struct arena *arena, dk_error *err)
 {
     size_t count = 0, npartitions = (size_t)frame.expression->rows->npartitions;

@@ -4,6 +4,7 @@
 
 #include "frame/ops/operator.h"
 #include "frame/write/origins.h"
+#include "io/commit/unstaged.h"
 #include "io/parquet.h"
 #include "io/parquet/dataset.h"
 
@@ -107,7 +108,7 @@ dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char 
 /* ---- without staging ---- */
 
 struct overlap {
-    const struct write_plan *plan;
+    struct write_plan *plan;
     dk_names written;
     bool is_parquet; /* the current source */
     dk_error *err;
@@ -143,16 +144,23 @@ static dk_status refuse_source(void *self, struct source *source)
 {
     struct overlap *overlap = self;
     overlap->is_parquet = source->type == &parquet_files;
+    overlap->plan->has_hidden_inputs |= origins_are_hidden(source);
     return origins_visit_files(source, refuse_file, overlap);
 }
 
-dk_status inputs_refuse_replaced(dk_frame frame, const struct write_plan *plan, const char **names,
+dk_status inputs_refuse_replaced(dk_frame frame, struct write_plan *plan, const char **names,
                                  size_t count, dk_error *err)
 {
+    const char **bare = memory_alloc(frame.dk->memory, (count + 1) * sizeof(*bare));
+    if (!bare)
+        return error_nomem(err);
     for (size_t i = 0; i < count; i++)
-        names[i] = without_scheme(names[i]);
-    struct overlap overlap = {.plan = plan, .written = sorted(names, count), .err = err};
+        bare[i] = without_scheme(names[i]);
+    struct overlap overlap = {.plan = plan, .written = sorted(bare, count), .err = err};
     dk_status status = origins_visit_sources(frame, refuse_source, &overlap);
+    memory_free(frame.dk->memory, bare, (count + 1) * sizeof(*bare));
+    if (status == DK_OK && plan->has_hidden_inputs && !plan->keys.count)
+        return unstaged_refuse_readable(plan->storage, plan->target, (dk_names){names, count}, err);
     return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 

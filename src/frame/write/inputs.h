@@ -16,8 +16,8 @@
 dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char **names,
                       size_t count, dk_value *out, dk_error *err) DK_NODISCARD;
 /* For a write without staging. `names` are relative to the folder of a dataset, and else absolute;
- * the array is changed.   Errors: DK_EIO (it would replace an input), DK_ENOMEM. */
-dk_status inputs_refuse_replaced(dk_frame frame, const struct write_plan *plan, const char **names,
+ * sets `has_hidden_inputs`.   Errors: DK_EIO (it may replace an input), those of storage_call(). */
+dk_status inputs_refuse_replaced(dk_frame frame, struct write_plan *plan, const char **names,
                                  size_t count, dk_error *err) DK_NODISCARD;
 /* Whether the files `names`, which get sorted, replace the inputs, perhaps as old_pieces.h says.
  * Errors: DK_EINVAL. */

@@ -35,6 +35,7 @@
     X(npartitions, int32_t) \
     X(planned_s, int64_t) \
     X(is_unstaged, bool) \
+    X(has_hidden_inputs, bool) \
     X(owner_home, uint64_t) \
     X(owner_mounts, uint64_t) \
     X(append, bool) \

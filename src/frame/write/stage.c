@@ -56,6 +56,16 @@ static const char *final_path(const struct stage *stage, const char *folder, str
     return fs_join(out, stage->staging.folder.text, name.text);
 }
 
+/* With partition_on, only the task knows which files it would replace. */
+static dk_status begin_unstaged(const struct stage *stage, const char *path, dk_error *err)
+{
+    const struct write_plan *plan = &stage->job.plan;
+    if (plan->has_hidden_inputs && plan->keys.count)
+        DK_TRY(unstaged_refuse_readable(plan->storage, plan->target, DK_NAMES(path), err));
+    return stage->files.count || plan->kind == WRITE_FILE ? DK_OK
+                                                          : unstaged_begin(&stage->staging, err);
+}
+
 static dk_status stage_file(void *self, dk_table *rows, const char *folder, dk_error *err)
 {
     struct stage *stage = self;
@@ -66,6 +76,8 @@ static dk_status stage_file(void *self, dk_table *rows, const char *folder, dk_e
     if (dk_task_is_cancelled(stage->job.task) || write_job_has_ended(&stage->job))
         return error_set(err, DK_ECANCELED, "%s", dk_status_text(DK_ECANCELED));
     DK_TRY(target_find(stage->path, &stage->options, &type, err));
+    if (stage->job.plan.is_unstaged)
+        DK_TRY(begin_unstaged(stage, final_path(stage, folder, &path), err));
     if (is_staged)
         DK_TRY(staging_new_file(&stage->staging, &staged, err));
     DK_TRY(target_open(&target, rows->memory, type, final_path(stage, folder, &path),
@@ -141,8 +153,6 @@ static dk_status find_place(struct stage *stage, dk_value names, dk_error *err)
     stage->name = string_at(names, (size_t)stage->job.partition);
     if (!stage->path || (plan->is_unstaged && !plan->storage))
         return task_wrong_arguments("frame.write", err);
-    if (plan->is_unstaged && plan->kind != WRITE_FILE)
-        DK_TRY(unstaged_begin(&stage->staging, err));
     int error = is_dataset ? 0 : fs_resolve(stage->path, &resolved, &kind);
     if (!error && !is_dataset && kind != FS_STREAM && !plan->file.make_folders && !plan->storage)
         error = fs_stat(fs_parent(&resolved, resolved.text)).error;

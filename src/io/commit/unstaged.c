@@ -52,6 +52,43 @@ bool unstaged_is_needed(const struct staging *staging)
     return cannot_get;
 }
 
+struct targets {
+    dk_storage *storage;
+    const char *folder;
+    dk_names names;
+};
+
+/* Without the right to list, a missing object is denied, too. */
+static dk_status refuse_if_readable(void *self, size_t i, dk_error *err)
+{
+    const struct targets *targets = self;
+    struct fs_path url;
+    dk_error own = {0};
+    const dk_storage_request stat = {.operation = DK_STORAGE_STAT,
+                                     .url =
+                                         fs_join(&url, targets->folder, targets->names.names[i])};
+    dk_status status = storage_call(targets->storage, &stat, &own);
+    if (status != DK_OK)
+        return status == DK_ENOFILE || storage_is_denied(&own)
+                   ? DK_OK
+                   : error_set(err, status, "%s", own.message);
+    return error_set(
+        err, DK_EIO,
+        "%s: Permission denied: without the right to list objects, files are replaced one by one. "
+        "After persist() or from_map() this one may be an input of the write, so a failure could "
+        "lose its rows. "
+        "No file was replaced: ask for that right, or write to a new folder",
+        url.text);
+}
+
+dk_status unstaged_refuse_readable(dk_storage *storage, const char *folder, dk_names names,
+                                   dk_error *err)
+{
+    struct targets targets = {storage, folder, names};
+    return names.count ? transfers_for_each(storage, names.count, refuse_if_readable, &targets, err)
+                       : DK_OK;
+}
+
 dk_status unstaged_begin(const struct staging *staging, dk_error *err)
 {
     struct fs_path mark;
