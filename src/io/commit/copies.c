@@ -74,7 +74,7 @@ static dk_status find_file(struct change *change, const char *path, struct data_
     return copy_store_find(change->store, &change->arena, path, out, err);
 }
 
-/* Of its ETag. 0: not known; a driver's listing may give another version than its look-up. */
+/* Of its ETag. 0: not known; each driver spells versions in its own way. */
 static uint32_t tag_of(const struct data_file *file)
 {
     if (!file->remote || !file->remote->version || file->remote->storage->file_system)
@@ -84,12 +84,10 @@ static uint32_t tag_of(const struct data_file *file)
     return *tag ? (uint32_t)crc32_z(0, (const unsigned char *)tag, strcspn(tag, "\"")) : 0;
 }
 
-struct commit_step copies_removal_of(const struct data_file *file)
+void copies_note_removed(struct commit_step *step, const struct data_file *file)
 {
-    return (struct commit_step){.kind = STEP_HIDE,
-                                .path = file->path,
-                                .nbytes = file->nbytes > 0 ? file->nbytes : 0,
-                                .checksum = tag_of(file)};
+    step->nbytes = file->nbytes;
+    step->checksum = tag_of(file);
 }
 
 static bool is_old_file(const struct commit_step *step, const struct data_file *file)

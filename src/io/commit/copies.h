@@ -20,8 +20,8 @@ dk_status copies_commit(const struct copy_store *store, struct journal journal,
 dk_status copies_recover(const struct copy_store *store, struct journal journal, bool keeps_staged,
                          dk_error *err) DK_NODISCARD;
 
-/* The step that removes `file`, and no other file that gets its name later. */
-struct commit_step copies_removal_of(const struct data_file *file);
+/* Makes the step remove `file`, and no other file that gets its name later. */
+void copies_note_removed(struct commit_step *step, const struct data_file *file);
 /* Summaries such as _metadata follow the files that they list. */
 bool copies_is_summary(const struct commit_step *step);
 

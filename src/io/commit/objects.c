@@ -368,17 +368,6 @@ static dk_status sort_steps(struct publishing *publishing, dk_error *err)
     return DK_OK;
 }
 
-static dk_status plan_removal(struct publishing *publishing, const char *path, dk_error *err)
-{
-    struct fs_path url;
-    struct data_file old;
-    dk_status status = remote_stat(
-        &publishing->arena, fs_join(&url, publishing->staging->folder.text, path), &old, err);
-    if (status != DK_OK)
-        return status == DK_ENOFILE ? DK_OK : status;
-    return add_step(publishing, copies_removal_of(&old), err);
-}
-
 static dk_status plan_file(struct publishing *publishing, const struct commit_file *file,
                            dk_error *err)
 {
@@ -386,7 +375,8 @@ static dk_status plan_file(struct publishing *publishing, const struct commit_fi
         [COMMIT_REPLACE] = STEP_ADD, [COMMIT_CREATE] = STEP_CREATE, [COMMIT_APPEND] = STEP_EXTEND};
     struct fs_path url;
     if (file->action == COMMIT_REMOVE)
-        return plan_removal(publishing, file->path, err);
+        return add_step(publishing, (struct commit_step){.kind = STEP_HIDE, .path = file->path},
+                        err);
     const struct data_file *staged = find_listed(publishing, file->staged);
     if (!staged || find_listed(publishing, fs_format(&url, "%s" EMPTIED_SUFFIX, file->staged)))
         return error_set(err, DK_EIO,
@@ -419,7 +409,7 @@ static dk_status plan_dataset_files(struct publishing *publishing, const struct 
     return lake_write_end(&guard, plan_files(publishing, commit, err), err);
 }
 
-/* Undoing must know what was there before. A file that replaces none can be undone, too. */
+/* Recovery must know what was there before. A file that replaces none can be undone, too. */
 static dk_status look_at_target(void *self, size_t i, dk_error *err)
 {
     const struct publishing *publishing = self;
@@ -427,12 +417,16 @@ static dk_status look_at_target(void *self, size_t i, dk_error *err)
     struct fs_path url;
     struct arena arena;
     struct data_file old;
-    if (step->kind == STEP_HIDE || copies_is_summary(step))
+    if (copies_is_summary(step))
         return DK_OK;
     arena_init(&arena, publishing->arena.memory);
     dk_status status =
         remote_stat(&arena, fs_join(&url, publishing->staging->folder.text, step->path), &old, err);
+    if (status == DK_OK && step->kind == STEP_HIDE)
+        copies_note_removed(step, &old);
     arena_deinit(&arena);
+    if (step->kind == STEP_HIDE)
+        return status == DK_ENOFILE ? DK_OK : status;
     if (status == DK_ENOFILE) {
         step->kind = STEP_CREATE;
         return DK_OK;
@@ -466,7 +460,7 @@ static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
         if (!is_own && (!is_staged || is_dead) &&
             !(nplanned &&
               bsearch(&step, publishing->steps.data, nplanned, sizeof(step), compare_steps)))
-            DK_TRY(add_step(publishing, copies_removal_of(file), err));
+            DK_TRY(add_step(publishing, step, err));
     }
     return sort_steps(publishing, err);
 }
