@@ -42,7 +42,8 @@ def from_delayed_calls(function: Callable, calls: Sequence[tuple], meta: Any, la
         items = [one if isinstance(one, Delayed) else next(converted) for one in items]
     parts = [known_call(function, item, call[1:], label) for item, call in zip(items, calls, strict=True)]
     listed = Lazy(delayed_frame(b"frame.list", [_abi.dk_lazy(one._frame) for one in parts]))
-    numbers = from_pandas(pd.Series(np.arange(len(parts))), npartitions=len(parts))
+    table = pd.DataFrame({"number": np.arange(len(parts)), "cdask.files": ""})  # writers learn that the calls may read any file
+    numbers = from_pandas(table, npartitions=len(parts))["number"].rename(None)
     if not is_accepted(numbers, listed):
         return None
     return numbers.map_partitions(Taken(label, parts), listed, meta=parts[0].compute(scheduler="sync") if meta is None else meta)
