@@ -154,6 +154,20 @@ def test_writer_that_is_taken_for_dead(writers, tmp_path, format, mode, lacks):
     assert ends == {"done", "OSError"}
 
 
+def test_append_that_is_taken_for_dead_without_rename(writers, tmp_path):
+    """Whenever its journal arrives, the folder stays readable and has the rows of the other writer."""
+    (first, second), scene = writers, Scene(tmp_path, "parquet", "append")
+    for process in stalls(first, scene, MOUNTPOINT):
+        for lease in scene.root.rglob("*.lease"):
+            os.utime(lease, (time.time() - 60,) * 2)
+        second.arm(scene.root, 0, lacks=MOUNTPOINT)
+        second.begin("parquet", "append", scene.out, OTHERS[0])
+        assert second.end() == "done"
+        os.kill(process, signal.SIGCONT)
+        allowed = outcomes(scene, True) + outcomes(scene, first.end() == "done")
+        assert scene.rows(("cdask",)) in allowed, (first.control.at, first.control.log)
+
+
 def test_many_appends_without_locks(writers, tmp_path):
     """Leases come and go while rivals look at them, and none is taken for expired."""
     program = ("import sys; from concurrent.futures import ThreadPoolExecutor; from file_faults import write_new\n"
