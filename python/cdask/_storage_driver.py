@@ -367,7 +367,7 @@ class FileSystem:
                     report(request, version=self.version_after_write(request, path), nbytes=request.nbytes)
 
     def version_after_write(self, request: Any, path: str) -> str | None:
-        """A writer may lack the right to read. A journal's version proves its lease, so it must not be that of a rival's write."""
+        """A writer may lack the right to read. A journal's version proves its lease, so it must not be a rival's."""
         from fsspec.implementations.cached import CachingFileSystem
         uncached = self.system.fs if isinstance(self.system, CachingFileSystem) else self.system
         is_lease = request.nbytes and path.rpartition("/")[2] == JOURNAL

@@ -227,13 +227,14 @@ def test_an_emptied_file_is_not_published(s3):
 
 @pytest.mark.parametrize("status", [400, 501])
 def test_a_server_without_conditions_on_sources(s3, status):
-    s3.proxy.fault = lambda request: SOURCE_CONDITION in request.headers and request.refuse(status, "Unsupported", SOURCE_CONDITION)
+    s3.proxy.fault = lambda request: SOURCE_CONDITION in request.headers and request.refuse(status, "Unknown", SOURCE_CONDITION)
     parquet(rows_of(OLD), s3.url, {})
     parquet(rows_of(NEW), s3.url, {}, append=True)
     assert read(s3.url) == OLD + NEW
 
 
-@pytest.mark.parametrize("write", [parquet, csv, lambda *given: parquet(*given, partition_on="k")], ids=["parquet", "csv", "hive"])
+@pytest.mark.parametrize("write", [parquet, csv, lambda *given: parquet(*given, partition_on="k")],
+                         ids=["parquet", "csv", "hive"])
 @pytest.mark.parametrize("source", ["persist", "from_map", "from_delayed"])
 def test_without_the_right_to_list_no_hidden_input_is_replaced(s3, write, source):
     def load(name):
