@@ -8,6 +8,7 @@
 #include "frame/expr/build.h"
 #include "io/commit/commit.h"
 #include "io/commit/local_copy.h"
+#include "io/commit/object_run.h"
 #include "io/commit/objects.h"
 #include "io/remote/storage.h"
 
@@ -99,7 +100,7 @@ static dk_status commit_remote(struct staging *staging, struct memory *memory, b
     if (status != DK_EINVAL)
         local_copy_remove(staging);
     if (!publish)
-        objects_remove_run(staging);
+        object_run_remove(staging);
     return status;
 }
 

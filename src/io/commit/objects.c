@@ -4,16 +4,11 @@
 
 #include "io/commit/copies.h"
 #include "io/commit/object_nesting.h"
+#include "io/commit/object_run.h"
 #include "io/commit/object_view.h"
-#include "io/commit/receipt.h"
 #include "io/lakehouse/guard.h"
 #include "io/remote/listing.h"
-#include "io/remote/s3.h"
 #include "io/remote/transfers.h"
-#include "io/remote/upload.h"
-
-/* Of an empty object that says that the staged file of this name has lost its bytes. */
-#define EMPTIED_SUFFIX ".emptied"
 
 struct publishing {
     const struct staging *staging;
@@ -75,140 +70,6 @@ static struct commit_step *step_at(const struct publishing *publishing, size_t i
     return &((struct commit_step *)publishing->steps.data)[i];
 }
 
-/* ---- runs ---- */
-
-static dk_status object_remove(const char *url, dk_error *err)
-{
-    const dk_storage_request request = {.operation = DK_STORAGE_REMOVE, .url = url};
-    return storage_call(scope_current()->storage, &request, err);
-}
-
-static dk_status remove_staged(void *self, size_t i, dk_error *err)
-{
-    const struct publishing *publishing = self;
-    const char *url = file_at(publishing, i)->path;
-    if (receipt_is_name(fs_name(url)))
-        return DK_OK;
-    if (publishing->staging->object_lock) /* whose next holder may commit this run again */
-        DK_TRY(object_lock_check(publishing->staging->object_lock, err));
-    return object_remove(url, err);
-}
-
-/* Removes the listed files of a run. The receipt goes last, as it keeps the rest from being
- * committed again. */
-static dk_status remove_listed(struct publishing *publishing, const char *run, bool keeps_receipt,
-                               dk_error *err)
-{
-    struct fs_path folder;
-    DK_TRY(transfers_for_each(publishing->staging->storage, publishing->files.count, remove_staged,
-                              publishing, err));
-    for (size_t i = 0; i < publishing->files.count; i++) {
-        const char *url = file_at(publishing, i)->path;
-        if (receipt_is_name(fs_name(url)) && keeps_receipt)
-            return DK_OK;
-        if (receipt_is_name(fs_name(url)))
-            DK_TRY(object_remove(url, err));
-    }
-    (void)object_remove(fs_format(&folder, "%s/", run), NULL);
-    return DK_OK;
-}
-
-static bool has_staged(const struct publishing *publishing)
-{
-    for (size_t i = 0; i < publishing->files.count; i++) {
-        if (staging_is_id(fs_name(file_at(publishing, i)->path)))
-            return true;
-    }
-    return false;
-}
-
-static dk_status note_empty_tag(void *self, const dk_storage_entry *entry)
-{
-    *(bool *)self = entry->version && s3_are_same_tags(entry->version, S3_EMPTY_TAG);
-    return DK_OK;
-}
-
-/* An emptied file must never be published. Every later commit finds the mark, and a copy that is on
- * its way fails on the ETag. */
-static dk_status empty_staged(void *self, size_t i, dk_error *err)
-{
-    const struct publishing *publishing = self;
-    const struct data_file *file = file_at(publishing, i);
-    struct fs_path mark;
-    bool stops_copies = false;
-    if (file->nbytes <= 0 || !staging_is_id(fs_name(file->path)))
-        return DK_OK;
-    const dk_storage_request write = {.operation = DK_STORAGE_WRITE,
-                                      .url = fs_format(&mark, "%s" EMPTIED_SUFFIX, file->path),
-                                      .bytes = (char[1]){0},
-                                      .found = note_empty_tag,
-                                      .self = &stops_copies};
-    DK_TRY(storage_call(publishing->staging->storage, &write, err));
-    if (!stops_copies)
-        return error_set(err, DK_ENOTSUP, "%s: cannot be emptied safely", file->path);
-    DK_TRY(object_lock_check(publishing->staging->object_lock, err));
-    return upload_bytes(publishing->arena.memory, file->path, "", 0, err);
-}
-
-/* A user who may not delete objects empties them, or else the rows would be stored twice. */
-static dk_status discard_listed(struct staging *staging, struct publishing *publishing)
-{
-    dk_error own = {0};
-    dk_status status = remove_listed(publishing, staging->run.text, staging->keeps_receipt, &own);
-    if (status == DK_OK || !storage_is_denied(&own) || staging->storage->file_system ||
-        !has_staged(publishing))
-        return status;
-    if (!staging->object_lock)
-        DK_TRY(objects_lock(staging, NULL));
-    return transfers_for_each(staging->storage, publishing->files.count, empty_staged, publishing,
-                              NULL);
-}
-
-/* A worker may still be committing, or have died at it. Without its staged files that commit could
- * neither be finished nor undone. */
-static bool may_remove(struct staging *staging, const struct publishing *publishing)
-{
-    bool has_journal = true;
-    if (!has_staged(publishing) || staging->has_committed || objects_lock(staging, NULL) == DK_OK)
-        return true;
-    return object_lock_exists(publishing->arena.memory, staging->folder.text, &has_journal, NULL) ==
-               DK_OK &&
-           !has_journal;
-}
-
-void objects_remove_run(struct staging *staging)
-{
-    struct storage_scope scope = {.storage = staging->storage, .is_cleanup = true};
-    struct publishing publishing;
-    const char *run = staging->run.text;
-    init_publishing(&publishing, staging);
-    scope_enter(&scope);
-    /* A driver may have renamed all files, and left the folder. */
-    if (list_files(&publishing, run, NULL) == DK_OK &&
-        (publishing.files.count || staging->storage->file_system) &&
-        may_remove(staging, &publishing) &&
-        (!staging->object_lock || list_files(&publishing, run, NULL) == DK_OK))
-        (void)discard_listed(staging, &publishing);
-    objects_unlock(staging);
-    scope_leave(&scope);
-    deinit_publishing(&publishing);
-}
-
-dk_status objects_find_receipt(const struct staging *staging, int64_t *out, dk_error *err)
-{
-    struct publishing publishing;
-    init_publishing(&publishing, staging);
-    dk_status status = list_files(&publishing, staging->run.text, err);
-    *out = 0;
-    for (size_t i = 0; i < publishing.files.count && status == DK_OK; i++) {
-        const char *name = fs_name(file_at(&publishing, i)->path);
-        if (receipt_is_name(name) && strchr(name, '-'))
-            *out = strtoll(strchr(name, '-') + 1, NULL, 10);
-    }
-    deinit_publishing(&publishing);
-    return status;
-}
-
 /* ---- the lock ---- */
 
 static struct copy_store store_of(const struct staging *staging)
@@ -232,21 +93,6 @@ static bool stays_inside(const struct commit_steps *steps)
     return true;
 }
 
-/* Its writer may be alive, and a copy that arrives late would replace a later write's file. The
- * receipt stays, as its cluster may run the commit again. */
-static dk_status fence_run(const struct staging *staging, const char *run, dk_error *err)
-{
-    struct publishing publishing;
-    dk_error own = {0};
-    init_publishing(&publishing, staging);
-    dk_status status = list_files(&publishing, run, &own);
-    if (status == DK_OK)
-        status = remove_listed(&publishing, run, true, &own);
-    deinit_publishing(&publishing);
-    return status == DK_OK || storage_is_denied(&own) ? DK_OK
-                                                      : error_set(err, status, "%s", own.message);
-}
-
 static dk_status recover(const struct staging *staging, const char *id, dk_error *err)
 {
     const struct copy_store store = store_of(staging);
@@ -259,7 +105,7 @@ static dk_status recover(const struct staging *staging, const char *id, dk_error
                                err);
     DK_TRY(copies_recover(&store, left, is_own, err));
     if (!is_own)
-        DK_TRY(fence_run(staging, run.text, err));
+        DK_TRY(object_run_fence(staging, run.text, err));
     return object_lock_record(store.lock, &(struct journal){.steps.id = id}, err);
 }
 

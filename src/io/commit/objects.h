@@ -8,7 +8,7 @@
 
 #include "io/commit/commit.h"
 
-/* The functions of staging.h, commit.h and receipt.h for a staging with a storage.
+/* The functions of staging.h and commit.h for a staging with a storage.
  * Errors: those of storage_call(). */
 
 dk_status objects_lock(struct staging *staging, dk_error *err) DK_NODISCARD;
@@ -19,13 +19,8 @@ dk_status objects_recover(struct dk_storage *storage, const char *folder,
 /* Before the single file `url` is written: recovers the commits in the folders above it that would
  * change it later. The storage is that of storage_find(). */
 dk_status objects_recover_above(struct memory *memory, const char *url, dk_error *err) DK_NODISCARD;
-dk_status objects_find_receipt(const struct staging *staging, int64_t *out,
-                               dk_error *err) DK_NODISCARD;
 /* Errors: also DK_EINVAL. */
 dk_status objects_commit(const struct staging *staging, const struct commit *commit,
                          dk_error *err) DK_NODISCARD;
-/* Removes the staged files as far as the server answers, also after Ctrl-C. Those that a journal
- * needs stay. */
-void objects_remove_run(struct staging *staging);
 
 #endif

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "io/commit/objects.h"
+#include "io/commit/object_run.h"
 
 #define ENDED_NAME RECEIPT_NAME ".ended"
 
@@ -103,7 +103,7 @@ void receipts_settle(const struct staging *staging)
 dk_status receipt_find(const struct staging *staging, int64_t *out, dk_error *err)
 {
     if (staging->storage)
-        return objects_find_receipt(staging, out, err);
+        return object_run_find_receipt(staging, out, err);
     return judge_run(staging->run.text, out) ? DK_OK
                                              : receipt_unknown_error(staging->target.text, err);
 }

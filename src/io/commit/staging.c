@@ -8,6 +8,7 @@
 #include "base/hash.h"
 #include "io/commit/holder.h"
 #include "io/commit/journal.h"
+#include "io/commit/object_run.h"
 #include "io/commit/objects.h"
 #include "io/commit/receipt.h"
 #include "io/commit/rescue.h"
@@ -412,7 +413,7 @@ void staging_remove(struct staging *staging)
 {
     struct fs_path area;
     if (staging->storage) {
-        objects_remove_run(staging);
+        object_run_remove(staging);
         return;
     }
     struct storage_scope scope = {.cancel = scope_current() ? scope_current()->cancel : NULL,
