@@ -6,7 +6,6 @@
 #include "io/commit/objects.h"
 #include "io/commit/receipt.h"
 #include "io/remote/listing.h"
-#include "io/remote/s3.h"
 #include "io/remote/transfers.h"
 #include "io/remote/upload.h"
 
@@ -86,10 +85,16 @@ static bool has_staged(const struct run_listing *listing)
     return false;
 }
 
-static dk_status note_empty_tag(void *self, const dk_storage_entry *entry)
+/* Tries it with the object `empty`: servers may ignore the condition, or have other ETags. */
+static bool refuses_emptied_sources(dk_storage *storage, const char *empty)
 {
-    *(bool *)self = entry->version && s3_are_same_tags(entry->version, S3_EMPTY_TAG);
-    return DK_OK;
+    struct fs_path trial;
+    dk_error own = {0};
+    const dk_storage_request copy = {.operation = DK_STORAGE_COPY,
+                                     .url = fs_format(&trial, "%s.trial", empty),
+                                     .argument = empty,
+                                     .nbytes = 1};
+    return storage_call(storage, &copy, &own) != DK_OK && strstr(own.message, "PreconditionFailed");
 }
 
 /* An emptied file must never be published. Every later commit finds the mark, and a copy that is on
@@ -99,16 +104,11 @@ static dk_status empty_staged(void *self, size_t i, dk_error *err)
     const struct run_listing *listing = self;
     const struct data_file *file = file_at(listing, i);
     struct fs_path mark;
-    bool stops_copies = false;
     if (file->nbytes <= 0 || !staging_is_id(fs_name(file->path)))
         return DK_OK;
-    const dk_storage_request write = {.operation = DK_STORAGE_WRITE,
-                                      .url = fs_format(&mark, "%s" EMPTIED_SUFFIX, file->path),
-                                      .bytes = (char[1]){0},
-                                      .found = note_empty_tag,
-                                      .self = &stops_copies};
-    DK_TRY(storage_call(listing->staging->storage, &write, err));
-    if (!stops_copies)
+    fs_format(&mark, "%s" EMPTIED_SUFFIX, file->path);
+    DK_TRY(upload_bytes(listing->arena.memory, mark.text, "", 0, err));
+    if (!refuses_emptied_sources(listing->staging->storage, mark.text))
         return error_set(err, DK_ENOTSUP, "%s: cannot be emptied safely", file->path);
     DK_TRY(object_lock_check(listing->staging->object_lock, err));
     return upload_bytes(listing->arena.memory, file->path, "", 0, err);
