@@ -211,6 +211,15 @@ def test_without_the_right_to_delete_rows_are_stored_once(s3):
     assert read(s3.url) == OLD + NEW
 
 
+def test_nothing_is_emptied_where_a_late_copy_would_publish_it(s3):
+    with without_rights(s3, gets=True,
+                        also=lambda request: SOURCE_CONDITION in request.headers and request.refuse(501, "Unknown")):
+        csv(rows_of(OLD, 1), s3.url, {})
+    _, path, headers = next(one for one in s3.proxy.requests if SOURCE_CONDITION in one[2])
+    s3.client.copy_object(Bucket="bucket", Key=path.removeprefix("/bucket/"), CopySource=headers["x-amz-copy-source"])
+    assert read(s3.url, "csv") == OLD
+
+
 def test_an_emptied_file_is_not_published(s3):
     """As when a cluster runs the commit again."""
     def empty(request):
@@ -254,3 +263,12 @@ def test_without_the_right_to_list_no_hidden_input_is_replaced(s3, write, source
     write(rows, f"{s3.url}/new", {})
     s3.proxy.fault = lambda _: False
     assert read(f"{s3.url}/new", write.__name__) == OLD
+
+
+def test_without_the_right_to_list_declared_inputs_are_not_hidden(s3, tmp_path):
+    csv(rows_of(OLD), s3.url, {})
+    rows_of(NEW).to_orc(tmp_path, write_index=False)
+    s3.proxy.fault = lambda request: "list-type" in request.path and request.refuse(403, "AccessDenied")
+    csv(dd.read_orc(tmp_path).repartition(npartitions=2), s3.url, {})
+    s3.proxy.fault = lambda _: False
+    assert read(s3.url, "csv") == NEW

@@ -111,6 +111,7 @@ struct overlap {
     struct write_plan *plan;
     dk_names written;
     bool is_parquet; /* the current source */
+    bool has_files;  /* the current source has named some */
     dk_error *err;
 };
 
@@ -124,9 +125,10 @@ static const char *without_scheme(const char *path)
  */
 static dk_status refuse_file(void *self, const char *path)
 {
-    const struct overlap *overlap = self;
+    struct overlap *overlap = self;
     const struct write_plan *plan = overlap->plan;
     const char *name = without_scheme(path);
+    overlap->has_files = true;
     if (plan->kind == WRITE_DATASET && (name = fs_below(without_scheme(plan->target), name)))
         name = plan->keys.count ? fs_name(name) : name;
     if (!name ||
@@ -144,8 +146,11 @@ static dk_status refuse_source(void *self, struct source *source)
 {
     struct overlap *overlap = self;
     overlap->is_parquet = source->type == &parquet_files;
-    overlap->plan->has_hidden_inputs |= origins_are_hidden(source);
-    return origins_visit_files(source, refuse_file, overlap);
+    overlap->has_files = false;
+    DK_TRY(origins_visit_files(source, refuse_file, overlap));
+    /* Readers such as read_orc() are functions, too, but declare all that they read. */
+    overlap->plan->has_hidden_inputs |= !overlap->has_files && origins_are_hidden(source);
+    return DK_OK;
 }
 
 dk_status inputs_refuse_replaced(dk_frame frame, struct write_plan *plan, const char **names,

@@ -76,9 +76,8 @@ static dk_status refuse_if_readable(void *self, size_t i, dk_error *err)
         err, DK_EIO,
         "%s: Permission denied: without the right to list objects, files are replaced one by one. "
         "After persist(), from_map() or from_delayed() this one may be an input of the write, so a "
-        "failure could "
-        "lose its rows. "
-        "No file was replaced: ask for that right, or write to a new folder",
+        "failure could lose its rows. No file was replaced: ask for that right, or write to a new "
+        "folder",
         url.text);
 }
 
