@@ -99,10 +99,10 @@ sim:     ## simulate SIM_RUNS small clusters with faults, then 10,000 workers
 	@build/release/bin/cdask-sim --shape tpch-join --scale 1000 --workers 100 --threads 8 --bandwidth 1.25e9 --measure
 	@build/release/bin/cdask-sim --shape tpch-join --scale 10000 --workers 1000 --threads 8 --bandwidth 1.25e9 --measure
 
-differential: ## run 20,000 random programs in Python, with pandas as the oracle
+differential: ## run 20,000 random programs and as many combinations in Python, with pandas as the oracle
 	@tools/bootstrap.sh check
 	@$(MAKE) --no-print-directory build
-	@CDASK_DIFFERENTIAL_PARTS=40 build/venv/bin/python -m pytest -q -p no:cacheprovider \
+	@CDASK_DIFFERENTIAL_PARTS=40 CDASK_COMBINATIONS=20000 build/venv/bin/python -m pytest -q -p no:cacheprovider \
 	    python/tests/differential
 
 fmt:     ## format all C files in place

@@ -12,6 +12,9 @@ function(cdask_unit_test source)
     add_executable(${test} ${source})
     target_include_directories(${test} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
     target_link_libraries(${test} PRIVATE PkgConfig::cmocka)
+    if(cmocka_VERSION VERSION_GREATER_EQUAL 2) # it deprecates assertions whose successors version 1 lacks
+        target_compile_options(${test} PRIVATE -Wno-deprecated-declarations)
+    endif()
     # The time goes into the library. A test's own code takes longer to optimise than to run.
     target_compile_options(${test} PRIVATE -O0)
     if(name MATCHES "_out_of_memory_" AND NOT CDASK_SANITIZE)

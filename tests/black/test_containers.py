@@ -63,14 +63,13 @@ def container(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Contai
 def test_computing(container: Container) -> None:
     """Large results cross processes, spill, and are written. A crash is seen although a grandchild holds the socket."""
     container.run("""
-import os, signal
+import ctypes, os, signal
 from concurrent.futures.process import BrokenProcessPool
 import numpy as np, pandas as pd, pytest
 import cdask, cdask.dataframe as dd
 from cdask import _abi, _context
 
-with pytest.raises(OSError):
-    os.memfd_create("refused")
+assert ctypes.CDLL(None).memfd_create(b"refused", 0) == -1
 rows = pd.DataFrame({"key": np.random.default_rng(1).permutation(300_000), "x": np.arange(300_000.0)})
 for scheduler in ("threads", "processes"):
     before = _abi.dk_context_memory(_context.current()).put_on_disk

@@ -1,8 +1,8 @@
 # Sourced: installs packages of conda-forge under build/conda. That needs no root.
 
 # conda-forge's compiler does not see the system's libraries, and two builds of one library do not mix in a process. So the
-# compiler, all libraries and the Python that loads them come together.
-TOOLCHAIN="gcc gxx binutils conda-gcc-specs pkg-config python=3.12 bzip2 cairo cmocka jemalloc libbrotlidec libcurl liblzma-devel
+# compiler, all libraries and the Python that loads them come together. Its jemalloc is left out, which cannot turn huge pages off.
+TOOLCHAIN="gcc gxx binutils conda-gcc-specs pkg-config python=3.12 bzip2 cairo cmocka libbrotlidec libcurl liblzma-devel
            libmicrohttpd libunwind libuv lz4-c msgpack-c openssl pcre2 snappy xxhash yaml zlib zstd"
 
 # Machines without conda get its client as a Python library.
@@ -30,16 +30,18 @@ conda_create() {
     fi && echo "$1" >"$1/installed"
 }
 
-# describe_snappy PREFIX: Snappy has no file for pkg-config of its own.
-describe_snappy() {
-    printf '%s\n' "Name: snappy" "Description: Snappy" "Version: 1" "Cflags: -I$1/include" "Libs: -L$1/lib -lsnappy"
+repair_pkg_config() {
+    local folder=$toolchain/lib/pkgconfig
+    # Snappy has no such file of its own, and libidn2's has a flag that GCC does not know.
+    printf '%s\n' "Name: snappy" "Description: Snappy" "Version: 1" "Libs: -L$toolchain/lib -lsnappy" >"$folder/snappy.pc"
+    sed -i 's| -R/| -Wl,-rpath,/|' "$folder"/*.pc
+    # conda's wrapper would search the user's active environment instead.
+    [ ! -e "$toolchain/bin/pkg-config.bin" ] || ln -sf pkg-config.bin "$toolchain/bin/pkg-config"
 }
 
 install_toolchain() {
-    ! is_installed "$toolchain" || return 0
-    conda_create "$toolchain" $TOOLCHAIN || return
-    describe_snappy "$toolchain" >"$toolchain/lib/pkgconfig/snappy.pc"
     rm -f build/*/CMakeCache.txt # which remember the system's compiler and libraries
+    conda_create "$toolchain" $TOOLCHAIN && repair_pkg_config
 }
 
 # install_from_conda PROBE PACKAGE. Each package has a prefix of its own, and only the wanted programs are put on PATH, so that

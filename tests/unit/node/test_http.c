@@ -143,7 +143,8 @@ static void test_files(void **state)
     assert_non_null(strstr(answer, "\r\n\r\na file"));
     assert_non_null(strstr(ask(&world, "GET /shown HTTP/1.0\r\n\r\n"), "\r\n\r\na file"));
     answer = ask(&world, "GET /shown/all/a%2Fb%00/c.html?x=/ HTTP/1.0\r\n\r\n");
-    assert_non_null(strstr(answer, "404 Not Found")); /* a name ends where its text does */
+    /* A name ends where its text does. Newer versions of libmicrohttpd refuse it themselves. */
+    assert_true(strstr(answer, "404 Not Found") || strstr(answer, "400 Bad Request"));
     answer = ask(&world, "GET /shown/all/a%2Fb/c.html?x=/ HTTP/1.0\r\n\r\n");
     assert_non_null(strstr(answer, "<head>\n<base href=\"../../../\">\n<title>"));
     assert_non_null(strstr(ask(&world, "GET /shown/all/.html HTTP/1.0\r\n\r\n"), "404 Not"));
