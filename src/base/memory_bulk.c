@@ -256,10 +256,9 @@ static struct bulk_block *add_region(struct memory_bulk *bulk, size_t wanted)
     }
     if (!base)
         return NULL;
-    if (!is_first) {
-        pages_prefer_huge(base, nbytes, true);
+    pages_prefer_huge(base, nbytes, !is_first); /* systems differ in their default */
+    if (!is_first)
         get_page(base, base + nbytes);
-    }
     struct bulk_region *region = (struct bulk_region *)(void *)base;
     *region = (struct bulk_region){bulk->regions, nbytes};
     bulk->regions = region;
