@@ -99,7 +99,12 @@ def members(of: type) -> Iterator[tuple[str, set[str]]]:
         if inspect.isfunction(vars(base).get("__init__")):
             steps = list(dis.get_instructions(vars(base)["__init__"]))
             yield from ((step.argval, {""}) for before, step in zip(steps, steps[1:])
-                        if step.opname == "STORE_ATTR" and before.argval == "self" and not step.argval.startswith("_"))
+                        if step.opname == "STORE_ATTR" and last_loaded(before) == "self" and not step.argval.startswith("_"))
+
+
+def last_loaded(step: dis.Instruction) -> object:
+    """Since Python 3.13, one instruction can load two variables."""
+    return step.argval[-1] if "FAST" in step.opname and isinstance(step.argval, tuple) else step.argval
 
 
 def public_modules(package: ModuleType) -> Iterator[ModuleType]:

@@ -10,9 +10,11 @@ def make(folder):
     def openssl(*words):
         subprocess.run(["openssl", *words], cwd=folder, check=True, capture_output=True, timeout=60)
     for name in ("ca", "stranger"):
-        openssl("req", "-x509", *KEY, "-days", "2", "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.pem")
+        openssl("req", "-x509", *KEY, "-days", "2", "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.pem",
+                "-addext", "keyUsage=critical,digitalSignature,keyCertSign")
+    (folder / "node.ext").write_text("authorityKeyIdentifier=keyid\n")  # Python 3.13 insists on both extensions
     openssl("req", *KEY, "-subj", "/CN=node", "-keyout", "node.key", "-out", "node.csr")
     openssl("x509", "-req", "-in", "node.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2",
-            "-out", "node.pem")
+            "-extfile", "node.ext", "-out", "node.pem")
     files = {"--tls-ca-file": "ca.pem", "--tls-cert": "node.pem", "--tls-key": "node.key"}
     return [word for option, name in files.items() for word in (option, f"{folder}/{name}")]

@@ -83,7 +83,7 @@ def run_pytest(tests: Sequence[Path], *options: str, installed: str | None = Non
     env = environment_of_tests() | ({"CDASK_TEST_INSTALLED": "1"} if installed else {})
     python = environments.python_of(installed) if installed else PYTHON
     words = [str(python), "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "events", "--continue-on-collection-errors",
-             "--no-summary", f"--timeout={TEST_SECONDS}", *options, *map(str, tests)]
+             "--no-summary", "--tb=short", f"--timeout={TEST_SECONDS}", *options, *map(str, tests)]
     process = not installed and interpreters.start(*words, cwd=ROOT, env=env) or subprocess.Popen(
         words, cwd=ROOT, env=env, text=True, errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT)
