@@ -233,7 +233,7 @@ static void take_end(struct comm *comm)
 {
     if (comm->is_finishing)
         comm_close(comm);
-    else if (!frame_reader_is_idle(&comm->reader))
+    else if (!frame_reader_is_idle(&comm->reader) && !frame_reader_has_tls_alert(&comm->reader))
         comm_fail(comm, DK_EIO, "the peer has closed the connection in the middle of a message");
     else if (!comm->is_open)
         fail_unanswered(comm);

@@ -258,6 +258,11 @@ bool frame_reader_is_idle(const struct frame_reader *reader)
     return reader->prelude.count == 0;
 }
 
+bool frame_reader_has_tls_alert(const struct frame_reader *reader)
+{
+    return reader->prelude.count == 7 && memcmp(reader->prelude.data, "\x15\x03", 2) == 0;
+}
+
 dk_status frame_reader_take(struct frame_reader *reader, struct frames *out)
 {
     size_t count = count_frames(reader);

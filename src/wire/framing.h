@@ -75,6 +75,8 @@ dk_status frame_reader_feed(struct frame_reader *reader, struct wire_bytes *byte
 char *frame_reader_room(struct frame_reader *reader, size_t least, size_t *nbytes);
 /* Between two messages: the stream may end here. */
 bool frame_reader_is_idle(const struct frame_reader *reader);
+/* Whether all that it has read is an alert of TLS, which is too short to be refused as a length. */
+bool frame_reader_has_tls_alert(const struct frame_reader *reader);
 /* Moves the complete message to `*out`, the caller's; the reader starts over.   Errors: DK_ENOMEM,
  * and the message stays. */
 dk_status frame_reader_take(struct frame_reader *reader, struct frames *out) DK_NODISCARD;

@@ -193,6 +193,8 @@ static void test_hung_up(void **state)
     (void)state;
     check_peer((struct peer){.hello = {NULL, 0}}, PATIENCE_MS, DK_EIO,
                "the peer has closed the connection at once: it may have ended, or want TLS");
+    check_peer((struct peer){.hello = {"\x15\x03\x03\x00\x02\x02\x46", 7}}, PATIENCE_MS, DK_EIO,
+               "the peer has closed the connection at once: it may have ended, or want TLS");
     check_peer((struct peer){.hello = {handshake, 20}}, PATIENCE_MS, DK_EIO,
                "the peer has closed the connection in the middle of a message");
     check_peer((struct peer){.hello = BYTES(handshake)}, PATIENCE_MS, DK_EIO,
