@@ -121,7 +121,7 @@ static const char *path_in(const struct mount *mount, char *line)
 /* A container may see its own group as the root, or the names that its host has for it. */
 static void apply_group(const struct mount *mount, const char *path, struct cgroup_limits *limits)
 {
-    char folder[2 * PATH_NBYTES];
+    char folder[PATH_NBYTES + LINE_NBYTES];
     size_t nroot = strcmp(mount->root, "/") == 0 ? 0 : strlen(mount->root);
     bool is_below = strncmp(path, mount->root, nroot) == 0 && !strstr(path, "/..") &&
                     (path[nroot] == '/' || !path[nroot]);
