@@ -10,8 +10,9 @@ for part in paths probes conda python; do . "tools/bootstrap/$part.sh"; done
 step=${1:-build}
 case $step in
 build)      groups="build|tools" ;;
-check|tidy) groups="build|tools|python|check" ;;
-check-all)  groups="build|tools|python|check|fuzz|servers" ;;
+check)      groups="build|tools|python|check" ;;
+check-all)  groups="build|tools|python|check|fuzz|servers|tidy" ;;
+tidy)       groups="build|tools|tidy" ;;
 servers)    groups="build|tools|python|check|servers" ;;
 bench)      groups="build|tools|python|check|servers|bench" ;;
 fuzz)       groups="build|tools|fuzz" ;;
@@ -100,15 +101,12 @@ report_missing() {
 
 install_packages
 case $step in
-check|check-all|servers|tidy|bench)
+check|check-all|servers|bench)
     requirements create_venv build/venv tests/requirements.txt
     requirements add_to_venv build/venv tests/requirements-s3.txt
     ;;&
 check|check-all)
     requirements create_venv build/venv-2022 tests/requirements-2022.txt
-    ;;&
-check-all|tidy)
-    requirements add_to_venv build/venv tests/requirements-tidy.txt
     ;;&
 check-all|docs)
     requirements create_venv build/venv-docs docs/requirements.txt

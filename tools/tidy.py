@@ -17,7 +17,7 @@ from pathlib import Path
 from jobs import jobs
 from layers import REMEMBERED, ROOT, includes
 
-PROGRAM = ROOT / "build/venv/bin/clang-tidy"  # of tests/requirements-tidy.txt
+PROGRAM = "clang-tidy-14"  # as in tools/bootstrap/packages.txt
 CACHE = REMEMBERED / "tidy"
 COMMANDS = ROOT / "build" / "dev" / "compile_commands.json"
 LOT = 10  # files for one process
@@ -65,7 +65,7 @@ def examine(lot):
             stamp.touch()
         return dict.fromkeys(lot, "")
     if len(lot) == 1:
-        return dict.fromkeys(lot, result.stdout or result.stderr)
+        return dict.fromkeys(lot, result.stdout or result.stderr or f"{PROGRAM} ended with status {result.returncode}")
     return {file: examine({file: stamp})[file] for file, stamp in lot.items()}
 
 

@@ -49,7 +49,7 @@ install_toolchain() {
 install_from_conda() {
     local prefix=$conda/${2%%=*} programs= program
     [ "$2" != toolchain ] || { install_toolchain; return; }
-    conda_create "$prefix" "$2" || return
+    conda_create "$prefix" ${2//,/ } || return
     case $1 in
     cmake:*)            programs="cmake ctest" ;;
     server:postgres)    programs="postgres initdb pg_isready" ;;
@@ -57,6 +57,6 @@ install_from_conda() {
     esac
     mkdir -p "$conda/bin"
     for program in $programs; do
-        ln -sf "$(PATH=$prefix/sbin:$prefix/bin type -P "$program")" "$conda/bin/$program" || return
+        ln -sf "$(PATH=$prefix/sbin:$prefix/bin type -P "${program%-[0-9]*}")" "$conda/bin/$program" || return
     done
 }
