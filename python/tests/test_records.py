@@ -87,6 +87,7 @@ def test_report(client, tmp_path):
 
 def test_call_stack_and_profile(client):
     """Both show the function that runs, and the line in it."""
+    client.run(inc, 0)  # or the task might begin by importing this module
     began = time.time()
     future = client.submit(spin, 2, key="spin-1")
     while not (stacks := [lines for tasks in client.call_stack(future).values() for lines in tasks.values()
