@@ -3,6 +3,7 @@
 Every result has these three columns and some rows. None depends on the order of its input, which tables do not keep.
 """
 import itertools
+import pickle
 from collections.abc import Callable
 from typing import NamedTuple
 
@@ -30,6 +31,11 @@ def groups(rows, position):
 
 def present(rows):
     return [row for row in rows if row[2] is not None]
+
+
+def largest(rows):
+    value = max(v for _, _, v in present(rows))
+    return [row for row in rows if row[2] == value]
 
 
 def aggregation(how, reduce, types=ALL):
@@ -60,6 +66,21 @@ def fill_forward(rows):
     return itertools.accumulate(rows, lambda last, row: (*row[:2], last[2]) if row[2] is None else row)
 
 
+def outer_join(df):
+    joined = df[df.k != 1][["n", "k"]].merge(df[df.k > 0][["n", "v"]], on="n", how="outer")
+    return joined.assign(k=joined.k.fillna(1))
+
+
+# What may come before an operation. All keep the rows, and hand them on in another layout.
+PREPARATIONS = {
+    "nothing": lambda df: df,
+    "persisted": lambda df: df.persist(),
+    "pickled": lambda df: pickle.loads(pickle.dumps(df)),
+    "split": lambda df: dd.concat([df[df.k == 1], df[df.k > 2], df[df.k != 1]]),
+    "sliced": lambda df: df.repartition(npartitions=5),
+    "sorted": lambda df: df.sort_values("k"),
+}
+
 OPERATIONS = {
     "read": Operation(lambda df: df, list),
     "filter": Operation(lambda df: df[df.k != 1], lambda rows: [row for row in rows if row[1] != 1]),
@@ -72,6 +93,7 @@ OPERATIONS = {
     "top": Operation(lambda df: df.nlargest(60, "n"), lambda rows: rows[-60:]),
     "broadcast join": left_join(broadcast=True),
     "shuffle join": left_join(broadcast=False),
+    "outer join": Operation(outer_join, where_key),
     "distinct": Operation(lambda df: dd.concat([df, df]).drop_duplicates("n"), list),
     "shift": Operation(lambda df: in_order(df, lambda v: v.shift(1)),
                        lambda rows: [(n, k, rows[n - 1][2] if n else None) for n, k, _ in rows]),
@@ -84,6 +106,9 @@ OPERATIONS = {
         lambda df: df.groupby("v", dropna=False, observed=True).agg({"n": "min", "k": "count"}).reset_index(),
         lambda rows: [(group[0][0], len(group), group[0][2]) for group in groups(rows, 2)], FLAT),
     "join on values": Operation(lambda df: df.merge(df[["v"]].dropna().drop_duplicates(), on="v"), present, FLAT),
+    "index of values": Operation(lambda df: df.dropna().set_index("v").reset_index(), present, ORDERED),
+    "nunique": aggregation("nunique", lambda values: len(set(values)), FLAT),
+    "equal to max": Operation(lambda df: df[df.v == df.v.max().compute()], largest, ORDERED),
     "sort by values": Operation(
         lambda df: df.sort_values(["v", "n"]).head(60, npartitions=-1, compute=False),
         lambda rows: sorted(rows, key=lambda row: (row[2] is None, row[2], row[0]))[:60], ORDERED),

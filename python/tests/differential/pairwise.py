@@ -33,3 +33,13 @@ def cover(dimensions, allows, seed, costly=()):
         uncovered -= pairs_in(case)
         cases.append(case)
     return cases
+
+
+def draw(dimensions, allows, seed, count, costly=()):
+    """Independent cases, which meet triples and more by chance. The `costly` values are drawn a fifth as often as others."""
+    rng = random.Random(seed)
+    allowed = allowed_pairs(dimensions, allows)
+    choices = {name: [value for value in values for _ in range(1 if value in costly else 5)]
+               for name, values in dimensions.items()}
+    cases = ({name: rng.choice(values) for name, values in choices.items()} for _ in itertools.count())
+    return list(itertools.islice((case for case in cases if pairs_in(case) <= allowed), count))

@@ -1,6 +1,6 @@
-"""Rows survive every pair of source, column type, state, operation, output, scheduler and memory budget.
+"""Rows survive every pair of source, column type, state, preparation, operation, output, scheduler and memory budget.
 
-Plain Python is the oracle. CDASK_COMBINATIONS=n runs at least n cases, from further covering arrays.
+Plain Python is the oracle. CDASK_COMBINATIONS=n adds random cases up to n, and CDASK_COMBINATIONS_SEED draws others.
 """
 import collections
 import datetime as dt
@@ -15,17 +15,19 @@ import pyarrow as pa
 import pytest
 from combination_data import NESTED, STATES, TYPES, draw_files
 from combination_formats import OUTPUTS, SOURCES
-from combination_operations import OPERATIONS
+from combination_operations import OPERATIONS, PREPARATIONS
 
 import cdask
 from cdask.distributed import Client
 
 DIMENSIONS = {"type": TYPES, "operation": OPERATIONS, "source": SOURCES, "state": STATES, "output": OUTPUTS,
-              "scheduler": ["sync", "threads", "processes", "cluster"], "budget": ["none", "64KiB"]}
+              "preparation": PREPARATIONS, "scheduler": ["sync", "threads", "processes", "cluster"], "budget": ["none", "64KiB"]}
+COSTLY = {"processes", "cluster", "iceberg", "orc"}
+SEED = int(os.environ.get("CDASK_COMBINATIONS_SEED", "0"))
 
 PLAIN = {"bool", "int16", "uint32", "int64", "float32", "float64", "string"}
 IN_JSON = PLAIN | NESTED - {"map"}
-IN_TABLES = set(TYPES) - {"duration"}
+IN_TABLES = set(TYPES) - {"duration", "time", "uint64"}
 IN_ORC = IN_TABLES - {"uint32", "category", "wide date", "wide timestamp"}
 CONVERTED_BY_TABLES = {"uint32", "category", "fixed list"}
 # What formats can hold. Those that are not listed hold everything.
@@ -52,17 +54,17 @@ def allows(pair):
 
 
 def draw_cases(count):
-    cases = pairwise.cover(DIMENSIONS, allows, seed=0, costly={"processes", "cluster", "delta", "iceberg"})
-    while len(cases) < count:
-        cases += pairwise.cover(DIMENSIONS, allows, seed=len(cases))
-    return cases
+    cases = pairwise.cover(DIMENSIONS, allows, SEED, COSTLY)
+    return cases + pairwise.draw(DIMENSIONS, allows, SEED, max(count - len(cases), 0), COSTLY)
 
 
 CASES = draw_cases(int(os.environ.get("CDASK_COMBINATIONS", "1")))
 
 
 def comparable(value):
-    """A hashable value. All sequences are alike, and so are all missing values."""
+    """A hashable value. All sequences are alike, and so are all missing values. Parquet's times of day are durations."""
+    if isinstance(value, dt.time):
+        return dt.datetime.combine(dt.date.min, value) - dt.datetime.min
     if isinstance(value, (list, tuple, np.ndarray)):
         return tuple(map(comparable, value))
     if isinstance(value, dict):
@@ -101,14 +103,16 @@ def test_combination(seed, tmp_path, request):
     column, operation = TYPES[case["type"]], OPERATIONS[case["operation"]]
     # The first file decides the columns, and in JSON also their types.
     may_be_first = case["source"] != "json" and not (case["state"] == "absent" and case["source"] in ("hive", "feather"))
-    tables, rows = draw_files(np.random.default_rng(seed), column, case["state"], may_be_first)
+    tables, rows = draw_files(np.random.default_rng([SEED, seed]), column, case["state"], may_be_first)
     schema = pa.schema({"n": pa.int64(), "k": pa.int64(), "v": column.type})
     scheduler = request.getfixturevalue("client") if case["scheduler"] == "cluster" else case["scheduler"]
     for name in "in", "out":
         (tmp_path / name).mkdir()
     with cdask.config.set(scheduler=scheduler, memory_budget=case["budget"]):
         df = SOURCES[case["source"]](tables, schema, tmp_path / "in")
-        df = operation.lazy(without_objects(df, column) if case["source"] in ("orc", "memory") else df)
+        if case["source"] in ("orc", "memory"):
+            df = without_objects(df, column)
+        df = operation.lazy(PREPARATIONS[case["preparation"]](df))
         if case["operation"] == "function" and case["output"] in ("delta", "iceberg", "stream"):
             df = without_objects(df, column)
         got = count_rows(OUTPUTS[case["output"]](df, tmp_path / "out"))
