@@ -41,6 +41,19 @@ matrix:  ## run the Python tests on one wheel in five environments, or ONLY=olde
 	@tools/bootstrap.sh servers
 	@$(CHECK) matrix "$(ONLY)"
 
+sanitize: ## all differential and format tests on the verifying build, with ASan and UBSan
+	@tools/bootstrap.sh check
+	@$(CHECK) sanitize
+
+compat:  ## the Python tests of the last release, or of RELEASE=commit, on today's build; or the files ONLY=csv,joins
+	@tools/bootstrap.sh servers
+	@$(CHECK) compat "$(ONLY)"
+
+coverage: ## the lines of C and Python that tests reach, by layer; WHOLE=test runs every file whole
+	@tools/bootstrap.sh coverage
+	@build/venv-coverage/bin/python tools/check.py --suite coverage "$(WHOLE)"; status=$$?; \
+	    build/venv-coverage/bin/python tools/coverage_report.py && exit $$status
+
 fresh:   ## as root: try demo, check and pip install on bare systems, or ONLY=debian12,debian13,user
 	@tools/bootstrap.sh fresh
 	@tools/fresh.sh "$(ONLY)"
@@ -117,9 +130,9 @@ install: ## install under PREFIX (/usr/local), staged under DESTDIR
 clean:   ## remove what was built; the Python environment stays
 	@rm -rf build/dev build/asan build/tsan build/fuzz build/release build/wheel \
 	    build/check build/docs build/manylinux build/aarch64 build/aarch64-sysroot \
-	    build/portable build/macos build/macos-tools dist
+	    build/compat build/coverage build/portable build/macos build/macos-tools dist
 
 help:    ## this list
 	@sed -n 's/^\([a-z0-9-]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-.PHONY: build demo check check-all check-rest quick matrix fresh docs wheel aarch64 portable macos baseline bench fuzz chaos sim differential fmt install clean help
+.PHONY: build demo check check-all check-rest quick matrix sanitize compat coverage fresh docs wheel aarch64 portable macos baseline bench fuzz chaos sim differential fmt install clean help

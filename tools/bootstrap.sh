@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs what a command needs and lacks: tools/bootstrap.sh build|check|check-all|servers|tidy|bench|fuzz|docs|wheel|aarch64|fresh
+# Installs what a command needs and lacks: tools/bootstrap.sh build|check|check-all|servers|coverage|tidy|bench|fuzz|docs|wheel|aarch64|fresh
 #
 # It uses what is there. The rest comes from apt, as root or with sudo, or else from conda-forge, under build/conda. CDASK_APT=no
 # leaves the system alone. When all is there, it changes nothing and needs no network.
@@ -14,6 +14,7 @@ check)      groups="build|tools|python|check" ;;
 check-all)  groups="build|tools|python|check|fuzz|servers|tidy" ;;
 tidy)       groups="build|tools|tidy" ;;
 servers)    groups="build|tools|python|check|servers" ;;
+coverage)   groups="build|tools|python|check|servers" oldest_python=12 ;; # for sys.monitoring
 bench)      groups="build|tools|python|check|servers|bench" ;;
 fuzz)       groups="build|tools|fuzz" ;;
 docs)       groups="build|tools|python" ;;
@@ -110,6 +111,11 @@ check|check-all)
     ;;&
 check-all|docs)
     requirements create_venv build/venv-docs docs/requirements.txt
+    ;;
+coverage)
+    requirements create_venv build/venv-coverage tests/requirements.txt
+    requirements add_to_venv build/venv-coverage tests/requirements-s3.txt
+    requirements add_to_venv build/venv-coverage tests/requirements-coverage.txt
     ;;
 bench)
     # Without one of these, only its rows are left out.

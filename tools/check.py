@@ -22,9 +22,12 @@ import environments
 import interpreters
 from checks import c_tests, products, sources
 from checks.c_tests import build
+from checks.compat import earlier_tests
+from checks.measured import forget_counts, measured_tests
 from checks.outcome import RESULTS, files, run
 from checks.python_tests import install_wheel, run_pytest, tests_of_the_tree, tests_of_the_wheel
 from checks.runner import Named, Run, Steps
+from checks.sanitized import sanitized_tests
 from layers import ROOT
 
 SOURCES: Named = {
@@ -40,7 +43,7 @@ SMALL_BUILD: Named = {"build release": [partial(build, "release", "cdask_shared"
 
 # The build that a step needs, if it is not the release.
 NEEDS = {"unit tests, address sanitizer": "build address sanitizer", "unit tests, thread sanitizer": "build thread sanitizer",
-         "fuzzers, seconds": "build fuzzers"}
+         "fuzzers, seconds": "build fuzzers", "Python, address sanitizer": "build address sanitizer"}
 # What tools/bootstrap.sh installs for a step, if `make check` has not all that it needs.
 INSTALLS = {"tidy": "tidy", "manual": "docs", "build fuzzers": "fuzz", "black box": "check-all", "Python face": "servers",
             "wheel, oldest": "servers", "wheel, newest": "servers"}
@@ -75,6 +78,7 @@ def rest_steps() -> Steps:
                          "build fuzzers": [partial(build, "fuzz")]},
         tests_of_the_tree("--part=rest") | {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)},
         {"unit tests, address sanitizer": c_tests.failing_allocations("asan") + c_tests.unit_tests_by_layer("asan"),
+         "Python, address sanitizer": sanitized_tests("--every=12"),
          "unit tests, thread sanitizer": [partial(c_tests.unit_tests, "tsan", "-L", "threads")],
          "simulated clusters": [c_tests.simulate],
          "fuzzers, seconds": [partial(c_tests.run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")],
@@ -99,6 +103,21 @@ def matrix_steps(names: list[str]) -> Steps:
         sys.exit(f"No environment is called {unknown.pop()!r}. They are: {', '.join(environments.ENVIRONMENTS)}")
     tests = {f"wheel, {name}": tests_of_the_wheel(name) for name in names or environments.ENVIRONMENTS}
     return Steps({}, SMALL_BUILD, tests, {}, {})
+
+
+def sanitize_steps() -> Steps:
+    return Steps({}, {"build address sanitizer": [partial(build, "asan")]}, {},
+                 {"Python, address sanitizer": sanitized_tests()}, {})
+
+
+def compat_steps(words: list[str]) -> Steps:
+    return Steps({}, {"build release": [partial(build, "release")]}, earlier_tests(words), {}, {})
+
+
+def coverage_steps(words: list[str]) -> Steps:
+    unit_tests = c_tests.failing_allocations("coverage") + c_tests.unit_tests_by_layer("coverage")
+    return Steps({}, {"build coverage": [partial(build, "coverage"), forget_counts]}, {},
+                 {"unit tests": unit_tests} | measured_tests(words), {})
 
 
 def names_of(steps: Steps) -> list[str]:
@@ -150,17 +169,18 @@ def prepare_process() -> None:
 
 
 def main() -> int:
-    suites = {"main": main_steps, "rest": rest_steps, "all": all_steps, "quick": quick_steps}
+    suites = {"main": main_steps, "rest": rest_steps, "all": all_steps, "quick": quick_steps, "sanitize": sanitize_steps}
+    with_own_words = {"matrix": matrix_steps, "compat": compat_steps, "coverage": coverage_steps}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--strict", action="store_true", help="a skipped test fails unless tests/skips.txt lists its reason")
-    parser.add_argument("--suite", choices=[*suites, "matrix"], default="all")
+    parser.add_argument("--suite", choices=[*suites, *with_own_words], default="all")
     for suite in "quick", "matrix":
         parser.add_argument(f"--{suite}", dest="suite", action="store_const", const=suite, help=f"short for --suite {suite}")
-    parser.add_argument("only", nargs="*", help="words in the names of steps, or environments of the matrix, with commas")
+    parser.add_argument("only", nargs="*", help="words in the names of steps, environments or test files, with commas")
     arguments = parser.parse_args()
     words = [word.strip() for word in ",".join(arguments.only).split(",") if word.strip()]
-    if arguments.suite == "matrix":
-        steps = matrix_steps(words)
+    if arguments.suite in with_own_words:
+        steps = with_own_words[arguments.suite](words)
     elif words:
         steps = chosen_steps(words)
         install_for(steps)

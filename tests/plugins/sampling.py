@@ -8,12 +8,14 @@ import pytest
 
 MARKERS = ["always: the sample has all of its cases",
            "slow: the sample takes it only from a file that has nothing else",
+           "measures: it measures or limits the process, which sanitizers and coverage distort",
            "outside: it needs a server, a browser or a compiler that only `make check-all` installs"]
 
 
 def pytest_addoption(parser):
     parser.addoption("--part", choices=("main", "rest"), help="run the sample of `make check`, or all other tests")
     parser.addoption("--sample", action="store_true", help="run the first case of every fifth test, slow ones and servers too")
+    parser.addoption("--every", type=int, default=1, metavar="N", help="run every Nth case")
 
 
 def pytest_configure(config):
@@ -42,6 +44,7 @@ def main_part(items):
 # Before -k deselects tests, and before pytest reorders them by their fixtures.
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
+    items[:] = items[::config.getoption("--every")]
     part = config.getoption("--part")
     if not part and not config.getoption("--sample"):
         return

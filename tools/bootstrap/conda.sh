@@ -18,6 +18,8 @@ install_rattler() {
         touch "$conda/rattler/installed"
 }
 
+mark_installed() { echo "$1" >"$1/installed"; }
+
 # conda_create PREFIX PACKAGE...
 conda_create() {
     local client
@@ -27,7 +29,7 @@ conda_create() {
         "$client" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"
     else
         install_rattler && PYTHONPATH=$conda/rattler python3 tools/conda_install.py "$@"
-    fi && echo "$1" >"$1/installed"
+    fi && mark_installed "$1"
 }
 
 repair_pkg_config() {
@@ -41,7 +43,7 @@ repair_pkg_config() {
 
 install_toolchain() {
     rm -f build/*/CMakeCache.txt # which remember the system's compiler and libraries
-    conda_create "$toolchain" $TOOLCHAIN && repair_pkg_config
+    conda_create "$toolchain" $TOOLCHAIN && rm "$toolchain/installed" && repair_pkg_config && mark_installed "$toolchain"
 }
 
 # install_from_conda PROBE PACKAGE. Each package has a prefix of its own, and only the wanted programs are put on PATH, so that

@@ -1,5 +1,7 @@
 # Sourced: finds out whether something works here, whoever installed it.
 
+oldest_python=11 # the minor version
+
 # has KIND[:NAME]
 has() {
     "has_${1%%:*}" "${1#*:}" >/dev/null 2>&1 </dev/null
@@ -46,7 +48,7 @@ has_python() {
     local python
     for python in "$toolchain/bin/python3" /usr/bin/python3 python3 python3.1{3,2,1} "$conda/python/bin/python3"; do
         "$python" -c 'import ctypes, ensurepip, os, sqlite3, ssl, sys, venv
-assert (3, 11) <= sys.version_info < (3, 14) and "t" not in sys.abiflags
-print(os.path.realpath(sys.executable))' 2>/dev/null && return
+assert (3, int(sys.argv[1])) <= sys.version_info < (3, 14) and "t" not in sys.abiflags
+print(os.path.realpath(sys.executable))' "$oldest_python" 2>/dev/null && return
     done
 }

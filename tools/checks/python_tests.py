@@ -1,15 +1,17 @@
 """Runs pytest on batches of files, and prints each failure as it happens."""
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import re
 import subprocess
 import threading
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 import environments
 import interpreters
@@ -39,6 +41,17 @@ OF_THE_CHECKOUT = {"test_abi", "test_check_results", "test_check_steps", "test_l
                    "test_surface"}
 
 
+class Setting(NamedTuple):
+    """Where tests run, if not in the tree on the release build."""
+
+    name: str
+    env: Mapping[str, str]
+    python: Path = PYTHON
+
+
+TREE = Setting("tree", {})
+
+
 def environment_of_tests() -> dict[str, str]:
     """Without the user's settings, which could deselect tests, or send them to a real cluster or through a proxy."""
     home = RESULTS / "home"
@@ -49,10 +62,12 @@ def environment_of_tests() -> dict[str, str]:
         "OPENBLAS_NUM_THREADS": "1", "DASK_DISTRIBUTED__CLIENT__SCHEDULER_INFO_INTERVAL": "1h"}
 
 
-def batches(paths: Sequence[Path]) -> list[list[Path]]:
+def batches(paths: Sequence[Path], neighbours: int = NEIGHBOURS) -> list[list[Path]]:
     """The files for each process; the long ones come first."""
-    rest = [path for path in paths if path.stem not in LONG]
-    return [[path] for path in paths if path.stem in LONG] + [rest[i:i + NEIGHBOURS] for i in range(0, len(rest), NEIGHBOURS)]
+    rest = (path for path in paths if path.stem not in LONG)
+    folders = (list(group) for _, group in itertools.groupby(rest, lambda path: path.parent))
+    return [*([path] for path in paths if path.stem in LONG),
+            *(folder[i:i + neighbours] for folder in folders for i in range(0, len(folder), neighbours))]
 
 
 def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Counter[str]]:
@@ -78,13 +93,11 @@ def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Coun
     return Outcome(counts["passed"], counts["failed"] + is_broken, output, skipped), durations
 
 
-def run_pytest(tests: Sequence[Path], *options: str, installed: str | None = None) -> Outcome:
-    """`installed` names an environment of tools/environments.py, which has the wheel."""
-    env = environment_of_tests() | ({"CDASK_TEST_INSTALLED": "1"} if installed else {})
-    python = environments.python_of(installed) if installed else PYTHON
+def run_pytest(tests: Sequence[Path], *options: str, setting: Setting = TREE) -> Outcome:
+    env, python = {**environment_of_tests(), **setting.env}, setting.python
     words = [str(python), "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "events", "--continue-on-collection-errors",
              "--no-summary", "--tb=short", f"--timeout={TEST_SECONDS}", *options, *map(str, tests)]
-    process = not installed and interpreters.start(*words, cwd=ROOT, env=env) or subprocess.Popen(
+    process = setting is TREE and interpreters.start(*words, cwd=ROOT, env=env) or subprocess.Popen(
         words, cwd=ROOT, env=env, text=True, errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT)
     assert process.stdout
@@ -94,7 +107,7 @@ def run_pytest(tests: Sequence[Path], *options: str, installed: str | None = Non
         outcome, durations = follow(process.stdout, process.wait)
     finally:
         hangs.cancel()
-    with open(RESULTS / f"seconds-{installed or 'tree'}.txt", "a") as record:
+    with open(RESULTS / f"seconds-{setting.name}.txt", "a") as record:
         record.write("".join(f"{seconds:.2f} {test}\n" for test, seconds in durations.items()))
     return outcome
 
@@ -110,7 +123,12 @@ def install_wheel(environment: str) -> Outcome:
     return Outcome(passed=1)
 
 
+def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outcome:
+    setting = Setting(environment, {"CDASK_TEST_INSTALLED": "1"}, environments.python_of(environment))
+    return run_pytest(tests, *options, setting=setting)
+
+
 def tests_of_the_wheel(environment: str, *options: str) -> list[Part]:
-    return [partial(run_pytest, batch, *options, installed=environment)
+    return [partial(run_on_wheel, environment, batch, *options)
             for folder in FOLDERS.values() if folder.startswith("python/")
             for batch in batches([path for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT])]
