@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import datetime
 import operator
+import pickle
 import uuid
 from decimal import Decimal
 from pathlib import Path
@@ -130,3 +131,16 @@ def test_uuids_times_and_dictionaries(tmp_path: Path) -> None:
     rows = dd.read_feather(tmp_path / "a.arrow")
     assert "Map" not in rows.explain() and rows.to_arrow().to_pydict() == table.to_pydict()
     same(rows[["u", "t"]], to_pandas(table.select(["u", "t"])))
+
+
+@pytest.mark.parametrize("of", [pa.date32(), pa.timestamp("us"), pa.timestamp("ms", "UTC"), pa.duration("s")], ids=str)
+@pytest.mark.parametrize("options", [{}, {"dtype_backend": "pyarrow"}, {"index": "t"}], ids=str)
+def test_pickled_partition_without_far_times(of, options, tmp_path):
+    counts = pa.array([1, 2, 2_000_000], pa.int32()) if of == pa.date32() else pa.array(
+        [1, 2, 10**11 * {"s": 1, "ms": 10**3, "us": 10**6}[of.unit]])
+    for i in range(3):
+        pq.write_table(pa.table({"t": counts.view(of)[i:i + 1], "n": [i]}), tmp_path / f"{i}.parquet")
+    df = dd.read_parquet(tmp_path, wide_times=True, **options)
+    loaded = pickle.loads(pickle.dumps(df))
+    pd.testing.assert_frame_equal(loaded.compute(), df.compute())
+    pd.testing.assert_frame_equal(loaded[loaded.n > 0].compute(), df.compute().iloc[1:])

@@ -71,14 +71,25 @@ def values_of(lazy, scheduler):
             _abi.dk_table_unref(table)
 
 
-def value_of(result):
+def with_wide_counts(batch, kinds):
+    """Wide times as the counts that they are stored as. The import would make nanoseconds of a partition without a far time."""
+    import pyarrow as pa
+    columns = [(column.view(pa.int32()) if column.type == pa.date32() else column).cast(pa.int64())
+               if isinstance(kind, int) and _abi.dk_type_narrow(kind) != kind else column
+               for column, kind in zip(batch.columns, kinds)]
+    fields = [field.with_type(column.type) for field, column in zip(batch.schema, columns)]
+    return pa.RecordBatch.from_arrays(columns, schema=pa.schema(fields, batch.schema.metadata))
+
+
+def value_of(result, description):
     """What stands for a partition among the values of the library: a future, or the table that a batch has."""
     if hasattr(result, "_kept_value"):
         return result._kept_value()
     if is_future_of_dask(result):
         return _values.value_of(result)
     has_index = b"cdask.index" in (result.schema.metadata or {})
-    return _abi.dk_value_table(_arrow.import_batch(result, result.schema.names[-1] if has_index else None))
+    batch = with_wide_counts(result, [*description["types"], description["index_type"]])
+    return _abi.dk_value_table(_arrow.import_batch(batch, result.schema.names[-1] if has_index else None))
 
 
 def adopted(kind, description, divisions, results):
@@ -100,7 +111,7 @@ def adopted(kind, description, divisions, results):
     """
     if kind is Delayed:
         return as_persisted(delayed(results[0])) if isinstance(results[0], Future) else delayed(results[0])
-    values = list(map(value_of, results))
+    values = [value_of(result, description) for result in results]
     try:
         made = as_persisted(kind(frame_of(description, divisions, values)))
     finally:
