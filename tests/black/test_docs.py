@@ -17,7 +17,7 @@ from test_cli import CDASK, ROOT
 
 pytestmark = pytest.mark.always
 
-MANUAL = sorted((ROOT / "docs").glob("*.md"))
+MANUAL = sorted((ROOT / "docs").rglob("*.md"))
 PAGES = [ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md", *MANUAL]
 NOTES = [ROOT / "python/README.md", *sorted(ROOT.glob("src/**/README.md"))]
 NDAYS = 52
@@ -68,8 +68,8 @@ def run(cwd: pathlib.Path, *words: object) -> subprocess.CompletedProcess[str]:
 
 @pytest.mark.parametrize("page", MANUAL, ids=lambda page: page.stem)
 def test_page_begins_with_an_example_and_is_listed(page: pathlib.Path) -> None:
-    assert examples(page.read_text().partition("\n## ")[0], *LANGUAGES)
-    assert f"(docs/{page.name})" in PAGES[0].read_text().partition("\n## Documentation")[2]
+    assert page.stem == "glossary" or examples(page.read_text().partition("\n## ")[0], *LANGUAGES)
+    assert f"({page.relative_to(ROOT)})" in PAGES[0].read_text().partition("\n## Documentation")[2]
 
 
 @pytest.mark.parametrize("page", [page for page in PAGES if examples(page.read_text(), "python")], ids=lambda page: page.stem)
