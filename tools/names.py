@@ -48,7 +48,7 @@ CALLS: dict[str, str] = {
     "tail": "1", "quantile": "0.5", "isna": "", "map_overlap": "abs, 1, 1", "case_when": "[(df.a > 1, 0.0)]", "corr": "rows",
     "rename": "'x'", "set_categories": "['u']", "reorder_categories": "['v', 'u']", "count": "", "reduction": "len",
     # Where the objects of a class need others.
-    "DataFrame.shuffle": "'b'", "Series.shuffle": "df.b", "Index.shuffle": "df.b", "DataFrame.apply": "sum, axis=1",
+    "DataFrame.shuffle": "'b'", "Series.shuffle": "df.b", "Index.shuffle": "df.b", "DataFrame.apply": "lambda r: r.a, axis=1",
     "DataFrame.dot": "pd.Series([1, 1], index=['a', 'b'])", "DataFrame.combine": "rows, lambda a, b: a + b",
     "DataFrame.join": "df[['s']]", "DataFrame.nlargest": "1, 'a'", "DataFrame.cov": "", "DataFrame.nsmallest": "1, 'a'",
     "DataFrame.pop": "'a'", "DataFrame.rename": "columns={'a': 'z'}", "DataFrame.round": "1",
@@ -98,12 +98,15 @@ True
 
 This page lists the public names of `dask.dataframe`; `tools/names.py` generates it. "Through pandas" means that pandas or pyarrow
 runs on each partition or group. That is slower, and needs Python on the workers. Whether a call is native also depends on its
-arguments: check with `explain()`. [File formats](formats.md) says which readers are native.
+arguments: `apply` and `map` need a function that can be [translated](functions.md). Check with `explain()`.
+[File formats](formats.md) says which readers are native.
 """
 
 
 def kind_of(title: str, thing: Any, name: str, df: Any) -> str:
     """"native" or "pandas"; "absent: " and what to do instead."""
+    if name == "decode":
+        thing = dd.from_pandas(pd.Series([b"x"]), npartitions=1).str
     if not hasattr(thing, name):
         others = (eval(made, {"df": df}) for made in OTHER_VALUES.get(title, ()))
         thing = next((other for other in others if hasattr(other, name)), thing)
@@ -111,6 +114,8 @@ def kind_of(title: str, thing: Any, name: str, df: Any) -> str:
         found = getattr(thing, name)
     except AttributeError as problem:
         return "absent: " + str(problem).partition("not in cdask yet: ")[2]
+    if (title, name) == ("groupby()", "compute"):
+        return "absent: it raises an error, as in Dask: aggregate first"
     if name in PYTHON_WRITERS:
         return "pandas"
     if name in AT_ONCE:

@@ -43,7 +43,8 @@ class Texts(Cutting):
         self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
 
     def __getattr__(self, name: str) -> Any:
-        why = {"columns hold strings, not bytes: compute() and continue with pandas": "encode decode"}
+        why = {"compute() and continue with pandas": "encode",
+               "use a column of bytes, or compute() and continue with pandas": "decode"}
         raise missing(self, name, why, pd.Series.str)
 
     def __getitem__(self, key: int | slice) -> Series:
