@@ -92,7 +92,9 @@ def tpch(results: Results) -> str:
 
 @table
 def tpcds_means(results: Results) -> str:
-    return markdown_table(tpcds.HEADS, [row for scale in results["tpcds"].items() for row in tpcds.summary(*scale)])
+    rows = [tpcds.HEADS, *(row for scale in results["tpcds"].items() for row in tpcds.summary(*scale))]
+    heads, *shown = ([cell for head, cell in zip(tpcds.HEADS, row, strict=True) if head not in ("odd", "even")] for row in rows)
+    return markdown_table(heads, shown)
 
 
 @table

@@ -10,7 +10,7 @@ from data import DATA
 from tables import print_table
 
 PEERS = ("Polars", "DuckDB")
-HEADS = ["scale", "ratio", "queries", "time", "odd", "even", "worst query", "added memory"]
+HEADS = ["scale", "ratio", "queries", "time", "odd", "even", "time ratio of the worst query", "added memory"]
 Queries = dict[str, dict[str, dict[str, Any]]]  # the figures by query and engine
 
 
