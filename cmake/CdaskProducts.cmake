@@ -49,7 +49,7 @@ install(FILES ${PROJECT_BINARY_DIR}/cdask.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}
 install(DIRECTORY docs/man/ DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
     OPTIONAL FILES_MATCHING PATTERN "*.1")
 
-# Executables with Dask's names, for its deployers: docs/deployers.md. They find the executable from where they are.
+# Executables with Dask's names, for its deployers: docs/reference/deployers.md. They find the executable from where they are.
 install(DIRECTORY python/cdask/dask-names DESTINATION lib/cdask USE_SOURCE_PERMISSIONS)
 
 if("cli" IN_LIST CDASK_LAYERS)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""docs/names.md: what `cdask.dataframe` has of each name of `dask.dataframe`, found by calling it.
+"""docs/reference/names.md: what `cdask.dataframe` has of each name of `dask.dataframe`, found by calling it.
 
 `build/venv/bin/python tools/names.py` writes the page; a test compares it with what this finds today.
 """
@@ -188,4 +188,4 @@ def kind_of_function(name: str) -> str:
 
 
 if __name__ == "__main__":
-    (ROOT / "docs/names.md").write_text(page())
+    (ROOT / "docs/reference/names.md").write_text(page())

@@ -159,7 +159,7 @@ def test_periods_beside_lists_survive_a_mapped_filter(tmp_path):
 
 
 def test_example_of_the_docs(tmp_path, monkeypatch, capsys):
-    page = (Path(__file__).parents[2] / "docs/datasets.md").read_text()
+    page = (Path(__file__).parents[2] / "docs/reference/datasets.md").read_text()
     monkeypatch.chdir(tmp_path)
     exec(page.split("```python")[1].split("```")[0], {})  # noqa: S102 - it is our own text
     assert [line.split()[1:] for line in capsys.readouterr().out.splitlines()[1:]] == [["10", "007"], ["30", "007"]]

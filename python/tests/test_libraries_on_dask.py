@@ -1,4 +1,5 @@
-"""hvplot, datashader and pandera give for cdask's frames what they give for pandas', by the calls of docs/libraries.md."""
+"""hvplot, datashader and pandera give for cdask's frames what they give for pandas', by the calls of
+docs/reference/libraries.md."""
 import subprocess
 import sys
 

@@ -400,7 +400,7 @@ def test_estimates_come_from_parquet_footers(tmp_path):
 
 
 def test_the_example_of_the_manual_prints_its_tree(capsys):
-    page = (pathlib.Path(__file__).parents[2] / "docs/optimizer.md").read_text()
+    page = (pathlib.Path(__file__).parents[2] / "docs/reference/optimizer.md").read_text()
     program, shown = re.findall(r"^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL)[:2]
     exec(program, {})  # noqa: S102 - it is our own text
     assert shown in capsys.readouterr().out

@@ -68,9 +68,9 @@ def test_right_statistics_are_used(tmp_path, writer, names):
 
 
 def test_documented_example(tmp_path, monkeypatch, capsys):
-    """The first program of docs/parquet.md runs."""
+    """The first program of docs/reference/parquet.md runs."""
     monkeypatch.chdir(tmp_path)
-    exec((ROOT / "docs/parquet.md").read_text().split("```python")[1].split("```")[0], {})
+    exec((ROOT / "docs/reference/parquet.md").read_text().split("```python")[1].split("```")[0], {})
     assert capsys.readouterr().out.split() == ["75.0", "999"]
 
 

@@ -381,7 +381,7 @@ def test_remote_overwrite(monkeypatch):
 
 
 def test_example_of_the_docs(tmp_path, monkeypatch, capsys):
-    page = (ROOT / "docs/writing.md").read_text()
+    page = (ROOT / "docs/reference/writing.md").read_text()
     monkeypatch.chdir(tmp_path)
     exec(page.split("```python")[1].split("```")[0], {})
     assert capsys.readouterr().out == "60\n" and (tmp_path / "sales/year=2023/part.2.parquet").exists()

@@ -100,7 +100,7 @@ def test_program_in_c(workplace: pathlib.Path, example: Example) -> None:
 
 def test_cluster_on_two_hosts(folder: pathlib.Path) -> None:
     """The commands of clusters.md, with the addresses of two network namespaces, make a cluster that computes."""
-    text = (ROOT / "docs/clusters.md").read_text().partition("## Several hosts")[2]
+    text = (ROOT / "docs/reference/clusters.md").read_text().partition("## Several hosts")[2]
     try:
         network = Network()
         first, second = network.add_host(), network.add_host()

@@ -74,7 +74,7 @@ def test_flags(page: pathlib.Path) -> None:
 
 
 def test_missing_names_of_distributed_are_missing() -> None:
-    text = " ".join((ROOT / "docs/limits.md").read_text().split())
+    text = " ".join((ROOT / "docs/reference/limits.md").read_text().split())
     for title, owner in ("Client", cdask.distributed.Client), ("cdask.distributed", cdask.distributed):
         sentence = re.search(rf"`{title}` has no (.*?)[.;] ", text)
         assert sentence

@@ -40,7 +40,7 @@ def is_literal(side):
 
 
 def cdask_refuses(op, a, b):
-    """Pairs that pandas answers and cdask does not (docs/differences.md tells why)."""
+    """Pairs that pandas answers and cdask does not (docs/reference/differences.md tells why)."""
     kinds = {kind(a), kind(b)}
     if op in COMPARISONS:
         # Text is no time and no number; where pandas says "never equal" there is a mistake.

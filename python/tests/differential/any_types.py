@@ -108,7 +108,8 @@ def draw(seed):
 
 
 def is_meant_otherwise(call, kinds):
-    """The differences of docs/differences.md and docs/from_dask.md, and answers that pandas finds only by the way."""
+    """The differences of docs/reference/differences.md and docs/guide/from_dask.md, and answers that pandas finds
+    only by the way."""
     if "bool objects" in kinds and re.search(r"[-+*]|cumsum|diff", call):
         return True  # bools stay bools beside missing values
     if "no objects" in kinds and "groupby('k')" in call:

@@ -1,4 +1,4 @@
-"""What a step should give: pandas' answer, as docs/differences.md changes it.
+"""What a step should give: pandas' answer, as docs/reference/differences.md changes it.
 
 Columns are held as cdask means them: numpy's types, times in nanoseconds, and pandas' nullable types for
 integers and bools beside missing values. A scalar is a Series of one row in a `Value`, a reduction of a

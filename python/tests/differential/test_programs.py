@@ -2,7 +2,7 @@
 
 Every case is a program of up to a dozen lines (`steps`), whose results are compared one by one and
 then all at once under a drawn scheduler: names, types, labels, order, values to the last bit. What is
-meant otherwise than in pandas stands in `oracle`, and in docs/differences.md.
+meant otherwise than in pandas stands in `oracle`, and in docs/reference/differences.md.
 
 `make check-all` runs the first 500 cases, `make differential` 20,000: the same ones every time. What fails
 is shown as a program of the lines that matter; nothing is shrunk, which would take minutes.
