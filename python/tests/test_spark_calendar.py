@@ -66,6 +66,14 @@ def test_gregorian_values_stay(tmp_path, notes, type):
     assert stored(tmp_path, values, notes).to_arrow()["v"].to_pylist() == values.to_pylist()
 
 
+@pytest.mark.parametrize("zone, seconds", [("PST", -422), ("JST", -1139), ("EST", 0), ("GMT+8", 0), ("GMT-03:00", 0),
+                                           ("+5:30", 0), ("UT", 0)])
+def test_the_zone_names_of_java(tmp_path, zone, seconds):
+    """`seconds` is how far the zone's standard time is ahead of its local mean time."""
+    df = stored(tmp_path, pa.array([-5 * 10**15], pa.timestamp("us", "UTC")), LEGACY | {"timeZone": zone})
+    assert df.v.compute()[0].timestamp() == -5 * 10**9 + seconds
+
+
 def test_an_unknown_zone_matters_only_before_1900(tmp_path):
     notes, values = LEGACY | {"timeZone": "Nowhere"}, pa.array([0, -3 * 10**15], pa.timestamp("us", "UTC"))
     assert stored(tmp_path, values[:1], notes).v.compute().tolist() == values[:1].to_pylist()

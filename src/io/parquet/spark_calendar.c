@@ -6,6 +6,7 @@
 #include "column/logical/wide_time.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/int96.h"
+#include "io/parquet/java_zones.h"
 
 /* Days since 1970. */
 #define FIRST_GREGORIAN_DAY    (-141427)
@@ -46,7 +47,7 @@ void parquet_find_legacy_calendar(struct parquet_footer *footer,
     if (!notes->version.data)
         return;
     struct parquet_bytes name = notes->zone.data ? notes->zone : (struct parquet_bytes){"UTC", 3};
-    int32_t zone = zone_called(name.data, name.nbytes);
+    int32_t zone = parquet_find_java_zone(name.data, name.nbytes);
     for (int32_t i = 0; i < footer->nelements; i++) {
         footer->elements[i].legacy_calendar =
             (struct parquet_calendar){find_legacy_unit_ns(&footer->elements[i], notes), zone};
