@@ -3,6 +3,7 @@
 #include "column/nested/convert.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/int96.h"
 #include "io/parquet/logical_values.h"
 #include "io/parquet/nested.h"
 
@@ -73,9 +74,10 @@ static const struct parquet_field *field_in(const struct parquet_source *source,
 }
 
 static dk_status unite_files(struct arena *arena, const struct parquet_source *source,
-                             const struct parquet_column *column, bool has_rows, struct united *out)
+                             const struct parquet_column *column, bool has_rows, bool int96_as_us,
+                             struct united *out)
 {
-    bool is_wide = false;
+    bool is_wide = int96_as_us;
     *out = (struct united){.type.kind = NESTED_NULL, .fits_all = true};
     for (int32_t i = 0; i < source->nfiles; i++) {
         const struct parquet_field *field = field_in(source, i, column, has_rows);
@@ -83,6 +85,8 @@ static dk_status unite_files(struct arena *arena, const struct parquet_source *s
             continue;
         if (!field->type && out->type.kind == NESTED_NULL)
             return DK_OK;
+        if (int96_as_us)
+            DK_TRY(parquet_int96_retype(arena, NULL, &field));
         dk_status status =
             field->type ? nested_unite(arena, &out->type, field->type, &out->type) : DK_ETYPE;
         if (status == DK_ENOMEM)
@@ -92,6 +96,17 @@ static dk_status unite_files(struct arena *arena, const struct parquet_source *s
     }
     out->type.flags = is_wide ? NESTED_WIDE : 0;
     return DK_OK;
+}
+
+static dk_status choose_united_type(struct arena *arena, const struct parquet_source *source,
+                                    const struct parquet_column *column, bool has_rows,
+                                    bool wide_times, struct united *out)
+{
+    bool needs_us = false;
+    DK_TRY(unite_files(arena, source, column, has_rows, wide_times, out));
+    if (!wide_times && !nested_is_leaf(&out->type))
+        DK_TRY(parquet_int96_needs_us(source, column, &needs_us));
+    return needs_us ? unite_files(arena, source, column, has_rows, true, out) : DK_OK;
 }
 
 /* ---- fields ---- */
@@ -211,7 +226,8 @@ static dk_status add_united_columns(struct arena *scratch, struct parquet_source
         return DK_ENOMEM;
     for (int32_t i = 0; i < source->ncolumns; i++) {
         if (source->columns[i].place == PLACE_FILE && i != source->labels)
-            DK_TRY(unite_files(scratch, source, &source->columns[i], has_rows, &types[i]));
+            DK_TRY(choose_united_type(scratch, source, &source->columns[i], has_rows,
+                                      options->wide_times, &types[i]));
         if (nested_is_leaf(&types[i].type) && !options->logical_types)
             types[i].type.kind = NESTED_NULL;
     }

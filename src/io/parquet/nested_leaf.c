@@ -1,12 +1,13 @@
 #include "io/parquet/nested_leaf.h"
 
 #include "column/nested/values.h"
+#include "io/parquet/logical_values.h"
 
 /* Strips the element of what would make the reader convert its values, and returns their type. */
 static dk_type make_raw(struct parquet_element *element, const struct nested_type *type)
 {
     if (element->physical == PARQUET_INT96)
-        return DK_TIMESTAMP;
+        return type->kind == NESTED_TIMESTAMP_US ? parquet_wide_type(element) : DK_TIMESTAMP;
     if (nested_is_between(type, NESTED_BOOL, NESTED_UINT64) || nested_is_string(type))
         return nested_stored_type(type);
     *element = (struct parquet_element){.name = element->name,

@@ -5,6 +5,7 @@
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/nested/convert.h"
 #include "column/null_rows.h"
+#include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
 #include "io/parquet/nested_leaf.h"
 
@@ -87,6 +88,8 @@ static dk_status open_reader(struct parquet_nested_reader *reader,
                          "has flat values, and %.200s in other files: read the files of each type "
                          "separately",
                          column->nested);
+    if (parquet_int96_retype(&reader->arena, &reader->wanted, &field) != DK_OK)
+        return error_nomem(err);
     if (!column->is_conformed)
         DK_TRY(nested_check_cast(&reader->arena, field->type, &reader->wanted, err));
     reader->casts = !nested_types_equal(field->type, &reader->wanted);

@@ -4,6 +4,7 @@
 #include "column/logical/types.h"
 #include "column/nested/convert.h"
 #include "io/parquet/elements.h"
+#include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
 
 dk_status parquet_explain_misfit(const struct parquet_out_column *column, dk_status status,
@@ -80,6 +81,8 @@ static dk_status store_nested_like(struct parquet_columns *columns, int32_t i,
     column->arrow_type = field->type;
     field->type->flags = field->element->repetition == PARQUET_REPEATED ? NESTED_REQUIRED : 0;
     mark_required(field);
+    if (parquet_int96_retype(&columns->arena, column->nested, &field) != DK_OK)
+        return error_nomem(err);
     vec_init(&rows, columns->memory, nested_stored_type(field->type));
     dk_status status = parquet_fit(column->nested, field->type, column->values, &rows, err);
     if (status == DK_OK && vec_freeze(&rows, &column->converted) != DK_OK)
