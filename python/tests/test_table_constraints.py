@@ -45,6 +45,17 @@ def constrain(path, *expressions):
      "raw = X'c3a9'", "raw = decode('c3a9', 'hex')", "(i, Up) IN ((7, 1))", r"s LIKE 'a%' ESCAPE '\\'", "trunc(x, 0) = 2"],
     ["INTERVAL '1 day' + d > t", "t - d < INTERVAL '4 hours'", "from_unixtime(i) = '1970-01-01 00:00:07'",
      "date_part('years', t) = 2024", "extract(EPOCH FROM t) > 0", "to_char(t, '%Y') = '2024'"],
+    ["round(1.005D, 2) = 1.01", "round(x * 0.402D, 1) = 1", "round(2.675F, 2) = 2.67F", "round(huge, 2) = huge",
+     "CAST(0.285D AS DECIMAL(9,2)) = 0.29", "CAST(1e-9 AS DECIMAL(9,2)) = 0", "CAST(x / huge AS DECIMAL) = 0"],
+    ["-x * 0 IN (0, 1, 2, 3)", "nullif(-x * 0, 0) IS NULL", "1 / (-x * 0) IS NULL", "exp(float(x)) = exp(x)",
+     "pow(x - x, -1) > huge", "i << 30 = -1073741824", "i >> 33 = 3", "factorial(-i) IS NULL", "boolean(m)"],
+    ["concat_ws('-', l, array(none), i) = 'a-b-7'", "concat_ws('', t) = '2024-06-02 03:04:05.6'", "array_contains(l, 'a')",
+     "NOT array_contains(array('x', 'y'), s)", "array_contains(array(none, s), 'z') IS NULL"],
+    ["d > '2024'", "d = '2024-6-2'", "t > '2024-06-02 03:04'", "t = '2024-6-2T4:4:5.6+01:00'", "try_cast('1d' AS DOUBLE) = 1",
+     "try_cast('20240602' AS DATE) IS NULL", "try_cast('on' AS BOOLEAN) IS NULL", "try_cast('1e2' AS DECIMAL) = 100"],
+    ["date_format(t + INTERVAL 7000 YEARS, 'yyyy-MM') = '9024-06'", "trunc(DATE '9999-12-31', 'QUARTER') = '9999-10-01'",
+     "string(date_trunc('WEEK', TIMESTAMP '1500-01-10 01:01:00')) = '1500-01-08 00:00:00'",
+     "unix_timestamp(TIMESTAMP '1969-12-31 23:59:59.5') = 0"],
     ["none <=> NULL", "if(i > 1, x, 0.5) = 2.5", "CASE i WHEN 7 THEN 'a' END = 'a'", "nvl(none, s) IS NOT DISTINCT FROM s",
      "NOT i = 1 AND i = 2 OR i = 7", "i NOT IN (1, 2.5)"]], ids=lambda truths: truths[0])
 def test_expressions_have_the_meaning_of_spark(tmp_path, truths):

@@ -5,13 +5,13 @@ import functools
 import re
 from collections.abc import Callable
 
-from ._spark_operators import Term, Untranslatable, arithmetic, cast, member, quoted, unified
+from ._spark_operators import Term, Untranslatable, arithmetic, cast, compared, formatted, member, quoted, unified
 
-ALIKE = frozenset("""abs acos acosh array_compact array_contains array_distinct array_join array_max array_min array_repeat ascii
-    asin asinh atan atan2 atanh bit_length btrim cbrt char_length character_length concat_ws contains cos cosh cot current_date
-    current_timestamp degrees exp factorial find_in_set flatten instr levenshtein lower lpad make_date map_entries map_keys
-    map_values md5 named_struct nanvl now octet_length pi radians repeat reverse round rpad signum sin sinh split_part struct
-    substring_index tan tanh translate upper""".split())
+ALIKE = frozenset("""abs array_compact array_distinct array_join array_max array_min array_repeat ascii bit_length btrim
+    char_length character_length contains current_date current_timestamp find_in_set flatten instr levenshtein lower lpad
+    make_date map_entries map_keys map_values md5 named_struct nanvl now octet_length pi repeat reverse rpad split_part struct
+    substring_index translate upper""".split())
+OF_DOUBLES = "acos acosh asin asinh atan atanh cbrt cos cosh cot degrees exp radians signum sin sinh tan tanh".split()
 # Spark lacks these, so deltalake has written them.
 OF_DATAFUSION = frozenset("""array_any_value array_concat array_dims array_distance array_element array_empty array_has
     array_has_all array_has_any array_length array_ndims array_pop_back array_pop_front array_positions array_remove_all
@@ -23,7 +23,7 @@ OF_DATAFUSION = frozenset("""array_any_value array_concat array_dims array_dista
 FORMS_OF_DATAFUSION = {("encode", 2): "hex|base64", ("decode", 2): "hex|base64", ("trunc", 2): r"-?\d+",
                        ("regexp_like", 3): "[a-zA-Z]*", ("regexp_replace", 4): "[a-zA-Z]+",
                        **{(name, 2): ".*%[a-zA-Z].*" for name in ("to_char", "to_date", "to_timestamp")}}
-UNIFYING = frozenset(("coalesce", "greatest", "least", "nullif"))
+UNIFYING = frozenset(("coalesce", "greatest", "least"))
 ALIASES = {"lcase": "lower", "ucase": "upper", "len": "length", "substring": "substr", "ceiling": "ceil", "pow": "power",
            "nvl": "coalesce", "ifnull": "coalesce", "startswith": "starts_with", "endswith": "ends_with", "sign": "signum",
            "dayofmonth": "day", "rlike": "regexp_like", "regexp": "regexp_like", "size": "cardinality", "array": "make_array",
@@ -38,6 +38,7 @@ START = "CASE WHEN {1} < 0 THEN length({0}) + {1} + 1 WHEN {1} = 0 THEN 1 ELSE {
 OF_TWO_VALUES = {
     **{name: name + "({0}, {1})" for name in ("array_except", "array_intersect", "array_union")},
     "array_position": "coalesce(CAST(array_position({0}, {1}) AS BIGINT), 0)", "array_remove": "array_remove_all({0}, {1})",
+    "array_contains": "CASE WHEN array_has({0}, {1}) THEN true WHEN array_compact({0}) = {0} THEN false END",
     "arrays_overlap": "CASE WHEN array_has_any(array_compact({0}), array_compact({1})) THEN true WHEN empty({0}) OR empty({1}) "
                       "OR array_compact({0}) = {0} AND array_compact({1}) = {1} THEN false END"}
 # By the name, the types to which the arguments are cast ("_": none), and the expression.
@@ -49,10 +50,12 @@ TEMPLATES = [
     ("log", "DOUBLE", "ln(CASE WHEN {0} > 0 THEN {0} END)"),
     ("log", "DOUBLE DOUBLE", "CASE WHEN {0} > 0 AND {1} > 0 THEN ln({1}) / ln({0}) END"),
     ("sqrt", "DOUBLE", "CASE WHEN {0} < 0 THEN CAST('NaN' AS DOUBLE) ELSE sqrt({0}) END"),
-    ("power", "DOUBLE DOUBLE", "power({0}, {1})"), ("isnan", "DOUBLE", "isnan({0}) IS TRUE"),
+    *((name, "DOUBLE", f"{name}({{0}})") for name in OF_DOUBLES), ("atan2", "DOUBLE DOUBLE", "atan2({0}, {1})"),
+    ("power", "DOUBLE DOUBLE", "CASE WHEN {0} = 0 AND {1} < 0 THEN 1 / power({0}, - {1}) ELSE power({0}, {1}) END"),
+    ("unix_timestamp", "TIMESTAMP", "arrow_cast({0}, 'Int64') / 1000000"),
+    ("factorial", "INT", "factorial(CASE WHEN {0} BETWEEN 0 AND 20 THEN {0} END)"), ("isnan", "DOUBLE", "isnan({0}) IS TRUE"),
     ("isnull", "_", "{0} IS NULL"), ("isnotnull", "_", "{0} IS NOT NULL"), ("nvl2", "_ _ _", "nvl2({0}, {1}, {2})"),
     ("trunc", "DOUBLE", "trunc({0})"), ("chr", "BIGINT", "CASE WHEN {0} < 0 THEN '' ELSE chr({0} % 256) END"),
-    ("from_unixtime", "TIMESTAMP", "to_char({0}, '%Y-%m-%d %H:%M:%S')"),
     ("overlay", "STRING STRING _", "overlay({0} PLACING {1} FROM {2})"),
     ("overlay", "STRING STRING _ _", "overlay({0} PLACING {1} FROM {2} FOR CASE WHEN {3} < 0 THEN length({1}) ELSE {3} END)"),
     *((name, "_ _", f"CASE WHEN {{0}} IS NOT NULL AND {{1}} IS NOT NULL THEN {sql} END") for name, sql in OF_TWO_VALUES.items()),
@@ -67,7 +70,12 @@ TEMPLATES = [
     ("date_sub", "DATE INT", "CAST(CAST({0} AS INT) - {1} AS DATE)")]
 UNITS = {"yyyy": "year", "yy": "year", "mon": "month", "mm": "month", "dd": "day"}
 DATE_UNITS = ("year", "quarter", "month", "week")
-TIME_UNITS = (*DATE_UNITS, "day", "hour", "minute", "second", "millisecond", "microsecond")
+MONTHS = {"year": 12, "quarter": 3, "month": 1}
+DAY_US = 86400 * 10**6
+MICROSECONDS = {"week": 7 * DAY_US, "day": DAY_US, "hour": 3600 * 10**6, "minute": 60 * 10**6, "second": 10**6,
+                "millisecond": 1000, "microsecond": 1}
+FIRST_MONDAY_US = 4 * DAY_US
+TIME_UNITS = (*MONTHS, *MICROSECONDS)
 TIME_PATTERNS = {"yyyy": "%Y", "yy": "%y", "MM": "%m", "M": "%-m", "MMM": "%b", "MMMM": "%B", "dd": "%d", "d": "%-d", "HH": "%H",
                  "H": "%-H", "mm": "%M", "ss": "%S", "SSS": "%3f", "SSSSSS": "%6f", "'T'": "T", **{one: one for one in "-/:._ "}}
 # Java's classes have only ASCII, and more characters end its lines.
@@ -114,14 +122,21 @@ def date_format(time: Term, pattern: Term) -> str:
     parts = [found[0] for found in re.finditer(r"'T'|([a-zA-Z])\1*|.", constant(pattern), re.DOTALL)]
     if unknown := [part for part in parts if part not in TIME_PATTERNS]:
         raise Untranslatable(f"{unknown[0]} in the pattern of date_format")
-    return f"to_char({cast(time, 'TIMESTAMP')}, {quoted(''.join(TIME_PATTERNS[part] for part in parts))})"
+    return formatted(time, "".join(TIME_PATTERNS[part] for part in parts))
 
 
-def truncated(time: Term, unit: Term, units: tuple[str, ...]) -> str:
+def truncated(time: Term, unit: Term, units: tuple[str, ...]) -> Term:
+    """DataFusion's date_trunc() computes in nanoseconds, which end in 2262."""
     name = constant(unit).lower()
-    if UNITS.get(name, name) not in units:
+    name, time = UNITS.get(name, name), cast(time, "TIMESTAMP")
+    if name not in units:
         raise Untranslatable(f"truncation to {unit}")
-    return f"date_trunc('{UNITS.get(name, name)}', {cast(time, 'TIMESTAMP')})"
+    if step := MONTHS.get(name):
+        start = f"make_date(date_part('year', {time}), (date_part('month', {time}) - 1) / {step} * {step} + 1, 1)"
+    else:
+        us, step = f"arrow_cast({time}, 'Int64')", MICROSECONDS[name]
+        start = f"to_timestamp_micros({us} - (({us} - {FIRST_MONDAY_US}) % {step} + {step}) % {step})"
+    return cast(time.new(start), "TIMESTAMP")
 
 
 def date_part(unit: Term, time: Term) -> str:
@@ -141,6 +156,22 @@ def rounded(name: str, number: Term) -> str:
     return f"CAST({number if number.kind == 'integer' else f'{name}({number})'} AS BIGINT)"
 
 
+def round_half_up(number: Term, scale: Term | int = 0) -> str:
+    """Spark rounds the printed digits of a double. The way back is through a string, too, which gives the nearest double."""
+    if number.kind != "float":
+        return f"round({number}, {scale})"
+    double, name = cast(number, "DOUBLE"), "FLOAT" if number.type.bit_width == 32 else "DOUBLE"
+    digits = f"CAST(round(TRY_CAST(CAST({double} AS STRING) AS DECIMAL(38,21)), {scale}) AS STRING)"
+    return f"coalesce(CAST({digits} AS {name}), CAST(round({double}, {scale}) AS {name}))"
+
+
+def concat_ws(separator: Term, *values: Term) -> str:
+    """A list stands for its elements."""
+    parts = (f"CASE WHEN NOT empty(array_compact({one})) THEN array_join({one}, {separator}) END" if one.kind == "list" else
+             str(cast(one, "STRING") if one.kind == "timestamp" else one) for one in values)
+    return f"concat_ws({separator}, {', '.join(parts)})"
+
+
 def pmod(left: Term, right: Term) -> str:
     rest = arithmetic(left, "%", right)
     return f"CASE WHEN {rest} < 0 THEN {arithmetic(arithmetic(rest, '+', right), '%', right)} ELSE {rest} END"
@@ -154,7 +185,9 @@ BUILDERS: dict[tuple[str, int], Callable[..., str | Term]] = {
     ("date_trunc", 2): lambda unit, time: truncated(time, unit, TIME_UNITS),
     ("trunc", 2): lambda time, unit: f"CAST({truncated(time, unit, DATE_UNITS)} AS DATE)",
     ("floor", 1): lambda number: rounded("floor", number), ("ceil", 1): lambda number: rounded("ceil", number),
-    ("unix_timestamp", 1): lambda time: cast(cast(time, "TIMESTAMP"), "BIGINT"),
+    ("round", 1): round_half_up, ("round", 2): round_half_up,
+    ("from_unixtime", 1): lambda seconds: formatted(seconds, "%Y-%m-%d %H:%M:%S"),
+    ("nullif", 2): lambda one, other: f"CASE WHEN {compared(one, '=', other)} THEN NULL ELSE {one} END",
     ("if", 3): lambda condition, *values: "CASE WHEN {} THEN {} ELSE {} END".format(condition, *unified(*values)),
     ("length", 1): lambda one: f"length(encode({one}, 'hex')) / 2" if one.kind == "binary" else f"length({cast(one, 'STRING')})",
     ("cardinality", 1): lambda one: f"CAST({'cardinality' if one.kind == 'map' else 'array_length'}({one}) AS INT)",
@@ -171,6 +204,8 @@ def call(given: str, arguments: list[Term]) -> str:
         return f"{name}({', '.join(map(str, unified(*arguments) if name in UNIFYING else arguments))})"
     if name == "concat" and arguments:  # DataFusion's skips nulls
         return " || ".join(str(cast(one, "STRING")) for one in arguments)
+    if name == "concat_ws" and arguments:
+        return concat_ws(*arguments)
     if name in CONVERSIONS and len(arguments) == 1:
         return str(cast(arguments[0], name.upper()))
     if build := BUILDERS.get((name, len(arguments))):

@@ -26,6 +26,11 @@ CASTS = {**dict.fromkeys(("TINYINT", "SMALLINT", "INT", "BIGINT", "FLOAT", "DOUB
                          (*NUMBERS, "bool", "string")),
          **dict.fromkeys(("DATE", *ZONES), ("date", "timestamp", "string")),
          "STRING": ("integer", "decimal", "string", "date", "bool", "binary")}
+BLANKS = r"^[\x00-\x20]+|[\x00-\x20]+$"
+# Spark's times may end after any part, and have parts of one digit. These replacements give them their full form.
+TIME_COMPLETIONS = ((r"^(\d{4})$", "${1}-1"), (r"^(\d{4}-\d\d?)$", "${1}-1"), (r"([ T]\d\d?)$", "${1}:0"),
+                    (r"([ T]\d\d?:\d\d?)$", "${1}:0"), (r"-(\d)T", "-${1} "), (r"([-+ T:])(\d)\b", "${1}0${2}"),
+                    (r"^(\d{8})$", "${1} (without dashes)"))
 
 
 class Untranslatable(Exception):
@@ -66,23 +71,56 @@ def resolved(name: str, names: Iterable[str]) -> str | None:
     return next((one for one in names if one.lower() == name.lower()), None)
 
 
+def replaced(sql: str, *replacements: tuple[str, str]) -> str:
+    for pattern, replacement in replacements:
+        sql = f"regexp_replace({sql}, {quoted(pattern)}, {quoted(replacement)}, 'g')"
+    return sql
+
+
+def parsable(string: Term, name: str) -> str:
+    """A string in the spelling that DataFusion casts to the type `name` as Spark casts the original, or refuses as Spark does.
+    A remark in parentheses makes it refuse a spelling that only it knows, and shows in its message."""
+    sql = replaced(string.sql, (BLANKS, ""))
+    if name == "DATE":  # whatever follows the day is ignored
+        return replaced(sql, (r"(?s)(-\d+-\d+)[ T].*", "${1}"), *TIME_COMPLETIONS)
+    if name in ZONES:
+        return replaced(sql, *TIME_COMPLETIONS)
+    if name == "BOOLEAN":
+        return replaced(sql, ("(?i)^(on|off?|tru?|ye|fa|fals?)$", "${1} (in Spark)"))
+    return replaced(sql, (r"([\d.])[dDfF]$", "${1}")) if name in ("FLOAT", "DOUBLE") else sql
+
+
+def as_decimal(value: str, to: str, function: str) -> str:
+    """Spark rounds the printed digits of a double, so 1.005 becomes 1.01. DataFusion parses no decimal with an exponent."""
+    printed, expanded = f"CAST({value} AS STRING)", f"CAST(TRY_CAST(TRY_CAST({value} AS DOUBLE) AS {to}) AS STRING)"
+    return f"{function}(coalesce(CASE WHEN {printed} ILIKE '%e%' THEN {expanded} END, {printed}) AS {to})"
+
+
+def formatted(time: Term, pattern: str) -> str:
+    """With a time zone, DataFusion would convert to nanoseconds, which end in 2262."""
+    return f"to_char({cast(cast(time, 'TIMESTAMP'), 'TIMESTAMP_NTZ')}, {quoted(pattern)})"
+
+
 def cast(term: Term, name: str, digits: str = "", function: str = "CAST") -> Term:
     """`digits` are the parameters of the type, such as "(9,2)"."""
     name = TYPE_ALIASES.get(name, name)
     if term.kind == "timestamp" and name in ("INT", "BIGINT"):
         return term.new(f"{function}(floor(date_part('epoch', date_trunc('second', {term}))) AS {name})")
     if term.kind == "timestamp" and name == "STRING":
-        return term.new(f"rtrim(rtrim(to_char({term}, '%Y-%m-%d %H:%M:%S%.6f'), '0'), '.')")
+        return term.new(f"rtrim(rtrim({formatted(term, '%Y-%m-%d %H:%M:%S%.6f')}, '0'), '.')")
     if term.kind == "integer" and name == "TIMESTAMP":
         term = term.new(f"to_timestamp_seconds({term})")
     if name not in CASTS or term.kind not in (*CASTS[name], "null") or name in ZONES and function != "CAST":
         raise Untranslatable(f"{function} of {term.kind} to {name}")
-    value = f"btrim({term})" if term.kind == "string" and name != "STRING" else term.sql
-    if term.kind == "string" and name == "DATE":  # whatever follows the day is ignored
-        value = f"regexp_replace({value}, '[ T].*', '')"
+    if term.kind == "decimal" and name == "BOOLEAN":
+        return term.new(f"{term} != 0")
+    value = parsable(term, name) if term.kind == "string" and name != "STRING" else term.sql
+    to = name + (digits or "(10,0)") if name == "DECIMAL" else name
+    if name == "DECIMAL" and term.kind in ("float", "string"):
+        return term.new(as_decimal(cast(term, "DOUBLE").sql if term.kind == "float" else value, to, function))
     if name in ZONES:
         return term.new(f"arrow_cast({value}, 'Timestamp(Microsecond, {ZONES[name]})')")
-    return term.new(f"{function}({value} AS {name}{(digits or '(10,0)') if name == 'DECIMAL' else ''})")
+    return term.new(f"{function}({value} AS {to})")
 
 
 def unified(*terms: Term) -> list[Term]:
@@ -94,6 +132,11 @@ def unified(*terms: Term) -> list[Term]:
         if kind in kinds and len(kinds) > 1:
             return [cast(term, name) if term.kind in ("string", "date", "timestamp") else term for term in terms]
     return list(terms)
+
+
+def without_negative_zero(term: Term) -> Term:
+    """DataFusion's IN and nullif() compare the bits of floats."""
+    return term.new(f"{term} + CAST(0 AS FLOAT)") if term.kind == "float" else term
 
 
 def compared(left: Term, operator: str, right: Term) -> Term:
@@ -140,7 +183,11 @@ def arithmetic(left: Term, operator: str, right: Term) -> Term:
     if operator == "/" or "decimal" in kinds:
         left, right = cast(left, "DOUBLE"), cast(right, "DOUBLE")
     if operator in ("/", "%", "DIV"):
-        return left.new(f"{left} {operator.replace('DIV', '/')} nullif({right}, 0)")
+        return left.new(f"{left} {operator.replace('DIV', '/')} nullif({without_negative_zero(right)}, 0)")
+    if operator in ("<<", ">>"):  # as in Java: within the left side's bits
+        bits = max(left.type.bit_width, 32)
+        name = INTEGERS[bits][0]
+        return left.new(f"CAST({left} AS {name}) {operator} CAST({right} & {bits - 1} AS {name})")
     if kinds == {"integer"} and operator in "+-*":  # DataFusion would wrap around
         name = INTEGERS[max(left.type.bit_width, right.type.bit_width)][0]
         return left.new(f"CAST(CAST({left} AS DECIMAL(19,0)) {operator} CAST({right} AS DECIMAL(19,0)) AS {name})")

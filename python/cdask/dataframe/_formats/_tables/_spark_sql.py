@@ -11,7 +11,18 @@ from collections.abc import Callable
 import pyarrow as pa
 
 from ._spark_functions import call
-from ._spark_operators import Term, Untranslatable, arithmetic, cast, compared, member, quoted, resolved, unified
+from ._spark_operators import (
+    Term,
+    Untranslatable,
+    arithmetic,
+    cast,
+    compared,
+    member,
+    quoted,
+    resolved,
+    unified,
+    without_negative_zero,
+)
 
 NUMBER = re.compile(r"(\d+\.?\d*|\.\d+)(E[-+]?\d+)?(BD|[LSYDF])?(?!\w)", re.IGNORECASE)
 STRING = re.compile(r"""r'[^']*'|r"[^"]*"|'(?:\\.|''|[^'\\])*'|"(?:\\.|""|[^"\\])*\"""", re.IGNORECASE | re.DOTALL)
@@ -99,7 +110,7 @@ class Parser:
             return f"{compared(left, '>=', self.binary())} {self.expect('AND')} {compared(left, '<=', self.binary())}"
         if self.take("IN"):
             self.expect("(")
-            left, *values = unified(left, *self.arguments())
+            left, *values = map(without_negative_zero, unified(left, *self.arguments()))
             return f"{left} IN ({', '.join(map(str, values))})"
         if operator := self.take("LIKE", "ILIKE"):
             pattern = self.binary()
