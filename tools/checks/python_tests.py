@@ -131,4 +131,4 @@ def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outc
 def tests_of_the_wheel(environment: str, *options: str) -> list[Part]:
     return [partial(run_on_wheel, environment, batch, *options)
             for folder in FOLDERS.values() if folder.startswith("python/")
-            for batch in batches([path for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT])]
+            for batch in batches([path for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT], neighbours=40)]
