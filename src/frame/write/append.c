@@ -83,6 +83,20 @@ static const char *name_in_file(struct arena *arena, const char *name)
     return arena_strdup(arena, name ? levels_shown(name, room) : "0");
 }
 
+/* A level whose name is taken is stored like an unnamed one. Returns how many names are left. */
+static size_t drop_renamed_levels(const char **names, size_t ncolumns, size_t count)
+{
+    size_t nkept = ncolumns;
+    for (size_t i = ncolumns; i < count; i++) {
+        size_t at = 0;
+        while (at < nkept && strcmp(names[at], names[i]) != 0)
+            at++;
+        if (at == nkept)
+            names[nkept++] = names[i];
+    }
+    return nkept;
+}
+
 /* The frame's columns as a file calls them, then the levels of its index that have a name. */
 static dk_status list_names(dk_frame frame, bool no_index, struct arena *arena, dk_names *out)
 {
@@ -109,7 +123,7 @@ static dk_status list_names(dk_frame frame, bool no_index, struct arena *arena, 
         if (!names[i])
             return DK_ENOMEM;
     }
-    *out = (dk_names){names, count};
+    *out = (dk_names){names, drop_renamed_levels(names, (size_t)expression->ncolumns, count)};
     return DK_OK;
 }
 

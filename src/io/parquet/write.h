@@ -26,6 +26,7 @@ enum parquet_bounds_order { BOUNDS_PLAIN, BOUNDS_SIGNED_BYTES, BOUNDS_NONE };
 
 struct parquet_out_column {
     const char *name;
+    const char *level_name; /* of an index level that is stored under another name; else NULL */
     const struct view *values;
     struct parquet_storage storage; /* if it is flat */
     enum parquet_bounds_order order;

@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
@@ -39,6 +41,34 @@ static dk_status find_columns(struct parquet_columns *columns)
             DK_TRY(find_nested_type(&columns->arena, column_nested_name(column), &columns->all[i]));
     }
     columns->nlevels += has_index;
+    return DK_OK;
+}
+
+static bool has_name(const struct parquet_out_column *columns, int32_t count, const char *name)
+{
+    for (int32_t i = 0; i < count; i++)
+        if (strcmp(columns[i].name, name) == 0)
+            return true;
+    return false;
+}
+
+/* Readers refuse a file with two columns of one name. As in pyarrow, an index level whose name is
+ * taken is stored like an unnamed one, and pandas' metadata keeps its name. */
+static dk_status rename_levels(struct parquet_columns *columns)
+{
+    for (int32_t level = 0; level < columns->nlevels; level++) {
+        int32_t at = columns->count - columns->nlevels + level, number = level;
+        struct parquet_out_column *column = &columns->all[at];
+        char name[32];
+        if (!has_name(columns->all, at, column->name))
+            continue;
+        do
+            (void)snprintf(name, sizeof(name), "__index_level_%d__", (int)number++);
+        while (has_name(columns->all, at, name));
+        column->level_name = column->name;
+        if (!(column->name = arena_strdup(&columns->arena, name)))
+            return DK_ENOMEM;
+    }
     return DK_OK;
 }
 
@@ -90,6 +120,8 @@ dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
     dk_status status = find_dates(columns, nullables);
     if (status == DK_OK)
         status = find_columns(columns);
+    if (status == DK_OK)
+        status = rename_levels(columns);
     if (status == DK_OK) {
         mark_nullables(columns, nullables);
         return DK_OK;

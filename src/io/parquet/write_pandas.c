@@ -48,11 +48,12 @@ static void put_column(struct text *out, const struct parquet_out_column *column
     if (column->is_nullable)
         values = type_is_temporal(type) ? type_with_arrow(type) : type_with_na(type);
     const struct column *words = column->values->dictionary;
+    const char *name = column->level_name ? column->level_name : column->name;
     text_puts(out, "{\"name\": ");
-    if (is_index && is_unnamed(column->name))
+    if (is_index && is_unnamed(name))
         text_puts(out, "null");
     else
-        put_text(out, column->name);
+        put_text(out, name);
     text_puts(out, ", \"field_name\": ");
     put_text(out, column->name);
     if (column->nested || type_is_carried(type)) {
