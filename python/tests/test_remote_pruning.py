@@ -274,3 +274,10 @@ def test_damaged_arrow_files_give_what_local_ones_give(tmp_path):
         file.write_bytes(damaged), system.pipe(str(file), bytes(damaged))
         assert outcome(f"memory://{file}") == outcome(file)
     system.rm(str(file))
+
+
+def test_dataset_in_a_folder_named_like_its_key(s3):
+    for key in "ab":
+        s3.put(f"k=outer/k={key}/0.parquet", pd.DataFrame({"n": [1]}).to_parquet())
+    keys = dd.read_parquet(f"{s3.url}/k=outer", filters=[("k", "==", "b")]).k.compute()
+    assert keys.tolist() == ["b"] and keys.cat.categories.tolist() == ["a", "b"]

@@ -173,7 +173,7 @@ dk_status parquet_find_dataset(struct parquet_source *source, dk_names paths,
                                dk_error *err)
 {
     DK_TRY(find_files(source, paths.names, paths.count, options, true, err));
-    DK_TRY(parquet_find_keys(source, warnings, options, err));
+    DK_TRY(parquet_find_keys(source, paths.names[0], warnings, options, err));
     if (!source->needs_all_files)
         return DK_OK;
     for (; source->nkeys; source->nkeys--)
@@ -181,7 +181,7 @@ dk_status parquet_find_dataset(struct parquet_source *source, dk_names paths,
     source->npruned = 0;
     source->nskipped = 0;
     DK_TRY(find_files(source, paths.names, paths.count, options, false, err));
-    return parquet_find_keys(source, NULL, options, err);
+    return parquet_find_keys(source, paths.names[0], NULL, options, err);
 }
 
 dk_status parquet_file_open(const struct parquet_file *file, struct fs_input *input, dk_error *err)

@@ -1,8 +1,12 @@
 #include "io/parquet/key_values.h"
 
+#include <float.h>
+
 #include "column/dictionary.h"
 #include "column/kernels/cast/category.h"
 #include "column/kernels/cast/unite.h"
+#include "column/logical/decimal.h"
+#include "column/logical/types.h"
 #include "column/nullable.h"
 
 #define DIGITS_MAX 18 /* that always fit into an int64 */
@@ -18,14 +22,21 @@ static bool has_extra_digits(struct word string)
     return string.bytes[sign] == '0' && (sign || (string.nbytes > 1 && string.bytes[1] != '.'));
 }
 
-static bool is_integer(struct word string)
+/* After an optional minus sign. */
+static bool has_only_digits(struct word string)
 {
     size_t sign = string.nbytes && string.bytes[0] == '-';
     for (size_t i = sign; i < string.nbytes; i++) {
         if (string.bytes[i] < '0' || string.bytes[i] > '9')
             return false;
     }
-    return string.nbytes - sign <= DIGITS_MAX && !has_extra_digits(string);
+    return string.nbytes > sign;
+}
+
+static bool is_integer(struct word string)
+{
+    return has_only_digits(string) && string.nbytes - (string.bytes[0] == '-') <= DIGITS_MAX &&
+           !has_extra_digits(string);
 }
 
 static int64_t count_strings(const struct view *strings, bool (*is_counted)(struct word string))
@@ -36,18 +47,51 @@ static int64_t count_strings(const struct view *strings, bool (*is_counted)(stru
     return count;
 }
 
+/* Whether floats of `type` would round one of the strings that are integers. */
+static bool rounds_integers(const struct view *strings, dk_type type)
+{
+    int nbits = type == DK_FLOAT32 ? FLT_MANT_DIG : DBL_MANT_DIG;
+    for (int64_t i = 0; i < strings->nrows; i++) {
+        struct word string = word_at(strings, i);
+        int128 value = 0;
+        int scale = 0;
+        if (!has_only_digits(string) || !decimal_parse(string, &value, &scale))
+            continue;
+        uint128 bits = decimal_magnitude(value);
+        while (bits && !(bits & 1))
+            bits >>= 1;
+        if (bits >> nbits)
+            return true;
+    }
+    return false;
+}
+
+static dk_type type_of_values(const struct hive_key *key)
+{
+    return key->type == DK_CATEGORY && key->categories ? category_type(&key->categories->view)
+                                                       : key->type;
+}
+
 /* DK_TYPE_COUNT: none is recorded, or the files disagree. */
 static dk_type find_recorded_type(const struct key_source *source)
 {
-    dk_type type = source->nrecorded ? source->recorded[0]->type : DK_TYPE_COUNT;
+    int32_t ncategories = 0;
+    for (int32_t i = 0; i < source->nrecorded; i++)
+        ncategories += source->recorded[i]->type == DK_CATEGORY;
+    if (ncategories == source->nrecorded)
+        return ncategories ? DK_CATEGORY : DK_TYPE_COUNT;
+    dk_type type = type_of_values(source->recorded[0]);
     for (int32_t i = 1; i < source->nrecorded && type != DK_TYPE_COUNT; i++) {
-        dk_type other = source->recorded[i]->type;
+        dk_type other = type_of_values(source->recorded[i]);
         if (other == type)
             continue;
         bool is_nullable = type_is_nullable(type) || type_is_nullable(other);
-        type = type_is_carried(type) || type_is_carried(other)
-                   ? DK_TYPE_COUNT
-                   : unite_types(type_plain(type), type_plain(other));
+        if (type_is_logical(type) || type_is_logical(other))
+            type = logical_common_type(type, other);
+        else if (type_is_carried(type) || type_is_carried(other))
+            type = DK_TYPE_COUNT;
+        else
+            type = unite_types(type_plain(type), type_plain(other));
         type = is_nullable ? type_with_na(type) : type;
     }
     return type;
@@ -226,7 +270,9 @@ dk_status key_values_find(struct memory *memory, const struct key_source *source
         return read_as(memory, source, source->given, false, out);
     bool is_given = source->given != DK_TYPE_COUNT;
     bool is_number = type_is_integer(type_plain(recorded)) && !type_is_carried(recorded);
-    bool loses_digits = is_number && count_strings(strings, has_extra_digits);
+    bool loses_digits = type_is_float(type_plain(recorded))
+                            ? rounds_integers(strings, type_plain(recorded))
+                            : is_number && count_strings(strings, has_extra_digits);
     if (recorded != DK_TYPE_COUNT && (is_given || !loses_digits)) {
         dk_status status = read_as(memory, source, recorded, true, out);
         if (status != DK_EPARSE || (is_given && recorded != DK_CATEGORY))

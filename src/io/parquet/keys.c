@@ -28,6 +28,7 @@ struct finding {
     bool *are_wanted;                       /* for each file */
     struct probe probes[KEY_PROBES];
     size_t npruned; /* folders whose values have been added */
+    int32_t ngiven; /* Hive folders in the path that the caller gave */
     dk_error *err;
 };
 
@@ -69,6 +70,32 @@ static int32_t split_values(const char *path, dk_names names, struct hive_folder
     return (int32_t)names.count;
 }
 
+/* How many Hive folders a path or glob has before it leads to the files. */
+static int32_t count_given_folders(const char *path)
+{
+    const char *wildcard = path + strcspn(path, "*?[");
+    struct hive_folder folder;
+    int32_t count = 0;
+    while (hive_next_folder(&path, &folder) && path <= wildcard)
+        count++;
+    return count + (!*wildcard && strchr(path, '='));
+}
+
+/* The first `ngiven` folders are where the dataset was put. As in pandas, they give way to its own
+ * keys of the same names. Returns how many folders are left. */
+static int32_t drop_repeated(struct hive_folder *folders, int32_t count, int32_t ngiven)
+{
+    int32_t nkept = 0;
+    for (int32_t i = 0; i < count; i++) {
+        int32_t inner = i + 1;
+        while (inner < count && !word_equal(folders[i].name, folders[inner].name))
+            inner++;
+        if (i >= ngiven || inner == count)
+            folders[nkept++] = folders[i];
+    }
+    return nkept;
+}
+
 static int32_t split_path(const struct finding *finding, int32_t number,
                           struct hive_folder out[HIVE_KEYS_MAX])
 {
@@ -78,7 +105,10 @@ static int32_t split_path(const struct finding *finding, int32_t number,
         return split_values(file->path, finding->options->key_folders, out);
     for (const char *at = file->named; count < HIVE_KEYS_MAX && hive_next_folder(&at, &out[count]);)
         count++;
-    return count;
+    int32_t nkeys = drop_repeated(out, count, finding->ngiven);
+    /* add_pruned() finds the keys by their positions in the path. */
+    finding->source->needs_all_files |= nkeys < count && finding->source->npruned;
+    return nkeys;
 }
 
 /* A result without rows has no keys to make folders of. Its file does not count once others have
@@ -422,10 +452,12 @@ static dk_status find_keys(struct finding *finding, const dk_warnings *warnings)
     return drop_files(finding);
 }
 
-dk_status parquet_find_keys(struct parquet_source *source, const dk_warnings *warnings,
-                            const dk_parquet_options *options, dk_error *err)
+dk_status parquet_find_keys(struct parquet_source *source, const char *path,
+                            const dk_warnings *warnings, const dk_parquet_options *options,
+                            dk_error *err)
 {
-    struct finding finding = {.source = source, .options = options, .err = err};
+    struct finding finding = {
+        .source = source, .options = options, .ngiven = count_given_folders(path), .err = err};
     arena_init(&finding.scratch, source->memory);
     for (int32_t i = 0; i < HIVE_KEYS_MAX; i++)
         word_set_init(&finding.strings[i], source->memory);

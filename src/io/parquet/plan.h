@@ -170,9 +170,11 @@ dk_status parquet_split_partitions(struct parquet_source *source, int32_t nparts
 dk_status parquet_exclude_partitions(struct parquet_source *source,
                                      const bool *are_excluded) DK_NODISCARD;
 /* Finds the columns of their paths, and leaves out the files that the options do not want. (keys.c)
+ * `path` is the first that the caller gave.
  * Errors: DK_EPARSE, DK_ECOLUMN and DK_EINVAL (key_types), DK_ENOFILE (files), DK_ENOMEM. */
-dk_status parquet_find_keys(struct parquet_source *source, const dk_warnings *warnings,
-                            const dk_parquet_options *options, dk_error *err) DK_NODISCARD;
+dk_status parquet_find_keys(struct parquet_source *source, const char *path,
+                            const dk_warnings *warnings, const dk_parquet_options *options,
+                            dk_error *err) DK_NODISCARD;
 /* The table of dk_parquet_keys(). (key_rows.c)   Errors: DK_ENOMEM. */
 dk_status parquet_list_keys(const struct parquet_source *source, dk_table **out,
                             dk_type *types) DK_NODISCARD;

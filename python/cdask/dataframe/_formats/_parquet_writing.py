@@ -8,6 +8,7 @@ import json
 import numbers
 import os
 import re
+from collections import Counter
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,7 @@ from ... import _abi, _carried, _labels
 from ..._warnings import advise
 from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
+from .._support._typed import type_with_na
 from .._types._arrow_backed import arrow_times
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
@@ -90,14 +92,42 @@ class Naming:
         return _abi.DK_OK
 
 
+def keeps_key(value: Any, dtype: str) -> bool:
+    """Whether a value is the same, or has the same folder, as a number or bool of this type."""
+    try:
+        converted = np.dtype(dtype).type(value).item()
+        return bool(converted == value or str(converted) == str(value))
+    except (ArithmeticError, TypeError, ValueError):
+        return False
+
+
+def exact_keys(column: pd.Series, dtype: str) -> pd.Series:
+    """Errors: TypeError."""
+    for value in set(column.dropna()):
+        if not keeps_key(value, dtype):
+            raise TypeError(f"to_parquet: the first values of the key {column.name!r} are {dtype}, but it also has {value!r}: "
+                            "give the column one type with astype()")
+    known = column.notna()
+    return column.where(known, 0).astype(dtype).astype(type_with_na(np.dtype(dtype))).where(known)
+
+
 def with_plain_keys(rows: Any, keys: list[Any]) -> Any:
     """Folder names need a type. Keys of Python objects get that of their first values, or strings if these are mixed."""
     names = [name for name, of in zip(rows._names(), rows._types()) if name in keys and _carried.is_any(of)]
     if not names:
         return rows
     first = {name: column.dropna() for name, column in rows[names]._head(1000, 1).items()}
-    return rows.astype({name: KEY_TYPES.get(pd.api.types.infer_dtype(column), "string") for name, column in first.items()
-                        if all(isinstance(one, (str, numbers.Number, np.bool_)) for one in column)})
+    types = {name: KEY_TYPES.get(pd.api.types.infer_dtype(column)) for name, column in first.items()
+             if all(isinstance(one, (str, numbers.Number, np.bool_)) for one in column)}
+    return rows._assigned({name: rows[name].map_partitions(exact_keys, of, meta=(name, of)) if of else rows[name].astype("string")
+                           for name, of in types.items()})
+
+
+def warn_of_hidden_keys(rows: Any, keys: list[Any]) -> None:
+    """What is in the files counts more for readers than the names of their folders."""
+    if hidden := [name for name in rows._example().index.names if name in keys and name in rows.columns]:
+        advise(f"to_parquet: the index is called {hidden[0]!r}, like a column of partition_on, so a read gives the index and not "
+               "that column: rename one of them, or pass write_index=False")
 
 
 def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: ParquetEncoder | None, naming: Naming | None) -> Any:
@@ -215,7 +245,8 @@ class ParquetWriting(Collection):
         """
         check_engine("to_parquet", engine)
         of_pyarrow = writer_options(kwargs)
-        if shared := _labels.shared(self._names()):
+        in_file = Counter(map(str, self._names()))
+        if shared := _labels.shared(self._names()) or [name for name, count in in_file.items() if count > 1]:
             raise ValueError(f"Duplicate column names found: {shared}: give each column of the file a name of its own")
         if isinstance(compression, Mapping):
             of_pyarrow["compression"], compression = dict(compression), None
@@ -225,6 +256,8 @@ class ParquetWriting(Collection):
         folder, codec = local_path(path), (compression or "none").lower()
         schema = given_schema(schema, frame)
         keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)
+        if keys and write_index:
+            warn_of_hidden_keys(frame, keys)
         frame = with_checked_keys(with_plain_keys(frame, keys), keys, schema)
         backed = [str(name) for i in arrow_times(frame) if (name := frame._names()[i]) in keys]
         notes = metadata_list(custom_metadata) + ([ARROW_KEYS, "\n".join(backed)] if backed else [])
