@@ -3,6 +3,7 @@ from pathlib import Path
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 import pytest
 from pyarrow import orc
 
@@ -81,3 +82,25 @@ def test_other_formats_are_named(tmp_path, content, name):
     (tmp_path / "a.orc").write_bytes(content)
     with pytest.raises(OSError, match=f"a.orc: the file is {name}.*, not ORC"):
         dd.read_orc(tmp_path)
+
+
+def write_each(folder, *files):
+    for i, columns in enumerate(files):
+        orc.write_table(pa.table(columns), folder / f"{i}.orc")
+
+
+@pytest.mark.parametrize("files", [([2**60 + 1, 1], [-2**60 - 1, None]), ([2**60 + 1, None], [1, None], [2**60 + 3])])
+def test_large_integers_beside_nulls_keep_their_digits(tmp_path, files):
+    write_each(tmp_path, *({"id": ids} for ids in files))
+    assert pa.table(dd.read_orc(tmp_path))["id"].to_pylist() == [one for ids in files for one in ids]
+
+
+@pytest.mark.parametrize("options", [{}, {"split_stripes": False}, {"split_stripes": 3, "aggregate_files": True}])
+def test_files_that_differ(tmp_path, options):
+    """Columns are matched by name and widened, and are null where a file lacks them."""
+    write_each(tmp_path, {"n": pa.array([1], "int8"), "tags": [[7]]}, {"tags": [[8]], "n": [1000]}, {"n": [3], "new": [["x"]]})
+    with pytest.warns(UserWarning, match=r"\['new'\] are left out"):
+        df = dd.read_orc(tmp_path, **options)
+    assert df.n.compute().tolist() == [1, 1000, 3]
+    assert df[df.tags.isna()].n.compute().tolist() == [3]
+    assert dd.read_orc(tmp_path, columns=["new"], **options).new.isna().compute().tolist() == [True, True, False]

@@ -5,13 +5,15 @@ import contextlib
 import glob
 import os
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
 
 import pandas as pd
 import pyarrow as pa
+import pyarrow.compute as pc
 
 from ... import _abi, _arrow, _carried
+from ..._warnings import advise
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._expression._collections import Collection
@@ -30,6 +32,12 @@ from ._write_calls import files_like, lazy_files, local_path, path_when_written,
 Stripes = tuple[str, Sequence[int] | None]
 
 
+class Footer(NamedTuple):
+    path: str
+    schema: pa.Schema
+    nstripes: int
+
+
 @with_storage
 def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None = None, index: str | None = None,
              split_stripes: Any = 1, aggregate_files: Any = None, storage_options: Any = None, meta: Any = None) -> Any:
@@ -43,7 +51,7 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
         Files, patterns, and folders with files that end in .orc.
     engine : "pyarrow"
     columns : list of str, optional
-        Columns to read.
+        Columns to read. Default: those of the first file with rows. A column is null in the files that lack it.
     index : str, optional
         The column that becomes the index.
     split_stripes : int or bool
@@ -60,51 +68,66 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     DataFrame
     """
     refuse("read_orc", {"engine": engine}, engine=("pyarrow", None))
-    files, columns = list_files(path, [".orc"]), None if columns is None else list(columns)
-    parts = parts_of(files, int(split_stripes or 0), bool(aggregate_files))
-    meta = example_of(parts, columns, index) if meta is None else meta
-    return from_parts(read_stripes, parts, meta, files=files, columns=columns, index=index)
+    files = list_files(path, [".orc"])
+    footers = list(map(footer_of, files))
+    schema = common_schema(footers, None if columns is None else list(columns), index)
+    parts = parts_of(footers, int(split_stripes or 0), bool(aggregate_files))
+    meta = example_of(parts, schema, index) if meta is None else meta
+    return from_parts(read_stripes, parts, meta, files=files, schema=schema, index=index)
 
 
-def stored_types(paths: Iterable[str], names: list[str]) -> dict[str, pa.DataType]:
-    """The types of these columns, unless they are strings in all files: to_orc() writes those where it has no value."""
-    found: dict[str, pa.DataType] = {}
-    for path in paths:
-        if len(found) == len(names):
-            break
-        with open_orc(path) as file:
-            schema = file.schema
-        found = {field.name: field.type for field in schema if field.name in names and field.type != pa.string()} | found
-    return found
+def footer_of(path: str) -> Footer:
+    with open_orc(path := pinned(path)) as file:
+        return Footer(path, file.schema, file.nstripes)
 
 
-def example_of(parts: list[list[Stripes]], columns: list[str] | None, index: str | None) -> pd.DataFrame:
+def is_wider(of: pa.DataType, other: pa.DataType) -> bool:
+    are_alike = any(is_kind(of) and is_kind(other) for is_kind in (pa.types.is_integer, pa.types.is_floating))
+    return are_alike and of.bit_width > other.bit_width
+
+
+def common_schema(footers: list[Footer], columns: list[str] | None, index: str | None) -> pa.Schema:
+    """The columns to read, by default those of the first file with rows. Numbers have the widest type of all files. Strings give
+    way to any other type: to_orc() writes them where it has no value.   Errors: ValueError."""
+    footers = [one for one in footers if one.nstripes] or footers[:1]
+    first, types = footers[0], dict[str, pa.DataType]()
+    for field in (field for one in footers for field in one.schema):
+        if types.get(field.name, pa.string()) == pa.string() or is_wider(field.type, types[field.name]):
+            types[field.name] = field.type
+    names = first.schema.names if columns is None else columns
+    names = names if index in (None, *names) else [*names, index]
+    if missing := [name for name in names if name not in types]:
+        raise ValueError(f"{first.path}: no column {missing[0]!r}; there are: {', '.join(types)}")
+    if columns is None and (others := sorted(types.keys() - set(names))):
+        advise(f"read_orc: the columns {others} are left out, as the first file, {first.path}, lacks them: name them in "
+               "columns= to read them")
+    return pa.schema((name, types[name]) for name in names)
+
+
+def example_of(parts: list[list[Stripes]], schema: pa.Schema, index: str | None) -> pd.DataFrame:
     """The first partition that has rows, with made-up values in the columns whose type does not show beside nulls."""
     for part in parts:
-        if len(rows := read_stripes(part, columns, index)):
+        if len(rows := read_stripes(part, schema, index)):
             break
     rows = rows if len(rows) else with_index_of(rows, rows.reindex(example(rows.index.dtype).rename(rows.index.name)))
     blank = [name for name, column in rows.items() if column.dtype.kind == "O" and (
         column.isna().all() or pd.api.types.infer_dtype(column) == "boolean")]
-    for name, of in stored_types(dict.fromkeys(path for part in parts for path, _ in part), blank).items():
+    for name, of in [(field.name, field.type) for field in schema if field.name in blank and field.type != pa.string()]:
         dtype = type_made(of) if is_foreign(of) else _arrow.DATES if pa.types.is_date(of) else pa.array([], of).to_pandas().dtype
         rows[name] = pd.Series([b""] if _carried.is_objects(dtype) else example(dtype)).iloc[[0] * len(rows)].set_axis(rows.index)
     return rows
 
 
-def parts_of(paths: list[str], nstripes: int, are_joined: bool) -> list[list[Stripes]]:
+def parts_of(footers: list[Footer], nstripes: int, are_joined: bool) -> list[list[Stripes]]:
     """What each partition has: at most so many stripes; 0: whole files."""
     if not nstripes:
-        return [[(path, None)] for path in paths]
-    stripes = []
-    for path in map(pinned, paths):
-        with open_orc(path) as file:
-            stripes.append([(path, i) for i in range(file.nstripes)])
+        return [[(one.path, None)] for one in footers]
+    stripes = [[(one.path, i) for i in range(one.nstripes)] for one in footers]
     groups = [[one for file in stripes for one in file]] if are_joined else stripes
     cut = [group[i:i + nstripes] for group in groups for i in range(0, len(group), nstripes)]
     parts: list[list[Stripes]] = [
         [(path, [i for name, i in part if name == path]) for path in dict.fromkeys(name for name, _ in part)] for part in cut]
-    return parts or [[(paths[0], None)]]
+    return parts or [[(footers[0].path, None)]]
 
 
 def refuse_other_format(path: str) -> None:
@@ -141,22 +164,37 @@ def with_untyped_nulls(table: pa.Table) -> pa.Table:
                     table.column_names)
 
 
-def read_stripes(part: list[Stripes], columns: list[str] | None, index: str | None) -> pd.DataFrame:
-    wanted = columns if columns is None or index in (None, *columns) else [*columns, index]
-    tables = []
+def fitted(table: pa.Table, schema: pa.Schema) -> pa.Table:
+    """The rows of one file with the columns of all. Those that it lacks are null."""
+    own = dict(zip(table.column_names, table.columns))
+    columns = {field.name: own[field.name] if field.name in own else pa.nulls(len(table), field.type) for field in schema}
+    widened = {one.name: columns[one.name].cast(one.type) for one in schema if is_wider(one.type, columns[one.name].type)}
+    return pa.table(columns | widened) if columns else table.select([])
+
+
+def would_round(column: pa.ChunkedArray) -> bool:
+    """Whether the floats that pandas makes of integers beside nulls may lack digits."""
+    if column.type != pa.int64() or column.null_count in (0, len(column)):
+        return False
+    return any(abs(bound) > 2**53 for bound in pc.min_max(column).as_py().values())
+
+
+def read_stripes(part: list[Stripes], schema: pa.Schema, index: str | None) -> pd.DataFrame:
+    tables, names = [], set(schema.names)
     for path, stripes in part:
         with open_orc(path) as file:
-            missing = set(wanted or ()) - set(file.schema.names)
-            if missing:
-                raise ValueError(f"{path}: no column {missing.pop()!r}; there are: {', '.join(file.schema.names)}")
-            tables.append(file.read(columns=wanted) if stripes is None else
-                          pa.Table.from_batches([file.read_stripe(i, columns=wanted) for i in stripes]))
+            own = file.schema.names
+            wanted = None if names.issuperset(own) else [name for name in own if name in names] or own[:1]
+            tables.append(fitted(file.read(columns=wanted) if stripes is None else
+                                 pa.Table.from_batches([file.read_stripe(i, columns=wanted) for i in stripes]), schema))
     tables = tables if all(one.schema == tables[0].schema for one in tables) else list(map(with_untyped_nulls, tables))
     table = pa.concat_tables(tables, promote_options="default")
     nested = [field.name for field in table.schema if pa.types.is_nested(field.type)]  # whose integers must not become floats
     rows = table.drop_columns(nested).to_pandas()
     rows = rows.assign(**{name: table[name].to_pandas(integer_object_nulls=True) for name in nested})
-    rows = rows[table.column_names if wanted is None else wanted]
+    for name in [name for name in rows.columns if would_round(table[name])]:
+        rows[name] = table[name].to_pandas(types_mapper={pa.int64(): pd.Int64Dtype()}.get)
+    rows = rows[schema.names]
     if index is None:
         return rows
     return rows.drop(columns=index).set_axis(pd.Index(rows[index]))  # set_index() may change its type
