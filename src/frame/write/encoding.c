@@ -1,4 +1,5 @@
 /* Rows become bytes: by the library, or by the program's encoder. */
+#include "column/verify.h"
 #include "frame/expr/logical.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"
@@ -43,6 +44,8 @@ dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table 
                           dk_error *err)
 {
     dk_table *typed = NULL;
+    /* The target's own check misses encoders, and comes after partition_on has taken the rows. */
+    DK_TRY(verify_table(rows, verify_level_of_build(), err));
     if (logical_types_apply(job->plan.types, rows, &typed) != DK_OK)
         return error_nomem(err);
     dk_status status = with_index(job, typed, out, err);
