@@ -56,7 +56,7 @@ def delayed(obj=_MISSING, name=None, pure=None, nout=None, traverse=True):
     if isinstance(obj, Delayed):
         return obj
     if type(obj) is not types.FunctionType and is_lazy(obj):
-        return make(_identity, (obj,), name=name or "finalize")
+        return make(_identity, (obj,), name=name or "finalize", nout=nout)
     if callable(obj):
         return DelayedFunction(obj, name, nout, traverse)
     return make(_identity, (obj,), name=name or type(obj).__name__, nout=nout, traverse=traverse)

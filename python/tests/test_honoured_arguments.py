@@ -1,8 +1,14 @@
 """Arguments that change the result in pandas or Dask change it here, too."""
+import asyncio
+import datetime
+import warnings
+
 import pandas as pd
 import pytest
 
+import cdask
 import cdask.dataframe as dd
+from cdask.distributed import Client
 
 DATA = pd.DataFrame({"k": [1, 1, 1, 2, 2, 2], "x": [1.0, 2, 4, 7, 11, 16]}, pd.date_range("2024", periods=6, freq="12h"))
 
@@ -79,9 +85,8 @@ def test_a_reduction_combines_as_often_as_dask(split_every, ncalls):
     pd.testing.assert_series_equal(total(rows), DATA.sum() + 100 * ncalls)
 
 
-def test_group_keys_of_bins_are_warned_of():
-    with pytest.warns(UserWarning, match="ignores group_keys"):
-        assert_as_pandas(lambda df: df.resample("D", group_keys=True).sum())
+def test_group_keys_of_bins_leave_aggregates_alone():
+    assert_as_pandas(lambda df: df.resample("D", group_keys=True).sum())
 
 
 def test_shuffle_ignores_the_index():
@@ -117,3 +122,124 @@ def test_an_index_as_a_series_with_another_index():
 def test_strings_are_joined_as_asked():
     strings = lazy().x.astype(str)
     assert strings.str.cat(strings[lazy().x > 10], "-", join="inner").compute().tolist() == ["11.0-11.0", "16.0-16.0"]
+
+
+WITH_EMPTY_BIN = DATA.set_axis(DATA.index + pd.to_timedelta([0, 0, 0, 2, 2, 2], "D")).rename_axis("t")
+BINS = {"frame": lambda df, keys: df.resample("D", group_keys=keys),
+        "series": lambda df, keys: df.x.resample("D", group_keys=keys),
+        "selected": lambda df, keys: df.resample("D", group_keys=keys)["x"],
+        "on": lambda df, keys: df.assign(u=df.index).resample("D", on="u", group_keys=keys),
+        "on, selected": lambda df, keys: df.assign(u=df.index).resample("D", on="u", group_keys=keys)["x"],
+        "business days": lambda df, keys: df.resample("2B", group_keys=keys),
+        "grouper": lambda df, keys: df.groupby(pd.Grouper(freq="D"), group_keys=keys)}
+
+
+@pytest.mark.parametrize("group_keys", [False, True])
+@pytest.mark.parametrize("bins", BINS)
+@pytest.mark.parametrize("function", [lambda rows: rows - rows.mean(), lambda rows: rows.sum()])
+def test_functions_of_bins(bins, group_keys, function):
+    assert_as_pandas(lambda df: BINS[bins](df, group_keys).apply(function), WITH_EMPTY_BIN)
+
+
+@pytest.mark.parametrize("call", [
+    lambda df: df.resample("D").apply(lambda rows, factor: (rows.x * rows.k).sum() * factor, 2),
+    lambda df: df.x.resample("D").agg(lambda values: values.cumsum()),
+    lambda df: df.x.resample("D").apply(lambda values: values[values != 7]),
+    lambda df: df.x.resample("D", group_keys=True).apply(lambda values: values.value_counts()),
+    lambda df: df.set_index("k", append=True).x.resample("D", level=0).sum(),
+    lambda df: df.sort_values("x", ascending=False).groupby(pd.Grouper(freq="D"), group_keys=False).x.apply(lambda one: one * 2),
+    lambda df: df.reindex(columns=["a", "k", "m", "z"], method="ffill"),
+    lambda df: df.x.quantile([0.3, 0.5], "lower"),
+    lambda df: (dd if hasattr(df, "compute") else pd).to_numeric(df.k, dtype_backend="numpy_nullable")])
+def test_rows_as_in_pandas(call):
+    assert_as_pandas(call)
+
+
+@pytest.mark.parametrize("name", ["sum", "prod", "min", "max", "mean"])
+def test_options_of_a_reduction_of_all_values(name):
+    rows = DATA.assign(x=DATA.x.where(DATA.x != 4), s="a")
+    reduce, expected = getattr(lazy(rows), name), getattr(pd.concat([rows.k, rows.x]), name)
+    for options in [{}, {"skipna": False}, *([{"min_count": 11}, {"min_count": 12}] if name in ("sum", "prod") else [])]:
+        assert reduce(axis=None, numeric_only=True, **options).compute() == pytest.approx(expected(**options), nan_ok=True)
+
+
+def test_functions_of_bins_with_meta():
+    found = lazy().groupby(pd.Grouper(freq="D"), group_keys=False).x.apply(lambda values: values * 2, meta=("x", float))
+    pd.testing.assert_series_equal(found.compute(), DATA.x * 2, check_freq=False)
+    with pytest.raises(ValueError, match=r"one value for each bin|Must produce aggregated"):
+        lazy().x.resample("D").apply(lambda values: values * 2, meta=("x", float)).compute()
+
+
+def test_other_columns_than_those_of_meta_are_warned_of():
+    with pytest.warns(UserWarning, match="returned the columns"):
+        dd.from_delayed([cdask.delayed(DATA)], meta={"a": object}).compute()
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", UserWarning)
+        assert list(dd.from_delayed([cdask.delayed(DATA)], meta={"a": object}, verify_meta=False).compute()) == ["k", "x"]
+
+
+def test_options_of_scalars():
+    assert lazy().x.quantile(0.5, "higher").compute() == DATA.x.quantile(0.5, "higher")
+    assert lazy().x.argmax(skipna=False).compute() == 5
+    assert pd.isna(lazy().x.shift().argmax(skipna=False).compute())
+
+
+def test_numbers_of_partitions_and_outputs():
+    assert lazy().groupby("k").x.idxmax(split_out=2).npartitions == 2
+    assert lazy().set_index(["k", "x"], npartitions=3).npartitions == 3
+    crossed = lazy().merge(lazy(), how="cross", npartitions=3)
+    assert (crossed.npartitions, len(crossed)) == (3, 36)
+    assert len(cdask.delayed(lazy().x, nout=6)) == 6
+
+
+@pytest.mark.parametrize("deep", [False, True])
+def test_memory_usage_of_objects(deep):
+    rows = DATA.assign(o=[(1, "a"), 2.5] * 3, d=datetime.date(2024, 1, 1))
+    expected = rows.memory_usage(index=False, deep=deep)
+    pd.testing.assert_series_equal(lazy(rows).memory_usage(index=False, deep=deep).compute(), expected)
+    assert lazy(rows).memory_usage(deep=deep).compute().to_dict() == {"Index": 48, **expected}
+    assert lazy(rows).o.memory_usage(index=False, deep=deep).compute() == expected["o"]
+    assert lazy(rows).memory_usage_per_partition(False, deep).compute().to_dict() == {
+        i: rows[3 * i:3 * i + 3].memory_usage(index=False, deep=deep).sum() for i in range(2)}
+
+
+@pytest.mark.parametrize("build", [
+    lambda function, meta, flag: lazy().map_partitions(function, meta=meta, enforce_metadata=flag, token="name"),
+    lambda function, meta, flag: lazy().map_overlap(function, 1, 0, meta=meta, enforce_metadata=flag, transform_divisions=False),
+    lambda function, meta, flag: dd.from_map(function, [DATA], meta=meta, enforce_metadata=flag),
+    lambda function, meta, flag: dd.from_delayed([cdask.delayed(function)(DATA)], meta=meta, verify_meta=flag)])
+def test_results_keep_their_labels_unless_meta_is_enforced(build):
+    for meta in (DATA[:0], DATA.dtypes.to_dict()):
+        pd.testing.assert_frame_equal(build(lambda df: df[["x", "k"]], meta, True).compute(), DATA, check_freq=False)
+        pd.testing.assert_frame_equal(build(lambda df: df[["x", "k"]], meta, False).compute(), DATA[["x", "k"]], check_freq=False)
+    assert [build(lambda df: df.x, ("y", float), flag).compute().name for flag in (True, False)] == ["y", "x"]
+
+
+def test_a_function_gets_its_own_keyword_that_dask_has_too():
+    assert lazy().k.map_partitions(lambda values, token: values * token, token=2).sum().compute() == 18
+
+
+@pytest.mark.parametrize(("name", "call"), [
+    ("npartition", lambda df: df.shuffle("k", npartition=3)), ("forse", lambda df: df.repartition(npartitions=1, forse=True)),
+    ("npartition", lambda df: df.head(compute=False, npartition=2)), ("frac", lambda df: df.sample(2, frac=0.5)),
+    ("dorp", lambda df: df.set_index(["k", "x"], dorp=False)), ("limt", lambda df: df.interpolate(limt=1)),
+    ("method", lambda df: df.quantile(method="table")), ("eror", lambda df: dd.to_numeric(df.x, eror="coerce")),
+    ("sort_function_kwargs", lambda df: df.sort_values("x", sort_function_kwargs={"ascending": False}))])
+def test_a_dropped_argument_is_warned_of(name, call):
+    with pytest.warns(UserWarning, match=f"ignores {name}="):
+        call(lazy())
+
+
+def test_tuning_is_accepted_in_silence():
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", UserWarning)
+        lazy().shuffle("k", max_branch=4).set_index(["k", "x"], compute=False)
+
+
+def test_further_options_of_a_client():
+    with Client(n_workers=1, processes=False, dashboard_address=None) as client:
+        assert asyncio.run(client.nthreads(asynchronous=True)) == client.nthreads()
+        with pytest.warns(UserWarning, match="ignores worker="):
+            client.has_what(worker="a")
+        with pytest.warns(UserWarning, match=r"get\(\) ignores retrys=:"):
+            assert client.get({"a": 1}, "a", retrys=2, num_workers=1) == 1

@@ -8,6 +8,7 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _logical, _replay, _shown, _words
+from .._ignored import warn_of_unused
 from .._pandas_versions import IS_PANDAS_2, is_str
 from .._warnings import Told, advise
 from ..delayed import Delayed
@@ -25,6 +26,7 @@ from ._functions._mapped import Overlapping
 from ._functions._meta import example, example_index, example_of_schema, without_words
 from ._functions._methods import Method
 from ._functions._numbered import is_for_rows, is_mask, placed
+from ._operations._memory_usage import bytes_per_column
 from ._operations._partition_calls import PartitionCalls
 from ._functions._rowwise import matched, rowwise
 from ._operations import _outputs
@@ -176,6 +178,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
             There are fewer partitions than `npartitions`.
         """
         n = operator.index(n)
+        if not compute:
+            warn_of_unused("head", options, "compute=False computes nothing")
         if n < 0:
             return self[:n].compute(**options) if compute else self[:n]
         if npartitions > self.npartitions:
@@ -234,7 +238,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         """
         only = by[0] if isinstance(by, list) and len(by) == 1 else by
         if is_time_grouper(only):
-            return bins_of(self, only, as_index)
+            return bins_of(self, only, as_index, bool(group_keys))
         keys, observed = keys_of(self, by, level), False if observed is None and IS_PANDAS_2 else observed
         return grouped(self, keys, {"as_index": as_index, "dropna": dropna, "group_keys": bool(group_keys), "observed": observed,
                                     "sort": sort, "has_list": isinstance(by, list)})
@@ -393,14 +397,14 @@ class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, Serie
         ----------
         index : bool
             Whether the index is included.
-        deep
-            Ignored: a string always counts as its bytes plus 8.
+        deep : bool
+            Whether Python objects count with their own size, not as pointers. Other strings count as their bytes plus 8.
 
         Returns
         -------
         Scalar
         """
-        return self.memory_usage_per_partition(index).sum()
+        return self.memory_usage_per_partition(index, deep).sum()
 
     def to_frame(self, name=None):
         """Converts the series to a dataframe with one column.
@@ -565,15 +569,15 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         ----------
         index : bool
             Whether the index is included, as "Index".
-        deep
-            Ignored: a string always counts as its bytes plus 8.
+        deep : bool
+            Whether Python objects count with their own size, not as pointers. Other strings count as their bytes plus 8.
 
         Returns
         -------
         Row
             It computes to a pandas.Series.
         """
-        return DataFrame(_abi.dk_memory_usage(self._frame, index)).sum()
+        return bytes_per_column(self, index, deep).sum()
 
     def _example(self):
         index, types, known = example_index(self._frame), self._types(), {}

@@ -9,6 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _abi, _absent, _carried, _labels
+from .._ignored import warn_of_unused
 from ._expression._collections import Collection
 from ._expression._index_levels import level_called, levels_of
 from ._expression._kinds import constructs
@@ -203,14 +204,18 @@ class Index(Series):
 
         Parameters
         ----------
-        index, deep
-            Ignored.
+        index : bool
+            Ignored with a warning if it is False.
+        deep : bool
+            See :meth:`Series.memory_usage`.
 
         Returns
         -------
         Scalar
         """
-        return self.to_series().memory_usage(index=False)
+        if not index:
+            warn_of_unused("memory_usage", {"index": index}, "an Index has nothing else")
+        return self.to_series().memory_usage(index=False, deep=deep)
 
     def head(self, n: int = 5, npartitions: int = 1, compute: bool = True, **options: Any) -> Any:
         """Returns the first index values. See :meth:`Series.head`.

@@ -9,9 +9,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._ignored import warn_of_unused
 from ._calls._same_rows import side_by_side
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
+from ._functions._dispatch import on_all_rows
 from ._functions._gather import gathered, with_all_rows
 from ._functions._rowwise import rowwise, with_rows_of_first
 from ._operations._pair_statistics import has_pair_kernels, pair_matrix, pair_scalar
@@ -113,6 +115,11 @@ def of_both(name: str, column: Any, other: Any, min_periods: int | None, method:
 
 
 @constructs("named row")
+def check_method(method: str) -> None:
+    if method not in ("default", "dask", "tdigest", "linear", "single"):
+        warn_of_unused("quantile", {"method": method}, "each column is interpolated linearly")
+
+
 class NamedRow(Row):
     """A Row whose Series has a name."""
 
@@ -177,13 +184,18 @@ class SeriesStatistics(Statistics):
         ----------
         q : float or list of float
             The quantiles to compute, from 0 to 1.
-        method
-            Ignored: the result is exact.
+        method : str
+            Dask's methods all give the exact result. For "lower", "higher", "midpoint" and "nearest", which pandas takes in this
+            position, pandas computes it with all rows in one partition.
 
         Returns
         -------
         Scalar, or Series indexed by `q` if `q` is a list
         """
+        if method in ("lower", "higher", "midpoint", "nearest"):
+            made = on_all_rows("quantile", self, q, method)
+            return reduced(made, "first") if np.ndim(q) == 0 else made
+        check_method(method)
         parts = parts_of(q)
         return quantile(self, parts[0]) if np.ndim(q) == 0 else quantiles(self, parts)
 
@@ -281,6 +293,7 @@ class FrameStatistics(Statistics):
         -------
         Row; DataFrame indexed by `q` if `q` is a list; Series with ``axis=1``
         """
+        check_method(method)
         if is_of_rows(self, axis):
             return rowwise(quantile_of_rows, of_one_type(self), q, numeric_only)
         rows = numbers_of(self, numeric_only)

@@ -32,14 +32,14 @@ class Administration:
         n_workers : int
             How many workers to include; -1: all.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
         dict
             An asynchronous client returns a coroutine instead.
         """
-        return self._do(lambda: self._ask("identity", n_workers=n_workers))
+        return self._do_with("scheduler_info", kwargs, lambda: self._ask("identity", n_workers=n_workers))
 
     def nthreads(self, workers=None, **kwargs):
         """The number of threads of each worker.
@@ -51,14 +51,14 @@ class Administration:
         workers : list of str, optional
             Worker addresses. Default: all workers.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
         dict
             {address: threads}. An asynchronous client returns a coroutine instead.
         """
-        return self._do(lambda: dict(self._ask("ncores", workers=listed(workers))))
+        return self._do_with("nthreads", kwargs, lambda: dict(self._ask("ncores", workers=listed(workers))))
 
     ncores = nthreads
 
@@ -72,7 +72,7 @@ class Administration:
         futures : Future or list of Future, optional
             Default: all results.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -82,7 +82,7 @@ class Administration:
         def work():
             keys = None if futures is None else [future.key for future in futures_of(futures)]
             return dict(pairs_of(self._ask("who_has", keys=keys)))
-        return self._do(work)
+        return self._do_with("who_has", kwargs, work)
 
     def has_what(self, workers=None, **kwargs):
         """Lists the results that each worker holds.
@@ -94,7 +94,7 @@ class Administration:
         workers : list of str, optional
             Worker addresses. Default: all workers.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -105,7 +105,7 @@ class Administration:
             asked = listed(workers)
             told = {worker: list(map(key_of, keys)) for worker, keys in pairs_of(self._ask("has_what", workers=asked))}
             return told if asked is None else {worker: told.get(worker, []) for worker in asked}
-        return self._do(work)
+        return self._do_with("has_what", kwargs, work)
 
     def processing(self, workers=None):
         """Lists the tasks that are assigned to each worker.
@@ -139,14 +139,15 @@ class Administration:
         summary : bool
             Whether to add up the sizes of results whose keys have the same prefix.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
         dict
             An asynchronous client returns a coroutine instead.
         """
-        return self._do(lambda: dict(pairs_of(self._ask("nbytes", keys=keys, summary=summary))))
+        return self._do_with("nbytes", kwargs,
+                             lambda: dict(pairs_of(self._ask("nbytes", keys=keys, summary=summary))))
 
     @property
     def amm(self) -> MemoryManager:

@@ -6,6 +6,7 @@ import weakref
 
 from .. import _upcalls, config
 from .._clients import current_client, open_current_client
+from .._ignored import warn_of_unused
 from .._waiting import seconds
 from . import for_dask
 from .absent import Absent
@@ -76,6 +77,8 @@ class Client(Connection, Submitting, Results, Administration, Publishing, Record
                  asynchronous=False, name=None, heartbeat_interval=None, serializers=None, deserializers=None,
                  extensions=None, direct_to_workers=None, connection_limit=512, **kwargs):
         self._handle = None
+        warn_of_unused("Client", {"serializers": serializers, "deserializers": deserializers}, "objects are always pickled")
+        warn_of_unused("Client", {"extensions": extensions or None}, "it has no extensions")
         if address is None and not scheduler_file:
             address = config.get("scheduler-address", None) or None
         if address is not None and kwargs:

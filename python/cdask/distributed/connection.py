@@ -18,6 +18,7 @@ from .. import _abi, _context, _tasks, _values
 from .._clients import by_handle, current_client, open_clients
 from .._dask_recovery import register_by_own_client
 from .._errors import call
+from .._ignored import warn_of_unused
 from .._waiting import seconds, waited, waited_with
 from . import for_dask, said
 from .answers import raised_in
@@ -229,6 +230,12 @@ class Connection:
             return thread.submit(contextvars.copy_context().run, asyncio.run, run()).result()
         finally:
             thread.shutdown(wait=False)
+
+    def _do_with(self, method, options, work):
+        """_do() for a method that takes further keyword arguments in Dask."""
+        asynchronous = options.pop("asynchronous", None)
+        warn_of_unused(method, options, "of the further options, only asynchronous= is supported")
+        return self._do(work, asynchronous=asynchronous)
 
     def _do(self, work, future=None, asynchronous=None):
         """Returns work(). For an asynchronous client, returns a coroutine that does the work once `future` is done."""

@@ -13,6 +13,7 @@ import weakref
 
 from .. import _abi, _context, _tasks, _upcalls
 from .._errors import call
+from .._ignored import warn_of_unused
 from .._sizes import parse_bytes
 from . import local_settings, local_workers
 from .adaptive import Adaptive
@@ -99,6 +100,8 @@ class LocalCluster:
         self._next_name = 0  # workers are named by numbers, as Dask's
         _refuse(security=security or None, interface=interface,
                 protocol=None if protocol in ("tcp", "tcp://") else protocol)
+        warn_of_unused("LocalCluster", {"worker_dashboard_address": worker_dashboard_address or None},
+                       "only the scheduler's dashboard can be chosen")
         self.name, self.asynchronous, self._processes = name or f"cdask-{os.getpid()}", asynchronous, processes
         self.n_workers, self.threads_per_worker = _shared_out(n_workers, threads_per_worker)
         if memory_limit not in (None, "auto"):

@@ -113,7 +113,7 @@ class Publishing:
         default : object, optional
             What to return if there is no such dataset.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -135,7 +135,7 @@ class Publishing:
                     raise KeyError(f"Dataset '{name}' not found")
                 found.append(default if answer is None else answer["data"])
             return found if isinstance(name, list) else found[0]
-        return self._do(work)
+        return self._do_with("get_dataset", kwargs, work)
 
     def list_datasets(self, **kwargs):
         """The names of all published datasets.
@@ -145,14 +145,14 @@ class Publishing:
         Parameters
         ----------
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
         tuple
             An asynchronous client returns a coroutine instead.
         """
-        return self._do(lambda: tuple(map(key_of, self._ask("publish_list"))))
+        return self._do_with("list_datasets", kwargs, lambda: tuple(map(key_of, self._ask("publish_list"))))
 
     def unpublish_dataset(self, name, **kwargs):
         """Removes a published dataset.
@@ -163,7 +163,7 @@ class Publishing:
         ----------
         name : str, int, float or tuple, or a list of them
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -174,7 +174,7 @@ class Publishing:
             uid = uuid.uuid4().hex
             self._say("publish_flush_batched_send", uid=uid)
             self._ask("publish_delete", names=name if isinstance(name, list) else [name], client=self.id, uid=uid)
-        return self._do(work)
+        return self._do_with("unpublish_dataset", kwargs, work)
 
     def set_metadata(self, key, value):
         """Stores a value at the scheduler.

@@ -5,6 +5,7 @@ import inspect
 import time
 from typing import Any
 
+from .._ignored import warn_of_unused
 from .._redact import redacted
 from .opened import default_client
 
@@ -78,6 +79,7 @@ class performance_report:
 
     def __init__(self, filename: str = "dask-report.html", stacklevel: int = 1, mode: str | None = None,
                  storage_options: dict[str, Any] | None = None):
+        warn_of_unused("performance_report", {"storage_options": storage_options or None}, "it writes a local file")
         self.filename = filename
         self._level = max(stacklevel, 1)
 

@@ -231,7 +231,7 @@ class Results:
         branching_factor : int
             The number of workers that may copy from one replica at the same time.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -246,7 +246,7 @@ class Results:
         def work():
             self._ask("replicate", keys=self._kept_keys(futures), n=n, workers=listed(workers),
                       branching_factor=branching_factor)
-        return self._do(work)
+        return self._do_with("replicate", kwargs, work)
 
     def rebalance(self, futures=None, workers=None, **kwargs):
         """Moves results from workers with much memory in use to workers with little.
@@ -260,7 +260,7 @@ class Results:
         workers : list of str, optional
             Addresses of the workers to use; default: all.
         **kwargs
-            Ignored; accepted for compatibility with Dask.
+            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
 
         Returns
         -------
@@ -277,7 +277,7 @@ class Results:
             answer = self._ask("rebalance", workers=listed(workers), **keys)
             if answer["status"] == "partial-fail":
                 raise KeyError(f"Could not rebalance keys: {list(map(key_of, answer['keys']))}")
-        return self._do(work)
+        return self._do_with("rebalance", kwargs, work)
 
     def _kept_keys(self, futures):
         """Waits for futures and returns their keys."""

@@ -8,6 +8,7 @@ from .._calls import Batch, Call, Keywords
 from .._collector import collector_paused
 from .._compute import Options, run_on
 from .._errors import call
+from .._ignored import warn_of_unused
 from .._lifetime import Lazy
 from .._traversal import PLAIN
 from .._waiting import sent, waited
@@ -362,6 +363,7 @@ class Submitting:
         Exception
             The exception of a task that failed.
         """
+        warn_of_unused("get", {"actors": actors or None, **kwargs}, "a cluster has no such option for graphs")
         wanted = local._flat(keys)
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers, as_named=False)
         if local.is_dask_graph(dsk):

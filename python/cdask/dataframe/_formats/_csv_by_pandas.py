@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
+from ..._ignored import without_ignored
 from ..._pandas_versions import holds_strings
 from ..._warnings import advise, tell_of_data
 from .._calls._from_memory import from_pandas
@@ -241,6 +242,6 @@ def read_fwf(urlpath: Any, blocksize: Any = "default", storage_options: Any = No
     -------
     DataFrame
     """
-    options = {name: value for name, value in kwargs.items() if name not in ("sample", "sample_rows", "enforce")}
+    options = without_ignored("read_fwf", kwargs)
     column = "path" if include_path_column is True else include_path_column or None
     return read_files(read_fixed_widths, urlpath, meta, column=column, options=options, floats=assume_missing)

@@ -12,6 +12,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _context
+from ..._ignored import without_ignored
 from ..._labels import listed
 from ..._warnings import Told
 from .._calls._arguments import name_list, refuse
@@ -47,9 +48,6 @@ if TYPE_CHECKING:
 
 # Options that ask for what happens anyway, or that make no difference here.
 ACCEPTED: dict[str, tuple[Any, ...]] = {"dtype_backend": BACKENDS}
-# Options that tune pyarrow's reading, and those of earlier versions that Dask ignores.
-WITHOUT_EFFECT = ("open_file_options", "pre_buffer", "use_threads", "memory_map", "buffer_size", "read_from_paths",
-                  "gather_statistics", "validate_schema")
 
 
 def partitioning(split_row_groups: bool | int | str, blocksize: int | str | None) -> dict[str, int]:
@@ -266,7 +264,7 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
     """
     refuse("read_parquet", {"dtype_backend": dtype_backend}, **ACCEPTED)
     check_engine("read_parquet", engine)
-    if unknown := [name for name in kwargs if name not in WITHOUT_EFFECT]:
+    if unknown := list(without_ignored("read_parquet", kwargs)):
         raise TypeError(f"read_parquet() got an unexpected keyword argument {unknown[0]!r}")
     if isinstance(index, (list, tuple)):
         index = index if len(index) > 1 else index[0] if index else False

@@ -12,6 +12,7 @@ from typing import IO, Any, cast
 import pandas as pd
 
 from ... import _abi
+from ..._ignored import warn_of_unused
 from ..._warnings import advise
 from ...delayed import delayed
 from .._types._nullable import with_plain_times
@@ -202,7 +203,9 @@ class Writing(SqlWriting):
         """
         rows: Any = self
         if filename is None:
-            return with_plain_times(rows).compute().to_csv(**kwargs)
+            return with_plain_times(rows).compute(**{"scheduler": scheduler, **(compute_kwargs or {})}).to_csv(**kwargs)
+        if single_file:
+            warn_of_unused("to_csv", {"name_function": name_function}, "single_file=True writes one file")
         first_only = single_file if header_first_partition_only is None else header_first_partition_only
         if single_file and not first_only:
             raise ValueError("header_first_partition_only cannot be False in the single file mode.")
@@ -271,7 +274,7 @@ class Writing(SqlWriting):
         rows: Any = self
         if url_path is None:
             given = {"orient": orient, "lines": bool(lines), **kwargs}
-            return for_json(with_plain_times(rows).compute(), given).to_json(**given)
+            return for_json(with_plain_times(rows).compute(**compute_kwargs or {}), given).to_json(**given)
         codec = None if codecs.lookup(encoding).name == "utf-8" and errors == "strict" else (encoding, errors)
         mode, options = kwargs.pop("mode", "w"), (compute_kwargs or {}) if compute else None
         given = {"orient": orient, "lines": orient == "records" if lines is None else lines, "compression": compression, **kwargs}

@@ -10,11 +10,10 @@ import functools
 from collections.abc import Callable
 from typing import Any
 
+from ..._ignored import TUNING
 from ._gather import tell_of_gathering, with_all_rows
 from ._methods import Method
 from ._rowwise import rowwise
-
-DASKS_OPTIONS = frozenset(("shuffle_method", "split_every", "split_out"))  # which change no result
 
 
 def dispatch(native: Callable[[], Any], by_pandas: Callable[[], Any]) -> Any:
@@ -55,7 +54,7 @@ def or_pandas(run: Callable[..., Any]) -> Callable[[Callable], Callable]:
         @functools.wraps(native)
         def method(self: Any, *args: Any, **kwargs: Any) -> Any:
             def by_pandas() -> Any:
-                return run(native.__name__, self, *args, **{key: one for key, one in kwargs.items() if key not in DASKS_OPTIONS})
+                return run(native.__name__, self, *args, **{key: one for key, one in kwargs.items() if key not in TUNING})
             return dispatch(lambda: native(self, *args, **kwargs), by_pandas)
         return method
     return decorate

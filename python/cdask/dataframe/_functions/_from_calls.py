@@ -30,7 +30,7 @@ class Taken:
         return Taken, (self.__name__,)
 
 
-def from_delayed_calls(function: Callable, calls: Sequence[tuple], meta: Any, label: str) -> Any:
+def from_delayed_calls(function: Callable, calls: Sequence[tuple], meta: Any, label: str, enforces_meta: bool) -> Any:
     """A partition for each of `calls`, the arguments of `function`, of which the first is lazy. None: some first is not, or needs
     one of cdask's dataframes, which a plan cannot have below a delayed call."""
     items = [call[0] for call in calls]
@@ -46,7 +46,8 @@ def from_delayed_calls(function: Callable, calls: Sequence[tuple], meta: Any, la
     numbers = from_pandas(table, npartitions=len(parts))["number"].rename(None)
     if not is_accepted(numbers, listed):
         return None
-    return numbers.map_partitions(Taken(label, parts), listed, meta=parts[0].compute(scheduler="sync") if meta is None else meta)
+    meta = parts[0].compute(scheduler="sync") if meta is None else meta
+    return numbers.map_partitions(Taken(label, parts), listed, meta=meta, enforce_metadata=enforces_meta)
 
 
 def delayed_frame(function: bytes, values: Sequence[Any]) -> Any:

@@ -50,7 +50,7 @@ def versions_behind(calls: Sequence[tuple]) -> str:
     return str(_errors.text(_abi.dk_frame_versions, together._frame))
 
 
-def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str, versions: str) -> Any:
+def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str, versions: str, enforces_meta: bool) -> Any:
     """A partition for each of `calls`, the arguments of `function`, of which the first is lazy. They start now."""
     started = _compute.persist([call_of(function, *call, label=label) for call in calls])
     futures = [_compute.futures_behind([one])[0] for one in started]
@@ -62,7 +62,8 @@ def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: s
     finally:
         _values.drop(values)
     unpickled = Unpickled(label)
-    return data.map_partitions(unpickled, meta=unpickled(data.partitions[0].compute()) if meta is None else meta)
+    meta = unpickled(data.partitions[0].compute()) if meta is None else meta
+    return data.map_partitions(unpickled, meta=meta, enforce_metadata=enforces_meta)
 
 
 def call_of(function: Callable, item: Any, *args: Any, label: str) -> Delayed:

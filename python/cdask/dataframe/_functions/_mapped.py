@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import datetime
+import inspect
 import operator
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
@@ -11,6 +12,7 @@ import pandas as pd
 
 from ... import _abi, _arrow, _replay, _tasks
 from ..._dask_protocol import is_dask_collection
+from ..._ignored import IGNORED
 from ..._portable import Portable
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
@@ -59,8 +61,8 @@ def from_map(func: Callable, *iterables: Iterable[Any], args: tuple = (), meta: 
         by the index.
     label : str, optional
         The name of the tasks.
-    enforce_metadata
-        Ignored: a partition that does not fit `meta` widens the types, as in :meth:`DataFrame.map_partitions`.
+    enforce_metadata : bool
+        See :meth:`DataFrame.map_partitions`.
     **kwargs
         Keyword arguments.
 
@@ -73,10 +75,12 @@ def from_map(func: Callable, *iterables: Iterable[Any], args: tuple = (), meta: 
     ValueError
         The iterables are empty or missing, or their lengths differ.
     """
-    return from_calls(Made(func, list(zip(*iterables, strict=True)), args, kwargs, label), meta, divisions)
+    call = Made(func, list(zip(*iterables, strict=True)), args, kwargs, label)
+    return from_calls(call, meta, divisions, enforces_meta=enforce_metadata)
 
 
-def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str] = (), versions: str = "") -> Any:
+def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str] = (), versions: str = "",
+               enforces_meta: bool = True) -> Any:
     """A partition for each item of `call`. Writers must not leave the `files` that it reads beside their own (cdask/files.h).
     `versions` are those of the tables that it reads (cdask/snapshot.h)."""
     count = len(call.items)
@@ -87,7 +91,7 @@ def from_calls(call: Made, meta: Any, divisions: Any = None, files: Iterable[str
     if versions:
         table["cdask.versions"] = [versions, *[""] * (count - 1)]
     numbers = from_pandas(table, npartitions=count)["number"].rename(None)
-    made = numbers.map_partitions(call, meta=call(pd.Series([0])) if meta is None else meta)
+    made = numbers.map_partitions(call, meta=call(pd.Series([0])) if meta is None else meta, enforce_metadata=enforces_meta)
     return made if divisions is None or None in divisions else divided(made, divisions)
 
 
@@ -133,27 +137,27 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
         See :func:`from_map`.
     prefix : str
         The name of the tasks.
-    verify_meta
-        Ignored: a partition that does not fit `meta` widens the types, as in :meth:`DataFrame.map_partitions`.
+    verify_meta : bool
+        Like `enforce_metadata` of :meth:`DataFrame.map_partitions`. A partition that does not fit `meta` widens the types.
 
     Returns
     -------
     DataFrame or Series
     """
     items = [dfs] if is_delayed(dfs) or hasattr(dfs, "add_done_callback") else dfs
-    return from_lazy_calls(result_of, [(item,) for item in items], meta, divisions, prefix)
+    return from_lazy_calls(result_of, [(item,) for item in items], meta, divisions, prefix, verify_meta)
 
 
-def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str) -> Any:
+def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str, enforces_meta: bool = True) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
     versions = versions_behind(calls)
     if are_on_cluster([call[0] for call in calls]):
-        made = from_futures(func, calls, meta, label, versions)
-    elif (made := from_delayed_calls(func, calls, meta, label)) is None:
+        made = from_futures(func, calls, meta, label, versions, enforces_meta)
+    elif (made := from_delayed_calls(func, calls, meta, label, enforces_meta)) is None:
         if any(isinstance(item, Delayed) and _abi.dk_frame_has_effects(item._frame) for item, *_ in calls):
             label = f"cdask.commit-{label}"  # the library cannot look into a Portable
         calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
-        return from_calls(Made(func, calls, (), {}, label), meta, divisions, versions=versions)
+        return from_calls(Made(func, calls, (), {}, label), meta, divisions, versions=versions, enforces_meta=enforces_meta)
     return made if divisions is None or None in divisions else divided(made, divisions)
 
 
@@ -179,7 +183,8 @@ class Overlapping(Collection):
         rows: Any = self
         return [delayed(part) for part in rows.partitions]
 
-    def map_overlap(self, func: Callable, before: Any, after: Any, *args: Any, meta: Any = None, **kwargs: Any) -> Any:
+    def map_overlap(self, func: Callable, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
+                    **kwargs: Any) -> Any:
         """Applies a function to each partition, extended by rows from the neighbouring partitions. The extra rows are trimmed
         from the result.
 
@@ -195,6 +200,8 @@ class Overlapping(Collection):
             Further arguments. Lazy dataframes and series are passed partition by partition, with the same overlap.
         meta : DataFrame or Series, optional
             An example of the result.
+        enforce_metadata : bool
+            See :meth:`map_partitions`.
         **kwargs
             Keyword arguments.
 
@@ -204,10 +211,11 @@ class Overlapping(Collection):
         """
         rows: Any = self
         lazies = [rows]
-        args, kwargs = collect(args, lazies, has_rows), collect(kwargs, lazies, has_rows)
+        args, kwargs = collect(args, lazies, has_rows), collect(keywords_for(func, "map_overlap", kwargs), lazies, has_rows)
         others = [in_partitions_of(rows, one) for one in lazies[1:]]
         call = Overlapped(func, args, kwargs)
         mapping = overlapping(call, rows, before, after, _abi.dk_map_partitions, others=others)
+        mapping.enforces_meta = enforce_metadata
         if meta is not None:
             described = as_described(meta)
             if not has_index(meta):  # the index is that of the rows
@@ -238,7 +246,9 @@ def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, me
         Further arguments.
     meta : DataFrame or Series, optional
         An example of the result.
-    enforce_metadata, transform_divisions, align_dataframes
+    enforce_metadata : bool
+        See :meth:`DataFrame.map_partitions`.
+    transform_divisions, align_dataframes
         Ignored.
     **kwargs
         Keyword arguments.
@@ -249,7 +259,20 @@ def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, me
     """
     if isinstance(df, (pd.DataFrame, pd.Series)):
         df = from_pandas(df, npartitions=1, sort=False)
-    return df.map_overlap(func, before, after, *args, meta=meta, **kwargs)
+    return df.map_overlap(func, before, after, *args, meta=meta, enforce_metadata=enforce_metadata, **kwargs)
+
+
+def keywords_for(func: Callable, method: str, kwargs: dict[str, Any]) -> dict[str, Any]:
+    """`kwargs` without Dask's options of `method`, except for those that `func` takes."""
+    dropped = set()
+    for name in kwargs.keys() & IGNORED[method]:
+        try:
+            inspect.signature(func).bind_partial(**{name: None})
+        except TypeError:
+            dropped.add(name)
+        except (NameError, ValueError):  # its signature is not known
+            break
+    return {name: value for name, value in kwargs.items() if name not in dropped}
 
 
 def has_rows(thing: Any) -> bool:

@@ -95,6 +95,7 @@ class Mapping:
     wide_types: dict[Any, Any] | None = None
     source: Any = None  # the rows whose types say what the values of `meta` stand for; None: `rows`
     guess: _replay.Guess | None = None
+    enforces_meta: bool = True  # False: computed results keep their own name or column order
 
     def run_by(self, runner: Callable, meta: Any) -> Any:
         count = 1 + len(self.given) + (self.build is _abi.dk_map_numbered_partitions)
@@ -139,9 +140,10 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
         meta = expected_by(mapping.call.function, corrected(guess))
     is_settled = correction and correction.has_index or not is_open and not any(map(is_unknown, columns_of(meta)))
     complete = functools.partial(with_index_of if has_values else completed, meta)
+    of_results = (meta if is_settled else complete) if mapping.enforces_meta else functools.partial(with_real_labels, meta)
 
     def from_all(options: dict[str, Any]) -> Any:
-        return finish(with_marks_of(from_all_results(mapping, meta if is_settled else complete, options, False), mapping.rows))
+        return finish(with_marks_of(from_all_results(mapping, of_results, options, False), mapping.rows))
 
     if is_settled:
         made = finish(mapping.typed(meta))
@@ -290,13 +292,23 @@ def like_meta(columns: list[pd.Series], meta: Any) -> Any:
     return pd.concat(columns, axis=1, ignore_index=True).set_axis(meta.columns, axis=1)
 
 
-def completed(meta: Any, real: Any) -> Any:
+def completed(meta: Any, real: Any, warns: bool = True) -> Any:
     """An example with the names of `meta`, and with the index and the dtypes of the `real` results."""
     real = in_order_of(real, list(meta.columns)) if real.ndim == meta.ndim == 2 else real
     if real.ndim != meta.ndim or meta.ndim == 2 and not real.columns.equals(meta.columns):
+        if warns and len(real) and real.ndim == meta.ndim and not _replay.is_replaying():
+            advise(f"the function returned the columns {list(real.columns)}, and meta has {list(meta.columns)}: correct meta")
         return real if len(real) else meta
     columns = [as_declared(*pair) for pair in zip(columns_of(real), columns_of(meta), strict=True)]
     return like_meta(columns, meta) if columns else real
+
+
+def with_real_labels(meta: Any, real: Any) -> Any:
+    """The same with the name or the column order of the `real` results."""
+    made = completed(meta, real, warns=False)
+    if made.ndim != real.ndim:
+        return made
+    return made.rename(real.name) if real.ndim == 1 else in_order_of(made, list(real.columns))
 
 
 def as_declared(real: pd.Series, declared: pd.Series) -> pd.Series:

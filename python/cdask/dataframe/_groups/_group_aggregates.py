@@ -12,6 +12,7 @@ import pandas as pd
 from pandas.api.typing import SeriesGroupBy
 
 from ... import _abi
+from ..._ignored import TUNING
 from ..._warnings import advise
 from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
@@ -261,7 +262,7 @@ TypeError
     A column's dtype does not support this aggregation, in pandas either. The message names the column.
 """
 
-IGNORED = ("split_out", "split_every", "shuffle_method", "engine", "engine_kwargs")
+IGNORED = (*TUNING, "engine", "engine_kwargs")
 DEFAULTS = {"ddof": (1,), "min_count": (0, -1, None), "skipna": (True,), "dropna": (True,)}
 # What pandas takes first, so that std(0) is std(ddof=0).
 DDOF = "ddof : int\n    Delta degrees of freedom: the divisor is n - `ddof`.\n"

@@ -17,7 +17,7 @@ from .._functions._meta import tell_guess_of_groups
 from .._functions._whole_groups import Bound, by_column
 from .._operations._group_keys import grouped
 from .._types._categories import is_ordered
-from ._group_aggregates import NATIVE, columns_of, natively, plain
+from ._group_aggregates import NATIVE, columns_of, in_partitions, natively, plain
 from ._group_bins import binned
 from ._group_builtins import transformed_by_builtin
 from ._group_columns import at_inferred_steps, transformed_by_pandas
@@ -440,6 +440,7 @@ class GroupFunctions:
         """
         return GroupWindows(self, "resample", (rule, *args), options)
 
+    @in_partitions
     def idxmin(self: Any, skipna: bool = True, numeric_only: bool = False, *, split_every: Any = None,
                split_out: Any = None, shuffle_method: Any = None) -> Any:
         """The index value of the first minimum in each group.
@@ -453,7 +454,7 @@ class GroupFunctions:
         numeric_only : bool
             Whether to aggregate only numeric and boolean columns.
         split_every, split_out, shuffle_method
-            Ignored: they make no difference here.
+            `split_out` sets the number of output partitions, by default 1. The others are ignored.
 
         Returns
         -------
@@ -462,6 +463,7 @@ class GroupFunctions:
         """
         return place(self, "idxmin", skipna, numeric_only)
 
+    @in_partitions
     def idxmax(self: Any, skipna: bool = True, numeric_only: bool = False, *, split_every: Any = None,
                split_out: Any = None, shuffle_method: Any = None) -> Any:
         """The index value of the first maximum in each group.
@@ -475,7 +477,7 @@ class GroupFunctions:
         numeric_only : bool
             Whether to aggregate only numeric and boolean columns.
         split_every, split_out, shuffle_method
-            Ignored: they make no difference here.
+            `split_out` sets the number of output partitions, by default 1. The others are ignored.
 
         Returns
         -------

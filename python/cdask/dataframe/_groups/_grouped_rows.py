@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ... import _abi, _labels
+from ..._ignored import TUNING
 from ..._pandas_versions import IS_PANDAS_2
 from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, side_by_side
@@ -148,6 +149,7 @@ class ByGroup:
         self.by = {name: groups._options[name] for name in ("dropna", "sort", "observed", "group_keys")
                    if groups._options.get(name) is not None}
         self.method = function.calls[0][0]
+        self.is_resampled = "bins" in groups._options and not groups._options.get("is_grouper")
         self.wide_types = wide_types_of(own, groups._keys)
         self.joins_results = self.is_series and function.is_transform_by_python() and not any(map(has_categories, groups._keys))
         self.empty: Any = None
@@ -236,6 +238,8 @@ class ByGroup:
             return pd.Series(index.isin(made.index), partition.index)
         if self.empty is not None and self.method not in ONE_A_ROW and 1 < made.index.nlevels == self.empty.index.nlevels:
             made = made.set_axis(with_levels_like(made.index, self.empty.index))
+        if self.method == "agg" and self.is_resampled and self.is_declared and has_arrays(made) and not has_objects(self.empty):
+            raise ValueError("resample(): with meta=, the function must return one value for each bin: leave out meta=")
         if self.method == "agg" and self.empty is not None and not self.is_declared:
             return without_other_categories(made, self.empty)
         if self.method == "resample" and self.empty is not None:  # between the rows may be times without any
@@ -278,6 +282,15 @@ def with_levels_like(index: pd.MultiIndex, example: pd.MultiIndex) -> pd.MultiIn
     """Beside missing values, pandas has got integers as floats and bools as objects."""
     return index.set_levels([pd.Index(nullable(pd.Series(level), of)) if of.kind in "biu" and level.dtype.kind in "fO" else level
                              for level, of in zip(index.levels, example.dtypes, strict=True)])
+
+
+def has_objects(rows: Any) -> bool:
+    return any(pd.DataFrame(rows).dtypes == "object")
+
+
+def has_arrays(rows: Any) -> bool:
+    """pandas' agg() makes an array of each Series that a function returns."""
+    return has_objects(rows) and any(getattr(value, "ndim", 0) for value in rows.to_numpy().flat)
 
 
 def is_nothing(made: Any) -> bool:
@@ -329,7 +342,7 @@ def shuffled(rows: Any, keys: list[Any], is_sorted: bool, drops_missing: bool) -
 
 def without_dasks(options: dict[str, Any]) -> tuple[dict[str, Any], Any]:
     """Options for pandas, and the `meta` among them. What Dask wants to know of partitions makes no difference here."""
-    ours = ("meta", "split_every", "split_out", "shuffle_method")
+    ours = ("meta", *TUNING)
     return {name: value for name, value in options.items() if name not in ours}, options.get("meta")
 
 

@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _carried, _labels
+from ..._ignored import warn_of_unused
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._calls._from_memory import from_pandas
@@ -258,6 +259,11 @@ class FrameAxes(Collection):
             return rows
         names = _labels.listed(list(wanted))
         new = {name: fill_value for name in names if name not in rows._names()}
+        if method is not None and new and (rows.columns.is_monotonic_increasing or rows.columns.is_monotonic_decreasing):
+            nearest = rows.columns.get_indexer(list(new), method, tolerance=tolerance)
+            new |= {name: rows[rows._names()[i]] for name, i in zip(new, nearest, strict=True) if i >= 0}
+        elif new:
+            warn_of_unused("reindex", {"method": method}, "the columns are not sorted, so new ones are not filled")
         return rows._assigned(new)[names]
 
     @property

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ..._absent import missing
+from ..._ignored import warn_of_unused
 from .._calls._hive_keys import beside_categories
 from .._calls._lookup_tables import looked_up
 from .._functions._methods import Method
@@ -72,6 +73,7 @@ class Categories:
         -------
         Series
         """
+        warn_of_unused("as_known", kwargs)
         return self._series
 
     as_unknown = as_known

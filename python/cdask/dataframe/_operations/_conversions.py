@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ..._collections import compute
+from ..._ignored import warn_of_unused
 from ..._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
 from ...delayed import delayed
 from .._calls._arguments import operand
@@ -91,7 +92,11 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
             raise KeyError("``meta`` is not allowed when input is a scalar.")
         return delayed(pd.to_numeric)(arg, **kwargs)
     if isinstance(arg, SeriesBase) and arg.dtype.kind in "biuf" and downcast is None:
-        return arg
+        backend = kwargs.pop("dtype_backend", None)
+        warn_of_unused("to_numeric", {**kwargs, "errors": None})
+        if backend not in ("numpy_nullable", "pyarrow"):
+            return arg
+        return arg.astype(pd.to_numeric(arg._example(), dtype_backend=backend).dtype)
     if isinstance(arg, SeriesBase) and arg.dtype == "category":
         return to_numeric(as_values(arg), meta=meta, **kwargs)
     dtype: Any = pd.api.types.pandas_dtype("float64" if meta is None else getattr(meta, "dtype", meta))

@@ -24,8 +24,10 @@ Follows :meth:`pandas.Series.{name}`.
 
 Parameters
 ----------
-axis, skipna
-    Ignored: missing values are skipped.
+axis
+    Ignored.
+skipna : bool
+    If False, any missing value makes the result missing.
 
 Returns
 -------
@@ -36,7 +38,7 @@ Scalar
 def place_method(name: str, of: str, what: str) -> Callable:
     """A method that finds the place of the value that the method `of` gives."""
     def method(self: Any, axis: Any = None, skipna: bool = True) -> Any:
-        return place_of(self, getattr(self, of)())
+        return place_of(self, getattr(self, of)(**({} if skipna else {"skipna": False})))
     method.__name__, method.__qualname__, method.__doc__ = name, f"Found.{name}", PLACE.format(what=what, name=name)
     return method
 

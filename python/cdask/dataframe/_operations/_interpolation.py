@@ -5,6 +5,7 @@ from typing import Any
 
 import pandas as pd
 
+from ..._ignored import warn_of_unused
 from .._functions._whole_groups import Bound, by_column, on_whole_columns
 from ._reductions import is_of_rows, of_rows
 
@@ -90,6 +91,8 @@ def interpolate(self: Any, method: str = "linear", *, axis: Any = 0, limit: int 
     if is_of_rows(self, axis):
         return of_rows("interpolate", self, **given)
     pd.Series([0.0, None]).interpolate(limit=limit, limit_direction=limit_direction, limit_area=limit_area)  # which checks them
+    if method in ("linear", *BY_INDEX):
+        warn_of_unused("interpolate", options, f"method={method!r} takes no options")
     direction = limit_direction or "forward"
     is_native = method in ("linear", *BY_INDEX) and limit_area != "outside" and (limit is None or direction == "forward")
 

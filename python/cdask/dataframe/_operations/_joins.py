@@ -123,7 +123,7 @@ class Joining(Collection):
                 raise MergeError("Can not pass on, right_on, left_on or set right_index=True or left_index=True")
             key, rows = "__cross__", (self, side("right", right))
             left, other = (one.assign(**{key: 1}) for one in rows)  # type: ignore[union-attr]
-            both = left.merge(other, on=key, suffixes=suffixes, indicator=indicator)
+            both = left.merge(other, on=key, suffixes=suffixes, indicator=indicator, npartitions=npartitions, validate=validate)
             return both.drop(columns=key)
         if any(hasattr(type(key), "npartitions") for key in (on, left_on, right_on)):
             raise NotImplementedError("merge(): a key must be the name of a column or of the index: assign the lazy one first")

@@ -12,7 +12,7 @@ from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
-from .._functions._mapped import is_delayed
+from .._functions._mapped import is_delayed, keywords_for
 from .._functions._meta import (
     as_described,
     as_meta,
@@ -88,8 +88,11 @@ class PartitionCalls(RowsBase):
             `meta`, `func` is called once per real partition and never with dummy values. If `meta` leaves a type undetermined
             (`object`, a narrow number, or the index), the first operation on the result computes and caches the first partition.
             Row-wise operations, simple reductions and groupby aggregations do not trigger this.
-        enforce_metadata, transform_divisions, clear_divisions, align_dataframes
-            Ignored: the divisions are not known afterwards.
+        enforce_metadata : bool
+            If False, ``compute()`` gives the name, the columns and the column order that `func` returns, without a warning.
+            Further lazy operations still rely on `meta`.
+        transform_divisions, clear_divisions, align_dataframes
+            Ignored: partitions are paired by position, and the divisions are not known afterwards.
         **kwargs
             Keyword arguments of `func`, which may be lazy, too.
 
@@ -114,6 +117,7 @@ class PartitionCalls(RowsBase):
         persists all partitions, not just the first, after a ``groupby`` or if an earlier Python function would otherwise run
         twice. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
         """
+        kwargs = keywords_for(func, "map_partitions", kwargs)
         if func is pd.to_numeric and (made := partitions_to_numeric(self, args, kwargs, meta)) is not None:
             return made
         if func is pd.to_datetime and not args and (made := mapped_natively(self, meta, kwargs)) is not None:
@@ -149,7 +153,8 @@ class PartitionCalls(RowsBase):
         if is_given and is_users(func):
             if not isinstance(meta, pd.Index) and not is_scalar_meta(meta) and as_described(meta).ndim == 1:
                 call = _tasks.Call(OnIndex(call), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
-            return mapped_partitions(Mapping(lazies[0], call, _tasks.register(func), build, given), meta)
+            mapping = Mapping(lazies[0], call, _tasks.register(func), build, given, enforces_meta=enforce_metadata)
+            return mapped_partitions(mapping, meta)
         is_indexed = not is_given or has_index(meta)
         meta = as_described(meta) if is_given else as_meta(meta)
         if not is_indexed and str(getattr(func, "__module__", "")).startswith("pandas"):

@@ -14,14 +14,16 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _arrow, _compute
+from ..._ignored import warn_of_unused
 from ..._native_value import NativeValue
 from ..._warnings import Told, advise
 from .._calls._arguments import name_list
 from .._expression._collections import Collection
-from .._expression._kinds import new_collection, new_series
+from .._expression._kinds import new_collection
 from .._functions._gather import with_all_rows
 from .._types._carried_labels import plain_labels
 from ._loc import Loc
+from ._memory_usage import bytes_per_partition
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -175,6 +177,7 @@ class Partitioned(Collection):
             raise TypeError(f"repartition(): the divisions are a list of index values, not {divisions!r}: npartitions= sets "
                             "the number of partitions")
         if npartitions is not None:
+            warn_of_unused("repartition", options, "npartitions= computes nothing")
             return self._like(_abi.dk_repartition(self._frame, operator.index(npartitions)))
         if divisions is not None and not self.known_divisions:
             raise ValueError("Cannot repartition on divisions with unknown divisions: set_index() makes them known")
@@ -199,15 +202,15 @@ class Partitioned(Collection):
         ----------
         index : bool
             Whether the index is included.
-        deep
-            Ignored: strings are always included.
+        deep : bool
+            See :meth:`Series.memory_usage`.
 
         Returns
         -------
         Series
             Indexed by partition number.
         """
-        return new_series(_abi.dk_memory_usage_per_partition(self._frame, index))
+        return bytes_per_partition(self, index, deep)
 
     def sample(self, n: int | None = None, frac: float | None = None, replace: bool = False, random_state: Any = None) -> Self:
         """Returns a random sample: a fraction of each partition in the original order, or `n` rows of the whole.
@@ -236,6 +239,8 @@ class Partitioned(Collection):
         ValueError
             Neither `n` nor `frac` is given, there are fewer than `n` rows, or `frac` is not between 0 and 1.
         """
+        if n is not None:
+            warn_of_unused("sample", {"frac": frac}, "n is given, too")
         if isinstance(n, float) and 0 <= n <= 1:
             advise(f"sample({n}) takes a fraction of the rows: write sample(frac={n})")
             n, frac = None, n
@@ -310,6 +315,8 @@ class Partitioned(Collection):
             There are fewer partitions than `npartitions`.
         """
         n = operator.index(n)
+        if not compute:
+            warn_of_unused("tail", options, "compute=False computes nothing")
         if n < 0:
             found = self[-n:]  # type: ignore[index]
             return found.compute(**options) if compute else found

@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _advice, _carried, _logical
+from ..._ignored import warn_of_unused
 from ..._pandas_versions import is_str
 from .._calls._arguments import operand, refuse
 from .._calls._gaps import as_floats, as_numbers
@@ -149,8 +150,8 @@ def or_of_objects(name: str, method: Callable) -> Callable:
 def of_all(rows: Any, name: str, **options: Any) -> Any:
     """A single value of all values of a dataframe."""
     if name == "mean":
-        return of_all(rows, "sum", **options) / rows.count(axis=1).sum()
-    return getattr(getattr(rows, name)(axis=1, **options), name)()
+        return of_all(rows, "sum", **options) / rows.count(axis=1, numeric_only=options["numeric_only"]).sum()
+    return getattr(getattr(rows, name)(axis=1, **options), name)(skipna=options["skipna"])
 
 
 def reduction(name: str) -> Callable:
@@ -182,7 +183,8 @@ def total(name: str, function: Callable) -> Callable:
                split_every: Any = False, **kwargs: Any) -> Any:
         refuse(name, kwargs, **PASSED)
         if axis is None and hasattr(self, "columns"):
-            return of_all(self, name, skipna=skipna, numeric_only=numeric_only)
+            made = of_all(self, name, skipna=skipna, numeric_only=numeric_only)
+            return where(made, self.count(axis=1, numeric_only=numeric_only).sum() >= min_count) if min_count > 0 else made
         if is_of_rows(self, axis):
             return of_rows(name, self, skipna=skipna, numeric_only=numeric_only, min_count=min_count)
         rows = numbers_of(self, numeric_only)
@@ -354,6 +356,8 @@ def skewness(self: Any, axis: Any = 0, bias: bool = True, nan_policy: str = "pro
 def kurtosis(self: Any, axis: Any = 0, fisher: bool = True, bias: bool = True, nan_policy: str = "propagate",
              numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
+        if not fisher:
+            warn_of_unused("kurtosis", {"fisher": fisher}, "axis=1 gives the excess kurtosis, to which you can add 3")
         return of_rows("kurt", self, numeric_only=numeric_only)
     rows = along(self, axis, numeric_only)
     check_shape("kurtosis", rows, nan_policy)

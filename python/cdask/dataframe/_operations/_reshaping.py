@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _carried, _labels
+from ..._ignored import warn_of_unused
 from ..._pandas_versions import IS_PANDAS_2
 from .._expression._collections import Collection
 from .._functions._mapped import with_divisions_of
@@ -92,7 +93,7 @@ def get_dummies(data: Any, prefix: Any = None, prefix_sep: str = "_", dummy_na: 
     columns : list of str, optional
         The columns to encode. Default: all string and categorical columns.
     sparse : bool
-        Ignored for lazy data: the new columns are dense.
+        Ignored for lazy data, with a warning: the new columns are dense.
     drop_first : bool
         Whether to omit the column for the first value.
     dtype : dtype
@@ -106,9 +107,11 @@ def get_dummies(data: Any, prefix: Any = None, prefix_sep: str = "_", dummy_na: 
     """
     options = {"prefix": prefix, "prefix_sep": prefix_sep, "dummy_na": dummy_na, "drop_first": drop_first, "dtype": dtype}
     if isinstance(data, (pd.DataFrame, pd.Series)):
+        warn_of_unused("get_dummies", kwargs)
         return pd.get_dummies(data, columns=columns, sparse=sparse, **options)
     if kwargs:
         raise NotImplementedError(f"get_dummies(): {next(iter(kwargs))}= is not supported")
+    warn_of_unused("get_dummies", {"sparse": sparse or None}, "lazy columns are dense")
     if not hasattr(data, "columns"):
         found: dict[Any, pd.Index] = {None: values_of(data)}
         made = rowwise(indicated, data, found, options, meta=indicated(without_values(data._example(), found), found, options))

@@ -4,6 +4,7 @@ from __future__ import annotations
 from typing import Any
 
 from ... import _abi
+from ..._ignored import warn_of_unused
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from ._group_keys import keys_of
@@ -44,6 +45,7 @@ def shuffle(self: Any, on: Any = None, ignore_index: bool = False, npartitions: 
     TypeError
         Neither or both of `on` and `on_index` are given.
     """
+    warn_of_unused("shuffle", options)
     if on is not None and on_index:
         raise TypeError("Cannot shuffle on both columns and the index: leave out one of on and on_index")
     if on is None and not on_index:

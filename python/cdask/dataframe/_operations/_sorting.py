@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _arrow, _carried, _compute, _labels, _logical
+from ..._ignored import warn_of_unused, without_ignored
 from ..._native_value import NativeValue
 from .._calls._arguments import label_list, refuse
 from .._calls._level_words import categories_of_levels, remember
@@ -162,6 +163,10 @@ class Sorting(Collection):
         refuse("sort_values", {"axis": axis, "inplace": inplace, "kind": kind, "shuffle_method": shuffle_method},
                axis=(0, "index"), inplace=(False,), kind=KINDS, shuffle_method=SHUFFLES)
         names = self._sorted_by(by)
+        if key is not None:
+            warn_of_unused("sort_values", {"sort_function": sort_function}, "key is given, too")
+        if sort_function is None:
+            warn_of_unused("sort_values", {"sort_function_kwargs": sort_function_kwargs or None}, "there is no sort_function")
         if key is None and sort_function is None and (any(is_level(self, name) for name in names) or sorts_objects(self, names)):
             key = unchanged
         if key is not None:
@@ -347,11 +352,13 @@ class Labelling(Collection):
             finds a duplicate.
         """
         refuse("set_index", {"inplace": inplace, "shuffle_method": shuffle_method}, inplace=(False,), shuffle_method=SHUFFLES)
-        options = {name: value for name, value in options.items() if name not in ("compute", "max_branch", "shuffle")}
+        options = without_ignored("set_index", options)
         others = [with_rows_of(self, one) for one in (other if isinstance(other, (list, tuple)) else [other])]
         if append or len(others) > 1:
             refuse("set_index", {"verify_integrity": verify_integrity}, verify_integrity=(False,))
-            return with_levels(self, others, drop, append)
+            warn_of_unused("set_index", {"divisions": divisions, **options}, "a MultiIndex is not sorted")
+            made = with_levels(self, others, drop, append)
+            return made.repartition(npartitions=npartitions) if npartitions and not isinstance(npartitions, str) else made
         labels = self._labels_of(others[0] if others else other)
         if verify_integrity:
             check_unique(labels)

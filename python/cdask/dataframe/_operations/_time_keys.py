@@ -18,12 +18,12 @@ def is_time_grouper(by: Any) -> bool:
     return isinstance(by, pd.Grouper) and by.freq is not None
 
 
-def bins_of(rows: Any, by: Any, as_index: bool = True) -> Any:
+def bins_of(rows: Any, by: Any, as_index: bool = True, group_keys: bool = True) -> Any:
     """The groups of `by` alone."""
     if by.key is None and by.level not in (None, 0, rows.index.name):
         raise KeyError(f"Level {by.level} not found")
     bins = rows.resample(by.freq, closed=by.closed, label=by.label, on=by.key, origin=by.origin, offset=by.offset)
-    return bins._with(is_grouper=True, as_index=as_index)
+    return bins._with(is_grouper=True, as_index=as_index, adds_keys=group_keys)
 
 
 def time_key(times: Any, by: Any) -> Any:

@@ -23,6 +23,7 @@ from .._groups._groupby import GroupBy
 from .._groups._grouped_rows import Called
 from .._operations._bins import NATIVE, Bins, Constants, OfNoRows, bin_labels, offset_of, rule_of, with_all_bins
 from .._support._exact_results import by_column
+from ._bin_functions import applied_to_whole_bins
 
 if TYPE_CHECKING:
     from .._frames import Series
@@ -188,11 +189,24 @@ class Resampler(GroupBy):
         Returns
         -------
         DataFrame or Series
-            One row per bin.
+            One row per bin, or the rows that the function returns.
+
+        Notes
+        -----
+        If the function of ``resample()`` returns rows or selects columns, pandas computes the result with all rows in one
+        partition. With `meta`, the function must reduce each column.
         """
         if callable(func) and self._options.get("is_grouper"):
             return GroupBy.apply(self, func, *args, **options)  # type: ignore[attr-defined]
         return self.agg(func, *args, **options)
+
+    @functools.wraps(GroupBy.agg)
+    def agg(self, func: Any = None, *args: Any, **named: Any) -> Any:
+        is_users = callable(plain(func)) and not self._options.get("is_grouper")
+        made = applied_to_whole_bins(self, func, args, named) if is_users else None
+        return GroupBy.agg(self, func, *args, **named) if made is None else made
+
+    aggregate = agg
 
     def _by_key(self, is_whole: bool = False) -> Resampler:
         """The same bins with their labels as keys, and the rows in their order. `is_whole`: also with the column of the times."""
@@ -285,6 +299,8 @@ class Resampler(GroupBy):
     def _of_functions(self, made: Any, function: Called) -> Any:
         if not isinstance(made._example().index, pd.MultiIndex):
             made = self._with_bins(made, OfNoRows(self._own()._example(), function))
+        elif function is not None and function.calls[0][0] == "apply" and not self._options["adds_keys"]:
+            return made.droplevel(0)
         return GroupBy._of_functions(self, made, function)
 
 
@@ -316,11 +332,11 @@ def is_native(rule: Any, closed: str | None) -> bool:
 
 
 def resampled(rows: Any, rule: Any, closed: str | None, label: str | None, on: str | None, origin: Any,
-             offset: Any) -> Resampler:
+             offset: Any, group_keys: bool) -> Resampler:
     options = {"closed": closed, "label": label, "origin": origin, "offset": offset}
     times = rows.index.to_series() if on is None else rows[on]
     own = rows if on is None else rows[[name for name in rows._names() if name != on]]
-    kept = {"bins": Bins(rule, **options), "times": times, "has_column": on is not None, "whole": rows}
+    kept = {"bins": Bins(rule, **options), "times": times, "has_column": on is not None, "whole": rows, "adds_keys": group_keys}
     if times.dtype.kind != "m" and is_native(rule, closed) and not _logical.is_wide(times._types()[0]):
         origin = origin if isinstance(origin, str) else pd.Timestamp(origin)
         words = {name: None if value is None else str(value).encode()

@@ -10,7 +10,7 @@ import pandas as pd
 from pandas.tseries import offsets
 
 from ... import _abi, _carried, _logical
-from ..._warnings import advise
+from ..._ignored import warn_of_unused
 from .._calls._arguments import refuse
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside
@@ -260,6 +260,8 @@ class TimeSeries(Collection):
         if freq is not None and fill_value is not None:
             raise ValueError("Passing a 'freq' together with a 'fill_value' is not allowed.")
         if is_of_rows(self, axis):
+            if freq is not None:  # which moves the column labels
+                return of_rows("shift", self, periods=periods, freq=freq)
             return of_rows("shift", self, periods=periods, **({} if fill_value is None else {"fill_value": fill_value}))
         refuse("shift", {"axis": axis}, axis=AXES)
         if freq is not None:
@@ -325,6 +327,7 @@ class TimeSeries(Collection):
             A column is not numeric. The message names it.
         """
         if is_of_rows(self, axis):
+            warn_of_unused("pct_change", {"fill_method": fill_method, "freq": freq}, "only axis=0 takes it")
             return of_rows("pct_change", self, periods=periods)
         refuse("pct_change", {"fill_method": fill_method}, fill_method=(None,))
         periods = number_of_rows("pct_change", periods)
@@ -365,8 +368,8 @@ class TimeSeries(Collection):
             The timestamp from which bins of a fixed length are counted.
         offset : Timedelta or str, optional
             An offset that is added to `origin`.
-        group_keys
-            Ignored, with a warning: `apply` returns one row for each bin.
+        group_keys : bool
+            Whether `apply` adds the bin's label to the index, for a function that returns rows.
 
         Returns
         -------
@@ -379,12 +382,13 @@ class TimeSeries(Collection):
         TypeError
             The index or column does not hold timestamps.
         """
+        rows: Any = self
         if level is not None:
-            level_called(self, level)  # which says what there is
-        if group_keys:
-            advise("resample() ignores group_keys=True: apply() returns one row for each bin. For a function that returns "
-                   "several, use groupby(pd.Grouper(freq=...)).apply()")
-        return resampled(self, rule, closed, label, on, origin, offset)
+            times = level_called(rows, level)
+            if on is None and _abi.dk_frame_index_nlevels(rows._frame) > 1:
+                frame = (rows if rows.ndim == 2 else rows.to_frame("0")).set_index(times, drop=False, sort=False)
+                rows = frame if rows.ndim == 2 else frame["0"].rename(rows.name)
+        return resampled(rows, rule, closed, label, on, origin, offset, bool(group_keys))
 
     def rolling(self, window: Any, min_periods: int | None = None, center: bool = False, win_type: str | None = None,
                 on: str | None = None, closed: str | None = None, step: int | None = None, method: str = "single") -> Any:

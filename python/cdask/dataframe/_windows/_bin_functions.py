@@ -1,0 +1,81 @@
+"""Functions of time bins that do not reduce each column to a value. pandas then gives them whole bins."""
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..._pandas_versions import resample_rule
+from .._functions._gather import gathered
+from .._functions._meta import first_rows
+from .._groups._grouped_rows import Called, without_dasks
+from .._types._nullable import as_for_user
+
+SAMPLE_ROWS = 100
+
+
+class OfAllBins:
+    """Calls pandas' apply() of the bins of all rows."""
+
+    __name__ = "apply"
+    shows_user = True
+
+    def __init__(self, bins: Any, function: Called) -> None:
+        options, own = bins._options, bins._own()
+        self.function, self.bins, self.group_keys = function, options["bins"], options["adds_keys"]
+        self.on = options["times"].name if options["has_column"] else None
+        self.columns = None if options["whole"].ndim == 1 else own.name if own.ndim == 1 else own._names()
+
+    def __call__(self, rows: Any) -> Any:
+        rule = resample_rule(self.bins.rule, rows.index if self.on is None else pd.Index(rows[self.on]))
+        if self.on is None:  # a selection from the bins would lose group_keys
+            rows = rows if self.columns is None else rows[self.columns]
+        bins = rows.resample(rule, on=self.on, group_keys=self.group_keys, **self.bins.options)
+        return self.function(bins if self.on is None else bins[self.columns])
+
+    def in_two_bins(self, rows: Any) -> Any:
+        """Sample rows in each of two neighbouring bins: their own times may be very many bins apart."""
+        first = (rows.index if self.on is None else pd.Index(rows[self.on])).dropna()[:1]
+        times = first.append(first + pd.tseries.frequencies.to_offset(self.bins.rule)).repeat(len(rows))
+        twice = pd.concat([rows, rows])
+        if self.on is None:
+            return twice.set_axis(times)
+        twice[self.on] = times
+        return twice
+
+
+def has_rows(result: Any) -> bool:
+    return isinstance(result, (pd.DataFrame, pd.Series, np.ndarray)) and result.ndim > 0
+
+
+def needs_whole_bins(function: Callable, sample: Any) -> bool:
+    """Whether the function returns rows, or fails for single columns because it selects some."""
+    if sample.ndim == 1:
+        return has_rows(function(sample))
+    try:
+        return has_rows(function(sample.iloc[:, 0]))
+    except (AttributeError, KeyError):
+        function(sample)
+        return True
+
+
+def applied_to_whole_bins(bins: Any, func: Callable, args: tuple, options: dict[str, Any]) -> Any:
+    """pandas' result. None: the function is an aggregate, or it fails for both dummy and real rows."""
+    options, meta = without_dasks(options)
+    if meta is not None:  # which promises that the function gets no other rows than its bins
+        return None
+    rows, call = bins._options["whole"], OfAllBins(bins, Called(("apply", (func, *args), options)))
+    for is_real in (False, True):
+        sample = first_rows([rows], SAMPLE_ROWS)[0] if is_real else as_for_user(rows._example(), rows)
+        with contextlib.suppress(Exception):
+            chosen = sample if call.columns is None else sample[call.columns]
+            if not needs_whole_bins(lambda one: func(one, *args, **options), chosen.copy()):
+                return None
+            meta = call(call.in_two_bins(sample))
+            # A bin is named by its label, which value_counts() takes for the name of a level.
+            meta.index.names = [None if isinstance(name, (pd.Timestamp, pd.Timedelta)) else name for name in meta.index.names]
+            break
+    return None if meta is None else gathered("apply", rows).map_partitions(call, meta=meta)
