@@ -1,7 +1,9 @@
 """The context of this process, to which everything that Python builds belongs."""
 import atexit
 import ctypes
+import functools
 import threading
+import types
 
 from . import _abi, _forked, _signals, _warnings, config
 from ._errors import call
@@ -11,6 +13,7 @@ _handle = None
 _has_ended = False
 _memory = (None, None)
 _disabled_rules = ""
+_finalizers = []
 
 
 def current():
@@ -87,12 +90,22 @@ def is_open():
     return _handle is not None
 
 
+def finalizer(free):
+    """A ``__del__`` that passes the object's `_as_parameter_` to a function of the library, unless the context has been closed.
+
+    It runs no Python code. The handler of a pending signal would run there, so its exception would be lost and nothing freed."""
+    _finalizers.append(gate := functools.partial(id if _has_ended else free))
+    return property(functools.partial(types.MethodType, gate))
+
+
 def _close():
     """Closes the context when the interpreter ends, unless threads are left that may still be
     computing."""
     global _handle, _has_ended
     if threading.active_count() == 1 and not _signals.has_abandoned_calls():
         handle, _handle, _has_ended = _handle, None, True
+        for gate in _finalizers:
+            gate.__setstate__((id, (), None, None))  # which does nothing
         _abi.dk_close(handle)
 
 

@@ -12,6 +12,7 @@ class Handle:
     """
 
     frame = None  # if it could not be built
+    _as_parameter_ = _abi.dk_frame()
     names = None  # of the columns, once somebody has asked for them
     kinds = None  # their types in the library, likewise
     dask_graph = None  # once Dask has asked for it
@@ -33,11 +34,9 @@ class Handle:
                 raise _errors.exception(error[0])  # in a variable it would make a cycle that keeps the callers' frames alive
             finally:
                 _abi.dk_forget(frame)
-        self.frame = frame
+        self.frame = self._as_parameter_ = frame
 
-    def __del__(self, is_open=_context.is_open, forget=_abi.dk_forget):
-        if self.frame is not None and is_open():
-            forget(self.frame)
+    __del__ = _context.finalizer(_abi.dk_forget)
 
 
 def as_persisted(lazy):

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ctypes
+import operator
 import pickle
 import sys
 from collections.abc import Callable, Sequence
@@ -40,9 +41,8 @@ class NativeValue:
     def __init__(self, value: Any) -> None:
         self.value = value
 
-    def __del__(self, is_open: Any = _context.is_open, unref: Any = _abi.dk_value_unref) -> None:
-        if is_open():
-            unref(self.value)
+    _as_parameter_ = property(operator.attrgetter("value"))
+    __del__ = _context.finalizer(_abi.dk_value_unref)
 
     @property
     def nbytes(self) -> int:
@@ -74,9 +74,8 @@ class Packed:
         self.handle = _abi.packed_p()
         call(_abi.dk_value_pack, value, ctypes.byref(self.handle))
 
-    def __del__(self, is_open: Any = _context.is_open, free: Any = _abi.dk_packed_free) -> None:
-        if is_open():
-            free(self.handle)
+    _as_parameter_ = property(operator.attrgetter("handle"))
+    __del__ = _context.finalizer(_abi.dk_packed_free)
 
     def view(self, part: Any) -> memoryview:
         if not part.nbytes:

@@ -24,10 +24,8 @@ _bytes_at = ctypes.PYFUNCTYPE(ctypes.py_object, ctypes.c_void_p, ctypes.c_ssize_
 
 FIELDS = dict(_abi.dk_object_type._fields_)
 
-
-@FIELDS["free"]
-def _free(address):
-    _decref(object_at(address))
+# Without Python code, for the reason that _context.finalizer() gives.
+_free = ctypes.cast(ctypes.CFUNCTYPE(None, ctypes.py_object)(_decref), FIELDS["free"])
 
 
 def _packed_call(call, batch, is_whole):
@@ -145,14 +143,12 @@ def _array_at(address, nbytes):
 class _Owner:
     """Holds a reference of a value."""
 
-    __slots__ = ("value",)
+    __slots__ = ("_as_parameter_",)
 
     def __init__(self, value):
-        self.value = _abi.dk_value_ref(value)
+        self._as_parameter_ = _abi.dk_value_ref(value)
 
-    def __del__(self, is_open=_context.is_open, unref=_abi.dk_value_unref):
-        if is_open():
-            unref(self.value)
+    __del__ = _context.finalizer(_abi.dk_value_unref)
 
 
 def _writable(part, owner):

@@ -78,10 +78,6 @@ class _Graph:
         for key in dsk:
             self.add(key, dsk[key])
 
-    @property
-    def _as_parameter_(self):
-        return self.handle
-
     def c_key(self, key):
         """The library's form of a key. If another key has the same text, it gets a mark."""
         found = self.keys.get(key)
@@ -139,9 +135,8 @@ class _Graph:
         call(_abi.dk_graph_add, self.handle, self.c_key(future), b"cluster.result", values, 1,
              ctypes.byref(_abi.dk_task_id()))
 
-    def __del__(self, is_open=_context.is_open, free=_abi.dk_graph_free):
-        if is_open():
-            free(self.handle)
+    _as_parameter_ = property(operator.attrgetter("handle"))
+    __del__ = _context.finalizer(_abi.dk_graph_free)
 
 
 def is_task(thing):

@@ -29,9 +29,7 @@ class ClientHandle(_Handle):
 
     __slots__ = ()
 
-    def __del__(self, is_open=_context.is_open, close=_abi.dk_client_close):
-        if is_open():
-            close(self._as_parameter_)
+    __del__ = _context.finalizer(_abi.dk_client_close)
 
 
 class FutureHandle(_Handle):
@@ -39,9 +37,7 @@ class FutureHandle(_Handle):
 
     __slots__ = ()
 
-    def __del__(self, is_open=_context.is_open, free=_abi.dk_future_free):
-        if is_open():
-            free(self._as_parameter_)
+    __del__ = _context.finalizer(_abi.dk_future_free)
 
 
 class FutureHandles(_Handle):
