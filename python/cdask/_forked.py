@@ -32,7 +32,13 @@ def _begin_child():
             random.seed()
 
 
-os.register_at_fork(after_in_child=_begin_child)
+def _prepare_child():
+    """A worker that is forked during a computation would repeat the buffered output of callbacks."""
+    if getattr(_here, "is_forking", False):
+        flush()
+
+
+os.register_at_fork(before=_prepare_child, after_in_child=_begin_child)
 
 
 def guarded(lock):

@@ -20,7 +20,7 @@ import threading
 import types
 from typing import NamedTuple
 
-from . import _abi, _context, _exceptions, _forked, _pickling, _upcalls, _values
+from . import _abi, _context, _exceptions, _forked, _pickling, _task_state, _upcalls, _values
 from ._calls import Apply, Call, Slot, filled  # noqa: F401 - pickles of earlier releases name them here
 from ._errors import call as check_call
 
@@ -123,7 +123,7 @@ def _run(task, args, nargs, result, error):
         return contextvars.Context().run(_run_here, task, args, nargs, result, error, True)
     if (caller := _abi.dk_task_caller(task)) and (variables := _values.object_at(caller).variables) is not None:
         return variables.copy().run(_run_here, task, args, nargs, result, error, False)
-    return _run_here(task, args, nargs, result, error, False)
+    return _run_here(task, args, nargs, result, error, False, not caller)
 
 
 @functools.lru_cache(32)
@@ -132,17 +132,21 @@ def _call_in(text):
     return _pickling.unpickled(binascii.a2b_base64(text))
 
 
-def _run_here(task, args, nargs, result, error, is_on_worker):
+def _run_here(task, args, nargs, result, error, is_on_worker, is_watched=False):
     outer, _here.task = getattr(_here, "task", None), task
     try:
         first = args[0]
         if first.kind == _abi.DK_KIND_TABLE:  # the table is a partition
             last = args[nargs - 1]
             call = _call_in(_values.python_of(last)) if last.kind == _abi.DK_KIND_TEXT else _values.object_of(last)
+            if is_watched:
+                _task_state.watch(call)
             answer = call.run([_values.python_of(args[i]) for i in range(nargs - 1)])
             result[0] = _values.partition_value(answer)
         else:
             call = _values.object_of(first)
+            if is_watched:
+                _task_state.watch(call)
             object_of, value_of = getattr(call, "conversions", _CONVERSIONS)
             answer = call.run([object_of(one) for one in args[1:nargs]] if nargs > 1 else [])
             result[0] = value_of(_awaited(answer) if is_on_worker else answer)
@@ -200,6 +204,7 @@ def register_name(name):
     if not _registered:
         check_call(_abi.dk_register_type, _context.current(), ctypes.byref(_values.OBJECT))
         check_call(_abi.dk_register, _context.current(), b"python", _run, None)
+        check_call(_abi.dk_register, _context.current(), b"python.has_changed", _task_state.has_changed, None)
         _upcalls.register_services()
         _registered.add(b"python")
     if name not in _registered:

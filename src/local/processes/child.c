@@ -19,7 +19,8 @@ struct child {
     struct outbox *out;
     struct inbox in;
     struct progress *progress;
-    pthread_mutex_t warning; /* one at a time: a task may have threads */
+    const struct function *state_check; /* NULL: no task changes its arguments */
+    pthread_mutex_t warning;            /* one at a time: a task may have threads */
     dk_get_options options;
     struct run_watcher watcher;
     bool has_page;  /* the caller's context is watched, too */
@@ -115,26 +116,6 @@ static uint32_t next_of(const struct run *run, uint32_t id)
     return run->plan.next ? run->plan.next[id] : TASK_NONE;
 }
 
-/* Runs a unit and gives its last task; TASK_NONE after a failure. */
-static uint32_t run_chain(struct child *child, uint32_t head)
-{
-    struct run *run = child->run;
-    uint32_t before = TASK_NONE;
-    for (uint32_t id = head;; id = next_of(run, id)) {
-        atomic_store_explicit(&child->progress->task, id, memory_order_relaxed);
-        if (worker_run(&child->worker, id) != DK_OK)
-            return TASK_NONE;
-        if (before != TASK_NONE)
-            set_result(child, before, dk_value_null());
-        before = id;
-        uint32_t next = next_of(run, id);
-        if (next == TASK_NONE)
-            return id;
-        if (run->ready_ns)
-            run->ready_ns[next] = time_now_ns();
-    }
-}
-
 /* A table that others can map is worth keeping once: the shared copy. Objects are here already and
  * are not unpacked for that. */
 static void keep_shared(struct child *child, uint32_t id, struct outbox_mark mark)
@@ -176,6 +157,81 @@ static void show_unit(struct child *child, uint32_t head)
     atomic_store_explicit(&child->progress->head, head, memory_order_release);
 }
 
+static void put_profile(struct child *child, enum reply reply)
+{
+    const struct profile *profile = &child->worker.profile;
+    const struct vector *lines = &profile->lines;
+    outbox_put_u8(child->out, (uint8_t)reply);
+    outbox_put_u8(child->out, profile->is_incomplete);
+    outbox_put_u32(child->out, (uint32_t)lines->count);
+    for (size_t i = 0; i < lines->count; i++) {
+        put_line(child, &((const struct profile_line *)lines->data)[i]);
+    }
+}
+
+static bool has_changed_state(struct child *child, bool is_between_units)
+{
+    dk_task task = {.context = child->run->context, .function = child->state_check};
+    dk_value argument = dk_value_bool(is_between_units), answer = dk_value_null();
+    return task.function &&
+           (task.function->call(&task, &argument, 1, &answer, &child->error) != DK_OK ||
+            answer.kind != DK_KIND_NULL);
+}
+
+static _Noreturn void retire(struct child *child)
+{
+    struct outbox_mark mark = outbox_mark(child->out);
+    show_unit(child, TASK_NONE);
+    put_profile(child, REPLY_RETIRED);
+    if (child->out->writer.failed) {
+        outbox_rewind(child->out, mark);
+        fail_for(child, TRANSFER_NOMEM);
+    }
+    report(child);
+    _exit(EXIT_SUCCESS);
+}
+
+/* Leaves the tasks after `last` to another child. Returns if its result cannot leave the process.
+ */
+static void retire_early(struct child *child, uint32_t head, uint32_t last)
+{
+    struct outbox_mark mark = outbox_mark(child->out);
+    if (child->out->writer.failed)
+        return;
+    outbox_put_u8(child->out, REPLY_CUT);
+    outbox_put_u32(child->out, last);
+    if (put_result(child, head, last) == DK_OK)
+        retire(child);
+    outbox_rewind(child->out, mark);
+}
+
+static bool is_python(const struct run *run, uint32_t id)
+{
+    return strcmp(graph_task(run->graph, id)->function->sent_name, REGISTRY_PYTHON) == 0;
+}
+
+/* Runs a unit and gives its last task; TASK_NONE after a failure. */
+static uint32_t run_chain(struct child *child, uint32_t head)
+{
+    struct run *run = child->run;
+    uint32_t before = TASK_NONE;
+    for (uint32_t id = head;; id = next_of(run, id)) {
+        atomic_store_explicit(&child->progress->task, id, memory_order_relaxed);
+        if (worker_run(&child->worker, id) != DK_OK)
+            return TASK_NONE;
+        if (before != TASK_NONE)
+            set_result(child, before, dk_value_null());
+        before = id;
+        uint32_t next = next_of(run, id);
+        if (next == TASK_NONE)
+            return id;
+        if (child->state_check && is_python(run, next) && has_changed_state(child, false))
+            retire_early(child, head, id);
+        if (run->ready_ns)
+            run->ready_ns[next] = time_now_ns();
+    }
+}
+
 static void run_unit(struct child *child, uint32_t head)
 {
     struct run *run = child->run;
@@ -190,12 +246,15 @@ static void run_unit(struct child *child, uint32_t head)
     }
     if (tail == TASK_NONE)
         fail(child);
+    bool has_changed = has_changed_state(child, true);
     dk_status status = put_result(child, head, tail);
     if (status != DK_OK) {
         outbox_rewind(child->out, end);
         run_fail(run, tail, status, &child->error);
         fail(child);
     }
+    if (has_changed)
+        retire(child);
     show_unit(child, TASK_NONE);
     if (child->now_ns - child->sent_ns >= REPORT_EVERY_NS)
         report(child);
@@ -222,16 +281,9 @@ static void keep(struct child *child, struct cursor *message)
 /* A profile that finds no memory is not sent, and missed. */
 static _Noreturn void finish(struct child *child)
 {
-    const struct profile *profile = &child->worker.profile;
-    const struct vector *lines = &profile->lines;
     outbox_record(child->out);
     struct outbox_mark mark = outbox_mark(child->out);
-    outbox_put_u8(child->out, REPLY_PROFILE);
-    outbox_put_u8(child->out, profile->is_incomplete);
-    outbox_put_u32(child->out, (uint32_t)lines->count);
-    for (size_t i = 0; i < lines->count; i++) {
-        put_line(child, &((const struct profile_line *)lines->data)[i]);
-    }
+    put_profile(child, REPLY_PROFILE);
     if (child->out->writer.failed)
         outbox_rewind(child->out, mark);
     report(child);
@@ -284,6 +336,8 @@ static void init(struct child *child, struct run *run)
     child->worker.is_forked = true;
     memory_part_budget(run->context->memory, run->num_workers);
     inbox_init(&child->in, run->context->memory);
+    child->state_check = registry_find(&run->context->registry, STATE_CHECK);
+    (void)has_changed_state(child, true);
 }
 
 _Noreturn void child_main(struct run *run, int socket, struct outbox *out,

@@ -2,12 +2,19 @@
  *
  * A child has the graph, the plan, the registry and all arguments from the moment of the fork, so a
  * task is sent as its id. It runs units: a task, and the chain of tasks that the plan joins to it.
+ *
+ * Python's tasks can change their functions and literal arguments. A child asks STATE_CHECK between
+ * them, and if they did, it retires: a new fork, which has the originals, takes its place.
  */
 #ifndef LOCAL_CHILD_H
 #define LOCAL_CHILD_H
 
 #include "local/processes/pipe_message.h"
 #include "local/run.h"
+
+/* A task function that returns true or nothing. Its argument is false within a unit, and true
+ * after each unit and before the first. */
+#define STATE_CHECK REGISTRY_PYTHON ".has_changed"
 
 enum order {
     ORDER_KEEP,  /* u32 task, parcel: a result of another child, for units that follow */
@@ -24,6 +31,9 @@ enum reply {
                       ns */
     REPLY_WARNING, /* text: what a task here warns of */
     REPLY_FAILURE, /* dk_error, complete: the child stops */
+    REPLY_CUT, /* u32 task: the unit whose result follows has ended there, and its rest is a new one
+                */
+    REPLY_RETIRED, /* as REPLY_PROFILE, in the message of its last result */
     REPLY_PROFILE  /* u8 whether incomplete, u32 lines, each struct profile_line, u32 length, name:
                       the child stops */
 };

@@ -94,6 +94,7 @@ static void reset(struct pool *pool, struct process *process)
     inbox_init(&process->in, memory);
     process->handed.count = process->first_handed = 0;
     process->queued_ns = 0;
+    process->has_retired = false;
     process->drops.count = 0;
     results_forget_process(&pool->results, process->number);
 }
@@ -136,7 +137,8 @@ void process_died(struct pool *pool, struct process *process)
     int status = process_end(process);
     if (pool->is_stopped)
         return;
-    blame(pool, process, head, status);
+    if (!process->has_retired)
+        blame(pool, process, head, status);
     if (give_back(pool, process, head) != DK_OK) {
         dk_error error = {0};
         pool_stop(pool, TASK_NONE, error_nomem(&error), &error);

@@ -32,12 +32,17 @@ static void put_drops(struct process *process)
     process->drops.count = 0;
 }
 
-/* Sends along what `head` needs and the child lacks. */
+/* Sends along what `head` needs and the child lacks. Each unit gets its own copies of Python's
+ * objects, as in Dask. */
 static dk_status put_inputs(struct pool *pool, struct process *process, uint32_t head,
                             dk_error *err)
 {
     const struct task *task = graph_task(pool->run->graph, head);
     const dk_value *args = graph_args(pool->run->graph, task);
+    for (uint32_t i = 0; i < task->nargs; i++) {
+        if (args[i].kind == DK_KIND_TASK)
+            results_expire_mutable(&pool->results, args[i].as.task, process->number);
+    }
     for (uint32_t i = 0; i < task->nargs; i++) {
         uint32_t id = args[i].as.task;
         if (args[i].kind != DK_KIND_TASK)

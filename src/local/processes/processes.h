@@ -19,6 +19,7 @@ struct process {
     pid_t pid; /* 0: there is none */
     int pidfd; /* of process_open() */
     int socket;
+    bool has_retired; /* so its end is no crash */
     struct outbox out;
     struct inbox in;
     struct vector handed; /* of struct handed, in the order they run in */
@@ -61,7 +62,7 @@ static inline size_t process_nhanded(const struct process *process)
     return process->handed.count - process->first_handed;
 }
 
-/* The process has gone while it should not: fails the task it was at, gives what it had not
+/* The process has crashed or retired: fails the task it was at, gives what it had not
  * reported back to the ready units, and starts another in its place. */
 void process_died(struct pool *pool, struct process *process);
 
@@ -74,7 +75,7 @@ void pool_look_for_stuck(struct pool *pool);
 void pool_stop(struct pool *pool, uint32_t id, dk_status status, const dk_error *error);
 
 /* Reads what a child has sent, as far as it has come.
- * False when it is gone, or has said something that cannot be. */
+ * False when it is gone, has retired, or has said something that cannot be. */
 bool replies_read(struct pool *pool, struct process *process);
 
 #endif

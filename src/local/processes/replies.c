@@ -102,6 +102,15 @@ static bool read_result(struct pool *pool, struct process *process, struct curso
     return status == DK_OK || status == DK_ENOMEM;
 }
 
+static bool read_cut(struct pool *pool, struct cursor *message)
+{
+    uint32_t last = cursor_u32(message);
+    if (message->overrun || !pool->run->plan.next || last >= pool->run->graph->tasks.count)
+        return false;
+    pool->run->plan.next[last] = TASK_NONE;
+    return true;
+}
+
 /* Its name stays in the message. */
 static struct profile_line read_line(struct cursor *message)
 {
@@ -170,13 +179,10 @@ static bool read_failure(struct pool *pool, struct cursor *message)
 }
 
 /* Names of the child's are given places that outlive it. */
-static bool read_profile(struct pool *pool, struct cursor *message)
+static bool merge_profile(struct pool *pool, struct cursor *message)
 {
-    if (!pool->nprofiles_due)
-        return false;
     struct registry *registry = &pool->run->context->registry;
     struct profile *profile = &pool->run->options->profile->lines;
-    pool->nprofiles_due--;
     profile->is_incomplete |= cursor_u8(message) != 0;
     for (uint32_t n = cursor_u32(message); n > 0 && !message->overrun; n--) {
         struct profile_line line = read_line(message);
@@ -187,6 +193,14 @@ static bool read_profile(struct pool *pool, struct cursor *message)
             profile->is_incomplete = true;
     }
     return !message->overrun;
+}
+
+static bool read_profile(struct pool *pool, struct cursor *message)
+{
+    if (!pool->nprofiles_due)
+        return false;
+    pool->nprofiles_due--;
+    return merge_profile(pool, message);
 }
 
 static bool read_reply(struct pool *pool, struct process *process, struct cursor *message)
@@ -200,6 +214,11 @@ static bool read_reply(struct pool *pool, struct process *process, struct cursor
         return read_warning(pool, message);
     case REPLY_FAILURE:
         return read_failure(pool, message);
+    case REPLY_CUT:
+        return read_cut(pool, message);
+    case REPLY_RETIRED:
+        process->has_retired = !pool->run->options->profile || merge_profile(pool, message);
+        return false;
     case REPLY_PROFILE:
         return read_profile(pool, message);
     }

@@ -159,12 +159,22 @@ void results_set_held(struct results *results, uint32_t id, int32_t process)
     *byte = (uint8_t)(*byte | (1u << (process & 7)));
 }
 
+static void clear_held(struct results *results, uint32_t id, int32_t process)
+{
+    uint8_t *byte = &holders_of(results, id)[process >> 3];
+    *byte = (uint8_t)(*byte & ~(1u << (process & 7)));
+}
+
+void results_expire_mutable(struct results *results, uint32_t id, int32_t process)
+{
+    if (results->held[id] && results->held[id]->parcel.has_pickles)
+        clear_held(results, id, process);
+}
+
 void results_forget_process(struct results *results, int32_t process)
 {
-    for (size_t id = 0; id < ntasks(results); id++) {
-        uint8_t *byte = &holders_of(results, (uint32_t)id)[process >> 3];
-        *byte = (uint8_t)(*byte & ~(1u << (process & 7)));
-    }
+    for (size_t id = 0; id < ntasks(results); id++)
+        clear_held(results, (uint32_t)id, process);
 }
 
 static int64_t held_nbytes(const struct results *results, uint32_t id)

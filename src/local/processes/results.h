@@ -41,7 +41,9 @@ void results_close_fds(const struct results *results);
 
 bool results_is_held(const struct results *results, uint32_t id, int32_t process);
 void results_set_held(struct results *results, uint32_t id, int32_t process);
-/* The child has died. */
+/* The child's copy no longer counts if a task may have changed it. */
+void results_expire_mutable(struct results *results, uint32_t id, int32_t process);
+/* The child has ended. */
 void results_forget_process(struct results *results, int32_t process);
 /* The child with the most bytes of what `id` needs; -1 when none has any. */
 int32_t results_best_holder(struct results *results, uint32_t id);

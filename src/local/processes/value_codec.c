@@ -12,7 +12,8 @@ struct parcel_header {
     uint64_t body_nbytes; /* what lies between this header and an inline segment */
     uint64_t segment_nbytes;
     uint32_t is_shared;
-    uint32_t has_objects;
+    uint16_t has_objects;
+    uint16_t has_pickles;
 };
 
 /* ---- out ---- */
@@ -23,6 +24,7 @@ struct encoder {
     struct pieces pieces;
     struct dk_parts parts; /* of objects */
     bool has_objects;
+    bool has_pickles;
     dk_error *err;
 };
 
@@ -49,6 +51,7 @@ static dk_status put_object(struct encoder *encoder, dk_value object)
     size_t first = parts->count;
     DK_TRY(object_pack_parts(encoder->context, object, &encoder->parts, encoder->err));
     encoder->has_objects = true;
+    encoder->has_pickles |= object.as.block->type->is_pickle;
     writer_text(&encoder->outbox->writer, object.as.block->type->name);
     outbox_put_u64(encoder->outbox, parts->count - first);
     for (size_t i = first; i < parts->count; i++)
@@ -139,6 +142,7 @@ static dk_status put_parcel(struct encoder *encoder, dk_value value)
     header.segment_nbytes = encoder->pieces.nbytes;
     header.is_shared = encoder->pieces.nbytes >= SEGMENT_INLINE_NBYTES;
     header.has_objects = encoder->has_objects;
+    header.has_pickles = encoder->has_pickles;
     memcpy((char *)outbox->writer.bytes.data + at, &header, sizeof(header));
     DK_TRY(put_segment(outbox, &encoder->pieces, header.is_shared, encoder->err));
     return outbox->writer.failed ? error_nomem(encoder->err) : DK_OK;
@@ -175,6 +179,7 @@ bool parcel_take(struct cursor *cursor, struct parcel *parcel)
     parcel->nbytes = (size_t)(cursor->at - parcel->bytes);
     parcel->segment_nbytes = header.segment_nbytes;
     parcel->has_objects = header.has_objects;
+    parcel->has_pickles = header.has_pickles;
     return header.is_shared;
 }
 

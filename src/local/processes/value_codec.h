@@ -19,6 +19,7 @@ struct parcel {
     size_t segment_nbytes;
     dk_kind kind;
     bool has_objects;
+    bool has_pickles;        /* objects of Python, which a task may change */
     int fd;                  /* of the segment; -1: it is inline, or mapped */
     struct segment *segment; /* NULL: not mapped, see parcel_map() */
     bool is_kept;            /* what is made of it is the calling process's, see segment_keep() */
