@@ -381,6 +381,7 @@ dk_status dk_graph_add(dk_graph *graph, dk_key key, const char *function, const 
 dk_status dk_graph_annotate(dk_graph *graph, dk_task_id task, const dk_annotations *annotations);
 size_t dk_graph_ntasks(const dk_graph *graph);
 const char *dk_graph_function(const dk_graph *graph, dk_task_id task);
+bool dk_graph_has_effects(const dk_graph *graph, dk_task_id task);
 size_t dk_graph_needed(const dk_graph *graph, dk_task_id task, dk_task_id *out, size_t max);
 void dk_graph_key_text(const dk_graph *graph, dk_task_id task, char out[128]);
 typedef struct dk_task_event {

@@ -165,6 +165,9 @@ DK_API size_t dk_graph_ntasks(const dk_graph *graph);
 /* Returns the name of the function that `task` calls; NULL if the task is not defined yet.
  * Ownership: borrowed from the context. */
 DK_API const char *dk_graph_function(const dk_graph *graph, dk_task_id task);
+/* Returns whether the function of `task` commits a write (see dk_frame_has_effects()), so that a
+ * scheduler must not repeat it of its own accord. */
+DK_API bool dk_graph_has_effects(const dk_graph *graph, dk_task_id task);
 /* Returns the number of dependencies of `task`, and writes at most `max` of them into `out`. A task
  * that is passed as several arguments is counted each time. */
 DK_API size_t dk_graph_needed(const dk_graph *graph, dk_task_id task, dk_task_id *out, size_t max);

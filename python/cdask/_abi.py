@@ -552,6 +552,7 @@ functions(
     dk_graph_add=(dk_status, graph_p, dk_key, c_char_p, value_p, c_size_t, task_id_p, error_p),
     dk_graph_ntasks=(c_size_t, graph_p),
     dk_graph_function=(c_char_p, graph_p, dk_task_id),
+    dk_graph_has_effects=(c_bool, graph_p, dk_task_id),
     dk_graph_needed=(c_size_t, graph_p, dk_task_id, task_id_p, c_size_t),
     dk_graph_key_text=(None, graph_p, dk_task_id, c_char_p),
     dk_find_scheduler=(dk_status, c_char_p, POINTER(dk_get), error_p),

@@ -16,7 +16,6 @@ from typing import NamedTuple
 
 PASS = "frame.pass"
 SLICE = "frame.slice_shards"
-COMMIT = "frame.commit"
 COMBINE = "frame.combine"
 BROADCASTS = ("frame.hash_build", "frame.key_filter")
 PIPELINES_MAX = 16  # in a bundle: more would save little, and leave threads idle at the end of a layer
@@ -35,11 +34,12 @@ class Outline(NamedTuple):
     has_rows: bool = False  # among its constants
     is_pick: bool = False  # it only takes one table out of the result of a pass, which is its last input
     nrows: float = math.inf  # estimated, of all tasks of its operator
+    has_effects: bool = False
 
     @property
     def can_fuse(self) -> bool:
         """Users' functions keep their keys, by which graphs that are planned apart share them. Recovery looks for commits."""
-        return self.function.startswith("frame.") and self.function != COMMIT and not self.is_annotated
+        return self.function.startswith("frame.") and not self.has_effects and not self.is_annotated
 
 
 class Cluster(NamedTuple):

@@ -16,6 +16,7 @@ from . import _patches
 
 # These begin the names of the tasks that call a user's function and that take its rows (src/frame/plan/lower_emit.c).
 USER_ROWS = ("map-0-0-", "conform-0-0-")
+# These mark the keys of the tasks whose functions have effects (src/base/commit_marks.h).
 COMMITS = ("cdask.commit-", *(f"{task}{function}.commit-" for task in USER_ROWS for function in ("frame", "python")))
 RECOVERY, DISCARD = "cdask-recovery", "cdask-discard-cancelled"  # ids of stimuli; for the second see _stale_plugin.py
 STORED, PUBLISHED = "cdask-stored", "cdask-published"  # in the metadata of a task: the ids of files that it has written, or lists

@@ -110,7 +110,7 @@ class Step:
         self.is_pick = self.function == PICK and len(self.arguments) == 2 and bool(self.inputs)
         has_rows = any(one.kind == _abi.DK_KIND_TABLE for one in values)
         self.outline = Outline(self.function, self.name, self.index, self.inputs, bool(self.annotations), has_rows, self.is_pick,
-                               _abi.dk_graph_estimated_rows(graph, task))
+                               _abi.dk_graph_estimated_rows(graph, task), _abi.dk_graph_has_effects(graph, task))
 
 
 class DaskGraph:

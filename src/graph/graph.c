@@ -76,6 +76,12 @@ const char *dk_graph_function(const dk_graph *graph, dk_task_id task)
     return function ? function->name : NULL;
 }
 
+bool dk_graph_has_effects(const dk_graph *graph, dk_task_id task)
+{
+    const struct function *function = graph_task(graph, task.id)->function;
+    return function && function->has_effects;
+}
+
 size_t dk_graph_needed(const dk_graph *graph, dk_task_id task, dk_task_id *out, size_t max)
 {
     const struct task *asked = graph_task(graph, task.id);

@@ -61,7 +61,16 @@ static dk_status make_room(struct registry *registry)
     return DK_OK;
 }
 
-static dk_status add(struct registry *registry, const char *name, dk_function call, void *user)
+/* The name is how a program declares it: see dk_frame_has_effects(). */
+static bool declares_commit(const char *name)
+{
+    const char *dot = strchr(name, '.');
+    return dot &&
+           (strcmp(dot, ".commit") == 0 || strncmp(dot, ".commit-", strlen(".commit-")) == 0);
+}
+
+static dk_status add(struct registry *registry, const char *name, dk_function call, void *user,
+                     bool is_deterministic)
 {
     DK_TRY(make_room(registry));
     struct function *function = arena_alloc(&registry->arena, sizeof(*function));
@@ -70,14 +79,19 @@ static dk_status add(struct registry *registry, const char *name, dk_function ca
         return DK_ENOMEM;
     const struct function *python = find(registry, REGISTRY_PYTHON);
     bool is_python = python && python->call == call && python->user == user;
-    *function = (struct function){copy, is_python ? python->name : copy, call, user};
+    *function = (struct function){.name = copy,
+                                  .sent_name = is_python ? python->name : copy,
+                                  .call = call,
+                                  .user = user,
+                                  .has_effects = declares_commit(name),
+                                  .is_deterministic = is_deterministic};
     *slot_of(registry, name) = function;
     registry->count++;
     return DK_OK;
 }
 
-dk_status registry_add(struct registry *registry, const char *name, dk_function call, void *user,
-                       dk_error *err)
+static dk_status add_unless_known(struct registry *registry, const char *name, dk_function call,
+                                  void *user, bool is_deterministic, dk_error *err)
 {
     if (!name || !*name || !call) {
         return error_set(err, DK_EINVAL, "a task function needs a name and a function");
@@ -86,7 +100,7 @@ dk_status registry_add(struct registry *registry, const char *name, dk_function 
     const struct function *known = find(registry, name);
     dk_status status = DK_OK;
     if (!known) {
-        status = add(registry, name, call, user);
+        status = add(registry, name, call, user, is_deterministic);
     } else if (known->call != call || known->user != user) {
         status = DK_EINVAL;
     }
@@ -98,6 +112,18 @@ dk_status registry_add(struct registry *registry, const char *name, dk_function 
         return error_set(err, DK_EINVAL, "another task function is registered as '%s'", name);
     }
     return status;
+}
+
+dk_status registry_add(struct registry *registry, const char *name, dk_function call, void *user,
+                       dk_error *err)
+{
+    return add_unless_known(registry, name, call, user, false, err);
+}
+
+dk_status registry_add_deterministic(struct registry *registry, const char *name, dk_function call,
+                                     dk_error *err)
+{
+    return add_unless_known(registry, name, call, NULL, true, err);
 }
 
 const struct function *registry_find(struct registry *registry, const char *name)

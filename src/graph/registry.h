@@ -26,6 +26,8 @@ struct function {
     const char *sent_name; /* what other processes know it by */
     dk_function call;
     void *user;
+    bool has_effects;      /* it commits a write, which must not happen twice */
+    bool is_deterministic; /* a second run gives equivalent rows; false: nobody has promised that */
 };
 
 struct registry {
@@ -44,6 +46,9 @@ void registry_deinit(struct registry *registry);
 /* Registering the same function again under its name changes nothing. */
 dk_status registry_add(struct registry *registry, const char *name, dk_function call, void *user,
                        dk_error *err) DK_NODISCARD;
+/* The same for a function of the library that is mapped over partitions like a user's. */
+dk_status registry_add_deterministic(struct registry *registry, const char *name, dk_function call,
+                                     dk_error *err) DK_NODISCARD;
 /* NULL when there is none of that name. */
 const struct function *registry_find(struct registry *registry, const char *name);
 /* The same for types of objects that can leave their process. */

@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 import pytest
-from cluster import DASK, Cluster, Process
+from cluster import CDASK, DASK, Cluster, Process
 from test_recovery import TIMEOUT, until
 from test_stock_dask import CLIENTS, stock_cluster
 
@@ -121,6 +121,27 @@ def test_a_stream_goes_on_only_with_the_same_rows(scheduler: str, tmp_path: path
         assert [*first["id"].to_pylist(), *same.read_all()["id"].to_pylist()] == list(IDS.id)[::-1]
         with pytest.raises(OSError, match="a worker was lost while the rows were being read"):
             other.read_all()
+
+
+def test_a_writer_in_the_plan_does_not_restart_a_native_shuffle(tmp_path: pathlib.Path) -> None:
+    dd.from_pandas(with_random_keys(IDS), 8).to_parquet(tmp_path / "in")
+    with cluster_of("cdask", tmp_path, 1) as address, cdask.distributed.Client(address) as client:
+        [victim] = client.run(os.getpid).values()
+        rows = dd.read_parquet(tmp_path / "in").shuffle("k", npartitions=8)
+        kept, written = cdask.persist(rows, rows.to_parquet(tmp_path / "out", compute=False))
+        cdask.distributed.wait([kept, written])
+        survivor = Process(CDASK, "worker", address, "--nthreads", 1, "--host", "127.0.0.1", "--no-nanny", cwd=tmp_path)
+        try:
+            client.wait_for_workers(2)
+            _, *others = partitions = cdask.distributed.futures_of(kept)
+            client.replicate([*others, *cdask.distributed.futures_of(written)])
+            os.kill(victim, signal.SIGKILL)
+            until(lambda: len(client.nthreads()) == 1)
+            assert sorted(kept.compute().id) == list(IDS.id)
+            runs = [task["key"] for task in client.get_task_stream()]
+            assert [runs.count(one.key) for one in partitions] == [2] + [1] * 7
+        finally:
+            survivor.stop()
 
 
 def gated_partition(number: int, gate: pathlib.Path) -> pd.DataFrame:

@@ -23,6 +23,7 @@ from test_lineage import IDS, cluster_of, count_call, random_rows
 from test_recovery import TIMEOUT, RestartableCluster, cluster, until  # noqa: F401
 from test_stock_dask import CLIENTS, stock_cluster
 
+import cdask
 import cdask.dataframe as dd
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
@@ -156,6 +157,13 @@ def test_writes_name_their_commits(tmp_path: pathlib.Path) -> None:
                   rows.to_sql("rows", f"sqlite:///{tmp_path}/rows.db", compute=False),
                   rows.to_hdf(tmp_path / "rows.h5", "rows", compute=False)]:
         assert sum(key[0].startswith(COMMITS) for key in write.__dask_graph__()) == 1
+
+
+def test_a_write_inside_a_partition_is_marked_as_a_commit(tmp_path: pathlib.Path) -> None:
+    [write, *_] = random_rows().to_csv(tmp_path / "*.csv", compute=False)
+    rows = dd.from_delayed([cdask.delayed(lambda _: IDS)(write)], meta=IDS)
+    [call] = [key[0] for key in rows.__dask_graph__() if key[0].startswith("map-")]
+    assert call.startswith(COMMITS)
 
 
 def test_new_graph_reuses_a_result(client: Any) -> None:

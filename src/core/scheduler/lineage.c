@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/commit_marks.h"
 #include "core/scheduler/barriers.h"
 #include "core/scheduler/messages.h"
 #include "core/scheduler/purges.h"
@@ -29,9 +30,10 @@ static bool takes_user_rows(const struct sched *sched, const struct sched_task *
 /* A commit has published all rows of one run, and an append must not do that twice. */
 static bool is_commit(const struct sched *sched, const struct sched_task *task)
 {
-    static const char *const prefixes[] = {"cdask.commit-", "map-0-0-frame.commit-",
-                                           "map-0-0-python.commit-", "conform-0-0-frame.commit-",
-                                           "conform-0-0-python.commit-"};
+    static const char *const prefixes[] = {COMMIT_MARK_DELAYED, "map-0-0-" COMMIT_MARK_MAPPED "-",
+                                           "conform-0-0-" COMMIT_MARK_MAPPED "-",
+                                           "map-0-0-" COMMIT_MARK_EARLIER "-",
+                                           "conform-0-0-" COMMIT_MARK_EARLIER "-"};
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(*prefixes); i++)
         if (name_begins(sched, task, prefixes[i]))
             return true;

@@ -54,7 +54,7 @@ static dk_status build_set(dk_task *task, const dk_value *args, size_t nargs, dk
 
 dk_status isin_register(dk_context *dk, dk_error *err)
 {
-    return dk_register(dk, BUILD_TASK, build_set, NULL, err);
+    return registry_add_deterministic(&dk->registry, BUILD_TASK, build_set, err);
 }
 
 static dk_frame set_scalar(dk_frame values, dk_type type)

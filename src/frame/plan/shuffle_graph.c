@@ -54,7 +54,8 @@ static bool may_differ(const struct lowering *lowering)
 {
     for (size_t i = 0; i < lowering->passes.count; i++) {
         const struct rowset *source = lowering_pass(lowering, (int32_t)i)->source;
-        if (source->kind == ROWS_MAP || (source->source && !source_is_read(source->source)))
+        if ((source->kind == ROWS_MAP && !source->call->function->is_deterministic) ||
+            (source->source && !source_is_read(source->source)))
             return true;
     }
     return false;

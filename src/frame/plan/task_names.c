@@ -2,6 +2,7 @@
  * its operators, because a task prefix ends at the first word that is not alphabetic. */
 #include <stdio.h>
 
+#include "base/commit_marks.h"
 #include "base/text.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/operator.h"
@@ -51,7 +52,8 @@ const char *label_of_source(const struct rowset *source)
     case ROWS_ALIGN:
         return "align";
     case ROWS_MAP:
-        return source->call->function->name;
+        return source->call->function->has_effects ? COMMIT_MARK_MAPPED
+                                                   : source->call->function->name;
     case ROWS_REGROUPED:
         return operator_task_name(source->regroup->operator);
     case ROWS_REDUCE:

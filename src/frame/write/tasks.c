@@ -15,8 +15,10 @@ static const struct {
 dk_status write_register(dk_context *dk, dk_error *err)
 {
     for (size_t i = 0; i < sizeof(tasks) / sizeof(*tasks); i++) {
-        DK_TRY(dk_register(dk, tasks[i].names[0], tasks[i].function, NULL, err));
-        DK_TRY(dk_register(dk, tasks[i].names[1], tasks[i].function, NULL, err));
+        DK_TRY(
+            registry_add_deterministic(&dk->registry, tasks[i].names[0], tasks[i].function, err));
+        DK_TRY(
+            registry_add_deterministic(&dk->registry, tasks[i].names[1], tasks[i].function, err));
     }
     return DK_OK;
 }

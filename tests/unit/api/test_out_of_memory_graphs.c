@@ -77,6 +77,7 @@ static dk_status make_graph(dk_context *dk, dk_graph **graph, dk_task_id keys[2]
     assert_int_equal(dk_graph_ntasks(*graph), NPARTS + 2);
     assert_int_equal(dk_graph_needed(*graph, keys[0], NULL, 0), NPARTS);
     assert_string_equal(dk_graph_function(*graph, keys[0]), "add");
+    assert_false(dk_graph_has_effects(*graph, keys[0]));
     return DK_OK;
 }
 
