@@ -36,10 +36,10 @@ def cover(dimensions, allows, seed, costly=()):
 
 
 def draw(dimensions, allows, seed, count, costly=()):
-    """Independent cases, which meet triples and more by chance. The `costly` values are drawn a fifth as often as others."""
+    """Independent cases, which meet triples and more by chance. The `costly` values are drawn a tenth as often as others."""
     rng = random.Random(seed)
     allowed = allowed_pairs(dimensions, allows)
-    choices = {name: [value for value in values for _ in range(1 if value in costly else 5)]
+    choices = {name: [value for value in values for _ in range(1 if value in costly else 10)]
                for name, values in dimensions.items()}
     cases = ({name: rng.choice(values) for name, values in choices.items()} for _ in itertools.count())
     return list(itertools.islice((case for case in cases if pairs_in(case) <= allowed), count))
