@@ -114,12 +114,12 @@ def of_both(name: str, column: Any, other: Any, min_periods: int | None, method:
     return reduced(matrix.map_partitions(second_of_first), "first")
 
 
-@constructs("named row")
 def check_method(method: str) -> None:
     if method not in ("default", "dask", "tdigest", "linear", "single"):
         warn_of_unused("quantile", {"method": method}, "each column is interpolated linearly")
 
 
+@constructs("named row")
 class NamedRow(Row):
     """A Row whose Series has a name."""
 
