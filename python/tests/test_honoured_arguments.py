@@ -1,5 +1,4 @@
 """Arguments that change the result in pandas or Dask change it here, too."""
-import asyncio
 import datetime
 import warnings
 
@@ -238,8 +237,14 @@ def test_tuning_is_accepted_in_silence():
 
 def test_further_options_of_a_client():
     with Client(n_workers=1, processes=False, dashboard_address=None) as client:
-        assert asyncio.run(client.nthreads(asynchronous=True)) == client.nthreads()
+        with pytest.warns(UserWarning, match="ignores asynchronous="):
+            assert client.nthreads(asynchronous=True) == client.nthreads()
         with pytest.warns(UserWarning, match="ignores worker="):
             client.has_what(worker="a")
         with pytest.warns(UserWarning, match=r"get\(\) ignores retrys=:"):
             assert client.get({"a": 1}, "a", retrys=2, num_workers=1) == 1
+
+
+def test_a_cross_join_validates_nothing():
+    with pytest.warns(UserWarning, match="ignores validate="):
+        assert len(lazy().merge(lazy(), how="cross", validate="1:1").compute()) == 36

@@ -32,7 +32,7 @@ class Administration:
         n_workers : int
             How many workers to include; -1: all.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -51,7 +51,7 @@ class Administration:
         workers : list of str, optional
             Worker addresses. Default: all workers.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -72,7 +72,7 @@ class Administration:
         futures : Future or list of Future, optional
             Default: all results.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -94,7 +94,7 @@ class Administration:
         workers : list of str, optional
             Worker addresses. Default: all workers.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -139,7 +139,7 @@ class Administration:
         summary : bool
             Whether to add up the sizes of results whose keys have the same prefix.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------

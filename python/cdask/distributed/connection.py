@@ -234,8 +234,10 @@ class Connection:
     def _do_with(self, method, options, work):
         """_do() for a method that takes further keyword arguments in Dask."""
         asynchronous = options.pop("asynchronous", None)
-        warn_of_unused(method, options, "of the further options, only asynchronous= is supported")
-        return self._do(work, asynchronous=asynchronous)
+        if bool(asynchronous) != bool(self.asynchronous):
+            warn_of_unused(method, {"asynchronous": asynchronous}, "pass it to Client() instead")
+        warn_of_unused(method, options)
+        return self._do(work)
 
     def _do(self, work, future=None, asynchronous=None):
         """Returns work(). For an asynchronous client, returns a coroutine that does the work once `future` is done."""

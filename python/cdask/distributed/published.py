@@ -113,7 +113,7 @@ class Publishing:
         default : object, optional
             What to return if there is no such dataset.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -145,7 +145,7 @@ class Publishing:
         Parameters
         ----------
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -163,7 +163,7 @@ class Publishing:
         ----------
         name : str, int, float or tuple, or a list of them
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------

@@ -231,7 +231,7 @@ class Results:
         branching_factor : int
             The number of workers that may copy from one replica at the same time.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------
@@ -260,7 +260,7 @@ class Results:
         workers : list of str, optional
             Addresses of the workers to use; default: all.
         **kwargs
-            ``asynchronous=True`` returns an awaitable. Others are ignored with a warning.
+            Ignored with a warning.
 
         Returns
         -------

@@ -11,6 +11,7 @@ import pandas as pd
 from pandas.errors import MergeError
 
 from ... import _abi, _carried, _labels
+from ..._ignored import warn_of_unused
 from ..._lifetime import Lazy
 from ..._pandas_versions import holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
@@ -121,9 +122,11 @@ class Joining(Collection):
         if how == "cross":
             if on is not None or left_on is not None or right_on is not None or left_index or right_index:
                 raise MergeError("Can not pass on, right_on, left_on or set right_index=True or left_index=True")
+            if validate not in ("m:m", "many_to_many"):
+                warn_of_unused("merge", {"validate": validate}, "a cross join has no keys")
             key, rows = "__cross__", (self, side("right", right))
             left, other = (one.assign(**{key: 1}) for one in rows)  # type: ignore[union-attr]
-            both = left.merge(other, on=key, suffixes=suffixes, indicator=indicator, npartitions=npartitions, validate=validate)
+            both = left.merge(other, on=key, suffixes=suffixes, indicator=indicator, npartitions=npartitions)
             return both.drop(columns=key)
         if any(hasattr(type(key), "npartitions") for key in (on, left_on, right_on)):
             raise NotImplementedError("merge(): a key must be the name of a column or of the index: assign the lazy one first")
