@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _abi
+from ... import _abi, _tasks
 from ..._pandas_versions import IS_PANDAS_2
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import columns_of as split_columns
@@ -521,10 +521,13 @@ def window_method(name: str) -> Callable:
     def method(self: Any, *args: Any, **options: Any) -> Any:
         chosen: list[Any] = [] if self._key is None else [("__getitem__", (self._key,), {})]
         groups = self._groups._with(observed=True)  # a group without rows has no windows, and pandas mislabels the others
+        given, func = self._options, args[0] if args else options.get("func")
+        if self._kind == "resample" and callable(func) and "meta" not in _tasks.parameters_of(func):
+            given = {**given, "meta": options.pop("meta", None)}
         calls = [*chosen, (name, args, options)]
         function = Called((self._kind, self._args, self._options), *calls)
         made = binned(groups, function) if self._kind == "resample" else windows(groups, function)
-        return reduced(groups, self._kind, self._args, self._options, *calls) if made is None else made
+        return reduced(groups, self._kind, self._args, given, *calls) if made is None else made
     method.__name__ = name
     method.__doc__ = WINDOWS.format(name=name)
     return method

@@ -79,7 +79,8 @@ class Called:
 
     def __init__(self, *calls: tuple[str, tuple, dict[str, Any]]) -> None:
         self.calls, self.__name__ = calls, calls[-1][0]
-        self.runs_user_code = any(map(callable, (*calls[0][1], calls[0][2].get("func"))))
+        _, args, options = calls[-1 if calls[0][0] == "resample" else 0]
+        self.runs_user_code = any(map(callable, (*args, options.get("func"))))
 
     def is_transform_by_python(self) -> bool:
         """pandas replaces some functions that are not written in Python by its methods."""
@@ -149,7 +150,6 @@ class ByGroup:
         self.by = {name: groups._options[name] for name in ("dropna", "sort", "observed", "group_keys")
                    if groups._options.get(name) is not None}
         self.method = function.calls[0][0]
-        self.is_resampled = "bins" in groups._options and not groups._options.get("is_grouper")
         self.wide_types = wide_types_of(own, groups._keys)
         self.joins_results = self.is_series and function.is_transform_by_python() and not any(map(has_categories, groups._keys))
         self.empty: Any = None
@@ -225,6 +225,8 @@ class ByGroup:
             made = self.partials.combined(grouped, partition) if self.partials else self.function(grouped)
         if made is None:
             return self.empty
+        if self.method == "resample" and self.shows_user and made.index.nlevels == nkeys and has_bins_as_columns(made):
+            made = made.stack(future_stack=True)
         made = with_any_precision(made)
         if self.method == "apply" and self.empty is not None and is_nothing(made):
             has_scalars = self.empty.ndim == 1 and self.empty.index.nlevels == nkeys
@@ -238,12 +240,10 @@ class ByGroup:
             return pd.Series(index.isin(made.index), partition.index)
         if self.empty is not None and self.method not in ONE_A_ROW and 1 < made.index.nlevels == self.empty.index.nlevels:
             made = made.set_axis(with_levels_like(made.index, self.empty.index))
-        if self.method == "agg" and self.is_resampled and self.is_declared and has_arrays(made) and not has_objects(self.empty):
-            raise ValueError("resample(): with meta=, the function must return one value for each bin: leave out meta=")
         if self.method == "agg" and self.empty is not None and not self.is_declared:
             return without_other_categories(made, self.empty)
         if self.method == "resample" and self.empty is not None:  # between the rows may be times without any
-            return typed(made, types_of(self.empty))
+            return made if self.is_declared else typed(made, types_of(self.empty), only_missing=self.shows_user)
         return self.in_rows(made, partition) if self.method in ONE_A_ROW else made
 
     def in_rows(self, made: Any, partition: pd.DataFrame) -> Any:
@@ -284,13 +284,9 @@ def with_levels_like(index: pd.MultiIndex, example: pd.MultiIndex) -> pd.MultiIn
                              for level, of in zip(index.levels, example.dtypes, strict=True)])
 
 
-def has_objects(rows: Any) -> bool:
-    return any(pd.DataFrame(rows).dtypes == "object")
-
-
-def has_arrays(rows: Any) -> bool:
-    """pandas' agg() makes an array of each Series that a function returns."""
-    return has_objects(rows) and any(getattr(value, "ndim", 0) for value in rows.to_numpy().flat)
+def has_bins_as_columns(made: Any) -> bool:
+    """pandas makes a row of each group's Series if all have the same bins, which depends on the groups in the partition."""
+    return made.ndim == 2 and isinstance(made.columns, (pd.DatetimeIndex, pd.TimedeltaIndex))
 
 
 def is_nothing(made: Any) -> bool:

@@ -1,4 +1,4 @@
-"""Functions of time bins that do not reduce each column to a value. pandas then gives them whole bins."""
+"""Users' functions of time bins: those that need whole bins, and the values of empty bins."""
 from __future__ import annotations
 
 import contextlib
@@ -8,9 +8,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ... import _carried
 from ..._pandas_versions import resample_rule
+from ..._warnings import advise
 from .._functions._gather import gathered
-from .._functions._meta import first_rows
+from .._functions._meta import as_described, first_rows
 from .._groups._grouped_rows import Called, without_dasks
 from .._types._nullable import as_for_user
 
@@ -47,6 +49,30 @@ class OfAllBins:
         return twice
 
 
+class OfEmptyBin:
+    """Like OfNoRows for a function with `meta`, which must get no dummy rows."""
+
+    def __init__(self, example: Any, function: Called) -> None:
+        self.rows, self.function = example.iloc[:0].set_axis(pd.DatetimeIndex([])), function
+
+    def __call__(self) -> list[Any]:
+        method, (func, *args), options = self.function.calls[0]
+        rows, label = self.rows.copy(), pd.Timestamp("2000-01-02")
+        if method == "agg":
+            values = [func(column, *args, **options) for column in ([rows] if rows.ndim == 1 else dict(rows.items()).values())]
+            return [one if not isinstance(one, pd.Series) else one.iloc[0] if len(one) == 1 else one.to_numpy() for one in values]
+        object.__setattr__(rows, "name", label)  # apply() names each group by its key
+        made = func(rows, *args, **{name: value for name, value in options.items() if name != "include_groups"})
+        return made.tolist() if isinstance(made, pd.Series) else [made]
+
+
+def warn_of_objects(made: Any, meta: Any) -> None:
+    """pandas' agg() makes an array of each Series that a function returns."""
+    if any(map(_carried.is_any, made._types())) and not any(pd.DataFrame(as_described(meta)).dtypes == "object"):
+        advise("resample(): the function returned objects, and meta has none. With meta=, each bin gives one row: leave it out "
+               "for a function that returns rows")
+
+
 def has_rows(result: Any) -> bool:
     return isinstance(result, (pd.DataFrame, pd.Series, np.ndarray)) and result.ndim > 0
 
@@ -54,7 +80,7 @@ def has_rows(result: Any) -> bool:
 def needs_whole_bins(function: Callable, sample: Any) -> bool:
     """Whether the function returns rows, or fails for single columns because it selects some."""
     if sample.ndim == 1:
-        return has_rows(function(sample))
+        return isinstance(function(sample), (pd.DataFrame, pd.Series))  # an array is one value here
     try:
         return has_rows(function(sample.iloc[:, 0]))
     except (AttributeError, KeyError):

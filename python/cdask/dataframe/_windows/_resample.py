@@ -23,7 +23,7 @@ from .._groups._groupby import GroupBy
 from .._groups._grouped_rows import Called
 from .._operations._bins import NATIVE, Bins, Constants, OfNoRows, bin_labels, offset_of, rule_of, with_all_bins
 from .._support._exact_results import by_column
-from ._bin_functions import applied_to_whole_bins
+from ._bin_functions import OfEmptyBin, applied_to_whole_bins, warn_of_objects
 
 if TYPE_CHECKING:
     from .._frames import Series
@@ -194,17 +194,18 @@ class Resampler(GroupBy):
         Notes
         -----
         If the function of ``resample()`` returns rows or selects columns, pandas computes the result with all rows in one
-        partition. With `meta`, the function must reduce each column.
+        partition. With `meta`, the function gets one column at a time, and each bin gives one row.
         """
         if callable(func) and self._options.get("is_grouper"):
-            return GroupBy.apply(self, func, *args, **options)  # type: ignore[attr-defined]
+            return GroupBy.apply(self._with(meta=options.get("meta")), func, *args, **options)  # type: ignore[attr-defined]
         return self.agg(func, *args, **options)
 
     @functools.wraps(GroupBy.agg)
     def agg(self, func: Any = None, *args: Any, **named: Any) -> Any:
-        is_users = callable(plain(func)) and not self._options.get("is_grouper")
-        made = applied_to_whole_bins(self, func, args, named) if is_users else None
-        return GroupBy.agg(self, func, *args, **named) if made is None else made
+        if not callable(plain(func)):
+            return GroupBy.agg(self, func, *args, **named)
+        made = None if self._options.get("is_grouper") else applied_to_whole_bins(self, func, args, named)
+        return GroupBy.agg(self._with(meta=named.get("meta")), func, *args, **named) if made is None else made
 
     aggregate = agg
 
@@ -297,8 +298,11 @@ class Resampler(GroupBy):
         return self if self._keys else by_label(self._own(), self._options, True)
 
     def _of_functions(self, made: Any, function: Called) -> Any:
+        meta = self._options.get("meta") if function is not None and function.runs_user_code else None
+        if meta is not None and not self._options.get("is_grouper"):
+            warn_of_objects(made, meta)
         if not isinstance(made._example().index, pd.MultiIndex):
-            made = self._with_bins(made, OfNoRows(self._own()._example(), function))
+            made = self._with_bins(made, (OfNoRows if meta is None else OfEmptyBin)(self._own()._example(), function))
         elif function is not None and function.calls[0][0] == "apply" and not self._options["adds_keys"]:
             return made.droplevel(0)
         return GroupBy._of_functions(self, made, function)
