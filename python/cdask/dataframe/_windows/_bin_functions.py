@@ -77,10 +77,20 @@ def has_rows(result: Any) -> bool:
     return isinstance(result, (pd.DataFrame, pd.Series, np.ndarray)) and result.ndim > 0
 
 
+def is_aggregate(array: Any, sample: pd.Series) -> bool:
+    """Whether pandas' agg() takes an array for one value, which depends on its version and on the column's dtype."""
+    try:
+        sample.groupby(np.zeros(len(sample))).agg(lambda _: array)
+    except ValueError:
+        return False
+    return True
+
+
 def needs_whole_bins(function: Callable, sample: Any) -> bool:
     """Whether the function returns rows, or fails for single columns because it selects some."""
     if sample.ndim == 1:
-        return isinstance(function(sample), (pd.DataFrame, pd.Series))  # an array is one value here
+        result = function(sample)
+        return has_rows(result) and not (isinstance(result, np.ndarray) and is_aggregate(result, sample))
     try:
         return has_rows(function(sample.iloc[:, 0]))
     except (AttributeError, KeyError):
