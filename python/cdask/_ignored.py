@@ -16,7 +16,7 @@ IGNORED = {function: frozenset(names.split()) for functions, names in {
     "as_known": "num_workers optimize_graph scheduler",
     "concat": "ignore_unknown_divisions interleave_partitions",
     "make_meta": "parent_meta",
-    "map_overlap map_partitions": "align_dataframes clear_divisions parent_meta required_columns token transform_divisions",
+    "map_overlap map_partitions": "clear_divisions parent_meta required_columns token",
     "reduction": "token",
     "set_index": "compute max_branch partition_size shuffle upsample",
     "shuffle": "compute disk force max_branch shuffle",
@@ -56,13 +56,24 @@ IGNORED = {function: frozenset(names.split()) for functions, names in {
 }.items() for function in functions.split()}
 
 
+class DefaultTrue(int):
+    """A default of True that can be told from the caller's own True, since only that deserves a warning."""
+
+    def __repr__(self) -> str:
+        return "True"
+
+
+DEFAULT_TRUE: Any = DefaultTrue(True)
+
+
 def without_ignored(function: str, given: Mapping[str, Any]) -> dict[str, Any]:
     """The keyword arguments that are not declared for this function."""
     return {name: value for name, value in given.items() if name not in IGNORED.get(function, ())}
 
 
 def warn_of_unused(function: str, given: Mapping[str, Any], reason: str = "it has no such parameter") -> None:
-    """Warns of keyword arguments that the caller is going to drop, unless they are declared or None."""
-    names = [f"{name}=" for name, value in without_ignored(function, given).items() if value is not None and name not in TUNING]
+    """Warns of keyword arguments that the caller is going to drop, unless they are declared, None or DEFAULT_TRUE."""
+    names = [f"{name}=" for name, value in without_ignored(function, given).items()
+             if value is not None and value is not DEFAULT_TRUE and name not in TUNING]
     if names:
         advise(f"{function}() ignores {', '.join(names)}: {reason}")

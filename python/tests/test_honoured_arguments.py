@@ -2,8 +2,11 @@
 import datetime
 import warnings
 
+import numpy as np
 import pandas as pd
+import pyarrow.parquet as pq
 import pytest
+from versions import PANDAS
 
 import cdask
 import cdask.dataframe as dd
@@ -142,6 +145,8 @@ def test_functions_of_bins(bins, group_keys, function):
 
 @pytest.mark.parametrize("call", [
     lambda df: df.resample("D").apply(lambda rows, factor: (rows.x * rows.k).sum() * factor, 2),
+    lambda df: df.assign(k=1).k.resample("D").apply(lambda values: values.mode()),
+    lambda df: df.resample("D").apply(lambda values: values.tail(1)),
     lambda df: df.x.resample("D").agg(lambda values: values.cumsum()),
     lambda df: df.x.resample("D").apply(lambda values: values[values != 7]),
     lambda df: df.x.resample("D", group_keys=True).apply(lambda values: values.value_counts()),
@@ -165,8 +170,41 @@ def test_options_of_a_reduction_of_all_values(name):
 def test_functions_of_bins_with_meta():
     found = lazy().groupby(pd.Grouper(freq="D"), group_keys=False).x.apply(lambda values: values * 2, meta=("x", float))
     pd.testing.assert_series_equal(found.compute(), DATA.x * 2, check_freq=False)
-    with pytest.raises(ValueError, match=r"one value for each bin|Must produce aggregated"):
-        lazy().x.resample("D").apply(lambda values: values * 2, meta=("x", float)).compute()
+    with pytest.warns(UserWarning, match="each bin gives one row"):
+        found = lazy().x.resample("D").apply(lambda values: values.to_numpy() if PANDAS >= (3, 1) else [*values],
+                                             meta=("x", float)).compute()
+    assert list(map(list, found)) == [[1, 2], [4, 7], [11, 16]]
+
+
+@pytest.mark.parametrize("bins", ["frame", "series", "on", "grouper"])
+def test_a_function_of_bins_with_meta_gets_no_dummy_rows(bins):
+    seen = set()
+
+    def total(rows):
+        seen.update(rows.to_numpy().flat)
+        return rows.sum() + 1
+
+    expected = BINS[bins](WITH_EMPTY_BIN, True).apply(total)
+    found = BINS[bins](lazy(WITH_EMPTY_BIN), True).apply(total, meta=expected[:0]).compute()
+    pd.testing.assert_frame_equal(pd.DataFrame(found), pd.DataFrame(expected), check_freq=False)
+    assert seen == set(DATA.to_numpy().flat)
+
+
+@pytest.mark.filterwarnings(f"{'error' if PANDAS >= (3, 1) else 'ignore'}:.*all rows in one task")
+def test_an_array_for_each_bin_needs_no_gathering():
+    assert list(map(list, lazy().k.resample("D").apply(lambda values: values.unique()).compute())) == [[1], [1, 2], [2]]
+
+
+@pytest.mark.parametrize("group_keys", [False, True])
+@pytest.mark.parametrize(("columns", "function"), [
+    ("x", lambda values: values.cumsum()), (["x"], lambda rows: rows - rows.mean()), (["x"], lambda rows: rows.x.sum()),
+    ("x", lambda values: values.describe()), ("x", lambda values: values.mean() if len(values) > 1 else 0)])
+def test_functions_of_the_bins_of_groups(columns, function, group_keys):
+    rows = DATA.assign(k=[1, 1, 2, 2, 1, 1])
+    assert_as_pandas(lambda df: df.groupby("k")[columns].resample("D", group_keys=group_keys).apply(function), rows)
+    expected = rows.groupby("k")[columns].resample("D", group_keys=group_keys).apply(function)
+    found = lazy(rows).groupby("k")[columns].resample("D", group_keys=group_keys).apply(function, meta=expected[:0])
+    pd.testing.assert_frame_equal(pd.DataFrame(found.compute()), pd.DataFrame(expected))
 
 
 def test_other_columns_than_those_of_meta_are_warned_of():
@@ -223,6 +261,9 @@ def test_a_function_gets_its_own_keyword_that_dask_has_too():
     ("npartition", lambda df: df.head(compute=False, npartition=2)), ("frac", lambda df: df.sample(2, frac=0.5)),
     ("dorp", lambda df: df.set_index(["k", "x"], dorp=False)), ("limt", lambda df: df.interpolate(limt=1)),
     ("method", lambda df: df.quantile(method="table")), ("eror", lambda df: dd.to_numeric(df.x, eror="coerce")),
+    ("bias", lambda df: df.skew(1, True)), ("bias", lambda df: df.kurtosis(axis=1, bias=True)),
+    ("transform_divisions", lambda df: df.index.map_partitions(lambda index: index, transform_divisions=True)),
+    ("align_dataframes", lambda df: df.map_partitions(lambda a, b: a, lazy(DATA[2:]), align_dataframes=True)),
     ("sort_function_kwargs", lambda df: df.sort_values("x", sort_function_kwargs={"ascending": False}))])
 def test_a_dropped_argument_is_warned_of(name, call):
     with pytest.warns(UserWarning, match=f"ignores {name}="):
@@ -233,6 +274,10 @@ def test_tuning_is_accepted_in_silence():
     with warnings.catch_warnings():
         warnings.simplefilter("error", UserWarning)
         lazy().shuffle("k", max_branch=4).set_index(["k", "x"], compute=False)
+        lazy().skew(axis=1)
+        lazy().kurtosis(axis=1, bias=False)
+        lazy().map_partitions(lambda a, b: a, lazy(DATA[2:]), meta=DATA)
+        lazy().map_partitions(lambda a, b: a, lazy().x, meta=DATA, align_dataframes=True, transform_divisions=True)
 
 
 def test_further_options_of_a_client():
@@ -248,3 +293,33 @@ def test_further_options_of_a_client():
 def test_a_cross_join_validates_nothing():
     with pytest.warns(UserWarning, match="ignores validate="):
         assert len(lazy().merge(lazy(), how="cross", validate="1:1").compute()) == 36
+
+
+@pytest.mark.parametrize(("aligns", "expected"), [(True, [1, 3]), (False, [2, 2])])
+def test_overlapping_arguments_are_aligned_as_asked(aligns, expected):
+    found = dd.map_overlap(lambda a, b: a * 0 + len(b), lazy().k, 0, 0, lazy(DATA[2:]), align_dataframes=aligns)
+    assert found.compute().tolist()[::3] == expected
+
+
+@pytest.mark.parametrize("index", [None, "t", ["t", "x"]])
+def test_options_of_files_that_pyarrow_reads(tmp_path, index):
+    times = np.array(["2024-01-01", "9999-12-31"], "datetime64[us]")
+    rows = pd.DataFrame({"t": times, "d": times.astype("datetime64[D]").tolist(), "x": 1})
+    rows["zoned"] = rows.t.dt.tz_localize("UTC")
+    for i in range(2):
+        rows[i:i + 1].to_parquet(tmp_path / f"{i}.parquet", index=False)
+    with pytest.warns(UserWarning, match="ignores calculate_divisions=:"):
+        found = dd.read_parquet(tmp_path, index=index, dataset={"schema": pq.read_schema(tmp_path / "0.parquet")},
+                                wide_times=True, calculate_divisions=True)
+    pd.testing.assert_frame_equal(found.compute().reset_index()[list(rows)], rows)
+
+
+def test_wide_times_of_json_that_pandas_reads(tmp_path):
+    def engine(file, **options):
+        return pd.DataFrame({"t": np.array(pd.read_json(file, **options).t.tolist(), "datetime64[us]")})
+
+    for year in (2024, 9999):
+        (tmp_path / f"{year}.json").write_text(f'{{"t": "{year}-01-01"}}\n')
+    assert dd.read_json(tmp_path / "*.json", engine=engine, wide_times=True).t.dt.year.compute().tolist() == [2024, 9999]
+    with pytest.warns(UserWarning, match="ignores wide_times="):
+        dd.read_json(tmp_path / "2024.json", encoding="latin1", dtype={"t": "datetime64[ns]"}, wide_times=True)

@@ -6,30 +6,41 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _tasks
+from ... import _labels, _tasks
 from ..._sizes import parse_bytes
 from .._functions._mapped import Made, from_calls
 from .._functions._meta import as_meta
+from .._operations._logical_columns import wide_type_like
 from .._support._typed import Typed
 from ._listing import list_files
 from ._storage import open_file
 
 
-def read_files(reader: Callable, paths: Any, meta: Any = None, **options: Any) -> Any:
+def reading(reader: Callable, parts: list[Any], options: dict[str, Any], meta: Any, wide_times: bool) -> Made:
+    """The call of `reader` for each of `parts`."""
+    call = Made(reader, [(part,) for part in parts], (), options, None)
+    if wide_times:
+        columns = [meta] if meta.ndim == 1 else [column for _, column in meta.items()]
+        call.wide_types = {one.name: wide for one in (*_labels.level_values(meta.index), *columns)
+                           if (wide := wide_type_like(one)) is not None}
+    return call
+
+
+def read_files(reader: Callable, paths: Any, meta: Any = None, wide_times: bool = False, **options: Any) -> Any:
     """A partition for each file, which `reader` makes of its path."""
     files = list_files(paths)
     meta = reader(files[0], **options) if meta is None else as_meta(meta)
     if isinstance(meta, pd.DataFrame) and meta.columns.is_unique:
         reader, options = Typed(_tasks.Call(reader, (_tasks.Slot(0),), options, True), meta, only_missing=True), {}
-    return from_calls(Made(reader, [(file,) for file in files], (), options, None), meta, files=files)
+    return from_calls(reading(reader, files, options, meta, wide_times), meta, files=files)
 
 
 def from_parts(reader: Callable, parts: list[Any], meta: Any = None, divisions: Any = None, files: Iterable[str] = (),
-               **options: Any) -> Any:
+               wide_times: bool = False, **options: Any) -> Any:
     """A partition for each of `parts`, which `reader` makes of it. Whole numbers that some of them lack have one type in all."""
     meta = reader(parts[0], **options) if meta is None else as_meta(meta)
     reader = Typed(_tasks.Call(reader, (_tasks.Slot(0),), options, True), meta)
-    return from_calls(Made(reader, [(part,) for part in parts], (), {}, None), meta, divisions, files)
+    return from_calls(reading(reader, parts, {}, meta, wide_times), meta, divisions, files)
 
 
 def nbytes(size: int | str) -> int:

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any, cast
 import pandas as pd
 from pandas.io.common import get_handle
 
-from ... import _abi, _context
+from ... import _abi, _context, _logical
+from ..._ignored import warn_of_unused
 from ..._warnings import advise
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
@@ -90,7 +91,7 @@ def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 
-def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any) -> Any:
+def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any, wide_times: bool) -> Any:
     """A partition for each file, or for each block of lines."""
     options = {name: value for name, value in given.items() if value is not None}
     engine, column = options.pop("engine", pd.read_json), options.pop("include_path_column", False)
@@ -107,14 +108,14 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any)
             meta = pd.concat([read_block(one, pd.read_json, column, converter, options) for one in samples])
             meta = meta.astype({column: "category"})
         return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, column=column,
-                          converter=converter, options=options)
+                          converter=converter, options=options, wide_times=wide_times)
     if blocksize is not None and not options["lines"]:
         raise ValueError("read_json: blocksize applies only to JSON lines: leave it out to get one partition per file")
     if blocksize is not None:
         advise("read_json: with these options each file is one partition, whatever blocksize says: leave it out, or "
                "repartition() the result")
     return read_files(read_whole, paths, meta, function=engine if callable(engine) else pd.read_json,
-                      column=column, converter=converter, options=options)
+                      column=column, converter=converter, options=options, wide_times=wide_times)
 
 
 def read_natively(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
@@ -217,6 +218,11 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
 
     def by_pandas() -> Any:
         options = {**given, "compression": compression, "dtype": dtype}
-        return None if nested else read_by_pandas(url_path, options, blocksize, meta)
+        if nested:
+            return None
+        rows = read_by_pandas(url_path, options, blocksize, meta, wide_times)
+        if wide_times and "ns" in map(_logical.unit_of, rows._types()):
+            warn_of_unused("read_json", {"wide_times": True}, "with these options pandas reads the files, and gives nanoseconds")
+        return rows
 
     return cast("DataFrame", dispatch(natively, by_pandas))

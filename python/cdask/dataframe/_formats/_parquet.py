@@ -12,7 +12,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _context
-from ..._ignored import without_ignored
+from ..._ignored import warn_of_unused, without_ignored
 from ..._labels import listed
 from ..._warnings import Told
 from .._calls._arguments import name_list, refuse
@@ -282,8 +282,12 @@ def read_parquet(path: Any = None, columns: str | Sequence[str] | None = None, f
         return key_options(dataset)
 
     def by_pyarrow() -> Any:
-        rows = with_backend(read_by_pyarrow(path, name_list(endings), groups, index, dataset, arrow_to_pandas), dtype_backend)
-        rows = rows.astype(dict.fromkeys(categories or (), "category"))
+        rows = read_by_pyarrow(path, name_list(endings), groups, index, dataset, arrow_to_pandas, wide_times)
+        unused = {"calculate_divisions": calculate_divisions or None, "aggregate_files": aggregate_files or None,
+                  "split_row_groups": None if split_row_groups in ("infer", False) else split_row_groups,
+                  "blocksize": None if blocksize == "default" else blocksize}
+        warn_of_unused("read_parquet", unused, "with these options pyarrow reads each file as one partition, without divisions")
+        rows = with_backend(rows, dtype_backend).astype(dict.fromkeys(categories or (), "category"))
         return rows if columns is None else rows[columns]
 
     of_keys = dispatch(translated, by_pyarrow)

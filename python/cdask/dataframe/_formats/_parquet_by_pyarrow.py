@@ -23,7 +23,7 @@ def read_fragment(fragment: Any, schema: Any, index: Any, conversion: Mapping[st
 
 
 def read_by_pyarrow(path: Any, extensions: _abi.dk_names, groups: Groups, index: Any, dataset: Mapping[str, Any] | None,
-                    conversion: Mapping[str, Any] | None) -> Any:
+                    conversion: Mapping[str, Any] | None, wide_times: bool) -> Any:
     """`dataset` has options of pyarrow.dataset.dataset(), and `conversion` those of to_pandas().
     Errors: NotImplementedError, the files are remote."""
     from pyarrow import dataset as datasets  # which takes a while
@@ -37,5 +37,6 @@ def read_by_pyarrow(path: Any, extensions: _abi.dk_names, groups: Groups, index:
         options.setdefault("partition_base_dir", os.path.abspath(path))
     found = datasets.dataset(files, **options)
     fragments, given = list(found.get_fragments()), {"schema": found.schema, "index": index, "conversion": conversion or {}}
-    rows = from_parts(read_fragment, fragments, read_fragment(fragments[0], **given, nrows=1000), files=files, **given)
+    meta = read_fragment(fragments[0], **given, nrows=1000)
+    rows = from_parts(read_fragment, fragments, meta, files=files, wide_times=wide_times, **given)
     return rows[mask_of(rows, groups)] if groups else rows

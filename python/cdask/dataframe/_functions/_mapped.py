@@ -12,7 +12,7 @@ import pandas as pd
 
 from ... import _abi, _arrow, _replay, _tasks
 from ..._dask_protocol import is_dask_collection
-from ..._ignored import IGNORED
+from ..._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
 from ..._portable import Portable
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
@@ -34,6 +34,7 @@ class Made:
     def __init__(self, func: Callable, items: list[tuple], args: tuple, kwargs: dict[str, Any], label: str | None) -> None:
         self.func, self.items, self.given, self.__name__ = func, items, (args, kwargs), label or _tasks.name_of(func)
         self.runs_user_code = func is result_of or is_users(func)
+        self.wide_types: dict[Any, Any] | None = None  # the columns and index levels that are wide, whatever `meta` holds
 
     def __call__(self, numbers: pd.Series) -> Any:
         args, kwargs = self.given
@@ -184,7 +185,7 @@ class Overlapping(Collection):
         return [delayed(part) for part in rows.partitions]
 
     def map_overlap(self, func: Callable, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
-                    **kwargs: Any) -> Any:
+                    transform_divisions: bool = DEFAULT_TRUE, align_dataframes: bool = True, **kwargs: Any) -> Any:
         """Applies a function to each partition, extended by rows from the neighbouring partitions. The extra rows are trimmed
         from the result.
 
@@ -200,8 +201,10 @@ class Overlapping(Collection):
             Further arguments. Lazy dataframes and series are passed partition by partition, with the same overlap.
         meta : DataFrame or Series, optional
             An example of the result.
-        enforce_metadata : bool
+        enforce_metadata, transform_divisions : bool
             See :meth:`map_partitions`.
+        align_dataframes : bool
+            If False, a lazy argument with the same number of partitions is paired by position, whatever its divisions are.
         **kwargs
             Keyword arguments.
 
@@ -212,7 +215,9 @@ class Overlapping(Collection):
         rows: Any = self
         lazies = [rows]
         args, kwargs = collect(args, lazies, has_rows), collect(keywords_for(func, "map_overlap", kwargs), lazies, has_rows)
-        others = [in_partitions_of(rows, one) for one in lazies[1:]]
+        warn_of_divisions("map_overlap", rows, transform_divisions)
+        others = [in_partitions_of(rows, one) if align_dataframes or one.npartitions != rows.npartitions else one
+                  for one in lazies[1:]]
         call = Overlapped(func, args, kwargs)
         mapping = overlapping(call, rows, before, after, _abi.dk_map_partitions, others=others)
         mapping.enforces_meta = enforce_metadata
@@ -228,7 +233,7 @@ class Overlapping(Collection):
 
 
 def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
-                transform_divisions: bool = True, align_dataframes: bool = True, **kwargs: Any) -> Any:
+                transform_divisions: bool = DEFAULT_TRUE, align_dataframes: bool = True, **kwargs: Any) -> Any:
     """Applies a function to each partition, extended by rows from the neighbouring partitions. The extra rows are trimmed from
     the result.
 
@@ -246,10 +251,8 @@ def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, me
         Further arguments.
     meta : DataFrame or Series, optional
         An example of the result.
-    enforce_metadata : bool
-        See :meth:`DataFrame.map_partitions`.
-    transform_divisions, align_dataframes
-        Ignored.
+    enforce_metadata, transform_divisions, align_dataframes : bool
+        See :meth:`DataFrame.map_overlap`.
     **kwargs
         Keyword arguments.
 
@@ -259,7 +262,14 @@ def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, me
     """
     if isinstance(df, (pd.DataFrame, pd.Series)):
         df = from_pandas(df, npartitions=1, sort=False)
-    return df.map_overlap(func, before, after, *args, meta=meta, enforce_metadata=enforce_metadata, **kwargs)
+    return df.map_overlap(func, before, after, *args, meta=meta, enforce_metadata=enforce_metadata,
+                          transform_divisions=transform_divisions, align_dataframes=align_dataframes, **kwargs)
+
+
+def warn_of_divisions(method: str, rows: Any, transform_divisions: bool) -> None:
+    """Dask applies the function to the divisions only of an Index."""
+    if transform_divisions is True and rows.known_divisions and isinstance(rows._meta, pd.Index):
+        warn_of_unused(method, {"transform_divisions": True}, "the result has unknown divisions")
 
 
 def keywords_for(func: Callable, method: str, kwargs: dict[str, Any]) -> dict[str, Any]:

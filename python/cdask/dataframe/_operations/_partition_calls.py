@@ -6,13 +6,14 @@ import pandas as pd
 
 from ... import _abi, _arrow, _carried, _logical, _replay, _tasks, _values
 from ..._collections import compute
+from ..._ignored import DEFAULT_TRUE, warn_of_unused
 from ...delayed import collect, delayed
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
-from .._functions._mapped import is_delayed, keywords_for
+from .._functions._mapped import Made, is_delayed, keywords_for, warn_of_divisions
 from .._functions._meta import (
     as_described,
     as_meta,
@@ -66,8 +67,8 @@ class PartitionCalls(RowsBase):
 
     __slots__ = ()
 
-    def map_partitions(self, func, *args, meta=None, enforce_metadata=True, transform_divisions=True, clear_divisions=False,
-                       align_dataframes=True, **kwargs):
+    def map_partitions(self, func, *args, meta=None, enforce_metadata=True, transform_divisions=DEFAULT_TRUE,
+                       clear_divisions=False, align_dataframes=DEFAULT_TRUE, **kwargs):
         """Applies a function to each partition.
 
         Follows :meth:`dask.dataframe.DataFrame.map_partitions`.
@@ -92,7 +93,8 @@ class PartitionCalls(RowsBase):
             If False, ``compute()`` gives the name, the columns and the column order that `func` returns, without a warning.
             Further lazy operations still rely on `meta`.
         transform_divisions, clear_divisions, align_dataframes
-            Ignored: partitions are paired by position, and the divisions are not known afterwards.
+            Ignored: partitions are paired by position, and the divisions are not known afterwards. Passing True warns if Dask
+            would transform the divisions of an Index, or align arguments with different divisions.
         **kwargs
             Keyword arguments of `func`, which may be lazy, too.
 
@@ -118,6 +120,7 @@ class PartitionCalls(RowsBase):
         twice. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
         """
         kwargs = keywords_for(func, "map_partitions", kwargs)
+        warn_of_divisions("map_partitions", self, transform_divisions)
         if func is pd.to_numeric and (made := partitions_to_numeric(self, args, kwargs, meta)) is not None:
             return made
         if func is pd.to_datetime and not args and (made := mapped_natively(self, meta, kwargs)) is not None:
@@ -126,6 +129,8 @@ class PartitionCalls(RowsBase):
         lazies = [self, None] if is_told else [self]  # what stands in the slots
         args, kwargs = collect(with_results(args), lazies), collect(with_results(kwargs), lazies)
         counts = {one.npartitions for one in lazies if isinstance(one, RowsBase)}
+        if align_dataframes is True and len({one.divisions for one in lazies if isinstance(one, RowsBase)}) > 1:
+            warn_of_unused("map_partitions", {"align_dataframes": True}, "partitions are paired by position, so call align() first")
         if counts == {1, max(counts)}:  # what has one partition goes with each of the others
             lazies = [whole(one, max(counts)) if isinstance(one, RowsBase) and one.npartitions == 1 else one for one in lazies]
         given = lazies[1 + is_told:]
@@ -142,6 +147,9 @@ class PartitionCalls(RowsBase):
         found = {}
         if is_given and not is_users(func) and correction is None:
             found = types_behind_object(as_described(meta), lazies, _tasks.Call(func, (_tasks.Slot(0), *args), kwargs, True))
+        if isinstance(func, Made) and func.wide_types:
+            names = {None: meta.name} if meta.ndim == 1 else {name: name for name in meta.columns}
+            found |= {key: func.wide_types[name] for key, name in names.items() if name in func.wide_types}
         received = {i: receiving(one, for_user) for i, one in enumerate(lazies) if i and one is not None}
         received[0] = restoring(self._frame, for_user)
         received = {i: convert for i, convert in received.items() if convert}

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _advice, _carried, _logical
-from ..._ignored import warn_of_unused
+from ..._ignored import DEFAULT_TRUE, warn_of_unused
 from ..._pandas_versions import is_str
 from .._calls._arguments import operand, refuse
 from .._calls._gaps import as_floats, as_numbers
@@ -341,8 +341,10 @@ def check_shape(name: str, rows: Any, nan_policy: str) -> None:
             raise unsupported(column, of, name)
 
 
-def skewness(self: Any, axis: Any = 0, bias: bool = True, nan_policy: str = "propagate", numeric_only: bool = False) -> Any:
+def skewness(self: Any, axis: Any = 0, bias: bool = DEFAULT_TRUE, nan_policy: str = "propagate",
+             numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
+        warn_of_unused("skew", {"bias": bias or None}, "axis=1 always corrects for bias")
         return of_rows("skew", self, numeric_only=numeric_only)
     rows = along(self, axis, numeric_only)
     check_shape("skew", rows, nan_policy)
@@ -353,9 +355,10 @@ def skewness(self: Any, axis: Any = 0, bias: bool = True, nan_policy: str = "pro
     return where(found * (n * (n - 1)) ** 0.5 / (n - 2), n > 2)
 
 
-def kurtosis(self: Any, axis: Any = 0, fisher: bool = True, bias: bool = True, nan_policy: str = "propagate",
+def kurtosis(self: Any, axis: Any = 0, fisher: bool = True, bias: bool = DEFAULT_TRUE, nan_policy: str = "propagate",
              numeric_only: bool = False) -> Any:
     if is_of_rows(self, axis):
+        warn_of_unused("kurtosis", {"bias": bias or None}, "axis=1 always corrects for bias")
         if not fisher:
             warn_of_unused("kurtosis", {"fisher": fisher}, "axis=1 gives the excess kurtosis, to which you can add 3")
         return of_rows("kurt", self, numeric_only=numeric_only)

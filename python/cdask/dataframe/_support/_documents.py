@@ -13,7 +13,7 @@ PARAMETERS = {
     "min_count": "int\n    The minimum number of non-missing values. With fewer, the result is missing.",
     "ddof": "int\n    Delta degrees of freedom: the divisor is n - `ddof`.",
     "dropna": "bool\n    Whether to exclude missing values.",
-    "bias": "bool\n    If False, corrects for sample bias, as pandas does.",
+    "bias": "bool\n    If False, corrects for sample bias, as pandas does. ``axis=1`` always corrects for it.",
     "nan_policy": '{"propagate", "omit"}\n    Ignored: missing values are skipped.',
     "fisher": "bool\n    Whether to return the excess kurtosis, which subtracts 3 so that a normal distribution gives 0.",
     "split_every": "\n    Ignored.",
