@@ -53,6 +53,8 @@ def side_by_side(columns: list[Collection], names: Any) -> DataFrame:
 
 def labelled(columns: list[Collection], labels: list[Any]) -> DataFrame:
     """The same with a label of its own for each column."""
+    if len(labels) != len(columns):  # the library reads one column for each label
+        raise ValueError(f"got {len(labels)} names for {len(columns)} columns")
     frames = (_abi.dk_frame * len(columns))(*(column._frame for column in columns))
     return new_frame(_abi.dk_to_frame(frames, label_list(labels)))
 

@@ -35,17 +35,25 @@ def with_common_type(columns: list[Any]) -> list[Any]:
 
 def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value_name: Any) -> Any:
     """Labels of any type pass through the library as their positions."""
-    var_name = "variable" if var_name is None else var_name
+    nlevels = frame.columns.nlevels
+    var_name = "variable" if var_name is None and nlevels == 1 else var_name
+    # Among several levels, the library's name "k" is pandas' ("k", "").
+    whole = {name: label for name, label in zip(frame._names(), frame.columns, strict=True)
+             if nlevels > 1 and not isinstance(name, tuple)}
+    kept, stacked = ([whole.get(name, name) for name in names] for names in (kept, stacked))
     like = frame._example().melt(id_vars=kept, value_vars=stacked, var_name=var_name, value_name=value_name)
     stacked = list(dict.fromkeys(name for name in stacked if name not in kept))
     if not stacked:
         return from_pandas(like.iloc[:0])
-    are_strings = all(type(name) is str and name.isprintable() for name in stacked)
+    are_strings = nlevels == 1 and all(type(name) is str and name.isprintable() for name in stacked)
     ids = [f"\x7f{i}" for i in range(len(kept))]
-    columns = [frame[name] for name in kept] + with_common_type([frame[name] for name in stacked])
+    own = {label: name for name, label in whole.items()}
+    columns = [frame[own.get(name, name)] for name in kept] + with_common_type([frame[own.get(name, name)] for name in stacked])
     wide = side_by_side(columns, [*ids, *(stacked if are_strings else map(str, range(len(stacked))))])
     made = type(wide)(_abi.dk_melt(wide._frame, ctypes.byref(_abi.dk_melt_options(id_vars=name_list(ids)))))
+    variables = [made["variable"]]
     if not are_strings:
-        labels = pd.Series(stacked, dtype=like.dtypes.iloc[-2])
-        made = made._assigned({"variable": rowwise(functools.partial(labels_at, labels=labels), made["variable"], meta=labels)})
-    return made._renamed(list(like.columns))
+        levels = [stacked] if nlevels == 1 else list(zip(*stacked, strict=True))
+        typed = [pd.Series(level, dtype=of) for level, of in zip(levels, like.dtypes.iloc[len(kept):-1], strict=False)]
+        variables = [rowwise(functools.partial(labels_at, labels=labels), made["variable"], meta=labels) for labels in typed]
+    return side_by_side([*(made[name] for name in ids), *variables, made["value"]], list(like.columns))
